@@ -1,5 +1,5 @@
 // The program and its render thread as a few files each: hundreds of small ones take half of a short command's time, and a
-// thread that was lost is replaced while reviews wait for it. Runs after tsc, on what that has written. (Of a CommonJS library
+// thread that was lost is replaced while reviews wait for it. Runs after compile.mjs, on what that has written. (Of a CommonJS library
 // that is imported only when it is needed, the bundle has nothing but `default`.)
 import { build } from 'esbuild';
 import { rmSync } from 'node:fs';

@@ -33,5 +33,5 @@ if (!existsSync(installed) || statSync(installed).mtimeMs < statSync(`${root}pac
   console.error('setup: installing the packages of package-lock.json (npm ci) ...');
   run('npm', ['ci', '--no-audit', '--no-fund', '--loglevel=error']);
 }
-run(process.execPath, [`${root}node_modules/typescript/bin/tsc`, '-p', `${root}tsconfig.build.json`]);
+run(process.execPath, [`${root}scripts/compile.mjs`]);
 run(process.execPath, [`${root}scripts/bundle.mjs`]);
