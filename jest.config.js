@@ -2,7 +2,7 @@ import { availableParallelism } from 'node:os';
 
 /** They need minutes, and most of them a control plane: `npm run e2e` runs them alone. */
 const ON_A_CONTROL_PLANE =
-  'test/e2e/(apply|callers|certificates|checker|cluster|crash|faults|follow|followers|install|kubectl|leadership|promotion|readiness|reload|render-config|replicas|rolling|status|stores)\\.test\\.ts$';
+  'test/e2e/(api-contract|apply|arming|callers|certificates|checker|cluster|crash|faults|follow|followers|helm|install|kubectl|leadership|promotion|readiness|reload|render-config|replicas|rolling|status|stores|upgrade)\\.test\\.ts$';
 const isE2e = process.env.RENDERGATE_E2E === '1';
 
 /** Unit tests run here; what needs the hardened compartment goes through the real render thread (built code in dist/). */
