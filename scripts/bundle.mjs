@@ -2,15 +2,23 @@
 // thread that was lost is replaced while reviews wait for it. Runs after compile.mjs, on what that has written. (Of a CommonJS library
 // that is imported only when it is needed, the bundle has nothing but `default`.)
 import { build } from 'esbuild';
-import { rmSync } from 'node:fs';
+import { readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { licensesOf } from './licenses.mjs';
 
 const dist = fileURLToPath(new URL('../dist/', import.meta.url));
 const outdir = `${dist}bin`;
+// Written last, so its time is that of the last complete bundle.
+const licenses = `${outdir}/THIRD-PARTY-LICENSES.txt`;
+
+const modified = (path) => statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0;
+const sources = readdirSync(`${dist}src`, { recursive: true }).map((path) => `${dist}src/${path}`);
+const inputs = [...sources, `${dist}../package-lock.json`, fileURLToPath(import.meta.url)];
+if (Math.max(...inputs.map(modified)) < modified(licenses)) process.exit(0);
 
 // Names of shared parts change with their content.
 rmSync(outdir, { recursive: true, force: true });
-await build({
+const { metafile } = await build({
   entryPoints: [
     { in: `${dist}src/cli/main.js`, out: 'rendergate' },
     { in: `${dist}src/render/thread-main.js`, out: 'render-thread' },
@@ -29,5 +37,9 @@ await build({
   banner: {
     js: "import { createRequire as $createRequire } from 'node:module';\nconst require = $createRequire(import.meta.url);",
   },
+  // A dependency of @kubernetes/client-node loads Node's deprecated punycode module, which prints a warning on Node 21 and newer.
+  alias: { punycode: 'punycode/punycode.js' },
+  metafile: true,
   logLevel: 'warning',
 });
+writeFileSync(licenses, licensesOf(Object.keys(metafile.inputs)));
