@@ -1,18 +1,23 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
-import { join } from 'node:path';
+import { delimiter, join } from 'node:path';
+import { findProgram } from '../../../src/check/find-program.js';
 
 /** Programs of a real control plane, as envtest names them. */
 export interface Assets {
   readonly etcd: string;
   readonly apiserver: string;
   readonly kubectl: string;
+  readonly helm: string | undefined;
+  readonly controllerManager: string | undefined;
+  readonly promtool: string | undefined;
 }
 
 const KUBERNETES = '1.34.4';
 const ETCD = '3.6.4';
 const PROGRAMS = ['etcd', 'kube-apiserver', 'kubectl'] as const;
+const CONDA_PACKAGES = ['kubernetes-server=1.34', 'kubernetes-client=1.34', 'etcd', 'kubernetes-helm', 'prometheus'];
 
 function cacheFolder(): string {
   return join(process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache'), 'rendergate', `kubernetes-${KUBERNETES}`);
@@ -20,7 +25,7 @@ function cacheFolder(): string {
 
 /** Folder of programs that are there already: KUBEBUILDER_ASSETS, or those that were built before. */
 export function findAssets(): Assets | undefined {
-  const folders = [process.env['KUBEBUILDER_ASSETS'], join(cacheFolder(), 'bin')];
+  const folders = [process.env['KUBEBUILDER_ASSETS'], join(cacheFolder(), 'conda', 'bin'), join(cacheFolder(), 'bin')];
   const folder = folders.find(
     (candidate) => candidate !== undefined && PROGRAMS.every((program) => existsSync(join(candidate, program))),
   );
@@ -29,12 +34,20 @@ export function findAssets(): Assets | undefined {
     etcd: join(folder, 'etcd'),
     apiserver: join(folder, 'kube-apiserver'),
     kubectl: join(folder, 'kubectl'),
+    helm: findTool('helm', folder),
+    controllerManager: findTool('kube-controller-manager', folder),
+    promtool: findTool('promtool', folder),
   };
 }
 
+function findTool(name: string, ...folders: string[]): string | undefined {
+  const found = findProgram(name, [...folders, process.env['PATH']].join(delimiter));
+  return found.kind === 'found' ? found.path : undefined;
+}
+
 export const HOW_TO_GET =
-  'point KUBEBUILDER_ASSETS to a folder with etcd, kube-apiserver and kubectl, or install Go 1.24 or newer and run ' +
-  '`npm run e2e:setup`, which builds them from their Go modules (about ten minutes)';
+  'point KUBEBUILDER_ASSETS to a folder with etcd, kube-apiserver and kubectl, or run ' +
+  '`npm run e2e:setup`, which installs them with micromamba, or else builds them with Go 1.24 or newer (about ten minutes)';
 
 /** One line for a run without the tests on a control plane: why, and how to have them. */
 export function endToEndNote(): string {
@@ -44,12 +57,18 @@ export function endToEndNote(): string {
     : `${title}, because they take minutes; \`npm run e2e\` runs them`;
 }
 
-/**
- * Builds the programs from their Go modules, outside the repository. Throws when Go is missing or fails.
- */
-export function buildAssets(): Assets {
-  const held = findAssets();
-  if (held !== undefined) return held;
+/** Gets the programs, outside the repository. Throws when neither micromamba nor Go can provide them. */
+export function installAssets(): Assets {
+  return findAssets() ?? installFromConda() ?? buildAssets();
+}
+
+function installFromConda(): Assets | undefined {
+  const prefix = join(cacheFolder(), 'conda');
+  const args = ['create', '--yes', '--quiet', '--prefix', prefix, '--channel', 'conda-forge', ...CONDA_PACKAGES];
+  return spawnSync('micromamba', args, { stdio: 'inherit' }).status === 0 ? findAssets() : undefined;
+}
+
+function buildAssets(): Assets {
   const bin = join(cacheFolder(), 'bin');
   mkdirSync(bin, { recursive: true });
   buildIn(
@@ -60,7 +79,9 @@ export function buildAssets(): Assets {
   );
   const version = 'k8s.io/component-base/version';
   const flags = `-s -w -X ${version}.gitVersion=v${KUBERNETES} -X ${version}.gitMajor=1 -X ${version}.gitMinor=34`;
-  const programs = ['k8s.io/kubernetes/cmd/kubectl', 'k8s.io/kubernetes/cmd/kube-apiserver'];
+  const programs = ['kubectl', 'kube-apiserver', 'kube-controller-manager'].map(
+    (name) => `k8s.io/kubernetes/cmd/${name}`,
+  );
   buildIn('kubernetes', kubernetesModule(), programs, ['-ldflags', flags, '-o', `${bin}/`]);
   const built = findAssets();
   if (built === undefined) throw new Error(`go build left no programs in ${bin}`);
