@@ -1,16 +1,14 @@
 import { spawnSync } from 'node:child_process';
-import { chmodSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { findProgram } from '../src/check/find-program.js';
 import { timed } from './statistics.js';
-
-const FOLDERS = ['/usr/local/sbin', '/usr/sbin', '/sbin', '/usr/local/bin', '/usr/bin'];
 
 /** The real checker; throws where it is not installed. */
 export function haproxyPath(): string {
-  const folders = [...(process.env['PATH'] ?? '').split(':').filter((folder) => folder !== ''), ...FOLDERS];
-  const found = folders.map((folder) => join(folder, 'haproxy')).find((path) => existsSync(path));
-  if (found === undefined) throw new Error('haproxy is not installed: apt-get install haproxy');
-  return found;
+  const found = findProgram('haproxy', process.env['PATH']);
+  if (found.kind === 'missing') throw new Error(found.problem);
+  return found.path;
 }
 
 /** Milliseconds of one bare `haproxy -c` on published files, start of the process included. */

@@ -4,6 +4,7 @@ import type { CheckFile, CheckFinding, CheckOutcome } from './checker.js';
 import { checkerTrouble } from './checker-trouble.js';
 import { parseFindings } from './findings.js';
 import { UNSAFE_NAME } from './private-directory.js';
+import { haproxyInstallCommand } from './haproxy-location.js';
 
 export const ABORTED: Trouble = { reason: 'aborted', message: 'the check was given up before it ended' };
 
@@ -49,7 +50,7 @@ function troubleOf(end: Exclude<CheckEnd, { kind: 'exited' }>, settings: CheckSe
 }
 
 function missing(problem: string): Trouble {
-  const fix = 'install HAProxy (apt-get install haproxy) or set check.command, then start again';
+  const fix = `install HAProxy (${haproxyInstallCommand()}) or set check.command, then start again`;
   return { reason: 'missing', message: `the checker cannot run: ${problem}; ${fix}` };
 }
 

@@ -1,5 +1,6 @@
 import { accessSync, constants, statSync, type Stats } from 'node:fs';
 import { delimiter, join, resolve } from 'node:path';
+import { haproxyCache } from './haproxy-location.js';
 
 /** What became of a search; `problem` completes "the checker cannot run: ". */
 export type FoundProgram =
@@ -24,7 +25,7 @@ export function findProgram(name: string, path: string | undefined): FoundProgra
 
 function searchPath(path: string | undefined): readonly string[] {
   const folders = (path ?? '').split(delimiter).filter((folder) => folder !== '');
-  return [...folders, ...SYSTEM_FOLDERS];
+  return [...folders, ...SYSTEM_FOLDERS, join(haproxyCache(), 'bin')];
 }
 
 /** Size and time of a file, which tell it from what replaces it; undefined where it cannot be seen. */

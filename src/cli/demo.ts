@@ -2,10 +2,8 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import pino from 'pino';
-import pc from 'picocolors';
 import type { ReviewRecord } from '../admission/review-record.js';
-import type { Checker } from '../check/checker.js';
-import { findProgram } from '../check/find-program.js';
+import { ensureHaproxy } from '../check/haproxy-download.js';
 import type { ComponentSpec, RenderConfig } from '../config/render-config.js';
 import { developmentCertificate } from '../server/certificates.js';
 import { createDemoClient, type DemoAnswer, type DemoChange, readChange, reviewBody } from './demo-client.js';
@@ -40,16 +38,18 @@ const EARLY = {
  * a temporary folder; leaves nothing behind.
  */
 export async function demo(options: { readonly keepServing: boolean }): Promise<void> {
+  if (!ensureHaproxy(console.error)) {
+    process.exitCode = 2;
+    return;
+  }
   const folder = mkdtempSync(join(tmpdir(), 'rendergate-demo-'));
   process.on('exit', () => rmSync(folder, { recursive: true, force: true }));
   const manifests = await prepareCluster(folder);
-  const checker = checkerOfDemo();
   const records = new Map<string, ReviewRecord>();
   const config = withSlowStart(loadCheckedConfig(SHIPPED_CONFIG));
   const log = pino({ level: 'error', base: null }, pino.destination(2));
   const service = await startService(config, serveOptions(folder, manifests), log, {
     onReview: (record) => records.set(record.uid, record),
-    ...(checker === undefined ? {} : { checker }),
   });
   process.stdout.write(
     `rendergate serves https://localhost:${service.server.port}/validate for the manifests of deploy/demo/manifests\n\n`,
@@ -73,20 +73,21 @@ function serveOptions(folder: string, resources: string): Parameters<typeof star
   };
 }
 
-/** Copies the manifests and puts a fresh certificate into the TLS Secret: a private key is never committed. */
+/** Copies the manifests and adds a TLS Secret with a fresh certificate: a private key is never committed. */
 async function prepareCluster(folder: string): Promise<string> {
   const manifests = join(folder, 'manifests');
   cpSync(join(DEMO, 'manifests'), manifests, { recursive: true });
   mkdirSync(join(folder, 'shop-tls'));
   const pair = await developmentCertificate(join(folder, 'shop-tls'), ['shop.example.com']);
   const base64 = (text: string): string => Buffer.from(text).toString('base64');
-  const secret = join(manifests, 'shop-tls.yaml');
-  writeFileSync(
-    secret,
-    readFileSync(secret, 'utf8')
-      .replace(/tls\.crt: .*/, `tls.crt: ${base64(pair.cert)}`)
-      .replace(/tls\.key: .*/, `tls.key: ${base64(pair.key)}`),
-  );
+  const secret = {
+    apiVersion: 'v1',
+    kind: 'Secret',
+    metadata: { name: 'shop-tls', namespace: 'shop' },
+    type: 'kubernetes.io/tls',
+    data: { 'tls.crt': base64(pair.cert), 'tls.key': base64(pair.key) },
+  };
+  writeFileSync(join(manifests, 'shop-tls.json'), JSON.stringify(secret));
   return manifests;
 }
 
@@ -111,28 +112,6 @@ function withSlowStart(config: RenderConfig): RenderConfig {
     whenAnyPathExists: undefined,
   };
   return { ...config, components: [...config.components, slow] };
-}
-
-/** Without haproxy, what the render alone decides can still be shown. */
-function checkerOfDemo(): Checker | undefined {
-  if (findProgram('haproxy', process.env['PATH']).kind === 'found') return undefined;
-  process.stdout.write(
-    `${pc.yellow('haproxy is not installed')} (apt-get install haproxy): reviews 2, 3 and 5 need its verdict and can't be judged here; the others can.\n\n`,
-  );
-  return {
-    identity: 'none',
-    check: ({ lane }) =>
-      Promise.resolve(
-        lane === 'reconcile'
-          ? { kind: 'passed', warnings: [], durationMs: 0 }
-          : {
-              kind: 'unavailable',
-              reason: 'missing',
-              message: 'haproxy is not installed: apt-get install haproxy',
-              durationMs: 0,
-            },
-      ),
-  };
 }
 
 async function runReviews(

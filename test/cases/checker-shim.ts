@@ -11,14 +11,13 @@ import {
 import { join } from 'node:path';
 import { randomUUID } from 'node:crypto';
 
+import { findProgram } from '../../src/check/find-program.js';
 import type { CheckerStandIn } from './case-schema.js';
-
-const FOLDERS = ['/usr/local/sbin', '/usr/sbin', '/sbin', '/usr/local/bin', '/usr/bin', '/bin'];
 
 /** The real checker; undefined when it is not installed. */
 export function findHaproxy(): string | undefined {
-  const folders = [...(process.env['PATH'] ?? '').split(':').filter((folder) => folder !== ''), ...FOLDERS];
-  return folders.map((folder) => join(folder, 'haproxy')).find((path) => existsSync(path));
+  const found = findProgram('haproxy', process.env['PATH']);
+  return found.kind === 'found' ? found.path : undefined;
 }
 
 /**

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 
+import { haproxyInstallCommand } from '../../src/check/haproxy-location.js';
 import { PROJECT_ROOT } from '../support/project.js';
 import { rendergate, withoutHaproxy } from './run-cli.js';
 
@@ -36,17 +37,9 @@ describe('rendergate demo', () => {
     expect(stdout).toContain(fromReadme);
   });
 
-  it('says in one line how to get a missing haproxy and what cannot be shown without it, and exits with 0', async () => {
-    const { code, stdout } = await rendergate(['demo'], { env: withoutHaproxy() });
-    expect(code).toBe(0);
-    expect(stdout.split('\n')[0]).toMatch(/haproxy is not installed.*apt-get install haproxy.*reviews 2, 3 and 5/);
-    expect(verdicts(stdout)).toEqual([
-      '1 CREATE Ingress denied cold',
-      '2 CREATE Ingress denied checker-missing',
-      '3 CREATE Ingress denied checker-missing',
-      '4 CREATE Ingress denied refused',
-      '5 DELETE Service denied checker-missing',
-      '6 UPDATE Ingress allowed unchanged',
-    ]);
+  it('prints the install command and no verdict when HAProxy is missing and cannot be downloaded', async () => {
+    const { code, stdout, stderr } = await rendergate(['demo'], { env: { ...withoutHaproxy(), PATH: '/nonexistent' } });
+    expect([code, stdout]).toEqual([2, '']);
+    expect(stderr).toContain(`run this command again:\n  ${haproxyInstallCommand()}\n`);
   });
 });

@@ -6,8 +6,9 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { splitWords } from '../../src/template/haproxy-words.js';
 import { checkRawLines } from '../../src/template/raw-lines.js';
+import { findHaproxy } from '../cases/checker-shim.js';
 
-const HAPROXY = '/usr/sbin/haproxy';
+const HAPROXY = findHaproxy() ?? 'haproxy';
 const HEAD = [
   'defaults',
   '  mode http',

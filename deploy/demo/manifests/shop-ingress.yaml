@@ -1,3 +1,4 @@
+# The demo generates the Secret shop-tls, so that no private key is committed. Other commands warn that it is missing.
 apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata:
