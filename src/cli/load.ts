@@ -10,7 +10,7 @@ export function loadCheckedConfig(path: string): RenderConfig {
   return loadConfig(path, compileMistakes);
 }
 
-/** The same for an object of the API server. Throws ConfigError; reads no file, whatever the object says. */
+/** The same for an object of the API server. Throws ConfigError; reads no path that the object names. */
 export function parseCheckedObject(object: Readonly<Record<string, unknown>>): RenderConfig {
   return parseConfigObject(object, compileMistakes);
 }

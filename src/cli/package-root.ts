@@ -1,16 +1,8 @@
-import { existsSync, readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { packageRoot } from '../config/shipped.js';
 
-/** The folder of our package.json: the same from source, from dist/ and from an installed package. */
-export function packageRoot(): string {
-  let folder = dirname(fileURLToPath(import.meta.url));
-  while (!existsSync(join(folder, 'package.json'))) folder = dirname(folder);
-  return folder;
-}
-
-/** The HAProxy configuration that ships with rendergate. */
-export const SHIPPED_CONFIG = join(packageRoot(), 'deploy', 'haproxy');
+export { packageRoot, SHIPPED_CONFIG } from '../config/shipped.js';
 
 export function packageVersion(): string {
   return (JSON.parse(readFileSync(join(packageRoot(), 'package.json'), 'utf8')) as { version: string }).version;

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { documentSchema } from './schema.js';
+import { documentSchema, NAMED_SECTIONS } from './schema.js';
 
 /** A node of a structural OpenAPI v3 schema, as a CustomResourceDefinition takes it. */
 export interface StructuralSchema {
@@ -34,7 +34,33 @@ export function specSchema(): StructuralSchema {
       if (zodSchema instanceof z.ZodPreprocess) jsonSchema.nullable = true;
     },
   });
-  return structural(schema as JsonSchema);
+  return extensible(structural(schema as JsonSchema));
+}
+
+/** With `extends`, sections may be missing and their entries are patches. The program validates the merged result. */
+function extensible({ required, properties = {}, ...spec }: StructuralSchema): StructuralSchema {
+  const sections = Object.entries(properties).map(([name, section]) => [
+    name,
+    NAMED_SECTIONS.includes(name)
+      ? { ...section, additionalProperties: asPatch(section.additionalProperties) }
+      : section,
+  ]);
+  const rules = (required as readonly string[]).map((name) => ({
+    rule: `has(self.extends) || has(self.${name})`,
+    message: `${name} is required unless extends is set`,
+  }));
+  return { ...spec, properties: Object.fromEntries(sections), 'x-kubernetes-validations': rules };
+}
+
+/** No field is required, and each may be null: the API server would otherwise prune the null that removes it. */
+function asPatch({ required: _required, ...schema }: StructuralSchema = {}): StructuralSchema {
+  const fields = Object.entries(schema.properties ?? {}).map(([name, field]) => [name, asPatch(field)]);
+  return {
+    ...schema,
+    nullable: true,
+    ...(Array.isArray(schema['enum']) ? { enum: [...schema['enum'], null] } : {}),
+    ...(fields.length > 0 ? { properties: Object.fromEntries(fields) } : {}),
+  };
 }
 
 /** Words that mean the same for a structural schema. */

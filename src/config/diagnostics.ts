@@ -17,12 +17,18 @@ export class Diagnostics {
   readonly list: ConfigDiagnostic[] = [];
   #told: FieldPath[] = [];
   #settled: readonly FieldPath[] = [];
+  #baseAt: (path: FieldPath) => Diagnostics | undefined = () => undefined;
 
   constructor(
     private readonly file: string,
     private readonly document: Document,
     private readonly lines: LineCounter,
   ) {}
+
+  /** Places mistakes in inherited fields in the document that this one extends. */
+  inherit(base: Diagnostics, isInherited: (path: FieldPath) => boolean): void {
+    this.#baseAt = (path) => (isInherited(path) ? base : undefined);
+  }
 
   /** From now on, what may only follow from a mistake that is told already is left out. */
   settle(): void {
@@ -64,11 +70,16 @@ export class Diagnostics {
   #push(path: FieldPath, message: string, end: 'key' | 'value'): void {
     if (this.isFull || this.#settled.some((told) => isRelated(told, path))) return;
     this.#told.push(path);
-    this.#list(this.#nearest(path)[end], path, message);
+    const base = this.#baseAt(path);
+    if (base === undefined) return this.#list(this.#nearest(path)[end], path, message);
+    // An object of the API server has no file, and its mistakes have no lines.
+    const source = this.file === '' ? this : base;
+    const note = 'this field is inherited through spec.extends; override it or remove its entry';
+    this.#list(source.#nearest(path)[end], path, `${message} (${note})`, source);
   }
 
-  #list(offset: number, path: FieldPath, message: string): void {
-    this.list.push({ file: this.file, ...this.placeAt(offset), field: fieldName(path), message });
+  #list(offset: number, path: FieldPath, message: string, source: Diagnostics = this): void {
+    this.list.push({ file: source.file, ...source.placeAt(offset), field: fieldName(path), message });
   }
 
   placeAt(offset: number): Place {

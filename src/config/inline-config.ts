@@ -1,14 +1,17 @@
-import { readFileSync } from 'node:fs';
 import { parseDocument, Scalar } from 'yaml';
 import { configFileOf } from './load-config.js';
+import { readOrThrow } from './read-files.js';
 import type { RenderConfig, TemplateSource } from './render-config.js';
 
 /**
  * The document of a loaded configuration with the texts of its template files in it, as the cluster takes it; everything
- * else, comments included, stays as it is. `path` is what it was loaded from. Throws the file system's error.
+ * else, comments included, stays as it is. `path` is what it was loaded from. Inherited templates stay inherited.
+ * Throws ConfigError.
  */
 export function inlineDocument(path: string, config: RenderConfig): string {
-  const document = parseDocument(readFileSync(configFileOf(path), 'utf8'), { uniqueKeys: false });
+  const document = parseDocument(readOrThrow(configFileOf(path)), { uniqueKeys: false });
+  // A file that extends may leave out its name; an object cannot.
+  if (!document.get('metadata')) document.set('metadata', { name: config.name });
   for (const { path: below, template } of templatesOf(config)) {
     const entry = ['spec', ...below];
     if (!document.hasIn([...entry, 'templateFile'])) continue;

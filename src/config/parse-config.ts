@@ -1,45 +1,35 @@
-import { basename, dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { Document, LineCounter } from 'yaml';
 import { controllerAlias } from './controller-resources.js';
 import { crossCheck, MAIN_FILE, namesIn } from './cross-checks.js';
-import { Diagnostics, fieldName, type FieldPath, hintFor, type Place } from './diagnostics.js';
-import { excerptOf } from './excerpt.js';
+import { Diagnostics, type FieldPath } from './diagnostics.js';
+import { checkContextNames, extendDocument, withoutRemovals } from './extend.js';
 import { parseRepairing } from './parse-repairing.js';
+import { CONFIG_FILE, readOrThrow, templateReader } from './read-files.js';
 import {
   type ComponentSpec,
   type ConfigDiagnostic,
   ConfigError,
-  type OutputKind,
   type OutputSpec,
   type RenderConfig,
   type TemplateSource,
   type WatchedResource,
 } from './render-config.js';
-import { API_VERSION, type ConfigDocument, KIND, type RawTemplate, shown } from './schema.js';
-import { offsetInFile } from './template-place.js';
+import { API_VERSION, type ConfigDocument, KIND, SHIPPED, shown } from './schema.js';
+import { ownValue, valueAt } from './schema-issues.js';
+import { SHIPPED_CONFIG, SHIPPED_DIRECTORY } from './shipped.js';
+import { type CheckTemplate, type ReadTemplate, type TemplateLookup, Templates } from './templates.js';
 import { refuseUnusedGroups } from './unused-groups.js';
-import { MAX_CHARACTERS, parseYamlText, type SyntaxMistake } from './yaml-text.js';
+import { MAX_CHARACTERS, normalizeLineEnds, parseYamlText, type SyntaxMistake } from './yaml-text.js';
 import { readYamlValue } from './yaml-value.js';
 
-/** Text of a template file beside the document, or why it can't be used and which files there are. */
-export type ReadTemplate = (
-  name: string,
-) => { readonly text: string } | { readonly problem: string; readonly files?: readonly string[] };
+export type { CheckTemplate, ReadTemplate, TemplateMistake } from './templates.js';
 
-/** A mistake in a template, at a line and column (from 1) of its own text. */
-export interface TemplateMistake {
-  readonly line: number;
-  readonly column: number;
-  readonly message: string;
-}
-
-/** What is wrong with a template itself; `kind` is that of the text that it writes, where that is fixed. */
-export type CheckTemplate = (source: TemplateSource, kind?: OutputKind) => readonly TemplateMistake[];
-
-/** What a template is called, and what it writes: a snippet writes what its caller does. */
-interface TemplateUse {
-  readonly name: string;
-  readonly kind?: OutputKind;
+/** A document as it was read, before validation. */
+interface Source {
+  readonly root: unknown;
+  readonly templates: Templates;
+  readonly diagnostics: Diagnostics;
 }
 
 /** `haproxy -m` has no effect with `-c`; the checker sets the memory limit itself. */
@@ -55,6 +45,10 @@ export function parseConfig(
   readTemplate: ReadTemplate,
   checkTemplate: CheckTemplate = () => [],
 ): RenderConfig {
+  return parseSource(readSource(normalizeLineEnds(text), file, readTemplate, checkTemplate), checkTemplate);
+}
+
+function readSource(text: string, file: string, readTemplate: ReadTemplate, checkTemplate: CheckTemplate): Source {
   const yaml = parseYamlText(text);
   if (yaml.kind === 'broken') throw brokenFile(file, yaml.mistakes, yaml.lines);
   const diagnostics = new Diagnostics(file, yaml.document, yaml.lines);
@@ -62,7 +56,7 @@ export function parseConfig(
   for (const { offset, path, message, lost } of mistakes) diagnostics.addAt(offset, path, message, lost);
   diagnostics.settle();
   const templates = new Templates({ file, text }, readTemplate, checkTemplate, diagnostics);
-  return parseValue(root, templates, diagnostics);
+  return { root, templates, diagnostics };
 }
 
 /** What `templateFile` would have to read, where an object of the API server names one: never a path that came from outside. */
@@ -73,7 +67,8 @@ const NO_FILES: ReadTemplate = () => ({
 
 /**
  * The same for an object of the API server, which has no lines: mistakes have their field, and in templates `file` is the
- * field too, with the line of the template's own text. Nothing is read from disk. Throws ConfigError with every mistake.
+ * field too, with the line of the template's own text. No path that the object names is read.
+ * Throws ConfigError with every mistake.
  */
 export function parseConfigObject(
   object: Readonly<Record<string, unknown>>,
@@ -81,10 +76,11 @@ export function parseConfigObject(
 ): RenderConfig {
   const { apiVersion, kind, metadata, spec } = object;
   // What else there is belongs to the API server (status).
-  const root = { apiVersion, kind, metadata, spec };
+  const root = { apiVersion, kind, metadata, spec: ownValue(spec, 'extends') ? spec : withoutRemovals(spec) };
   if (JSON.stringify(root).length > MAX_CHARACTERS) throw tooLarge();
   const diagnostics = new Diagnostics('', new Document(root), new LineCounter());
-  return parseValue(root, new Templates(undefined, NO_FILES, checkTemplate, diagnostics), diagnostics);
+  const templates = new Templates(undefined, NO_FILES, checkTemplate, diagnostics);
+  return parseSource({ root, templates, diagnostics }, checkTemplate);
 }
 
 function tooLarge(): ConfigError {
@@ -92,18 +88,54 @@ function tooLarge(): ConfigError {
   return new ConfigError([{ file: '', line: 1, column: 1, field: 'spec', message }]);
 }
 
-function parseValue(root: unknown, templates: Templates, diagnostics: Diagnostics): RenderConfig {
-  if (isOtherKind(root)) throw otherKind(root, diagnostics);
+function parseSource(own: Source, checkTemplate: CheckTemplate): RenderConfig {
+  const { diagnostics } = own;
+  if (isOtherKind(own.root)) throw otherKind(own.root, diagnostics);
+  const base = baseOf(own, checkTemplate);
+  const { root, templates } = base === undefined ? own : inherit(own, base);
   refuseProto(root, diagnostics);
   const config = parseRepairing(root, diagnostics);
   if (config === undefined) throw sortedError(diagnostics.list);
   diagnostics.settle();
   crossCheck(config, namesIn(root), diagnostics);
   const loaded = complete(config, templates);
-  throwAny([...diagnostics.list, ...templates.faults]);
+  if (base !== undefined) checkContextNames(base.root, loaded, diagnostics);
+  throwAny([...mistakesOf(own), ...(base === undefined ? [] : mistakesOf(base))]);
   refuseUnusedGroups(loaded, diagnostics);
   throwAny(diagnostics.list);
   return loaded;
+}
+
+function mistakesOf({ diagnostics, templates }: Source): readonly ConfigDiagnostic[] {
+  return [...diagnostics.list, ...templates.faults];
+}
+
+/** The document that `spec.extends` names, if any. */
+function baseOf({ root, diagnostics }: Source, checkTemplate: CheckTemplate): Source | undefined {
+  const path = ['spec', 'extends'];
+  const name = valueAt(root, path);
+  if (name === undefined) return undefined;
+  if (name !== SHIPPED) {
+    diagnostics.add(path, `${shown(name)} cannot be extended; the only supported value is "${SHIPPED}"`);
+    throw sortedError(diagnostics.list);
+  }
+  const file = join(SHIPPED_CONFIG, CONFIG_FILE);
+  return readSource(readOrThrow(file), file, templateReader(SHIPPED_CONFIG), checkTemplate);
+}
+
+/** Merges two documents. Each template is read, and each mistake placed, in the document that it comes from. */
+function inherit(own: Source, base: Source): { readonly root: unknown; readonly templates: TemplateLookup } {
+  const root = extendDocument(base.root, own.root, own.diagnostics);
+  const isInherited = (path: FieldPath): boolean =>
+    valueAt(own.root, path) === undefined && valueAt(root, path) !== undefined;
+  own.diagnostics.inherit(base.diagnostics, isInherited);
+  const of: TemplateLookup['of'] = (use, raw, path) => {
+    if (!isInherited([...path, 'template']) && !isInherited([...path, 'templateFile']))
+      return own.templates.of(use, raw, path);
+    const template = base.templates.of(use, raw, path);
+    return { ...template, file: `${SHIPPED_DIRECTORY}/${template.file}`, inherited: true };
+  };
+  return { root, templates: { of } };
 }
 
 function brokenFile(file: string, mistakes: readonly SyntaxMistake[], lines: LineCounter): ConfigError {
@@ -156,92 +188,7 @@ function otherKind({ apiVersion, kind }: Kind, diagnostics: Diagnostics): Config
   return sortedError(diagnostics.list);
 }
 
-/** Finds the text of each template and the line of a file on which it begins. */
-class Templates {
-  readonly faults: ConfigDiagnostic[] = [];
-
-  constructor(
-    /** The file that inline templates stand in; undefined for an object. */
-    private readonly document: { readonly file: string; readonly text: string } | undefined,
-    private readonly read: ReadTemplate,
-    private readonly check: CheckTemplate,
-    private readonly diagnostics: Diagnostics,
-  ) {}
-
-  of(use: TemplateUse, { template, templateFile }: RawTemplate, path: FieldPath): TemplateSource {
-    if ((template === undefined) === (templateFile === undefined)) {
-      this.diagnostics.add(path, 'needs either template (the text) or templateFile (a file beside this one)');
-    }
-    return templateFile === undefined
-      ? this.#inline(use, template ?? '', [...path, 'template'])
-      : this.#fromFile(use, templateFile, [...path, 'templateFile']);
-  }
-
-  #inline(use: TemplateUse, text: string, path: FieldPath): TemplateSource {
-    return this.document === undefined
-      ? this.#inObject(use, text, path)
-      : this.#inDocument(use, text, path, this.document);
-  }
-
-  #inObject({ name, kind }: TemplateUse, text: string, path: FieldPath): TemplateSource {
-    const source: TemplateSource = { name, text, file: fieldName(path), firstLine: 1 };
-    for (const { message, ...place } of this.#mistakesOf(source, kind))
-      this.#tell(path, source.file, place, message, text);
-    return source;
-  }
-
-  #inDocument(
-    { name, kind }: TemplateUse,
-    text: string,
-    path: FieldPath,
-    document: { readonly file: string; readonly text: string },
-  ): TemplateSource {
-    const scalar = this.diagnostics.scalarAt(path);
-    const isBlock = scalar?.type === 'BLOCK_LITERAL' || scalar?.type === 'BLOCK_FOLDED';
-    const firstLine = scalar === undefined ? 1 : this.diagnostics.lineOf(scalar) + (isBlock ? 1 : 0);
-    const source: TemplateSource = { name, text, file: basename(document.file), firstLine };
-    for (const { line, column, message } of this.#mistakesOf(source, kind)) {
-      const place =
-        scalar === undefined
-          ? { line: firstLine, column }
-          : this.diagnostics.placeAt(offsetInFile(scalar, document.text, line, column));
-      this.#tell(path, document.file, place, message, document.text);
-    }
-    return source;
-  }
-
-  #fromFile({ name, kind }: TemplateUse, file: string, path: FieldPath): TemplateSource {
-    const found = this.read(file);
-    if ('problem' in found) {
-      this.diagnostics.add(path, `${shown(file)} ${found.problem}${hintFor(file, found.files ?? [])}`);
-    }
-    const source: TemplateSource = { name, text: 'text' in found ? found.text : '', file, firstLine: 1 };
-    for (const { line, column, message } of this.#mistakesOf(source, kind)) {
-      this.#tell(path, join(dirname(this.document?.file ?? ''), file), { line, column }, message, source.text);
-    }
-    return source;
-  }
-
-  #mistakesOf(source: TemplateSource, kind: OutputKind | undefined): readonly TemplateMistake[] {
-    // Renders mark the places of groups and the names of backends with them.
-    const at = source.text.search(/[\0\u0001]/);
-    const found = source.text[at] === '\0' ? 'NUL' : 'U+0001';
-    if (at !== -1) return [{ ...placeOf(source.text, at), message: `a template can hold no ${found} character` }];
-    return this.check(source, kind);
-  }
-
-  #tell(path: FieldPath, file: string, place: Place, message: string, text: string): void {
-    const excerpt = excerptOf(text, place.line);
-    this.faults.push({ file, ...place, field: fieldName(path), message: `${message}\n${excerpt}` });
-  }
-}
-
-function placeOf(text: string, at: number): Place {
-  const lines = text.slice(0, at).split('\n');
-  return { line: lines.length, column: (lines.at(-1)?.length ?? 0) + 1 };
-}
-
-function complete({ metadata, spec }: ConfigDocument, templates: Templates): RenderConfig {
+function complete({ metadata, spec }: ConfigDocument, templates: TemplateLookup): RenderConfig {
   const { check, admission, render, apply, extraContext } = spec;
   return {
     name: metadata.name,
@@ -299,7 +246,7 @@ function complete({ metadata, spec }: ConfigDocument, templates: Templates): Ren
 function templateOf(
   name: string,
   component: ConfigDocument['spec']['components'][string],
-  templates: Templates,
+  templates: TemplateLookup,
 ): TemplateSource {
   if (component.mode !== undefined) return { name, text: '', file: '', firstLine: 1 };
   return templates.of({ name, kind: component.kind }, component, ['spec', 'components', name]);
@@ -326,14 +273,18 @@ function resourcesOf({ watchedResources, controllerResources }: ConfigDocument['
 function sourcesOf(
   name: string,
   { source, sources, bindings }: ConfigDocument['spec']['components'][string],
-  templates: Templates,
+  templates: TemplateLookup,
 ): Pick<ComponentSpec, 'sources' | 'bindings'> {
   if (bindings === undefined) return { sources: sources ?? [source ?? ''] };
   const path = ['spec', 'components', name, 'bindings'];
   return { sources: [], bindings: templates.of({ name: `${name} (bindings)` }, bindings, path) };
 }
 
-function outputOf(name: string, output: ConfigDocument['spec']['outputs'][string], templates: Templates): OutputSpec {
+function outputOf(
+  name: string,
+  output: ConfigDocument['spec']['outputs'][string],
+  templates: TemplateLookup,
+): OutputSpec {
   const { kind, sensitive, cell } = output;
   const content: OutputSpec['content'] =
     cell === undefined

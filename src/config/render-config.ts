@@ -57,6 +57,8 @@ export interface TemplateSource {
   readonly file: string;
   /** Line of `file`, counted from 1, on which line 1 of the text stands. */
   readonly firstLine: number;
+  /** Comes from the shipped configuration through `spec.extends`; `file` is then relative to the package. */
+  readonly inherited?: true;
 }
 
 export interface SnippetSpec {
@@ -195,6 +197,15 @@ export interface RenderConfig {
   readonly http?: HttpSettings | undefined;
   /** Free values of the operator; templates of outputs and components see them as `extraContext`. */
   readonly extraContext: { readonly [key: string]: Json };
+}
+
+/** Every template of a configuration. */
+export function templatesOf({ snippets, components, outputs }: RenderConfig): TemplateSource[] {
+  return [
+    ...snippets.map(({ template }) => template),
+    ...components.flatMap(({ template, bindings = template }) => [template, bindings]),
+    ...outputs.flatMap(({ content }) => (content.from === 'template' ? [content.template] : [])),
+  ];
 }
 
 /** One mistake of a RenderConfig, placed so that an editor can jump to it. */

@@ -77,6 +77,6 @@ export function ownValue(value: unknown, step: PropertyKey): unknown {
     : undefined;
 }
 
-function valueAt(root: unknown, path: FieldPath): unknown {
+export function valueAt(root: unknown, path: FieldPath): unknown {
   return path.reduce<unknown>(ownValue, root);
 }

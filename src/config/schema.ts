@@ -205,7 +205,20 @@ const extraContext = z.custom<{ readonly [key: string]: Json }>().superRefine((v
   if (problem !== undefined) context.addIssue(problem);
 });
 
+/** The value of `spec.extends` that names the configuration in the package. */
+export const SHIPPED = 'shipped';
+
+/** Sections of `spec` whose entries an extending document adds, changes or removes by name. */
+export const NAMED_SECTIONS: readonly string[] = [
+  'watchedResources',
+  'controllerResources',
+  'snippets',
+  'components',
+  'outputs',
+];
+
 const spec = z.strictObject({
+  extends: z.literal(SHIPPED).optional().describe('Inherit the shipped configuration. The other fields override it.'),
   watchedResources: z.record(alias, watchedResource),
   controllerResources: orEmpty(z.record(alias, controllerResource).default({})),
   snippets: orEmpty(z.record(word(NAME, NAME_HINT), snippet).default({})),
@@ -235,7 +248,7 @@ export function shown(value: unknown): string {
   return json.length > 60 ? `${json.slice(0, 57)}...` : json;
 }
 
-function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
+export function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 

@@ -18,6 +18,11 @@ export type YamlText =
   | { readonly kind: 'document'; readonly document: Document; readonly lines: LineCounter }
   | { readonly kind: 'broken'; readonly mistakes: readonly SyntaxMistake[]; readonly lines: LineCounter };
 
+/** YAML 1.2 allows a lone CR as a line break, but the parser does not. Offsets stay the same. */
+export function normalizeLineEnds(text: string): string {
+  return text.replace(/\r(?!\n)/g, '\n');
+}
+
 /** Parses the one document of a text; empty ones beside it are passed over. Keys that stand twice are left to the reader. */
 export function parseYamlText(text: string): YamlText {
   const lines = linesOf(text);

@@ -1,30 +1,24 @@
-import { readFileSync } from 'node:fs';
 import { basename, posix } from 'node:path';
 import { CONFIG_FILE, configFileOf } from '../config/load-config.js';
-import type { RenderConfig, TemplateSource } from '../config/render-config.js';
+import { readOrThrow } from '../config/read-files.js';
+import { type RenderConfig, templatesOf } from '../config/render-config.js';
 import type { ConfigFile } from './manifest.js';
 
 /**
  * The files that a loaded configuration came from: `path` is what it was loaded from. The document is called
- * `rendergate.yaml`, whatever its name was; templates keep their paths, sorted. Throws the file system's error.
+ * `rendergate.yaml`, whatever its name was; templates keep their paths, sorted. Throws ConfigError.
  */
 export function configFiles(path: string, config: RenderConfig): ConfigFile[] {
   const file = configFileOf(path);
-  return [{ path: CONFIG_FILE, text: readFileSync(file, 'utf8') }, ...templateFiles(file, config)];
+  return [{ path: CONFIG_FILE, text: readOrThrow(file) }, ...templateFiles(file, config)];
 }
 
 /** The template files that a document names, sorted by their paths from its folder. */
 export function templateFiles(document: string, config: RenderConfig): ConfigFile[] {
   // A projection has no template, and so no file.
-  const named = templatesOf(config).filter(({ file }) => file !== '' && file !== basename(document));
+  const named = templatesOf(config).filter(
+    ({ file, inherited }) => !inherited && file !== '' && file !== basename(document),
+  );
   const texts = new Map(named.map(({ file, text }) => [posix.normalize(file), text]));
   return [...texts].map(([path, text]) => ({ path, text })).sort((a, b) => (a.path < b.path ? -1 : 1));
-}
-
-function templatesOf({ snippets, components, outputs }: RenderConfig): TemplateSource[] {
-  return [
-    ...snippets.map(({ template }) => template),
-    ...components.flatMap(({ template, bindings = template }) => [template, bindings]),
-    ...outputs.flatMap(({ content }) => (content.from === 'template' ? [content.template] : [])),
-  ];
 }

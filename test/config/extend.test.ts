@@ -1,0 +1,139 @@
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, describe, expect, it } from '@jest/globals';
+import { parse } from 'yaml';
+import { inlineDocument } from '../../src/config/inline-config.js';
+import { loadConfig } from '../../src/config/load-config.js';
+import { parseConfigObject } from '../../src/config/parse-config.js';
+import type { RenderConfig } from '../../src/config/render-config.js';
+import { configFiles } from '../../src/install/config-files.js';
+import { SHIPPED_CONFIG } from '../support/project.js';
+import { makeScratch } from '../support/scratch.js';
+
+const HEAD = 'apiVersion: rendergate.dev/v1alpha1\nkind: RenderConfig\nspec:\n  extends: shipped\n';
+const shipped = loadConfig(SHIPPED_CONFIG);
+const scratch = makeScratch();
+const file = join(scratch.path, 'rendergate.yaml');
+mkdirSync(join(scratch.path, 'templates'));
+writeFileSync(join(scratch.path, 'templates/hosts.eta'), '# mine\n');
+afterAll(() => scratch.remove());
+
+function load(content: string | Buffer): RenderConfig {
+  writeFileSync(file, content);
+  return loadConfig(file);
+}
+
+const document = (...lines: string[]): string => HEAD + lines.map((line) => `  ${line}\n`).join('');
+const extend = (...lines: string[]): RenderConfig => load(document(...lines));
+const hostsOf = ({ components }: RenderConfig) => components.find(({ name }) => name === 'hosts');
+
+function withoutPlaces(config: RenderConfig): unknown {
+  const places = ['file', 'firstLine', 'inherited'];
+  return JSON.parse(JSON.stringify(config, (key, value: unknown) => (places.includes(key) ? undefined : value)));
+}
+
+describe('spec.extends', () => {
+  it('inherits everything, also through empty sections and beside a file of the same name', () => {
+    const config = extend('extraContext:', 'components:');
+    expect(withoutPlaces(config)).toEqual(withoutPlaces(shipped));
+    expect(hostsOf(config)?.template.file).toBe('deploy/haproxy/templates/hosts.eta');
+  });
+
+  it('merges mappings, replaces lists and removes by null', () => {
+    const config = extend(
+      'extraContext: { bind: { http: [":80"] }, defaults: { timeout client: null } }',
+      'check: { timeout: 3s }',
+    );
+    expect(config.extraContext).toEqual({
+      ...shipped.extraContext,
+      bind: { http: [':80'], https: ['*:8443'], options: [] },
+      defaults: { 'timeout server': '60s' },
+    });
+    expect(config.check).toEqual({ ...shipped.check, timeoutMs: 3000 });
+  });
+
+  it('adds, changes and removes entries by name', () => {
+    const config = extend(
+      'components: { hosts: { source: services, template: x }, certificates: null }',
+      'outputs: { certs/: null, a.txt: { kind: text, template: a } }',
+    );
+    expect(hostsOf(config)).toEqual({
+      ...hostsOf(shipped),
+      sources: ['services'],
+      template: { name: 'hosts', text: 'x', file: 'rendergate.yaml', firstLine: 5 },
+    });
+    expect(config.outputs.map(({ name }) => name).join(' ')).toBe('haproxy.cfg hosts.map paths.map crt-list.txt a.txt');
+  });
+
+  it('keeps an HTTP origin without settings', () => {
+    const { http } = extend('http: { origins: { "https://lists.example.org": null } }');
+    expect(http?.origins).toEqual({ 'https://lists.example.org': { intervalMs: 60_000 } });
+  });
+
+  it('installs and inlines only its own templates', () => {
+    const config = extend('components: { hosts: { templateFile: templates/hosts.eta } }');
+    expect(configFiles(file, config).slice(1)).toEqual([{ path: 'templates/hosts.eta', text: '# mine\n' }]);
+    const object = parse(inlineDocument(file, config));
+    expect(object.metadata).toEqual({ name: 'haproxy' });
+    expect(object.spec).toEqual({ extends: 'shipped', components: { hosts: { template: '# mine\n' } } });
+    expect(withoutPlaces(parseConfigObject(object))).toEqual(withoutPlaces(config));
+  });
+
+  it.each([
+    ['components: { host: null }', /:5:17: spec.components.host: null removes .* did you mean "hosts"\?$/],
+    ['components: { hosts: { grup: a } }', /:5:26: spec.components.hosts.grup: .* did you mean "group"\?$/],
+    ['components: { paths: { templateFile: templates/paths.eta } }', /:5:40: .* is not there/],
+    ['components: { __proto__: {} }', /:5:17: .* can be no name/],
+    ['extraContext: { trustedProxy: [] }', /:5:19: .* did you mean "trustedProxies"\?$/],
+    ['extraContext: []', /:5:17: spec.extraContext: \[\] is no mapping/],
+  ])('places the mistake in %s', (line, message) => {
+    expect(() => extend(line)).toThrow(message);
+  });
+
+  it('accepts a similar setting that an own template reads', () => {
+    const config = extend(
+      'extraContext: { kind: a }',
+      'outputs: { a: { kind: text, template: "<%= extraContext.kind %>" } }',
+    );
+    expect(config.extraContext['kind']).toBe('a');
+  });
+
+  it('places a broken inherited field in the shipped file', () => {
+    const base = join(SHIPPED_CONFIG, 'rendergate.yaml');
+    const line = readFileSync(base, 'utf8').split('\n').indexOf('      sources: [secrets]') + 1;
+    expect(() => extend('watchedResources: { secrets: null }')).toThrow(
+      `${base}:${line}:17: spec.components.certificates.sources[0]`,
+    );
+  });
+
+  it('reports an unknown base, and nothing that follows from it', () => {
+    expect(() => load(HEAD.replace('shipped', '../base'))).toThrow(/^.*:4:12: spec.extends: .* is "shipped"$/);
+  });
+
+  it('reads no template file that an object names', () => {
+    const object = parse(document('components: { hosts: { templateFile: templates/hosts.eta } }'));
+    expect(() => parseConfigObject(object)).toThrow('in the cluster there is none');
+  });
+
+  it('takes null as absent in an object that extends nothing', () => {
+    const object = parse(inlineDocument(SHIPPED_CONFIG, shipped));
+    object.spec.components.unused = null;
+    object.spec.outputs['hosts.map'].sensitive = null;
+    expect(withoutPlaces(parseConfigObject(object))).toEqual(withoutPlaces(shipped));
+  });
+});
+
+describe('the encoding of a document', () => {
+  const text = `# Comment\n${document('snippets:', '  a:', '    template: |', '      é', '      b')}`;
+
+  it.each([
+    ['CR', text.replaceAll('\n', '\r')],
+    ['UTF-16LE', Buffer.from(`\ufeff${text}`, 'utf16le')],
+    ['UTF-16BE', Buffer.from(`\ufeff${text}`, 'utf16le').swap16()],
+  ])('may be %s', (_name, content) => {
+    const config = load(content);
+    expect(config.snippets[0]?.template).toMatchObject({ text: 'é\nb\n', firstLine: 9 });
+    expect(configFiles(file, config)).toEqual([{ path: 'rendergate.yaml', text }]);
+    expect(parse(inlineDocument(file, config)).spec).toEqual(parse(text).spec);
+  });
+});
