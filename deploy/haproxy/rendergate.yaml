@@ -1,4 +1,4 @@
-# The shipped configuration: Ingress v1 for HAProxy 2.6 and newer. README: what an operator sets is all in extraContext.
+# The shipped configuration: Ingress v1 for HAProxy 2.6 and newer. To change it, extend it: see docs/configuration.md.
 #
 #   ingress       reads one Ingress, decides whether it is ours, publishes its plan and its claims (group routing)
 #   hosts         hosts.map: host -> site                     paths         paths.map: site + path -> backend
@@ -53,6 +53,25 @@ spec:
       indexBy: ["$.metadata.namespace"]
       review: true
 
+  controllerResources:
+    # For publishService. Every served Ingress reads that Service, so fields that hold no address are ignored.
+    services:
+      apiVersion: v1
+      kind: Service
+      resource: services
+      indexBy: ["$.metadata.name"]
+      ignoreFields:
+        - $.metadata.annotations
+        - $.metadata.finalizers
+        - $.metadata.generation
+        - $.metadata.labels
+        - $.spec.externalTrafficPolicy
+        - $.spec.healthCheckNodePort
+        - $.spec.loadBalancerSourceRanges
+        - $.spec.ports
+        - $.spec.selector
+        - $.status.conditions
+
   components:
     ingress:
       sources: [ingresses]
@@ -106,8 +125,9 @@ spec:
   check: { timeout: 10s, memory: 1024, concurrency: 2 }
 
   extraContext:
-    # What stands in the status of our Ingresses as their address, once they are served: where the world reaches HAProxy.
-    # Empty: no status is written.
+    # The Service in rendergate's namespace whose address is written to the status of served Ingresses.
+    publishService: ""
+    # Fixed addresses, which take precedence over publishService. With neither, no status is written.
     publishedAddresses: [] # [{ ip: 203.0.113.7 }] or [{ hostname: lb.example.com }]
     # IngressClasses with this spec.controller are ours.
     controller: rendergate.dev/haproxy
@@ -119,8 +139,10 @@ spec:
     # Networks of HTTP proxies before HAProxy, such as a CDN or an ALB: their X-Forwarded-* headers count, nobody else's do.
     # Whoever else is in these networks can name any address.
     trustedProxies: [] # [10.0.7.0/28, 2001:db8:7::/64]
-    # GET /healthz for probes; `page: true` adds the status page under /status, which names every backend.
-    status: { bind: "*:8404", page: false }
+    # /healthz for probes, /metrics for Prometheus, and with `page: true` /status. The last two name every backend.
+    status: { bind: "*:8404", page: false, metrics: true }
+    # HAProxy's threads; each takes memory for every server. Unset: one per CPU, at most 4 (always 4 before HAProxy 3.0).
+    nbthread: null
     # Name servers (address:port) for ExternalName Services; empty: those of /etc/resolv.conf.
     nameservers: []
     # Directives of these two sections beside the ones of templates/haproxy.cfg.eta, or in place of them: the name is the
