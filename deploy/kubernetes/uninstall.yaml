@@ -1,15 +1,23 @@
-# Printed by "rendergate manifests --uninstall". The registration goes first, so that nothing is refused meanwhile; the
-# Namespaces go last, and with them what the server wrote there (its Lease, its certificate, what it published) and what
-# older versions left:
+# Printed by "rendergate manifests --uninstall". To uninstall:
 #
 #     kubectl delete --ignore-not-found -f uninstall.yaml
 #
-# Everything in the namespaces rendergate and rendergate-published is deleted. If only the registration is to go:
+# This deletes everything in the namespaces rendergate and rendergate-published.
+# The CRD stays, because installs share it. After removing the last install:
+#
+#     kubectl delete crd renderconfigs.rendergate.dev
+#
+# To stop admission reviews and keep serving traffic, delete only the webhook:
 #
 #     kubectl delete validatingwebhookconfiguration rendergate
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingWebhookConfiguration
+metadata:
+  name: rendergate
+---
+apiVersion: networking.k8s.io/v1
+kind: IngressClass
 metadata:
   name: rendergate
 ---
@@ -124,11 +132,6 @@ kind: ServiceAccount
 metadata:
   name: rendergate
   namespace: rendergate
----
-apiVersion: apiextensions.k8s.io/v1
-kind: CustomResourceDefinition
-metadata:
-  name: renderconfigs.rendergate.dev
 ---
 apiVersion: v1
 kind: Namespace

@@ -1,37 +1,118 @@
-import { configFiles } from '../install/config-files.js';
+import { readFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { messageOf } from '../cluster/system-error.js';
+import { CONFIG_FILE, configFileOf } from '../config/load-config.js';
+import { parseConfig } from '../config/parse-config.js';
+import { readOrThrow, templateReader } from '../config/read-files.js';
+import type { RenderConfig } from '../config/render-config.js';
+import { templateFiles } from '../install/config-files.js';
+import { applyValues, documentOfValues, documentText } from '../install/installed-config.js';
+import { type ConfigFile, type InstallOptions, NAME } from '../install/manifest.js';
 import { printInstallation, printRemoval } from '../install/print.js';
+import type { Values } from '../install/values-schema.js';
+import { type ParsedValues, parseValues, type ValuesFile } from '../install/values.js';
 import { UsageError } from './failure.js';
-import { loadCheckedConfig } from './load.js';
+import { loadCheckedConfig, parseCheckedObject } from './load.js';
+import { packageVersion, SHIPPED_CONFIG } from './package-root.js';
 
+/** Flags take precedence over values. */
 export interface ManifestsOptions {
-  readonly config: string;
   readonly namespace: string;
-  readonly image: string;
-  readonly replicas: number;
-  readonly haproxyImage: string;
+  readonly config?: string;
+  readonly values?: readonly string[];
+  readonly image?: string;
+  readonly replicas?: number;
+  readonly haproxyImage?: string;
   readonly renderConfig?: string;
-  readonly uninstall: boolean;
+  readonly fullname?: string;
+  readonly existingNamespace?: boolean;
+  readonly uninstall?: boolean;
 }
 
-/** Uninstalling deletes the namespace, so it may not be one that others live in. */
+/** Namespaces that uninstalling must never delete. */
 const SHARED: ReadonlySet<string> = new Set(['default', 'kube-node-lease', 'kube-public', 'kube-system']);
 
 /** Prints what `kubectl apply` installs, or with `uninstall` what `kubectl delete` removes. */
-export function printManifests(options: ManifestsOptions): void {
-  requireOwnNamespace(options.namespace);
-  const config = loadCheckedConfig(options.config);
-  const install = { ...options, files: configFiles(options.config, config) };
-  process.stdout.write(options.uninstall ? printRemoval(config, install) : printInstallation(config, install));
+export function printManifests(flags: ManifestsOptions): void {
+  const { config, options } = resolveInstall(flags);
+  process.stdout.write(flags.uninstall ? printRemoval(config, options) : printInstallation(config, options));
+  for (const warning of warnings(flags, options)) process.stderr.write(`warning: ${warning}\n`);
 }
 
-function requireOwnNamespace(name: string): void {
+/** Combines flags, values files and defaults. Throws UsageError and ConfigError. */
+export function resolveInstall(flags: ManifestsOptions): { config: RenderConfig; options: InstallOptions } {
+  const { namespace } = flags;
+  const parsed = parseValues((flags.values ?? []).map(readValuesFile));
+  const values = { ...parsed.values, existingNamespace: flags.existingNamespace ?? parsed.values.existingNamespace };
+  checkNamespace(namespace, values);
+  const fullname = flags.fullname ?? (values.fullnameOverride || (namespace === NAME ? NAME : `${NAME}-${namespace}`));
+  const { config, files } = installedConfig(flags.config ?? SHIPPED_CONFIG, parsed, fullname);
+  const image = flags.image ?? imageOf(values);
+  const replicas = flags.replicas ?? values.server.replicas;
+  const haproxyImage = flags.haproxyImage ?? (values.haproxy.image || image);
+  const renderConfig = flags.renderConfig ?? (values.renderConfig || undefined);
+  return { config, options: { namespace, fullname, values, files, image, replicas, haproxyImage, renderConfig } };
+}
+
+function imageOf({ image: { repository, tag, digest } }: Values): string {
+  return digest === '' ? `${repository}:${tag || packageVersion()}` : `${repository}@${digest}`;
+}
+
+function installedConfig(
+  path: string,
+  parsed: ParsedValues,
+  fullname: string,
+): { config: RenderConfig; files: ConfigFile[] } {
+  if (path === SHIPPED_CONFIG) {
+    const document = documentOfValues(parsed, fullname);
+    return { config: parseCheckedObject(document), files: [{ path: CONFIG_FILE, text: documentText(document) }] };
+  }
+  // Checked alone first, so that its mistakes are reported with their own line numbers.
+  loadCheckedConfig(path);
+  const file = configFileOf(path);
+  const text = applyValues(readOrThrow(file), parsed, fullname);
+  const config = parseConfig(text, file, templateReader(dirname(file)));
+  return { config, files: [{ path: CONFIG_FILE, text }, ...templateFiles(file, config)] };
+}
+
+function readValuesFile(name: string): ValuesFile {
+  try {
+    const bytes = readFileSync(name === '-' ? 0 : name);
+    const encoding = { fffe: 'utf-16le', feff: 'utf-16be' }[bytes.toString('hex', 0, 2)] ?? 'utf-8';
+    return { name, text: new TextDecoder(encoding, { fatal: true }).decode(bytes) };
+  } catch (error) {
+    throw new UsageError(`cannot read --values ${name}: ${messageOf(error)}`);
+  }
+}
+
+function warnings(flags: ManifestsOptions, { image, namespace, fullname, values }: InstallOptions): string[] {
+  const found: string[] = [];
+  if (
+    !flags.uninstall &&
+    flags.image === undefined &&
+    values.image.tag === '' &&
+    image === `${NAME}:${packageVersion()}`
+  )
+    found.push(
+      `no image is set, and no public registry has ${image}. Build and push deploy/Dockerfile, ` +
+        'then pass --image or set image.repository (see docs/install.md).',
+    );
+  if (fullname !== NAME && flags.fullname === undefined && values.fullnameOverride === '')
+    found.push(
+      `cluster-scoped objects are named ${fullname}. If the namespace ${namespace} already has an install ` +
+        `whose webhook is named ${NAME}, pass --fullname ${NAME} to keep its webhook and its Ingresses.`,
+    );
+  return found;
+}
+
+function checkNamespace(name: string, { existingNamespace }: Values): void {
   // The second namespace has a longer name, which may take 63.
   if (!/^[a-z0-9]([a-z0-9-]{0,51}[a-z0-9])?$/.test(name))
     throw new UsageError(
       `--namespace ${JSON.stringify(name)} is no name of small letters, digits and "-" (at most 53)`,
     );
-  if (SHARED.has(name))
+  if (SHARED.has(name) && !existingNamespace)
     throw new UsageError(
-      `--namespace ${name} is the cluster's own: rendergate needs a namespace to itself, because uninstalling deletes it`,
+      `--namespace ${name} is the cluster's own: pass --existing-namespace, or else uninstalling deletes it`,
     );
 }

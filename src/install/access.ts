@@ -7,16 +7,21 @@ import {
   type Manifest,
   metadata,
   NAME,
+  OWNED_SET,
   publishedNamespace,
   QUARANTINE_SECRET,
   TLS_SECRET,
 } from './manifest.js';
 
 const RBAC = 'rbac.authorization.k8s.io';
-const OWNED_SET = 'rendergate-applied';
 /** A server-side apply asks for patch, and for create where the object is not there yet. */
 const APPLY = ['get', 'create', 'patch', 'delete'];
 const READ = ['get', 'list', 'watch'];
+
+interface Account {
+  readonly name: string;
+  readonly namespace: string;
+}
 
 interface Rule {
   readonly apiGroups: readonly string[];
@@ -29,19 +34,22 @@ interface Rule {
  * The server's account and what it may do: read what the configuration watches, write only what is its own, Events, and
  * the statuses that components patch.
  */
-export function serverAccess(loaded: RenderConfig, { namespace }: InstallOptions): Manifest[] {
+export function serverAccess(
+  loaded: RenderConfig,
+  { namespace, fullname = NAME }: Pick<InstallOptions, 'namespace'> & Partial<InstallOptions>,
+): Manifest[] {
   const config = { ...loaded, watchedResources: inNamespace(namespace, loaded.watchedResources) };
-  const cluster = [...watchedRules(config, undefined), ...CLUSTER_RULES];
+  const cluster = [...watchedRules(config, undefined), ...clusterRules(fullname)];
   return [
     serviceAccount(NAME, namespace),
-    { apiVersion: `${RBAC}/v1`, kind: 'ClusterRole', metadata: metadata(NAME), rules: cluster },
-    binding('ClusterRoleBinding', NAME, namespace),
+    { apiVersion: `${RBAC}/v1`, kind: 'ClusterRole', metadata: metadata(fullname), rules: cluster },
+    binding('ClusterRoleBinding', fullname, { name: NAME, namespace }),
     ...namespacedAccess(NAME, namespace, [
       ...NAMESPACE_RULES,
       ...ownApplyRules(config),
       ...watchedRules(config, namespace),
     ]),
-    ...accessElsewhere(config, namespace),
+    ...accessElsewhere(config, namespace, fullname),
   ];
 }
 
@@ -56,15 +64,15 @@ export function serviceAccount(name: string, namespace: string): Manifest {
   };
 }
 
-/** A Role and its binding to the account of the same name. */
+/** A Role and its binding, by default to the account of the same name. */
 export function namespacedAccess(
   name: string,
   namespace: string,
   rules: readonly Rule[],
-  accountNamespace = namespace,
+  account: Account = { name, namespace },
 ): Manifest[] {
   const role = { apiVersion: `${RBAC}/v1`, kind: 'Role', metadata: metadata(name, namespace), rules };
-  return [role, binding('RoleBinding', name, accountNamespace, namespace)];
+  return [role, binding('RoleBinding', name, account, namespace)];
 }
 
 /** Whoever reads publications: the parts are named by their digest, so only their namespace can narrow this. */
@@ -78,13 +86,13 @@ const PUBLISH_SECRETS: Rule = {
 };
 
 /** Events about objects of any namespace are made there. */
-const CLUSTER_RULES: readonly Rule[] = [
+const clusterRules = (fullname: string): Rule[] => [
   { apiGroups: ['events.k8s.io'], resources: ['events'], verbs: ['create', 'patch'] },
   // No create: a registration that was deleted to get out of trouble does not come back by itself.
   {
     apiGroups: ['admissionregistration.k8s.io'],
     resources: ['validatingwebhookconfigurations'],
-    resourceNames: [NAME],
+    resourceNames: [fullname],
     verbs: [...READ, 'patch'],
   },
 ];
@@ -130,7 +138,7 @@ function appliedRules({ apply }: RenderConfig): Rule[] {
 }
 
 /** A Role in each further namespace, which has to be there before; that of the published Secrets is installed with it. */
-function accessElsewhere(config: RenderConfig, own: string): Manifest[] {
+function accessElsewhere(config: RenderConfig, own: string, fullname: string): Manifest[] {
   const { apply, watchedResources } = config;
   const applied = apply.kinds.length === 0 ? [] : apply.namespaces;
   const published = publishedNamespace(own);
@@ -142,7 +150,11 @@ function accessElsewhere(config: RenderConfig, own: string): Manifest[] {
       ...(applied.includes(namespace) ? appliedRules(config) : []),
       ...watchedRules(config, namespace),
     ];
-    return namespacedAccess(NAME, namespace, rules, own);
+    // Another install may need a Role in the same namespace.
+    return namespacedAccess(namespace === published ? NAME : fullname, namespace, rules, {
+      name: NAME,
+      namespace: own,
+    });
   });
 }
 
@@ -181,18 +193,17 @@ function rulesOf(watched: readonly WatchedResource[], part: string, verbs: reado
   return [...rules, ...single];
 }
 
-/** `namespace`: of the account; the binding stands in it too, unless it is told another. */
 function binding(
   kind: 'ClusterRoleBinding' | 'RoleBinding',
   name: string,
-  namespace: string,
-  within = namespace,
+  account: Account,
+  namespace?: string,
 ): Manifest {
   return {
     apiVersion: `${RBAC}/v1`,
     kind,
-    metadata: kind === 'RoleBinding' ? metadata(name, within) : metadata(name),
+    metadata: metadata(name, namespace),
     roleRef: { apiGroup: RBAC, kind: kind === 'RoleBinding' ? 'Role' : 'ClusterRole', name },
-    subjects: [{ kind: 'ServiceAccount', name, namespace }],
+    subjects: [{ kind: 'ServiceAccount', ...account }],
   };
 }

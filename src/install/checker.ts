@@ -1,7 +1,7 @@
 import type { RenderConfig } from '../config/render-config.js';
 import { CONFIG_FOLDER } from './config-map.js';
 import type { InstallOptions } from './manifest.js';
-import { CONTAINER_SECURITY, memoryVolume } from './pod.js';
+import { CONTAINER_SECURITY, imageFields, memoryVolume } from './pod.js';
 
 /** Another one than the server's: what is only its own, and its process, are closed to the checker. */
 const CHECKER_USER = 65_533;
@@ -26,11 +26,12 @@ export const CHECKER_SOCKET_MOUNT = { name: 'checker-socket', mountPath: SOCKET_
  * container that starts before the server and ends after it, so that there are verdicts as long as reviews are answered.
  * It shares the Pod's network, as all of its containers do, so it gives up the use of any by itself.
  */
-export function checkerContainer({ check }: RenderConfig, { image }: InstallOptions): object {
+export function checkerContainer({ check }: RenderConfig, { image, values }: InstallOptions): object {
   const checker = ['checker', '--socket', CHECKER_SOCKET];
+  const resources = values.server.checkerResources;
   return {
     name: 'checker',
-    image,
+    ...imageFields(image, values),
     restartPolicy: 'Always',
     command: ['perl', '/app/deploy/no-network.pl', ...PROGRAM],
     args: [...checker, '--config', CONFIG_FOLDER],
@@ -40,8 +41,8 @@ export function checkerContainer({ check }: RenderConfig, { image }: InstallOpti
       ...{ initialDelaySeconds: 10, periodSeconds: 30, timeoutSeconds: 10, failureThreshold: 3 },
     },
     resources: {
-      requests: { cpu: '100m', memory: '128Mi' },
-      limits: { memory: `${check.concurrency * (check.memoryMiB + FILES_MIB) + NODE_MIB}Mi` },
+      ...resources,
+      limits: { memory: `${check.concurrency * (check.memoryMiB + FILES_MIB) + NODE_MIB}Mi`, ...resources.limits },
     },
     securityContext: { ...CONTAINER_SECURITY, runAsUser: CHECKER_USER, runAsGroup: CHECKER_USER },
     volumeMounts: [

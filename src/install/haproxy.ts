@@ -9,15 +9,18 @@ import {
   PUBLISHED_NAME,
   publishedNamespace,
   selectorOf,
+  withoutEmpty,
 } from './manifest.js';
 import {
   CONTAINER_SECURITY,
   disruptionBudget,
+  imageFields,
   memoryVolume,
   POD_SECURITY,
+  podMetadata,
+  podSettings,
   probe,
   ROLLING,
-  spreading,
   TOKEN_MOUNT,
   tokenVolume,
 } from './pod.js';
@@ -26,6 +29,7 @@ import { HEALTH_PORT } from './server.js';
 const CONFIG = '/var/run/haproxy-config';
 const MASTER = '/var/run/haproxy-master';
 const SOCKET = `${MASTER}/master.sock`;
+const PID_FILE = `${MASTER}/haproxy.pid`;
 
 /**
  * HAProxy takes connections for so long after its end is ordered, seconds; then those that are open may end. A balancer
@@ -35,19 +39,21 @@ const PROPAGATION = 40;
 const GRACE = PROPAGATION + 50;
 /** What follows beside it goes on as long, so that connections are led to Pods that are there. */
 const LIFECYCLE = { preStop: { sleep: { seconds: PROPAGATION } } };
+/** SIGUSR1 lets open requests finish. The SIGTERM that follows the hook would cut them. */
+const SOFT_STOP = `sleep ${PROPAGATION}; read pid < ${PID_FILE}; kill -USR1 "$pid"; while kill -0 "$pid"; do sleep 1; done`;
 
 /** In bytes: as many workers of earlier reloads may stay as fit in. Without a divisor two ways to apply it would conflict. */
 const HAPROXY_MEMORY = { containerName: 'haproxy', resource: 'limits.memory', divisor: '1' };
 
 /** HAProxy, and beside it `rendergate follow`, which brings what the server publishes and reloads. */
 export function haproxy(config: RenderConfig, options: InstallOptions): Manifest[] {
-  const { namespace } = options;
+  const { namespace, values } = options;
   const own = metadata(HAPROXY_NAME, namespace, 'haproxy');
   const labels = selectorOf('haproxy');
   return [
     serviceAccount(HAPROXY_NAME, namespace),
-    ...namespacedAccess(HAPROXY_NAME, publishedNamespace(namespace), [READ_SECRETS], namespace),
-    service(own),
+    ...namespacedAccess(HAPROXY_NAME, publishedNamespace(namespace), [READ_SECRETS], { name: HAPROXY_NAME, namespace }),
+    service(own, options),
     followers(metadata(FOLLOWERS_NAME, namespace, 'haproxy')),
     disruptionBudget(own, 'haproxy'),
     {
@@ -55,29 +61,32 @@ export function haproxy(config: RenderConfig, options: InstallOptions): Manifest
       kind: 'Deployment',
       metadata: own,
       spec: {
-        replicas: 2,
+        replicas: values.haproxy.replicas,
         strategy: ROLLING,
         selector: { matchLabels: labels },
-        template: { metadata: { labels }, spec: podSpec(config, options) },
+        template: { metadata: podMetadata('haproxy', values), spec: podSpec(config, options) },
       },
     },
   ];
 }
 
-function service(own: Manifest['metadata']): Manifest {
+/** Leaves out the fields that the API server rejects for the Service's type. */
+function service(own: Manifest['metadata'], { values }: InstallOptions): Manifest {
+  const { type, annotations, externalTrafficPolicy, loadBalancerClass, loadBalancerSourceRanges, nodePorts } =
+    values.service;
+  const isExternal = type !== 'ClusterIP';
+  const portNamed = (name: 'http' | 'https', port: number): object =>
+    withoutEmpty({ name, port, targetPort: name, protocol: 'TCP', nodePort: isExternal ? nodePorts[name] : undefined });
   return {
     apiVersion: 'v1',
     kind: 'Service',
-    metadata: own,
+    metadata: { ...own, ...withoutEmpty({ annotations }) },
     spec: {
-      type: 'LoadBalancer',
-      // By way of another node a connection would come from that node's address, to which no limit of a tenant applies.
-      externalTrafficPolicy: 'Local',
+      type,
+      ...(isExternal ? { externalTrafficPolicy } : {}),
+      ...(type === 'LoadBalancer' ? withoutEmpty({ loadBalancerClass, loadBalancerSourceRanges }) : {}),
       selector: selectorOf('haproxy'),
-      ports: [
-        { name: 'http', port: 80, targetPort: 'http', protocol: 'TCP' },
-        { name: 'https', port: 443, targetPort: 'https', protocol: 'TCP' },
-      ],
+      ports: [portNamed('http', 80), portNamed('https', 443)],
     },
   };
 }
@@ -105,7 +114,7 @@ function podSpec(config: RenderConfig, options: InstallOptions): object {
     enableServiceLinks: false,
     terminationGracePeriodSeconds: GRACE,
     securityContext: POD_SECURITY,
-    ...spreading('haproxy'),
+    ...podSettings('haproxy', options.values),
     // HAProxy does not start without a configuration: this ends when the first one has come.
     initContainers: [follower('first-configuration', options, ['--once'])],
     containers: [
@@ -121,20 +130,31 @@ function podSpec(config: RenderConfig, options: InstallOptions): object {
   };
 }
 
-function haproxyContainer(config: RenderConfig, { haproxyImage }: InstallOptions): object {
+function haproxyContainer(config: RenderConfig, { haproxyImage, values }: InstallOptions): object {
   const ports = listening(config);
   return {
     name: 'haproxy',
-    image: haproxyImage,
+    ...imageFields(haproxyImage, values),
     // Master and workers, in the foreground. `current` is looked up again at each reload.
-    command: ['haproxy', '-W', '-db', '-S', `${SOCKET},mode,600`, '-C', `${CONFIG}/current`, '-f', 'haproxy.cfg'],
+    command: [
+      'haproxy',
+      '-W',
+      '-db',
+      '-S',
+      `${SOCKET},mode,600`,
+      '-p',
+      PID_FILE,
+      '-C',
+      `${CONFIG}/current`,
+      '-f',
+      'haproxy.cfg',
+    ],
     ports: Object.entries(ports).map(([name, containerPort]) => ({ name, containerPort, protocol: 'TCP' })),
     startupProbe: probe('/healthz', 'status', 2, 60),
     readinessProbe: probe('/healthz', 'status', 5, 2),
     livenessProbe: probe('/healthz', 'status', 10, 6),
-    // The image's stop signal then lets open connections end.
-    lifecycle: LIFECYCLE,
-    resources: { requests: { cpu: '250m', memory: '256Mi' }, limits: { memory: '1Gi' } },
+    lifecycle: { preStop: { exec: { command: ['sh', '-c', SOFT_STOP] } } },
+    resources: values.haproxy.resources,
     securityContext: CONTAINER_SECURITY,
     volumeMounts: [
       { name: 'config', mountPath: CONFIG, readOnly: true },
@@ -143,13 +163,13 @@ function haproxyContainer(config: RenderConfig, { haproxyImage }: InstallOptions
   };
 }
 
-function follower(name: string, { namespace, image }: InstallOptions, more: readonly string[]): object {
+function follower(name: string, { namespace, image, values }: InstallOptions, more: readonly string[]): object {
   const published = ['--namespace', publishedNamespace(namespace), '--secret', PUBLISHED_NAME];
   return {
     name,
-    image,
+    ...imageFields(image, values),
     args: ['follow', '--kube', ...published, '--output', CONFIG, ...more],
-    resources: { requests: { cpu: '20m', memory: '128Mi' }, limits: { memory: '512Mi' } },
+    resources: values.haproxy.followerResources,
     securityContext: CONTAINER_SECURITY,
     volumeMounts: [
       { name: 'config', mountPath: CONFIG },

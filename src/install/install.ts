@@ -1,9 +1,20 @@
 import type { RenderConfig } from '../config/render-config.js';
 import { serverAccess } from './access.js';
+import { certificates, issuedSecrets } from './cert-manager.js';
 import { configMap } from './config-map.js';
 import { renderConfigDefinition } from './crd.js';
 import { haproxy } from './haproxy.js';
-import { type InstallOptions, type Manifest, publishedNamespace } from './manifest.js';
+import { ingressClass } from './ingress-class.js';
+import {
+  type InstallOptions,
+  type Manifest,
+  NAME,
+  OWNED_SET,
+  publishedNamespace,
+  QUARANTINE_SECRET,
+  TLS_SECRET,
+} from './manifest.js';
+import { monitoring } from './monitoring.js';
 import { namespaces } from './namespace.js';
 import { networkPolicy } from './network.js';
 import { server } from './server.js';
@@ -16,62 +27,55 @@ export interface Section {
   readonly objects: readonly Manifest[];
 }
 
-/** Lifts the registration: every write goes through again, without review. */
-export const RECOVERY = 'kubectl delete validatingwebhookconfiguration rendergate';
+type Printer = (config: RenderConfig, options: InstallOptions) => Manifest[];
 
 /** Everything to install, in the order in which it is to be applied. Throws ConfigTooLargeError. */
 export function installation(config: RenderConfig, options: InstallOptions): Section[] {
+  const published = publishedNamespace(options.namespace);
   const sections: readonly [string, Printer][] = [
-    [
-      'Namespaces of its own: deleting them deletes everything in them. The second is for what is published to HAProxy, whose\n' +
-        'account reads the Secrets there and no others.',
-      namespaces,
-    ],
-    [
-      'The form of a RenderConfig in the cluster, for `serve --render-config NAME`.',
-      (): Manifest[] => [renderConfigDefinition()],
-    ],
-    [
-      'What the server may do: read what the configuration watches, write Events and statuses, its own registration, and in its namespace.',
-      serverAccess,
-    ],
-    ['The RenderConfig and its template files ("/" in a path is "__" in a key).', configMap],
-    ['The webhook server.', server],
-    ['Who may talk to it, and to whom it talks.', networkPolicy],
-    ['HAProxy, with the published configuration beside it.', haproxy],
-    // Last, so that a file that could not be applied to its end has blocked nobody.
-    [registrationNote(options), webhook],
+    [`${published} holds only the published configuration, so the HAProxy Pods can read no other Secret.`, namespaces],
+    ['The RenderConfig CRD. All installs in the cluster share it.', (): Manifest[] => [renderConfigDefinition()]],
+    ["The server's service account and permissions.", serverAccess],
+    ['The configuration. The server picks up changes without a restart.', configMap],
+    ["The webhook's certificate, issued by cert-manager.", certificates],
+    ['The server, which answers admission reviews and renders the HAProxy configuration.', server],
+    ['The traffic allowed to and from the server.', networkPolicy],
+    ['HAProxy, with a sidecar that fetches the published configuration.', haproxy],
+    ['Ingresses of this class are reviewed and served.', ingressClass],
+    ['Monitoring with Prometheus and Grafana.', monitoring],
+    [WEBHOOK_NOTE, webhook],
   ];
-  return sections.map(([note, objectsOf]) => ({ note, objects: objectsOf(config, options) }));
+  return sections
+    .map(([note, objectsOf]) => ({ note, objects: objectsOf(config, options) }))
+    .filter(({ objects }) => objects.length > 0);
 }
 
-type Printer = (config: RenderConfig, options: InstallOptions) => Manifest[];
-
-function registrationNote({ namespace: own }: InstallOptions): string {
-  return `The registration with the API server.
-
-caBundle is missing on purpose: the server makes its CA when it first runs and writes the field by server-side apply.
-Applying this file again leaves it alone. failurePolicy is Fail, so until then, and whenever no replica answers, the API server
-refuses every write of these kinds with 'failed calling webhook "validate.rendergate.dev"': seconds after a first install
-where the images are there, longer where they have to be pulled. Writes in ${own}, ${publishedNamespace(own)} and
-kube-system are never reviewed, so rendergate itself can always be installed and mended. To lift it:
-
-    ${RECOVERY}
-
-Applying this file again brings it back.`;
-}
+const WEBHOOK_NOTE = `The admission webhooks. The review rules and caBundle are left out on purpose: they are added once a replica can
+answer, so a failed install blocks nothing. Applying this file again keeps them. See docs/admission.md.`;
 
 /**
- * What to delete, in a safe order: the registration first, so that nothing is refused for want of an answer; then what
- * depends on others before what it depends on; the Namespaces last.
+ * What to delete, the webhook first so that nothing is blocked meanwhile. Run-time objects go after the server has lost the
+ * permission to create them again. The CRD stays: deleting it would delete the RenderConfigs of other installs.
  */
 export function removal(config: RenderConfig, options: InstallOptions): Manifest[] {
   return installation(config, options)
     .flatMap(({ objects }) => objects)
+    .filter(({ kind }) => kind !== 'CustomResourceDefinition')
     .reverse()
-    .map(({ apiVersion, kind, metadata: { name, namespace: within } }) => ({
+    .map(({ apiVersion, kind, metadata: { name, namespace } }): Manifest => ({
       apiVersion,
       kind,
-      metadata: { name, ...(within === undefined ? {} : { namespace: within }) },
-    }));
+      metadata: { name, ...(namespace === undefined ? {} : { namespace }) },
+    }))
+    .concat(options.values.existingNamespace ? runtimeObjects(options) : []);
+}
+
+/** What the server and cert-manager create in the install's namespace. */
+export function runtimeObjects({ namespace, values }: InstallOptions): Manifest[] {
+  const secrets = [TLS_SECRET, QUARANTINE_SECRET, ...issuedSecrets(values)];
+  return [
+    { apiVersion: 'coordination.k8s.io/v1', kind: 'Lease', metadata: { name: NAME, namespace } },
+    { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: OWNED_SET, namespace } },
+    ...secrets.map((name) => ({ apiVersion: 'v1', kind: 'Secret', metadata: { name, namespace } })),
+  ];
 }

@@ -1,3 +1,5 @@
+import type { Values } from './values-schema.js';
+
 /** A Kubernetes object as it is printed: plain JSON. */
 export interface Manifest {
   readonly apiVersion: string;
@@ -14,8 +16,11 @@ export interface ConfigFile {
 }
 
 export interface InstallOptions {
-  /** Namespace of its own: uninstalling deletes it with everything in it. */
   readonly namespace: string;
+  /** Name of the cluster-scoped objects, which differs between installs. */
+  readonly fullname: string;
+  /** The chart's values. Where a flag overrides one, the fields below hold the result. */
+  readonly values: Values;
   /** Image of rendergate. */
   readonly image: string;
   /** Replicas of the webhook server. */
@@ -36,6 +41,8 @@ export const FOLLOWERS_NAME = `${HAPROXY_NAME}-followers`;
 /** Of the server's Secrets in its own namespace: its certificate, and what replicas know of objects in quarantine. */
 export const TLS_SECRET = `${NAME}-tls`;
 export const QUARANTINE_SECRET = `${NAME}-quarantine`;
+/** The ConfigMap that records which rendered objects were applied. */
+export const OWNED_SET = `${NAME}-applied`;
 
 /** Of the Secret by which HAProxies find what is published. */
 export const PUBLISHED_NAME = `${NAME}-published`;
@@ -59,7 +66,21 @@ export function selectorOf(component: Component): Readonly<Record<string, string
 }
 
 /** Metadata of an object, labelled so that `kubectl get all -l app.kubernetes.io/name=rendergate` finds it. */
-export function metadata(name: string, namespace?: string, component?: Component): Manifest['metadata'] {
+export function metadata(
+  name: string,
+  namespace?: string,
+  component?: Component,
+  extraLabels: object = {},
+): Manifest['metadata'] {
   const labels = component === undefined ? { 'app.kubernetes.io/name': NAME } : selectorOf(component);
-  return { name, ...(namespace === undefined ? {} : { namespace }), labels };
+  return { name, ...(namespace === undefined ? {} : { namespace }), labels: { ...extraLabels, ...labels } };
+}
+
+export function isEmpty(value: unknown): boolean {
+  return value === undefined || value === '' || (typeof value === 'object' && Object.keys(value ?? {}).length === 0);
+}
+
+/** Drops the fields that are unset or empty, as `with` does in the chart. */
+export function withoutEmpty(fields: object): object {
+  return Object.fromEntries(Object.entries(fields).filter(([, value]) => !isEmpty(value)));
 }

@@ -2,10 +2,10 @@ import type { RenderConfig } from '../config/render-config.js';
 import { type InstallOptions, type Manifest, NAME, publishedNamespace } from './manifest.js';
 
 /** The namespaces, in which no Pod may run that is not confined: ours need nothing else. */
-export function namespaces(_config: RenderConfig, { namespace }: InstallOptions): Manifest[] {
+export function namespaces(_config: RenderConfig, { namespace, values }: InstallOptions): Manifest[] {
   const levels = ['enforce', 'audit', 'warn'].map((mode) => [`pod-security.kubernetes.io/${mode}`, 'restricted']);
   const labels = { 'app.kubernetes.io/name': NAME, ...Object.fromEntries(levels) };
-  return [namespace, publishedNamespace(namespace)].map((name) => ({
+  return [...(values.existingNamespace ? [] : [namespace]), publishedNamespace(namespace)].map((name) => ({
     apiVersion: 'v1',
     kind: 'Namespace',
     metadata: { name, labels },

@@ -1,4 +1,5 @@
-import { type Component, type Manifest, selectorOf, USER } from './manifest.js';
+import { type Component, type Manifest, selectorOf, USER, withoutEmpty } from './manifest.js';
+import type { Values } from './values-schema.js';
 
 /** What the Pod Security Standard "restricted" asks of a Pod. */
 export const POD_SECURITY = {
@@ -21,8 +22,27 @@ export function memoryVolume(name: string): object {
   return { name, emptyDir: { medium: 'Memory' } };
 }
 
+/** Pull secrets and scheduling. A given affinity or spread replaces the default one. */
+export function podSettings(component: Component, values: Values): object {
+  const { priorityClassName, nodeSelector, tolerations, affinity, topologySpreadConstraints } = values[component];
+  const scheduling = { priorityClassName, nodeSelector, tolerations, affinity, topologySpreadConstraints };
+  return { ...spreading(component), ...withoutEmpty({ imagePullSecrets: values.imagePullSecrets, ...scheduling }) };
+}
+
+export function podMetadata(component: Component, values: Values, annotations: object = {}): object {
+  const { podLabels, podAnnotations } = values[component];
+  return withoutEmpty({
+    labels: { ...podLabels, ...selectorOf(component) },
+    annotations: { ...podAnnotations, ...annotations },
+  });
+}
+
+export function imageFields(image: string, values: Values): object {
+  return withoutEmpty({ image, imagePullPolicy: values.image.pullPolicy });
+}
+
 /** Replicas on different nodes and zones where there are any; a cluster of one node still runs them all. */
-export function spreading(component: Component): object {
+function spreading(component: Component): object {
   const labelSelector = { matchLabels: selectorOf(component) };
   const apart = { labelSelector, topologyKey: 'kubernetes.io/hostname' };
   return {

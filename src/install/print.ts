@@ -1,26 +1,23 @@
 import { stringify } from 'yaml';
 import { PUBLISHED_LABEL } from '../cluster/secret-publisher.js';
 import type { RenderConfig } from '../config/render-config.js';
-import { installation, RECOVERY, removal } from './install.js';
+import { installation, removal } from './install.js';
 import { HAPROXY_NAME, type InstallOptions, type Manifest, publishedNamespace } from './manifest.js';
 
 /** The installation as multi-document YAML, with its comments. Throws ConfigTooLargeError. */
 export function printInstallation(config: RenderConfig, options: InstallOptions): string {
   const { namespace } = options;
-  const head = `Printed by "rendergate manifests". Kubernetes 1.30 or newer. To install, or to bring up to date:
+  const head = `Printed by "rendergate manifests". Needs Kubernetes 1.30 or newer. To install or upgrade:
 
     kubectl apply --server-side --force-conflicts -f install.yaml
 
-The conflicts are about the rules of the webhook, which the server keeps as its configuration has them.
-Whatever else of this file was edited in the cluster is overwritten, too, such as replicas and the ConfigMap
-rendergate-config: a configuration of your own belongs in \`rendergate manifests --config PATH\`.
+This overwrites edits made to these objects in the cluster. Keep your settings in a file for --values.
 
-If writes are refused that should not be, this lifts the registration:
+If the webhook blocks writes in an emergency, delete it. Applying this file again restores it.
 
-    ${RECOVERY}
+    ${recovery(options)}
 
-An upgrade from a version without the namespace ${publishedNamespace(namespace)} leaves HAProxy the right to read
-the webhook's key, and what was published beside that. This ends it:
+Only when upgrading an install that had no namespace ${publishedNamespace(namespace)}, remove its old Role and Secrets:
 
     kubectl delete -n ${namespace} role,rolebinding ${HAPROXY_NAME}
     kubectl delete -n ${namespace} secrets -l ${PUBLISHED_LABEL}`;
@@ -33,22 +30,30 @@ the webhook's key, and what was published beside that. This ends it:
 
 /** What `kubectl delete -f` takes to remove it all. */
 export function printRemoval(config: RenderConfig, options: InstallOptions): string {
-  const { namespace } = options;
-  const head = `Printed by "rendergate manifests --uninstall". The registration goes first, so that nothing is refused meanwhile; the
-Namespaces go last, and with them what the server wrote there (its Lease, its certificate, what it published) and what
-older versions left:
+  const { namespace, values } = options;
+  const deleted = `${values.existingNamespace ? 'namespace' : `namespaces ${namespace} and`} ${publishedNamespace(namespace)}`;
+  const head = `Printed by "rendergate manifests --uninstall". To uninstall:
 
     kubectl delete --ignore-not-found -f uninstall.yaml
 
-Everything in the namespaces ${namespace} and ${publishedNamespace(namespace)} is deleted. If only the registration is to go:
+This deletes everything in the ${deleted}.
+The CRD stays, because installs share it. After removing the last install:
 
-    ${RECOVERY}`;
+    kubectl delete crd renderconfigs.rendergate.dev
+
+To stop admission reviews and keep serving traffic, delete only the webhook:
+
+    ${recovery(options)}`;
   return (
     comment(head) +
     removal(config, options)
       .map((object) => `---\n${yamlOf(object)}`)
       .join('')
   );
+}
+
+function recovery({ fullname }: InstallOptions): string {
+  return `kubectl delete validatingwebhookconfiguration ${fullname}`;
 }
 
 /** kubectl reads YAML 1.1, in which a bare `on` is a boolean; long lines stay whole, as templates need them. */

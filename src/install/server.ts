@@ -1,4 +1,5 @@
 import type { RenderConfig } from '../config/render-config.js';
+import { ISSUED_SECRET } from './cert-manager.js';
 import { checkerContainer, CHECKER_SOCKET, CHECKER_SOCKET_MOUNT, CHECKER_VOLUMES } from './checker.js';
 import { checkDigest, CONFIG_FOLDER, configVolume } from './config-map.js';
 import {
@@ -16,11 +17,13 @@ import { credentialsMount, credentialsVolume } from './read-urls.js';
 import {
   CONTAINER_SECURITY,
   disruptionBudget,
+  imageFields,
   memoryVolume,
   POD_SECURITY,
+  podMetadata,
+  podSettings,
   probe,
   ROLLING,
-  spreading,
   TOKEN_MOUNT,
   tokenVolume,
 } from './pod.js';
@@ -30,6 +33,7 @@ export const HTTPS_PORT = 8443;
 export const HEALTH_PORT = 8081;
 
 const RUN_FOLDER = '/var/run/rendergate';
+const TLS_FOLDER = '/var/run/rendergate-tls';
 
 /** Served on after SIGTERM until every node has taken the replica out of the Service, seconds. */
 const PROPAGATION = 10;
@@ -53,7 +57,7 @@ export function server(config: RenderConfig, options: InstallOptions): Manifest[
         replicas,
         strategy: ROLLING,
         selector: { matchLabels: labels },
-        template: { metadata: { labels, annotations }, spec: podSpec(config, options) },
+        template: { metadata: podMetadata('server', options.values, annotations), spec: podSpec(config, options) },
       },
     },
   ];
@@ -80,22 +84,24 @@ function podSpec(config: RenderConfig, options: InstallOptions): object {
     enableServiceLinks: false,
     terminationGracePeriodSeconds: GRACE,
     securityContext: POD_SECURITY,
-    ...spreading('server'),
+    ...podSettings('server', options.values),
     initContainers: [checkerContainer(config, options)],
     containers: [container(config, options)],
     volumes: [
       ...[configVolume('config', options.files), memoryVolume('run'), memoryVolume('tmp'), tokenVolume()],
       ...CHECKER_VOLUMES,
+      ...(options.values.certManager.enabled ? [{ name: 'tls', secret: { secretName: ISSUED_SECRET } }] : []),
       ...credentialsVolume(config),
     ],
   };
 }
 
-function container(config: RenderConfig, { namespace, image, renderConfig }: InstallOptions): object {
+function container(config: RenderConfig, options: InstallOptions): object {
+  const { image, renderConfig, values } = options;
   return {
     name: NAME,
-    image,
-    args: serveArguments(namespace, renderConfig),
+    ...imageFields(image, values),
+    args: serveArguments(options),
     env: [
       fieldEnv('POD_NAME', 'metadata.name'),
       fieldEnv('POD_UID', 'metadata.uid'),
@@ -111,9 +117,7 @@ function container(config: RenderConfig, { namespace, image, renderConfig }: Ins
     readinessProbe: probe('/readyz', 'health', 5, 2),
     // Slow to kill: a restart costs the graph, and reviews then wait for a cold render.
     livenessProbe: probe('/livez', 'health', 10, 6),
-    // Half of the limit is the render thread's heap; the rest is for the main thread and the two folders in memory. A small cluster
-    // needs a tenth of it, so less is reserved.
-    resources: { requests: { cpu: '250m', memory: '512Mi' }, limits: { memory: '2Gi' } },
+    resources: values.server.resources,
     securityContext: CONTAINER_SECURITY,
     volumeMounts: [
       ...(renderConfig === undefined ? [{ name: 'config', mountPath: CONFIG_FOLDER, readOnly: true }] : []),
@@ -121,16 +125,20 @@ function container(config: RenderConfig, { namespace, image, renderConfig }: Ins
       { name: 'tmp', mountPath: '/tmp' },
       TOKEN_MOUNT,
       CHECKER_SOCKET_MOUNT,
+      ...(values.certManager.enabled ? [{ name: 'tls', mountPath: TLS_FOLDER, readOnly: true }] : []),
       ...credentialsMount(config),
     ],
   };
 }
 
-function serveArguments(namespace: string, renderConfig: string | undefined): string[] {
+function serveArguments({ namespace, fullname, renderConfig, values }: InstallOptions): string[] {
   return [
     ...['serve', '--kube', '--namespace', namespace, '--service', NAME],
     ...['--publish-secret', `${publishedNamespace(namespace)}/${PUBLISHED_NAME}`, '--followers', FOLLOWERS_NAME],
-    ...['--leader-elect', '--tls-secret', TLS_SECRET, '--checker-socket', CHECKER_SOCKET],
+    ...['--leader-elect', '--webhook-configuration', fullname, '--checker-socket', CHECKER_SOCKET],
+    ...(values.certManager.enabled
+      ? ['--tls-cert', `${TLS_FOLDER}/tls.crt`, '--tls-key', `${TLS_FOLDER}/tls.key`]
+      : ['--tls-secret', TLS_SECRET]),
     ...(renderConfig === undefined ? ['--config', CONFIG_FOLDER] : ['--render-config', renderConfig]),
     ...['--output', `${RUN_FOLDER}/output`, '--certs', `${RUN_FOLDER}/certs`],
     ...['--port', String(HTTPS_PORT), '--health-port', String(HEALTH_PORT), '--propagation', String(PROPAGATION)],

@@ -45,10 +45,11 @@ describe('the CustomResourceDefinition of RenderConfig', () => {
 
   it('has the fields, choices and limits of the file form', () => {
     const spec = root.properties?.['spec'];
-    expect(spec?.['required']).toEqual(['watchedResources', 'components', 'outputs']);
+    for (const field of ['watchedResources', 'components', 'outputs'])
+      expect(JSON.stringify(spec?.['x-kubernetes-validations'])).toContain(`has(self.extends) || has(self.${field})`);
     const component = spec?.properties?.['components']?.additionalProperties as Node;
-    expect(component['required']).toEqual(['group']);
-    expect(component.properties?.['kind']?.['enum']).toEqual(['haproxy', 'map', 'crtList', 'text', 'resources']);
+    expect(component['nullable']).toBe(true);
+    expect(component.properties?.['kind']?.['enum']).toEqual(['haproxy', 'map', 'crtList', 'text', 'resources', null]);
     expect(spec?.properties?.['check']?.properties).toMatchObject({
       timeout: { type: 'string', pattern: '^([0-9]{1,9})(ms|s|m|h)$' },
       concurrency: { type: 'integer', minimum: 1, maximum: 16 },

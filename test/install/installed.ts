@@ -3,12 +3,15 @@ import type { RenderConfig, WatchedResource } from '../../src/config/render-conf
 import { configFiles } from '../../src/install/config-files.js';
 import { installation } from '../../src/install/install.js';
 import type { InstallOptions, Manifest } from '../../src/install/manifest.js';
+import { parseValues } from '../../src/install/values.js';
 import { SHIPPED_CONFIG } from '../support/project.js';
 
 export const shipped = loadConfig(SHIPPED_CONFIG);
 
 export const options: InstallOptions = {
   namespace: 'gate',
+  fullname: 'rendergate',
+  values: parseValues([]).values,
   image: 'example.com/rendergate:9',
   replicas: 3,
   haproxyImage: 'example.com/haproxy:2.6',
@@ -45,7 +48,12 @@ export interface Container {
   readonly securityContext: { readonly runAsUser?: number };
   readonly env?: readonly object[];
   readonly restartPolicy?: string;
-  readonly lifecycle?: { readonly preStop: { readonly sleep: { readonly seconds: number } } };
+  readonly lifecycle?: {
+    readonly preStop: {
+      readonly sleep?: { readonly seconds: number };
+      readonly exec?: { readonly command: readonly string[] };
+    };
+  };
   readonly resources: { readonly limits: { readonly memory: string } };
   readonly volumeMounts: readonly { readonly name: string; readonly mountPath: string }[];
 }

@@ -7,6 +7,7 @@ import type { Manifest } from '../../src/install/manifest.js';
 import { printInstallation, printRemoval } from '../../src/install/print.js';
 import { rendergate } from '../cli/run-cli.js';
 import { PROJECT_ROOT } from '../support/project.js';
+import { generatedFiles } from './generated-files.js';
 import { installed, options, shipped } from './installed.js';
 
 const idOf = ({ kind, metadata: { namespace = '', name } }: Manifest): string => `${kind} ${namespace}/${name}`;
@@ -37,14 +38,11 @@ describe('what is printed to install', () => {
     expect(ids.slice(0, 2)).toEqual(['Namespace /gate', 'Namespace /gate-published']);
     expect(ids.at(-1)).toBe('ValidatingWebhookConfiguration /rendergate');
     expect(new Set(ids).size).toBe(ids.length);
-    expect(text.split(`#     ${RECOVERY}\n`)).toHaveLength(3);
-    expect(text).toContain('caBundle is missing on purpose');
+    expect(text.split(`#     ${RECOVERY}\n`)).toHaveLength(2);
+    expect(text).toContain('caBundle are left out on purpose');
   });
 
   it('says what an upgrade leaves, and how to remove it', () => {
-    expect(text).toContain(
-      '# An upgrade from a version without the namespace gate-published leaves HAProxy the right to',
-    );
     expect(text).toContain('#     kubectl delete -n gate role,rolebinding rendergate-haproxy\n');
     expect(text).toContain('#     kubectl delete -n gate secrets -l rendergate.dev/published\n');
   });
@@ -54,8 +52,10 @@ describe('what is printed to uninstall', () => {
   const text = printRemoval(shipped, options);
   const removed = (loadAll(text) as Manifest[]).map(idOf);
 
-  it('is what was installed, the registration first and the Namespaces last', () => {
-    expect([...removed].sort()).toEqual(installed().map(idOf).sort());
+  it('is what was installed except the shared CRD, the registration first and the Namespaces last', () => {
+    expect([...removed, 'CustomResourceDefinition /renderconfigs.rendergate.dev'].sort()).toEqual(
+      installed().map(idOf).sort(),
+    );
     expect(removed.at(0)).toBe('ValidatingWebhookConfiguration /rendergate');
     expect(removed.slice(-2)).toEqual(['Namespace /gate-published', 'Namespace /gate']);
     expect(text).toContain(`#     ${RECOVERY}\n`);
@@ -68,13 +68,17 @@ describe('what is printed to uninstall', () => {
 });
 
 describe('rendergate manifests', () => {
-  it.each([
-    ['install.yaml', []],
-    ['uninstall.yaml', ['--uninstall']],
-  ])('prints deploy/kubernetes/%s, which is current (else: npm run manifests)', async (name, args) => {
-    const { code, stdout, stderr } = await rendergate(['manifests', ...args]);
-    expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
-    expect(stdout).toBe(readFileSync(join(PROJECT_ROOT, 'deploy/kubernetes', name), 'utf8'));
+  it.each(Object.entries(generatedFiles()))('%s is current (else: npm run manifests)', (path, text) => {
+    expect(readFileSync(join(PROJECT_ROOT, path), 'utf8')).toBe(text);
+  });
+
+  it('warns on stderr unless an image is set', async () => {
+    expect(await rendergate(['manifests'])).toMatchObject({
+      code: 0,
+      stdout: generatedFiles()['deploy/kubernetes/install.yaml'],
+      stderr: expect.stringMatching(/^warning: no image is set.*--image.*\n$/),
+    });
+    expect(await rendergate(['manifests', '--image', 'example.com/gate:1'])).toMatchObject({ code: 0, stderr: '' });
   });
 
   it('uses its options', async () => {

@@ -120,7 +120,11 @@ describe('the workloads', () => {
   it('HAProxy sees who asks, and takes connections until balancers have found its node without it', () => {
     expect(service('rendergate-haproxy').externalTrafficPolicy).toBe('Local');
     const { terminationGracePeriodSeconds, containers } = podOf('rendergate-haproxy');
-    const seconds = containers.map(({ lifecycle }) => lifecycle?.preStop.sleep.seconds ?? 0);
+    const seconds = containers.map(
+      ({ lifecycle }) =>
+        lifecycle?.preStop.sleep?.seconds ??
+        Number(/^sleep (\d+)/.exec(lifecycle?.preStop.exec?.command[2] ?? '')?.[1]),
+    );
     expect(Math.min(...seconds)).toBeGreaterThan(30);
     expect(terminationGracePeriodSeconds).toBeGreaterThan(Math.max(...seconds) + 30);
   });
@@ -178,7 +182,7 @@ describe('the workloads', () => {
     const numbers = (rules: Policy['spec']['egress']): number[][] =>
       rules.map(({ ports }) => ports.map(({ port }) => port));
     expect(numbers(ingress)).toEqual([[8443, 8081]]);
-    expect(numbers(egress)).toEqual([[53, 53], [443, 6443], [8443], [8081]]);
+    expect(numbers(egress)).toEqual([[53, 53], [443, 6443, 8443, 16443], [8443], [8081]]);
     expect(egress[2]?.to).toEqual([{ podSelector }]);
     expect(egress[3]?.to).toEqual([{ podSelector: deployment('rendergate-haproxy').selector }]);
   });

@@ -1,7 +1,6 @@
 import { type Command, InvalidArgumentError } from 'commander';
 import { objectName } from '../arguments.js';
 import { withConfig } from '../options.js';
-import { packageVersion } from '../package-root.js';
 
 export function addManifestsCommand(root: Command): void {
   withConfig(root.command('manifests'))
@@ -9,13 +8,20 @@ export function addManifestsCommand(root: Command): void {
       'Print what `kubectl apply -f -` installs in a cluster, or with --uninstall what `kubectl delete -f -` removes.',
     )
     .option(
-      '--namespace <name>',
-      'namespace of its own, which is made, and deleted with everything in it',
-      'rendergate',
+      '-f, --values <file>',
+      'values of the Helm chart; repeatable, - reads stdin, flags take precedence',
+      (file: string, earlier: string[] = []) => [...earlier, file],
     )
-    .option('--image <image>', 'image of rendergate (deploy/Dockerfile)', image, `rendergate:${packageVersion()}`)
-    .option('--replicas <count>', 'replicas of the webhook server', replicas, 2)
-    .option('--haproxy-image <image>', 'image of HAProxy, of the version that checks', image, 'haproxy:2.6-bookworm')
+    .option('-n, --namespace <name>', 'namespace to create; uninstalling deletes it with its contents', 'rendergate')
+    .option('--existing-namespace', 'do not create, label or delete the namespace')
+    .option(
+      '--fullname <name>',
+      'name of the cluster-scoped objects (default: rendergate, in another namespace rendergate-NAMESPACE)',
+      objectName,
+    )
+    .option('--image <image>', 'image of rendergate, built from deploy/Dockerfile', image)
+    .option('--replicas <count>', 'replicas of the webhook server (default: 2)', replicas)
+    .option('--haproxy-image <image>', 'image of HAProxy (default: the image of rendergate)', image)
     .option('--render-config <name>', 'the server follows this RenderConfig instead of the files', objectName)
     .option('--uninstall', 'print the removal', false)
     .action(async (options) => (await import('../manifests.js')).printManifests(options));

@@ -1,0 +1,58 @@
+{{/* Name of the cluster-scoped objects. Namespaced objects have fixed names: one install per namespace. */}}
+{{- define "rendergate.fullname" -}}
+{{- $derived := eq .Release.Namespace "rendergate" | ternary "rendergate" (printf "rendergate-%s" .Release.Namespace) -}}
+{{- .Values.fullnameOverride | default $derived -}}
+{{- end }}
+
+{{- define "rendergate.className" -}}
+{{- .Values.ingressClass.name | default (include "rendergate.fullname" .) -}}
+{{- end }}
+
+{{- define "rendergate.publishedNamespace" -}}
+{{- if gt (len .Release.Namespace) 53 }}
+{{- fail "the namespace name may have at most 53 characters, because NAMESPACE-published is created too" }}
+{{- end }}
+{{- .Release.Namespace }}-published
+{{- end }}
+
+{{/* No version label: an upgrade during an outage must not need to write the IngressClass, which is reviewed. */}}
+{{- define "rendergate.labels" -}}
+app.kubernetes.io/name: rendergate
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+app.kubernetes.io/managed-by: {{ .Release.Service }}
+{{- end }}
+
+{{/* Takes the component. The selector of a Deployment is immutable, so these must never change. */}}
+{{- define "rendergate.selectorLabels" -}}
+app.kubernetes.io/name: rendergate
+app.kubernetes.io/component: {{ . }}
+{{- end }}
+
+{{/* Takes root and name, and optionally namespace, component and labels. */}}
+{{- define "rendergate.metadata" -}}
+{{- $labels := include "rendergate.labels" .root | fromYaml }}
+{{- with .component }}{{ $_ := set $labels "app.kubernetes.io/component" . }}{{ end -}}
+name: {{ .name | quote }}
+namespace: {{ .namespace | default .root.Release.Namespace | quote }}
+labels:
+  {{- merge $labels (.labels | default dict) | toYaml | nindent 2 }}
+{{- end }}
+
+{{- define "rendergate.image" -}}
+{{- with .Values.image }}
+{{- .repository }}{{ if .digest }}@{{ .digest }}{{ else }}:{{ .tag | default $.Chart.AppVersion }}{{ end }}
+{{- end }}
+{{- end }}
+
+{{/* "true" or empty. Without a cluster, lookup does not find kube-system either. */}}
+{{- define "rendergate.isDefaultClass" -}}
+{{- $wanted := toString .Values.ingressClass.default }}
+{{- if eq $wanted "true" }}true
+{{- else if and (eq $wanted "auto") (lookup "v1" "Namespace" "" "kube-system") }}
+  {{- $own := lookup "networking.k8s.io/v1" "IngressClass" "" (include "rendergate.className" .) }}
+  {{- if $own }}
+    {{- if eq (dig "metadata" "annotations" "ingressclass.kubernetes.io/is-default-class" "" $own) "true" }}true{{ end }}
+  {{- else if not (lookup "networking.k8s.io/v1" "IngressClass" "" "").items }}true
+  {{- end }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,25 @@
+{{- /*
+Removes the objects that the server and cert-manager create at run time. Helm deletes the object of a hook's name before
+and after the hook, so no Job is needed and uninstalling works even if the image cannot be pulled.
+*/}}
+{{- $objects := dict "rendergate" "Lease" "rendergate-tls" "Secret" "rendergate-quarantine" "Secret" "rendergate-applied" "ConfigMap" }}
+{{- if .Values.certManager.enabled }}
+{{- $_ := set $objects "rendergate-webhook-tls" "Secret" }}
+{{- if not .Values.certManager.issuerRef }}{{ $_ = set $objects "rendergate-ca" "Secret" }}{{ end }}
+{{- end }}
+{{- range $name, $kind := $objects }}
+---
+apiVersion: {{ eq $kind "Lease" | ternary "coordination.k8s.io/v1" "v1" }}
+kind: {{ $kind }}
+metadata:
+  name: {{ $name }}
+  namespace: {{ $.Release.Namespace | quote }}
+  {{- if eq $name "rendergate-tls" }}
+  # Lets the server fill the Secret if a tool applies hooks as ordinary objects.
+  labels:
+    rendergate.dev/certificate: issued
+  {{- end }}
+  annotations:
+    helm.sh/hook: post-delete
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+{{- end }}

@@ -1,0 +1,44 @@
+{{- if .Values.networkPolicy.enabled -}}
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  {{- include "rendergate.metadata" (dict "root" $ "name" "rendergate" "component" "server") | nindent 2 }}
+spec:
+  podSelector:
+    matchLabels:
+      {{- include "rendergate.selectorLabels" "server" | nindent 6 }}
+  policyTypes: [Ingress, Egress]
+  ingress:
+    - ports: [{ port: 8443, protocol: TCP }, { port: 8081, protocol: TCP }]
+  egress:
+    - ports: [{ port: 53, protocol: UDP }, { port: 53, protocol: TCP }]
+    - ports:
+        {{- range .Values.networkPolicy.apiServerPorts }}
+        - { port: {{ . }}, protocol: TCP }
+        {{- end }}
+    - to:
+        - podSelector:
+            matchLabels:
+              {{- include "rendergate.selectorLabels" "server" | nindent 14 }}
+      ports: [{ port: 8443, protocol: TCP }]
+    - to:
+        - podSelector:
+            matchLabels:
+              {{- include "rendergate.selectorLabels" "haproxy" | nindent 14 }}
+      ports: [{ port: 8081, protocol: TCP }]
+    {{- $ports := list }}
+    {{- range $origin, $_ := ((include "rendergate.spec" . | fromJson).http).origins }}
+    {{- $port := include "rendergate.port" $origin | default (hasPrefix "https:" $origin | ternary "443" "80") }}
+    {{- $ports = append $ports (printf "%5s" $port) }}
+    {{- end }}
+    {{- with $ports }}
+    # The origins that templates may read.
+    - ports:
+        {{- range uniq . | sortAlpha }}
+        - { port: {{ trim . }}, protocol: TCP }
+        {{- end }}
+    {{- end }}
+    {{- with .Values.networkPolicy.extraEgress }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
+{{- end }}

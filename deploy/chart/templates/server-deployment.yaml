@@ -1,0 +1,124 @@
+{{- $spec := include "rendergate.spec" . | fromJson }}
+{{- $digest := dict "rendergate.dev/check-digest" (toJson $spec.check | sha256sum) }}
+{{- $server := dict "root" . "name" "rendergate" "component" "server" "annotations" $digest }}
+{{- $socket := "/var/run/rendergate-checker/checker.sock" }}
+{{- /* Each concurrent check needs its own limit and 128 MiB for files. Node.js needs 256 MiB. */}}
+{{- $memory := add (dig "check" "memory" 1024 $spec) 128 | mul (dig "check" "concurrency" 2 $spec) | add 256 }}
+{{- $checker := merge (.Values.server.checkerResources | default dict | deepCopy) (dict "limits" (dict "memory" (printf "%dMi" $memory))) }}
+{{- $credentials := false }}
+{{- range ($spec.http).origins }}{{ if and . .credentials }}{{ $credentials = true }}{{ end }}{{ end -}}
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  {{- include "rendergate.metadata" $server | nindent 2 }}
+spec:
+  {{- include "rendergate.deploymentSpec" $server | nindent 2 }}
+    spec:
+      {{- include "rendergate.podSettings" $server | nindent 6 }}
+      terminationGracePeriodSeconds: 50
+      initContainers:
+        # Runs HAProxy on unreviewed input, so it has its own user, no token and no network.
+        - name: checker
+          {{- include "rendergate.container" (dict "root" . "resources" $checker "user" 65533) | nindent 10 }}
+          restartPolicy: Always
+          command: [perl, /app/deploy/no-network.pl, node, /app/dist/bin/rendergate.js]
+          args: [checker, --socket, {{ $socket }}, --config, /etc/rendergate]
+          livenessProbe:
+            exec:
+              command: [node, /app/dist/bin/rendergate.js, checker, --socket, {{ $socket }}, --probe]
+            initialDelaySeconds: 10
+            periodSeconds: 30
+            timeoutSeconds: 10
+            failureThreshold: 3
+          volumeMounts:
+            - { name: config, mountPath: /etc/rendergate, readOnly: true }
+            - { name: checker-socket, mountPath: /var/run/rendergate-checker }
+            - { name: checker-tmp, mountPath: /tmp }
+      containers:
+        - name: rendergate
+          {{- include "rendergate.container" (dict "root" . "resources" .Values.server.resources) | nindent 10 }}
+          args:
+            - serve
+            - --kube
+            - --namespace
+            - {{ .Release.Namespace | quote }}
+            - --service
+            - rendergate
+            - --publish-secret
+            - {{ include "rendergate.publishedNamespace" . }}/rendergate-published
+            - --followers
+            - rendergate-haproxy-followers
+            - --leader-elect
+            - --webhook-configuration
+            - {{ include "rendergate.fullname" . | quote }}
+            - --checker-socket
+            - {{ $socket }}
+            {{- if .Values.certManager.enabled }}
+            - --tls-cert
+            - /var/run/rendergate-tls/tls.crt
+            - --tls-key
+            - /var/run/rendergate-tls/tls.key
+            {{- else }}
+            - --tls-secret
+            - rendergate-tls
+            {{- end }}
+            {{- with .Values.renderConfig }}
+            - --render-config
+            - {{ quote . }}
+            {{- else }}
+            - --config
+            - /etc/rendergate
+            {{- end }}
+            - --output
+            - /var/run/rendergate/output
+            - --certs
+            - /var/run/rendergate/certs
+            - --port
+            - "8443"
+            - --health-port
+            - "8081"
+            - --propagation
+            - "10"
+          env:
+            - name: POD_NAME
+              valueFrom: { fieldRef: { apiVersion: v1, fieldPath: metadata.name } }
+            - name: POD_UID
+              valueFrom: { fieldRef: { apiVersion: v1, fieldPath: metadata.uid } }
+            - name: POD_NAMESPACE
+              valueFrom: { fieldRef: { apiVersion: v1, fieldPath: metadata.namespace } }
+            - name: POD_IP
+              valueFrom: { fieldRef: { apiVersion: v1, fieldPath: status.podIP } }
+          ports:
+            - { name: https, containerPort: 8443, protocol: TCP }
+            - { name: health, containerPort: 8081, protocol: TCP }
+          {{- include "rendergate.probes" (dict "port" "health" "live" "/livez" "ready" "/readyz") | nindent 10 }}
+          volumeMounts:
+            {{- if not .Values.renderConfig }}
+            - { name: config, mountPath: /etc/rendergate, readOnly: true }
+            {{- end }}
+            - { name: run, mountPath: /var/run/rendergate }
+            - { name: tmp, mountPath: /tmp }
+            - { name: token, mountPath: /var/run/secrets/kubernetes.io/serviceaccount, readOnly: true }
+            - { name: checker-socket, mountPath: /var/run/rendergate-checker, readOnly: true }
+            {{- if .Values.certManager.enabled }}
+            - { name: tls, mountPath: /var/run/rendergate-tls, readOnly: true }
+            {{- end }}
+            {{- if $credentials }}
+            - { name: credentials, mountPath: /etc/rendergate/credentials, readOnly: true }
+            {{- end }}
+      volumes:
+        - name: config
+          configMap:
+            name: rendergate-config
+            items: [{ key: rendergate.yaml, path: rendergate.yaml }]
+        - { name: run, emptyDir: { medium: Memory } }
+        - { name: tmp, emptyDir: { medium: Memory } }
+        {{- include "rendergate.tokenVolume" . | nindent 8 }}
+        - { name: checker-socket, emptyDir: { medium: Memory } }
+        - { name: checker-tmp, emptyDir: { medium: Memory } }
+        {{- if .Values.certManager.enabled }}
+        - { name: tls, secret: { secretName: rendergate-webhook-tls } }
+        {{- end }}
+        {{- if $credentials }}
+        - { name: credentials, secret: { secretName: rendergate-credentials, optional: true } }
+        {{- end }}

@@ -1,0 +1,43 @@
+{{- if .Values.serviceMonitor.enabled }}
+{{- $scraped := dict "rendergate.dev/metrics" "true" -}}
+apiVersion: v1
+kind: Service
+metadata:
+  {{- include "rendergate.metadata" (dict "root" $ "name" "rendergate-metrics" "component" "server" "labels" $scraped) | nindent 2 }}
+spec:
+  clusterIP: None
+  selector:
+    {{- include "rendergate.selectorLabels" "server" | nindent 4 }}
+  ports:
+    - { name: health, port: 8081, targetPort: health, protocol: TCP }
+---
+apiVersion: v1
+kind: Service
+metadata:
+  {{- include "rendergate.metadata" (dict "root" $ "name" "rendergate-haproxy-metrics" "component" "haproxy" "labels" $scraped) | nindent 2 }}
+spec:
+  clusterIP: None
+  selector:
+    {{- include "rendergate.selectorLabels" "haproxy" | nindent 4 }}
+  ports:
+    - { name: status, port: 8404, targetPort: status, protocol: TCP }
+    - { name: follow, port: 8081, targetPort: follow, protocol: TCP }
+---
+apiVersion: monitoring.coreos.com/v1
+kind: ServiceMonitor
+metadata:
+  {{- include "rendergate.metadata" (dict "root" $ "name" "rendergate" "labels" .Values.serviceMonitor.labels) | nindent 2 }}
+spec:
+  selector:
+    matchLabels:
+      {{- toYaml $scraped | nindent 6 }}
+  endpoints:
+    {{- range list "health" "follow" }}
+    - { port: {{ . }}, path: /metrics, interval: {{ $.Values.serviceMonitor.interval }} }
+    {{- end }}
+    - port: status
+      path: /metrics
+      interval: {{ .Values.serviceMonitor.interval }}
+      # Leaves out HAProxy's per-server series, which grow with the number of Pods.
+      params: { scope: [global, frontend, backend] }
+{{- end }}

@@ -1,0 +1,123 @@
+# Defaults of both `helm install` and `rendergate manifests --values FILE`. See docs/install.md.
+
+# No public registry has the image. Build it from deploy/Dockerfile and push it to your own.
+image:
+  repository: rendergate
+  # Default: the version of rendergate.
+  tag: ""
+  # sha256:... Takes precedence over the tag.
+  digest: ""
+  # Always, IfNotPresent or Never. Default: chosen by Kubernetes.
+  pullPolicy: ""
+imagePullSecrets: [] # [{ name: registry-login }]
+
+# Name of the cluster-scoped objects. It also determines the controller name.
+# Default: "rendergate" in the namespace rendergate, otherwise "rendergate-NAMESPACE".
+fullnameOverride: ""
+
+# Stops `rendergate manifests` from creating, labelling and deleting the namespace. The chart never does.
+existingNamespace: false
+
+ingressClass:
+  create: true
+  # Default: the name of the cluster-scoped objects.
+  name: ""
+  # Whether to serve Ingresses that name no class: true, false or auto.
+  # auto is true if `helm install` finds no other IngressClass. Upgrades keep that choice.
+  # It is false for `helm template` and `rendergate manifests`, which do not read the cluster.
+  default: auto
+
+admission:
+  # enforce denies a change that breaks the configuration. warn admits it with a warning.
+  mode: enforce
+  # What happens to Service and Secret writes while no replica answers: Ignore or Fail.
+  dependencyFailurePolicy: Ignore
+
+# Settings of the shipped templates, merged into their defaults.
+extraContext: {} # { defaults: { timeout server: 5m } }
+
+# Other RenderConfig fields, merged into the shipped configuration: components, outputs, snippets,
+# watchedResources and so on. Templates must be inline. RBAC rules follow the result.
+config: {}
+
+# Name of a RenderConfig object that the server follows instead of the ConfigMap.
+renderConfig: ""
+
+# The Pods that answer admission reviews and render the configuration.
+server:
+  replicas: 2
+  # The render thread uses up to half of the memory limit as its heap.
+  resources:
+    requests: { cpu: 250m, memory: 512Mi }
+    limits: { memory: 2Gi }
+  # The sidecar that runs `haproxy -c`. Its default memory limit is computed from config.check.
+  checkerResources:
+    requests: { cpu: 100m, memory: 128Mi }
+  podAnnotations: {}
+  podLabels: {}
+  priorityClassName: ""
+  nodeSelector: {}
+  tolerations: []
+  # Default: prefer different nodes.
+  affinity: {}
+  # Default: prefer different zones.
+  topologySpreadConstraints: []
+
+# The Pods that carry traffic.
+haproxy:
+  replicas: 2
+  # Full reference of another HAProxy image. Default: the rendergate image, so that one build checks and serves.
+  image: ""
+  # Threads per worker. 0 keeps the default of the shipped configuration, which is at most 4.
+  nbthread: 0
+  resources:
+    requests: { cpu: 250m, memory: 256Mi }
+    limits: { memory: 1Gi }
+  # The sidecar that fetches the configuration and reloads HAProxy.
+  followerResources:
+    requests: { cpu: 20m, memory: 128Mi }
+    limits: { memory: 512Mi }
+  podAnnotations: {}
+  podLabels: {}
+  priorityClassName: ""
+  nodeSelector: {}
+  tolerations: []
+  affinity: {}
+  topologySpreadConstraints: []
+
+# The Service in front of HAProxy. Its address is written to the status of each Ingress.
+service:
+  type: LoadBalancer
+  annotations: {}
+  # Local preserves client addresses, which allow lists and rate limits need.
+  externalTrafficPolicy: Local
+  loadBalancerClass: ""
+  loadBalancerSourceRanges: []
+  nodePorts: {} # { http: 30080, https: 30443 }
+
+# Lets cert-manager issue the webhook certificate. By default the server issues and rotates it.
+certManager:
+  enabled: false
+  # An issuer that fills in ca.crt. Default: a CA created for this install.
+  issuerRef: {} # { kind: ClusterIssuer, name: internal-ca }
+
+# Restricts the traffic of the server Pods.
+networkPolicy:
+  enabled: true
+  # Must include the port shown by `kubectl get endpointslice kubernetes -n default`.
+  apiServerPorts: [443, 6443, 8443, 16443]
+  extraEgress: []
+
+# The next two need the CRDs of the Prometheus Operator.
+serviceMonitor:
+  enabled: false
+  labels: {}
+  interval: 30s
+prometheusRule:
+  enabled: false
+  labels: {}
+
+# A ConfigMap for the dashboard sidecar of Grafana.
+dashboard:
+  enabled: false
+  labels: { grafana_dashboard: "1" }

@@ -1,0 +1,109 @@
+import * as z from 'zod';
+
+// The defaults are in deploy/chart/values.yaml. Those here apply when null removes a value.
+const QUOTE = 'must be a string; put it in quotes';
+const mapping = z.record(z.string(), z.unknown()).default({});
+const strings = z.record(z.string(), z.string(QUOTE)).default({});
+const list = z.array(z.record(z.string(), z.unknown())).default([]);
+const port = z.int().min(1).max(65_535);
+
+function optionalText(pattern: RegExp, expected: string): z.ZodDefault<z.ZodString> {
+  return z
+    .string(QUOTE)
+    .regex(new RegExp(`^(${pattern.source})?$`), `must be ${expected}`)
+    .default('');
+}
+
+const name = optionalText(/[a-z0-9]([-.a-z0-9]{0,61}[a-z0-9])?/, 'at most 63 lowercase letters, digits, "-" and "."');
+
+const quantities = z.record(z.string(), z.union([z.string(), z.number()], 'must be a quantity such as 512Mi'));
+const resources = z.strictObject({ requests: quantities.optional(), limits: quantities.optional() }).default({});
+
+const workload = {
+  replicas: z.int().min(1).max(100),
+  resources,
+  podAnnotations: strings,
+  podLabels: strings,
+  priorityClassName: name,
+  nodeSelector: strings,
+  tolerations: list,
+  affinity: mapping,
+  topologySpreadConstraints: list,
+};
+
+const section = z.record(z.string(), z.unknown()).optional();
+const optionalObject = { enabled: z.boolean(), labels: strings };
+
+/** The values of the chart and of `manifests --values`. The chart's values.schema.json is generated from this. */
+export const valuesSchema = z.strictObject({
+  image: z.strictObject({
+    repository: z
+      .string()
+      .regex(
+        /^([\w.-]+:\d+\/)?[A-Za-z0-9][\w./-]*$/,
+        'must be a repository such as example.com/rendergate, without a tag',
+      ),
+    tag: optionalText(/\w[\w.-]{0,127}(@sha256:[a-f0-9]{64})?/, 'an image tag'),
+    digest: optionalText(/sha256:[a-f0-9]{64}/, '"sha256:" and 64 hexadecimal digits'),
+    pullPolicy: z.enum(['', 'Always', 'IfNotPresent', 'Never']).default(''),
+  }),
+  imagePullSecrets: z.array(z.strictObject({ name: z.string() })).default([]),
+  fullnameOverride: name,
+  existingNamespace: z.boolean(),
+  ingressClass: z.strictObject({ create: z.boolean(), name, default: z.literal([true, false, 'auto']) }),
+  admission: z.strictObject({ mode: z.enum(['enforce', 'warn']), dependencyFailurePolicy: z.enum(['Ignore', 'Fail']) }),
+  extraContext: mapping,
+  config: z
+    .strictObject({
+      watchedResources: section,
+      controllerResources: section,
+      snippets: section,
+      components: section,
+      outputs: section,
+      check: section,
+      admission: z.looseObject({ mode: z.never('set the top-level admission.mode instead').optional() }).optional(),
+      render: section,
+      apply: section,
+      http: section,
+    })
+    .default({}),
+  renderConfig: name,
+  server: z.strictObject({ ...workload, checkerResources: resources }),
+  haproxy: z.strictObject({
+    ...workload,
+    image: optionalText(/[A-Za-z0-9][\w./:@-]*/, 'an image such as example.com/haproxy:3.0'),
+    nbthread: z.int().min(0).max(64).default(0),
+    followerResources: resources,
+  }),
+  service: z.strictObject({
+    type: z.enum(['LoadBalancer', 'NodePort', 'ClusterIP']),
+    annotations: strings,
+    externalTrafficPolicy: z.enum(['Local', 'Cluster']),
+    loadBalancerClass: z.string().default(''),
+    loadBalancerSourceRanges: z.array(z.string()).default([]),
+    nodePorts: z.strictObject({ http: port.optional(), https: port.optional() }).default({}),
+  }),
+  certManager: z.strictObject({ enabled: z.boolean(), issuerRef: strings }),
+  networkPolicy: z.strictObject({ enabled: z.boolean(), apiServerPorts: z.array(port).min(1), extraEgress: list }),
+  serviceMonitor: z.strictObject({
+    ...optionalObject,
+    interval: z.string().regex(/^(\d+(ms|s|m|h))+$/, 'must be a duration such as 30s'),
+  }),
+  prometheusRule: z.strictObject(optionalObject),
+  dashboard: z.strictObject(optionalObject),
+  // Unused here. Helm passes both when this chart is a dependency of another.
+  global: section,
+  enabled: z.boolean().optional(),
+});
+
+export type Values = z.output<typeof valuesSchema>;
+
+/** The names that are valid at a path, for "did you mean". */
+export function valueNames(path: readonly PropertyKey[]): string[] {
+  const shapeOf = (schema: unknown): Readonly<Record<PropertyKey, unknown>> => {
+    if (schema instanceof z.ZodDefault || schema instanceof z.ZodArray) return shapeOf(schema.unwrap());
+    return schema instanceof z.ZodObject ? schema.shape : {};
+  };
+  const names = path.filter((step) => typeof step === 'string');
+  return Object.keys(names.reduce((shape, step) => shapeOf(shape[step]), shapeOf(valuesSchema)));
+}

@@ -1,0 +1,91 @@
+import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
+import { join } from 'node:path';
+import { describe, expect, it } from '@jest/globals';
+import { loadAll } from 'js-yaml';
+import { parse } from 'yaml';
+import { resolveInstall } from '../../src/cli/manifests.js';
+import { CHART } from '../../src/install/chart-files.js';
+import { installation, runtimeObjects } from '../../src/install/install.js';
+import type { Manifest } from '../../src/install/manifest.js';
+import { findAssets } from '../e2e/setup/assets.js';
+import { PROJECT_ROOT } from '../support/project.js';
+
+type Rule = Readonly<Record<'apiGroups' | 'resources' | 'verbs', string[]>> & { readonly resourceNames?: string[] };
+
+const program = process.env['HELM'] ?? findAssets()?.helm;
+const DIGEST = 'rendergate.dev/check-digest';
+const HELM_LABELS = ['app.kubernetes.io/instance', 'app.kubernetes.io/managed-by'];
+
+const idOf = ({ kind, metadata }: Manifest): string => `${kind} ${metadata.namespace ?? ''}/${metadata.name}`;
+const isHook = ({ metadata }: Manifest): boolean => JSON.stringify(metadata).includes('helm.sh/hook');
+
+function helm(...args: string[]): SpawnSyncReturns<string> {
+  return spawnSync(program ?? 'helm', [...args, CHART, '--kube-version', '1.30.0'], { encoding: 'utf8' });
+}
+
+/** Removes differences of form: Helm's labels, the grouping of RBAC rules, and how the configuration is serialized. */
+function comparable(objects: readonly Manifest[]): unknown {
+  const entries = objects.map((object) => [
+    idOf(object),
+    object.kind.endsWith('Role') ? { ...object, rules: permissions(object['rules'] as Rule[]) } : object,
+  ]);
+  return JSON.parse(JSON.stringify(Object.fromEntries(entries)), (key, value: unknown): unknown => {
+    if (HELM_LABELS.includes(key)) return undefined;
+    if (key === DIGEST) return typeof value;
+    return key === 'rendergate.yaml' ? parse(value as string) : value;
+  });
+}
+
+function permissions(rules: readonly Rule[]): string[] {
+  const all = rules.flatMap(({ apiGroups, resources, resourceNames, verbs }) =>
+    resources.map((resource) => JSON.stringify([apiGroups, resource, resourceNames, verbs])),
+  );
+  return [...new Set(all)].sort();
+}
+
+(program === undefined ? describe.skip : describe)('the Helm chart', () => {
+  it.each<[string, string[]]>([
+    ['rendergate', []],
+    ['123', []],
+    ['edge', ['production']],
+    ['rendergate', ['operators']],
+    ['edge', ['overrides']],
+    ['kube-system', ['production', 'operators', 'reduced']],
+  ])('agrees with `manifests` in the namespace %s with the values %j', (namespace, names) => {
+    const values = names.map((name) => join(PROJECT_ROOT, 'test/install/values', `${name}.yaml`));
+    const { stdout, stderr } = helm(
+      'template',
+      '--include-crds',
+      '-n',
+      namespace,
+      ...values.flatMap((file) => ['-f', file]),
+    );
+    expect(stderr).toBe('');
+    const charted = (loadAll(stdout) as (Manifest | null)[]).filter((object) => object !== null);
+    const { config, options } = resolveInstall({ namespace, values, existingNamespace: true });
+    const printed = installation(config, options).flatMap(({ objects }) => objects);
+    expect(comparable(charted.filter((object) => !isHook(object)))).toEqual(comparable(printed));
+    expect(charted.filter(isHook).map(idOf).sort()).toEqual(runtimeObjects(options).map(idOf).sort());
+  });
+
+  it('passes helm lint', () => {
+    expect(helm('lint', '--strict')).toMatchObject({ status: 0, stderr: '' });
+  });
+
+  it('restarts the server for a change of the checker, and not for other settings', () => {
+    const deployment = (setting: string): string =>
+      helm('template', '-s', 'templates/server-deployment.yaml', '--set', setting).stdout;
+    const before = deployment('admission.mode=enforce');
+    expect(deployment('admission.mode=warn')).toBe(before);
+    const after = deployment('config.check.timeout=5s').split('\n');
+    expect(after.filter((line) => !before.includes(line))).toEqual([expect.stringContaining(DIGEST)]);
+  });
+
+  it.each([
+    ['server.replica=3', /replica/],
+    ['admission.mode=audit', /admission.mode/],
+    ['image.repository=example.com/gate:1', /image.repository/],
+  ])('rejects --set %s', (setting, message) => {
+    expect(helm('template', '--set', setting)).toMatchObject({ status: 1, stderr: expect.stringMatching(message) });
+  });
+});

@@ -1,0 +1,6 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { PROJECT_ROOT } from '../support/project.js';
+import { generatedFiles } from './generated-files.js';
+
+for (const [path, text] of Object.entries(generatedFiles())) writeFileSync(join(PROJECT_ROOT, path), text);

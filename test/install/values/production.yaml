@@ -1,0 +1,45 @@
+image: { repository: "example.com:5000/rendergate", tag: 2026-01-31, pullPolicy: Always }
+imagePullSecrets:
+  - name: login
+ingressClass:
+  name: public
+  default: yes
+admission:
+  mode: warn
+  dependencyFailurePolicy: Fail
+server:
+  replicas: 3
+  resources:
+    limits: { memory: 4Gi, cpu: 2 }
+  checkerResources:
+    limits: { memory: 3Gi }
+  podAnnotations: { example.com/window: 12:30 }
+  podLabels: { team: edge, app.kubernetes.io/name: other }
+  priorityClassName: system-cluster-critical
+  nodeSelector: &pool
+    pool: edge
+  topologySpreadConstraints:
+    - { maxSkew: 2, topologyKey: rack, whenUnsatisfiable: DoNotSchedule }
+haproxy:
+  replicas: 5
+  nbthread: 2
+  nodeSelector:
+    <<: *pool
+  tolerations:
+    - { key: edge, operator: Exists }
+  affinity:
+    nodeAffinity:
+      requiredDuringSchedulingIgnoredDuringExecution:
+        nodeSelectorTerms:
+          - matchExpressions: [{ key: public, operator: Exists }]
+service:
+  annotations:
+    example.com/internal: "false"
+  externalTrafficPolicy: Cluster
+  loadBalancerClass: example.com/balancer
+  loadBalancerSourceRanges: [192.0.2.0/24]
+  nodePorts: { https: 30443 }
+networkPolicy:
+  apiServerPorts: [7443]
+  extraEgress:
+    - ports: [{ port: 3128 }]
