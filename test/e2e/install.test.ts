@@ -1,9 +1,10 @@
+import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { loadAll } from 'js-yaml';
-import { generate } from 'selfsigned';
 import { rendergate } from '../cli/run-cli.js';
 import { installed, watching } from '../install/installed.js';
-import { until } from './defined-answer.js';
+import { PROJECT_ROOT } from '../support/project.js';
+import { makeScratch } from '../support/scratch.js';
 import { findAssets, HOW_TO_GET } from './setup/assets.js';
 import { type ControlPlane, startControlPlane } from './setup/control-plane.js';
 import { ingress } from './shop.js';
@@ -115,60 +116,37 @@ const VERSIONS = 'jsonpath={range .items[*]}{.kind} {.metadata.name} {.metadata.
     plane.mustKubectl(['apply', '-f', '-'], install);
   });
 
-  describe('while no replica has registered its CA', () => {
-    const refused = /failed calling webhook "validate\.rendergate\.dev"/;
-    const create = (...args: string[]): string => plane.kubectl(['create', ...args]).text;
-
-    it('refuses what is to be reviewed', () => {
-      expect(plane.kubectl(['apply', '-f', '-'], JSON.stringify(ingress('web'))).text).toMatch(refused);
-      expect(create('service', 'clusterip', 'web', '--tcp=80', '-n', 'shop')).toMatch(refused);
-      expect(plane.kubectl(['apply', '-f', '-'], JSON.stringify(secret('shop', 'kubernetes.io/tls'))).text).toMatch(
-        refused,
-      );
-    });
-
-    it('lets through other Secrets, created, updated and deleted, and all other objects', () => {
-      const opaque = secret('shop', 'Opaque');
-      expect(plane.kubectl(['apply', '-f', '-'], JSON.stringify(opaque)).text).toBe('secret/pair created\n');
-      expect(plane.kubectl(['label', 'secret', 'pair', 'a=b', '-n', 'shop']).text).toBe('secret/pair labeled\n');
-      expect(plane.kubectl(['delete', 'secret', 'pair', '-n', 'shop']).code).toBe(0);
-      expect(create('configmap', 'settings', '-n', 'shop')).toBe('configmap/settings created\n');
-    });
-
-    it('lets through everything in its own namespace, so that it can be mended', () => {
-      const pair = JSON.stringify(secret('rendergate', 'kubernetes.io/tls'));
-      expect(plane.mustKubectl(['apply', '-f', '-'], pair)).toContain('secret/pair created');
-      for (const line of lines(plane.mustKubectl(['apply', '-f', '-'], install))) expect(line).toMatch(UNCHANGED);
-    });
+  it('blocks nothing while no replica has started', () => {
+    for (const object of [ingress('early'), secret('shop', 'kubernetes.io/tls')])
+      expect(plane.mustKubectl(['apply', '-f', '-'], JSON.stringify(object))).toContain('created');
   });
 
-  it('brings an upgrade with other rules, and leaves alone the CA: the server has written both', async () => {
-    type Registration = { webhooks: { name: string; clientConfig: { caBundle?: string }; rules: object[] }[] };
-    const get = ['get', 'validatingwebhookconfiguration', 'rendergate', '-o', 'json'];
-    const registered = (): unknown => {
-      const [webhook] = (JSON.parse(plane.mustKubectl(get)) as Registration).webhooks;
-      return [webhook?.clientConfig.caBundle, webhook?.rules];
-    };
-    const [, printed = ''] = /^# {5}kubectl (apply .*) install\.yaml$/m.exec(install) ?? [];
-    const apply = (object: unknown, command = printed, ...as: string[]): string =>
-      plane.mustKubectl([...command.split(' '), '-', ...as], JSON.stringify(object));
-    const registration = objects.at(-1) as unknown as Registration;
-    const [{ name = '', rules = [] } = {}, ...others] = registration.webhooks;
-    // What was once applied by the client has no conflicts.
-    plane.mustKubectl(['delete', 'validatingwebhookconfiguration', 'rendergate']);
-    apply(registration);
-    const { cert } = await generate([{ name: 'commonName', value: 'rendergate' }]);
-    const caBundle = Buffer.from(cert).toString('base64');
-    const own = { ...registration, webhooks: [{ name, clientConfig: { caBundle }, rules }] };
-    const asServer = ['--as=system:serviceaccount:rendergate:rendergate', '--field-manager=rendergate'];
-    for (const command of [printed, 'apply -f']) {
-      apply(own, 'apply --server-side --force-conflicts -f', ...asServer);
-      expect(registered()).toEqual([caBundle, rules]);
-      const more = [...rules, { ...rules[0], apiGroups: ['example.org'] }];
-      apply({ ...registration, webhooks: [{ ...registration.webhooks[0], rules: more }, ...others] }, command);
-      expect(registered()).toEqual([caBundle, more]);
-    }
-    plane.mustKubectl(['apply', '-f', '-'], install);
+  it('leaves the first install and an existing namespace alone when a second install comes and goes', async () => {
+    plane.mustKubectl(['create', 'namespace', 'team']);
+    plane.mustKubectl(['label', 'namespace', 'team', 'pod-security.kubernetes.io/enforce=baseline']);
+    const state = (): string[] => [
+      plane.mustKubectl(['get', '-f', '-', '-o', VERSIONS], install),
+      plane.mustKubectl(['get', 'namespace', 'team', '-o', 'json']),
+    ];
+    const before = state();
+    const flags = ['-n', 'team', '--existing-namespace', '--values', join(PROJECT_ROOT, 'test/install/values/production.yaml')];
+    plane.mustKubectl(['apply', '-f', '-'], await print(...flags));
+    expect(plane.mustKubectl(['get', 'ingressclass', '-o', 'jsonpath={.items[*].spec.controller}'])).toBe(
+      'rendergate.dev/rendergate-team rendergate.dev/haproxy',
+    );
+    for (const name of ['rendergate-tls', 'unrelated']) plane.mustKubectl(['create', 'secret', 'generic', name, '-n', 'team']);
+    plane.mustKubectl(['delete', '--wait=false', '--ignore-not-found', '-f', '-'], await print(...flags, '--uninstall'));
+    expect(plane.mustKubectl(['get', 'all,secrets,cm,sa,roles', '-n', 'team', '-o', 'name'])).toBe('secret/unrelated\n');
+    expect(state()).toEqual(before);
+  });
+
+  it('does not start a server whose install was renamed by an upgrade', async () => {
+    const scratch = makeScratch('rg-renamed-');
+    const { code, stderr } = await rendergate([
+      ...['serve', '--kubeconfig', plane.kubeconfig, '--namespace', 'rendergate', '--webhook-configuration', 'renamed'],
+      ...['--output', scratch.path, '--host', '127.0.0.1', '--port', '0', '--health-port', '0'],
+    ]).finally(() => scratch.remove());
+    expect([code, stderr]).toEqual([2, expect.stringContaining('again with --fullname rendergate')]);
   });
 
   it('is lifted by the one line that it prints', () => {
@@ -205,12 +183,10 @@ const VERSIONS = 'jsonpath={range .items[*]}{.kind} {.metadata.name} {.metadata.
   it('is removed by what --uninstall prints, and the cluster goes on', async () => {
     // Nothing runs here that would empty the Namespace, so nobody can wait for its end.
     const removed = lines(plane.mustKubectl(['delete', '--wait=false', '-f', '-'], await print('--uninstall')));
-    expect(removed).toHaveLength(objects.length);
+    expect(removed).toHaveLength(objects.length - 1);
     expect(removed.at(0)).toContain('validatingwebhookconfiguration');
-    for (const { kind, metadata } of objects.filter((object) => object.kind !== 'Namespace')) {
+    for (const { kind, metadata } of objects.filter((object) => !['Namespace', 'CustomResourceDefinition'].includes(object.kind))) {
       const found = (): string => plane.kubectl(['get', kind, metadata.name, '-n', 'rendergate']).text;
-      // A definition goes after its objects, which takes the API server a moment.
-      if (kind === 'CustomResourceDefinition') await until(() => found().includes('NotFound'));
       expect([kind, found()]).toEqual([kind, expect.stringContaining('NotFound')]);
     }
     const phase = ['get', 'namespace', 'rendergate', '-o', 'jsonpath={.status.phase}'];

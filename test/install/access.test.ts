@@ -156,7 +156,7 @@ describe('access rights', () => {
     ];
 
     it('are there for the configured kinds only, in the own namespace and in those that are named', () => {
-      expect(inNamespace('Role', 'gate', config)?.rules.slice(-4)).toEqual([
+      expect(inNamespace('Role', 'gate', config)?.rules.slice(-5, -1)).toEqual([
         { apiGroups: [''], resources: ['configmaps'], verbs: ['create'] },
         { apiGroups: [''], resources: ['configmaps'], resourceNames: ['rendergate-applied'], verbs: ['get', 'update'] },
         ...applied,

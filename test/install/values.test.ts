@@ -1,0 +1,78 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, describe, expect, it } from '@jest/globals';
+import { type ManifestsOptions, resolveInstall } from '../../src/cli/manifests.js';
+import { ingressClass } from '../../src/install/ingress-class.js';
+import { SHIPPED_CONFIG } from '../support/project.js';
+import { makeScratch } from '../support/scratch.js';
+
+const scratch = makeScratch('rg-values-');
+afterAll(() => scratch.remove());
+
+function file(name: string, content: string | Buffer): string {
+  const path = join(scratch.path, name);
+  writeFileSync(path, content);
+  return path;
+}
+
+function resolve(content: string | Buffer, flags: Partial<ManifestsOptions> = {}): ReturnType<typeof resolveInstall> {
+  return resolveInstall({ namespace: 'rendergate', values: [file('values.yaml', content)], ...flags });
+}
+
+describe('manifests --values', () => {
+  const text = 'server:\n  replicas: 7\n';
+
+  it.each<[string, string | Buffer]>([
+    ['a byte order mark and CRLF', `\ufeff${text.replaceAll('\n', '\r\n')}`],
+    ['CR', text.replaceAll('\n', '\r')],
+    ['UTF-16', Buffer.from(`\ufeff${text}`, 'utf16le')],
+    ['several documents', `server: { replicas: 1 }\n---\n${text}---\n`],
+  ])('reads %s', (_name, content) => {
+    expect(resolve(content).options.replicas).toBe(7);
+  });
+
+  it('lets flags override values, and runs HAProxy from the same image', () => {
+    const { options } = resolve(`${text}image: { repository: one }`, { replicas: 4, image: 'two:2' });
+    expect(options).toMatchObject({ replicas: 4, image: 'two:2', haproxyImage: 'two:2' });
+  });
+
+  it.each([
+    ['server:\n  replica: 3', /values.yaml:2:3.*did you mean "replicas"/],
+    ['image: { tag: 1.10 }', /image.tag.*put it in quotes/],
+    ['service: { annotations: { internal: true } }', /internal.*put it in quotes/],
+    ['service: { type: nodeport }', /did you mean "NodePort"/],
+    ['server: {}\nserver: {}', /values.yaml:2:1.*unique/],
+    ['extraContext: &a { b: *a }', /invalid YAML/],
+    ['- a', /must be a mapping/],
+    ['extraContext: { trustedProxy: [] }', /did you mean "trustedProxies"/],
+    ['config: { components: { hosts: { template: "<% if ( %>" } } }', /does not compile/],
+  ])('rejects %j', (content, message) => {
+    expect(() => resolve(content)).toThrow(message);
+  });
+
+  it.each([
+    [{}, 'rendergate', 'rendergate.dev/haproxy'],
+    [{ namespace: 'edge' }, 'rendergate-edge', 'rendergate.dev/rendergate-edge'],
+    [{ namespace: 'edge', fullname: 'rendergate' }, 'rendergate', 'rendergate.dev/haproxy'],
+  ])('with %j installs the class %s for the controller %s', (flags, name, controller) => {
+    const { config, options } = resolve('', flags);
+    expect(ingressClass(config, options)).toMatchObject([{ metadata: { name }, spec: { controller } }]);
+    expect(config.extraContext).toMatchObject({ controller, publishService: 'rendergate-haproxy' });
+  });
+
+  it('installs a standalone --config unchanged unless values change it', () => {
+    const config = join(SHIPPED_CONFIG, 'rendergate.yaml');
+    expect(resolve(text, { config }).options.files[0]?.text).toBe(readFileSync(config, 'utf8'));
+    expect(resolve('haproxy: { nbthread: 2 }', { config }).config.extraContext['nbthread']).toBe(2);
+  });
+
+  it('applies to an extending --config only the values that were set', () => {
+    const spec = { extends: 'shipped', admission: { mode: 'warn' }, extraContext: { controller: 'example.com/own' } };
+    const config = file('own.yaml', JSON.stringify({ apiVersion: 'rendergate.dev/v1alpha1', kind: 'RenderConfig', spec }));
+    expect(resolve('', { config }).config).toMatchObject({
+      admission: { mode: 'warn' },
+      extraContext: { controller: 'example.com/own', publishService: 'rendergate-haproxy' },
+    });
+    expect(resolve('admission: { mode: enforce }', { config }).config.admission.mode).toBe('enforce');
+  });
+});
