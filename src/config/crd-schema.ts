@@ -57,8 +57,8 @@ function asPatch({ required: _required, ...schema }: StructuralSchema = {}): Str
   const fields = Object.entries(schema.properties ?? {}).map(([name, field]) => [name, asPatch(field)]);
   return {
     ...schema,
-    nullable: true,
-    ...(Array.isArray(schema['enum']) ? { enum: [...schema['enum'], null] } : {}),
+    // The API server rejects null for an enum, even one that lists it.
+    ...('enum' in schema ? {} : { nullable: true }),
     ...(fields.length > 0 ? { properties: Object.fromEntries(fields) } : {}),
   };
 }
