@@ -1,10 +1,13 @@
 import { setMaxListeners } from 'node:events';
-import type { RequestOptions } from 'node:https';
 import type { Readable } from 'node:stream';
-import { KubeConfig } from '@kubernetes/client-node';
-import { Agent } from 'undici';
+import { isDeepStrictEqual } from 'node:util';
+import type { Dispatcher } from 'undici';
 import { within } from '../render/limited-signal.js';
+import { apiDispatcher } from './api-dispatcher.js';
 import { apiError } from './api-error.js';
+import { APPLY_PATCH, applyBody } from './apply-body.js';
+import { CredentialSource, type TlsSettings } from './credentials.js';
+import { type KubeconfigOptions, loadKubeconfig } from './kubeconfig.js';
 
 export interface ApiCall {
   readonly method?: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
@@ -17,63 +20,34 @@ export interface ApiCall {
   readonly signal?: AbortSignal;
 }
 
-export interface ApiClientOptions {
-  /** A kubeconfig file; undefined: as kubectl finds it (KUBECONFIG, ~/.kube/config), or the Pod's service account. */
-  readonly kubeconfig?: string | undefined;
-  readonly context?: string | undefined;
+export interface ApiClientOptions extends KubeconfigOptions {
   /** A call whose answer has not come, or not gone on, for so long has failed; default 30 s. */
   readonly answerMs?: number | undefined;
 }
 
-type Credentials = Pick<
-  RequestOptions,
-  'ca' | 'cert' | 'key' | 'servername' | 'rejectUnauthorized' | 'headers' | 'auth'
->;
-
-/** Token files rotate about every hour and are valid for a while longer; exec plugins are not to be started for each call. */
-const CREDENTIALS_FOR_MS = 10_000;
-/** What client-node takes where it finds nothing, as the cluster `cluster`. */
-const NOWHERE = 'http://localhost:8080';
 const JSON_TYPE = 'application/json';
 const ANSWER_MS = 30_000;
 const CONNECT_MS = 10_000;
-/** The API server sends bookmarks once a minute: by default a watch may say nothing for two and a half. */
+/** Bookmarks, where the server sends them, come once a minute: by default a watch may say nothing for two and a half. */
 const WATCHED_TIMES = 5;
 
-/**
- * Calls of the API server over one pool of kept connections (client-node opens a TLS connection for each call). Only
- * credentials come from client-node; they are read again as they rotate.
- */
+/** Calls of the API server over one pool of kept connections (client-node opens a TLS connection for each call). */
 export class ApiClient {
-  readonly #config: KubeConfig;
+  readonly #credentials: CredentialSource;
+  readonly #proxyUrl: string | undefined;
   readonly server: string;
   /** A watch that has sent nothing for so long may well have no server any more. */
   readonly silenceMs: number;
   readonly #answerMs: number;
-  #agent: Agent | undefined;
-  #agentOf = '';
-  #headers: Record<string, string> = {};
-  #readAt = Number.NEGATIVE_INFINITY;
+  #pool: { readonly dispatcher: Dispatcher; readonly tls: TlsSettings } | undefined;
 
   /** Throws when there is no kubeconfig, or none that can be read, or no such context. */
-  constructor({ kubeconfig, context, answerMs = ANSWER_MS }: ApiClientOptions = {}) {
+  constructor({ answerMs = ANSWER_MS, ...source }: ApiClientOptions = {}) {
     this.#answerMs = answerMs;
     this.silenceMs = answerMs * WATCHED_TIMES;
-    this.#config = new KubeConfig();
-    if (kubeconfig === undefined) this.#config.loadFromDefault();
-    else this.#config.loadFromFile(kubeconfig);
-    if (context !== undefined) this.#config.setCurrentContext(context);
-    const cluster = this.#config.getCurrentCluster();
-    if (cluster?.server === NOWHERE && cluster.name === 'cluster')
-      throw new Error(
-        'there is no kubeconfig (KUBECONFIG, ~/.kube/config) and no service account of a Pod; give --kubeconfig FILE',
-      );
-    if (cluster === null) {
-      const known = this.#config.getContexts().map(({ name }) => name);
-      throw new Error(
-        `the kubeconfig has no cluster for the context "${this.#config.getCurrentContext()}"; its contexts are: ${known.join(', ') || 'none'}`,
-      );
-    }
+    const { cluster, user } = loadKubeconfig(source);
+    this.#credentials = new CredentialSource({ cluster, user });
+    this.#proxyUrl = cluster['proxy-url'];
     this.server = cluster.server.replace(/\/+$/, '');
   }
 
@@ -98,29 +72,30 @@ export class ApiClient {
   }
 
   async close(): Promise<void> {
-    await this.#agent?.destroy();
+    this.#credentials.close();
+    await this.#pool?.dispatcher.destroy();
   }
 
   /** undici tells a request of its signal only once it is connected, which may take `CONNECT_MS`. */
-  #send(call: ApiCall, bodyTimeout: number): ReturnType<Agent['request']> {
+  #send(call: ApiCall, bodyTimeout: number): Promise<Dispatcher.ResponseData> {
     if (call.signal === undefined) return this.#request(call, bodyTimeout);
     setMaxListeners(0, call.signal);
     return within(call.signal, this.#request(call, bodyTimeout));
   }
 
-  async #request(call: ApiCall, bodyTimeout: number): ReturnType<Agent['request']> {
-    const agent = await this.#connected();
+  async #request(call: ApiCall, bodyTimeout: number): Promise<Dispatcher.ResponseData> {
+    const credentials = await this.#credentials.get();
     const { method = 'GET', path, query, body, contentType = JSON_TYPE, accept = JSON_TYPE, signal } = call;
     const base = new URL(this.server);
-    return agent.request({
+    const response = await this.#dispatcher(credentials.tls).request({
       origin: base.origin,
       path: base.pathname.replace(/\/$/, '') + path,
       method,
       ...(query === undefined ? {} : { query }),
-      ...(body === undefined ? {} : { body: JSON.stringify(body) }),
+      ...(body === undefined ? {} : { body: bodyText(call) }),
       ...(signal === undefined ? {} : { signal }),
       headers: {
-        ...this.#headers,
+        ...credentials.headers,
         accept,
         'user-agent': 'rendergate',
         ...(body === undefined ? {} : { 'content-type': contentType }),
@@ -128,47 +103,25 @@ export class ApiClient {
       headersTimeout: this.#answerMs,
       bodyTimeout,
     });
+    if (response.statusCode === 401) this.#credentials.rejected(credentials);
+    return response;
   }
 
   #refused(call: ApiCall, status: number, text: string, headers: Record<string, string | string[] | undefined>): Error {
-    // Another token may be there already.
-    if (status === 401) this.#readAt = Number.NEGATIVE_INFINITY;
     const { 'retry-after': after } = headers;
     return apiError(`${call.method ?? 'GET'} ${call.path}`, status, text, Array.isArray(after) ? after[0] : after);
   }
 
-  async #connected(): Promise<Agent> {
-    const now = performance.now();
-    if (this.#agent !== undefined && now - this.#readAt < CREDENTIALS_FOR_MS) return this.#agent;
-    const { ca, cert, key, servername, rejectUnauthorized, headers, auth }: Credentials = await this.#credentials();
-    this.#readAt = now;
-    this.#headers = { ...(headers as Record<string, string>), ...basic(auth) };
-    const connect = {
-      ...(ca === undefined ? {} : { ca: ca as string }),
-      ...(cert === undefined ? {} : { cert: cert as string }),
-      ...(key === undefined ? {} : { key: key as string }),
-      ...(servername === undefined ? {} : { servername }),
-      ...(rejectUnauthorized === undefined ? {} : { rejectUnauthorized }),
-    };
-    const identity = JSON.stringify(Object.values(connect).map(String));
-    if (this.#agent === undefined || identity !== this.#agentOf) {
+  #dispatcher(tls: TlsSettings): Dispatcher {
+    if (this.#pool === undefined || !isDeepStrictEqual(tls, this.#pool.tls)) {
       // Calls that are under way end on the old connections.
-      void this.#agent?.close();
-      this.#agent = new Agent({
-        connect: { ...connect, keepAlive: true, timeout: Math.min(CONNECT_MS, this.#answerMs) },
-      });
-      this.#agentOf = identity;
+      this.#pool?.dispatcher.close().catch(() => undefined);
+      this.#pool = { tls, dispatcher: apiDispatcher(tls, this.#proxyUrl, Math.min(CONNECT_MS, this.#answerMs)) };
     }
-    return this.#agent;
-  }
-
-  async #credentials(): Promise<Credentials> {
-    const options: RequestOptions = { headers: {} };
-    await this.#config.applyToHTTPSOptions(options);
-    return options;
+    return this.#pool.dispatcher;
   }
 }
 
-function basic(auth: string | null | undefined): Record<string, string> {
-  return typeof auth === 'string' ? { authorization: `Basic ${Buffer.from(auth).toString('base64')}` } : {};
+function bodyText({ body, contentType }: ApiCall): string {
+  return contentType === APPLY_PATCH ? applyBody(body) : JSON.stringify(body);
 }

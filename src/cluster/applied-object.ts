@@ -12,6 +12,7 @@ export interface LiveObject {
   readonly kind?: string;
   readonly metadata: {
     readonly uid: string;
+    readonly resourceVersion?: string;
     readonly labels?: Readonly<Record<string, string>>;
     /** It is being deleted, and there until its finalizers have run. */
     readonly deletionTimestamp?: string;
@@ -28,6 +29,7 @@ interface ManagedFields {
 }
 
 export const FIELD_MANAGER = 'rendergate';
+const REPLACE_MANAGER = 'kubectl-replace';
 /** On every applied object; its value is the namespace of the rendergate that applies it. */
 export const LINEAGE_LABEL = 'rendergate.dev/applied-by';
 
@@ -61,13 +63,35 @@ export function titleOf({ resource, namespace, name }: ObjectKey): string {
 export function isOurs({ metadata }: LiveObject, lineage: string): boolean {
   return (
     metadata.labels?.[LINEAGE_LABEL] === lineage &&
-    metadata.managedFields?.some((entry) => entry.manager === FIELD_MANAGER && isOfMark(entry)) === true
+    metadata.managedFields?.some(
+      (entry) => entry.manager === FIELD_MANAGER && entry.operation === 'Apply' && isOfMark(entry),
+    ) === true
   );
 }
 
-function isOfMark({ operation, fieldsV1 }: ManagedFields): boolean {
+/** `kubectl replace --force` has recreated the object with our label, and now manages all of its fields. */
+export function isReplacedCopy({ metadata }: LiveObject, lineage: string): boolean {
+  return (
+    metadata.labels?.[LINEAGE_LABEL] === lineage &&
+    metadata.managedFields?.some((entry) => entry.manager === REPLACE_MANAGER && isOfMark(entry)) === true
+  );
+}
+
+/**
+ * The merge patch that makes a replaced copy ours: we manage the label, and kubectl nothing. A forced apply is not enough,
+ * because kubectl would keep its share of unchanged fields and conflict with their next change.
+ */
+export function adoptionPatch({ metadata }: LiveObject, apiVersion: string): object {
+  const { resourceVersion, managedFields = [] } = metadata;
+  const fieldsV1 = { 'f:metadata': { 'f:labels': { [`f:${LINEAGE_LABEL}`]: {} } } };
+  const ours = { manager: FIELD_MANAGER, operation: 'Apply', apiVersion, fieldsType: 'FieldsV1', fieldsV1 };
+  const others = managedFields.filter(({ manager }) => manager !== REPLACE_MANAGER);
+  return { metadata: { resourceVersion, managedFields: [...others, ours] } };
+}
+
+function isOfMark({ fieldsV1 }: ManagedFields): boolean {
   const labels = fieldsV1?.['f:metadata']?.['f:labels'] ?? {};
-  return operation === 'Apply' && Object.hasOwn(labels, `f:${LINEAGE_LABEL}`);
+  return Object.hasOwn(labels, `f:${LINEAGE_LABEL}`);
 }
 
 /** Nobody else has written it. Controllers may have told its status: by that no object is made. */

@@ -29,7 +29,7 @@ export class KubeCluster implements Cluster {
   constructor(
     private readonly client: ApiClient,
     private readonly resources: readonly WatchedResource[],
-    private readonly tuning: Pick<ReflectorOptions, 'silenceMs' | 'relistMs' | 'absentMs'> = {},
+    private readonly tuning: Pick<ReflectorOptions, 'silenceMs' | 'absentMs'> = {},
   ) {}
 
   get problems(): readonly string[] {

@@ -65,6 +65,19 @@ export async function listObjects(client: ApiClient, resource: ListTarget, signa
   }
 }
 
+/** The server's current revision, for the price of one object's metadata. Throws ApiError. */
+export async function currentVersion(client: ApiClient, target: ListTarget, signal: AbortSignal): Promise<string> {
+  // Selectors would make the server scan for a match. That of a name stays: a Role with resourceNames requires it.
+  const byName = target.fieldSelector?.split(',').find((term) => term.trim().startsWith('metadata.name='));
+  const { metadata } = await client.json<ListPage>({
+    path: resourcePath(target),
+    accept: 'application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1,application/json',
+    query: { limit: '1', ...(byName === undefined ? {} : { fieldSelector: byName }) },
+    signal,
+  });
+  return metadata.resourceVersion ?? '';
+}
+
 /** Whether the server has refused because it does not know the resource, which may be so. */
 export function isAbsence({ optional }: ListTarget, error: unknown): boolean {
   return optional && hasStatus(error, 404);

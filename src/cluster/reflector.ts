@@ -6,6 +6,7 @@ import { ApiError, apiError, hasStatus } from './api-error.js';
 import { Backoff } from './backoff.js';
 import {
   acceptOf,
+  currentVersion,
   isAbsence,
   listObjects,
   type ListTarget,
@@ -29,8 +30,6 @@ export interface ReflectorOptions {
   readonly log: Logger;
   /** A watch that has sent nothing for so long is given up; default: the client's. */
   readonly silenceMs?: number;
-  /** After so much silence, of several watches too, the objects are listed again. */
-  readonly relistMs?: number;
   /** How often an optional resource that the server does not know is looked for. */
   readonly absentMs?: number;
   /** What can't be done before the resource was listed, for the log. */
@@ -49,8 +48,6 @@ interface WatchEvent {
 const WATCH_SECONDS = { least: 300, more: 300 } as const;
 /** A watch that ends sooner, and without a word, is not opened again at once. */
 const HASTE_MS = 1_000;
-/** Bookmarks come once a minute, however soon a silent watch is given up: two are missing. */
-const RELIST_MS = 120_000;
 /** Whoever has installed a CustomResourceDefinition looks for what comes of it. */
 const ABSENT_MS = 10_000;
 /** Failures in a row after which it is an error and no mere hiccup. */
@@ -58,13 +55,11 @@ const LOUD_AFTER = 3;
 
 /**
  * Keeps one resource's objects as the API server has them: one list, then a watch from its revision on, and again a list
- * when the server has forgotten that revision, or says nothing (modelled on client-go's reflector.go). It holds no objects
+ * when the server has forgotten that revision, or is behind it (modelled on client-go's reflector.go). It holds no objects
  * itself.
  */
 export class Reflector {
   #version: string | undefined;
-  /** How long watches have been open since the last list or event, and said nothing. */
-  #silentMs = 0;
   #failures = 0;
   #problem: string | undefined;
   #fix: string | undefined;
@@ -117,6 +112,7 @@ export class Reflector {
     const { signal } = this.#closing;
     while (!signal.aborted) {
       try {
+        if (this.#version !== undefined && !(await this.#canResume(this.#version, signal))) this.#version = undefined;
         if (this.#version === undefined) await this.#list(signal);
         await this.#watch(signal);
       } catch (error) {
@@ -126,13 +122,27 @@ export class Reflector {
     }
   }
 
+  /**
+   * A server that was restored from a backup accepts a watch from a revision that it has not reached, and sends nothing.
+   * A quiet resource looks the same, since bookmarks are not guaranteed. So the revision is probed before a watch resumes.
+   */
+  async #canResume(version: string, signal: AbortSignal): Promise<boolean> {
+    try {
+      const current = await currentVersion(this.options.client, this.target, signal);
+      return isNumber(current) && isNumber(version) ? BigInt(current) >= BigInt(version) : current === version;
+    } catch (error) {
+      // An authorizer may insist on the selectors, which only the full list has.
+      if (hasStatus(error, 403)) return false;
+      throw error;
+    }
+  }
+
   async #list(signal: AbortSignal): Promise<void> {
     const { client, resource, sink, log } = this.options;
     const { changes, version } = await listObjects(client, resource, signal);
     const { alias, namespace } = resource;
     sink.listed({ alias, namespace }, changes);
     this.#version = version;
-    this.#silentMs = 0;
     this.#absent = false;
     log.debug({ resource: this.label, objects: changes.length }, 'listed');
     this.#isKnown();
@@ -162,7 +172,7 @@ export class Reflector {
   }
 
   async #watch(signal: AbortSignal): Promise<void> {
-    const { client, resource, silenceMs = client.silenceMs, relistMs = RELIST_MS } = this.options;
+    const { client, resource, silenceMs = client.silenceMs } = this.options;
     const seconds = WATCH_SECONDS.least + Math.floor(Math.random() * WATCH_SECONDS.more);
     const stream = await client.stream(
       {
@@ -180,6 +190,8 @@ export class Reflector {
       silenceMs,
     );
     const opened = performance.now();
+    // A watch that stays open works, even if no event or bookmark ever comes.
+    const established = setTimeout(() => this.#worked(), HASTE_MS);
     let isSilent = true;
     try {
       for await (const lines of linesOf(stream)) {
@@ -189,12 +201,10 @@ export class Reflector {
       }
     } catch (error) {
       // To have nothing to say is no failure: where the server is gone, the next watch can't be opened.
-      if (!isSilent || systemErrorCode(error) !== 'UND_ERR_BODY_TIMEOUT') throw error;
+      if (systemErrorCode(error) !== 'UND_ERR_BODY_TIMEOUT') throw error;
       return this.#worked();
     } finally {
-      // A server that was restored from a backup keeps back all events up to the revision that it had before, bookmarks too.
-      this.#silentMs = isSilent ? this.#silentMs + performance.now() - opened : 0;
-      if (this.#silentMs > relistMs) this.#version = undefined;
+      clearTimeout(established);
     }
     if (isSilent && performance.now() - opened < HASTE_MS) throw new Error('the watch ended as soon as it was opened');
   }

@@ -1,6 +1,6 @@
 import type { Logger } from 'pino';
 import type { ApiClient } from './api-client.js';
-import { hasStatus } from './api-error.js';
+import { hasStatus, isStaleWrite } from './api-error.js';
 import { Backoff } from './backoff.js';
 import { Bell } from './bell.js';
 import { EventWriter } from './event-writer.js';
@@ -29,6 +29,7 @@ export interface RenderConfigObject {
     readonly name: string;
     readonly namespace: string;
     readonly uid: string;
+    readonly resourceVersion?: string;
     /** Counted by the API server: a new one for each change of the spec. */
     readonly generation: number;
     readonly deletionTimestamp?: string;
@@ -103,17 +104,21 @@ export class RenderConfigStatus {
     if (object === undefined || verdict === undefined || object.metadata.generation !== verdict.generation) return;
     const next = statusOf(verdict, object.status?.conditions ?? [], new Date().toISOString());
     if (!isSame(object, next)) {
+      const unanswered = this.#writing;
       this.#writing = verdict;
-      await this.#write(object, next, term);
+      if (!(await this.#write(object, next, term))) {
+        this.#writing = unanswered;
+        return;
+      }
     }
     // What another leader has written is told already.
     if (this.#writing === verdict) this.#event(object, verdict);
     this.#writing = undefined;
   }
 
-  /** With its uid, so that an object that was made anew meanwhile does not get the status of the one before. */
-  async #write({ metadata }: RenderConfigObject, status: object, signal: AbortSignal): Promise<void> {
-    const { name, namespace, uid } = metadata;
+  /** False if the object has changed. Only the resourceVersion guards a replacement: this subresource ignores the uid. */
+  async #write({ metadata }: RenderConfigObject, status: object, signal: AbortSignal): Promise<boolean> {
+    const { name, namespace, resourceVersion } = metadata;
     const { apiVersion, kind, resource } = RENDER_CONFIGS;
     try {
       await this.options.client.json({
@@ -121,12 +126,13 @@ export class RenderConfigStatus {
         path: `/apis/${apiVersion}/namespaces/${namespace}/${resource}/${name}/status`,
         query: { fieldManager: 'rendergate', force: 'true' },
         contentType: 'application/apply-patch+yaml',
-        body: { apiVersion, kind, metadata: { name, namespace, uid }, status },
+        body: { apiVersion, kind, metadata: { name, namespace, resourceVersion }, status },
         signal,
       });
+      return true;
     } catch (error) {
-      // Deleted, or another of the same name: the watch will tell.
-      if (hasStatus(error, 404) || hasStatus(error, 409)) return;
+      // Deleted, changed or replaced: the watch will tell.
+      if (hasStatus(error, 404) || isStaleWrite(error)) return false;
       throw error;
     }
   }

@@ -1,12 +1,14 @@
 import type { Logger } from 'pino';
 import type { RenderedResource } from '../render/rendered-resources.js';
 import type { ApiCall, ApiClient } from './api-client.js';
-import { ApiError, hasStatus, ignoreMissing, isApplyConflict } from './api-error.js';
+import { ApiError, hasStatus, ignoreMissing, isApplyConflict, isStaleWrite } from './api-error.js';
 import {
+  adoptionPatch,
   FIELD_MANAGER,
   identityOf,
   isOnlyOurs,
   isOurs,
+  isReplacedCopy,
   keyOf,
   keyText,
   LINEAGE_LABEL,
@@ -181,7 +183,7 @@ class ApplyPass {
 
   /** Whether the object may be made by us, or is ours although we have not seen it yet; then it is in the owned set. */
   async #claim(one: Wanted): Promise<boolean> {
-    const live = await this.#live(one.key);
+    const live = await this.#liveAdopted(one.key);
     const id = keyText(one.key);
     if (live === undefined || isOurs(live, this.options.namespace)) {
       this.#ours.set(id, live?.metadata.uid ?? '');
@@ -197,7 +199,8 @@ class ApplyPass {
     try {
       await this.#send(one);
     } catch (error) {
-      const isAway = hasStatus(error, 404) || hasStatus(error, 409);
+      // The server checks field conflicts before the uid, so a conflict may come from a replacement too.
+      const isAway = hasStatus(error, 404) || isStaleWrite(error) || isApplyConflict(error);
       if (uid === '' || !isAway) throw error;
       // Deleted meanwhile, or deleted and made anew: the uid keeps the API server from taking another object for it.
       const live = await this.#live(one.key);
@@ -284,7 +287,7 @@ class ApplyPass {
 
   /** Whether it is gone, or no longer ours. */
   async #pruneOne(key: ObjectKey, id: string): Promise<boolean> {
-    const live = await this.#live(key);
+    const live = await this.#liveAdopted(key);
     if (live === undefined) return true;
     if (!isOurs(live, this.options.namespace)) {
       const owner = this.#ours.get(id) === live.metadata.uid ? 'taken over' : 'made anew';
@@ -312,6 +315,22 @@ class ApplyPass {
 
   async #live(key: ObjectKey): Promise<LiveObject | undefined> {
     return (await this.#call<LiveObject>({ path: pathOf(key) }).catch(ignoreMissing))?.value;
+  }
+
+  /** The live object, after taking it back if it is a replaced copy of one in the owned set. */
+  async #liveAdopted(key: ObjectKey): Promise<LiveObject | undefined> {
+    const live = await this.#live(key);
+    const { namespace, log } = this.options;
+    if (live === undefined || isOurs(live, namespace)) return live;
+    if (!this.#recorded.has(keyText(key)) || !isReplacedCopy(live, namespace)) return live;
+    const { value } = await this.#call<LiveObject>({
+      method: 'PATCH',
+      path: pathOf(key),
+      contentType: 'application/merge-patch+json',
+      body: adoptionPatch(live, key.apiVersion),
+    });
+    log.info({ object: titleOf(key) }, 'replaced resource adopted');
+    return value;
   }
 
   async #call<T>(call: ApiCall): Promise<RetriedAnswer<T>> {
@@ -357,6 +376,11 @@ function explain(error: unknown, isSensitive: boolean): Pick<ApplyFailure, 'reas
   const status = error instanceof ApiError ? error.status : 0;
   if (isApplyConflict(error))
     return { reason: 'conflict', message: `${message}; let one of the two set the field, or set spec.apply.conflicts` };
+  if (isStaleWrite(error))
+    return {
+      reason: 'unavailable',
+      message: `it conflicts with a concurrent change and will be retried${isSensitive ? '' : `: ${message}`}`,
+    };
   // What the API server has against a value, it quotes.
   if (isSensitive)
     return { reason: 'refused', message: `the API server refuses it with ${status}; its text is not shown` };

@@ -3,7 +3,7 @@ import type { WatchedResource } from '../config/render-config.js';
 import { objectLabel } from '../render/keys.js';
 import type { EffectNews, ListedPart, ObjectChange, ObjectRef } from '../render/protocol.js';
 import type { ApiClient } from './api-client.js';
-import { ApiError, hasStatus, isApplyConflict } from './api-error.js';
+import { ApiError, hasStatus, isApplyConflict, isStaleWrite } from './api-error.js';
 import { Backoff } from './backoff.js';
 import { Bell } from './bell.js';
 import { type LiveStatus, LiveStatuses } from './live-statuses.js';
@@ -167,7 +167,8 @@ export class StatusWriter {
       else this.#waits.delete(key);
       this.options.onResult?.(isForced ? 'forced' : 'written');
     } catch (error) {
-      if (!term.aborted) this.#failed(key, live.ref, error);
+      // After a stale write the watch brings the newer object, or its deletion.
+      if (!term.aborted && !isStaleWrite(error)) this.#failed(key, live.ref, error);
     }
   }
 
@@ -185,11 +186,11 @@ export class StatusWriter {
   }
 
   /**
-   * Without fields what we own is given up. The uid makes the API server refuse when the object was deleted and made anew
-   * meanwhile.
+   * Without fields what we own is given up. The resourceVersion keeps the status from an object that has replaced this one:
+   * the status subresource of a custom resource ignores the uid.
    */
   async #patch(
-    { ref, uid, text }: LiveStatus,
+    { ref, uid, version, text }: LiveStatus,
     wanted: Fields | undefined,
     isForced: boolean,
     signal: AbortSignal,
@@ -197,7 +198,12 @@ export class StatusWriter {
     const target = this.#targets.get(ref.alias);
     if (target === undefined) return;
     const { namespace, name } = ref;
-    const metadata = { name, ...(namespace === '' ? {} : { namespace }), ...(uid === '' ? {} : { uid }) };
+    const metadata = {
+      name,
+      ...(namespace === '' ? {} : { namespace }),
+      ...(uid === '' ? {} : { uid }),
+      ...(version === '' ? {} : { resourceVersion: version }),
+    };
     const status = wanted === undefined ? {} : { status: withTransitionTimes(wanted, JSON.parse(text), seconds()) };
     const answer = await this.options.client.json({
       method: 'PATCH',

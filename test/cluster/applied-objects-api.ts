@@ -14,6 +14,11 @@ const COLLECTION = /^\/api\/v1\/namespaces\/[^/]+\/[^/]+$/;
 /** All versions of an API group show the same objects. */
 const storedAt = (path: string): string => path.replace(/^(\/apis\/[^/]+)\/[^/]+/, '$1');
 
+function staleUid(held: Held | undefined): ApiError {
+  if (held === undefined) return new ApiError(409, 'uid mismatch');
+  return new ApiError(422, 'metadata.uid: field is immutable', undefined, ['metadata.uid']);
+}
+
 /** So much of the API server as an applier needs, for faults that a real one shows only under stress. */
 export class AppliedObjectsApi {
   readonly objects = new Map<string, Held>();
@@ -50,7 +55,7 @@ export class AppliedObjectsApi {
     if (method === 'GET' && COLLECTION.test(path)) return { status: 200, value: { items: this.#within(path) } };
     if (held === undefined) throw new ApiError(404, `${path} not found`);
     if (method === 'GET') return { status: 200, value: held };
-    if (method === 'DELETE') return { status: 200, value: this.#delete(path, held) };
+    if (method === 'DELETE') return { status: 200, value: this.#delete(path, held, body) };
     if (body?.metadata.resourceVersion !== held.metadata.resourceVersion) throw new ApiError(409, 'modified');
     return { status: 200, value: this.#put(path, body) };
   }
@@ -68,7 +73,7 @@ export class AppliedObjectsApi {
 
   #apply(path: string, held: Held | undefined, body: Held | undefined): { status: number; value: object } {
     const uid = body?.metadata.uid;
-    if (uid !== undefined && uid !== held?.metadata.uid) throw new ApiError(409, 'the uid is another');
+    if (uid !== undefined && uid !== held?.metadata.uid) throw staleUid(held);
     const managedFields = [...((held?.metadata['managedFields'] as object[] | undefined) ?? []), ...REPEATED];
     const metadata = { ...held?.metadata, ...body?.metadata, uid: held?.metadata.uid, managedFields };
     return { status: held === undefined ? 201 : 200, value: this.#put(path, { ...body, metadata } as unknown as Held) };
@@ -83,7 +88,9 @@ export class AppliedObjectsApi {
   }
 
   /** With finalizers it stays until somebody has run them. */
-  #delete(path: string, held: Held): object {
+  #delete(path: string, held: Held, options: Held | undefined): object {
+    const { uid = held.metadata.uid } = (options?.['preconditions'] ?? {}) as { readonly uid?: string };
+    if (uid !== held.metadata.uid) throw new ApiError(409, 'the uid precondition failed');
     const finalizers = held.metadata['finalizers'] as readonly string[] | undefined;
     if (finalizers !== undefined)
       return this.#put(path, { ...held, metadata: { ...held.metadata, deletionTimestamp: '2026-01-01T00:00:00Z' } });

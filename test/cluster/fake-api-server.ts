@@ -12,6 +12,9 @@ type Answer = (response: ServerResponse, query: URLSearchParams, request: Incomi
 export class FakeApiServer {
   readonly lists: Answer[] = [];
   readonly watches: Answer[] = [];
+  /** Answers to probes of the revision. By default the server is ahead of every watch. */
+  probe: Answer = list(Number.MAX_SAFE_INTEGER, []);
+  /** Lists and watches, without probes. */
   readonly calls: string[] = [];
   readonly kubeconfig: string;
   readonly #scratch = makeScratch('rg-api-');
@@ -47,6 +50,7 @@ export class FakeApiServer {
 
   #answer(request: IncomingMessage, response: ServerResponse): void {
     const { searchParams } = new URL(request.url ?? '', 'http://fake');
+    if (searchParams.get('limit') === '1') return this.probe(response, searchParams, request);
     const answers = searchParams.has('watch') ? this.watches : this.lists;
     this.calls.push(searchParams.has('watch') ? `watch ${searchParams.get('resourceVersion') ?? ''}` : 'list');
     const answer = answers.length > 1 ? answers.shift() : answers[0];

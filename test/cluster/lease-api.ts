@@ -3,7 +3,7 @@ import { ApiError } from '../../src/cluster/api-error.js';
 import type { Random } from '../fuzz/random.js';
 
 export interface StoredLease {
-  readonly metadata: { readonly resourceVersion: string };
+  readonly metadata: { readonly resourceVersion: string; readonly uid?: string };
   readonly spec: { readonly holderIdentity: string; readonly leaseTransitions: number };
 }
 
@@ -86,13 +86,17 @@ export class LeaseApi {
     }
     const sent = body as StoredLease;
     if (method === 'POST' && this.lease !== undefined) throw new ApiError(409, 'the lease exists already');
-    if (method === 'PUT' && this.lease === undefined) throw new ApiError(404, 'no such lease');
+    if (method === 'PUT' && this.lease === undefined) throw new ApiError(409, 'the uid precondition failed');
     if (method === 'PUT' && sent.metadata.resourceVersion !== this.lease?.metadata.resourceVersion)
       throw new ApiError(409, 'the lease has changed');
     // Clocks of others may say anything.
     const wrong = new Date(this.random.int(4_000_000) * 1_000_000).toISOString();
     const spec = { ...sent.spec, renewTime: wrong, acquireTime: wrong };
-    this.lease = { ...sent, metadata: { ...sent.metadata, resourceVersion: String(++this.#revision) }, spec };
+    this.lease = {
+      ...sent,
+      metadata: { uid: `uid-${this.#revision}`, ...sent.metadata, resourceVersion: String(++this.#revision) },
+      spec,
+    };
     this.onHolder(spec.holderIdentity);
     return this.lease;
   }

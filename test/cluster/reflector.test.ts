@@ -37,7 +37,7 @@ afterEach(async () => {
   await fake.stop();
 });
 
-async function follow(resource: Partial<WatchedResource> = {}, tuning = { relistMs: 150 }): Promise<void> {
+async function follow(resource: Partial<WatchedResource> = {}, tuning = {}): Promise<void> {
   const client = new ApiClient({ kubeconfig: fake.kubeconfig });
   cluster = new KubeCluster(client, [{ ...INGRESSES, ...resource }], { silenceMs: 300, absentMs: 1, ...tuning });
   const put = (changes: readonly ObjectChange[]): void => {
@@ -151,22 +151,43 @@ describe('a watch', () => {
     expect(fake.calls).toEqual(['list', 'watch 5', 'watch 5']);
   });
 
-  it('that says nothing for too long is opened anew, and costs no list before bookmarks are missing', async () => {
-    fake.watches.push(watch(), watch(event('MODIFIED', object('a', 7, { n: 7 }))));
-    await follow({}, { relistMs: 60_000 });
+  it('without bookmarks costs a probe and no list, and is no failure', async () => {
+    const probes: string[] = [];
+    fake.probe = (response, query, request) => {
+      probes.push(decodeURIComponent(query.toString()));
+      list(6, [])(response, query, request);
+    };
+    fake.watches.push(
+      watch(event('ADDED', object('b', 6))),
+      watch(),
+      watch(event('MODIFIED', object('a', 7, { n: 7 }))),
+    );
+    await follow({ labelSelector: 'edge', fieldSelector: 'type=x,metadata.name=a' });
     await until(() => held.get('a') === 7);
-    expect(fake.calls).toEqual(['list', 'watch 5', 'watch 5']);
+    expect(fake.calls).toEqual(['list', 'watch 5', 'watch 6', 'watch 6']);
+    expect(probes).toEqual(Array(2).fill('limit=1&fieldSelector=metadata.name=a'));
     expect(log.join('')).not.toContain('watch interrupted');
   });
 
-  it('that goes on from its revision after it was reset is silent, and a list follows, where the server was restored', async () => {
+  it('that stays open ends a failure without any event', async () => {
+    fake.watches.push(refusal(500), watch());
+    await follow({}, { silenceMs: 600_000 });
+    await until(() => log.join('').includes('refused with 500'));
+    await until(() => cluster.problems.length === 0);
+    expect(fake.calls).toEqual(['list', 'watch 5', 'watch 5']);
+  });
+
+  it.each([
+    ['was restored to an earlier revision', list(3, [])],
+    ['forbids the probe', refusal(403)],
+  ])('gives way to a list where the server %s', async (_, probe) => {
+    fake.probe = probe;
     fake.lists.push(list(3, [object('z', 2, { n: 26 })]));
     fake.watches.push(watchEnding('reset', event('ADDED', object('b', 9, { n: 2 }))), watch());
     await follow();
-    await until(() => held.has('z'));
-    expect([...held]).toEqual([['z', 26]]);
     await until(() => fake.calls.at(-1) === 'watch 3');
-    expect(fake.calls).toEqual(['list', 'watch 5', 'watch 9', 'list', 'watch 3']);
+    expect([...held]).toEqual([['z', 26]]);
+    expect(fake.calls).toEqual(['list', 'watch 5', 'list', 'watch 3']);
   });
 
   it.each([

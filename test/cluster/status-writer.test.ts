@@ -1,63 +1,12 @@
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import pino from 'pino';
-import type { ApiCall } from '../../src/cluster/api-client.js';
 import { ApiError } from '../../src/cluster/api-error.js';
 import { StatusWriter } from '../../src/cluster/status-writer.js';
 import type { EffectNews, ObjectChange } from '../../src/render/protocol.js';
 import type { StatusPatch } from '../../src/render/status-patch.js';
+import { type Body, MANAGER, StatusApi } from './status-api.js';
 
-const MANAGER = 'rendergate.test';
 const TARGET = { alias: 'sites', apiVersion: 'example.org/v1', kind: 'Site', resource: 'sites' };
-
-interface Body {
-  readonly metadata: { readonly name: string; readonly uid?: string };
-  readonly status?: Readonly<Record<string, unknown>>;
-}
-
-/** Objects whose status we alone own, as far as the writer can see of an API server. */
-class StatusApi {
-  readonly calls: ApiCall[] = [];
-  readonly objects = new Map<string, { uid: string; version: number; status: object | undefined }>();
-  /** Errors of the next calls, the first first; undefined: none. */
-  faults: (Error | undefined)[] = [];
-  #version = 10;
-
-  json = <T>(call: ApiCall): Promise<T> => {
-    this.calls.push(call);
-    const fault = this.faults.shift();
-    if (fault !== undefined) return Promise.reject(fault);
-    const { metadata, status } = call.body as Body;
-    const held = this.objects.get(metadata.name);
-    if (held === undefined) return Promise.reject(new ApiError(404, 'not found'));
-    if (metadata.uid !== held.uid) return Promise.reject(new ApiError(409, 'Precondition failed: UID'));
-    if (JSON.stringify(status) !== JSON.stringify(held.status))
-      Object.assign(held, { version: ++this.#version, status });
-    return Promise.resolve(this.#object(metadata.name) as T);
-  };
-
-  add(name: string, status?: object): ObjectChange {
-    this.objects.set(name, { uid: `uid-${++this.#version}`, version: this.#version, status });
-    return this.change(name);
-  }
-
-  change(name: string): ObjectChange {
-    return { alias: 'sites', namespace: 'shop', name, text: JSON.stringify(this.#object(name)) };
-  }
-
-  /** Somebody else writes over what we own. */
-  overwrite(name: string, status: object): ObjectChange {
-    Object.assign(this.objects.get(name) ?? {}, { status, version: ++this.#version });
-    return this.change(name);
-  }
-
-  #object(name: string): object {
-    const { uid = '', version = 0, status } = this.objects.get(name) ?? {};
-    const names = Object.fromEntries(Object.keys(status ?? {}).map((key) => [`f:${key}`, {}]));
-    const own = { manager: MANAGER, operation: 'Apply', subresource: 'status', fieldsV1: { 'f:status': names } };
-    const managedFields = status === undefined ? [] : [own];
-    return { metadata: { name, uid, resourceVersion: String(version), managedFields }, status };
-  }
-}
 
 let api: StatusApi;
 let term: AbortController;
@@ -134,7 +83,7 @@ describe('a status', () => {
         contentType: 'application/apply-patch+yaml',
         body: {
           ...{ apiVersion: 'example.org/v1', kind: 'Site', status: { up: true } },
-          metadata: { name: 'a', namespace: 'shop', uid: 'uid-11' },
+          metadata: { name: 'a', namespace: 'shop', uid: 'uid-11', resourceVersion: '11' },
         },
         signal: term.signal,
       },
@@ -340,9 +289,10 @@ describe('a write that fails', () => {
     const a = api.add('a');
     const again = api.add('a');
     const writer = await leading({ a: UP }, [a]);
+    expect(api.objects.get('a')?.status).toBeUndefined();
     writer.changed([again]);
-    await pass(2_000);
-    expect([api.objects.get('a')?.status, results]).toEqual([{ up: true }, ['failed', 'written']]);
+    await pass();
+    expect([api.objects.get('a')?.status, results]).toEqual([{ up: true }, ['written']]);
   });
 
   it('for want of the right says what to do, once', async () => {

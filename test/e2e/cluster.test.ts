@@ -93,8 +93,7 @@ if (!canRun)
     const client = new ApiClient({ kubeconfig: plane.kubeconfig });
     const maps = { alias: 'maps', apiVersion: 'v1', kind: 'ConfigMap', resource: 'configmaps', namespaces: ['shop'] };
     const watched: WatchedResource = { ...maps, indexBy: [], review: false, optional: false, ignoreFields: [] };
-    // `serve` waits two minutes without a bookmark before it lists again.
-    const cluster = new KubeCluster(client, [watched], { silenceMs: 1_000, relistMs: 3_000 });
+    const cluster = new KubeCluster(client, [watched]);
     let seen: ReadonlySet<string> = new Set();
     await cluster.watch(pino({ enabled: false }), {
       listed: (_, changes) => (seen = new Set(changes.map(({ name }) => name))),

@@ -1,0 +1,20 @@
+import { Random } from '../fuzz/random.js';
+import { eventContract, leaseContract, objectContract, statusContract, type Stored } from './api-contract.js';
+import { AppliedObjectsApi } from './applied-objects-api.js';
+import { EventApi } from './event-api.js';
+import { LeaseApi } from './lease-api.js';
+import { StatusApi } from './status-api.js';
+
+const statuses = new StatusApi();
+const leases = new LeaseApi(new Random(1));
+
+objectContract(() => new AppliedObjectsApi());
+eventContract(() => new EventApi());
+statusContract(
+  () => statuses,
+  (name) => Promise.resolve(JSON.parse(statuses.add(name).text ?? '') as Stored),
+);
+leaseContract(
+  () => leases.clientOf('a'),
+  () => (leases.lease = undefined),
+);

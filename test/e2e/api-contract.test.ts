@@ -1,0 +1,159 @@
+import { execFile } from 'node:child_process';
+import { promisify } from 'node:util';
+import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { pino } from 'pino';
+import { ApiClient } from '../../src/cluster/api-client.js';
+import { ignoreMissing } from '../../src/cluster/api-error.js';
+import { Reflector } from '../../src/cluster/reflector.js';
+import { type ApplyResult, ResourceApplier } from '../../src/cluster/resource-applier.js';
+import {
+  applyCall,
+  eventContract,
+  leaseContract,
+  MAPS,
+  objectContract,
+  outcome,
+  SITE,
+  SITES,
+  statusContract,
+  type Stored,
+} from '../cluster/api-contract.js';
+import { kubeconfigContract } from '../cluster/kubeconfig-contract.js';
+import { until } from '../support/until.js';
+import { findAssets, HOW_TO_GET } from './setup/assets.js';
+import { type ControlPlane, startControlPlane } from './setup/control-plane.js';
+
+const assets = findAssets();
+if (assets === undefined)
+  process.stderr.write(`test/e2e/api-contract.test.ts is left out: it needs a control plane; ${HOW_TO_GET}\n`);
+const withAssets = assets === undefined ? describe.skip : describe;
+const log = pino({ enabled: false });
+
+const SITE_DEFINITION = {
+  metadata: { name: 'sites.example.org' },
+  spec: {
+    group: 'example.org',
+    scope: 'Namespaced',
+    names: { kind: 'Site', plural: 'sites' },
+    versions: [
+      {
+        name: 'v1',
+        served: true,
+        storage: true,
+        subresources: { status: {} },
+        schema: { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } },
+      },
+    ],
+  },
+};
+
+withAssets('kubectl', () => {
+  kubeconfigContract(async (env, context = '') => {
+    const args = ['get', '--raw', '/echo', `--context=${context}`];
+    const { stdout } = await promisify(execFile)(assets?.kubectl ?? '', args, { env });
+    return JSON.parse(stdout) as unknown;
+  });
+});
+
+withAssets('a real kube-apiserver', () => {
+  let plane: ControlPlane;
+  let client: ApiClient;
+
+  beforeAll(async () => {
+    if (assets !== undefined) plane = await startControlPlane(assets);
+    client = new ApiClient({ kubeconfig: plane.kubeconfig });
+    await client.json({
+      method: 'POST',
+      path: '/apis/apiextensions.k8s.io/v1/customresourcedefinitions',
+      body: SITE_DEFINITION,
+    });
+    await until(async () => (await outcome(client, { path: SITES })) === 'ok');
+  });
+
+  afterAll(async () => {
+    await client.close();
+    await plane.stop();
+  });
+
+  const remove = (path: string): Promise<unknown> => client.json({ method: 'DELETE', path }).catch(ignoreMissing);
+  const read = (path: string): Promise<Stored> => client.json({ path });
+
+  objectContract(() => client);
+  eventContract(() => client);
+  leaseContract(() => client, remove);
+  statusContract(
+    () => client,
+    async (name) => {
+      await remove(`${SITES}/${name}`);
+      return client.json({ method: 'POST', path: SITES, body: { ...SITE, metadata: { name } } });
+    },
+  );
+
+  /** Applies this as the only rendered object. */
+  function render(kind: string, name: string, fields: object): Promise<ApplyResult> {
+    const text = JSON.stringify({ apiVersion: 'v1', kind, metadata: { name }, ...fields });
+    const key = { apiVersion: 'v1', kind, resource: `${kind.toLowerCase()}s`, namespace: undefined, name };
+    const applier = new ResourceApplier({ client, namespace: 'default', conflicts: 'report', log });
+    return applier.apply([{ ...key, text, from: 'test', sensitive: false }], new AbortController().signal);
+  }
+
+  function replace(name: string, flags: readonly string[] = [], fields: object = {}): void {
+    const copy = JSON.parse(plane.mustKubectl(['get', 'configmap', name, '-o', 'json', ...flags])) as object;
+    plane.mustKubectl(['replace', '--force', '-f', '-'], JSON.stringify({ ...copy, ...fields }));
+  }
+
+  it.each([
+    ['copy', [], {}],
+    ['edited', [], { data: { a: 'edited', b: '1' } }],
+    ['managed', ['--show-managed-fields'], {}],
+  ])('applies and prunes an object after kubectl replace --force (%#)', async (name, flags, fields) => {
+    await render('ConfigMap', name, { data: { a: '1', b: '1' } });
+    replace(name, flags, fields);
+    for (const data of [{ a: '1', b: '1' }, { a: '2' }]) {
+      expect(await render('ConfigMap', name, { data })).toEqual({ applied: 1, pruned: 0, failures: [] });
+      expect((await read(`${MAPS}/${name}`))['data']).toEqual(data);
+    }
+    replace(name, flags);
+    expect(await render('ConfigMap', 'next', {})).toEqual({ applied: 1, pruned: 1, failures: [] });
+  });
+
+  it('leaves a replacement without our label alone until it is deleted', async () => {
+    await render('ConfigMap', 'theirs', {});
+    replace('theirs', [], { metadata: { name: 'theirs' } });
+    expect(await render('ConfigMap', 'theirs', {})).toMatchObject({ failures: [{ reason: 'foreign' }] });
+    await remove(`${MAPS}/theirs`);
+    expect(await render('ConfigMap', 'theirs', {})).toMatchObject({ applied: 1, failures: [] });
+  });
+
+  it('stores every UTF-16 code unit of an apply as it does that of a create', async () => {
+    const text = `${Array.from({ length: 0x10000 }, (_, code) => String.fromCharCode(code)).join(' ')} 😀 \u{10ffff}`;
+    const body = (name: string): object => ({
+      apiVersion: 'v1',
+      kind: 'ConfigMap',
+      metadata: { name },
+      data: { text },
+    });
+    const applied = await client.json<Stored>(applyCall(`${MAPS}/applied`, body('applied')));
+    const created = await client.json<Stored>({ method: 'POST', path: MAPS, body: body('created') });
+    expect(applied['data']).toEqual(created['data']);
+  });
+
+  it('removes a key that has left stringData', async () => {
+    await render('Secret', 'keys', { stringData: { kept: 'é', dropped: '2' } });
+    await render('Secret', 'keys', { stringData: { kept: 'é' } });
+    expect((await read('/api/v1/namespaces/default/secrets/keys'))['data']).toEqual({ kept: 'w6k=' });
+  });
+
+  it('lists a quiet resource once, however often its watch is reopened', async () => {
+    const watches = jest.spyOn(client, 'stream');
+    const sink = { listed: jest.fn(), changed: jest.fn() };
+    const resource = { ...SITE, alias: 'sites', resource: 'sites', optional: false };
+    const reflector = new Reflector({ client, resource, sink, log, silenceMs: 100 });
+    reflector.start();
+    await until(() => watches.mock.calls.length > 3);
+    await client.json({ method: 'POST', path: SITES, body: { ...SITE, metadata: { name: 'late' } } });
+    await until(() => sink.changed.mock.calls.length > 0);
+    await reflector.close();
+    expect([sink.listed.mock.calls.length, reflector.problem]).toEqual([1, undefined]);
+  });
+});
