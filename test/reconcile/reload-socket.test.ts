@@ -94,7 +94,7 @@ frontend f
   });
 
   it('leaves a worker to what is open, and the oldest end where there are too many of them', async () => {
-    publish('one', saying('one').replace('5s', '1h'));
+    publish('one', `global\n  nbthread 16\n${saying('one').replace('5s', '1h')}`);
     const master = await start();
     const clients: Socket[] = [];
     for (let count = 0; count < 2; count++) {
@@ -106,8 +106,8 @@ frontend f
       await reload();
     }
     const { oldWorkers, workers } = await master.state();
-    // Without any memory for them one stays.
-    await endOldWorkers(target(), oldWorkers, new AbortController().signal, 0);
+    // Half of this memory holds two workers with 4 threads, but only one with 16.
+    await endOldWorkers(target(), oldWorkers, new AbortController().signal, 30e6);
     await until(async () => clients[0]?.destroyed === true && (await master.state()).oldWorkers.length < 2);
     expect(await master.state()).toMatchObject({ workers, oldWorkers: oldWorkers.slice(0, 1) });
     clients[1]?.write('Host: a\r\n\r\n');
@@ -153,7 +153,7 @@ it('has as many workers of earlier reloads as fit into half of the memory with w
   const directory = scratch.folder('current');
   const most = async (name: string, bytes: number): Promise<number> => {
     writeFileSync(join(scratch.folder(join('current', 'certs')), name), Buffer.alloc(bytes));
-    return mostOldWorkers(directory, 2 ** 30);
+    return mostOldWorkers(directory, 2 ** 30, { threads: 2, majorVersion: 2 });
   };
   // 300 backends; then 5,000 certificates; then 10,000 backends, with which one worker has 172 MB.
   expect(await most('haproxy.cfg', 50_000)).toBe(40);
