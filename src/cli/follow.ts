@@ -54,7 +54,10 @@ export async function follow(options: FollowOptions): Promise<void> {
   follower.start();
   log.info({ secret: `${namespace}/${secret}`, output: options.output, server: client.server }, 'following');
   if (once) return follower.taken.then(close);
-  const check = (): HealthResult => readiness(follower.running, follower.problem ?? reloads?.problem);
+  const problem = (): string | undefined => follower.problem ?? reloads?.problem;
+  const check = (): HealthResult => readiness(follower.running, problem());
+  const metrics = createMetrics();
+  metrics.addCondition('rendergate_proxy_stale', () => problem() !== undefined);
   const health = await orClose({ close }, () =>
     startHealthServer({
       host: options.host,
@@ -63,7 +66,7 @@ export async function follow(options: FollowOptions): Promise<void> {
       ready: [{ name: 'configuration', check }],
       // While HAProxy is given another, nobody knows which it runs.
       occurrence: () => (isTaking ? {} : { ...report(follower.running, reloads?.problem), version }),
-      metrics: createMetrics(),
+      metrics,
       log,
     }),
   );

@@ -57,6 +57,11 @@ export abstract class FollowedConfig implements Iterations {
     return `${this.title}: ${firstLine(this.standing?.message ?? 'its first render has not begun')}`;
   }
 
+  /** Whether the newest configuration cannot be used. One that is still being tried is not rejected. */
+  get isRejected(): boolean {
+    return this.standing !== undefined && this.standing.kind !== 'pending';
+  }
+
   get checks(): readonly HealthCheck[] {
     return [{ name: 'render-config', check: () => this.#health() }];
   }

@@ -15,7 +15,7 @@ export function parseCheckedObject(object: Readonly<Record<string, unknown>>): R
   return parseConfigObject(object, compileMistakes);
 }
 
-function compileMistakes(source: TemplateSource, kind?: OutputKind): readonly TemplateMistake[] {
+export function compileMistakes(source: TemplateSource, kind?: OutputKind): readonly TemplateMistake[] {
   try {
     const { quoted } = compileRendered(source);
     if (kind !== 'haproxy' || quoted === undefined) return [];

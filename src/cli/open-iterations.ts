@@ -5,7 +5,7 @@ import type { Metrics } from '../server/metrics.js';
 import type { ClusterDuties } from './cluster-duties.js';
 import { openReports } from './cluster-reports.js';
 import { UsageError } from './failure.js';
-import type { FollowOptions } from './followed-config.js';
+import type { FollowedConfig, FollowOptions } from './followed-config.js';
 import { FollowedFile } from './followed-file.js';
 import { Iteration } from './iteration.js';
 import type { Iterations } from './iterations.js';
@@ -53,6 +53,7 @@ export async function openIterations(
       ...applier,
       log: ofLog,
       reports,
+      onCheck: metrics.recordCheckerRun,
     });
     onOpen(iteration);
     return iteration;
@@ -62,12 +63,23 @@ export async function openIterations(
     open: (of, generation) => open(of, log.child({ generation })),
     onInUse: (next) => duties.onConfig(next),
   };
-  if (config !== undefined) return new FollowedFile(flags.config, await open(config, log), options);
+  if (config !== undefined) return monitored(new FollowedFile(flags.config, await open(config, log), options), metrics);
   const followed = followedName(flags);
   if (client === undefined || followed === undefined)
     throw new UsageError('--render-config needs a cluster: give --kube or --kubeconfig');
   const { FollowedObject } = await import('./followed-object.js');
-  return new FollowedObject({ ...options, ...followed, client });
+  return monitored(new FollowedObject({ ...options, ...followed, client }), metrics);
+}
+
+function monitored(followed: FollowedConfig, metrics: Metrics): Iterations {
+  metrics.addCondition('rendergate_cold', () => followed.current?.runtime.host.rooted !== true);
+  metrics.addCondition('rendergate_config_rejected', () => followed.isRejected);
+  metrics.addCondition('rendergate_reconcile_failing', () => {
+    if (followed.current === undefined) return false;
+    const { runtime, cluster } = followed.current;
+    return runtime.coordinator.problem !== undefined || cluster.failures.length > 0;
+  });
+  return followed;
 }
 
 /** The RenderConfig that this server follows; undefined: it has a file. */

@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Logger } from 'pino';
 import { Admission } from '../admission/admission.js';
 import type { ReviewRecord } from '../admission/review-record.js';
-import type { Checker } from '../check/checker.js';
+import type { Checker, CheckLane, CheckOutcome } from '../check/checker.js';
 import { createHaproxyChecker, type HaproxyChecker } from '../check/haproxy-checker.js';
 import { createRemoteChecker } from '../check/remote-runner.js';
 import { VerdictCache } from '../check/verdict-cache.js';
@@ -58,6 +58,7 @@ export interface RuntimeOptions {
   readonly isElected?: boolean;
   /** Whether cold renders have a time-out, too. */
   readonly boundsCold?: boolean;
+  readonly onCheck?: (lane: CheckLane, outcome: CheckOutcome) => void;
   readonly onReview?: (record: ReviewRecord) => void;
   readonly onReconcile?: (report: ReconcileReport) => void;
   /** The render thread was lost at this instance (`backends of ingresses shop/web`, or empty) and is replaced. */
@@ -98,18 +99,19 @@ export function createRuntime(options: RuntimeOptions): Runtime {
     },
   });
   const checker = options.checker ?? openChecker(options);
+  const observed = observedChecker(checker, options);
   const verdicts = new VerdictCache();
   const admission = new Admission({
     config,
     host,
-    checker,
+    checker: observed,
     verdicts,
     onReview: options.onReview ?? (() => undefined),
     onInternalError: (text) => log.error({ text }, 'review failed by an error of rendergate itself'),
   });
   const coordinator = new Coordinator({
     host,
-    checker,
+    checker: observed,
     verdicts,
     settings: config.render,
     publisher: output === undefined ? undefined : publisherTo(output, options.publishTo ?? []),
@@ -153,6 +155,23 @@ function openInputs(
 function openChecker({ config: { check: settings }, checkerSocket: socket, log }: RuntimeOptions): Checker {
   if (socket !== undefined) return createRemoteChecker({ settings, socket, log });
   return createHaproxyChecker({ settings, log: (message, fields) => log.warn(fields, message) });
+}
+
+function observedChecker(checker: Checker, { onCheck }: RuntimeOptions): Checker {
+  if (onCheck === undefined) return checker;
+  return {
+    get identity() {
+      return checker.identity;
+    },
+    get problem() {
+      return checker.problem;
+    },
+    async check(request) {
+      const outcome = await checker.check(request);
+      onCheck(request.lane, outcome);
+      return outcome;
+    },
+  };
 }
 
 /** One publication is in the directory and in every further place, or has failed and is repeated whole. */

@@ -40,6 +40,14 @@ export const ROUTES = ['validate', 'livez', 'readyz', 'metrics', 'occurrence'] a
 export type Route = (typeof ROUTES)[number] | 'other';
 export type ConnectionErrorKind = 'tls' | 'malformed' | 'headers-too-large' | 'timeout' | 'reset';
 
+/** Gauges that are 1 while something is wrong, with their help texts. */
+const CONDITIONS = {
+  rendergate_cold: '1 while this replica has no accepted render and cannot judge reviews.',
+  rendergate_config_rejected: '1 while the newest RenderConfig is invalid, refused or missing.',
+  rendergate_reconcile_failing: '1 while the newest state cannot be watched, rendered, checked or deployed.',
+  rendergate_proxy_stale: '1 while this proxy cannot fetch or load the published configuration.',
+} as const;
+
 /** No label ever carries an object's name or a tenant's text: unknown words become `other`. */
 export interface Metrics {
   readonly registry: Registry;
@@ -55,6 +63,8 @@ export interface Metrics {
   /** A URL that templates read was asked for. */
   recordFetch(result: 'text' | 'none' | 'unchanged' | 'failed'): void;
   setLevels(levels: Levels): void;
+  /** Exports a condition of this process; `holds` is called at each scrape. */
+  addCondition(name: keyof typeof CONDITIONS, holds: () => boolean): void;
 }
 
 /** Seconds. 0.5 is the mark from which the API server traces a call (R9), 10 its default timeout for a webhook. */
@@ -83,6 +93,10 @@ export function createMetrics(): Metrics {
     recordClusterWrite: clusterWriteRecorder(registry),
     recordFetch: fetchRecorder(registry),
     setLevels: levelSetter(registry),
+    addCondition: (name, holds) => {
+      const collect = (): void => gauge.set(Number(holds()));
+      const gauge = new Gauge({ name, help: CONDITIONS[name], registers: [registry], collect });
+    },
   };
 }
 
@@ -114,12 +128,19 @@ function reviewRecorder(registry: Registry): Metrics['recordReview'] {
     labelNames: ['operation', 'verdict', 'reason'] as const,
     registers,
   });
+  // Without labels it starts at 0, so that rate() sees the first failure too.
+  const unjudged = new Counter({
+    name: 'rendergate_unjudged_reviews_total',
+    help: 'Reviews rejected because they could not be judged.',
+    registers,
+  });
   const word = boundedWords();
   return (record) => {
     const { verdict } = record;
     const reason = word(record.reason);
     for (const [phase, ms] of phaseEntries(record.phasesMs)) phases.observe({ phase, verdict }, seconds(ms));
     whole.observe({ verdict, reason }, seconds(record.totalMs));
+    if (verdict === 'unjudged') unjudged.inc();
     executed.observe(record.executed);
     count.inc({ operation: operationLabel(record.operation), verdict, reason });
   };

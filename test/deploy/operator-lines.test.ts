@@ -12,12 +12,17 @@ const scratch = makeScratch('rg-operator-');
 afterAll(() => scratch.remove());
 
 /** The lines of global and defaults, as the shipped configuration has them with these of the operator. */
-async function sections(global: object, defaults: object = {}): Promise<readonly [global: string, defaults: string]> {
+async function sections(
+  global: object,
+  defaults: object = {},
+  nbthread: number | null = null,
+): Promise<readonly [global: string, defaults: string]> {
   const folder = scratch.folder(randomUUID());
   const config = copyConfig(folder, {
     values: [
       [['extraContext', 'global'], global],
       [['extraContext', 'defaults'], defaults],
+      [['extraContext', 'nbthread'], nbthread],
     ],
   });
   const output = join(folder, 'output');
@@ -53,4 +58,13 @@ it('bounds what HAProxy holds for open files and after a reload, and what a clie
   expect(global).toContain('\n  fd-hard-limit 50000\n  hard-stop-after 30m\n');
   // Of an upload over HTTP/2: the default of 64 kB is 5 Mbit/s at a round trip of 100 ms.
   expect(global).toContain('\n  tune.h2.initial-window-size 1048576\n');
+});
+
+it.each([
+  [{}, null, ['thread-hard-limit 4', 'nbthread 4']],
+  [{}, 1, ['nbthread 1']],
+  [{ nbthread: 1 }, null, ['nbthread 1']],
+])('limits threads with global %j and nbthread %j', async (lines, nbthread, expected) => {
+  const [global] = await sections(lines, {}, nbthread);
+  expect(global.match(/(nbthread|thread-hard-limit) .*/g)).toEqual(expected);
 });

@@ -111,6 +111,9 @@ const NAMESPACE = 'rendergate-published';
   it('keeps what it has while an index names what is not there, and while nobody answers', async () => {
     const { log } = follow();
     await until(() => existsSync(join(scratch.path, followed)));
+    const { healthPort } = await log.wait((line) => line['msg'] === 'listening');
+    const metrics = async (): Promise<string> => (await fetch(`http://127.0.0.1:${Number(healthPort)}/metrics`)).text();
+    await until(async () => (await metrics()).includes('\nrendergate_proxy_stale 0'));
     await server.stop();
     const before = filesIn(join(scratch.path, followed));
     const index = { occurrence: 'torn', parts: ['f'.repeat(64)] };
@@ -126,6 +129,7 @@ const NAMESPACE = 'rendergate-published';
       JSON.stringify({ data }),
     ]);
     await log.wait((line) => line['msg'] === 'occurrence not taken');
+    expect(await metrics()).toContain('\nrendergate_proxy_stale 1');
     await plane.restartApiserver();
     expect(filesIn(join(scratch.path, followed))).toEqual(before);
     // A publisher that starts anew mends it.

@@ -149,6 +149,9 @@ const withComment = (text: string) => (spec: Document['spec']) => {
     const reply = await review(ingress('early'));
     expect([reply.allowed, reply.status['code']]).toEqual([false, 503]);
     expect(reply.message).toContain('there is no RenderConfig in use');
+    const metrics = async (): Promise<string> => (await server.get('/metrics')).text;
+    await until(async () => (await metrics()).includes('\nrendergate_unjudged_reviews_total 1'));
+    expect(await metrics()).toContain('\nrendergate_cold 1');
   });
 
   it('broken at the start: told in status, Event, log and /readyz; mended: in use', async () => {
@@ -287,6 +290,29 @@ const withComment = (text: string) => (spec: Document['spec']) => {
     expect(apply(document(withComment('third'))).code).toBe(0);
     await condition('Programmed', 'True');
     await until(() => published().includes('# third'));
+  });
+
+  it('extends the shipped one, and publishes the address of a Service', async () => {
+    const withSpec = (spec: object): string => JSON.stringify({ ...(JSON.parse(document()) as object), spec });
+    expect(apply(withSpec({ extraContext: {} })).text).toContain('components is required unless extends is set');
+    const spec = {
+      extends: 'shipped',
+      extraContext: { publishService: 'edge', defaults: { retries: 7 } },
+      components: { certificates: null, 'crt-list': { whenAnyPathExists: null } },
+      outputs: { 'certs/': null },
+    };
+    expect(apply(withSpec(spec))).toEqual({ code: 0, text: expect.stringContaining('applied') });
+    expect(JSON.parse(get('-o', 'jsonpath={.spec}'))).toEqual(spec);
+    await until(() => published().includes('retries 7'));
+
+    plane.mustKubectl(['create', 'service', 'loadbalancer', 'edge', '--tcp=80', '-n', 'rendergate']);
+    const patch = JSON.stringify({ status: { loadBalancer: { ingress: [{ ip: '203.0.113.9' }] } } });
+    plane.mustKubectl(['patch', 'service', 'edge', '-n', 'rendergate', '--subresource=status', '-p', patch]);
+    const hasAddress = (): boolean =>
+      plane.mustKubectl(['get', 'ingress', 'stored', '-n', 'shop']).includes('203.0.113.9');
+    await until(hasAddress);
+    plane.mustKubectl(['delete', 'service', 'edge', '-n', 'rendergate']);
+    await until(() => !hasAddress());
   });
 
   it('deleted: the last one keeps serving, with a warning', async () => {

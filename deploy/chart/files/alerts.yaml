@@ -1,0 +1,71 @@
+# Prometheus alerting rules. They expect the target labels `namespace` and `pod`. See docs/monitoring.md.
+groups:
+  - name: rendergate
+    rules:
+      - alert: RendergateColdRenderStuck
+        expr: rendergate_cold == 1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: A replica has not finished its first render.
+          description: >-
+            {{ $labels.namespace }}/{{ $labels.pod }} cannot judge reviews. Its /readyz?verbose shows what it waits for.
+      - alert: RendergateReviewsUnjudged
+        expr: sum by (namespace) (rate(rendergate_unjudged_reviews_total[5m])) > 0
+        for: 10m
+        labels:
+          severity: critical
+        annotations:
+          summary: Writes are rejected because they cannot be judged.
+          description: >-
+            rendergate in {{ $labels.namespace }} answers reviews with 503 or 504. The reason label of
+            rendergate_reviews_total gives the cause.
+      - alert: RendergateObjectsQuarantined
+        expr: max by (namespace) (rendergate_quarantined_objects) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: Stored objects are held back from the configuration.
+          description: >-
+            rendergate in {{ $labels.namespace }} holds back {{ $value }} object(s). List them with
+            kubectl get events -A --field-selector reason=Quarantined.
+      - alert: RendergateProxyStale
+        expr: rendergate_proxy_stale == 1
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: A proxy cannot fetch or load the published configuration.
+          description: >-
+            {{ $labels.namespace }}/{{ $labels.pod }} may route to Pods that no longer exist. The log of its follow
+            container gives the cause.
+      - alert: RendergateReconcileFailing
+        expr: max by (namespace) (rendergate_reconcile_failing) == 1
+        for: 10m
+        labels:
+          severity: critical
+        annotations:
+          summary: Changes in the cluster do not reach the proxies.
+          description: >-
+            rendergate in {{ $labels.namespace }} cannot watch, render, check or deploy. /readyz?verbose of its replicas
+            gives the cause.
+      - alert: RendergateNoLeader
+        expr: max by (namespace) (rendergate_leader) == 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: No replica publishes the configuration.
+          description: Check the server Pods and the Lease rendergate in {{ $labels.namespace }}.
+      - alert: RendergateConfigRejected
+        expr: max by (namespace) (rendergate_config_rejected) == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The newest RenderConfig is not in use.
+          description: >-
+            Replicas in {{ $labels.namespace }} keep the previous configuration only until they restart.
+            /readyz?verbose gives the cause.

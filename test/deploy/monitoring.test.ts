@@ -1,0 +1,148 @@
+import { spawnSync } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { parse } from 'yaml';
+import { createMetrics } from '../../src/server/metrics.js';
+import { findHaproxy } from '../cases/checker-shim.js';
+import { manifests } from '../cli/run-cli.js';
+import { findAssets } from '../e2e/setup/assets.js';
+import { ingress, reviewOf, shopObjects } from '../e2e/shop.js';
+import { freePorts } from '../support/free-ports.js';
+import { type HaproxyMaster, startHaproxyMaster } from '../support/haproxy-master.js';
+import { SHIPPED_CONFIG } from '../support/project.js';
+import { makeScratch } from '../support/scratch.js';
+import { type ServeProcess, startServe } from '../support/server.js';
+import { until } from '../support/until.js';
+
+interface Query {
+  readonly expr: string;
+}
+
+const FILES = join(SHIPPED_CONFIG, '../chart/files');
+const ALERTS = join(FILES, 'alerts.yaml');
+const rules: (Query & { alert: string })[] = parse(readFileSync(ALERTS, 'utf8')).groups[0].rules;
+const panels: { targets: Query[] }[] = JSON.parse(readFileSync(join(FILES, 'dashboard.json'), 'utf8')).panels;
+const queries = [...rules, ...panels.flatMap(({ targets }) => targets)].map(({ expr }) => expr);
+const promtool = findAssets()?.promtool;
+const scratch = makeScratch('rg-monitoring-');
+afterAll(() => scratch.remove());
+
+(findHaproxy() === undefined ? describe.skip : describe)('a running server and proxy', () => {
+  const config = join(scratch.folder('config'), 'rendergate.yaml');
+  const socket = join(scratch.path, 'master.sock');
+  let server: ServeProcess;
+  let haproxy: HaproxyMaster | undefined;
+  let http: string | undefined;
+  let status: string | undefined;
+
+  function configure(settings: object): void {
+    const extraContext = { bind: { http: [http], https: [] }, status: { bind: status }, ...settings };
+    const spec = { extends: 'shipped', extraContext };
+    writeFileSync(config, JSON.stringify({ apiVersion: 'rendergate.dev/v1alpha1', kind: 'RenderConfig', spec }));
+  }
+  const scrape = async (): Promise<string> => (await server.get('/metrics')).text;
+  const exported = (sample: string): Promise<void> =>
+    until(async () => (await scrape()).includes(`\n${sample}`), 30_000, sample);
+
+  beforeAll(async () => {
+    [http, status] = (await freePorts(2)).map((port) => `127.0.0.1:${port}`);
+    configure({});
+    const resources = manifests(scratch.folder('resources'), shopObjects());
+    server = await startServe({
+      config,
+      resources,
+      output: join(scratch.path, 'out'),
+      args: ['--reload-socket', socket],
+    });
+    await exported('rendergate_reconcile_failing 1');
+    haproxy = await startHaproxyMaster(server.current, socket);
+    await exported('rendergate_reconcile_failing 0');
+  });
+
+  afterAll(async () => {
+    await server.stop();
+    await haproxy?.stop();
+  });
+
+  it('export every metric and label that the dashboard and the alerts use', async () => {
+    await server.post(reviewOf(ingress('new')));
+    for (const sample of ['rendergate_cold 0', 'rendergate_reviews_total', 'rendergate_stored_objects'])
+      await exported(sample);
+    // A real follower needs an API server: test/e2e/follow.test.ts scrapes one.
+    const follower = createMetrics();
+    follower.addCondition('rendergate_proxy_stale', () => false);
+    const proxy = await fetch(`http://${status}/metrics?scope=global&scope=frontend&scope=backend`);
+    const scraped = [
+      await scrape(),
+      await proxy.text(),
+      await follower.registry.getSingleMetricAsString('rendergate_proxy_stale'),
+    ];
+    const samples = scraped.flatMap((text) => text.split('\n'));
+    const unanswered = queries.filter((query) => {
+      const grouped = /by \((.*?)\)/.exec(query)?.[1]?.split(', ') ?? [];
+      const labels = [...grouped.map((name) => `${name}="`), ...(query.match(/\w+=".*?"/g) ?? [])];
+      const own = labels.filter((label) => !label.startsWith('namespace='));
+      const exists = (name: string): boolean =>
+        samples.some((line) => line.split(/[{ ]/)[0] === name && own.every((label) => line.includes(label)));
+      return !query.match(/\b(rendergate|haproxy|process)_\w+/g)?.every(exists);
+    });
+    expect(unanswered).toEqual([]);
+  });
+
+  it('keep HAProxy metrics from clients', async () => {
+    expect((await fetch(`http://${http}/metrics`)).status).toBe(404);
+    expect((await fetch(`http://${status}/metrics`, { headers: { 'x-rendergate-hop': '1' } })).status).toBe(403);
+  });
+
+  it('report a rejected setting until it is corrected', async () => {
+    configure({ nbthread: 'many' });
+    await exported('rendergate_config_rejected 1');
+    expect((await server.get('/readyz?verbose')).text).toContain('extraContext.nbthread is "many"');
+    configure({ nbthread: 1 });
+    await exported('rendergate_config_rejected 0');
+    await until(() => readFileSync(join(server.current, 'haproxy.cfg'), 'utf8').includes('nbthread 1\n'));
+  });
+});
+
+(promtool === undefined ? describe.skip : describe)('promtool', () => {
+  function run(command: string, content: object): void {
+    const file = join(scratch.path, `${command}.yaml`);
+    writeFileSync(file, JSON.stringify(content));
+    const { status, stderr } = spawnSync(promtool ?? '', [command, 'rules', file], { encoding: 'utf8' });
+    expect({ status, stderr }).toEqual({ status: 0, stderr: '' });
+  }
+
+  it('parses every query', () => {
+    const recorded = queries.map((expr, at) => ({ record: `q${at}`, expr: expr.replaceAll('$__rate_interval', '5m') }));
+    run('check', { groups: [{ name: 'queries', rules: recorded }] });
+  });
+
+  it('fires each alert for a lasting fault, and never for a brief one', () => {
+    const cases = [
+      ['RendergateColdRenderStuck', 'rendergate_cold'],
+      ['RendergateReviewsUnjudged', 'rendergate_unjudged_reviews_total', '0+1x20', '0 1 2x18'],
+      ['RendergateObjectsQuarantined', 'rendergate_quarantined_objects'],
+      ['RendergateProxyStale', 'rendergate_proxy_stale'],
+      ['RendergateReconcileFailing', 'rendergate_reconcile_failing'],
+      ['RendergateNoLeader', 'rendergate_leader', '0x20', '0 0 1x18'],
+      ['RendergateConfigRejected', 'rendergate_config_rejected'],
+    ];
+    expect(cases.map(([alert]) => alert)).toEqual(rules.map(({ alert }) => alert));
+    const tests = cases.map(([alert, metric, lasting = '1x20', brief = '1 1 0x18']) => ({
+      interval: '1m',
+      input_series: [
+        { series: `${metric}{namespace="lasting"}`, values: lasting },
+        { series: `${metric}{namespace="brief"}`, values: brief },
+      ],
+      promql_expr_test: [
+        {
+          expr: 'max by (alertname, namespace) (max_over_time(ALERTS{alertstate="firing"}[1h]))',
+          eval_time: '20m',
+          exp_samples: [{ labels: `{alertname="${alert}", namespace="lasting"}`, value: 1 }],
+        },
+      ],
+    }));
+    run('test', { rule_files: [ALERTS], tests });
+  });
+});
