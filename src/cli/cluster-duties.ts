@@ -4,12 +4,13 @@ import type { ApiClient } from '../cluster/api-client.js';
 import type { CertificatePair } from '../cluster/certificate-pair.js';
 import type { Leadership } from '../cluster/leadership.js';
 import type { WebhookCertificate } from '../cluster/webhook-certificate.js';
+import type { WebhookRegistration } from '../cluster/webhook-registration.js';
 import type { RenderConfig } from '../config/render-config.js';
 import { NAME } from '../install/manifest.js';
-import { reviewRules } from '../install/webhook.js';
 import type { HealthCheck } from '../server/contract.js';
 import { UsageError } from './failure.js';
 import { ownName, ownNamespace } from './own-namespace.js';
+import { reviewScope } from './review-scope.js';
 
 export interface DutyFlags {
   readonly namespace?: string;
@@ -22,6 +23,8 @@ export interface DutyFlags {
   readonly tlsSecret?: string;
   /** Seconds; 300 where none is given. */
   readonly tlsPropagation?: number;
+  /** The ValidatingWebhookConfiguration to arm and maintain. With `tlsSecret` it defaults to `rendergate`. */
+  readonly webhookConfiguration?: string;
 }
 
 type TermListener = (term: AbortSignal) => void;
@@ -38,6 +41,8 @@ export class ClusterDuties {
   onPair: (pair: CertificatePair) => void = () => undefined;
   /** Another configuration is in use: what is sent for review follows it. */
   onConfig: (config: RenderConfig) => void = () => undefined;
+  /** Whether this replica has finished its first render. */
+  canReview: () => boolean = () => false;
 
   constructor(
     private readonly leadership: Leadership | undefined,
@@ -94,15 +99,22 @@ export async function openDuties(
   log: Logger,
 ): Promise<ClusterDuties> {
   const { leaderElect = false, tlsSecret } = flags;
-  if (!leaderElect && tlsSecret === undefined) return new ClusterDuties(undefined, undefined);
+  const configuration = flags.webhookConfiguration ?? (tlsSecret === undefined ? undefined : NAME);
+  if (!leaderElect && configuration === undefined) return new ClusterDuties(undefined, undefined);
+  if (client === undefined && flags.webhookConfiguration !== undefined)
+    throw new UsageError('--webhook-configuration needs a cluster: give --kube');
   if (client === undefined) throw new UsageError('--leader-elect and --tls-secret need a cluster: give --kube');
   const namespace = ownNamespace(flags.namespace);
   const duties = new ClusterDuties(
     leaderElect ? await leadershipIn(namespace, flags, client, log) : undefined,
     undefined,
   );
-  if (tlsSecret !== undefined) await keepRegistered(duties, config, { ...flags, namespace, tlsSecret }, client, log);
-  duties.certificate?.start();
+  if (configuration === undefined) return duties;
+  const target = { client, namespace, configuration, log };
+  const registration = await keepRegistered(duties, config, target);
+  // Whoever provides the certificate files, such as cert-manager, also provides the caBundle.
+  if (tlsSecret === undefined) registration.trust('');
+  else await keepCertificate(duties, registration, { ...flags, tlsSecret }, target);
   return duties;
 }
 
@@ -123,26 +135,32 @@ async function leadershipIn(
   return new Leadership({ client, namespace, name: NAME, identity, log, timing: leaseTiming(leaseDuration) });
 }
 
-async function keepRegistered(
+interface RegistrationTarget {
+  readonly client: ApiClient;
+  readonly namespace: string;
+  readonly configuration: string;
+  readonly log: Logger;
+}
+
+async function keepRegistered(duties: ClusterDuties, config: RenderConfig | undefined, target: RegistrationTarget): Promise<WebhookRegistration> {
+  const { WebhookRegistration } = await import('../cluster/webhook-registration.js');
+  const scope = config === undefined ? undefined : reviewScope(config);
+  const registration = new WebhookRegistration({ ...target, scope, canReview: () => duties.canReview() });
+  duties.onConfig = (next) => registration.review(reviewScope(next));
+  duties.eachTerm((term) => void registration.lead(term));
+  return registration;
+}
+
+async function keepCertificate(
   duties: ClusterDuties,
-  config: RenderConfig | undefined,
-  {
-    namespace,
-    service,
-    tlsSecret: secret,
-    tlsPropagation,
-  }: DutyFlags & { readonly namespace: string; readonly tlsSecret: string },
-  client: ApiClient,
-  log: Logger,
+  registration: WebhookRegistration,
+  { service, tlsSecret: secret, tlsPropagation }: DutyFlags & { readonly tlsSecret: string },
+  target: RegistrationTarget,
 ): Promise<void> {
   if (service === undefined) throw new UsageError('--tls-secret needs --service: the certificate is for its name');
   const { WebhookCertificate } = await import('../cluster/webhook-certificate.js');
-  const { WebhookRegistration } = await import('../cluster/webhook-registration.js');
-  const rules = config === undefined ? undefined : reviewRules(config);
-  const registration = new WebhookRegistration({ client, rules, log });
-  duties.onConfig = (next) => registration.review(reviewRules(next));
   const certificate = new WebhookCertificate({
-    ...{ client, namespace, service, secret, log },
+    ...target, service, secret,
     ...(tlsPropagation === undefined ? {} : { propagationMs: tlsPropagation * 1000 }),
     onPair: (pair, caBundle) => {
       duties.onPair(pair);
@@ -150,8 +168,6 @@ async function keepRegistered(
     },
   });
   duties.certificate = certificate;
-  duties.eachTerm((term) => {
-    void certificate.lead(term);
-    void registration.lead(term);
-  });
+  duties.eachTerm((term) => void certificate.lead(term));
+  certificate.start();
 }

@@ -185,6 +185,7 @@ async function openService(
     log,
     drainMs: DRAIN_MS,
   }));
+  duties.canReview = () => iterations.current?.runtime.host.rooted === true;
   duties.onPair = (pair) => server.setTls(pair);
   // One that came between.
   if (duties.certificate?.pair !== undefined) server.setTls(duties.certificate.pair);

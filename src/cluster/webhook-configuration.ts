@@ -11,19 +11,38 @@ export interface WebhookRule {
   readonly scope?: 'Cluster' | 'Namespaced' | '*';
 }
 
+export interface MatchCondition {
+  readonly name: string;
+  readonly expression: string;
+}
+
+/** The fields of a webhook that select its requests. */
+export interface WebhookMatch {
+  readonly rules?: readonly WebhookRule[] | undefined;
+  readonly matchConditions?: readonly MatchCondition[] | undefined;
+}
+
+export interface Webhook extends WebhookMatch {
+  readonly name: string;
+  readonly clientConfig?: { readonly caBundle?: string };
+}
+
 export interface WebhookConfiguration {
   readonly metadata: { readonly name: string; readonly uid: string; readonly resourceVersion: string };
-  readonly webhooks?: readonly {
-    readonly name: string;
-    readonly clientConfig?: { readonly caBundle?: string };
-    readonly rules?: readonly WebhookRule[];
-  }[];
+  readonly webhooks?: readonly Webhook[];
 }
 
 /** Our entry in the configuration, as `kubectl` names it when a change is denied. */
 export const WEBHOOK_NAME = 'validate.rendergate.dev';
 /** The entry that RenderConfigs themselves are reviewed by. */
 export const CONFIG_WEBHOOK_NAME = 'renderconfigs.rendergate.dev';
+/** Reviews Services and Secrets, with the failure policy that the operator chose. */
+export const DEPENDENCY_WEBHOOK_NAME = 'dependencies.rendergate.dev';
+/** Reviews the requests that an outage must never block, such as deletions. */
+export const BEST_EFFORT_WEBHOOK_NAME = 'best-effort.rendergate.dev';
+/** Matches only a dry run of the Lease `PROBE_LEASE`, which shows whether the API server can reach a replica. */
+export const PROBE_WEBHOOK_NAME = 'probe.rendergate.dev';
+export const PROBE_LEASE = 'rendergate-webhook-probe';
 export const CONFIGURATION = {
   apiVersion: 'admissionregistration.k8s.io/v1',
   kind: 'ValidatingWebhookConfiguration',

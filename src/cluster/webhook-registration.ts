@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Logger } from 'pino';
+import type { WatchedResource } from '../config/render-config.js';
 import type { ApiClient } from './api-client.js';
 import { hasStatus, isApplyConflict } from './api-error.js';
 import { Backoff } from './backoff.js';
@@ -7,20 +8,37 @@ import { Bell } from './bell.js';
 import { followObject } from './follow-object.js';
 import { SaidOnce } from './said-once.js';
 import { messageOf } from './system-error.js';
+import { IngressClasses } from './webhook-classes.js';
 import {
+  BEST_EFFORT_WEBHOOK_NAME,
   CONFIG_WEBHOOK_NAME,
   CONFIGURATION,
   configurationPath,
+  DEPENDENCY_WEBHOOK_NAME,
+  PROBE_WEBHOOK_NAME,
   readConfiguration,
+  type Webhook,
   WEBHOOK_NAME,
   type WebhookConfiguration,
-  type WebhookRule,
+  type WebhookMatch,
 } from './webhook-configuration.js';
+import { probeWebhook } from './webhook-probe.js';
+import { singleWebhookMatch, webhookMatches } from './webhook-rules.js';
+
+/** What the API server is to send for review. */
+export interface ReviewScope {
+  readonly resources: readonly WatchedResource[];
+  /** Set if only Ingresses in the classes of this controller are served. */
+  readonly controller?: string | undefined;
+}
 
 export interface WebhookRegistrationOptions {
   readonly client: ApiClient;
-  /** What the API server is to send for review, in the order of the install manifests; undefined: what it does now. */
-  readonly rules: readonly WebhookRule[] | undefined;
+  readonly namespace: string;
+  /** Undefined keeps the registered rules until `review` is called. */
+  readonly scope: ReviewScope | undefined;
+  /** Whether this replica has finished its first render. */
+  readonly canReview: () => boolean;
   readonly log: Logger;
   /** Name of the ValidatingWebhookConfiguration. Default: `rendergate`. */
   readonly configuration?: string;
@@ -31,21 +49,28 @@ const LOOK_MS = 60_000;
 /** Whoever writes the same fields again and again is not answered faster. */
 const QUARREL_MS = 5_000;
 const INSTALL = 'rendergate manifests | kubectl apply -f -';
+const ARMING_RETRY_MS = 1_000;
+/** A new Pod needs some seconds to become an endpoint of its Service. Until then, failed probes are expected. */
+const QUIET_PROBES = 15;
+
+const REVIEW_WEBHOOKS = [WEBHOOK_NAME, DEPENDENCY_WEBHOOK_NAME, BEST_EFFORT_WEBHOOK_NAME];
+const OWN_WEBHOOKS = [...REVIEW_WEBHOOKS, CONFIG_WEBHOOK_NAME, PROBE_WEBHOOK_NAME];
 
 /**
- * Keeps the CA bundle and the rules of our entry in the ValidatingWebhookConfiguration, and nothing else of it, by
- * server-side apply. What others make of these two fields is reported and put back. It is never created here: who deletes
- * it, or has not installed it yet, wants no reviews.
+ * Maintains caBundle, rules and matchConditions of our webhooks by server-side apply, and reverts changes that others make
+ * to them. A registration is installed without rules. It is armed (gets its rules) once a replica can answer, and stays
+ * armed. It is never created here, because deleting it is how an operator turns reviews off.
  */
 export class WebhookRegistration {
   readonly #name: string;
   readonly #changed = new Bell();
   readonly #said = new SaidOnce();
   #caBundle: string | undefined;
-  #rules: readonly WebhookRule[] | undefined;
+  #scope: ReviewScope | undefined;
+  #failedProbes = 0;
 
   constructor(private readonly options: WebhookRegistrationOptions) {
-    this.#rules = options.rules;
+    this.#scope = options.scope;
     this.#name = options.configuration ?? 'rendergate';
   }
 
@@ -56,8 +81,8 @@ export class WebhookRegistration {
   }
 
   /** What the API server is to send from now on. */
-  review(rules: readonly WebhookRule[]): void {
-    this.#rules = rules;
+  review(scope: ReviewScope): void {
+    this.#scope = scope;
     this.#changed.ring();
   }
 
@@ -70,32 +95,83 @@ export class WebhookRegistration {
       onObject: () => this.#changed.ring(),
     });
     watch.start();
+    const classes = new IngressClasses(client, log, () => this.#changed.ring());
     const backoff = new Backoff();
     while (!term.aborted) {
       let waitMs = LOOK_MS;
       try {
-        await this.#keep(term);
+        waitMs = await this.#keep(classes, term);
         backoff.reset();
       } catch (error) {
         if (!term.aborted) waitMs = this.#failed(error, backoff);
       }
       await this.#changed.wait(waitMs, term);
     }
-    await watch.close();
+    await Promise.all([watch.close(), classes.close()]);
   }
 
-  async #keep(term: AbortSignal): Promise<void> {
-    const caBundle = this.#caBundle;
-    if (caBundle === undefined) return;
+  /** Returns the time until the next attempt. */
+  async #keep(classes: IngressClasses, term: AbortSignal): Promise<number> {
+    if (this.#caBundle === undefined) return LOOK_MS;
     const found = await readConfiguration(this.options.client, this.#name, term);
     const missing = this.#missingPart(found);
-    // Where nothing is reviewed there need be none.
-    if (missing !== undefined && this.#rules?.length === 0) return;
-    if (found === undefined || missing !== undefined) return this.#reportMissing(missing ?? '');
+    if (found === undefined || missing !== undefined) {
+      // Where nothing is reviewed there need be none.
+      if (this.#scope?.resources.length !== 0) this.#reportMissing(missing ?? '');
+      return LOOK_MS;
+    }
     this.#said.over('missing');
-    const isForced = await this.#apply(found, caBundle, term);
+    const installed = (found.webhooks ?? []).filter(({ name }) => OWN_WEBHOOKS.includes(name));
+    const needsArming = !isArmed(installed) && this.#scope?.resources.length !== 0;
+    const mustWait = needsArming && !(await this.#canAnswer(installed, term));
+    const matches = await this.#matches(installed, mustWait ? undefined : this.#scope, classes, term);
+    const webhooks = installed.map((webhook) => this.#ownedFields(webhook, matches.get(webhook.name)));
+    const isForced = await this.#apply(found, webhooks, term);
     this.#said.over('failure');
+    if (needsArming && isArmed(webhooks)) this.options.log.info({ configuration: this.#name }, 'webhook armed');
     if (isForced) await delay(QUARREL_MS, undefined, { signal: term });
+    return mustWait ? ARMING_RETRY_MS : LOOK_MS;
+  }
+
+  async #canAnswer(installed: readonly Webhook[], term: AbortSignal): Promise<boolean> {
+    const { client, namespace, canReview, log } = this.options;
+    if (!canReview()) return false;
+    if (!hasWebhook(installed, PROBE_WEBHOOK_NAME)) return true;
+    const problem = await probeWebhook(client, namespace, term);
+    this.#failedProbes = problem === undefined ? 0 : this.#failedProbes + 1;
+    if (problem === undefined) return true;
+    const effect = 'changes are stored without review';
+    const fix = 'let the API server reach the HTTPS port of the rendergate Pods, and check the caBundle';
+    if (this.#failedProbes === 1) log.info({ problem }, 'waiting for the API server to reach the webhook');
+    if (this.#failedProbes % QUIET_PROBES === 0) log.warn({ problem, effect, fix }, 'the webhook is not armed');
+    return false;
+  }
+
+  /** Without a scope, repeats what is registered: an apply removes the fields that it omits. */
+  async #matches(
+    installed: readonly Webhook[],
+    scope: ReviewScope | undefined,
+    classes: IngressClasses,
+    term: AbortSignal,
+  ): Promise<ReadonlyMap<string, WebhookMatch>> {
+    const isSplit = REVIEW_WEBHOOKS.every((name) => hasWebhook(installed, name));
+    if (scope === undefined) {
+      const kept = installed.filter(({ name }) => REVIEW_WEBHOOKS.includes(name));
+      return new Map(kept.map((webhook) => [webhook.name, isSplit ? webhook : { rules: webhook.rules }]));
+    }
+    if (!isSplit) return singleWebhookMatch(scope.resources);
+    return webhookMatches(scope.resources, this.options.namespace, await classes.ownership(scope.controller, term));
+  }
+
+  #ownedFields(installed: Webhook, { rules, matchConditions }: WebhookMatch = {}): Webhook {
+    const caBundle = Buffer.from(this.#caBundle ?? '').toString('base64');
+    return {
+      name: installed.name,
+      ...(caBundle === '' ? {} : { clientConfig: { caBundle } }),
+      // The API server does not store an empty list, so each apply of one would count as a change.
+      rules: rules?.length === 0 && installed.rules === undefined ? undefined : rules,
+      matchConditions,
+    };
   }
 
   #missingPart(found: WebhookConfiguration | undefined): string | undefined {
@@ -111,34 +187,26 @@ export class WebhookRegistration {
   }
 
   /** Whether fields had to be taken back from somebody. */
-  async #apply(found: WebhookConfiguration, caBundle: string, term: AbortSignal): Promise<boolean> {
+  async #apply(found: WebhookConfiguration, webhooks: readonly Webhook[], term: AbortSignal): Promise<boolean> {
     try {
-      await this.#patch(found, caBundle, false, term);
+      await this.#patch(found, webhooks, false, term);
       this.#said.over('conflict');
       return false;
     } catch (error) {
       if (!isApplyConflict(error)) throw error;
       this.#reportConflict(error.message);
-      await this.#patch(found, caBundle, true, term);
+      await this.#patch(found, webhooks, true, term);
       return true;
     }
   }
 
   /**
    * The least that the API server accepts for a change of an entry that is there: its key and our fields. The uid makes
-   * it refuse, instead of creating the object, when it was deleted meanwhile. A scope that is not given conflicts with
-   * the default of the installed one.
+   * it refuse, instead of creating the object, when it was deleted meanwhile.
    */
-  async #patch(found: WebhookConfiguration, caBundle: string, isForced: boolean, signal: AbortSignal): Promise<void> {
+  async #patch(found: WebhookConfiguration, webhooks: readonly Webhook[], isForced: boolean, signal: AbortSignal): Promise<void> {
     const { uid, resourceVersion } = found.metadata;
     const { apiVersion, kind } = CONFIGURATION;
-    const clientConfig = { caBundle: Buffer.from(caBundle).toString('base64') };
-    const trust = caBundle === '' ? {} : { clientConfig };
-    const entryOf = (name: string) => found.webhooks?.find((entry) => entry.name === name);
-    const rules = (this.#rules ?? entryOf(WEBHOOK_NAME)?.rules ?? []).map((rule) => ({ scope: '*', ...rule }));
-    // Whoever has not installed the second entry does without it: an entry can't be made by its CA alone.
-    const second = entryOf(CONFIG_WEBHOOK_NAME) === undefined ? [] : [{ name: CONFIG_WEBHOOK_NAME, ...trust }];
-    const webhooks = [{ name: WEBHOOK_NAME, ...trust, rules }, ...second];
     const { metadata } = await this.options.client.json<WebhookConfiguration>({
       method: 'PATCH',
       path: configurationPath(this.#name),
@@ -148,12 +216,13 @@ export class WebhookRegistration {
       signal,
     });
     if (metadata.resourceVersion === resourceVersion) return;
+    const rules = webhooks.flatMap((webhook) => webhook.rules ?? []);
     this.options.log.info({ configuration: this.#name, rules: rules.length }, 'webhook registered');
   }
 
   #reportConflict(problem: string): void {
     if (!this.#said.isNews('conflict', problem)) return;
-    const fix = `install the manifests of this version and configuration (${INSTALL}), and let nothing else set caBundle or rules (with cert-manager: remove the annotation cert-manager.io/inject-ca-from)`;
+    const fix = `install the manifests of this version and configuration (${INSTALL}), and let nothing else set caBundle, rules or matchConditions (to use cert-manager, set the value certManager.enabled)`;
     const effect = 'its caBundle and rules are put back';
     this.options.log.warn({ problem, effect, fix }, 'the webhook configuration was changed by another');
   }
@@ -171,4 +240,12 @@ export class WebhookRegistration {
     }
     return backoff.next();
   }
+}
+
+function hasWebhook(webhooks: readonly Webhook[], name: string): boolean {
+  return webhooks.some((webhook) => webhook.name === name);
+}
+
+function isArmed(webhooks: readonly Webhook[]): boolean {
+  return webhooks.some(({ name, rules = [] }) => REVIEW_WEBHOOKS.includes(name) && rules.length > 0);
 }

@@ -10,6 +10,7 @@ import { WebhookCertificate, type WebhookCertificateOptions } from '../../src/cl
 import { readRegisteredBundle } from '../../src/cluster/webhook-configuration.js';
 import { WebhookRegistration } from '../../src/cluster/webhook-registration.js';
 import type { ReviewCall, ReviewReply } from '../../src/server/contract.js';
+import { watching } from '../install/installed.js';
 import { recordingLog, startTestServer, type TestServer } from '../server/running-server.js';
 import { makeScratch } from '../support/scratch.js';
 import { until } from './defined-answer.js';
@@ -23,8 +24,10 @@ if (assets === undefined)
 const NAMESPACE = 'rendergate';
 const SERVER_NAME = 'rendergate.rendergate.svc';
 const RULES = [
-  { apiGroups: [''], apiVersions: ['v1'], operations: ['CREATE'], resources: ['configmaps'], scope: 'Namespaced' },
+  { apiGroups: [''], apiVersions: ['v1'], operations: ['CREATE', 'UPDATE', 'DELETE'], resources: ['configmaps'], scope: 'Namespaced' },
 ] as const;
+const REGISTRATION = {
+ namespace: NAMESPACE, scope: { resources: watching({ resource: 'configmaps' }).watchedResources }, canReview: () => true };
 
 type Lines = Record<string, unknown>[];
 
@@ -208,7 +211,7 @@ type Lines = Record<string, unknown>[];
     const bundle = (): string => decoded(configuration().webhooks[0]?.clientConfig.caBundle);
 
     function newRegistration(): WebhookRegistration {
-      const registration = new WebhookRegistration({ client: newClient(), rules: RULES, log: recordingLog(log) });
+      const registration = new WebhookRegistration({ client: newClient(), ...REGISTRATION, log: recordingLog(log) });
       void registration.lead(newTerm().signal);
       return registration;
     }
@@ -298,7 +301,7 @@ type Lines = Record<string, unknown>[];
 
     async function newReplica(lifetimeMs: number, firstTerm?: AbortController): Promise<Replica> {
       const live: { server?: TestServer } = {};
-      const registration = new WebhookRegistration({ client: newClient(), rules: RULES, log: recordingLog(log) });
+      const registration = new WebhookRegistration({ client: newClient(), ...REGISTRATION, log: recordingLog(log) });
       const certificate = newCertificate({
         lifetimeMs,
         onPair: (pair, caBundle) => {
@@ -396,13 +399,12 @@ type Lines = Record<string, unknown>[];
     it('fails no handshake, several times over, whoever is killed after each write', async () => {
       const { hands, calls, replicas } = await start(9_000);
       const atStart = hands.done;
-      await until(() => leaves.size >= 4 || hands.failures.length > 0 || calls.failures.length > 0);
-      const swaps = said('TLS Secret written').filter(({ step }) => step === 'swapped').length;
+      // A replica can see a new certificate before its writer has logged the swap.
+      const swaps = (): number => said('TLS Secret written').filter(({ step }) => step === 'swapped').length;
+      const hasRotated = (): boolean => swaps() >= 3 && leaves.size >= 4 && authorities.size >= 4;
+      const hadTraffic = (): boolean => hands.done - atStart > 50 && calls.done > 50;
+      await until(() => (hasRotated() && hadTraffic()) || hands.failures.length > 0 || calls.failures.length > 0);
       expect([hands.failures, calls.failures]).toEqual([[], []]);
-      expect(swaps).toBeGreaterThanOrEqual(3);
-      expect(authorities.size).toBeGreaterThanOrEqual(4);
-      expect(hands.done - atStart).toBeGreaterThan(50);
-      expect(calls.done).toBeGreaterThan(50);
       expect(replicas[0]?.server.calls.length).toBeGreaterThanOrEqual(calls.done);
       expect(new Set(said('TLS Secret written').map(({ step }) => step))).toEqual(
         new Set(['issued', 'announced', 'swapped', 'old CA retired']),

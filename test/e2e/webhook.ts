@@ -1,19 +1,24 @@
 import { readFileSync } from 'node:fs';
+import { reviewScope } from '../../src/cli/review-scope.js';
+import type { Webhook } from '../../src/cluster/webhook-configuration.js';
+import { webhookMatches } from '../../src/cluster/webhook-rules.js';
 import { loadConfig } from '../../src/config/load-config.js';
 import { webhook } from '../../src/install/webhook.js';
 import { options } from '../install/installed.js';
 import { SHIPPED_CONFIG } from '../support/project.js';
 import type { ServeProcess } from '../support/server.js';
 
-/** The registration that is printed for a configuration, with a server that is reached by its URL. */
+/** The printed registration, armed for a configuration, with a server that is reached by its URL. */
 export function printedWebhook({ host, port, ca }: ServeProcess, config = SHIPPED_CONFIG): object {
-  const [configuration] = webhook(loadConfig(config), { ...options, namespace: 'rendergate' });
-  const { webhooks } = configuration as unknown as { readonly webhooks: readonly object[] };
+  const loaded = loadConfig(config);
+  const matches = webhookMatches(reviewScope(loaded).resources, 'rendergate');
+  const [configuration] = webhook(loaded, { ...options, namespace: 'rendergate', fullname: 'rendergate' });
+  const { webhooks } = configuration as unknown as { readonly webhooks: readonly Webhook[] };
   const clientConfig = {
     url: `https://${host}:${port}/validate`,
     caBundle: readFileSync(ca).toString('base64'),
   };
-  return { ...configuration, webhooks: webhooks.map((entry) => ({ ...entry, clientConfig })) };
+  return { ...configuration, webhooks: webhooks.map((entry) => ({ ...entry, ...matches.get(entry.name), clientConfig })) };
 }
 
 /** Registers a running server by its URL, as an API server outside the cluster's network reaches it. */

@@ -48,6 +48,11 @@ export function addServeCommand(root: Command): void {
       'keep the certificate in this Secret, and its CA in the webhook registration (needs --service)',
     )
     .option(
+      '--webhook-configuration <name>',
+      'write the rules of this ValidatingWebhookConfiguration once a replica can answer (default with --tls-secret: rendergate)',
+      objectName,
+    )
+    .option(
       '--tls-propagation <seconds>',
       'time after which every API server knows a new CA of it, and its certificate may be used',
       seconds,

@@ -1,0 +1,65 @@
+{{- define "rendergate.webhook" -}}
+admissionReviewVersions: [v1]
+clientConfig:
+  service:
+    namespace: {{ .namespace | quote }}
+    name: rendergate
+    path: /validate
+    port: 443
+sideEffects: None
+timeoutSeconds: 10
+matchPolicy: Equivalent
+namespaceSelector:
+  matchExpressions:
+    - key: kubernetes.io/metadata.name
+      operator: {{ .operator }}
+      values: {{ .names | uniq | toJson }}
+{{- end }}
+{{- $namespace := .Release.Namespace }}
+{{- $exempt := list (printf "%s-published" $namespace) "kube-system" }}
+{{- $own := dict "namespace" $namespace "operator" "In" "names" (list $namespace) }}
+{{- $others := dict "namespace" $namespace "operator" "NotIn" "names" (prepend $exempt $namespace) }}
+{{- $ownAndOthers := dict "namespace" $namespace "operator" "NotIn" "names" $exempt }}
+# The leader writes the missing rules and matchConditions once a replica can answer.
+# Do not add them here, not even as empty lists: every upgrade would overwrite them.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingWebhookConfiguration
+metadata:
+  name: {{ include "rendergate.fullname" . }}
+  labels:
+    app.kubernetes.io/name: rendergate
+  {{- if .Values.certManager.enabled }}
+  annotations:
+    cert-manager.io/inject-ca-from: {{ $namespace }}/rendergate
+  {{- end }}
+webhooks:
+  - name: validate.rendergate.dev
+    failurePolicy: Fail
+    {{- include "rendergate.webhook" $others | nindent 4 }}
+  - name: renderconfigs.rendergate.dev
+    failurePolicy: Ignore
+    {{- include "rendergate.webhook" $own | nindent 4 }}
+    rules:
+      - apiGroups: [rendergate.dev]
+        apiVersions: [v1alpha1]
+        operations: [CREATE, UPDATE, DELETE]
+        resources: [renderconfigs]
+        scope: Namespaced
+  - name: dependencies.rendergate.dev
+    failurePolicy: {{ .Values.admission.dependencyFailurePolicy }}
+    {{- include "rendergate.webhook" $others | nindent 4 }}
+  - name: best-effort.rendergate.dev
+    failurePolicy: Ignore
+    {{- include "rendergate.webhook" $ownAndOthers | nindent 4 }}
+  - name: probe.rendergate.dev
+    failurePolicy: Fail
+    {{- include "rendergate.webhook" $own | nindent 4 }}
+    rules:
+      - apiGroups: [coordination.k8s.io]
+        apiVersions: [v1]
+        operations: [CREATE]
+        resources: [leases]
+        scope: Namespaced
+    matchConditions:
+      - name: probe-only
+        expression: request.dryRun && object.metadata.name == 'rendergate-webhook-probe'
