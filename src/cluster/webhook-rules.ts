@@ -11,6 +11,7 @@ import {
   type WebhookRule,
 } from './webhook-configuration.js';
 
+const MAX_CONDITION_NAME = 63;
 const WRITES = ['CREATE', 'UPDATE'];
 const ALL_OPERATIONS = [...WRITES, 'DELETE'];
 
@@ -102,7 +103,7 @@ function isDependency(watched: WatchedResource): boolean {
 
 function selected(watched: WatchedResource): MatchCondition[] {
   const expression = selectionCondition(watched);
-  return expression === undefined ? [] : [{ name: `selected-${watched.alias}`, expression }];
+  return expression === undefined ? [] : [{ name: `selected-${watched.alias}`.slice(0, MAX_CONDITION_NAME), expression }];
 }
 
 function ruleOf(watched: WatchedResource, operations: readonly string[]): WebhookRule {

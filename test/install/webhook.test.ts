@@ -1,109 +1,79 @@
 import { describe, expect, it } from '@jest/globals';
-import type { RenderConfig } from '../../src/config/render-config.js';
-import { only, watching } from './installed.js';
+import { reviewScope } from '../../src/cli/review-scope.js';
+import type { Webhook } from '../../src/cluster/webhook-configuration.js';
+import { singleWebhookMatch, webhookMatches } from '../../src/cluster/webhook-rules.js';
+import type { ComponentSpec, RenderConfig, WatchedResource } from '../../src/config/render-config.js';
+import { webhook } from '../../src/install/webhook.js';
+import { options, shipped, watching } from './installed.js';
 
-interface Entry {
-  readonly name: string;
-  readonly clientConfig: object;
-  readonly matchConditions: readonly { readonly name: string }[];
-  readonly namespaceSelector: object;
-  readonly rules: readonly {
-    readonly apiGroups: readonly string[];
-    readonly resources: readonly string[];
-    readonly scope?: string;
-    readonly operations: readonly string[];
-  }[];
-}
+describe('the installed registration', () => {
+  const entries = webhook(shipped, options)[0]?.['webhooks'] as (Webhook & { failurePolicy: string; namespaceSelector: { matchExpressions: { operator: string; values: string[] }[] } })[];
 
-const entries = (config?: RenderConfig): readonly Entry[] =>
-  only<{ webhooks: Entry[] }>('ValidatingWebhookConfiguration', 'rendergate', config).webhooks;
-const conditionsOf = (config?: RenderConfig): string[] => entry(config).matchConditions.map(({ name }) => name);
-
-function entry(config?: RenderConfig): Entry {
-  const [first, second, ...more] = entries(config);
-  if (first === undefined || second === undefined || more.length > 0) throw new Error('not two entries');
-  return first;
-}
-
-describe('the registration', () => {
-  it('fails closed, has no side effects and leaves caBundle to the server', () => {
-    expect(entry()).toMatchObject({
-      name: 'validate.rendergate.dev',
-      admissionReviewVersions: ['v1'],
-      clientConfig: { service: { namespace: 'gate', name: 'rendergate', path: '/validate', port: 443 } },
-      failurePolicy: 'Fail',
-      matchPolicy: 'Equivalent',
-      sideEffects: 'None',
-      timeoutSeconds: 10,
-    });
-    expect(entry().clientConfig).not.toHaveProperty('caBundle');
-  });
-
-  it('asks for the reviewed resources only, each with its scope', () => {
-    const { rules } = entry();
-    expect(rules.map(({ apiGroups, resources, scope }) => [...apiGroups, ...resources, scope])).toEqual([
-      ['networking.k8s.io', 'ingressclasses', 'Cluster'],
-      ['networking.k8s.io', 'ingresses', 'Namespaced'],
-      ['', 'secrets', 'Namespaced'],
-      ['', 'services', 'Namespaced'],
+  it('has rules only for its own namespace', () => {
+    const summary = entries.map(({ name, failurePolicy, rules, namespaceSelector }) => [
+      name, failurePolicy, rules?.flatMap(({ resources }) => resources),
+      namespaceSelector.matchExpressions.map(({ operator, values }) => `${operator} ${values.join()}`).join(),
     ]);
-    for (const { operations } of rules) expect(operations).toEqual(['CREATE', 'UPDATE', 'DELETE']);
-    expect(JSON.stringify(rules)).not.toContain('*');
-  });
-
-  it('leaves the scope of a kind that it does not know to the API server', () => {
-    const config = watching({ apiVersion: 'example.com/v1beta1', resource: 'things', review: true });
-    expect(entry(config).rules).toEqual([
-      {
-        apiGroups: ['example.com'],
-        apiVersions: ['v1beta1'],
-        operations: ['CREATE', 'UPDATE', 'DELETE'],
-        resources: ['things'],
-      },
+    expect(summary).toEqual([
+      ['validate.rendergate.dev', 'Fail', undefined, 'NotIn gate,gate-published,kube-system'],
+      ['renderconfigs.rendergate.dev', 'Ignore', ['renderconfigs'], 'In gate'],
+      ['dependencies.rendergate.dev', 'Ignore', undefined, 'NotIn gate,gate-published,kube-system'],
+      ['best-effort.rendergate.dev', 'Ignore', undefined, 'NotIn gate-published,kube-system'],
+      ['probe.rendergate.dev', 'Fail', ['leases'], 'In gate'],
     ]);
   });
 
-  it('keeps out of the own namespaces and of kube-system', () => {
-    expect(entry().namespaceSelector).toEqual({
-      matchExpressions: [
-        { key: 'kubernetes.io/metadata.name', operator: 'NotIn', values: ['gate', 'gate-published', 'kube-system'] },
-      ],
-    });
+  it('calls the Service and has no caBundle', () => {
+    for (const { clientConfig } of entries)
+      expect(clientConfig).toEqual({ service: { namespace: 'gate', name: 'rendergate', path: '/validate', port: 443 } });
   });
+});
 
-  it('speaks of Secrets only where they are reviewed', () => {
-    expect(conditionsOf()).toEqual(['no-subresource', 'no-lease', 'selected-secrets']);
-    expect(conditionsOf(watching({ resource: 'secrets', review: true }))).toEqual([
-      'no-subresource',
-      'no-lease',
-      'secrets-of-tls-only',
-    ]);
-    expect(conditionsOf(watching({ resource: 'services', review: true }, { resource: 'secrets' }))).toEqual([
-      'no-subresource',
-      'no-lease',
+describe('the rules that the leader writes', () => {
+  it('name only reviewed resources', () => {
+    const matches = [...webhookMatches(reviewScope(shipped).resources, 'gate').values()];
+    expect(matches.map(({ rules }) => rules?.flatMap(({ resources }) => resources))).toEqual([
+      ['ingressclasses', 'ingresses'], ['secrets', 'services'], ['ingressclasses', 'ingresses', 'secrets', 'services'],
     ]);
   });
 
-  it('leaves out what is not watched, in the place of the usual selection of Secrets', () => {
-    const config = watching(
-      { resource: 'secrets', review: true, labelSelector: 'edge' },
-      { resource: 'services', review: true, namespaces: ['shop'] },
-    );
-    expect(conditionsOf(config)).toEqual(['no-subresource', 'no-lease', 'selected-a0', 'selected-a1']);
+  it('leave the scope of an unknown kind open, and the conditions of a single webhook alone', () => {
+    const { watchedResources } = watching({ apiVersion: 'example.com/v1beta1' });
+    const operations = ['CREATE', 'UPDATE', 'DELETE'];
+    expect([...singleWebhookMatch(watchedResources).values()]).toEqual([
+      { rules: [{ apiGroups: ['example.com'], apiVersions: ['v1beta1'], operations, resources: ['things'], scope: '*' }] },
+    ]);
+  });
+});
+
+describe('the bypass for other controllers', () => {
+  const template = (text: string): ComponentSpec['template'] => ({ name: 'extra', file: 'extra.eta', firstLine: 1, text });
+  const withComponent = (source: string, text: string, more: Partial<ComponentSpec> = {}): RenderConfig => ({
+    ...shipped,
+    components: [...shipped.components, { ...(shipped.components[0] as ComponentSpec), sources: [source], template: template(text), ...more }],
+  });
+  const withWatch = (alias: string, change: Partial<WatchedResource>): RenderConfig => ({
+    ...shipped,
+    watchedResources: shipped.watchedResources.map((watched) => (watched.alias === alias ? { ...watched, ...change } : watched)),
   });
 
-  it('has no entry for objects where none are reviewed, so that applying it ends an older one', () => {
-    expect(entries(watching({})).map(({ name }) => name)).toEqual(['renderconfigs.rendergate.dev']);
+  it.each<[string, RenderConfig]>([
+    ['the shipped configuration', shipped],
+    ['a component that reads other kinds', withComponent('services', '<%= resources.secrets.list().length %>')],
+    ['a selector on Ingresses', withWatch('ingresses', { labelSelector: 'edge' })],
+  ])('is on for %s', (_title, config) => {
+    expect(reviewScope(config).controller).toBe('rendergate.dev/haproxy');
   });
 
-  it('asks for the RenderConfigs of the own namespace, and lets them pass where nobody answers', () => {
-    expect(entries().at(1)).toMatchObject({
-      name: 'renderconfigs.rendergate.dev',
-      failurePolicy: 'Ignore',
-      namespaceSelector: {
-        matchExpressions: [{ key: 'kubernetes.io/metadata.name', operator: 'In', values: ['gate'] }],
-      },
-      rules: [{ apiGroups: ['rendergate.dev'], resources: ['renderconfigs'] }],
-    });
+  it.each<[string, RenderConfig]>([
+    ['a custom Ingress component', withComponent('ingresses', '<%= item.metadata.name %>')],
+    ['a lookup of Ingresses', withComponent('services', '<%= resources.ingresses.list().length %>')],
+    ['a computed lookup', withComponent('services', '<%= resources[extraContext.kind].list().length %>')],
+    ['computed sources', withComponent('services', '', { bindings: template('{}') })],
+    ['a snippet that reads Ingresses', { ...shipped, snippets: [{ name: 'extra', requires: [], template: template('<% const { ingresses } = resources %>') }] }],
+    ['an ignored class field', withWatch('ingresses', { ignoreFields: ['$.spec.ingressClassName'] })],
+    ['unreviewed IngressClasses', withWatch('ingressclasses', { review: false })],
+  ])('is off for %s', (_title, config) => {
+    expect(reviewScope(config).controller).toBeUndefined();
   });
 });

@@ -16,7 +16,7 @@ namespaceSelector:
       values: {{ .names | uniq | toJson }}
 {{- end }}
 {{- $namespace := .Release.Namespace }}
-{{- $exempt := list (printf "%s-published" $namespace) "kube-system" }}
+{{- $exempt := list (include "rendergate.publishedNamespace" .) "kube-system" }}
 {{- $own := dict "namespace" $namespace "operator" "In" "names" (list $namespace) }}
 {{- $others := dict "namespace" $namespace "operator" "NotIn" "names" (prepend $exempt $namespace) }}
 {{- $ownAndOthers := dict "namespace" $namespace "operator" "NotIn" "names" $exempt }}
@@ -25,9 +25,9 @@ namespaceSelector:
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingWebhookConfiguration
 metadata:
-  name: {{ include "rendergate.fullname" . }}
+  name: {{ include "rendergate.fullname" . | quote }}
   labels:
-    app.kubernetes.io/name: rendergate
+    {{- include "rendergate.labels" . | nindent 4 }}
   {{- if .Values.certManager.enabled }}
   annotations:
     cert-manager.io/inject-ca-from: {{ $namespace }}/rendergate
