@@ -1,5 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { text as readText } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { ApiClient } from '../../src/cluster/api-client.js';
 import { issueCertificate } from '../../src/cluster/issue-certificate.js';
@@ -92,8 +93,8 @@ const ROUTES: [string, string, Write][] = [
   const denies = (className: string): Promise<void> => answers(newIngress(className, BAD), '"validate.rendergate.dev" denied');
 
   /** The API server's own counts of webhook calls. */
-  function callCounts(): string[] {
-    const metrics = plane.mustKubectl(['get', '--raw', '/metrics']);
+  async function callCounts(): Promise<string[]> {
+    const metrics = await readText(await client.stream({ path: '/metrics', accept: 'text/plain' }, WAIT_MS));
     return metrics.match(/^apiserver_admission_webhook_request_total.*$/gm) ?? [];
   }
 
