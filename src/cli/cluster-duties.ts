@@ -142,7 +142,11 @@ interface RegistrationTarget {
   readonly log: Logger;
 }
 
-async function keepRegistered(duties: ClusterDuties, config: RenderConfig | undefined, target: RegistrationTarget): Promise<WebhookRegistration> {
+async function keepRegistered(
+  duties: ClusterDuties,
+  config: RenderConfig | undefined,
+  target: RegistrationTarget,
+): Promise<WebhookRegistration> {
   const { WebhookRegistration } = await import('../cluster/webhook-registration.js');
   const scope = config === undefined ? undefined : reviewScope(config);
   const registration = new WebhookRegistration({ ...target, scope, canReview: () => duties.canReview() });
@@ -160,7 +164,9 @@ async function keepCertificate(
   if (service === undefined) throw new UsageError('--tls-secret needs --service: the certificate is for its name');
   const { WebhookCertificate } = await import('../cluster/webhook-certificate.js');
   const certificate = new WebhookCertificate({
-    ...target, service, secret,
+    ...target,
+    service,
+    secret,
     ...(tlsPropagation === undefined ? {} : { propagationMs: tlsPropagation * 1000 }),
     onPair: (pair, caBundle) => {
       duties.onPair(pair);

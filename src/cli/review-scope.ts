@@ -24,7 +24,10 @@ export function reviewScope(config: RenderConfig): ReviewScope {
 function selectsByClass(config: RenderConfig): boolean {
   const shipped = (shippedConfig ??= loadConfig(SHIPPED_CONFIG));
   const known = new Set(ingressTemplates(shipped));
-  return isDeepStrictEqual(ingressWatches(config), ingressWatches(shipped)) && ingressTemplates(config).every((text) => known.has(text));
+  return (
+    isDeepStrictEqual(ingressWatches(config), ingressWatches(shipped)) &&
+    ingressTemplates(config).every((text) => known.has(text))
+  );
 }
 
 /** Selectors on Ingresses are left out: they only narrow what is served. */
@@ -39,7 +42,9 @@ function ingressWatches({ watchedResources }: RenderConfig): Partial<WatchedReso
 /** The text of every template that may see an Ingress or an IngressClass. */
 function ingressTemplates({ components, snippets, outputs }: RenderConfig): string[] {
   const bySource = components
-    .filter(({ sources, bindings }) => bindings !== undefined || sources.some((alias) => INGRESS_ALIASES.includes(alias)))
+    .filter(
+      ({ sources, bindings }) => bindings !== undefined || sources.some((alias) => INGRESS_ALIASES.includes(alias)),
+    )
     .flatMap(({ template, bindings }) => (bindings === undefined ? [template] : [template, bindings]));
   const byLookup = [...components, ...snippets, ...outputs.map(({ content }) => content)]
     .flatMap((part) => ('template' in part ? [part.template] : []))

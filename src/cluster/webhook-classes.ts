@@ -11,10 +11,19 @@ export interface ClassOwnership {
 }
 
 interface IngressClassList {
-  readonly items: readonly { readonly metadata: { readonly name: string }; readonly spec: { readonly controller: string } }[];
+  readonly items: readonly {
+    readonly metadata: { readonly name: string };
+    readonly spec: { readonly controller: string };
+  }[];
 }
 
-const RESOURCE = { alias: 'ingressclasses', apiVersion: 'networking.k8s.io/v1', kind: 'IngressClass', resource: 'ingressclasses', optional: false };
+const RESOURCE = {
+  alias: 'ingressclasses',
+  apiVersion: 'networking.k8s.io/v1',
+  kind: 'IngressClass',
+  resource: 'ingressclasses',
+  optional: false,
+};
 
 /** Reads IngressClasses for the webhook's matchConditions. The watch starts on first use: not every configuration may read them. */
 export class IngressClasses {
@@ -41,7 +50,10 @@ export class IngressClasses {
       const path = `/apis/${RESOURCE.apiVersion}/${RESOURCE.resource}`;
       const { items } = await client.json<IngressClassList>({ path, signal });
       const names = (isOwn: boolean): string[] =>
-        items.filter(({ spec }) => (spec.controller === controller) === isOwn).map(({ metadata }) => metadata.name).sort();
+        items
+          .filter(({ spec }) => (spec.controller === controller) === isOwn)
+          .map(({ metadata }) => metadata.name)
+          .sort();
       return { controller, own: names(true), foreign: names(false) };
     } catch (error) {
       signal.throwIfAborted();

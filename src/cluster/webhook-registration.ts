@@ -204,7 +204,12 @@ export class WebhookRegistration {
    * The least that the API server accepts for a change of an entry that is there: its key and our fields. The uid makes
    * it refuse, instead of creating the object, when it was deleted meanwhile.
    */
-  async #patch(found: WebhookConfiguration, webhooks: readonly Webhook[], isForced: boolean, signal: AbortSignal): Promise<void> {
+  async #patch(
+    found: WebhookConfiguration,
+    webhooks: readonly Webhook[],
+    isForced: boolean,
+    signal: AbortSignal,
+  ): Promise<void> {
     const { uid, resourceVersion } = found.metadata;
     const { apiVersion, kind } = CONFIGURATION;
     const { metadata } = await this.options.client.json<WebhookConfiguration>({

@@ -19,7 +19,8 @@ const IS_INGRESS = "(request.resource.group == 'networking.k8s.io' && request.re
 const IS_CLASS = "(request.resource.group == 'networking.k8s.io' && request.resource.resource == 'ingressclasses')";
 
 /** The class that Ingress `o` names, or ''. As in the shipped templates, the field wins over the annotation. */
-const CLASS_NAME = "o.?spec.?ingressClassName.orValue(o.metadata.?annotations[?'kubernetes.io/ingress.class'].orValue(''))";
+const CLASS_NAME =
+  "o.?spec.?ingressClassName.orValue(o.metadata.?annotations[?'kubernetes.io/ingress.class'].orValue(''))";
 
 /** An update of a terminating object that leaves its content alone. A namespace cannot be deleted without these. */
 const IS_FINALIZING = [
@@ -45,7 +46,11 @@ export function webhookMatches(
   namespace: string,
   classes?: ClassOwnership,
 ): ReadonlyMap<string, WebhookMatch> {
-  const match = (resources: readonly WatchedResource[], operations: readonly string[], conditions: readonly MatchCondition[]): WebhookMatch => ({
+  const match = (
+    resources: readonly WatchedResource[],
+    operations: readonly string[],
+    conditions: readonly MatchCondition[],
+  ): WebhookMatch => ({
     rules: resources.map((resource) => ruleOf(resource, operations)),
     matchConditions: [NO_LEASE, ...resources.flatMap(selected), ...conditions],
   });
@@ -60,7 +65,10 @@ export function webhookMatches(
   const primary = reviewed.filter((resource) => !isDependency(resource));
   return new Map([
     [WEBHOOK_NAME, match(primary, WRITES, [blocking, ...bypass])],
-    [DEPENDENCY_WEBHOOK_NAME, match(reviewed.filter(isDependency), WRITES, [{ name: 'not-finalizing', expression: `!(${IS_FINALIZING})` }])],
+    [
+      DEPENDENCY_WEBHOOK_NAME,
+      match(reviewed.filter(isDependency), WRITES, [{ name: 'not-finalizing', expression: `!(${IS_FINALIZING})` }]),
+    ],
     [BEST_EFFORT_WEBHOOK_NAME, match(reviewed, ALL_OPERATIONS, [bestEffort, ...bypass])],
   ]);
 }
@@ -79,7 +87,8 @@ function nonBlockingRequests(classes: ClassOwnership | undefined): string {
     `${IS_CLASS} && request.operation == 'UPDATE'`,
   ];
   // An unknown class cannot become ours during an outage, because creating an IngressClass of ours fails closed.
-  if (classes !== undefined) cases.push(`${IS_INGRESS} && !${newOrOld(`${CLASS_NAME} in ${JSON.stringify(['', ...classes.own])}`)}`);
+  if (classes !== undefined)
+    cases.push(`${IS_INGRESS} && !${newOrOld(`${CLASS_NAME} in ${JSON.stringify(['', ...classes.own])}`)}`);
   return cases.map((expression) => `(${expression})`).join(' || ');
 }
 
@@ -103,7 +112,9 @@ function isDependency(watched: WatchedResource): boolean {
 
 function selected(watched: WatchedResource): MatchCondition[] {
   const expression = selectionCondition(watched);
-  return expression === undefined ? [] : [{ name: `selected-${watched.alias}`.slice(0, MAX_CONDITION_NAME), expression }];
+  return expression === undefined
+    ? []
+    : [{ name: `selected-${watched.alias}`.slice(0, MAX_CONDITION_NAME), expression }];
 }
 
 function ruleOf(watched: WatchedResource, operations: readonly string[]): WebhookRule {
@@ -132,4 +143,3 @@ const SCOPES: Readonly<Record<string, 'Cluster' | 'Namespaced'>> = {
   'networking.k8s.io/ingressclasses': 'Cluster',
   'networking.k8s.io/ingresses': 'Namespaced',
 };
-

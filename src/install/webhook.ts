@@ -12,11 +12,27 @@ import type { RenderConfig } from '../config/render-config.js';
 import { type InstallOptions, type Manifest, metadata, NAME, publishedNamespace } from './manifest.js';
 
 const RENDER_CONFIGS: WebhookMatch = {
-  rules: [{ apiGroups: ['rendergate.dev'], apiVersions: ['v1alpha1'], operations: ['CREATE', 'UPDATE', 'DELETE'], resources: ['renderconfigs'], scope: 'Namespaced' }],
+  rules: [
+    {
+      apiGroups: ['rendergate.dev'],
+      apiVersions: ['v1alpha1'],
+      operations: ['CREATE', 'UPDATE', 'DELETE'],
+      resources: ['renderconfigs'],
+      scope: 'Namespaced',
+    },
+  ],
 };
 
 const PROBE: WebhookMatch = {
-  rules: [{ apiGroups: ['coordination.k8s.io'], apiVersions: ['v1'], operations: ['CREATE'], resources: ['leases'], scope: 'Namespaced' }],
+  rules: [
+    {
+      apiGroups: ['coordination.k8s.io'],
+      apiVersions: ['v1'],
+      operations: ['CREATE'],
+      resources: ['leases'],
+      scope: 'Namespaced',
+    },
+  ],
   matchConditions: [{ name: 'probe-only', expression: `request.dryRun && object.metadata.name == '${PROBE_LEASE}'` }],
 };
 

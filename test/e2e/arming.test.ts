@@ -4,7 +4,12 @@ import { text as readText } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { ApiClient } from '../../src/cluster/api-client.js';
 import { issueCertificate } from '../../src/cluster/issue-certificate.js';
-import { CONFIGURATION, configurationPath, type Webhook, type WebhookConfiguration } from '../../src/cluster/webhook-configuration.js';
+import {
+  CONFIGURATION,
+  configurationPath,
+  type Webhook,
+  type WebhookConfiguration,
+} from '../../src/cluster/webhook-configuration.js';
 import { findHaproxy } from '../cases/checker-shim.js';
 import { freePorts } from '../support/free-ports.js';
 import { makeScratch } from '../support/scratch.js';
@@ -16,7 +21,8 @@ import { ingress } from './shop.js';
 
 const assets = findAssets();
 const canRun = assets !== undefined && findHaproxy() !== undefined;
-if (!canRun) process.stderr.write(`test/e2e/arming.test.ts is left out: it needs haproxy and a control plane; ${HOW_TO_GET}\n`);
+if (!canRun)
+  process.stderr.write(`test/e2e/arming.test.ts is left out: it needs haproxy and a control plane; ${HOW_TO_GET}\n`);
 
 const CONTROLLER = 'rendergate.dev/haproxy';
 const CLASSES = '/apis/networking.k8s.io/v1/ingressclasses';
@@ -34,14 +40,23 @@ interface Write {
 }
 
 const post = (path: string, body: object): Write => ({ method: 'POST', path, body });
-const patch = (path: string, body: object): Write => ({ method: 'PATCH', path, body, contentType: 'application/merge-patch+json' });
+const patch = (path: string, body: object): Write => ({
+  method: 'PATCH',
+  path,
+  body,
+  contentType: 'application/merge-patch+json',
+});
 const remove = (path: string): Write => ({ method: 'DELETE', path });
-const newClass = (name: string, controller: string): Write => post(CLASSES, { metadata: { name }, spec: { controller } });
+const newClass = (name: string, controller: string): Write =>
+  post(CLASSES, { metadata: { name }, spec: { controller } });
 const newIngress = (ingressClassName: string | undefined, annotations: Record<string, string> = {}): Write =>
   post(INGRESSES, ingress('new', { annotations, spec: { ingressClassName } }));
-const newIngressIn = (namespace: string): Write => post(INGRESSES.replace('shop', namespace), ingress('new', { metadata: { namespace } }));
-const newService = (name: string, path = SERVICES): Write => post(path, { metadata: { name }, spec: { ports: [{ port: 80 }] } });
-const newSecret = (type: string): Write => post(SECRETS, { metadata: { name: 'new' }, type, data: { 'tls.crt': '', 'tls.key': '' } });
+const newIngressIn = (namespace: string): Write =>
+  post(INGRESSES.replace('shop', namespace), ingress('new', { metadata: { namespace } }));
+const newService = (name: string, path = SERVICES): Write =>
+  post(path, { metadata: { name }, spec: { ports: [{ port: 80 }] } });
+const newSecret = (type: string): Write =>
+  post(SECRETS, { metadata: { name: 'new' }, type, data: { 'tls.crt': '', 'tls.key': '' } });
 const legacyClass = (name: string): Record<string, string> => ({ 'kubernetes.io/ingress.class': name });
 
 /** Each write, and the webhook that gets it. */
@@ -50,11 +65,23 @@ const ROUTES: [string, string, Write][] = [
   ['an Ingress of our later class', 'validate', newIngress('later')],
   ['an Ingress without a class', 'validate', newIngress(undefined)],
   ['our class by annotation', 'validate', newIngress(undefined, legacyClass('haproxy'))],
-  ['a foreign annotation on our Ingress', 'validate', patch(`${INGRESSES}/ours`, { metadata: { annotations: legacyClass('nginx') } })],
+  [
+    'a foreign annotation on our Ingress',
+    'validate',
+    patch(`${INGRESSES}/ours`, { metadata: { annotations: legacyClass('nginx') } }),
+  ],
   ['a move to our class', 'validate', patch(`${INGRESSES}/theirs`, { spec: { ingressClassName: 'haproxy' } })],
   ['a move from our class', 'validate', patch(`${INGRESSES}/ours`, { spec: { ingressClassName: 'nginx' } })],
-  ['new annotations on a terminating Ingress', 'validate', patch(`${INGRESSES}/terminating`, { metadata: { annotations: BAD } })],
-  ['a new spec of a terminating Ingress', 'validate', patch(`${INGRESSES}/terminating`, { spec: { rules: [{ host: 'a.example.com' }] } })],
+  [
+    'new annotations on a terminating Ingress',
+    'validate',
+    patch(`${INGRESSES}/terminating`, { metadata: { annotations: BAD } }),
+  ],
+  [
+    'a new spec of a terminating Ingress',
+    'validate',
+    patch(`${INGRESSES}/terminating`, { spec: { rules: [{ host: 'a.example.com' }] } }),
+  ],
   ['a new class of ours', 'validate', newClass('new', CONTROLLER)],
   ['a Service', 'dependencies', newService('new')],
   ['a TLS Secret', 'dependencies', newSecret('kubernetes.io/tls')],
@@ -70,7 +97,11 @@ const ROUTES: [string, string, Write][] = [
   ['a foreign Ingress deletion', 'none', remove(`${INGRESSES}/theirs`)],
   ['a new foreign class', 'none', newClass('new', 'example.com/other')],
   ['an Opaque Secret', 'none', newSecret('Opaque')],
-  ['a status update', 'none', patch(`${INGRESSES}/ours/status`, { status: { loadBalancer: { ingress: [{ ip: '192.0.2.1' }] } } })],
+  [
+    'a status update',
+    'none',
+    patch(`${INGRESSES}/ours/status`, { status: { loadBalancer: { ingress: [{ ip: '192.0.2.1' }] } } }),
+  ],
   ['a Service in the install namespace', 'none', newService('new', SERVICES.replace('shop', 'rendergate'))],
   ['an Ingress in kube-system', 'none', newIngressIn('kube-system')],
 ];
@@ -88,9 +119,12 @@ const ROUTES: [string, string, Write][] = [
   const unregister = (): Promise<unknown> => client.json(remove(configurationPath(first.name)));
   const read = ({ name } = first): Promise<WebhookConfiguration> => client.json({ path: configurationPath(name) });
   const webhooks = async (install = first): Promise<readonly Webhook[]> => (await read(install)).webhooks ?? [];
-  const dryRun = (write: Write): Promise<string> => client.json({ ...write, query: { dryRun: 'All' } }).then(() => 'admitted', String);
-  const answers = (write: Write, text: string): Promise<void> => until(async () => (await dryRun(write)).includes(text), WAIT_MS, text);
-  const denies = (className: string): Promise<void> => answers(newIngress(className, BAD), '"validate.rendergate.dev" denied');
+  const dryRun = (write: Write): Promise<string> =>
+    client.json({ ...write, query: { dryRun: 'All' } }).then(() => 'admitted', String);
+  const answers = (write: Write, text: string): Promise<void> =>
+    until(async () => (await dryRun(write)).includes(text), WAIT_MS, text);
+  const denies = (className: string): Promise<void> =>
+    answers(newIngress(className, BAD), '"validate.rendergate.dev" denied');
 
   /** The API server's own counts of webhook calls. */
   async function callCounts(): Promise<string[]> {
@@ -104,7 +138,8 @@ const ROUTES: [string, string, Write][] = [
     const changed = (await callCounts()).filter((line) => !before.includes(line));
     return changed.map((line) => /name="([^.]+)/.exec(line)?.[1]).join() || 'none';
   }
-  const routes = (write: Write, name: string): Promise<void> => until(async () => (await calledBy(write)) === name, WAIT_MS, `a call of ${name}`);
+  const routes = (write: Write, name: string): Promise<void> =>
+    until(async () => (await calledBy(write)) === name, WAIT_MS, `a call of ${name}`);
 
   beforeAll(async () => {
     if (assets !== undefined) plane = await startControlPlane(assets);
@@ -123,7 +158,8 @@ const ROUTES: [string, string, Write][] = [
       post(INGRESSES, ingress('theirs', { spec: { ingressClassName: 'nginx' } })),
       post(INGRESSES, ingress('terminating', { metadata: { finalizers: ['example.com/hold'] } })),
       remove(`${INGRESSES}/terminating`),
-    ]) await client.json(write);
+    ])
+      await client.json(write);
   }, 120_000);
 
   afterAll(async () => {
@@ -183,7 +219,11 @@ const ROUTES: [string, string, Write][] = [
     apply(printed, '--server-side');
     await client.json(newClass('second', 'rendergate.dev/second'));
     second.configure({ extraContext: { controller: 'rendergate.dev/second' } });
-    const { cert, key, ca } = await issueCertificate({ names: ['rendergate.second.svc'], authority: 'test', lifetimeMs: 86_400_000 });
+    const { cert, key, ca } = await issueCertificate({
+      names: ['rendergate.second.svc'],
+      authority: 'test',
+      lifetimeMs: 86_400_000,
+    });
     const [certFile, keyFile] = [join(second.folder, 'tls.crt'), join(second.folder, 'tls.key')];
     writeFileSync(certFile, cert);
     writeFileSync(keyFile, key);
@@ -229,7 +269,9 @@ const ROUTES: [string, string, Write][] = [
     await first.stop();
     const before = await webhooks();
     await install('Fail');
-    expect(await webhooks()).toEqual(before.map((entry) => (entry.name.startsWith('dependencies') ? { ...entry, failurePolicy: 'Fail' } : entry)));
+    expect(await webhooks()).toEqual(
+      before.map((entry) => (entry.name.startsWith('dependencies') ? { ...entry, failurePolicy: 'Fail' } : entry)),
+    );
     await answers(newService('new'), 'failed calling webhook "dependencies.');
     expect(await dryRun(remove(`${SERVICES}/web`))).toBe('admitted');
   }
@@ -237,10 +279,16 @@ const ROUTES: [string, string, Write][] = [
   const MODES = ['--server-side=true', '--server-side=false'];
 
   it.each(MODES)('stays armed through kubectl apply %s', (mode) =>
-    expectUpgradeKeepsRules(async (dependencyFailurePolicy) => apply(await first.prepare({ admission: { dependencyFailurePolicy } }), mode)));
+    expectUpgradeKeepsRules(async (dependencyFailurePolicy) =>
+      apply(await first.prepare({ admission: { dependencyFailurePolicy } }), mode),
+    ),
+  );
 
   (assets?.helm === undefined ? it.skip : it).each(MODES)('stays armed through helm upgrade %s', (mode) =>
-    expectUpgradeKeepsRules((policy) => first.helmUpgrade(assets?.helm ?? '', mode, '--set', `admission.dependencyFailurePolicy=${policy}`)));
+    expectUpgradeKeepsRules((policy) =>
+      first.helmUpgrade(assets?.helm ?? '', mode, '--set', `admission.dependencyFailurePolicy=${policy}`),
+    ),
+  );
 
   it.each(MODES)('stays armed when upgrading a previous release that was applied with %s', async (mode) => {
     await unregister();

@@ -24,10 +24,19 @@ if (assets === undefined)
 const NAMESPACE = 'rendergate';
 const SERVER_NAME = 'rendergate.rendergate.svc';
 const RULES = [
-  { apiGroups: [''], apiVersions: ['v1'], operations: ['CREATE', 'UPDATE', 'DELETE'], resources: ['configmaps'], scope: 'Namespaced' },
+  {
+    apiGroups: [''],
+    apiVersions: ['v1'],
+    operations: ['CREATE', 'UPDATE', 'DELETE'],
+    resources: ['configmaps'],
+    scope: 'Namespaced',
+  },
 ] as const;
 const REGISTRATION = {
- namespace: NAMESPACE, scope: { resources: watching({ resource: 'configmaps' }).watchedResources }, canReview: () => true };
+  namespace: NAMESPACE,
+  scope: { resources: watching({ resource: 'configmaps' }).watchedResources },
+  canReview: () => true,
+};
 
 type Lines = Record<string, unknown>[];
 

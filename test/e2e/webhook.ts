@@ -18,7 +18,10 @@ export function printedWebhook({ host, port, ca }: ServeProcess, config = SHIPPE
     url: `https://${host}:${port}/validate`,
     caBundle: readFileSync(ca).toString('base64'),
   };
-  return { ...configuration, webhooks: webhooks.map((entry) => ({ ...entry, ...matches.get(entry.name), clientConfig })) };
+  return {
+    ...configuration,
+    webhooks: webhooks.map((entry) => ({ ...entry, ...matches.get(entry.name), clientConfig })),
+  };
 }
 
 /** Registers a running server by its URL, as an API server outside the cluster's network reaches it. */

@@ -7,11 +7,16 @@ import { webhook } from '../../src/install/webhook.js';
 import { options, shipped, watching } from './installed.js';
 
 describe('the installed registration', () => {
-  const entries = webhook(shipped, options)[0]?.['webhooks'] as (Webhook & { failurePolicy: string; namespaceSelector: { matchExpressions: { operator: string; values: string[] }[] } })[];
+  const entries = webhook(shipped, options)[0]?.['webhooks'] as (Webhook & {
+    failurePolicy: string;
+    namespaceSelector: { matchExpressions: { operator: string; values: string[] }[] };
+  })[];
 
   it('has rules only for its own namespace', () => {
     const summary = entries.map(({ name, failurePolicy, rules, namespaceSelector }) => [
-      name, failurePolicy, rules?.flatMap(({ resources }) => resources),
+      name,
+      failurePolicy,
+      rules?.flatMap(({ resources }) => resources),
       namespaceSelector.matchExpressions.map(({ operator, values }) => `${operator} ${values.join()}`).join(),
     ]);
     expect(summary).toEqual([
@@ -25,7 +30,9 @@ describe('the installed registration', () => {
 
   it('calls the Service and has no caBundle', () => {
     for (const { clientConfig } of entries)
-      expect(clientConfig).toEqual({ service: { namespace: 'gate', name: 'rendergate', path: '/validate', port: 443 } });
+      expect(clientConfig).toEqual({
+        service: { namespace: 'gate', name: 'rendergate', path: '/validate', port: 443 },
+      });
   });
 });
 
@@ -33,7 +40,9 @@ describe('the rules that the leader writes', () => {
   it('name only reviewed resources', () => {
     const matches = [...webhookMatches(reviewScope(shipped).resources, 'gate').values()];
     expect(matches.map(({ rules }) => rules?.flatMap(({ resources }) => resources))).toEqual([
-      ['ingressclasses', 'ingresses'], ['secrets', 'services'], ['ingressclasses', 'ingresses', 'secrets', 'services'],
+      ['ingressclasses', 'ingresses'],
+      ['secrets', 'services'],
+      ['ingressclasses', 'ingresses', 'secrets', 'services'],
     ]);
   });
 
@@ -41,20 +50,34 @@ describe('the rules that the leader writes', () => {
     const { watchedResources } = watching({ apiVersion: 'example.com/v1beta1' });
     const operations = ['CREATE', 'UPDATE', 'DELETE'];
     expect([...singleWebhookMatch(watchedResources).values()]).toEqual([
-      { rules: [{ apiGroups: ['example.com'], apiVersions: ['v1beta1'], operations, resources: ['things'], scope: '*' }] },
+      {
+        rules: [
+          { apiGroups: ['example.com'], apiVersions: ['v1beta1'], operations, resources: ['things'], scope: '*' },
+        ],
+      },
     ]);
   });
 });
 
 describe('the bypass for other controllers', () => {
-  const template = (text: string): ComponentSpec['template'] => ({ name: 'extra', file: 'extra.eta', firstLine: 1, text });
+  const template = (text: string): ComponentSpec['template'] => ({
+    name: 'extra',
+    file: 'extra.eta',
+    firstLine: 1,
+    text,
+  });
   const withComponent = (source: string, text: string, more: Partial<ComponentSpec> = {}): RenderConfig => ({
     ...shipped,
-    components: [...shipped.components, { ...(shipped.components[0] as ComponentSpec), sources: [source], template: template(text), ...more }],
+    components: [
+      ...shipped.components,
+      { ...(shipped.components[0] as ComponentSpec), sources: [source], template: template(text), ...more },
+    ],
   });
   const withWatch = (alias: string, change: Partial<WatchedResource>): RenderConfig => ({
     ...shipped,
-    watchedResources: shipped.watchedResources.map((watched) => (watched.alias === alias ? { ...watched, ...change } : watched)),
+    watchedResources: shipped.watchedResources.map((watched) =>
+      watched.alias === alias ? { ...watched, ...change } : watched,
+    ),
   });
 
   it.each<[string, RenderConfig]>([
@@ -70,7 +93,13 @@ describe('the bypass for other controllers', () => {
     ['a lookup of Ingresses', withComponent('services', '<%= resources.ingresses.list().length %>')],
     ['a computed lookup', withComponent('services', '<%= resources[extraContext.kind].list().length %>')],
     ['computed sources', withComponent('services', '', { bindings: template('{}') })],
-    ['a snippet that reads Ingresses', { ...shipped, snippets: [{ name: 'extra', requires: [], template: template('<% const { ingresses } = resources %>') }] }],
+    [
+      'a snippet that reads Ingresses',
+      {
+        ...shipped,
+        snippets: [{ name: 'extra', requires: [], template: template('<% const { ingresses } = resources %>') }],
+      },
+    ],
     ['an ignored class field', withWatch('ingresses', { ignoreFields: ['$.spec.ingressClassName'] })],
     ['unreviewed IngressClasses', withWatch('ingressclasses', { review: false })],
   ])('is off for %s', (_title, config) => {

@@ -16,7 +16,12 @@ export class WebhookInstall {
   readonly folder: string;
   #server: ServeProcess | undefined;
 
-  constructor(private readonly plane: ControlPlane, scratch: string, readonly namespace: string, private readonly port: number) {
+  constructor(
+    private readonly plane: ControlPlane,
+    scratch: string,
+    readonly namespace: string,
+    private readonly port: number,
+  ) {
     this.name = namespace === 'rendergate' ? namespace : `rendergate-${namespace}`;
     this.folder = join(scratch, namespace);
     mkdirSync(this.folder);
@@ -25,9 +30,20 @@ export class WebhookInstall {
   /** Creates what the server needs, and returns the printed registration without applying it. */
   async prepare(values: object = {}): Promise<string> {
     const { plane, namespace } = this;
-    const { stdout } = await rendergate(['manifests', '--namespace', namespace, '--values', this.#write('values.yaml', values)]);
+    const { stdout } = await rendergate([
+      'manifests',
+      '--namespace',
+      namespace,
+      '--values',
+      this.#write('values.yaml', values),
+    ]);
     const objects = loadAll(this.onLoopback(stdout)) as Manifest[];
-    const service = { apiVersion: 'v1', kind: 'Service', metadata: { name: 'rendergate', namespace }, spec: { type: 'ExternalName', externalName: '127.0.0.1' } };
+    const service = {
+      apiVersion: 'v1',
+      kind: 'Service',
+      metadata: { name: 'rendergate', namespace },
+      spec: { type: 'ExternalName', externalName: '127.0.0.1' },
+    };
     const items = [...objects.filter(({ kind }) => ACCESS.test(kind)), service];
     plane.mustKubectl(['apply', '-f', '-'], JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
     const token = plane.mustKubectl(['create', 'token', 'rendergate', '-n', namespace]).trim();
@@ -53,7 +69,12 @@ export class WebhookInstall {
 
   /** Writes the configuration that the server follows. */
   configure(spec: object = {}): void {
-    this.#write('rendergate.yaml', { apiVersion: 'rendergate.dev/v1alpha1', kind: 'RenderConfig', metadata: { name: 'haproxy' }, spec: { extends: 'shipped', ...spec } });
+    this.#write('rendergate.yaml', {
+      apiVersion: 'rendergate.dev/v1alpha1',
+      kind: 'RenderConfig',
+      metadata: { name: 'haproxy' },
+      spec: { extends: 'shipped', ...spec },
+    });
   }
 
   async start(tls: readonly string[] = ['--tls-secret', 'rendergate-tls']): Promise<ServeProcess> {
