@@ -123,9 +123,7 @@ spec:
                         enum:
                           - full
                           - onDemand
-                          - null
                         type: string
-                        nullable: true
                       ignoreFields:
                         nullable: true
                         type: array
@@ -180,9 +178,7 @@ spec:
                         enum:
                           - full
                           - onDemand
-                          - null
                         type: string
-                        nullable: true
                       ignoreFields:
                         nullable: true
                         type: array
@@ -239,9 +235,7 @@ spec:
                       mode:
                         enum:
                           - resourceProjection
-                          - null
                         type: string
-                        nullable: true
                       source:
                         type: string
                         nullable: true
@@ -276,9 +270,7 @@ spec:
                           - crtList
                           - text
                           - resources
-                          - null
                         type: string
-                        nullable: true
                       requires:
                         nullable: true
                         type: array
@@ -337,9 +329,7 @@ spec:
                           - crtList
                           - text
                           - resources
-                          - null
                         type: string
-                        nullable: true
                       sensitive:
                         type: boolean
                         nullable: true
@@ -1504,13 +1494,6 @@ webhooks:
     sideEffects: None
     timeoutSeconds: 10
     failurePolicy: Fail
-    matchConditions:
-      - name: no-subresource
-        expression: "!has(request.subResource) || request.subResource == ''"
-      - name: no-lease
-        expression: "!(request.resource.group == 'coordination.k8s.io' && request.resource.resource == 'leases')"
-      - name: selected-secrets
-        expression: request.resource.group != '' || request.resource.resource != 'secrets' || ([object, oldObject].exists(o, o != null && (has(o.type) && string(o.type) == "kubernetes.io/tls")))
     matchPolicy: Equivalent
     namespaceSelector:
       matchExpressions:
@@ -1520,51 +1503,6 @@ webhooks:
             - rendergate
             - rendergate-published
             - kube-system
-    rules:
-      - apiGroups:
-          - networking.k8s.io
-        apiVersions:
-          - v1
-        operations:
-          - CREATE
-          - UPDATE
-          - DELETE
-        resources:
-          - ingressclasses
-        scope: Cluster
-      - apiGroups:
-          - networking.k8s.io
-        apiVersions:
-          - v1
-        operations:
-          - CREATE
-          - UPDATE
-          - DELETE
-        resources:
-          - ingresses
-        scope: Namespaced
-      - apiGroups:
-          - ""
-        apiVersions:
-          - v1
-        operations:
-          - CREATE
-          - UPDATE
-          - DELETE
-        resources:
-          - secrets
-        scope: Namespaced
-      - apiGroups:
-          - ""
-        apiVersions:
-          - v1
-        operations:
-          - CREATE
-          - UPDATE
-          - DELETE
-        resources:
-          - services
-        scope: Namespaced
   - name: renderconfigs.rendergate.dev
     admissionReviewVersions:
       - v1
@@ -1596,3 +1534,76 @@ webhooks:
         resources:
           - renderconfigs
         scope: Namespaced
+  - name: dependencies.rendergate.dev
+    admissionReviewVersions:
+      - v1
+    clientConfig:
+      service:
+        namespace: rendergate
+        name: rendergate
+        path: /validate
+        port: 443
+    sideEffects: None
+    timeoutSeconds: 10
+    failurePolicy: Ignore
+    matchPolicy: Equivalent
+    namespaceSelector:
+      matchExpressions:
+        - key: kubernetes.io/metadata.name
+          operator: NotIn
+          values:
+            - rendergate
+            - rendergate-published
+            - kube-system
+  - name: best-effort.rendergate.dev
+    admissionReviewVersions:
+      - v1
+    clientConfig:
+      service:
+        namespace: rendergate
+        name: rendergate
+        path: /validate
+        port: 443
+    sideEffects: None
+    timeoutSeconds: 10
+    failurePolicy: Ignore
+    matchPolicy: Equivalent
+    namespaceSelector:
+      matchExpressions:
+        - key: kubernetes.io/metadata.name
+          operator: NotIn
+          values:
+            - rendergate-published
+            - kube-system
+  - name: probe.rendergate.dev
+    admissionReviewVersions:
+      - v1
+    clientConfig:
+      service:
+        namespace: rendergate
+        name: rendergate
+        path: /validate
+        port: 443
+    sideEffects: None
+    timeoutSeconds: 10
+    failurePolicy: Fail
+    matchPolicy: Equivalent
+    namespaceSelector:
+      matchExpressions:
+        - key: kubernetes.io/metadata.name
+          operator: In
+          values:
+            - rendergate
+    rules:
+      - apiGroups:
+          - coordination.k8s.io
+        apiVersions:
+          - v1
+        operations:
+          - CREATE
+        resources:
+          - leases
+        scope: Namespaced
+    matchConditions:
+      - name: probe-only
+        expression: request.dryRun && object.metadata.name == 'rendergate-webhook-probe'

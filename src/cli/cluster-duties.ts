@@ -8,6 +8,7 @@ import type { WebhookRegistration } from '../cluster/webhook-registration.js';
 import type { RenderConfig } from '../config/render-config.js';
 import { NAME } from '../install/manifest.js';
 import type { HealthCheck } from '../server/contract.js';
+import { checkInstallName } from './check-install-name.js';
 import { UsageError } from './failure.js';
 import { ownName, ownNamespace } from './own-namespace.js';
 import { reviewScope } from './review-scope.js';
@@ -105,6 +106,7 @@ export async function openDuties(
     throw new UsageError('--webhook-configuration needs a cluster: give --kube');
   if (client === undefined) throw new UsageError('--leader-elect and --tls-secret need a cluster: give --kube');
   const namespace = ownNamespace(flags.namespace);
+  if (configuration !== undefined) await checkInstallName(client, namespace, configuration);
   const duties = new ClusterDuties(
     leaderElect ? await leadershipIn(namespace, flags, client, log) : undefined,
     undefined,

@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Logger } from 'pino';
 import type { WatchedResource } from '../config/render-config.js';
 import type { ApiClient } from './api-client.js';
-import { hasStatus, isApplyConflict } from './api-error.js';
+import { hasStatus, isApplyConflict, isStaleWrite } from './api-error.js';
 import { Backoff } from './backoff.js';
 import { Bell } from './bell.js';
 import { followObject } from './follow-object.js';
@@ -234,7 +234,7 @@ export class WebhookRegistration {
 
   #failed(error: unknown, backoff: Backoff): number {
     const problem = messageOf(error);
-    if (this.#said.isNews('failure', problem)) {
+    if (!isStaleWrite(error) && this.#said.isNews('failure', problem)) {
       const isForbidden = hasStatus(error, 403);
       const fix = `give the service account get, list, watch and patch on the ${CONFIGURATION.kind} ${this.#name}`;
       const effect = 'the API server may not trust a new certificate, or not send all changes for review';

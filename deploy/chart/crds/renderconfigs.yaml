@@ -87,9 +87,7 @@ spec:
                         enum:
                           - full
                           - onDemand
-                          - null
                         type: string
-                        nullable: true
                       ignoreFields:
                         nullable: true
                         type: array
@@ -144,9 +142,7 @@ spec:
                         enum:
                           - full
                           - onDemand
-                          - null
                         type: string
-                        nullable: true
                       ignoreFields:
                         nullable: true
                         type: array
@@ -203,9 +199,7 @@ spec:
                       mode:
                         enum:
                           - resourceProjection
-                          - null
                         type: string
-                        nullable: true
                       source:
                         type: string
                         nullable: true
@@ -240,9 +234,7 @@ spec:
                           - crtList
                           - text
                           - resources
-                          - null
                         type: string
-                        nullable: true
                       requires:
                         nullable: true
                         type: array
@@ -301,9 +293,7 @@ spec:
                           - crtList
                           - text
                           - resources
-                          - null
                         type: string
-                        nullable: true
                       sensitive:
                         type: boolean
                         nullable: true
