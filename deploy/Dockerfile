@@ -23,6 +23,7 @@ COPY --from=build /app/package.json ./
 COPY --from=build /app/dist/bin/ dist/bin/
 COPY LICENSE ./
 COPY deploy/haproxy/ deploy/haproxy/
+COPY deploy/chart/ deploy/chart/
 COPY deploy/no-network.pl deploy/
 ENV NODE_ENV=production
 # By number: the kubelet proves runAsNonRoot by it. All files belong to root.
