@@ -24,7 +24,7 @@ const ALERTS = join(FILES, 'alerts.yaml');
 const rules: (Query & { alert: string })[] = parse(readFileSync(ALERTS, 'utf8')).groups[0].rules;
 const panels: { targets: Query[] }[] = JSON.parse(readFileSync(join(FILES, 'dashboard.json'), 'utf8')).panels;
 const queries = [...rules, ...panels.flatMap(({ targets }) => targets)].map(({ expr }) => expr);
-const promtool = findAssets()?.promtool;
+const promtool = findAssets()?.promtool ?? (spawnSync('promtool', ['--version']).status === 0 ? 'promtool' : undefined);
 const scratch = makeScratch('rg-monitoring-');
 afterAll(() => scratch.remove());
 

@@ -74,6 +74,15 @@ it('executes one instance per Ingress for a new address, and none for other chan
   expect(await executed(edge(BALANCER, [NAME], { name: 'other' }))).toBe(0);
 });
 
+it('gives no address to an Ingress with an unquoted annotation, and says to quote it', async () => {
+  const metadata = { namespace: 'shop', name: 'odd', annotations: { 'rendergate.dev/ssl-redirect': true } };
+  const odd = ingress('shop', 'odd', { rules: [rule('b.example.com', ['Prefix', '/', 'web'])] });
+  status = undefined;
+  await world.store(change('ingresses', { ...odd, metadata }));
+  expect(status).toBeUndefined();
+  expect(JSON.stringify(world.runtime.coordinator.quarantined)).toContain('put the value in quotes');
+});
+
 it('prefers publishedAddresses', async () => {
   await (await open({ publishedAddresses: [{ ip: '192.0.2.9' }] })).close();
   expect(status).toEqual({ loadBalancer: { ingress: [{ ip: '192.0.2.9' }] } });
