@@ -36,7 +36,7 @@ interface Rule {
  */
 export function serverAccess(
   loaded: RenderConfig,
-  { namespace, fullname = NAME }: Pick<InstallOptions, 'namespace'> & Partial<InstallOptions>,
+  { namespace, fullname }: Pick<InstallOptions, 'namespace' | 'fullname'>,
 ): Manifest[] {
   const config = { ...loaded, watchedResources: inNamespace(namespace, loaded.watchedResources) };
   const cluster = [...watchedRules(config, undefined), ...clusterRules(fullname)];

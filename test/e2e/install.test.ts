@@ -1,6 +1,8 @@
+import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { loadAll } from 'js-yaml';
+import { CHART } from '../../src/install/chart-files.js';
 import { rendergate } from '../cli/run-cli.js';
 import { installed, watching } from '../install/installed.js';
 import { PROJECT_ROOT } from '../support/project.js';
@@ -10,6 +12,7 @@ import { type ControlPlane, startControlPlane } from './setup/control-plane.js';
 import { ingress } from './shop.js';
 
 const assets = findAssets();
+const helmProgram = process.env['HELM'] ?? assets?.helm;
 if (assets === undefined)
   process.stderr.write(`test/e2e/install.test.ts is left out: it needs a control plane; ${HOW_TO_GET}\n`);
 
@@ -193,6 +196,21 @@ const VERSIONS = 'jsonpath={range .items[*]}{.kind} {.metadata.name} {.metadata.
     expect(plane.mustKubectl(phase)).toBe('Terminating');
     expect(plane.kubectl(['delete', 'ingress', 'web', '-n', 'shop']).code).toBe(0);
   });
+
+  (helmProgram === undefined ? it.skip : it)('with Helm, makes only the first class the default and uninstalls without Pods', () => {
+    const helm = (...args: string[]): string =>
+      execFileSync(helmProgram ?? 'helm', [...args, '--kubeconfig', plane.kubeconfig], { encoding: 'utf8' });
+    const apply = (namespace: string): string => helm('upgrade', '--install', 'gate', CHART, '-n', namespace, '--create-namespace');
+    expect(apply('one')).toMatch(/WARNING: no image is set[^]*or without a class are served/);
+    expect(apply('two')).toContain('Only Ingresses with "ingressClassName: rendergate-two"');
+    apply('one');
+    const isDefault = (name: string): boolean => plane.mustKubectl(['get', 'ingressclass', name, '-o', 'yaml']).includes('is-default-class');
+    expect(['rendergate-one', 'rendergate-two'].map(isDefault)).toEqual([true, false]);
+    for (const name of ['rendergate-tls', 'unrelated']) plane.mustKubectl(['create', 'secret', 'generic', name, '-n', 'one']);
+    helm('uninstall', 'gate', '-n', 'one');
+    const left = plane.mustKubectl(['get', 'all,secrets,cm,leases,ingressclasses', '-n', 'one', '-o', 'name']);
+    expect(lines(left)).toEqual(['secret/unrelated', 'ingressclass.networking.k8s.io/rendergate-two']);
+  }, 120_000);
 });
 
 function secret(namespace: string, type: string): object {

@@ -115,7 +115,7 @@ export class EdgeWorld {
 
   /** Of the service account, with the rights that the printed installation gives it. */
   kubeconfig(server = this.plane.url): string {
-    const install = { namespace: 'rendergate', image: 'x', replicas: 1, haproxyImage: 'x', files: [] };
+    const install = { namespace: 'rendergate', fullname: 'rendergate' };
     const items = serverAccess(loadConfig(this.config()), install);
     this.plane.mustKubectl(['apply', '-f', '-'], JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
     const token = this.plane.mustKubectl(['create', 'token', 'rendergate', '-n', 'rendergate']).trim();
