@@ -31,7 +31,8 @@ const VERSIONS = 'jsonpath={range .items[*]}{.kind} {.metadata.name} {.metadata.
 
   beforeAll(async () => {
     if (assets === undefined) return;
-    plane = await startControlPlane(assets);
+    // Webhook calls go to endpoints, of which there are none, and never to a cluster IP outside this machine.
+    plane = await startControlPlane(assets, ['--enable-aggregator-routing=true']);
     install = await print();
     objects = loadAll(install) as typeof objects;
     expect(objects.length).toBeGreaterThan(15);
