@@ -12,7 +12,7 @@ import { printInstallation, printRemoval } from '../install/print.js';
 import type { Values } from '../install/values-schema.js';
 import { type ParsedValues, parseValues, type ValuesFile } from '../install/values.js';
 import { UsageError } from './failure.js';
-import { loadCheckedConfig, parseCheckedObject } from './load.js';
+import { compileMistakes, loadCheckedConfig, parseCheckedObject } from './load.js';
 import { packageVersion, SHIPPED_CONFIG } from './package-root.js';
 
 /** Flags take precedence over values. */
@@ -71,7 +71,7 @@ function installedConfig(
   loadCheckedConfig(path);
   const file = configFileOf(path);
   const text = applyValues(readOrThrow(file), parsed, fullname);
-  const config = parseConfig(text, file, templateReader(dirname(file)));
+  const config = parseConfig(text, file, templateReader(dirname(file)), compileMistakes);
   return { config, files: [{ path: CONFIG_FILE, text }, ...templateFiles(file, config)] };
 }
 

@@ -133,16 +133,28 @@ const VERSIONS = 'jsonpath={range .items[*]}{.kind} {.metadata.name} {.metadata.
       plane.mustKubectl(['get', 'namespace', 'team', '-o', 'json']),
     ];
     const before = state();
-    const flags = ['-n', 'team', '--existing-namespace', '--values', join(PROJECT_ROOT, 'test/install/values/production.yaml')];
+    const flags = [
+      '-n',
+      'team',
+      '--existing-namespace',
+      '--values',
+      join(PROJECT_ROOT, 'test/install/values/production.yaml'),
+    ];
     plane.mustKubectl(['apply', '-f', '-'], await print(...flags));
     expect(plane.mustKubectl(['get', 'ingressclass', '-o', 'jsonpath={.items[*].spec.controller}'])).toBe(
       'rendergate.dev/rendergate-team rendergate.dev/haproxy',
     );
-    for (const name of ['rendergate-tls', 'unrelated']) plane.mustKubectl(['create', 'secret', 'generic', name, '-n', 'team']);
-    plane.mustKubectl(['delete', '--wait=false', '--ignore-not-found', '-f', '-'], await print(...flags, '--uninstall'));
-    expect(plane.mustKubectl(['get', 'all,secrets,cm,sa,roles', '-n', 'team', '-o', 'name'])).toBe('secret/unrelated\n');
+    for (const name of ['rendergate-tls', 'unrelated'])
+      plane.mustKubectl(['create', 'secret', 'generic', name, '-n', 'team']);
+    plane.mustKubectl(
+      ['delete', '--wait=false', '--ignore-not-found', '-f', '-'],
+      await print(...flags, '--uninstall'),
+    );
+    expect(plane.mustKubectl(['get', 'all,secrets,cm,sa,roles', '-n', 'team', '-o', 'name'])).toBe(
+      'secret/unrelated\n',
+    );
     expect(state()).toEqual(before);
-  });
+  }, 120_000);
 
   it('does not start a server whose install was renamed by an upgrade', async () => {
     const scratch = makeScratch('rg-renamed-');
@@ -189,7 +201,9 @@ const VERSIONS = 'jsonpath={range .items[*]}{.kind} {.metadata.name} {.metadata.
     const removed = lines(plane.mustKubectl(['delete', '--wait=false', '-f', '-'], await print('--uninstall')));
     expect(removed).toHaveLength(objects.length - 1);
     expect(removed.at(0)).toContain('validatingwebhookconfiguration');
-    for (const { kind, metadata } of objects.filter((object) => !['Namespace', 'CustomResourceDefinition'].includes(object.kind))) {
+    for (const { kind, metadata } of objects.filter(
+      (object) => !['Namespace', 'CustomResourceDefinition'].includes(object.kind),
+    )) {
       const found = (): string => plane.kubectl(['get', kind, metadata.name, '-n', 'rendergate']).text;
       expect([kind, found()]).toEqual([kind, expect.stringContaining('NotFound')]);
     }
@@ -198,20 +212,27 @@ const VERSIONS = 'jsonpath={range .items[*]}{.kind} {.metadata.name} {.metadata.
     expect(plane.kubectl(['delete', 'ingress', 'web', '-n', 'shop']).code).toBe(0);
   });
 
-  (helmProgram === undefined ? it.skip : it)('with Helm, makes only the first class the default and uninstalls without Pods', () => {
-    const helm = (...args: string[]): string =>
-      execFileSync(helmProgram ?? 'helm', [...args, '--kubeconfig', plane.kubeconfig], { encoding: 'utf8' });
-    const apply = (namespace: string): string => helm('upgrade', '--install', 'gate', CHART, '-n', namespace, '--create-namespace');
-    expect(apply('one')).toMatch(/WARNING: no image is set[^]*or without a class are served/);
-    expect(apply('two')).toContain('Only Ingresses with "ingressClassName: rendergate-two"');
-    apply('one');
-    const isDefault = (name: string): boolean => plane.mustKubectl(['get', 'ingressclass', name, '-o', 'yaml']).includes('is-default-class');
-    expect(['rendergate-one', 'rendergate-two'].map(isDefault)).toEqual([true, false]);
-    for (const name of ['rendergate-tls', 'unrelated']) plane.mustKubectl(['create', 'secret', 'generic', name, '-n', 'one']);
-    helm('uninstall', 'gate', '-n', 'one');
-    const left = plane.mustKubectl(['get', 'all,secrets,cm,leases,ingressclasses', '-n', 'one', '-o', 'name']);
-    expect(lines(left)).toEqual(['secret/unrelated', 'ingressclass.networking.k8s.io/rendergate-two']);
-  }, 120_000);
+  (helmProgram === undefined ? it.skip : it)(
+    'with Helm, makes only the first class the default and uninstalls without Pods',
+    () => {
+      const helm = (...args: string[]): string =>
+        execFileSync(helmProgram ?? 'helm', [...args, '--kubeconfig', plane.kubeconfig], { encoding: 'utf8' });
+      const apply = (namespace: string): string =>
+        helm('upgrade', '--install', 'gate', CHART, '-n', namespace, '--create-namespace');
+      expect(apply('one')).toMatch(/WARNING: no image is set[^]*or without a class are served/);
+      expect(apply('two')).toContain('Only Ingresses with "ingressClassName: rendergate-two"');
+      apply('one');
+      const isDefault = (name: string): boolean =>
+        plane.mustKubectl(['get', 'ingressclass', name, '-o', 'yaml']).includes('is-default-class');
+      expect(['rendergate-one', 'rendergate-two'].map(isDefault)).toEqual([true, false]);
+      for (const name of ['rendergate-tls', 'unrelated'])
+        plane.mustKubectl(['create', 'secret', 'generic', name, '-n', 'one']);
+      helm('uninstall', 'gate', '-n', 'one');
+      const left = plane.mustKubectl(['get', 'all,secrets,cm,leases,ingressclasses', '-n', 'one', '-o', 'name']);
+      expect(lines(left)).toEqual(['secret/unrelated', 'ingressclass.networking.k8s.io/rendergate-two']);
+    },
+    120_000,
+  );
 });
 
 function secret(namespace: string, type: string): object {

@@ -68,7 +68,10 @@ describe('manifests --values', () => {
 
   it('applies to an extending --config only the values that were set', () => {
     const spec = { extends: 'shipped', admission: { mode: 'warn' }, extraContext: { controller: 'example.com/own' } };
-    const config = file('own.yaml', JSON.stringify({ apiVersion: 'rendergate.dev/v1alpha1', kind: 'RenderConfig', spec }));
+    const config = file(
+      'own.yaml',
+      JSON.stringify({ apiVersion: 'rendergate.dev/v1alpha1', kind: 'RenderConfig', spec }),
+    );
     expect(resolve('', { config }).config).toMatchObject({
       admission: { mode: 'warn' },
       extraContext: { controller: 'example.com/own', publishService: 'rendergate-haproxy' },
