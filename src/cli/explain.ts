@@ -1,25 +1,24 @@
+import { CLUSTER_SCOPED } from '../config/cluster-scoped.js';
+import type { WatchedResource } from '../config/render-config.js';
+import { loadServedResources } from '../input/resources.js';
 import type { Claim, ExplainedInstance, Explanation, Reader, WrittenLines } from '../render/explanation.js';
 import { objectLabel } from '../render/keys.js';
 import type { ObjectRef } from '../render/protocol.js';
 import { UsageError } from './failure.js';
+import type { InputOptions } from './input-options.js';
 import { loadCheckedConfig } from './load.js';
 import { offline, problemOf, renderAgain } from './offline.js';
 
-export interface ExplainOptions {
-  readonly config: string;
-  readonly resources: string;
-  readonly credentials?: string;
+export interface ExplainOptions extends InputOptions {
   readonly output: 'text' | 'json';
 }
 
 /** Exit code 1 when the object is not stored, what looks for it is printed all the same; 2 when nothing was rendered. */
 export async function explain(object: string, options: ExplainOptions): Promise<void> {
   const config = loadCheckedConfig(options.config);
-  const ref = parseObject(
-    object,
-    config.watchedResources.map(({ alias }) => alias),
-  );
-  process.exitCode = await offline({ ...options, config }, async (ready) => {
+  const ref = parseObject(object, config.watchedResources, options.namespace);
+  const { cluster, summary } = loadServedResources(options, config);
+  process.exitCode = await offline({ ...options, config, cluster }, async (ready) => {
     const { runtime, result } = ready;
     if (result === 'failed') {
       process.stderr.write(
@@ -36,17 +35,20 @@ export async function explain(object: string, options: ExplainOptions): Promise<
     process.stdout.write(`${text}\n`);
     return explanation.stored ? 0 : 1;
   });
+  summary.print();
 }
 
-/** `ALIAS/NAMESPACE/NAME`, or `ALIAS/NAME` for what has no namespace. Throws UsageError. */
-function parseObject(text: string, aliases: readonly string[]): ObjectRef {
+/** `ALIAS/NAMESPACE/NAME`, or `ALIAS/NAME` for a cluster-scoped object or one in the default namespace. Throws UsageError. */
+function parseObject(text: string, watched: readonly WatchedResource[], defaultNamespace = 'default'): ObjectRef {
   const [alias = '', ...rest] = text.split('/');
-  if (!aliases.includes(alias))
-    throw new UsageError(`"${alias}" is no watched resource; give one of ${aliases.join(', ')}`);
-  const [namespace, name] = rest.length === 1 ? ['', rest[0]] : rest;
+  const resource = watched.find((candidate) => candidate.alias === alias);
+  if (resource === undefined)
+    throw new UsageError(`"${alias}" is not a watched resource; use one of ${watched.map((one) => one.alias).join(', ')}`);
+  const implied = CLUSTER_SCOPED.has(resource.kind) ? '' : defaultNamespace;
+  const [namespace, name] = rest.length === 1 ? [implied, rest[0]] : rest;
   if (namespace === undefined || name === undefined || name === '' || rest.length > 2)
     throw new UsageError(
-      `"${text}" is no object; give ALIAS/NAMESPACE/NAME, or ALIAS/NAME where there is no namespace`,
+      `"${text}" is not an object reference; use ALIAS/NAMESPACE/NAME or ALIAS/NAME`,
     );
   return { alias, namespace, name };
 }

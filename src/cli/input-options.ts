@@ -1,10 +1,47 @@
-import type { Command } from 'commander';
+import { type Command, InvalidArgumentError, Option } from 'commander';
+import { DNS_LABEL, DNS_SUBDOMAIN, type NameFormat } from '../input/names.js';
 import { withConfig, withCredentials } from './options.js';
 
-export function withInputs(command: Command): Command {
-  return withCredentials(withConfig(command)).option(
-    '--resources <path>',
-    'folder (or file) of manifests that stands for the cluster',
-    '.',
-  );
+export type ValidationMode = 'strict' | 'warn' | 'ignore';
+
+/** Options that `review`, `render` and `explain` share. */
+export interface InputOptions {
+  readonly config: string;
+  readonly credentials?: string;
+  readonly resources: readonly string[];
+  readonly namespace?: string;
+  readonly ingressClass?: readonly string[];
+  readonly validate: ValidationMode;
+}
+
+const DEFAULT_RESOURCES: readonly string[] = ['.'];
+
+/** Collects the values of a repeated option. The first value replaces the default. */
+export function repeatable(value: string, previous: readonly string[] = []): readonly string[] {
+  return previous === DEFAULT_RESOURCES ? [value] : [...previous, value];
+}
+
+function validName(value: string, { pattern, requirement }: NameFormat): string {
+  if (!pattern.test(value)) throw new InvalidArgumentError(`It ${requirement}.`);
+  return value;
+}
+
+export function withInputs(command: Command, validate: ValidationMode): Command {
+  return withCredentials(withConfig(command))
+    .addOption(
+      new Option('--resources <path>', 'file or directory with the objects of the cluster, or - for stdin; repeatable')
+        .argParser(repeatable)
+        .default(DEFAULT_RESOURCES, 'the current directory'),
+    )
+    .option('-n, --namespace <name>', 'namespace of objects that do not set one (default: "default")', (value) => validName(value, DNS_LABEL))
+    .option(
+      '--ingress-class <name>',
+      'assume that this IngressClass belongs to rendergate and is the default class; repeatable',
+      (value, previous?: readonly string[]) => repeatable(validName(value, DNS_SUBDOMAIN), previous),
+    )
+    .addOption(
+      new Option('--validate <mode>', 'how to treat objects that do not match the Kubernetes schema')
+        .choices(['strict', 'warn', 'ignore'])
+        .default(validate),
+    );
 }

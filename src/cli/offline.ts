@@ -1,21 +1,18 @@
 import pino, { type Logger } from 'pino';
-import { acceptsOf, EmbeddedCluster } from '../cluster/embedded-cluster.js';
-import type { ManifestNotice } from '../cluster/manifest-directory.js';
-import { inNamespace } from '../config/controller-resources.js';
+import type { OfflineCluster } from '../input/offline-cluster.js';
 import type { RenderConfig } from '../config/render-config.js';
 import { type Coordinator, type ReconcileReport, STAYS } from '../reconcile/coordinator.js';
-import type { ReconcileReply } from '../render/protocol.js';
+import type { OutcomeSink } from '../reconcile/outcome.js';
+import type { ObjectEvent, ReconcileReply } from '../render/protocol.js';
 import { ThreadLost } from '../render/render-thread.js';
-import { loadCheckedConfig } from './load.js';
 import { showProgress } from './progress-bar.js';
 import { createRuntime, type Runtime } from './runtime.js';
-import { ownNamespace } from './own-namespace.js';
 
 export interface Offline {
   readonly config: RenderConfig;
-  readonly cluster: EmbeddedCluster;
-  /** False when manifest files had to be left out. */
-  readonly isWhole: boolean;
+  readonly cluster: OfflineCluster;
+  /** Events that templates recorded in the accepted renders. */
+  readonly events: readonly ObjectEvent[];
   readonly runtime: Runtime;
   /** How the first render ended. */
   readonly result: ReconcileReport['result'];
@@ -47,22 +44,17 @@ export function renderAgain({ config, runtime }: Offline): Promise<ReconcileRepl
 }
 
 export interface OfflineOptions {
-  readonly config: string | RenderConfig;
-  readonly resources: string;
+  readonly config: RenderConfig;
+  readonly cluster: OfflineCluster;
   readonly credentials?: string;
   /** Messages of the log that the command tells in its own words. */
   readonly told?: readonly string[];
 }
 
-/** Reads configuration and manifests and brings the render to its first accepted state; `work` runs on top. */
+/** Brings the render to its first accepted state; `work` runs on top. */
 export async function offline<T>(options: OfflineOptions, work: (offline: Offline) => Promise<T>): Promise<T> {
-  const config = typeof options.config === 'string' ? loadCheckedConfig(options.config) : options.config;
-  const cluster = new EmbeddedCluster(
-    options.resources,
-    acceptsOf(inNamespace(ownNamespace(undefined), config.watchedResources)),
-  );
-  const { problems, isWhole } = cluster.load();
-  for (const problem of problems) process.stderr.write(`warning: ${describe(problem)}\n`);
+  const { config, cluster } = options;
+  const events: ObjectEvent[] = [];
   let result: ReconcileReport['result'] = 'failed';
   const onReconcile = (report: ReconcileReport): void => void ({ result } = report);
   const losses = new Losses();
@@ -72,6 +64,7 @@ export async function offline<T>(options: OfflineOptions, work: (offline: Offlin
       log: stderrLog([...PROBLEMS, ...(options.told ?? [])]),
       boundsCold: true,
       onReconcile,
+      outcome: eventCollector(events),
       onThreadLost: (reason, instance) => losses.add(reason, instance),
     },
   });
@@ -80,7 +73,7 @@ export async function offline<T>(options: OfflineOptions, work: (offline: Offlin
     runtime.coordinator.start();
     await Promise.race([runtime.coordinator.settled(), losses.tooMany]);
     progress.stop();
-    return await Promise.race([work({ config, cluster, isWhole, runtime, result }), losses.tooMany]);
+    return await Promise.race([work({ config, cluster, events, runtime, result }), losses.tooMany]);
   } finally {
     progress.stop();
     await runtime.close();
@@ -109,6 +102,9 @@ class Losses {
   }
 }
 
-function describe({ file, line, message, effect }: ManifestNotice): string {
-  return `${file}${line === undefined ? '' : `:${line}`}: ${message}; ${effect}`;
+function eventCollector(events: ObjectEvent[]): OutcomeSink {
+  return {
+    accepted: ({ effects }) => effects.events.forEach((event) => events.push(event)),
+refused: () => undefined, deployed: () => undefined, notDeployed: () => undefined,
+  };
 }

@@ -1,15 +1,16 @@
 import { chmodSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { makeFolder } from '../cluster/make-folder.js';
+import { loadServedResources } from '../input/resources.js';
+import { warn } from '../input/summary.js';
 import { objectLabel } from '../render/keys.js';
 import type { FlatFile } from '../render/output-tree.js';
+import type { InputOptions } from './input-options.js';
+import { loadCheckedConfig } from './load.js';
 import { offline, type Offline, problemOf, renderAgain } from './offline.js';
 import { openFolder } from './open-folder.js';
 
-export interface RenderOptions {
-  readonly config: string;
-  readonly resources: string;
-  readonly credentials?: string;
+export interface RenderOptions extends InputOptions {
   readonly output: string;
 }
 
@@ -19,9 +20,13 @@ export interface RenderOptions {
  */
 export async function render(options: RenderOptions): Promise<void> {
   openFolder('--output', options.output);
-  process.exitCode = await offline({ ...options, told: ['object quarantined'] }, (ready) =>
+  const config = loadCheckedConfig(options.config);
+  const { cluster, summary } = loadServedResources(options, config);
+  const code = await offline({ ...options, config, cluster, told: ['object quarantined'] }, (ready) =>
     writeRender(options.output, ready),
   );
+  summary.print();
+  process.exitCode = Math.max(code, summary.has('unreadable', 'omitted') ? 1 : 0);
 }
 
 async function writeRender(directory: string, ready: Offline): Promise<number> {
@@ -34,6 +39,8 @@ async function writeRender(directory: string, ready: Offline): Promise<number> {
   const files = await host.request('files', { render: reply.render, all: true });
   for (const file of files) writeFile(directory, file);
   process.stdout.write(`${files.length} files written to ${directory}\n`);
+  const { events } = result === 'refused' ? await host.request('effects', { render: reply.render }) : ready;
+  for (const { type, message } of events) if (type === 'Warning') warn(message);
   for (const { alias, namespace, name, reason } of reply.quarantined) {
     process.stderr.write(`warning: ${objectLabel(alias, namespace, name)} is left out: ${reason}\n`);
   }
@@ -46,7 +53,7 @@ async function writeRender(directory: string, ready: Offline): Promise<number> {
     process.stderr.write(`warning: the files are not checked: ${problem}\n`);
     return 2;
   }
-  return ready.isWhole && reply.quarantined.length === 0 ? 0 : 1;
+  return reply.quarantined.length === 0 ? 0 : 1;
 }
 
 function notRendered(why: string): number {

@@ -1,77 +1,92 @@
-import { hash } from 'node:crypto';
-import { createTwoFilesPatch } from 'diff';
 import { isConfigReview, reviewConfig } from '../admission/config-review.js';
-import { type Judgement, withoutWork } from '../admission/decision.js';
+import { type Judgement, unjudged, withoutWork } from '../admission/decision.js';
 import { type AdmissionRequest, decodeReview } from '../admission/decode-review.js';
-import { printable, type ReviewedChange, scopeOf } from '../admission/reviewed-change.js';
+import { type ReviewedChange, scopeOf } from '../admission/reviewed-change.js';
 import type { ManifestObject } from '../cluster/manifest.js';
-import { kindsOf } from '../cluster/embedded-cluster.js';
+import { CLUSTER_SCOPED } from '../config/cluster-scoped.js';
 import type { RenderConfig } from '../config/render-config.js';
+import { type ChangedObject, changedObjects } from '../input/changed-objects.js';
+import { IngressClasses } from '../input/ingress-classes.js';
+import { loadResources } from '../input/resources.js';
+import { Summary, titleOf } from '../input/summary.js';
 import { refKey } from '../render/keys.js';
-import type { FlatFile } from '../render/output-tree.js';
 import type { ObjectChange } from '../render/protocol.js';
 import { compileDropped, ingest } from '../store/canonical.js';
-import { changedObjects } from './changed-objects.js';
 import { UsageError } from './failure.js';
+import type { InputOptions } from './input-options.js';
 import { loadCheckedConfig, parseCheckedObject } from './load.js';
 import { offline, type Offline, problemOf } from './offline.js';
+import { printDiff, printText, type ReviewJson, toJson } from './review-output.js';
 
-export interface ReviewOptions {
-  readonly config: string;
-  readonly resources: string;
-  readonly credentials?: string;
-  readonly filename: string;
+export interface ReviewOptions extends InputOptions {
+  readonly filename: readonly string[];
   readonly operation: 'CREATE' | 'UPDATE' | 'DELETE';
   readonly output: 'text' | 'json' | 'diff';
 }
 
 /** One object, and what an API server would ask about it. */
 interface Posted {
-  readonly object: ManifestObject;
+  readonly object: ChangedObject;
   readonly request: AdmissionRequest;
 }
 
-/** What `--output json` prints for one review; a list of them for several. */
-interface ReviewJson {
-  readonly verdict: string;
-  readonly code: number;
-  readonly message: string;
-  readonly warnings: readonly string[];
-  readonly executed: number;
-  readonly checkerRuns: number;
-  readonly phasesMs: Judgement['phasesMs'];
-  readonly object: {
-    readonly apiVersion: string;
-    readonly kind: string;
-    readonly namespace: string;
-    readonly name: string;
-  };
+interface ReviewRun {
+  readonly options: ReviewOptions;
+  readonly ready: Offline;
+  readonly classes: IngressClasses;
+  /** Set when there are Ingresses but no IngressClass of this controller. */
+  readonly classProblem: string | undefined;
+  readonly summary: Summary;
 }
 
 /** Each change is reviewed on top of the ones allowed before. Exit code: the worst of them. */
 export async function review(options: ReviewOptions): Promise<void> {
   // Before the first render, which takes a while: a mistake in the call is told at once.
   const config = loadCheckedConfig(options.config);
-  const objects = changedObjects(options.filename, config);
-  if (objects.length === 0) return printNothing(options);
-  const posted = objects.map((object) => ({ object, request: requestAbout(object, options.operation, config) }));
-  process.exitCode = await offline({ ...options, config }, async (ready) => {
-    await takeOutFaulty(posted, ready);
-    const results: ReviewJson[] = [];
-    for (const one of posted) results.push(await reviewOne(one, options, ready));
-    if (options.output === 'json')
-      process.stdout.write(`${JSON.stringify(results.length === 1 ? results[0] : results, null, 2)}\n`);
-    return Math.max(...results.map(exitCodeOf));
-  });
+  if ([...options.filename, ...options.resources].filter((path) => path === '-').length > 1)
+    throw new UsageError('standard input (-) can be read only once');
+  const summary = new Summary('Review', 'judged');
+  const classes = new IngressClasses(config, options.ingressClass);
+  const objects = changedObjects(options, config, summary);
+  const code = objects.length === 0 ? printNothing(options) : await reviewAll(objects, config, { options, classes, summary });
+  summary.print();
+  process.exitCode = summary.has('unreadable', 'omitted', 'link') ? 2 : code;
 }
 
-/** A merge request need not concern the load balancer: that is no mistake in the call. */
-function printNothing({ filename, output }: ReviewOptions): void {
+async function reviewAll(
+  objects: readonly ChangedObject[],
+  config: RenderConfig,
+  run: Pick<ReviewRun, 'options' | 'classes' | 'summary'>,
+): Promise<number> {
+  const { options, classes } = run;
+  const posted = objects.map((object) => ({ object, request: requestAbout(object, options.operation) }));
+  // An invalid field in an object that is not under review must not fail the review.
+  const validate = options.validate === 'ignore' ? 'ignore' : 'warn';
+  const resources = loadResources({ ...options, validate }, config, classes, objects);
+  const valid = posted.filter(({ object }) => object.rejection === undefined);
+  const classProblem = classes.problem([...resources.objects, ...valid.map(({ object }) => object)]);
+  // An Ingress that is reviewed before its class exists would pass unchecked.
+  const newClasses = posted.filter(({ object }) => classes.isNew(object, resources.cluster));
+  const results: ReviewJson[] = [];
+  await offline({ ...options, config, cluster: resources.cluster }, async (ready) => {
+    await takeOutFaulty(valid, ready);
+    for (const one of new Set([...newClasses, ...posted]))
+      results[posted.indexOf(one)] = await reviewOne(one, { ...run, ready, classProblem });
+  });
+  if (options.output === 'json')
+    process.stdout.write(`${JSON.stringify(results.length === 1 ? results[0] : results, null, 2)}\n`);
+  const isIncomplete = resources.summary.has('unreadable');
+  if (isIncomplete)
+    process.stderr.write('error: the verdicts may be wrong because --resources has unreadable manifests\n');
+  resources.summary.print();
+  return isIncomplete ? 2 : Math.max(...results.map(exitCodeOf));
+}
+
+/** A merge request that does not affect the load balancer is not an error. */
+function printNothing({ filename, output }: ReviewOptions): number {
   if (output === 'json') process.stdout.write('[]\n');
-  if (output === 'text')
-    process.stdout.write(
-      `nothing to review: no object in ${filename} is of a kind that the load balancer depends on\n`,
-    );
+  if (output === 'text') process.stdout.write(`nothing to review: everything in ${filename.join(', ')} was skipped\n`);
+  return 0;
 }
 
 function exitCodeOf(result: ReviewJson): number {
@@ -82,10 +97,8 @@ function exitCodeOf(result: ReviewJson): number {
 function requestAbout(
   object: ManifestObject,
   operation: ReviewOptions['operation'],
-  config: RenderConfig,
 ): AdmissionRequest {
-  const [accepted] = kindsOf(config.watchedResources)(object.apiVersion, object.kind);
-  const namespace = accepted?.namespaced === false ? '' : object.namespace || 'default';
+  const namespace = CLUSTER_SCOPED.has(object.kind) ? '' : object.namespace || 'default';
   const [group, version] = object.apiVersion.includes('/') ? object.apiVersion.split('/') : ['', object.apiVersion];
   const value = JSON.parse(object.text) as unknown;
   const body = JSON.stringify({
@@ -145,9 +158,16 @@ function hasSameContent(one: ObjectChange, other: ObjectChange | undefined): boo
   return left !== undefined && left === right;
 }
 
-async function reviewOne({ object, request }: Posted, options: ReviewOptions, ready: Offline): Promise<ReviewJson> {
-  const { judgement, reviewed } = await judge(request, ready);
-  const result = toJson(object, judgement);
+async function reviewOne(posted: Posted, run: ReviewRun): Promise<ReviewJson> {
+  const { object } = posted;
+  const { options, ready, classes, summary } = run;
+  const { judgement, reviewed } = await judge(posted, run);
+  const { kind } = judgement.decision;
+  const skipped = kind === 'allowed' ? (object.skipped ?? classes.whyNotServed(object, ready.cluster)) : undefined;
+  const result = { ...toJson(object, judgement), ...(skipped !== undefined && { skipped }) };
+  if (kind === 'unjudged') summary.skip({ subject: titleOf(object), reason: 'could not be judged' });
+  else if (skipped !== undefined) summary.skip({ subject: titleOf(object), reason: skipped });
+  else summary.count(object, kind);
   if (options.output === 'text') printText(result);
   if (options.output === 'diff') await printDiff(result, judgement, ready);
   if (judgement.render !== undefined) ready.runtime.host.tell('release', { render: judgement.render });
@@ -156,14 +176,17 @@ async function reviewOne({ object, request }: Posted, options: ReviewOptions, re
 }
 
 async function judge(
-  request: AdmissionRequest,
-  ready: Offline,
+  { object, request }: Posted,
+  { ready, classProblem }: ReviewRun,
 ): Promise<{ judgement: Judgement; reviewed?: ReviewedChange }> {
   const { config, runtime } = ready;
+  if (object.rejection !== undefined) return { judgement: withoutWork(object.rejection) };
   if (isConfigReview(request)) return { judgement: judgeConfig(request) };
   const scope = scopeOf(request, config);
   if (scope.kind === 'refused') throw new UsageError(scope.message);
   if (scope.kind === 'outside') return { judgement: withoutWork({ kind: 'allowed', reason: scope.reason }) };
+  if (classProblem !== undefined && object.skipped === undefined)
+    return { judgement: withoutWork(unjudged('no-ingress-class', classProblem)) };
   const receivedAt = performance.now();
   // Without a root there is nothing to wait for: offline no other render comes.
   const deadline = receivedAt + (runtime.host.rooted ? config.admission.budgetMs : 0);
@@ -190,7 +213,7 @@ function explainNoRoot(judgement: Judgement, { runtime }: Offline): Judgement {
     ...judgement,
     decision: {
       ...decision,
-      message: `not judged: the manifests as they are, without the change, have not passed: ${problem}`,
+      message: `not judged: the manifests fail even without the change: ${problem}`,
     },
   };
 }
@@ -202,55 +225,3 @@ async function store(changes: readonly ObjectChange[], { cluster, runtime }: Off
   await runtime.coordinator.settled();
 }
 
-function toJson(object: ManifestObject, judgement: Judgement): ReviewJson {
-  const { decision, warnings, executed, checkerRuns, phasesMs } = judgement;
-  const { apiVersion, kind, namespace, name } = object;
-  return {
-    verdict: decision.kind,
-    code: decision.kind === 'allowed' ? 200 : decision.code,
-    message: decision.kind === 'allowed' ? '' : decision.message,
-    warnings,
-    executed,
-    checkerRuns,
-    phasesMs,
-    object: { apiVersion, kind, namespace, name },
-  };
-}
-
-function printText(result: ReviewJson): void {
-  const { kind, namespace, name } = result.object;
-  const title = `${kind} ${namespace === '' ? '' : `${printable(namespace)}/`}${printable(name)}`;
-  for (const warning of result.warnings) process.stderr.write(`Warning: ${warning}\n`);
-  const work = `${result.executed} instances rendered, ${result.checkerRuns === 0 ? 'no checker run' : `${result.checkerRuns} checker ${result.checkerRuns === 1 ? 'run' : 'runs'}`}`;
-  process.stdout.write(`${title}: ${result.verdict} (${work})\n`);
-  if (result.message !== '') process.stdout.write(`${result.message}\n`);
-}
-
-/** A unified diff of every rendered file; of a sensitive one only its SHA-256. */
-async function printDiff(result: ReviewJson, judgement: Judgement, { runtime }: Offline): Promise<void> {
-  if (result.message !== '') process.stderr.write(`${result.verdict}: ${result.message}\n`);
-  for (const warning of result.warnings) process.stderr.write(`Warning: ${warning}\n`);
-  if (judgement.render === undefined) return;
-  const before = new Map((await runtime.host.request('acceptedFiles', null)).map((file) => [file.name, file]));
-  const after = new Map(
-    (await runtime.host.request('files', { render: judgement.render, all: true })).map((file) => [file.name, file]),
-  );
-  for (const name of [...new Set([...before.keys(), ...after.keys()])].sort()) {
-    process.stdout.write(fileDiff(name, before.get(name), after.get(name)));
-  }
-}
-
-function fileDiff(name: string, before: FlatFile | undefined, after: FlatFile | undefined): string {
-  if (before?.text === after?.text) return '';
-  const from = before === undefined ? '/dev/null' : `a/${name}`;
-  const to = after === undefined ? '/dev/null' : `b/${name}`;
-  if (before?.sensitive === true || after?.sensitive === true) {
-    return `--- ${from}\n+++ ${to}\n@@ sensitive @@\n-sha256 ${digest(before)}\n+sha256 ${digest(after)}\n`;
-  }
-  // The library heads each patch with a line of "=": unified diffs have none.
-  return createTwoFilesPatch(from, to, before?.text ?? '', after?.text ?? '').replace(/^=+\n/, '');
-}
-
-function digest(file: FlatFile | undefined): string {
-  return file === undefined ? 'none' : hash('sha256', file.text);
-}

@@ -1,10 +1,9 @@
 import type { Logger } from 'pino';
 import { CLUSTER_SCOPED } from '../config/cluster-scoped.js';
-import { isController } from '../config/controller-resources.js';
 import type { WatchedResource } from '../config/render-config.js';
 import { selectionOf } from '../config/selection.js';
 import type { ObjectChange, ObjectRef } from '../render/protocol.js';
-import { type LoadedManifests, loadManifests, type ManifestWatch, watchManifests } from './manifest-directory.js';
+import { type ManifestWatch, watchManifests } from './manifest-directory.js';
 import type { Cluster, ClusterSink } from './cluster.js';
 import type { AcceptedKind, Accepts, ObjectChange as ManifestChange } from './manifest-set.js';
 
@@ -18,12 +17,6 @@ export function acceptsOf(resources: readonly WatchedResource[]): Accepts {
     byKind.set(`${apiVersion} ${kind}`, [...(byKind.get(`${apiVersion} ${kind}`) ?? []), accepted]);
   }
   return (apiVersion, kind) => byKind.get(`${apiVersion} ${kind}`) ?? [];
-}
-
-/** The same for changes: one may move an object out of what is watched, or be about one that never was in it. */
-export function kindsOf(resources: readonly WatchedResource[]): Accepts {
-  const accepts = acceptsOf(resources.filter((resource) => !isController(resource)));
-  return (apiVersion, kind) => accepts(apiVersion, kind).map((accepted) => ({ ...accepted, selects: undefined }));
 }
 
 /**
@@ -52,13 +45,6 @@ export class EmbeddedCluster implements Cluster {
     return Promise.resolve(refs.map((ref) => this.#objects.get(keyOf(ref)) ?? { ...ref, text: undefined }));
   }
 
-  /** Reads the directory once; for the offline commands. Throws ManifestPathError. */
-  load(): Omit<LoadedManifests, 'changes'> {
-    const { changes, ...rest } = loadManifests(this.directory, this.accepts);
-    this.apply(changes.map(toChange));
-    return rest;
-  }
-
   /** Watches until `close`. The first batch has arrived when it resolves; the sink hears of every later one. */
   async watch(log: Logger, sink: Pick<ClusterSink, 'changed'>): Promise<{ readonly synced: Promise<void> }> {
     let ready = false;
@@ -77,7 +63,7 @@ export class EmbeddedCluster implements Cluster {
     return { synced: Promise.resolve() };
   }
 
-  /** Takes changes in as if a file had them; also for an offline review that builds on the ones before. */
+  /** Takes changes in as if a file had them. */
   apply(changes: readonly ObjectChange[]): void {
     for (const change of changes) {
       const key = keyOf(change);

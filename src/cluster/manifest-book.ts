@@ -1,7 +1,7 @@
 import { fingerprint, readManifestFile, type FileReading } from './manifest-files.js';
 import type { Accepts, Settlement } from './manifest-set.js';
 import { ManifestSet } from './manifest-set.js';
-import { parseManifests, type ManifestOptions, type ManifestProblem, type ManifestResult } from './manifest.js';
+import { parseManifests, type ManifestProblem, type ManifestResult } from './manifest.js';
 
 /** News of a file as a whole, told once for each state. */
 export type FileNews =
@@ -13,6 +13,7 @@ export type FileNews =
       /** Objects of its last good state, which stay; 0 when it never had one. */
       readonly kept: number;
     }
+  | { readonly kind: 'encrypted'; readonly file: string }
   | { readonly kind: 'repaired'; readonly file: string; readonly objects: number };
 
 /**
@@ -27,9 +28,8 @@ export class ManifestBook {
 
   constructor(
     private readonly root: string,
-    accepts: Accepts,
+    private readonly accepts: Accepts,
     private readonly tell: (news: FileNews) => void,
-    private readonly options: ManifestOptions = {},
   ) {
     this.#set = new ManifestSet(accepts);
   }
@@ -65,7 +65,9 @@ export class ManifestBook {
     if (!this.knows(path)) this.#fingerprints.set(path, '');
     const { objects, problems } = reading.kind === 'text' ? this.#parse(path, reading.text) : refused(reading.message);
     if (problems.length > 0) return this.#keep(path, problems);
-    this.#set.put(path, objects);
+    const available = objects.filter((object) => object.encrypted !== true);
+    if (available.length < objects.length) this.tell({ kind: 'encrypted', file: path });
+    this.#set.put(path, available);
     if (this.#broken.delete(path)) this.tell({ kind: 'repaired', file: path, objects: this.#set.size(path) });
   }
 
@@ -77,7 +79,7 @@ export class ManifestBook {
   #parse(path: string, text: string): ManifestResult {
     // `some-command > shop.yaml` empties the file long before it writes it.
     if (this.#set.size(path) > 0 && text.trim() === '') return refused('is empty: taken as half-written');
-    return parseManifests(text, path, this.options);
+    return parseManifests(text, path, { isWatched: (apiVersion, kind) => this.accepts(apiVersion, kind).length > 0 });
   }
 
   #keep(path: string, problems: readonly ManifestProblem[]): void {

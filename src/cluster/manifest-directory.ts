@@ -5,7 +5,6 @@ import { ManifestBook, type FileNews } from './manifest-book.js';
 import { comparePaths, readText, walk, type FileReading, type WalkEntry } from './manifest-files.js';
 import { noticeOfConflict, noticeOfEntry, noticesOfBroken, type ManifestNotice } from './manifest-notice.js';
 import type { Accepts, ObjectChange } from './manifest-set.js';
-import type { ManifestOptions } from './manifest.js';
 import { ManifestWatcher, type WatchTimes } from './manifest-watcher.js';
 import { systemErrorCode } from './system-error.js';
 
@@ -59,15 +58,13 @@ export interface LoadedManifests {
   /** Upserts only, in path order. */
   readonly changes: readonly ObjectChange[];
   readonly problems: readonly ManifestNotice[];
-  /** False when files had to be left out that may hold objects. */
-  readonly isWhole: boolean;
 }
 
 /**
  * Reads a directory by the rules of `watchManifests`, or one file, once. A file with a problem gives no object.
  * Throws ManifestPathError when there is nothing under the path.
  */
-export function loadManifests(path: string, accepts: Accepts, options: ManifestOptions = {}): LoadedManifests {
+export function loadManifests(path: string, accepts: Accepts): LoadedManifests {
   const root = resolve(path);
   const problems: ManifestNotice[] = [];
   const links: ManifestNotice[] = [];
@@ -76,12 +73,11 @@ export function loadManifests(path: string, accepts: Accepts, options: ManifestO
   const onNews = (news: FileNews): void => {
     if (news.kind === 'broken') problems.push(...noticesOfBroken(news));
   };
-  const book = new ManifestBook(root, accepts, onNews, options);
+  const book = new ManifestBook(root, accepts, onNews);
   if (isDirectory(path)) for (const file of filesOf(root, onLeftOut)) book.read(file);
   else book.take(basename(path), readSingle(root, path));
   const { changes, conflicts } = book.settle();
-  const isWhole = problems.length === 0;
-  return { changes, problems: [...problems, ...links, ...conflicts.map(noticeOfConflict)], isWhole };
+  return { changes, problems: [...problems, ...links, ...conflicts.map(noticeOfConflict)] };
 }
 
 /** Also used by who reads changes from a file: the text of one manifest file, whatever its name. */

@@ -43,6 +43,10 @@ export function logNews(log: Logger, news: FileNews): void {
     log.info({ file: news.file, objects: news.objects }, 'Manifest file can be read again');
     return;
   }
+  if (news.kind === 'encrypted') {
+    logNotice(log, { file: news.file, message: 'is encrypted with SOPS', effect: 'its encrypted objects are unavailable' });
+    return;
+  }
   const [first, ...others] = noticesOfBroken(news);
   if (first !== undefined) logNotice(log, first, others.length);
 }

@@ -158,7 +158,7 @@ function labelOf(object: PlacedObject | undefined): string {
     : `${object.alias} ${object.namespace}/${object.name}`;
 }
 
-function placesOf(object: ManifestObject, accepts: Accepts): readonly PlacedObject[] {
+export function placesOf(object: ManifestObject, accepts: Accepts): readonly PlacedObject[] {
   return accepts(object.apiVersion, object.kind).flatMap((accepted) => place(object, accepted) ?? []);
 }
 

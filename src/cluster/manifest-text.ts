@@ -31,6 +31,32 @@ export function splitDocuments(text: string): readonly DocumentText[] {
   return documents;
 }
 
+/** Splits concatenated JSON objects, as `jq` prints them. Returns undefined for any other text. */
+export function splitJsonStream(text: string): readonly DocumentText[] | undefined {
+  const documents: DocumentText[] = [];
+  const opening = /\s*\{\s*(?=["}])/y;
+  let start = 0;
+  let firstLine = 1;
+  while (opening.test(text)) {
+    const end = endOfObject(text, opening.lastIndex);
+    documents.push({ text: text.slice(start, end), firstLine });
+    firstLine += text.slice(start, end).split('\n').length - 1;
+    start = opening.lastIndex = end;
+  }
+  return documents.length > 1 && text.slice(start).trim() === '' ? documents : undefined;
+}
+
+/** Index after the brace that closes the object which is open at `from`, or the end of the text. */
+function endOfObject(text: string, from: number): number {
+  let depth = 1;
+  for (let at = from; at < text.length; at++) {
+    if (text[at] === '"') at = endOfString(text, at) - 1;
+    else if (text[at] === '{') depth++;
+    else if (text[at] === '}' && --depth === 0) return at + 1;
+  }
+  return text.length;
+}
+
 /** `%YAML 1.2` and the like belong to the document that follows. */
 function isDirectives(head: string): boolean {
   return /^%/m.test(head) && head.split('\n').every((line) => /^(?:%|\s*#|\s*$)/.test(line));
@@ -47,20 +73,43 @@ const SCHEMA = CORE_SCHEMA.extend({
   implicit: [new Type('tag:yaml.org,2002:merge', { kind: 'scalar', resolve: (data) => data === '<<' })],
 });
 
+const TRUE = /^(?:y|Y|yes|Yes|YES|on|On|ON|true|True|TRUE)$/;
+const FALSE = /^(?:n|N|no|No|NO|off|Off|OFF|false|False|FALSE)$/;
+
+/** kubectl reads YAML 1.1, where unquoted `yes` and `off` are booleans. */
+const KUBECTL_SCHEMA = SCHEMA.extend({
+  implicit: [
+    new Type('tag:yaml.org,2002:bool', {
+      kind: 'scalar',
+      resolve: (data: string) => TRUE.test(data) || FALSE.test(data),
+      construct: (data: string) => TRUE.test(data),
+    }),
+  ],
+});
+
+export interface YamlOptions {
+  /** The last value of a duplicate key wins. */
+  readonly duplicateKeys?: boolean;
+  readonly yaml11Booleans?: boolean;
+}
+
 /** One level more than allowed, so that the walk over the result says so for YAML as for JSON. */
-const LOAD_OPTIONS: LoadOptions & { readonly maxDepth: number } = { schema: SCHEMA, maxDepth: MAX_DEPTH + 2 };
+const LOAD_OPTIONS: LoadOptions & { readonly maxDepth: number } = { maxDepth: MAX_DEPTH + 2 };
 
 export type Loaded =
   { readonly ok: true; readonly value: unknown } | { readonly ok: false; readonly problem: ManifestProblem };
 
 /** Parses one document. Fast, without positions: 0.1 ms for a usual object. */
-export function loadYaml(document: DocumentText, file: string): Loaded {
+export function loadYaml(document: DocumentText, file: string, options: YamlOptions = {}): Loaded {
+  const schema = options.yaml11Booleans === true ? KUBECTL_SCHEMA : SCHEMA;
   try {
-    return { ok: true, value: load(document.text, { ...LOAD_OPTIONS, filename: file }) };
+    return { ok: true, value: load(document.text, { ...LOAD_OPTIONS, schema, json: options.duplicateKeys, filename: file }) };
   } catch (error) {
     return { ok: false, problem: yamlProblem(error, document) };
   }
 }
+
+export const DUPLICATE_KEY = 'the same key twice in one mapping';
 
 function yamlProblem(error: unknown, document: DocumentText): ManifestProblem {
   if (error instanceof RangeError)
@@ -75,7 +124,7 @@ function safeReason(reason: string): string {
   if (reason.startsWith('unidentified alias')) return 'an alias without an anchor: quote a value that begins with *';
   if (/\btag\b|suffix/.test(reason)) return 'an unknown or malformed tag: quote a value that begins with !';
   if (reason.startsWith('nesting exceeded')) return `nests deeper than ${MAX_DEPTH} levels`;
-  if (reason.startsWith('duplicated mapping key')) return 'the same key twice in one mapping';
+  if (reason.startsWith('duplicated mapping key')) return DUPLICATE_KEY;
   return reason;
 }
 

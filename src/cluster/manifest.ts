@@ -1,6 +1,6 @@
 import { findDefect, MAX_CHARACTERS, MAX_NODES, type Budget } from './manifest-defect.js';
 import { lineFinder, type FieldPath } from './manifest-place.js';
-import { loadJson, loadYaml, splitDocuments, type DocumentText } from './manifest-text.js';
+import { DUPLICATE_KEY, loadJson, loadYaml, splitDocuments, splitJsonStream, type DocumentText } from './manifest-text.js';
 
 /** One Kubernetes object of a manifest file. */
 export interface ManifestObject {
@@ -13,6 +13,10 @@ export interface ManifestObject {
   readonly text: string;
   /** Line, counted from 1, on which the object's document begins. */
   readonly line: number | undefined;
+  /** Has values that are encrypted with SOPS. */
+  readonly encrypted?: true;
+  /** The object as written, and the lines of its fields. Set with the option `offline`. */
+  readonly source?: { readonly value: Mapping; readonly lineOf: (path: FieldPath) => number };
 }
 
 /** Why a file, or one object of it, cannot be used. Never carries a value of the file: it may hold Secrets. */
@@ -34,6 +38,13 @@ export interface ManifestOptions {
    * passed over otherwise: each time they are created they are another one, so that a manifest does not say what is there.
    */
   readonly nameless?: boolean;
+  /** Kinds for which this returns false may have duplicate keys. By default every kind is watched. */
+  readonly isWatched?: (apiVersion: string, kind: string) => boolean;
+  /**
+   * The file is complete and meant for kubectl: booleans are those of YAML 1.1, and unwatched kinds need no name.
+   * In a watched directory, a missing name may mean that the file is still being written.
+   */
+  readonly offline?: boolean;
 }
 
 /**
@@ -54,7 +65,8 @@ interface ObjectPlace {
 
 /**
  * Reads the objects of a YAML or JSON text: several documents, and lists flattened. Never throws. Bounded: 32 MiB,
- * 64 levels, a million values with aliases written out; duplicate keys are refused, and keys such as `__proto__` are data.
+ * 64 levels, a million values with aliases written out; duplicate keys are refused in watched kinds,
+ * and keys such as `__proto__` are data.
  */
 export function parseManifests(text: string, file: string, options: ManifestOptions = {}): ManifestResult {
   if (Buffer.byteLength(text) > MAX_FILE_BYTES) {
@@ -63,11 +75,15 @@ export function parseManifests(text: string, file: string, options: ManifestOpti
       problems: [{ message: `is larger than ${MAX_FILE_BYTES / 1024 / 1024} MiB: split the file` }],
     };
   }
-  const reader = new ManifestReader(options.nameless ?? false);
-  const json = loadJson(text);
-  if (json !== undefined) reader.takeDocument({ text, firstLine: 1 }, json.value);
-  else for (const document of splitDocuments(text)) reader.readYaml(document, file);
+  const reader = new ManifestReader(options);
+  for (const document of documentsOf(text)) reader.read(document, file);
   return { objects: reader.objects, problems: reader.problems };
+}
+
+/** The documents of a YAML or JSON stream with any line endings. */
+export function documentsOf(text: string): readonly DocumentText[] {
+  const normalized = text.replace(/\r(?!\n)/g, '\n');
+  return splitJsonStream(normalized) ?? splitDocuments(normalized);
 }
 
 class ManifestReader {
@@ -76,15 +92,33 @@ class ManifestReader {
   #found = 0;
   readonly #budget: Budget = { nodes: MAX_NODES, characters: MAX_CHARACTERS };
 
-  constructor(private readonly nameless: boolean) {}
+  constructor(private readonly options: ManifestOptions) {}
 
-  readYaml(document: DocumentText, file: string): void {
-    const loaded = loadYaml(document, file);
-    if (loaded.ok) this.takeDocument(document, loaded.value);
-    else this.#record(loaded.problem);
+  read(document: DocumentText, file: string): void {
+    const json = loadJson(document.text);
+    if (json !== undefined) return this.#takeDocument(document, json.value);
+    const yaml11Booleans = this.options.offline === true;
+    const loaded = loadYaml(document, file, { yaml11Booleans });
+    if (loaded.ok) return this.#takeDocument(document, loaded.value);
+    if (loaded.problem.message === DUPLICATE_KEY && !hasTwoKinds(document)) {
+      const lenient = loadYaml(document, file, { yaml11Booleans, duplicateKeys: true });
+      if (lenient.ok && this.#holdsOnlyUnwatched(lenient.value)) return this.#takeDocument(document, lenient.value);
+    }
+    this.#record(loaded.problem);
   }
 
-  takeDocument(document: DocumentText, value: unknown): void {
+  #holdsOnlyUnwatched(value: unknown): boolean {
+    if (!isMapping(value)) return false;
+    return (itemsOf(value) ?? [value]).every((item) => isMapping(item) && this.#isUnwatched(item));
+  }
+
+  #isUnwatched(value: Mapping): boolean {
+    const { apiVersion, kind } = value;
+    if (typeof apiVersion !== 'string' || typeof kind !== 'string' || itemsOf(value) !== undefined) return false;
+    return this.options.isWatched?.(apiVersion, kind) === false;
+  }
+
+  #takeDocument(document: DocumentText, value: unknown): void {
     if (value === undefined || value === null) return;
     const place: ObjectPlace = { path: [], line: lineFinder(document), defaults: {} };
     const defect = findDefect(value, this.#budget);
@@ -104,23 +138,38 @@ class ManifestReader {
     const before = this.#found;
     const apiVersion = this.#text(value, 'apiVersion', place, [], place.defaults.apiVersion);
     const kind = this.#text(value, 'kind', place, [], place.defaults.kind);
-    const metadata = own(value, 'metadata');
-    if (!isMapping(metadata)) return this.#problem(place, ['metadata'], 'metadata.name is missing');
-    const isNameless = hasGeneratedName(metadata);
-    if (isNameless && !this.nameless) return;
-    const name = this.#text(metadata, 'name', place, ['metadata'], isNameless ? '' : undefined);
-    const namespace = this.#text(metadata, 'namespace', place, ['metadata'], '');
-    if (this.#found > before) return;
-    const complete =
-      Object.hasOwn(value, 'kind') && Object.hasOwn(value, 'apiVersion') ? value : { apiVersion, kind, ...value };
+    const identity = this.#identity(value, place);
+    if (identity === undefined || this.#found > before) return;
+    const { content, encrypted } = withoutSops(
+      Object.hasOwn(value, 'kind') && Object.hasOwn(value, 'apiVersion') ? value : { apiVersion, kind, ...value });
+    const lineOf = (path: FieldPath): number => place.line([...place.path, ...path]);
     this.objects.push({
       apiVersion,
       kind,
-      namespace,
-      name,
-      text: JSON.stringify(apiVersion === 'v1' && kind === 'Secret' ? withTextAsData(complete) : complete),
+      ...identity,
+      text: JSON.stringify(apiVersion === 'v1' && kind === 'Secret' ? withTextAsData(content) : content),
       line: place.line([]),
+      ...(encrypted && { encrypted }),
+      ...(this.options.offline === true && { source: { value: content, lineOf } }),
     });
+  }
+
+  #identity(value: Mapping, place: ObjectPlace): Pick<ManifestObject, 'namespace' | 'name'> | undefined {
+    const metadata = own(value, 'metadata');
+    if (this.options.offline === true && this.#isUnwatched(value)) {
+      const text = (key: string): string => (isMapping(metadata) && typeof metadata[key] === 'string' ? metadata[key] : '');
+      return { name: text('name'), namespace: text('namespace') };
+    }
+    if (!isMapping(metadata)) {
+      this.#problem(place, ['metadata'], 'metadata.name is missing');
+      return undefined;
+    }
+    const isNameless = hasGeneratedName(metadata);
+    if (isNameless && this.options.nameless !== true) return undefined;
+    return {
+      name: this.#text(metadata, 'name', place, ['metadata'], isNameless ? '' : undefined),
+      namespace: this.#text(metadata, 'namespace', place, ['metadata'], ''),
+    };
   }
 
   /** The text of a field that identifies the object; records a problem when it is missing or can't be part of a name. */
@@ -145,9 +194,21 @@ class ManifestReader {
   }
 }
 
-type Mapping = Readonly<Record<string, unknown>>;
+export type Mapping = Readonly<Record<string, unknown>>;
 
 const CONTROL = /[\u0000-\u001f\u007f-\u009f\u2028\u2029]/;
+
+/** Two objects without `---` between them. The second would silently replace the first. */
+function hasTwoKinds({ text }: DocumentText): boolean {
+  return new Set(text.match(/^["']?kind["']? *:.*/gm)).size > 1;
+}
+
+/** SOPS adds its metadata to every document of a file, including those in which it encrypts nothing. */
+function withoutSops(object: Mapping): { readonly content: Mapping; readonly encrypted: boolean } {
+  const { sops, ...content } = object;
+  if (!isMapping(sops)) return { content: object, encrypted: false };
+  return { content, encrypted: JSON.stringify(content).includes('"ENC[') };
+}
 
 /** A Secret as the API server stores it, and shows it to webhooks: `stringData` is a way to write `data`, and wins. */
 function withTextAsData(secret: Mapping): Mapping {
@@ -173,7 +234,7 @@ function own(owner: Mapping, key: string): unknown {
   return Object.hasOwn(owner, key) ? (owner[key] ?? undefined) : undefined;
 }
 
-function isMapping(value: unknown): value is Mapping {
+export function isMapping(value: unknown): value is Mapping {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
@@ -198,7 +259,7 @@ function itemDefaults(list: Mapping): ObjectPlace['defaults'] {
   return { apiVersion, kind: kind.slice(0, -'List'.length) };
 }
 
-function formatPath(path: FieldPath): string {
+export function formatPath(path: FieldPath): string {
   return path.reduce<string>((text, step) => {
     if (typeof step === 'number') return `${text}[${step}]`;
     return text === '' ? step : `${text}.${step}`;

@@ -84,7 +84,7 @@ describe('rendergate', () => {
     [['serve', '--certs', 'FILE'], '--certs FILE is a file; give a folder'],
     [['follow', '--output', 'FILE'], '--output FILE is a file; give a folder'],
     ...(existsSync('/proc/self') ? [BELOW_PROC] : []),
-    [['review', '-f', 'FILE.not'], 'FILE.not is not there: -f takes a file or folder of manifests, or - for stdin'],
+    [['review', '-f', 'FILE.not'], 'FILE.not does not exist: -f takes a file or directory of manifests, or - for stdin'],
     [['serve', '--kube'], 'no cluster to follow: there is no kubeconfig (KUBECONFIG, ~/.kube/config) and no service'],
     [['serve', '--kubeconfig', 'FILE.not'], 'no cluster to follow: --kubeconfig FILE.not: ENOENT'],
   ])('%j ends at once with 2, and says what is wrong and what to give', async (args, said) => {
@@ -167,7 +167,7 @@ describe('rendergate render', () => {
       0,
       /^ingresses shop\/stored\n.*component backends.*unknown keyword 'maxcon'/s,
     ],
-    ['review', ['-f', 'FOLDER'], 2, /not judged: the manifests as they are, .* have not passed: .*'maxcon'.*\?\n/],
+    ['review', ['-f', 'FOLDER'], 2, /not judged: the manifests fail even without the change: .*'maxcon'.*\?\n/],
   ])('%s says so where the checker refuses what no object is to blame for', async (command, more, expected, said) => {
     const values = [[['extraContext', 'global'], { maxcon: 5 }]] as const;
     const config = copyConfig(scratch.folder(`refused-${command}`), { values });
@@ -190,7 +190,7 @@ describe('rendergate render', () => {
     writeFileSync(join(folder, 'broken.yaml'), 'a: [');
     const { code, stdout, stderr } = await render(folder, 'rest');
     expect([code, stdout]).toEqual([1, expect.stringMatching(/^\d+ files written/)]);
-    expect(stderr).toMatch(/^warning: broken\.yaml:\d: .*; none of its objects is loaded\n$/);
+    expect(stderr).toMatch(/^warning: \S+broken\.yaml:\d: .*; none of its objects is loaded\n$/);
   });
 
   it('takes the mode of a file that was readable for all away, when it is sensitive', async () => {

@@ -155,7 +155,7 @@ describe('rendergate review', () => {
       code: 0,
       stdout: expect.stringMatching(/^nothing to review: .*\n$/),
     });
-    expect(await rendergate([...args, '--output', 'json'])).toEqual({ code: 0, stdout: '[]\n', stderr: '' });
+    expect(await rendergate([...args, '--output', 'json'])).toEqual({ code: 0, stdout: '[]\n', stderr: '', summary: 'Review: nothing was judged, 1 skipped\n  1 skipped, kind is not watched: Pod shop/p\n' });
   });
 
   it('prints a unified diff of every file that changes, and the verdict beside it', async () => {
@@ -169,7 +169,7 @@ describe('rendergate review', () => {
     expect(bad.stdout).toMatch(/^\+.*5 parsecs/m);
     expect(bad.stderr).toMatch(/^denied: /);
     const same = await review([LABELLED], ['--output', 'diff', '--operation', 'UPDATE']);
-    expect(same).toEqual({ code: 0, stdout: '', stderr: '' });
+    expect(same).toMatchObject({ code: 0, stdout: '', stderr: '' });
   });
 
   it('exits with 2 and says how to get the checker when it is missing', async () => {
@@ -189,7 +189,7 @@ describe('rendergate review, called wrongly', () => {
     [
       'a file that is not there',
       ['-f', '/nowhere.yaml', '--operation', 'CREATE'],
-      /nowhere\.yaml is not there: -f takes/,
+      /nowhere\.yaml does not exist: -f takes/,
     ],
     ['resources that are not there', ['-f', '-', '--operation', 'CREATE', '--resources', '/nowhere'], /nowhere/],
     ['a configuration that is not there', ['-f', '-', '--operation', 'CREATE', '--config', '/nowhere'], /nowhere/],

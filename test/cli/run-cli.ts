@@ -8,7 +8,10 @@ import { CLI, SHORT_LIVED } from '../support/project.js';
 export interface CliResult {
   readonly code: number | null;
   readonly stdout: string;
+  /** Without the summary. */
   readonly stderr: string;
+  /** The closing lines of an offline command's stderr. */
+  readonly summary?: string | undefined;
 }
 
 export interface CliOptions {
@@ -19,6 +22,8 @@ export interface CliOptions {
 
 /** Comes every few seconds, so it is there only when the machine is busy. */
 const PROGRESS = /^rendering: \d+ of \d+ instances\n/gm;
+
+const SUMMARY = /^(?:(?:Resources|Review): .*\n(?: {2}.*\n)*)+$(?!\n)/m;
 
 /** Runs the built command line program to its end. */
 export async function rendergate(args: readonly string[], options: CliOptions = {}): Promise<CliResult> {
@@ -32,7 +37,7 @@ export async function rendergate(args: readonly string[], options: CliOptions = 
   child.stdin.end(input);
   const code = new Promise<number | null>((resolve) => child.once('close', resolve));
   const [stdout, stderr] = await Promise.all([text(child.stdout), text(child.stderr)]);
-  return { code: await code, stdout, stderr: stderr.replace(PROGRESS, '') };
+  return { code: await code, stdout, stderr: stderr.replace(PROGRESS, '').replace(SUMMARY, ''), summary: SUMMARY.exec(stderr)?.[0] };
 }
 
 /**

@@ -2,10 +2,10 @@ import type { Command } from 'commander';
 import { withInputs } from '../input-options.js';
 
 export function addRenderCommand(root: Command): void {
-  withInputs(root.command('render'))
+  withInputs(root.command('render'), 'warn')
     .description(
-      'Render the configuration of the manifests into a folder. Exit code 1 if an object or a manifest file had to be left out or the checker refuses the files.',
+      'Render the load balancer configuration into a directory. Exit code 0 complete and checked, 1 incomplete or rejected by the checker, 2 not checked or misused.',
     )
-    .requiredOption('-o, --output <dir>', 'folder to write to')
+    .requiredOption('-o, --output <dir>', 'directory to write to')
     .action(async (options) => (await import('../render.js')).render(options));
 }

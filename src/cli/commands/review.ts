@@ -1,20 +1,21 @@
 import { type Command, Option } from 'commander';
-import { withInputs } from '../input-options.js';
+import { repeatable, withInputs } from '../input-options.js';
 
 export function addReviewCommand(root: Command): void {
-  withInputs(root.command('review'))
+  withInputs(root.command('review'), 'strict')
     .description(
-      'Review changes offline: the same verdict as the webhook. Exit code 0 allowed, 1 denied, 2 not judged or misused.',
+      'Review manifests as the webhook would, without a cluster. Exit code 0 allowed, 1 denied, 2 not judged or misused.',
     )
     .requiredOption(
       '-f, --filename <path>',
-      'file or folder with the changed objects, which may lie in --resources already; - reads stdin',
+      'file or directory to review, or - for stdin; repeatable, and may overlap with --resources',
+repeatable,
     )
     .addOption(
-      new Option('--operation <operation>', 'what happens to them; CREATE and UPDATE are judged alike')
+      new Option('--operation <operation>', 'operation to review; CREATE and UPDATE are equivalent')
         .choices(['CREATE', 'UPDATE', 'DELETE'])
         .default('UPDATE'),
     )
-    .addOption(new Option('--output <format>', 'how to print').choices(['text', 'json', 'diff']).default('text'))
+    .addOption(new Option('--output <format>', 'output format').choices(['text', 'json', 'diff']).default('text'))
     .action(async (options) => (await import('../review.js')).review(options));
 }

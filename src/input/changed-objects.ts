@@ -1,0 +1,97 @@
+import { type Decision, denied, unjudged } from '../admission/decision.js';
+import { UsageError } from '../cli/failure.js';
+import type { InputOptions } from '../cli/input-options.js';
+import type { Mapping } from '../cluster/manifest.js';
+import { CLUSTER_SCOPED } from '../config/cluster-scoped.js';
+import type { RenderConfig } from '../config/render-config.js';
+import { API_VERSION, KIND } from '../config/schema.js';
+import { selectionOf } from '../config/selection.js';
+import { isIngressClass } from './ingress-classes.js';
+import { type InputObject, isSameKind, readInput } from './read-input.js';
+import type { TypeMeta } from './schemas.js';
+import { type Summary, titleOf, warn } from './summary.js';
+import { fieldErrors, typeError } from './validate.js';
+
+export interface ChangedObject extends InputObject {
+  /** The verdict for an object that the API server would reject before it calls a webhook. */
+  readonly rejection: Decision | undefined;
+  /** Why the webhook does not look at the object's content. */
+  readonly skipped: string | undefined;
+}
+
+export interface ChangeOptions extends InputOptions {
+  readonly filename: readonly string[];
+  readonly operation: string;
+}
+
+const RENDER_CONFIG: TypeMeta = { apiVersion: API_VERSION, kind: KIND };
+const NOT_WATCHED = 'kind is not watched';
+
+/**
+ * Reads and validates the `-f` arguments. Returns the objects that get a verdict, and records the rest in the summary.
+ * Throws UsageError if an argument has an unreadable manifest, or if there is no manifest at all.
+ */
+export function changedObjects(options: ChangeOptions, config: RenderConfig, summary: Summary): readonly ChangedObject[] {
+  const watched = [...config.watchedResources, RENDER_CONFIG];
+  const inputs = options.filename.map((path) => {
+    const input = readInput(path, { flag: '-f', watched, namespace: options.namespace });
+    // Empty output of a failed `helm template` must not pass because another argument has objects.
+    if (input.objects.length + input.skipped.length === 0) throw noObjects(path);
+    return input;
+  });
+  const errors = inputs.flatMap((input) => input.errors);
+  if (errors.length > 0) throw new UsageError(errors.join('\n'));
+  for (const skip of inputs.flatMap((input) => input.skipped)) summary.skip(skip);
+  if (inputs.every(({ objects, warnings }) => objects.length + warnings.length === 0)) {
+    summary.print();
+    throw noObjects(options.filename.join(', '));
+  }
+  for (const warning of inputs.flatMap((input) => input.warnings)) warn(warning);
+  return inputs.flatMap(({ objects, isDirectory }) =>
+    objects.flatMap((object) => {
+      const changed = { ...object, rejection: validate(object, watched, options), skipped: whySkipped(object, config) };
+      const reason = whyNoVerdict(changed, isDirectory, options);
+      if (reason === undefined) return [changed];
+      summary.skip({ subject: titleOf(object), reason });
+      return [];
+    }),
+  );
+}
+
+function noObjects(path: string): UsageError {
+  return new UsageError(`${path} holds no object to review; pass a file or directory with Kubernetes manifests`);
+}
+
+function validate(object: InputObject, watched: readonly TypeMeta[], options: ChangeOptions): Decision | undefined {
+  const wrongType = typeError(object, watched);
+  if (wrongType !== undefined) return (options.validate === 'strict' ? denied : unjudged)('invalid', wrongType);
+  if (!watched.some((type) => isSameKind(type, object))) return undefined;
+  checkNamespace(object, options.namespace);
+  const errors = options.validate === 'ignore' || options.operation === 'DELETE' ? [] : fieldErrors(object);
+  if (options.validate === 'strict' && errors.length > 0) return denied('invalid', errors.join('\n'));
+  for (const error of errors) warn(error);
+  return undefined;
+}
+
+/** As in kubectl, `-n` must agree with the namespace that an object sets. */
+function checkNamespace(object: InputObject, namespace: string | undefined): void {
+  if (namespace === undefined || object.namespace === namespace || CLUSTER_SCOPED.has(object.kind)) return;
+  throw new UsageError(`${object.file}:${object.line}: the namespace of ${titleOf(object)} does not match --namespace ${namespace}`);
+}
+
+function whySkipped(object: InputObject, config: RenderConfig): string | undefined {
+  if (isSameKind(object, RENDER_CONFIG)) return undefined;
+  const watches = config.watchedResources.filter((resource) => isSameKind(resource, object));
+  const reviewed = watches.find((resource) => resource.review);
+  if (reviewed === undefined) return watches.length === 0 ? NOT_WATCHED : 'kind is not reviewed';
+  const isSelected = selectionOf(reviewed)?.(JSON.parse(object.text) as Mapping, object.namespace || 'default');
+  return isSelected === false ? 'not selected by the configuration' : undefined;
+}
+
+function whyNoVerdict(object: ChangedObject, isDirectory: boolean, options: ChangeOptions): string | undefined {
+  if (object.rejection !== undefined) return undefined;
+  if (isIngressClass(object) && options.ingressClass?.includes(object.name) === true) return 'replaced by --ingress-class';
+  if (!isDirectory) return undefined;
+  if (object.kind === KIND && object.text.includes('"templateFile":')) return 'configuration file for --config';
+  return object.skipped === NOT_WATCHED ? NOT_WATCHED : undefined;
+}

@@ -1,0 +1,91 @@
+import { UsageError } from '../cli/failure.js';
+import type { OfflineCluster } from './offline-cluster.js';
+import type { ManifestObject } from '../cluster/manifest.js';
+import type { RenderConfig } from '../config/render-config.js';
+import type { ObjectChange } from '../render/protocol.js';
+import { valuesAt } from '../store/json-path.js';
+import type { TypeMeta } from './schemas.js';
+import { examples, singleLine } from './summary.js';
+
+const NETWORKING = 'networking.k8s.io/v1';
+const IS_DEFAULT = 'ingressclass.kubernetes.io/is-default-class';
+
+/**
+ * Decides which Ingresses belong to this controller. Applies to configurations that watch IngressClasses and name
+ * their controller in `extraContext.controller`, as the shipped one does. In others, every Ingress counts as served.
+ */
+export class IngressClasses {
+  readonly #own: { readonly alias: string; readonly controller: string } | undefined;
+
+  constructor(config: RenderConfig, private readonly assumedNames: readonly string[] = []) {
+    const alias = config.watchedResources.find(isIngressClass)?.alias;
+    const [controller] = valuesAt(config.extraContext, ['controller']);
+    this.#own = alias !== undefined && typeof controller === 'string' ? { alias, controller } : undefined;
+    if (this.#own === undefined && assumedNames.length > 0)
+      throw new UsageError('--ingress-class needs a configuration that watches IngressClasses and sets extraContext.controller');
+  }
+
+  /** The classes that `--ingress-class` names. */
+  assumed(): readonly ObjectChange[] {
+    if (this.#own === undefined) return [];
+    const { alias, controller } = this.#own;
+    return this.assumedNames.map((name) => {
+      const metadata = { name, annotations: { [IS_DEFAULT]: 'true' } };
+      const text = JSON.stringify({ apiVersion: NETWORKING, kind: 'IngressClass', metadata, spec: { controller } });
+      return { alias, namespace: '', name, text };
+    });
+  }
+
+  /** An error message if the objects include Ingresses but no class of this controller. */
+  problem(objects: readonly ManifestObject[]): string | undefined {
+    if (this.#own === undefined || this.assumedNames.length > 0) return undefined;
+    const ingresses = objects.filter(isIngress);
+    if (ingresses.length === 0 || objects.some((one) => isIngressClass(one) && this.#isOurs(one))) return undefined;
+    const names = [...new Set(ingresses.flatMap((ingress) => classNameOf(ingress) ?? []))];
+    return singleLine(
+      `the manifests contain Ingresses but no IngressClass with controller ${this.#own.controller}, so none would be served; ` +
+        `pass --ingress-class NAME or add the IngressClass to --resources${names.length > 0 ? ` (classes in use: ${examples(names)})` : ''}`,
+    );
+  }
+
+  /** Whether the object is a class of this controller that the cluster does not have yet. */
+  isNew(object: ManifestObject, cluster: OfflineCluster): boolean {
+    return isIngressClass(object) && this.#isOurs(object) && !this.#stored(cluster).some(({ name }) => name === object.name);
+  }
+
+  /** Undefined if the object is served or is not an Ingress. */
+  whyNotServed(object: ManifestObject, cluster: OfflineCluster): string | undefined {
+    if (this.#own === undefined || !isIngress(object)) return undefined;
+    const ours = this.#stored(cluster);
+    const name = classNameOf(object);
+    if (name !== undefined)
+      return ours.some((one) => one.name === name) ? undefined : `class "${name}" does not belong to rendergate`;
+    const hasDefault = ours.some((one) => stringAt(one, 'metadata', 'annotations', IS_DEFAULT) === 'true');
+    return hasDefault ? undefined : 'no class is set and rendergate has no default class';
+  }
+
+  #stored(cluster: OfflineCluster): readonly ObjectChange[] {
+    return cluster.objectsOf(this.#own?.alias ?? '').filter((one) => this.#isOurs(one));
+  }
+
+  #isOurs(ingressClass: Pick<ObjectChange, 'text'>): boolean {
+    return this.#own !== undefined && stringAt(ingressClass, 'spec', 'controller') === this.#own.controller;
+  }
+}
+
+export function isIngressClass({ apiVersion, kind }: TypeMeta): boolean {
+  return apiVersion === NETWORKING && kind === 'IngressClass';
+}
+
+function isIngress({ apiVersion, kind }: TypeMeta): boolean {
+  return apiVersion === NETWORKING && kind === 'Ingress';
+}
+
+function classNameOf(ingress: ManifestObject): string | undefined {
+  return stringAt(ingress, 'spec', 'ingressClassName') ?? stringAt(ingress, 'metadata', 'annotations', 'kubernetes.io/ingress.class');
+}
+
+function stringAt({ text = '{}' }: Pick<ObjectChange, 'text'>, ...path: string[]): string | undefined {
+  const [value] = valuesAt(JSON.parse(text), path);
+  return typeof value === 'string' ? value : undefined;
+}

@@ -1,0 +1,33 @@
+import type { Cluster } from '../cluster/cluster.js';
+import type { ObjectChange, ObjectRef } from '../render/protocol.js';
+
+/** The objects that an offline command uses in place of a cluster. */
+export class OfflineCluster implements Pick<Cluster, 'objects' | 'absent' | 'read'> {
+  readonly absent: readonly string[] = [];
+  readonly #byAlias = new Map<string, Map<string, ObjectChange>>();
+
+  objects(): readonly ObjectChange[] {
+    return [...this.#byAlias.keys()].flatMap((alias) => this.objectsOf(alias));
+  }
+
+  objectsOf(alias: string): readonly ObjectChange[] {
+    return [...(this.#byAlias.get(alias)?.values() ?? [])];
+  }
+
+  read(refs: readonly ObjectRef[]): Promise<readonly ObjectChange[]> {
+    return Promise.resolve(refs.map((ref) => this.#byAlias.get(ref.alias)?.get(keyOf(ref)) ?? { ...ref, text: undefined }));
+  }
+
+  apply(changes: readonly ObjectChange[]): void {
+    for (const change of changes) {
+      const objects = this.#byAlias.get(change.alias) ?? new Map<string, ObjectChange>();
+      this.#byAlias.set(change.alias, objects);
+      if (change.text === undefined) objects.delete(keyOf(change));
+      else objects.set(keyOf(change), change);
+    }
+  }
+}
+
+function keyOf({ namespace, name }: ObjectRef): string {
+  return `${namespace}/${name}`;
+}
