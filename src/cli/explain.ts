@@ -43,13 +43,13 @@ function parseObject(text: string, watched: readonly WatchedResource[], defaultN
   const [alias = '', ...rest] = text.split('/');
   const resource = watched.find((candidate) => candidate.alias === alias);
   if (resource === undefined)
-    throw new UsageError(`"${alias}" is not a watched resource; use one of ${watched.map((one) => one.alias).join(', ')}`);
+    throw new UsageError(
+      `"${alias}" is not a watched resource; use one of ${watched.map((one) => one.alias).join(', ')}`,
+    );
   const implied = CLUSTER_SCOPED.has(resource.kind) ? '' : defaultNamespace;
   const [namespace, name] = rest.length === 1 ? [implied, rest[0]] : rest;
   if (namespace === undefined || name === undefined || name === '' || rest.length > 2)
-    throw new UsageError(
-      `"${text}" is not an object reference; use ALIAS/NAMESPACE/NAME or ALIAS/NAME`,
-    );
+    throw new UsageError(`"${text}" is not an object reference; use ALIAS/NAMESPACE/NAME or ALIAS/NAME`);
   return { alias, namespace, name };
 }
 

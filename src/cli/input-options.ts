@@ -33,7 +33,9 @@ export function withInputs(command: Command, validate: ValidationMode): Command 
         .argParser(repeatable)
         .default(DEFAULT_RESOURCES, 'the current directory'),
     )
-    .option('-n, --namespace <name>', 'namespace of objects that do not set one (default: "default")', (value) => validName(value, DNS_LABEL))
+    .option('-n, --namespace <name>', 'namespace of objects that do not set one (default: "default")', (value) =>
+      validName(value, DNS_LABEL),
+    )
     .option(
       '--ingress-class <name>',
       'assume that this IngressClass belongs to rendergate and is the default class; repeatable',

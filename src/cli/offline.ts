@@ -105,6 +105,8 @@ class Losses {
 function eventCollector(events: ObjectEvent[]): OutcomeSink {
   return {
     accepted: ({ effects }) => effects.events.forEach((event) => events.push(event)),
-refused: () => undefined, deployed: () => undefined, notDeployed: () => undefined,
+    refused: () => undefined,
+    deployed: () => undefined,
+    notDeployed: () => undefined,
   };
 }

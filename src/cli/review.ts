@@ -48,7 +48,8 @@ export async function review(options: ReviewOptions): Promise<void> {
   const summary = new Summary('Review', 'judged');
   const classes = new IngressClasses(config, options.ingressClass);
   const objects = changedObjects(options, config, summary);
-  const code = objects.length === 0 ? printNothing(options) : await reviewAll(objects, config, { options, classes, summary });
+  const code =
+    objects.length === 0 ? printNothing(options) : await reviewAll(objects, config, { options, classes, summary });
   summary.print();
   process.exitCode = summary.has('unreadable', 'omitted', 'link') ? 2 : code;
 }
@@ -94,10 +95,7 @@ function exitCodeOf(result: ReviewJson): number {
 }
 
 /** Offline, the change goes through the same decoding, scope and judge as a posted review. */
-function requestAbout(
-  object: ManifestObject,
-  operation: ReviewOptions['operation'],
-): AdmissionRequest {
+function requestAbout(object: ManifestObject, operation: ReviewOptions['operation']): AdmissionRequest {
   const namespace = CLUSTER_SCOPED.has(object.kind) ? '' : object.namespace || 'default';
   const [group, version] = object.apiVersion.includes('/') ? object.apiVersion.split('/') : ['', object.apiVersion];
   const value = JSON.parse(object.text) as unknown;
@@ -224,4 +222,3 @@ async function store(changes: readonly ObjectChange[], { cluster, runtime }: Off
   runtime.admission.shown(changes, revision);
   await runtime.coordinator.settled();
 }
-

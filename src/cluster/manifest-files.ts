@@ -180,7 +180,10 @@ export function decode(bytes: Buffer): FileReading {
 }
 
 /** Windows PowerShell writes UTF-16 with `>`. kubectl recognizes it by the byte order mark. */
-const BYTE_ORDER_MARKS: ReadonlyMap<string, string> = new Map([['fffe', 'UTF-16LE'], ['feff', 'UTF-16BE']]);
+const BYTE_ORDER_MARKS: ReadonlyMap<string, string> = new Map([
+  ['fffe', 'UTF-16LE'],
+  ['feff', 'UTF-16BE'],
+]);
 
 function failure(error: unknown): FileReading {
   const code = systemErrorCode(error);

@@ -44,7 +44,11 @@ export function logNews(log: Logger, news: FileNews): void {
     return;
   }
   if (news.kind === 'encrypted') {
-    logNotice(log, { file: news.file, message: 'is encrypted with SOPS', effect: 'its encrypted objects are unavailable' });
+    logNotice(log, {
+      file: news.file,
+      message: 'is encrypted with SOPS',
+      effect: 'its encrypted objects are unavailable',
+    });
     return;
   }
   const [first, ...others] = noticesOfBroken(news);

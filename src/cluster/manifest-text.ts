@@ -103,7 +103,10 @@ export type Loaded =
 export function loadYaml(document: DocumentText, file: string, options: YamlOptions = {}): Loaded {
   const schema = options.yaml11Booleans === true ? KUBECTL_SCHEMA : SCHEMA;
   try {
-    return { ok: true, value: load(document.text, { ...LOAD_OPTIONS, schema, json: options.duplicateKeys, filename: file }) };
+    return {
+      ok: true,
+      value: load(document.text, { ...LOAD_OPTIONS, schema, json: options.duplicateKeys, filename: file }),
+    };
   } catch (error) {
     return { ok: false, problem: yamlProblem(error, document) };
   }
@@ -115,6 +118,9 @@ function yamlProblem(error: unknown, document: DocumentText): ManifestProblem {
   if (error instanceof RangeError)
     return { line: document.firstLine, message: `nests deeper than ${MAX_DEPTH} levels` };
   if (!(error instanceof YAMLException)) return { line: document.firstLine, message: 'is not YAML' };
+  const nonBreaking = document.text.split('\n').findIndex((line) => /^[ -]*(?:\w[\w./-]*:)?\u00a0/.test(line));
+  if (nonBreaking !== -1 && safeReason(error.reason) !== DUPLICATE_KEY)
+    return { line: document.firstLine + nonBreaking, message: 'has a non-breaking space; use a normal space' };
   const mark = error.mark as typeof error.mark | undefined;
   return { line: document.firstLine + (mark?.line ?? 0), message: safeReason(error.reason) };
 }

@@ -1,6 +1,13 @@
 import { findDefect, MAX_CHARACTERS, MAX_NODES, type Budget } from './manifest-defect.js';
 import { lineFinder, type FieldPath } from './manifest-place.js';
-import { DUPLICATE_KEY, loadJson, loadYaml, splitDocuments, splitJsonStream, type DocumentText } from './manifest-text.js';
+import {
+  DUPLICATE_KEY,
+  loadJson,
+  loadYaml,
+  splitDocuments,
+  splitJsonStream,
+  type DocumentText,
+} from './manifest-text.js';
 
 /** One Kubernetes object of a manifest file. */
 export interface ManifestObject {
@@ -141,7 +148,8 @@ class ManifestReader {
     const identity = this.#identity(value, place);
     if (identity === undefined || this.#found > before) return;
     const { content, encrypted } = withoutSops(
-      Object.hasOwn(value, 'kind') && Object.hasOwn(value, 'apiVersion') ? value : { apiVersion, kind, ...value });
+      Object.hasOwn(value, 'kind') && Object.hasOwn(value, 'apiVersion') ? value : { apiVersion, kind, ...value },
+    );
     const lineOf = (path: FieldPath): number => place.line([...place.path, ...path]);
     this.objects.push({
       apiVersion,
@@ -157,7 +165,8 @@ class ManifestReader {
   #identity(value: Mapping, place: ObjectPlace): Pick<ManifestObject, 'namespace' | 'name'> | undefined {
     const metadata = own(value, 'metadata');
     if (this.options.offline === true && this.#isUnwatched(value)) {
-      const text = (key: string): string => (isMapping(metadata) && typeof metadata[key] === 'string' ? metadata[key] : '');
+      const text = (key: string): string =>
+        isMapping(metadata) && typeof metadata[key] === 'string' ? metadata[key] : '';
       return { name: text('name'), namespace: text('namespace') };
     }
     if (!isMapping(metadata)) {

@@ -37,8 +37,13 @@ export const FIELD_RULES: Readonly<Record<string, z.ZodType>> = {
 };
 
 export const REQUIRED_FIELDS: ReadonlySet<string> = new Set([
-  'V1Ingress.spec', 'V1HTTPIngressRuleValue.paths', 'V1HTTPIngressPath.backend', 'V1IngressServiceBackend.port',
-  'V1IngressClass.spec', 'V1IngressClassSpec.controller', 'V1Endpoint.addresses',
+  'V1Ingress.spec',
+  'V1HTTPIngressRuleValue.paths',
+  'V1HTTPIngressPath.backend',
+  'V1IngressServiceBackend.port',
+  'V1IngressClass.spec',
+  'V1IngressClassSpec.controller',
+  'V1Endpoint.addresses',
 ]);
 
 type Rule = readonly [holds: (value: Mapping) => boolean, { message: string; path?: string[] }];
@@ -48,7 +53,10 @@ function isSet(value: unknown): boolean {
 }
 
 function exactlyOne(first: string, second: string): Rule {
-  return [(value) => isSet(value[first]) !== isSet(value[second]), { message: `must set exactly one of ${first} and ${second}` }];
+  return [
+    (value) => isSet(value[first]) !== isSet(value[second]),
+    { message: `must set exactly one of ${first} and ${second}` },
+  ];
 }
 
 function objectName({ pattern, requirement }: NameFormat): Rule {
@@ -69,7 +77,10 @@ export const MODEL_RULES: Readonly<Record<string, Rule>> = {
   V1Service: objectName(DNS_LABEL),
   V1Namespace: objectName(DNS_LABEL),
   CustomResource: objectName(DNS_SUBDOMAIN),
-  V1IngressSpec: [(spec) => isSet(spec['rules']) || isSet(spec['defaultBackend']), { message: 'must set rules or defaultBackend' }],
+  V1IngressSpec: [
+    (spec) => isSet(spec['rules']) || isSet(spec['defaultBackend']),
+    { message: 'must set rules or defaultBackend' },
+  ],
   V1IngressBackend: exactlyOne('service', 'resource'),
   V1ServiceBackendPort: exactlyOne('name', 'number'),
 };

@@ -31,7 +31,11 @@ const NOT_WATCHED = 'kind is not watched';
  * Reads and validates the `-f` arguments. Returns the objects that get a verdict, and records the rest in the summary.
  * Throws UsageError if an argument has an unreadable manifest, or if there is no manifest at all.
  */
-export function changedObjects(options: ChangeOptions, config: RenderConfig, summary: Summary): readonly ChangedObject[] {
+export function changedObjects(
+  options: ChangeOptions,
+  config: RenderConfig,
+  summary: Summary,
+): readonly ChangedObject[] {
   const watched = [...config.watchedResources, RENDER_CONFIG];
   const inputs = options.filename.map((path) => {
     const input = readInput(path, { flag: '-f', watched, namespace: options.namespace });
@@ -76,7 +80,9 @@ function validate(object: InputObject, watched: readonly TypeMeta[], options: Ch
 /** As in kubectl, `-n` must agree with the namespace that an object sets. */
 function checkNamespace(object: InputObject, namespace: string | undefined): void {
   if (namespace === undefined || object.namespace === namespace || CLUSTER_SCOPED.has(object.kind)) return;
-  throw new UsageError(`${object.file}:${object.line}: the namespace of ${titleOf(object)} does not match --namespace ${namespace}`);
+  throw new UsageError(
+    `${object.file}:${object.line}: the namespace of ${titleOf(object)} does not match --namespace ${namespace}`,
+  );
 }
 
 function whySkipped(object: InputObject, config: RenderConfig): string | undefined {
@@ -90,7 +96,8 @@ function whySkipped(object: InputObject, config: RenderConfig): string | undefin
 
 function whyNoVerdict(object: ChangedObject, isDirectory: boolean, options: ChangeOptions): string | undefined {
   if (object.rejection !== undefined) return undefined;
-  if (isIngressClass(object) && options.ingressClass?.includes(object.name) === true) return 'replaced by --ingress-class';
+  if (isIngressClass(object) && options.ingressClass?.includes(object.name) === true)
+    return 'replaced by --ingress-class';
   if (!isDirectory) return undefined;
   if (object.kind === KIND && object.text.includes('"templateFile":')) return 'configuration file for --config';
   return object.skipped === NOT_WATCHED ? NOT_WATCHED : undefined;

@@ -17,12 +17,17 @@ const IS_DEFAULT = 'ingressclass.kubernetes.io/is-default-class';
 export class IngressClasses {
   readonly #own: { readonly alias: string; readonly controller: string } | undefined;
 
-  constructor(config: RenderConfig, private readonly assumedNames: readonly string[] = []) {
+  constructor(
+    config: RenderConfig,
+    private readonly assumedNames: readonly string[] = [],
+  ) {
     const alias = config.watchedResources.find(isIngressClass)?.alias;
     const [controller] = valuesAt(config.extraContext, ['controller']);
     this.#own = alias !== undefined && typeof controller === 'string' ? { alias, controller } : undefined;
     if (this.#own === undefined && assumedNames.length > 0)
-      throw new UsageError('--ingress-class needs a configuration that watches IngressClasses and sets extraContext.controller');
+      throw new UsageError(
+        '--ingress-class needs a configuration that watches IngressClasses and sets extraContext.controller',
+      );
   }
 
   /** The classes that `--ingress-class` names. */
@@ -50,7 +55,9 @@ export class IngressClasses {
 
   /** Whether the object is a class of this controller that the cluster does not have yet. */
   isNew(object: ManifestObject, cluster: OfflineCluster): boolean {
-    return isIngressClass(object) && this.#isOurs(object) && !this.#stored(cluster).some(({ name }) => name === object.name);
+    return (
+      isIngressClass(object) && this.#isOurs(object) && !this.#stored(cluster).some(({ name }) => name === object.name)
+    );
   }
 
   /** Undefined if the object is served or is not an Ingress. */
@@ -82,7 +89,10 @@ function isIngress({ apiVersion, kind }: TypeMeta): boolean {
 }
 
 function classNameOf(ingress: ManifestObject): string | undefined {
-  return stringAt(ingress, 'spec', 'ingressClassName') ?? stringAt(ingress, 'metadata', 'annotations', 'kubernetes.io/ingress.class');
+  return (
+    stringAt(ingress, 'spec', 'ingressClassName') ??
+    stringAt(ingress, 'metadata', 'annotations', 'kubernetes.io/ingress.class')
+  );
 }
 
 function stringAt({ text = '{}' }: Pick<ObjectChange, 'text'>, ...path: string[]): string | undefined {

@@ -26,7 +26,8 @@ export const HOST: NameFormat = {
 
 export const QUALIFIED_NAME: NameFormat = {
   pattern: new RegExp(`^(?:(?=[^/]{1,253}/)${SUBDOMAIN}/)?${WORD}$`),
-  requirement: 'is not a valid key; use an optional DNS prefix with "/", then at most 63 letters, digits, "-", "_" or "."',
+  requirement:
+    'is not a valid key; use an optional DNS prefix with "/", then at most 63 letters, digits, "-", "_" or "."',
 };
 
 export const LABEL_VALUE: NameFormat = {

@@ -15,7 +15,9 @@ export class OfflineCluster implements Pick<Cluster, 'objects' | 'absent' | 'rea
   }
 
   read(refs: readonly ObjectRef[]): Promise<readonly ObjectChange[]> {
-    return Promise.resolve(refs.map((ref) => this.#byAlias.get(ref.alias)?.get(keyOf(ref)) ?? { ...ref, text: undefined }));
+    return Promise.resolve(
+      refs.map((ref) => this.#byAlias.get(ref.alias)?.get(keyOf(ref)) ?? { ...ref, text: undefined }),
+    );
   }
 
   apply(changes: readonly ObjectChange[]): void {

@@ -5,7 +5,13 @@ import { comparePaths, decode, type FileReading, readManifestFile, walk } from '
 import { type ManifestObject, type ManifestProblem, parseManifests } from '../cluster/manifest.js';
 import { systemErrorCode } from '../cluster/system-error.js';
 import { CLUSTER_SCOPED } from '../config/cluster-scoped.js';
-import { isHelmTemplate, isNonManifest, KUSTOMIZATION_NAMES, kustomizePatches, mentionedKinds } from './repository-files.js';
+import {
+  isHelmTemplate,
+  isNonManifest,
+  KUSTOMIZATION_NAMES,
+  kustomizePatches,
+  mentionedKinds,
+} from './repository-files.js';
 import { groupOf, type TypeMeta } from './schemas.js';
 import { singleLine, type Skip, titleOf } from './summary.js';
 
@@ -50,14 +56,19 @@ function open(path: string, flag: string): FileReading | 'directory' {
   } catch (error) {
     const code = systemErrorCode(error);
     const problem = code === 'ENOENT' ? 'does not exist' : `cannot be read (${code})`;
-    throw new ManifestPathError(`${path} ${problem}: ${flag} takes a file or directory of manifests, or - for stdin`, { cause: error });
+    throw new ManifestPathError(`${path} ${problem}: ${flag} takes a file or directory of manifests, or - for stdin`, {
+      cause: error,
+    });
   }
 }
 
 class InputReader {
   readonly input: Input;
 
-  constructor(private readonly options: ReadOptions, isDirectory: boolean) {
+  constructor(
+    private readonly options: ReadOptions,
+    isDirectory: boolean,
+  ) {
     this.input = { isDirectory, objects: [], skipped: [], errors: [], warnings: [] };
   }
 
@@ -69,7 +80,9 @@ class InputReader {
       else if (kind === 'linked-directory')
         this.input.skipped.push({ subject, reason: 'symbolic link to a directory', gap: 'link' });
       else if (kind === 'directory')
-        files.push(...KUSTOMIZATION_NAMES.map((name) => join(path, name)).filter((file) => existsSync(join(root, file))));
+        files.push(
+          ...KUSTOMIZATION_NAMES.map((name) => join(path, name)).filter((file) => existsSync(join(root, file))),
+        );
       else files.push(path);
     }
     const patches = kustomizePatches(files.map((file) => join(root, file)));
@@ -100,9 +113,15 @@ class InputReader {
     if (object.encrypted === true) {
       // SOPS can encrypt the kind and the name too.
       const what = (object.kind + object.name).includes('ENC[') ? 'the object' : titleOf(object);
-      this.input.warnings.push(`${object.file}:${object.line}: ${what} is encrypted with SOPS and is treated as unavailable`);
+      this.input.warnings.push(
+        `${object.file}:${object.line}: ${what} is encrypted with SOPS and is treated as unavailable`,
+      );
       const isOmitted = isWatched && object.kind !== 'Secret';
-      this.input.skipped.push({ subject: object.file, reason: 'encrypted with SOPS', ...(isOmitted && { gap: 'omitted' }) });
+      this.input.skipped.push({
+        subject: object.file,
+        reason: 'encrypted with SOPS',
+        ...(isOmitted && { gap: 'omitted' }),
+      });
     } else this.input.objects.push(isWatched ? withDefaultNamespace(object, this.options.namespace) : object);
   }
 
@@ -111,7 +130,9 @@ class InputReader {
     const kind = mentionedKinds(text).find((mentioned) => watched.some((type) => type.kind === mentioned));
     this.input.skipped.push({ subject: file, reason, ...(kind !== undefined && { gap: 'omitted' }) });
     if (kind !== undefined)
-      this.input.warnings.push(`${file}: ${reason} for kind ${kind} was skipped; pass the output of "${command}" to ${flag}`);
+      this.input.warnings.push(
+        `${file}: ${reason} for kind ${kind} was skipped; pass the output of "${command}" to ${flag}`,
+      );
   }
 
   #unreadable(file: string, problems: readonly ManifestProblem[]): void {

@@ -15,14 +15,17 @@ function ancestorsOf(path: string): readonly string[] {
 }
 
 export function isHelmTemplate(file: string, text: string): boolean {
-  const isTemplates = (path: string): boolean => path.endsWith(`${sep}templates`) && existsSync(join(path, '../Chart.yaml'));
+  const isTemplates = (path: string): boolean =>
+    path.endsWith(`${sep}templates`) && existsSync(join(path, '../Chart.yaml'));
   return text.includes('{{') && ancestorsOf(resolve(file)).some(isTemplates);
 }
 
 /** Absolute paths of the patches that are listed by the kustomizations next to or above the files. */
 export function kustomizePatches(files: readonly string[]): ReadonlySet<string> {
   const directories = new Set(files.flatMap((file) => ancestorsOf(resolve(file))));
-  return new Set([...directories].flatMap((directory) => KUSTOMIZATION_NAMES.flatMap((name) => patchesOf(directory, name))));
+  return new Set(
+    [...directories].flatMap((directory) => KUSTOMIZATION_NAMES.flatMap((name) => patchesOf(directory, name))),
+  );
 }
 
 function patchesOf(directory: string, name: string): readonly string[] {
@@ -57,5 +60,8 @@ export function isNonManifest(text: string): boolean {
 /** One such key is not enough: Chart.yaml has `apiVersion`, and some values files have `kind`. */
 function resemblesObject(value: unknown): boolean {
   if (typeof value === 'string') return /\bapiVersion\b/.test(value);
-  return isMapping(value) && Object.keys(value).filter((key) => /^(?:apiVersion|kind|metadata|spec|items)\b/i.test(key.trim())).length > 1;
+  return (
+    isMapping(value) &&
+    Object.keys(value).filter((key) => /^(?:apiVersion|kind|metadata|spec|items)\b/i.test(key.trim())).length > 1
+  );
 }

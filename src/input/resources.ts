@@ -29,7 +29,12 @@ export function loadServedResources(options: InputOptions, config: RenderConfig)
 }
 
 /** Loads `--resources` and prints warnings. The files of `reviewed` objects are not validated a second time. */
-export function loadResources(options: InputOptions, config: RenderConfig, classes: IngressClasses, reviewed: readonly InputObject[] = []): Resources {
+export function loadResources(
+  options: InputOptions,
+  config: RenderConfig,
+  classes: IngressClasses,
+  reviewed: readonly InputObject[] = [],
+): Resources {
   const loader = new ResourceLoader(options, config, new Set(reviewed.map(({ file }) => resolve(file))));
   for (const path of new Set(options.resources)) loader.load(path);
   const { cluster, summary } = loader;
@@ -49,7 +54,11 @@ class ResourceLoader {
   readonly objects = new Map<string, InputObject>();
   readonly #accepts: Accepts;
 
-  constructor(private readonly options: InputOptions, private readonly config: RenderConfig, private readonly validated: ReadonlySet<string>) {
+  constructor(
+    private readonly options: InputOptions,
+    private readonly config: RenderConfig,
+    private readonly validated: ReadonlySet<string>,
+  ) {
     this.#accepts = acceptsOf(inNamespace(ownNamespace(undefined), config.watchedResources));
   }
 
@@ -87,7 +96,9 @@ class ResourceLoader {
     const key = refKey(places[0]);
     const first = files.get(key);
     if (first !== undefined) {
-      warn(`${object.file}:${object.line}: ${titleOf(object)} is already defined in ${first}; the first definition is used`);
+      warn(
+        `${object.file}:${object.line}: ${titleOf(object)} is already defined in ${first}; the first definition is used`,
+      );
       return { reason: 'duplicate' };
     }
     files.set(key, object.file);

@@ -19,10 +19,14 @@ interface Attribute {
 const MODELS = generated as unknown as Readonly<Record<string, { readonly attributeTypeMap?: readonly Attribute[] }>>;
 
 /** The models declare quantities as strings, but `cpu: 1` is valid. */
-const QUANTITY = /^(?:limits|requests|hard|used|capacity|allocatable|overhead|podFixed|sizeLimit|divisor|averageValue)$/;
+const QUANTITY =
+  /^(?:limits|requests|hard|used|capacity|allocatable|overhead|podFixed|sizeLimit|divisor|averageValue)$/;
 const QUANTITY_MODEL = /^(?:V1LimitRangeItem|V2MetricTarget)$/;
 
-const base64 = z.string().overwrite((text) => text.replace(/[\r\n]/g, '')).pipe(z.base64('must be base64-encoded'));
+const base64 = z
+  .string()
+  .overwrite((text) => text.replace(/[\r\n]/g, ''))
+  .pipe(z.base64('must be base64-encoded'));
 
 const schemas = new Map<string, z.ZodType>();
 
@@ -58,7 +62,8 @@ export function schemaOf(type: TypeMeta): z.ZodType {
 function modelSchema(model: string): z.ZodType {
   const cached = schemas.get(model);
   if (cached !== undefined) return cached;
-  const fields: z.ZodType<Record<string, unknown>> = model === 'CustomResource' ? z.looseObject({ metadata: modelSchema('V1ObjectMeta') }) : objectSchema(model);
+  const fields: z.ZodType<Record<string, unknown>> =
+    model === 'CustomResource' ? z.looseObject({ metadata: modelSchema('V1ObjectMeta') }) : objectSchema(model);
   const rule = MODEL_RULES[model];
   const schema = rule === undefined ? fields : fields.refine(rule[0], { ...rule[1] });
   schemas.set(model, schema);
@@ -70,7 +75,9 @@ function objectSchema(model: string): z.ZodType<Record<string, unknown>> {
   const shape = Object.fromEntries(attributes.map((field) => [field.baseName, fieldSchema(model, field)]));
   // Unlike strictObject, catchall reports each unknown field at its own path.
   return z.object(shape).catchall(
-    z.custom(() => false, { error: ({ path }) => `unknown field${hintFor(String(path?.at(-1)), Object.keys(shape))}` }),
+    z.custom(() => false, {
+      error: ({ path }) => `unknown field${hintFor(String(path?.at(-1)), Object.keys(shape))}`,
+    }),
   );
 }
 

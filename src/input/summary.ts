@@ -21,7 +21,10 @@ export class Summary {
   readonly #gaps = new Set<Gap>();
   readonly #withoutSchema = new Set<string>();
 
-  constructor(private readonly title: string, private readonly verb: string) {}
+  constructor(
+    private readonly title: string,
+    private readonly verb: string,
+  ) {}
 
   count(object: TypeMeta, category: string): void {
     this.#counts.set(category, (this.#counts.get(category) ?? 0) + 1);
@@ -45,7 +48,9 @@ export class Summary {
     const used = total === 0 ? `nothing was ${this.verb}` : `${total} ${this.verb} (${detail})`;
     return [
       `${this.title}: ${used}, ${[...this.#skipped.values()].flat().length} skipped`,
-      ...[...this.#skipped].map(([reason, subjects]) => `  ${subjects.length} skipped, ${reason}: ${examples(subjects)}`),
+      ...[...this.#skipped].map(
+        ([reason, subjects]) => `  ${subjects.length} skipped, ${reason}: ${examples(subjects)}`,
+      ),
       ...[...this.#withoutSchema].map((kind) => `  no schema for ${kind}: fields outside metadata were not validated`),
     ].map(singleLine);
   }

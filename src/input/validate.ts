@@ -9,7 +9,11 @@ import { singleLine, titleOf } from './summary.js';
 const MAX_ERRORS = 20;
 
 const TYPE_NAMES: Readonly<Record<string, string>> = {
-  array: 'a list', object: 'a mapping', record: 'a mapping', int: 'an integer', boolean: 'true or false',
+  array: 'a list',
+  object: 'a mapping',
+  record: 'a mapping',
+  int: 'an integer',
+  boolean: 'true or false',
 };
 
 /** Schema violations as `file:line: object: field: problem`. They never contain a value, which may be a secret. */
@@ -34,13 +38,21 @@ function describeIssue(issue: z.core.$ZodRawIssue): string | undefined {
 
 /** Reports a misspelled or removed form of a watched type, which would otherwise be skipped as not watched. */
 export function typeError(object: InputObject, watched: readonly TypeMeta[]): string | undefined {
-  if (watched.some(({ apiVersion, kind }) => apiVersion === object.apiVersion && kind === object.kind)) return undefined;
+  if (watched.some(({ apiVersion, kind }) => apiVersion === object.apiVersion && kind === object.kind))
+    return undefined;
   const candidates = watched.filter((type) => mayMean(object, type));
-  const kind = nearest(object.kind, candidates.map((type) => type.kind));
+  const kind = nearest(
+    object.kind.normalize('NFKC'),
+    candidates.map((type) => type.kind),
+  );
   const meant = candidates.find((type) => type.kind === kind);
   if (meant === undefined) return undefined;
   return meant.kind === object.kind
-    ? located(object, ['apiVersion'], `${object.apiVersion} is not supported for ${meant.kind}; use ${meant.apiVersion}`)
+    ? located(
+        object,
+        ['apiVersion'],
+        `${object.apiVersion} is not supported for ${meant.kind}; use ${meant.apiVersion}`,
+      )
     : located(object, ['kind'], `unknown kind; did you mean "${meant.kind}"?`);
 }
 

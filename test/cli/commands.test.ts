@@ -84,7 +84,10 @@ describe('rendergate', () => {
     [['serve', '--certs', 'FILE'], '--certs FILE is a file; give a folder'],
     [['follow', '--output', 'FILE'], '--output FILE is a file; give a folder'],
     ...(existsSync('/proc/self') ? [BELOW_PROC] : []),
-    [['review', '-f', 'FILE.not'], 'FILE.not does not exist: -f takes a file or directory of manifests, or - for stdin'],
+    [
+      ['review', '-f', 'FILE.not'],
+      'FILE.not does not exist: -f takes a file or directory of manifests, or - for stdin',
+    ],
     [['serve', '--kube'], 'no cluster to follow: there is no kubeconfig (KUBECONFIG, ~/.kube/config) and no service'],
     [['serve', '--kubeconfig', 'FILE.not'], 'no cluster to follow: --kubeconfig FILE.not: ENOENT'],
   ])('%j ends at once with 2, and says what is wrong and what to give', async (args, said) => {

@@ -49,7 +49,7 @@ describe('rendergate explain', () => {
     const { code, stdout } = await explain('ingresses/shop');
     expect([code, stdout]).toEqual([
       1,
-      'ingresses shop (not there)\n  nothing looks for it: see whether ALIAS/NAMESPACE/NAME is right\n',
+      'ingresses default/shop (not there)\n  nothing looks for it: see whether ALIAS/NAMESPACE/NAME is right\n',
     ]);
   });
 

@@ -18,7 +18,8 @@ const cwd = writeTree(scratch.path, {
   'typo.yaml': INGRESS.replace('host:', 'hosts:'),
   'other.yaml': INGRESS.replace('edge', 'nginx').replace('name: web', 'name: other\n  namespace: blog'),
   'classless.yaml': INGRESS.replace('ingressClassName: edge', '').replace('shop.', 'new.'),
-  'class.yaml': 'apiVersion: networking.k8s.io/v1\nkind: IngressClass\nmetadata: { name: edge }\nspec: { controller: rendergate.dev/haproxy }\n',
+  'class.yaml':
+    'apiVersion: networking.k8s.io/v1\nkind: IngressClass\nmetadata: { name: edge }\nspec: { controller: rendergate.dev/haproxy }\n',
   'broken.yaml': `${INGRESS}]`,
   'chart/Chart.yaml': 'apiVersion: v2\n',
   'chart/templates/ingress.yaml': `{{ if .x }}\n${INGRESS}`,
@@ -31,7 +32,9 @@ function run(line: string): Promise<CliResult> {
 
 describe('offline commands in a GitOps repository', () => {
   it('reviews every -f and ends with a summary', async () => {
-    const { code, stderr, summary } = await run('review --ingress-class edge -f bad.yaml -f typo.yaml -f other.yaml -f app');
+    const { code, stderr, summary } = await run(
+      'review --ingress-class edge -f bad.yaml -f typo.yaml -f other.yaml -f app',
+    );
     expect(code).toBe(1);
     expect(stderr).toContain('app/tls.yaml:1: Secret tls is encrypted with SOPS');
     expect(summary).toContain(`Review: 3 judged (2 denied, 1 allowed), 3 skipped

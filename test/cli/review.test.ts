@@ -155,7 +155,12 @@ describe('rendergate review', () => {
       code: 0,
       stdout: expect.stringMatching(/^nothing to review: .*\n$/),
     });
-    expect(await rendergate([...args, '--output', 'json'])).toEqual({ code: 0, stdout: '[]\n', stderr: '', summary: 'Review: nothing was judged, 1 skipped\n  1 skipped, kind is not watched: Pod shop/p\n' });
+    expect(await rendergate([...args, '--output', 'json'])).toEqual({
+      code: 0,
+      stdout: '[]\n',
+      stderr: '',
+      summary: 'Review: nothing was judged, 1 skipped\n  1 skipped, kind is not watched: Pod shop/p\n',
+    });
   });
 
   it('prints a unified diff of every file that changes, and the verdict beside it', async () => {

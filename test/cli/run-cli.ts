@@ -37,7 +37,12 @@ export async function rendergate(args: readonly string[], options: CliOptions = 
   child.stdin.end(input);
   const code = new Promise<number | null>((resolve) => child.once('close', resolve));
   const [stdout, stderr] = await Promise.all([text(child.stdout), text(child.stderr)]);
-  return { code: await code, stdout, stderr: stderr.replace(PROGRESS, '').replace(SUMMARY, ''), summary: SUMMARY.exec(stderr)?.[0] };
+  return {
+    code: await code,
+    stdout,
+    stderr: stderr.replace(PROGRESS, '').replace(SUMMARY, ''),
+    summary: SUMMARY.exec(stderr)?.[0],
+  };
 }
 
 /**

@@ -29,7 +29,9 @@ function read(files: Readonly<Record<string, string | Buffer>>): Input & { root:
 function errorsOf(text: string): readonly string[] {
   const { objects, root } = read({ 'a.yaml': text });
   expect(objects).toHaveLength(1);
-  return objects.flatMap((object) => typeError(object, watched) ?? fieldErrors(object)).map((error) => error.slice(root.length + 1));
+  return objects
+    .flatMap((object) => typeError(object, watched) ?? fieldErrors(object))
+    .map((error) => error.slice(root.length + 1));
 }
 
 function object(apiVersion: string, kind: string, rest = ''): string {
@@ -59,6 +61,11 @@ describe('reading', () => {
     ['UTF-16 without a byte order mark', Buffer.from(INGRESS, 'utf16le').toString()],
   ])('reports %s as unreadable', (_, text) => {
     expect(read({ 'a.yaml': text })).toMatchObject({ objects: [], skipped: [{ gap: 'unreadable' }] });
+  });
+
+  it('names a non-breaking space', () => {
+    const { errors } = read({ 'a.yaml': INGRESS.replace('kind: ', 'kind:\u00a0') });
+    expect(errors).toEqual([expect.stringContaining('a.yaml:2: has a non-breaking space')]);
   });
 
   it('classifies the files of a repository', () => {
@@ -93,6 +100,7 @@ describe('validation', () => {
     ['ingressClassName', 'ingressClassname', /:8: .*did you mean "ingressClassName"/],
     ['kind: Ingress', 'kind: ingress', /:2: .*did you mean "Ingress"/],
     ['kind: Ingress', 'kind: Ingres', /:2: .*did you mean "Ingress"/],
+    ['kind: Ingress', 'kind: Ｉｎｇｒｅｓｓ', /:2: .*did you mean "Ingress"/],
     ['/v1', '/v1beta1', /:1: .*use networking.k8s.io\/v1$/],
     ['networking.k8s.io/v1', 'extensions/v1beta1', /:1: .*use networking.k8s.io\/v1$/],
     ['k8s.io', 'k8.io', /:1: .*use networking.k8s.io\/v1$/],
@@ -109,8 +117,14 @@ describe('validation', () => {
   });
 
   it.each([
-    ['an Ingress as kubectl prints it', `${INGRESS.replace('  name: web', '  name: web\n  creationTimestamp: null')}status: { loadBalancer: {} }`],
-    ['numeric quantities', object('v1', 'Pod', 'spec: { containers: [{ name: a, resources: { limits: { cpu: 1 } } }] }')],
+    [
+      'an Ingress as kubectl prints it',
+      `${INGRESS.replace('  name: web', '  name: web\n  creationTimestamp: null')}status: { loadBalancer: {} }`,
+    ],
+    [
+      'numeric quantities',
+      object('v1', 'Pod', 'spec: { containers: [{ name: a, resources: { limits: { cpu: 1 } } }] }'),
+    ],
     ['wrapped base64', object('v1', 'Secret', 'data: { a: "AAAA\\nAAAA\\n" }')],
     ['a built-in kind with a similar name', object('v1', 'Node')],
     ['the same kind in another group', object('serving.knative.dev/v1', 'Service', 'spec: { template: {} }')],

@@ -9,7 +9,7 @@ export function addReviewCommand(root: Command): void {
     .requiredOption(
       '-f, --filename <path>',
       'file or directory to review, or - for stdin; repeatable, and may overlap with --resources',
-repeatable,
+      repeatable,
     )
     .addOption(
       new Option('--operation <operation>', 'operation to review; CREATE and UPDATE are equivalent')
