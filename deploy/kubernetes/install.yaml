@@ -1316,13 +1316,16 @@ spec:
         - name: haproxy
           image: rendergate:0.1.0
           command:
+            - sh
+            - -c
+            - trap 'kill -USR1 $!; wait $!; exit $?' TERM USR1; "$@" & wait $!
+            - sh
+          args:
             - haproxy
             - -W
             - -db
             - -S
             - /var/run/haproxy-master/master.sock,mode,600
-            - -p
-            - /var/run/haproxy-master/haproxy.pid
             - -C
             - /var/run/haproxy-config/current
             - -f
@@ -1360,11 +1363,8 @@ spec:
             failureThreshold: 6
           lifecycle:
             preStop:
-              exec:
-                command:
-                  - sh
-                  - -c
-                  - sleep 40; read pid < /var/run/haproxy-master/haproxy.pid; kill -USR1 "$pid"; while kill -0 "$pid"; do sleep 1; done
+              sleep:
+                seconds: 40
           resources:
             requests:
               cpu: 250m

@@ -29,7 +29,6 @@ import { HEALTH_PORT } from './server.js';
 const CONFIG = '/var/run/haproxy-config';
 const MASTER = '/var/run/haproxy-master';
 const SOCKET = `${MASTER}/master.sock`;
-const PID_FILE = `${MASTER}/haproxy.pid`;
 
 /**
  * HAProxy takes connections for so long after its end is ordered, seconds; then those that are open may end. A balancer
@@ -39,8 +38,11 @@ const PROPAGATION = 40;
 const GRACE = PROPAGATION + 50;
 /** What follows beside it goes on as long, so that connections are led to Pods that are there. */
 const LIFECYCLE = { preStop: { sleep: { seconds: PROPAGATION } } };
-/** SIGUSR1 lets open requests finish. The SIGTERM that follows the hook would cut them. */
-const SOFT_STOP = `sleep ${PROPAGATION}; read pid < ${PID_FILE}; kill -USR1 "$pid"; while kill -0 "$pid"; do sleep 1; done`;
+/**
+ * Turns the container's stop signal into SIGUSR1, which lets open requests finish. An exec hook cannot do this: applied over
+ * an older install, it can be merged with the sleep hook, and the API server rejects two handlers.
+ */
+const SOFT_STOP = ['sh', '-c', `trap 'kill -USR1 $!; wait $!; exit $?' TERM USR1; "$@" & wait $!`, 'sh'];
 
 /** In bytes: as many workers of earlier reloads may stay as fit in. Without a divisor two ways to apply it would conflict. */
 const HAPROXY_MEMORY = { containerName: 'haproxy', resource: 'limits.memory', divisor: '1' };
@@ -136,24 +138,13 @@ function haproxyContainer(config: RenderConfig, { haproxyImage, values }: Instal
     name: 'haproxy',
     ...imageFields(haproxyImage, values),
     // Master and workers, in the foreground. `current` is looked up again at each reload.
-    command: [
-      'haproxy',
-      '-W',
-      '-db',
-      '-S',
-      `${SOCKET},mode,600`,
-      '-p',
-      PID_FILE,
-      '-C',
-      `${CONFIG}/current`,
-      '-f',
-      'haproxy.cfg',
-    ],
+    command: SOFT_STOP,
+    args: ['haproxy', '-W', '-db', '-S', `${SOCKET},mode,600`, '-C', `${CONFIG}/current`, '-f', 'haproxy.cfg'],
     ports: Object.entries(ports).map(([name, containerPort]) => ({ name, containerPort, protocol: 'TCP' })),
     startupProbe: probe('/healthz', 'status', 2, 60),
     readinessProbe: probe('/healthz', 'status', 5, 2),
     livenessProbe: probe('/healthz', 'status', 10, 6),
-    lifecycle: { preStop: { exec: { command: ['sh', '-c', SOFT_STOP] } } },
+    lifecycle: LIFECYCLE,
     resources: values.haproxy.resources,
     securityContext: CONTAINER_SECURITY,
     volumeMounts: [

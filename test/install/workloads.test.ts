@@ -1,3 +1,5 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { describe, expect, it } from '@jest/globals';
 import { type Container, deployment, installed, only, options, type PodSpec, shipped } from './installed.js';
 
@@ -120,13 +122,18 @@ describe('the workloads', () => {
   it('HAProxy sees who asks, and takes connections until balancers have found its node without it', () => {
     expect(service('rendergate-haproxy').externalTrafficPolicy).toBe('Local');
     const { terminationGracePeriodSeconds, containers } = podOf('rendergate-haproxy');
-    const seconds = containers.map(
-      ({ lifecycle }) =>
-        lifecycle?.preStop.sleep?.seconds ??
-        Number(/^sleep (\d+)/.exec(lifecycle?.preStop.exec?.command[2] ?? '')?.[1]),
-    );
+    const seconds = containers.map(({ lifecycle }) => lifecycle?.preStop.sleep.seconds ?? 0);
     expect(Math.min(...seconds)).toBeGreaterThan(30);
     expect(terminationGracePeriodSeconds).toBeGreaterThan(Math.max(...seconds) + 30);
+  });
+
+  it.each(['SIGTERM', 'SIGUSR1'] as const)('the HAProxy container turns %s into SIGUSR1 and waits', async (signal) => {
+    const [shell = '', ...wrapper] = podOf('rendergate-haproxy').containers[0].command ?? [];
+    const program = "process.on('SIGUSR1', () => process.exit(7)); console.log('ready'); setTimeout(() => {}, 20000)";
+    const child = spawn(shell, [...wrapper, process.execPath, '-e', program]);
+    await once(child.stdout, 'data');
+    child.kill(signal);
+    expect(await once(child, 'exit')).toEqual([7, null]);
   });
 
   it("the checker's memory is enough for as many checks at once as the configuration allows", () => {

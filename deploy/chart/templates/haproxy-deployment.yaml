@@ -16,14 +16,18 @@ spec:
       containers:
         - name: haproxy
           {{- include "rendergate.container" (dict "root" . "image" .Values.haproxy.image "resources" .Values.haproxy.resources) | nindent 10 }}
+          # Turns the stop signal into SIGUSR1, which lets open requests finish.
           command:
+            - sh
+            - -c
+            - trap 'kill -USR1 $!; wait $!; exit $?' TERM USR1; "$@" & wait $!
+            - sh
+          args:
             - haproxy
             - -W
             - -db
             - -S
             - {{ $socket }},mode,600
-            - -p
-            - /var/run/haproxy-master/haproxy.pid
             - -C
             - /var/run/haproxy-config/current
             - -f
@@ -38,14 +42,10 @@ spec:
               containerPort: {{ dig "status" "bind" "" $context | include "rendergate.port" | default 8404 }}
               protocol: TCP
           {{- include "rendergate.probes" (dict "port" "status" "live" "/healthz" "ready" "/healthz") | nindent 10 }}
-          # Serve until load balancers have dropped this node, then let open requests finish. SIGTERM would cut them.
+          # Serve until load balancers have dropped this node.
           lifecycle:
             preStop:
-              exec:
-                command:
-                  - sh
-                  - -c
-                  - sleep 40; read pid < /var/run/haproxy-master/haproxy.pid; kill -USR1 "$pid"; while kill -0 "$pid"; do sleep 1; done
+              sleep: { seconds: 40 }
           volumeMounts:
             - { name: config, mountPath: /var/run/haproxy-config, readOnly: true }
             - { name: master, mountPath: /var/run/haproxy-master }
