@@ -332,19 +332,27 @@ const withComment = (text: string) => (spec: Document['spec']) => {
       const texts = await Promise.all(replicas.map(async (replica) => (await replica.get('/readyz?verbose')).text));
       return texts.map((text) => /leadership ok: (leader|follower)/.exec(text)?.[1] ?? '').sort();
     };
-    const registered = (): readonly { name: string; rules: object[]; clientConfig: { caBundle?: string } }[] => {
+    const registered = (): readonly { name: string; rules?: object[]; clientConfig: { caBundle?: string } }[] => {
       const get = ['get', 'validatingwebhookconfiguration', 'rendergate', '-o', 'json'];
       return (JSON.parse(plane.mustKubectl(get)) as { webhooks: ReturnType<typeof registered> }).webhooks;
     };
 
     beforeAll(async () => {
       await developmentCertificate(scratch.path, []);
-      const [configuration] = webhook(loadCheckedConfig(SHIPPED_CONFIG), { ...options, namespace: 'rendergate' });
+      const [configuration] = webhook(loadCheckedConfig(SHIPPED_CONFIG), {
+        ...options,
+        namespace: 'rendergate',
+        fullname: 'rendergate',
+      });
       const { webhooks } = configuration as unknown as { webhooks: { clientConfig: object; rules: unknown[] }[] };
       const ports = await freePorts(2);
       for (const entry of webhooks) entry.clientConfig = { url: `https://127.0.0.1:${ports[0]}/validate` };
-      // As the one who installs it can't know what the RenderConfig will watch.
-      webhooks[0]?.rules.splice(1);
+      // Armed by an earlier leader.
+      Object.assign(webhooks[0] ?? {}, {
+        rules: [
+          { apiGroups: ['networking.k8s.io'], apiVersions: ['v1'], operations: ['CREATE'], resources: ['ingresses'] },
+        ],
+      });
       plane.mustKubectl(['apply', '--server-side', '-f', '-'], JSON.stringify(configuration));
       expect(apply(document(withMistake)).text).toContain('serverside-applied');
       const start = (port: number): Promise<ServeProcess> =>
@@ -367,7 +375,7 @@ const withComment = (text: string) => (spec: Document['spec']) => {
       expect((await condition('Accepted', 'False')).reason).toBe('Invalid');
       await until(async () => (await roles()).join() === 'follower,leader');
       await until(() => registered().every(({ clientConfig }) => clientConfig.caBundle !== undefined));
-      expect(registered().map(({ rules }) => rules.length)).toEqual([1, 1]);
+      expect(registered().map(({ rules }) => rules?.length)).toEqual([1, 1, undefined, undefined, 1]);
       for (const replica of replicas) expect((await replica.get('/readyz')).status).toBe(500);
     });
 
@@ -375,7 +383,7 @@ const withComment = (text: string) => (spec: Document['spec']) => {
       expect(apply(document(withComment('both'))).code).toBe(0);
       await condition('Programmed', 'True');
       for (const replica of replicas) await until(async () => (await replica.get('/readyz')).status === 200);
-      await until(() => registered()[0]?.rules.length === 4);
+      await until(() => registered()[0]?.rules?.length === 2);
       const publishing = (): readonly ServeProcess[] =>
         replicas.filter(({ log }) => log.lines.some(({ msg }) => msg === 'published'));
       await until(() => publishing().length > 0);
