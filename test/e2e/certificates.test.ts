@@ -38,6 +38,7 @@ const REGISTRATION = {
   canReview: () => true,
 };
 
+type Timing = Pick<WebhookCertificateOptions, 'lifetimeMs' | 'clock'>;
 type Lines = Record<string, unknown>[];
 
 (assets === undefined ? describe.skip : describe)('certificates and registration on a real kube-apiserver', () => {
@@ -308,11 +309,11 @@ type Lines = Record<string, unknown>[];
     const authorities = new Set<string>();
     const leaves = new Set<string>();
 
-    async function newReplica(lifetimeMs: number, firstTerm?: AbortController): Promise<Replica> {
+    async function newReplica(timing: Timing, firstTerm?: AbortController): Promise<Replica> {
       const live: { server?: TestServer } = {};
       const registration = new WebhookRegistration({ client: newClient(), ...REGISTRATION, log: recordingLog(log) });
       const certificate = newCertificate({
-        lifetimeMs,
+        ...timing,
         onPair: (pair, caBundle) => {
           live.server?.server.setTls(pair);
           registration.trust(caBundle);
@@ -393,11 +394,12 @@ type Lines = Record<string, unknown>[];
       return tally;
     }
 
-    async function start(lifetimeMs: number) {
+    async function start(timing: Timing) {
       authorities.clear();
       leaves.clear();
       const first = newTerm();
-      const replicas = [await newReplica(lifetimeMs, first), await newReplica(lifetimeMs)];
+      const replicas = [await newReplica(timing, first), await newReplica(timing)];
+      await until(() => said('TLS Secret written').length > 0);
       first.abort();
       apply(configurationOf({ url: `https://127.0.0.1:${replicas[0]?.server.server.port}/validate` }));
       leadInTurns(replicas);
@@ -406,7 +408,12 @@ type Lines = Record<string, unknown>[];
     }
 
     it('fails no handshake, several times over, whoever is killed after each write', async () => {
-      const { hands, calls, replicas } = await start(9_000);
+      // The clock jumps to the next renewal after each rotation, so a slow machine cannot let a certificate expire.
+      // Three jumps stay within the five minutes by which certificates are backdated.
+      const startedAt = Date.now();
+      const retired = (): number => said('TLS Secret written').filter(({ step }) => step === 'old CA retired').length;
+      const clock = (): number => startedAt + 91_000 * (leaves.size === 0 ? 0 : Math.min(3, retired() + 1));
+      const { hands, calls, replicas } = await start({ lifetimeMs: 135_000, clock });
       const atStart = hands.done;
       // A replica can see a new certificate before its writer has logged the swap.
       const swaps = (): number => said('TLS Secret written').filter(({ step }) => step === 'swapped').length;
@@ -421,7 +428,7 @@ type Lines = Record<string, unknown>[];
     });
 
     it('fails no handshake when the Secret is deleted: it is renewed at once, and the old CA goes', async () => {
-      const { hands, calls } = await start(30 * 86_400_000);
+      const { hands, calls } = await start({ lifetimeMs: 30 * 86_400_000 });
       const [old = ''] = authorities;
       plane.mustKubectl(['delete', 'secret', 'rendergate-tls', '-n', NAMESPACE]);
       await until(() => said('TLS Secret written').some(({ step }) => step === 'old CA retired'));
