@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { ReviewScope } from '../cluster/webhook-registration.js';
 import { loadConfig } from '../config/load-config.js';
 import type { RenderConfig, WatchedResource } from '../config/render-config.js';
+import { singleWebhookMatch, webhookMatches } from '../install/webhook-rules.js';
 import { SHIPPED_CONFIG } from './package-root.js';
 
 const INGRESS_ALIASES = ['ingresses', 'ingressclasses'];
@@ -14,7 +15,12 @@ let shippedConfig: RenderConfig | undefined;
 export function reviewScope(config: RenderConfig): ReviewScope {
   const resources = config.watchedResources.filter(({ review }) => review);
   const { controller } = config.extraContext;
-  return typeof controller === 'string' && selectsByClass(config) ? { resources, controller } : { resources };
+  return {
+    resources,
+    controller: typeof controller === 'string' && selectsByClass(config) ? controller : undefined,
+    matches: (namespace, classes) => webhookMatches(resources, namespace, classes),
+    singleMatch: singleWebhookMatch(resources),
+  };
 }
 
 /**

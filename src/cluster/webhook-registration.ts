@@ -8,7 +8,7 @@ import { Bell } from './bell.js';
 import { followObject } from './follow-object.js';
 import { SaidOnce } from './said-once.js';
 import { messageOf } from './system-error.js';
-import { IngressClasses } from './webhook-classes.js';
+import { type ClassOwnership, IngressClasses } from './webhook-classes.js';
 import {
   BEST_EFFORT_WEBHOOK_NAME,
   CONFIG_WEBHOOK_NAME,
@@ -23,13 +23,16 @@ import {
   type WebhookMatch,
 } from './webhook-configuration.js';
 import { probeWebhook } from './webhook-probe.js';
-import { singleWebhookMatch, webhookMatches } from './webhook-rules.js';
 
 /** What the API server is to send for review. */
 export interface ReviewScope {
   readonly resources: readonly WatchedResource[];
   /** Set if only Ingresses in the classes of this controller are served. */
   readonly controller?: string | undefined;
+  /** The rules and matchConditions of each webhook, by its name. */
+  readonly matches: (namespace: string, classes?: ClassOwnership) => ReadonlyMap<string, WebhookMatch>;
+  /** The same for a registration that has one webhook for all resources. */
+  readonly singleMatch: ReadonlyMap<string, WebhookMatch>;
 }
 
 export interface WebhookRegistrationOptions {
@@ -159,8 +162,8 @@ export class WebhookRegistration {
       const kept = installed.filter(({ name }) => REVIEW_WEBHOOKS.includes(name));
       return new Map(kept.map((webhook) => [webhook.name, isSplit ? webhook : { rules: webhook.rules }]));
     }
-    if (!isSplit) return singleWebhookMatch(scope.resources);
-    return webhookMatches(scope.resources, this.options.namespace, await classes.ownership(scope.controller, term));
+    if (!isSplit) return scope.singleMatch;
+    return scope.matches(this.options.namespace, await classes.ownership(scope.controller, term));
   }
 
   #ownedFields(installed: Webhook, { rules, matchConditions }: WebhookMatch = {}): Webhook {

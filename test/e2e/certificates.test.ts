@@ -2,6 +2,7 @@ import { connect } from 'node:tls';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
+import { reviewScope } from '../../src/cli/review-scope.js';
 import { ApiClient } from '../../src/cluster/api-client.js';
 import type { CertificatePair } from '../../src/cluster/certificate-pair.js';
 import { issueCertificate } from '../../src/cluster/issue-certificate.js';
@@ -34,7 +35,7 @@ const RULES = [
 ] as const;
 const REGISTRATION = {
   namespace: NAMESPACE,
-  scope: { resources: watching({ resource: 'configmaps' }).watchedResources },
+  scope: reviewScope(watching({ resource: 'configmaps', review: true })),
   canReview: () => true,
 };
 

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { reviewScope } from '../../src/cli/review-scope.js';
 import type { Webhook } from '../../src/cluster/webhook-configuration.js';
-import { webhookMatches } from '../../src/cluster/webhook-rules.js';
+import { webhookMatches } from '../../src/install/webhook-rules.js';
 import { loadConfig } from '../../src/config/load-config.js';
 import { webhook } from '../../src/install/webhook.js';
 import { options } from '../install/installed.js';

@@ -1,7 +1,7 @@
 import type { WatchedResource } from '../config/render-config.js';
-import { groupOf, versionOf } from '../install/api-group.js';
-import { selectionCondition } from '../install/selection-condition.js';
-import type { ClassOwnership } from './webhook-classes.js';
+import { groupOf, versionOf } from './api-group.js';
+import { selectionCondition } from './selection-condition.js';
+import type { ClassOwnership } from '../cluster/webhook-classes.js';
 import {
   BEST_EFFORT_WEBHOOK_NAME,
   DEPENDENCY_WEBHOOK_NAME,
@@ -9,7 +9,7 @@ import {
   WEBHOOK_NAME,
   type WebhookMatch,
   type WebhookRule,
-} from './webhook-configuration.js';
+} from '../cluster/webhook-configuration.js';
 
 const MAX_CONDITION_NAME = 63;
 const WRITES = ['CREATE', 'UPDATE'];
