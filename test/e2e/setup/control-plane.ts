@@ -30,8 +30,12 @@ export interface ControlPlane {
 
 const READY_MS = 90_000;
 
-/** `args`: further ones of kube-apiserver. */
-export async function startControlPlane(assets: Assets, args: readonly string[] = []): Promise<ControlPlane> {
+/** `args`: further ones of kube-apiserver. The ServiceAccount admission plugin needs a controller manager. */
+export async function startControlPlane(
+  assets: Assets,
+  args: readonly string[] = [],
+  { serviceAccountAdmission = false } = {},
+): Promise<ControlPlane> {
   const scratch = makeScratch('rg-e2e-');
   const [etcdPort, peerPort, port] = await freePorts(3);
   const admin = await certificates(scratch.path);
@@ -54,7 +58,8 @@ export async function startControlPlane(assets: Assets, args: readonly string[] 
       ...['--service-account-issuer', 'https://kubernetes.default', '--service-cluster-ip-range', '10.0.0.0/24'],
       ...['--service-account-key-file', join(scratch.path, 'sa.pub')],
       ...['--service-account-signing-key-file', join(scratch.path, 'sa.key')],
-      ...['--authorization-mode', 'RBAC', '--disable-admission-plugins', 'ServiceAccount'],
+      ...['--authorization-mode', 'RBAC'],
+      ...(serviceAccountAdmission ? [] : ['--disable-admission-plugins', 'ServiceAccount']),
       ...args,
     ]);
   let apiserver = startApiserver();

@@ -1,0 +1,117 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { closeSync, openSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import type { Readable } from 'node:stream';
+import { json } from 'node:stream/consumers';
+import type { V1Container, V1Pod } from '@kubernetes/client-node';
+import { systemErrorCode } from '../../../../src/cluster/system-error.js';
+import type { Image } from '../images.js';
+import { environmentOf, expand, unsupported } from './environment.js';
+import type { PodNetwork } from './network.js';
+import type { Volume } from './volumes.js';
+
+export interface ContainerOptions {
+  readonly pod: V1Pod;
+  readonly spec: V1Container;
+  readonly image: Image;
+  readonly network: PodNetwork;
+  readonly volumes: readonly Volume[];
+  readonly logFile: string;
+}
+
+export interface Container {
+  readonly spec: V1Container;
+  readonly ip: string;
+  readonly exitCode: Promise<number>;
+  /** Aborted when the process has ended. */
+  readonly ended: AbortSignal;
+  /** Runs a command in the container and returns its exit code. */
+  exec(command: readonly string[], timeoutMs?: number): Promise<number>;
+  /** The default is the image's stop signal. */
+  kill(signal?: string): void;
+}
+
+export const KILLED = 137;
+const BASE_IMAGE = ['/usr', '/bin', '/sbin', '/lib', '/lib64', '/etc/alternatives', '/etc/ld.so.cache', '/etc/passwd', '/etc/group'];
+const PATH = '/usr/sbin:/usr/bin:/sbin:/bin';
+
+/** Starts the container's command as PID 1, with its own root file system, in the Pod's network namespace. */
+export async function startContainer(options: ContainerOptions): Promise<Container> {
+  const { pod, spec, image, network, logFile } = options;
+  const variables = environmentOf(pod, spec);
+  const hostname = pod.metadata?.name ?? '';
+  const env = { PATH: `/opt/node/bin:${PATH}`, HOSTNAME: hostname, ...image.env, ...variables };
+  const expanded = (words?: string[]): string[] | undefined => words?.map((word) => expand(word, variables));
+  const asUser = dropPrivileges(options);
+  const log = openSync(logFile, 'a');
+  const child = spawn(
+    'nsenter',
+    [
+      ...[`--net=${network.path}`, 'bwrap', '--unshare-pid', '--as-pid-1', '--unshare-uts', '--hostname', hostname],
+      ...['--info-fd', '3', '--cap-add', 'ALL', ...fileSystem(options), '--chdir', spec.workingDir ?? image.workingDir],
+      ...[...asUser, ...(expanded(spec.command) ?? image.entrypoint), ...(expanded(spec.args) ?? [])],
+    ],
+    { env, stdio: ['ignore', log, log, 'pipe'] },
+  );
+  const ended = new AbortController();
+  const exitCode = exitCodeOf(child).finally(() => {
+    ended.abort();
+    closeSync(log);
+  });
+  const { 'child-pid': pid } = (await json(child.stdio[3] as Readable)) as { 'child-pid': number };
+  return {
+    spec,
+    ip: network.ip,
+    exitCode,
+    ended: ended.signal,
+    exec: async (command, timeout) => {
+      if (ended.signal.aborted) return KILLED;
+      const enter = [`--target=${pid}`, '--mount', '--pid', '--net', '--uts', '--root', '--wd'];
+      return exitCodeOf(spawn('nsenter', [...enter, ...asUser, ...command], { env, timeout, stdio: ['ignore', log, log] }));
+    },
+    kill: (signal = image.stopSignal) => {
+      try {
+        if (!ended.signal.aborted) process.kill(pid, signal);
+      } catch (error) {
+        if (systemErrorCode(error) !== 'ESRCH') throw error;
+      }
+    },
+  };
+}
+
+async function exitCodeOf(child: ReturnType<typeof spawn>): Promise<number> {
+  const [code] = (await once(child, 'exit')) as [number | null];
+  return code ?? KILLED;
+}
+
+function fileSystem({ spec, image, volumes }: ContainerOptions): string[] {
+  // Parent directories that bubblewrap creates by itself are closed to other users.
+  const bind = (source: string, target: string, option = '--ro-bind'): string[] => ['--dir', dirname(target), option, source, target];
+  const mounts = (spec.volumeMounts ?? []).flatMap(({ name, mountPath, subPath = '', readOnly = false }) => {
+    const volume = volumes.find((candidate) => candidate.spec.name === name) ?? unsupported(name);
+    const writable = !readOnly && volume.spec.emptyDir !== undefined;
+    return bind(join(volume.directory, subPath), mountPath, writable ? '--bind' : '--ro-bind');
+  });
+  return [
+    ...BASE_IMAGE.flatMap((path) => bind(path, path, '--ro-bind-try')),
+    ...bind(dirname(dirname(process.execPath)), '/opt/node'),
+    ...bind('/run/resolv.conf', '/etc/resolv.conf'),
+    ...['--proc', '/proc', '--dev', '/dev', '--chmod', '1777', '/dev/shm', '--perms', '1777', '--dir', '/tmp'],
+    ...image.files.flatMap(({ source, target }) => bind(source, target)),
+    ...mounts,
+    ...(spec.securityContext?.readOnlyRootFilesystem === true ? ['--remount-ro', '/'] : []),
+  ];
+}
+
+function dropPrivileges({ pod, spec, image }: ContainerOptions): string[] {
+  const context = { ...pod.spec?.securityContext, ...spec.securityContext };
+  const { runAsUser = image.uid, runAsGroup = image.gid, fsGroup = runAsGroup, supplementalGroups = [] } = context;
+  if (context.runAsNonRoot === true && runAsUser === 0) throw new Error(`${spec.name} has runAsNonRoot and would run as root`);
+  if (context.capabilities?.add !== undefined) unsupported(context.capabilities);
+  const capabilities = context.capabilities?.drop === undefined ? '-all,+net_bind_service' : '-all';
+  return [
+    ...['setpriv', `--reuid=${runAsUser}`, `--regid=${runAsGroup}`, `--groups=${[fsGroup, ...supplementalGroups].join()}`],
+    ...['--no-new-privs', '--inh-caps=-all', `--bounding-set=${capabilities}`, '--'],
+  ];
+}

@@ -1,0 +1,161 @@
+import { appendFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { V1Container, V1Pod } from '@kubernetes/client-node';
+import { pullImage } from '../images.js';
+import { type Container, startContainer } from './container.js';
+import { unsupported } from './environment.js';
+import { createPodNetwork, NODE_IP, NODE_NAME } from './network.js';
+import { pathOf } from './node-api.js';
+import { runPreStop, sleep, untilFailing, untilPassing } from './probes.js';
+import { Volume, type VolumeSources } from './volumes.js';
+
+const SYNC_SECONDS = 0.25;
+const RESTART_SECONDS = 2;
+
+/** Runs one Pod, from scheduling to deletion. */
+export class PodWorker {
+  readonly #network = createPodNetwork();
+  readonly #deletion = new AbortController();
+  readonly #running = new Set<Container>();
+  readonly #ready = new Set<V1Container>();
+  readonly #pod: V1Pod;
+  readonly #name: string;
+  readonly #containers: readonly V1Container[];
+  readonly #volumes: readonly Volume[];
+  #lastStatus = '';
+
+  constructor(
+    pod: V1Pod,
+    private readonly sources: VolumeSources,
+    private readonly directory: string,
+  ) {
+    const { metadata, spec } = pod;
+    if (spec?.restartPolicy !== 'Always') unsupported('Pods that run to completion');
+    if ([spec.hostNetwork, spec.hostPID, spec.shareProcessNamespace].includes(true)) unsupported('shared namespaces');
+    const podIP = this.#network.ip;
+    this.#pod = { ...pod, spec: { ...spec, nodeName: NODE_NAME }, status: { hostIP: NODE_IP, podIP, podIPs: [{ ip: podIP }] } };
+    this.#name = `${metadata?.namespace ?? ''}_${metadata?.name ?? ''}`;
+    this.#containers = [...(spec.initContainers ?? []), ...spec.containers];
+    this.#volumes = (spec.volumes ?? []).map((volume) => new Volume(join('/run/pods', this.#name, volume.name), volume, this.#pod, sources));
+  }
+
+  async run(): Promise<void> {
+    const binding = { metadata: { name: this.#pod.metadata?.name }, target: { name: NODE_NAME } };
+    await this.sources.api.create(`${pathOf('pods', this.#pod)}/binding`, binding);
+    let starting: Promise<void> | undefined;
+    do {
+      const missing = await this.#prepare();
+      if (missing === undefined) starting ??= this.#start();
+      await this.#report(starting === undefined ? missing : undefined);
+    } while (await sleep(SYNC_SECONDS, this.#deletion.signal));
+    await this.#terminate();
+    this.#network.remove();
+    await this.sources.api.deleteNow('pods', this.#pod);
+  }
+
+  delete(): void {
+    this.#deletion.abort();
+  }
+
+  #isDeleted(): boolean {
+    return this.#deletion.signal.aborted;
+  }
+
+  /** Updates the volumes, and returns what keeps the Pod from starting. */
+  async #prepare(): Promise<string | undefined> {
+    const mounts = await Promise.all(this.#volumes.map((volume) => volume.sync()));
+    if (this.#containers.some(({ image = '' }) => pullImage(this.directory, image) === undefined)) return 'ErrImagePull';
+    return mounts.find((reason) => reason !== undefined);
+  }
+
+  async #report(reason?: string): Promise<void> {
+    const conditions = [{ type: 'Ready', status: this.#ready.size === this.#containers.length ? 'True' : 'False' }];
+    const status = { ...this.#pod.status, phase: reason === undefined ? 'Running' : 'Pending', reason: reason ?? null, conditions };
+    if (JSON.stringify(status) === this.#lastStatus) return;
+    this.#lastStatus = JSON.stringify(status);
+    const stamped = conditions.map((condition) => ({ ...condition, lastTransitionTime: new Date() }));
+    await this.sources.api.patchStatus('pods', this.#pod, { ...status, conditions: stamped });
+  }
+
+  async #start(): Promise<void> {
+    for (const spec of this.#pod.spec?.initContainers ?? []) {
+      if (isSidecar(spec)) await new Promise<void>((onStarted) => void this.#keepRunning(spec, onStarted));
+      else await this.#runToCompletion(spec);
+    }
+    for (const spec of this.#pod.spec?.containers ?? []) void this.#keepRunning(spec);
+  }
+
+  async #runToCompletion(spec: V1Container): Promise<void> {
+    while (!this.#isDeleted()) {
+      const code = await (await this.#startContainer(spec)).exitCode;
+      if (code === 0) return void this.#ready.add(spec);
+      await this.#backOff(spec, code);
+    }
+  }
+
+  async #keepRunning(spec: V1Container, onStarted?: () => void): Promise<void> {
+    const { periodSeconds = 10, failureThreshold = 3 } = spec.startupProbe ?? {};
+    while (!this.#isDeleted()) {
+      const container = await this.#startContainer(spec);
+      if (await untilPassing(container, spec.startupProbe, periodSeconds * failureThreshold)) {
+        onStarted?.();
+        void this.#followReadiness(container);
+        await untilFailing(container, spec.livenessProbe);
+      }
+      if (this.#isDeleted()) return;
+      if (!container.ended.aborted) this.#recordFailure(spec, 'failed its startup or liveness probe');
+      container.kill('SIGKILL');
+      await this.#backOff(spec, await container.exitCode);
+    }
+  }
+
+  async #followReadiness(container: Container): Promise<void> {
+    while (await untilPassing(container, container.spec.readinessProbe)) {
+      this.#ready.add(container.spec);
+      await untilFailing(container, container.spec.readinessProbe);
+      this.#ready.delete(container.spec);
+    }
+  }
+
+  async #startContainer(spec: V1Container): Promise<Container> {
+    if (spec.lifecycle?.postStart !== undefined) unsupported('postStart');
+    const image = pullImage(this.directory, spec.image ?? '') ?? unsupported('removing an image');
+    const logFile = join(this.directory, 'logs', `${this.#name}_${spec.name}.log`);
+    const container = await startContainer({ pod: this.#pod, spec, image, network: this.#network, volumes: this.#volumes, logFile });
+    this.#running.add(container);
+    void container.exitCode.then(() => this.#running.delete(container));
+    if (this.#isDeleted()) container.kill('SIGKILL');
+    return container;
+  }
+
+  async #backOff(spec: V1Container, code: number): Promise<void> {
+    if (!this.#isDeleted()) this.#recordFailure(spec, `exited with code ${code} and is restarted`);
+    await sleep(RESTART_SECONDS, this.#deletion.signal);
+  }
+
+  /** Stops sidecars last, and kills what outlasts the grace period. */
+  async #terminate(): Promise<void> {
+    const containers = [...this.#running];
+    const graceMs = (this.#pod.spec?.terminationGracePeriodSeconds ?? 30) * 1000;
+    const timer = setTimeout(() => containers.forEach((container) => container.kill('SIGKILL')), graceMs);
+    await Promise.all(containers.filter(({ spec }) => !isSidecar(spec)).map((container) => this.#stop(container)));
+    for (const container of containers.filter(({ spec }) => isSidecar(spec)).reverse()) await this.#stop(container);
+    clearTimeout(timer);
+  }
+
+  async #stop(container: Container): Promise<void> {
+    const hook = container.spec.lifecycle?.preStop;
+    if (hook !== undefined && !(await runPreStop(container, hook))) this.#recordFailure(container.spec, 'failed its preStop hook');
+    container.kill();
+    const code = await container.exitCode;
+    if (code !== 0) this.#recordFailure(container.spec, `stopped with code ${code}`);
+  }
+
+  #recordFailure({ name }: V1Container, failure: string): void {
+    appendFileSync(join(this.directory, 'logs', 'failures.log'), `${this.#name}_${name} ${failure}\n`);
+  }
+}
+
+function isSidecar({ restartPolicy }: V1Container): boolean {
+  return restartPolicy === 'Always';
+}
