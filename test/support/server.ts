@@ -12,6 +12,8 @@ import { CLI } from './project.js';
 import { makeScratch } from './scratch.js';
 
 export interface ServeOptions {
+  /** The built program. Default: that of this checkout. */
+  readonly cli?: string;
   /** Path of the RenderConfig document; undefined with `--render-config` among the arguments. */
   readonly config?: string;
   /** Undefined with `--kubeconfig` among the arguments. */
@@ -61,11 +63,15 @@ export interface ServeProcess {
 /** Starts the built `rendergate serve` and resolves when it listens; the first render may still be under way. */
 export async function startServe(options: ServeOptions): Promise<ServeProcess> {
   const certs = options.certs ?? (await sharedCertificates());
-  const child = spawn(process.execPath, [...(options.nodeArgs ?? []), CLI, ...serveArguments(options, certs)], {
-    env: { ...process.env, NODE_OPTIONS: '', ...(options.tmp && { TMPDIR: options.tmp }), ...options.env },
-    stdio: ['ignore', 'pipe', 'pipe'],
-    ...options.user,
-  });
+  const child = spawn(
+    process.execPath,
+    [...(options.nodeArgs ?? []), options.cli ?? CLI, ...serveArguments(options, certs)],
+    {
+      env: { ...process.env, NODE_OPTIONS: '', ...(options.tmp && { TMPDIR: options.tmp }), ...options.env },
+      stdio: ['ignore', 'pipe', 'pipe'],
+      ...options.user,
+    },
+  );
   const log = collectLog(child);
   try {
     const line = await log.wait((entry) => entry['msg'] === 'listening' && typeof entry['port'] === 'number');

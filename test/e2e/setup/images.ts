@@ -20,7 +20,11 @@ export const HAPROXY_IMAGE: Image = { ...BASE, uid: 99, gid: 99, stopSignal: 'SI
 /** An application that answers on port 80 with the name of its Pod. */
 export const WEB_IMAGE: Image = {
   ...BASE,
-  entrypoint: ['node', '-e', `http.createServer((_, response) => response.end(os.hostname())).listen(80); process.on('SIGTERM', () => process.exit());`],
+  entrypoint: [
+    'node',
+    '-e',
+    `http.createServer((_, response) => response.end(os.hostname())).listen(80); process.on('SIGTERM', () => process.exit());`,
+  ],
 };
 
 /** Reads the last stage of a checkout's Dockerfile. The built checkout takes the place of the build stage. */
@@ -46,7 +50,9 @@ function changeOf(instruction: string, value: string, image: Image, checkout: st
       return { files: [...image.files, ...files] };
     }
     case 'ENV':
-      return { env: { ...image.env, ...Object.fromEntries(words.map((word) => word.split(/=(.*)/, 2) as [string, string])) } };
+      return {
+        env: { ...image.env, ...Object.fromEntries(words.map((word) => word.split(/=(.*)/, 2) as [string, string])) },
+      };
     case 'USER': {
       const [uid = 0, gid = 0] = value.split(':').map(Number);
       return { uid, gid };

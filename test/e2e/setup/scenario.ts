@@ -22,7 +22,8 @@ export function scenario(title: string, whySkipped: string | undefined, define: 
 
     define((name, run) => {
       const test = async (): Promise<void> => {
-        if (cluster === undefined || unfinished !== undefined) throw new Error(`not run, because "${unfinished ?? 'start'}" failed`);
+        if (cluster === undefined || unfinished !== undefined)
+          throw new Error(`not run, because "${unfinished ?? 'start'}" failed`);
         unfinished = name;
         await run(cluster);
         unfinished = undefined;

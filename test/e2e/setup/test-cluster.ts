@@ -33,7 +33,9 @@ export function whyNoCluster(): string | undefined {
     return found.kind === 'missing' || !PATH.split(':').some((folder) => found.path === join(folder, program));
   });
   if (missing.length > 0) return `it needs \`apt-get install ${missing.map(([, name]) => name).join(' ')}\``;
-  const { status, stderr } = spawnSync('unshare', [...NAMESPACES, 'bwrap', '--ro-bind', '/', '/', 'true'], { encoding: 'utf8' });
+  const { status, stderr } = spawnSync('unshare', [...NAMESPACES, 'bwrap', '--ro-bind', '/', '/', 'true'], {
+    encoding: 'utf8',
+  });
   return status === 0 ? undefined : `it cannot create namespaces here: ${stderr}`;
 }
 
@@ -53,7 +55,11 @@ export class TestCluster {
     writeFileSync(join(this.#logs, 'failures.log'), '');
     const main = join(PROJECT_ROOT, 'dist/test/e2e/setup/node/main.js');
     const inherited = Object.entries(process.env).filter(([name]) => !/_proxy$/i.test(name));
-    const env = { ...Object.fromEntries(inherited), PATH: `${process.env['PATH'] ?? ''}:${PATH}`, TMPDIR: this.directory };
+    const env = {
+      ...Object.fromEntries(inherited),
+      PATH: `${process.env['PATH'] ?? ''}:${PATH}`,
+      TMPDIR: this.directory,
+    };
     this.#node = spawn('unshare', [...NAMESPACES, process.execPath, main, this.directory], { env });
     this.#ended = text(this.#node.stderr).then((stderr) => {
       for (const command of this.#commands) command.kill('SIGKILL');
@@ -96,8 +102,14 @@ export class TestCluster {
   /** Returns a list that grows with each event of a collection, once it holds the first. */
   async watch<T>(path: string): Promise<readonly { readonly type: string; readonly object: T }[]> {
     const events: { type: string; object: T }[] = [];
-    const { stdout } = this.#spawn(this.#assets?.kubectl ?? 'kubectl', ['get', '--raw', `${path}?watch=true&resourceVersion=0`]);
-    const lines = createInterface(stdout).on('line', (line) => events.push(JSON.parse(line) as (typeof events)[number]));
+    const { stdout } = this.#spawn(this.#assets?.kubectl ?? 'kubectl', [
+      'get',
+      '--raw',
+      `${path}?watch=true&resourceVersion=0`,
+    ]);
+    const lines = createInterface(stdout).on('line', (line) =>
+      events.push(JSON.parse(line) as (typeof events)[number]),
+    );
     await once(lines, 'line');
     return events;
   }
@@ -138,7 +150,10 @@ export class TestCluster {
   #spawn(program: string, args: readonly string[]): ChildProcessWithoutNullStreams {
     this.#assertRunning();
     const env = { PATH, HOME: this.directory, KUBECONFIG: join(this.directory, 'kubeconfig') };
-    const child = spawn('nsenter', [`--target=${String(this.#node.pid)}`, '--net', program, ...args], { env, cwd: this.directory });
+    const child = spawn('nsenter', [`--target=${String(this.#node.pid)}`, '--net', program, ...args], {
+      env,
+      cwd: this.directory,
+    });
     this.#commands.add(child);
     return child.once('close', () => this.#commands.delete(child));
   }
@@ -149,7 +164,10 @@ export class TestCluster {
     child.stdin.on('error', () => undefined).end(input);
     const [stdout, stderr] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]);
     this.#assertRunning();
-    appendFileSync(join(this.#logs, 'commands.log'), `${new Date().toISOString()} ${program} ${args.join(' ')}\n${stderr}`);
+    appendFileSync(
+      join(this.#logs, 'commands.log'),
+      `${new Date().toISOString()} ${program} ${args.join(' ')}\n${stderr}`,
+    );
     if (child.exitCode !== 0) throw new Error(`${program} failed: ${stderr}`);
     return stdout;
   }

@@ -33,7 +33,17 @@ export interface Container {
 }
 
 export const KILLED = 137;
-const BASE_IMAGE = ['/usr', '/bin', '/sbin', '/lib', '/lib64', '/etc/alternatives', '/etc/ld.so.cache', '/etc/passwd', '/etc/group'];
+const BASE_IMAGE = [
+  '/usr',
+  '/bin',
+  '/sbin',
+  '/lib',
+  '/lib64',
+  '/etc/alternatives',
+  '/etc/ld.so.cache',
+  '/etc/passwd',
+  '/etc/group',
+];
 const PATH = '/usr/sbin:/usr/bin:/sbin:/bin';
 
 /** Starts the container's command as PID 1, with its own root file system, in the Pod's network namespace. */
@@ -68,7 +78,9 @@ export async function startContainer(options: ContainerOptions): Promise<Contain
     exec: async (command, timeout) => {
       if (ended.signal.aborted) return KILLED;
       const enter = [`--target=${pid}`, '--mount', '--pid', '--net', '--uts', '--root', '--wd'];
-      return exitCodeOf(spawn('nsenter', [...enter, ...asUser, ...command], { env, timeout, stdio: ['ignore', log, log] }));
+      return exitCodeOf(
+        spawn('nsenter', [...enter, ...asUser, ...command], { env, timeout, stdio: ['ignore', log, log] }),
+      );
     },
     kill: (signal = image.stopSignal) => {
       try {
@@ -87,7 +99,13 @@ async function exitCodeOf(child: ReturnType<typeof spawn>): Promise<number> {
 
 function fileSystem({ spec, image, volumes }: ContainerOptions): string[] {
   // Parent directories that bubblewrap creates by itself are closed to other users.
-  const bind = (source: string, target: string, option = '--ro-bind'): string[] => ['--dir', dirname(target), option, source, target];
+  const bind = (source: string, target: string, option = '--ro-bind'): string[] => [
+    '--dir',
+    dirname(target),
+    option,
+    source,
+    target,
+  ];
   const mounts = (spec.volumeMounts ?? []).flatMap(({ name, mountPath, subPath = '', readOnly = false }) => {
     const volume = volumes.find((candidate) => candidate.spec.name === name) ?? unsupported(name);
     const writable = !readOnly && volume.spec.emptyDir !== undefined;
@@ -107,11 +125,17 @@ function fileSystem({ spec, image, volumes }: ContainerOptions): string[] {
 function dropPrivileges({ pod, spec, image }: ContainerOptions): string[] {
   const context = { ...pod.spec?.securityContext, ...spec.securityContext };
   const { runAsUser = image.uid, runAsGroup = image.gid, fsGroup = runAsGroup, supplementalGroups = [] } = context;
-  if (context.runAsNonRoot === true && runAsUser === 0) throw new Error(`${spec.name} has runAsNonRoot and would run as root`);
+  if (context.runAsNonRoot === true && runAsUser === 0)
+    throw new Error(`${spec.name} has runAsNonRoot and would run as root`);
   if (context.capabilities?.add !== undefined) unsupported(context.capabilities);
   const capabilities = context.capabilities?.drop === undefined ? '-all,+net_bind_service' : '-all';
   return [
-    ...['setpriv', `--reuid=${runAsUser}`, `--regid=${runAsGroup}`, `--groups=${[fsGroup, ...supplementalGroups].join()}`],
+    ...[
+      'setpriv',
+      `--reuid=${runAsUser}`,
+      `--regid=${runAsGroup}`,
+      `--groups=${[fsGroup, ...supplementalGroups].join()}`,
+    ],
     ...['--no-new-privs', '--inh-caps=-all', `--bounding-set=${capabilities}`, '--'],
   ];
 }

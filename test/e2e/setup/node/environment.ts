@@ -19,7 +19,9 @@ export function environmentOf(pod: V1Pod, container: V1Container): Environment {
 
 /** Replaces `$(NAME)` and `$$` as Kubernetes does in commands, arguments and variables. */
 export function expand(text: string, env: Environment): string {
-  return text.replace(/\$\$|\$\(([^)]*)\)/g, (match, name?: string) => (name === undefined ? '$' : (env[name] ?? match)));
+  return text.replace(/\$\$|\$\(([^)]*)\)/g, (match, name?: string) =>
+    name === undefined ? '$' : (env[name] ?? match),
+  );
 }
 
 export function downwardValue(pod: V1Pod, source: V1EnvVarSource, ownContainer?: string): string {

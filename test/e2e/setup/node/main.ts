@@ -10,7 +10,8 @@ import { NodeApi } from './node-api.js';
 import { PodWorker } from './pod.js';
 import { Services } from './services.js';
 
-const CONTROLLERS = 'deployment,replicaset,endpointslice,garbagecollector,namespace,serviceaccount,root-ca-cert-publisher';
+const CONTROLLERS =
+  'deployment,replicaset,endpointslice,garbagecollector,namespace,serviceaccount,root-ca-cert-publisher';
 
 const [directory] = process.argv.slice(2);
 const assets = findAssets();

@@ -38,7 +38,15 @@ export function createPodNetwork(): PodNetwork {
   const host = ++lastHost;
   const name = `pod${host}`;
   const address = NODE_IP.replace(/\d+$/, String(host));
-  ip([`netns add ${name}`, `link add name ${name} type veth peer name eth0 netns ${name}`, `link set ${name} master pods up`]);
-  ip(['link set lo up', `address add ${address}/24 dev eth0`, 'link set eth0 up', `route add default via ${NODE_IP}`], '-netns', name);
+  ip([
+    `netns add ${name}`,
+    `link add name ${name} type veth peer name eth0 netns ${name}`,
+    `link set ${name} master pods up`,
+  ]);
+  ip(
+    ['link set lo up', `address add ${address}/24 dev eth0`, 'link set eth0 up', `route add default via ${NODE_IP}`],
+    '-netns',
+    name,
+  );
   return { ip: address, path: `/run/netns/${name}`, remove: () => ip([`netns delete ${name}`]) };
 }

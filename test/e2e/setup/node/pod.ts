@@ -1,6 +1,7 @@
 import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { V1Container, V1Pod } from '@kubernetes/client-node';
+import { hasStatus } from '../../../../src/cluster/api-error.js';
 import { pullImage } from '../images.js';
 import { type Container, startContainer } from './container.js';
 import { unsupported } from './environment.js';
@@ -33,15 +34,27 @@ export class PodWorker {
     if (spec?.restartPolicy !== 'Always') unsupported('Pods that run to completion');
     if ([spec.hostNetwork, spec.hostPID, spec.shareProcessNamespace].includes(true)) unsupported('shared namespaces');
     const podIP = this.#network.ip;
-    this.#pod = { ...pod, spec: { ...spec, nodeName: NODE_NAME }, status: { hostIP: NODE_IP, podIP, podIPs: [{ ip: podIP }] } };
+    this.#pod = {
+      ...pod,
+      spec: { ...spec, nodeName: NODE_NAME },
+      status: { hostIP: NODE_IP, podIP, podIPs: [{ ip: podIP }] },
+    };
     this.#name = `${metadata?.namespace ?? ''}_${metadata?.name ?? ''}`;
     this.#containers = [...(spec.initContainers ?? []), ...spec.containers];
-    this.#volumes = (spec.volumes ?? []).map((volume) => new Volume(join('/run/pods', this.#name, volume.name), volume, this.#pod, sources));
+    this.#volumes = (spec.volumes ?? []).map(
+      (volume) => new Volume(join('/run/pods', this.#name, volume.name), volume, this.#pod, sources),
+    );
   }
 
   async run(): Promise<void> {
     const binding = { metadata: { name: this.#pod.metadata?.name }, target: { name: NODE_NAME } };
-    await this.sources.api.create(`${pathOf('pods', this.#pod)}/binding`, binding);
+    try {
+      await this.sources.api.create(`${pathOf('pods', this.#pod)}/binding`, binding);
+    } catch (error) {
+      // The Pod was deleted before it was scheduled.
+      if (hasStatus(error, 404) || hasStatus(error, 409)) return this.#network.remove();
+      throw error;
+    }
     let starting: Promise<void> | undefined;
     do {
       const missing = await this.#prepare();
@@ -64,13 +77,19 @@ export class PodWorker {
   /** Updates the volumes, and returns what keeps the Pod from starting. */
   async #prepare(): Promise<string | undefined> {
     const mounts = await Promise.all(this.#volumes.map((volume) => volume.sync()));
-    if (this.#containers.some(({ image = '' }) => pullImage(this.directory, image) === undefined)) return 'ErrImagePull';
+    if (this.#containers.some(({ image = '' }) => pullImage(this.directory, image) === undefined))
+      return 'ErrImagePull';
     return mounts.find((reason) => reason !== undefined);
   }
 
   async #report(reason?: string): Promise<void> {
     const conditions = [{ type: 'Ready', status: this.#ready.size === this.#containers.length ? 'True' : 'False' }];
-    const status = { ...this.#pod.status, phase: reason === undefined ? 'Running' : 'Pending', reason: reason ?? null, conditions };
+    const status = {
+      ...this.#pod.status,
+      phase: reason === undefined ? 'Running' : 'Pending',
+      reason: reason ?? null,
+      conditions,
+    };
     if (JSON.stringify(status) === this.#lastStatus) return;
     this.#lastStatus = JSON.stringify(status);
     const stamped = conditions.map((condition) => ({ ...condition, lastTransitionTime: new Date() }));
@@ -121,7 +140,14 @@ export class PodWorker {
     if (spec.lifecycle?.postStart !== undefined) unsupported('postStart');
     const image = pullImage(this.directory, spec.image ?? '') ?? unsupported('removing an image');
     const logFile = join(this.directory, 'logs', `${this.#name}_${spec.name}.log`);
-    const container = await startContainer({ pod: this.#pod, spec, image, network: this.#network, volumes: this.#volumes, logFile });
+    const container = await startContainer({
+      pod: this.#pod,
+      spec,
+      image,
+      network: this.#network,
+      volumes: this.#volumes,
+      logFile,
+    });
     this.#running.add(container);
     void container.exitCode.then(() => this.#running.delete(container));
     if (this.#isDeleted()) container.kill('SIGKILL');
@@ -145,7 +171,8 @@ export class PodWorker {
 
   async #stop(container: Container): Promise<void> {
     const hook = container.spec.lifecycle?.preStop;
-    if (hook !== undefined && !(await runPreStop(container, hook))) this.#recordFailure(container.spec, 'failed its preStop hook');
+    if (hook !== undefined && !(await runPreStop(container, hook)))
+      this.#recordFailure(container.spec, 'failed its preStop hook');
     container.kill();
     const code = await container.exitCode;
     if (code !== 0) this.#recordFailure(container.spec, `stopped with code ${code}`);

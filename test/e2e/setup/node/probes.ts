@@ -33,7 +33,11 @@ export async function untilFailing(container: Container, probe?: V1Probe): Promi
   if (probe === undefined) return void (await container.exitCode);
   const { periodSeconds = 10, initialDelaySeconds = periodSeconds, failureThreshold = 3 } = probe;
   let failures = 0;
-  for (let wait = initialDelaySeconds; failures < failureThreshold && (await sleep(wait, container.ended)); wait = periodSeconds)
+  for (
+    let wait = initialDelaySeconds;
+    failures < failureThreshold && (await sleep(wait, container.ended));
+    wait = periodSeconds
+  )
     failures = (await passes(container, probe)) ? 0 : failures + 1;
 }
 
@@ -44,7 +48,10 @@ async function passes(container: Container, probe: V1Probe): Promise<boolean> {
   const port = container.spec.ports?.find(({ name }) => name === httpGet.port)?.containerPort ?? httpGet.port;
   try {
     const signal = AbortSignal.timeout(timeoutSeconds * 1000);
-    const { statusCode, body } = await request(`http://${container.ip}:${port}${httpGet.path ?? '/'}`, { signal, reset: true });
+    const { statusCode, body } = await request(`http://${container.ip}:${port}${httpGet.path ?? '/'}`, {
+      signal,
+      reset: true,
+    });
     await body.dump();
     return statusCode < 400;
   } catch {

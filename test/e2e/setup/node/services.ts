@@ -21,7 +21,10 @@ export class Services {
     const ip = type === 'LoadBalancer' ? this.#loadBalancer(uid) : undefined;
     const listeners = (ip === undefined ? [clusterIP] : [clusterIP, ip]).flatMap((address) =>
       ports.map(({ port, name = '' }) =>
-        createServer({ allowHalfOpen: true, noDelay: true }, (client) => this.#forward(client, service, name)).listen(port, address),
+        createServer({ allowHalfOpen: true, noDelay: true }, (client) => this.#forward(client, service, name)).listen(
+          port,
+          address,
+        ),
       ),
     );
     this.#listeners.set(uid, listeners);

@@ -1,7 +1,27 @@
-import { chmodSync, chownSync, existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, symlinkSync, unlinkSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  chownSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  renameSync,
+  symlinkSync,
+  unlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import type { ObjectCache, V1ConfigMap, V1ConfigMapProjection, V1Pod, V1Secret, V1ServiceAccountTokenProjection, V1Volume, V1VolumeProjection } from '@kubernetes/client-node';
+import type {
+  ObjectCache,
+  V1ConfigMap,
+  V1ConfigMapProjection,
+  V1Pod,
+  V1Secret,
+  V1ServiceAccountTokenProjection,
+  V1Volume,
+  V1VolumeProjection,
+} from '@kubernetes/client-node';
 import { downwardValue, unsupported } from './environment.js';
 import { type NodeApi, pathOf } from './node-api.js';
 
@@ -43,7 +63,9 @@ export class Volume {
     const { emptyDir, configMap, secret, projected } = this.spec;
     if (emptyDir !== undefined) return undefined;
     const { defaultMode = 0o644 } = configMap ?? secret ?? projected ?? unsupported(this.spec);
-    const projections = projected?.sources ?? [configMap === undefined ? { secret: { ...secret, name: secret?.secretName ?? '' } } : { configMap }];
+    const projections = projected?.sources ?? [
+      configMap === undefined ? { secret: { ...secret, name: secret?.secretName ?? '' } } : { configMap },
+    ];
     try {
       const files = (await Promise.all(projections.map((projection) => this.#project(projection)))).flat();
       if (!isDeepStrictEqual(files, this.#files)) this.#write(files, defaultMode);
@@ -78,7 +100,9 @@ export class Volume {
     const { metadata, spec } = this.pod;
     const account = pathOf('serviceaccounts', { metadata: { ...metadata, name: spec?.serviceAccountName ?? '' } });
     const boundObjectRef = { apiVersion: 'v1', kind: 'Pod', name: metadata?.name, uid: metadata?.uid };
-    const request = { spec: { audiences: audience === undefined ? [] : [audience], expirationSeconds, boundObjectRef } };
+    const request = {
+      spec: { audiences: audience === undefined ? [] : [audience], expirationSeconds, boundObjectRef },
+    };
     return (await this.sources.api.create<{ status: { token: string } }>(`${account}/token`, request)).status.token;
   }
 
@@ -95,7 +119,8 @@ export class Volume {
     symlinkSync(basename(version), inVolume('..data_tmp'));
     renameSync(inVolume('..data_tmp'), inVolume('..data'));
     for (const name of readdirSync(this.directory)) if (!existsSync(inVolume(name))) unlinkSync(inVolume(name));
-    for (const name of readdirSync(version)) if (!existsSync(inVolume(name))) symlinkSync(`..data/${name}`, inVolume(name));
+    for (const name of readdirSync(version))
+      if (!existsSync(inVolume(name))) symlinkSync(`..data/${name}`, inVolume(name));
   }
 }
 
@@ -103,7 +128,10 @@ function decode(data: Record<string, string> = {}): Record<string, Buffer> {
   return Object.fromEntries(Object.entries(data).map(([key, value]) => [key, Buffer.from(value, 'base64')]));
 }
 
-function select({ name = '', items, optional = false }: V1ConfigMapProjection, data?: Record<string, string | Buffer>): File[] {
+function select(
+  { name = '', items, optional = false }: V1ConfigMapProjection,
+  data?: Record<string, string | Buffer>,
+): File[] {
   if (data === undefined && !optional) throw new MissingSource(`${name} does not exist`);
   return (items ?? Object.keys(data ?? {}).map((key) => ({ key, path: key }))).flatMap((item) => {
     const content = data?.[item.key];

@@ -1,0 +1,118 @@
+import { join } from 'node:path';
+import { expect } from '@jest/globals';
+import type { V1Ingress, V1Service } from '@kubernetes/client-node';
+import { PROJECT_ROOT } from '../support/project.js';
+import { imageOf, WEB_IMAGE } from './setup/images.js';
+import { scenario } from './setup/scenario.js';
+import { type TestCluster, TIMEOUT, whyNoCluster } from './setup/test-cluster.js';
+import { DENIED, watchWebhooks } from './setup/webhook-events.js';
+import { badIngress, ingress } from './shop.js';
+
+const RENDERGATE = [
+  'rendergate',
+  join(PROJECT_ROOT, 'deploy/chart'),
+  '-n',
+  'rendergate',
+  '--set=image.repository=registry.example/rendergate,image.tag=e2e',
+];
+const WEB = [
+  'web',
+  './web',
+  '-n',
+  'shop',
+  '--set=image.repository=registry.example/web,image.tag=e2e,ingress.enabled=true',
+];
+/** The host in the values of `helm create`. */
+const WEB_URL = 'http://chart-example.local/';
+const BAD_INGRESS = { ...badIngress('bad'), spec: ingress('bad', { spec: { ingressClassName: undefined } })['spec'] };
+
+/** Names every object that is cluster-scoped or in the release's namespace, except records that Kubernetes keeps. */
+async function inventory(cluster: TestCluster): Promise<string[]> {
+  const resources = (await cluster.kubectl(['api-resources', '--verbs=list,delete', '-o', 'name'])).trim().split('\n');
+  const listed = resources.filter((name) => !/^(events|ipaddresses|apiservices)\b/.test(name));
+  return (await cluster.kubectl(['get', listed.join(), '-n', 'rendergate', '-o', 'name'])).trim().split('\n');
+}
+
+scenario('helm install with only the image set', whyNoCluster(), (step) => {
+  let beforeInstall: readonly string[];
+  let address: string;
+
+  step('blocks no writes while its image cannot be pulled', async (cluster) => {
+    await cluster.kubectl(['create', 'namespace', 'shop']);
+    beforeInstall = await inventory(cluster);
+    await cluster.helm(['install', ...RENDERGATE, '--create-namespace']);
+    await cluster.eventually(async () => {
+      expect(await cluster.kubectl(['get', 'pods', '-n', 'rendergate'])).toContain('ErrImagePull');
+    });
+
+    expect(await cluster.apply(BAD_INGRESS, '--dry-run=server')).toContain('serverside-applied');
+    expect(await cluster.kubectl(['create', 'service', 'clusterip', 'early', '--tcp=80', '-n', 'shop'])).toContain(
+      'created',
+    );
+  });
+
+  step('becomes available and arms the webhook once the image is pushed', async (cluster) => {
+    cluster.pushImage('registry.example/rendergate:e2e', imageOf(PROJECT_ROOT));
+    await cluster.kubectl(['rollout', 'status', 'deployment', '-n', 'rendergate', TIMEOUT]);
+
+    await cluster.eventually(() => expect(cluster.apply(BAD_INGRESS, '--dry-run=server')).rejects.toThrow(DENIED));
+  });
+
+  step('serves the Ingress of a new chart at the address in its status', async (cluster) => {
+    cluster.pushImage('registry.example/web:e2e', WEB_IMAGE);
+    await cluster.helm(['create', 'web']);
+    await cluster.helm(['install', ...WEB, '--wait', TIMEOUT]);
+    const service = await cluster.get<V1Service>('service', 'rendergate-haproxy', '-n', 'rendergate');
+    address = service.status?.loadBalancer?.ingress?.[0]?.ip ?? '';
+
+    await cluster.eventually(async () => {
+      const { status } = await cluster.get<V1Ingress>('ingress', 'web', '-n', 'shop');
+      expect(status?.loadBalancer?.ingress).toEqual([{ ip: address }]);
+      expect(await cluster.curl(address, WEB_URL)).toMatch(/^web-/);
+    });
+  });
+
+  step('denies a bad upgrade of that chart and keeps serving it', async (cluster) => {
+    const before = await cluster.get('ingress', 'web', '-n', 'shop');
+    const bad = '--set=ingress.annotations.rendergate\\.dev/timeout-server=5 parsecs';
+
+    await expect(cluster.helm(['upgrade', ...WEB, bad])).rejects.toThrow(DENIED);
+
+    expect(await cluster.get('ingress', 'web', '-n', 'shop')).toEqual(before);
+    expect(await cluster.curl(address, WEB_URL)).toMatch(/^web-/);
+  });
+
+  step('applies a changed value and stays armed during its own upgrade', async (cluster) => {
+    const disarmedRevisions = await watchWebhooks(cluster);
+    await cluster.helm([
+      'upgrade',
+      ...RENDERGATE,
+      '--set=extraContext.publishedAddresses[0].hostname=lb.example.com',
+      '--wait',
+      TIMEOUT,
+    ]);
+
+    await cluster.eventually(async () => {
+      const { status } = await cluster.get<V1Ingress>('ingress', 'web', '-n', 'shop');
+      expect(status?.loadBalancer?.ingress).toEqual([{ hostname: 'lb.example.com' }]);
+    });
+    expect(await disarmedRevisions()).toEqual([]);
+    await expect(cluster.apply(BAD_INGRESS, '--dry-run=server')).rejects.toThrow(DENIED);
+  });
+
+  step('stops cleanly on uninstall and leaves only its namespace and the CRD', async (cluster) => {
+    await cluster.helm(['uninstall', 'rendergate', '-n', 'rendergate', TIMEOUT]);
+    await cluster.kubectl(['delete', 'namespace', 'shop', TIMEOUT]);
+    await cluster.kubectl(['wait', '--for=delete', 'pods', '--all', '-n', 'rendergate', TIMEOUT]);
+
+    expect(cluster.containerFailures()).toBe('');
+    await cluster.eventually(async () => {
+      expect((await inventory(cluster)).filter((name) => !beforeInstall.includes(name)).sort()).toEqual([
+        'configmap/kube-root-ca.crt',
+        'customresourcedefinition.apiextensions.k8s.io/renderconfigs.rendergate.dev',
+        'namespace/rendergate',
+        'serviceaccount/default',
+      ]);
+    });
+  });
+});

@@ -1,0 +1,296 @@
+import { execFileSync } from 'node:child_process';
+import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
+import { gunzipSync } from 'node:zlib';
+import { afterAll, describe, expect, it } from '@jest/globals';
+import type { V1ConfigMap, V1Ingress, V1Lease, V1PodList, V1Secret, V1Service } from '@kubernetes/client-node';
+import { generate } from 'selfsigned';
+import { parseDocument } from 'yaml';
+import { manifests } from '../cli/run-cli.js';
+import { filesIn } from '../support/files-in.js';
+import { PROJECT_ROOT } from '../support/project.js';
+import { makeScratch } from '../support/scratch.js';
+import { type ServeProcess, startServe } from '../support/server.js';
+import { until } from '../support/until.js';
+import { HAPROXY_IMAGE, imageOf, WEB_IMAGE } from './setup/images.js';
+import { buildRelease, RELEASE, whyNoRelease } from './setup/released.js';
+import { scenario } from './setup/scenario.js';
+import { TEST_MS, type TestCluster, TIMEOUT, whyNoCluster } from './setup/test-cluster.js';
+import { DENIED, watchWebhooks } from './setup/webhook-events.js';
+import { badIngress, base64, ingress, shopObjects } from './shop.js';
+
+const PROGRAM = 'dist/bin/rendergate.js';
+const URLS = ['http://plain.example.com/', 'https://secure.example.com/', 'http://quarantined.example.com/'];
+/** Writes in this namespace bypass the webhook, so a bad revision can be stored there. */
+const EXEMPT = 'kube-system';
+
+const INSTALLS = [
+  { title: 'the default install', namespace: 'rendergate', hasOwnConfig: false, upgradeFlags: [] },
+  {
+    title: 'an install with its own namespace and configuration',
+    namespace: 'edge',
+    hasOwnConfig: true,
+    upgradeFlags: ['--fullname=rendergate'],
+  },
+];
+
+for (const { title, namespace, hasOwnConfig, upgradeFlags } of INSTALLS) {
+  scenario(`upgrading ${title} from ${RELEASE}`, whyNoCluster() ?? whyNoRelease(), (step) => {
+    const flags = [`--namespace=${namespace}`, ...(hasOwnConfig ? ['--config=config'] : [])];
+    let address: string;
+    let stateBefore: object;
+
+    async function install(cluster: TestCluster, checkout: string, image: string, ...more: string[]): Promise<void> {
+      const args = [join(checkout, PROGRAM), 'manifests', `--image=${image}`, ...flags, ...more];
+      const printed = execFileSync(process.execPath, args, { cwd: cluster.directory, encoding: 'utf8' });
+      await cluster.kubectl(['apply', '--server-side', '--force-conflicts', '-f', '-'], printed);
+    }
+
+    const rollOut = (cluster: TestCluster): Promise<string> =>
+      cluster.kubectl(['rollout', 'status', 'deployment', '-n', namespace, TIMEOUT]);
+
+    async function expectServingAndDenying(cluster: TestCluster): Promise<void> {
+      for (const url of URLS) expect(await cluster.curl(address, url, '--cacert', 'secure.crt')).toMatch(/^web-/);
+      await expect(cluster.apply(badIngress('bad'), '--dry-run=server')).rejects.toThrow(DENIED);
+    }
+
+    async function quarantine(cluster: TestCluster): Promise<string> {
+      return unzip(
+        (await cluster.get<V1Secret>('secret', 'rendergate-quarantine', '-n', namespace)).data?.['record.json.gz'],
+      );
+    }
+
+    async function applied(cluster: TestCluster): Promise<string> {
+      return unzip(
+        (await cluster.get<V1ConfigMap>('configmap', 'rendergate-applied', '-n', namespace)).binaryData?.[
+          'owned.json.gz'
+        ],
+      );
+    }
+
+    async function storedState(cluster: TestCluster): Promise<object> {
+      const uids = (...args: string[]): Promise<string> =>
+        cluster.kubectl(['get', ...args, '-o', 'custom-columns=NAME:.metadata.name,UID:.metadata.uid']);
+      return {
+        tls: (await cluster.get<V1Secret>('secret', 'rendergate-tls', '-n', namespace)).data,
+        quarantine: acceptedRevisions(await quarantine(cluster)),
+        published: await uids('secret', 'rendergate-published', '-n', `${namespace}-published`),
+        webhooks: await uids('validatingwebhookconfigurations'),
+        ...(hasOwnConfig && { applied: await applied(cluster), rendered: await uids('configmaps', '-n', 'shop') }),
+      };
+    }
+
+    step('the release serves Ingresses, one of them from quarantine', async (cluster) => {
+      const release = buildRelease();
+      if (hasOwnConfig) writeOwnConfig(release, join(cluster.directory, 'config'));
+      cluster.pushImage('rendergate:old', imageOf(release));
+      cluster.pushImage('haproxy:2.6-bookworm', HAPROXY_IMAGE);
+      await createApplications(cluster);
+      await install(cluster, release, 'rendergate:old');
+      await rollOut(cluster);
+      const service = await cluster.get<V1Service>('service', 'rendergate-haproxy', '-n', namespace);
+      address = service.status?.loadBalancer?.ingress?.[0]?.ip ?? '';
+      await cluster.eventually(() => expectServingAndDenying(cluster));
+
+      await cluster.kubectl([
+        'annotate',
+        'ingress',
+        'quarantined',
+        '-n',
+        EXEMPT,
+        'rendergate.dev/timeout-server=5 parsecs',
+      ]);
+
+      await cluster.eventually(async () => {
+        expect(JSON.stringify(acceptedRevisions(await quarantine(cluster)))).toContain('quarantined.example.com');
+        if (hasOwnConfig) expect(await applied(cluster)).toMatch(/plain":"[\da-f-]{36}"/);
+      });
+      stateBefore = await storedState(cluster);
+    });
+
+    step('every request is served and every bad Ingress denied during the rollout', async (cluster) => {
+      const disarmedRevisions = await watchWebhooks(cluster);
+
+      await checkingThroughout(
+        () => expectServingAndDenying(cluster),
+        async () => {
+          await install(cluster, PROJECT_ROOT, 'rendergate:new', ...upgradeFlags);
+          // Until the image is pulled, the old replicas run alone with the new objects.
+          await expectServingAndDenying(cluster);
+          cluster.pushImage('rendergate:new', imageOf(PROJECT_ROOT));
+          await rollOut(cluster);
+          await cluster.eventually(async () => {
+            const { items } = await cluster.get<V1PodList>(
+              'pods',
+              '-n',
+              namespace,
+              '-l',
+              'app.kubernetes.io/component=server',
+            );
+            const { spec } = await cluster.get<V1Lease>('lease', 'rendergate', '-n', namespace);
+            expect(items.map((pod) => pod.spec?.containers[0]?.image)).toEqual(['rendergate:new', 'rendergate:new']);
+            expect(spec?.holderIdentity).toMatch(new RegExp(items.map((pod) => pod.metadata?.name).join('|')));
+          });
+          // Serving a change shows that the new leader has rendered and published.
+          await cluster.kubectl([
+            'annotate',
+            'ingress',
+            'plain',
+            '-n',
+            'shop',
+            'rendergate.dev/cors-allow-origin=https://new.example.com',
+          ]);
+          await cluster.eventually(async () => {
+            expect(await cluster.curl(address, 'http://plain.example.com/', '--head')).toContain(
+              'https://new.example.com',
+            );
+          });
+        },
+      );
+
+      expect(await disarmedRevisions()).toEqual([]);
+      expect(cluster.containerFailures()).toBe('');
+    });
+
+    step('the stored state is intact', async (cluster) => {
+      expect(await storedState(cluster)).toEqual(stateBefore);
+    });
+
+    step('a corrected Ingress leaves the quarantine that the release put it in', async (cluster) => {
+      await cluster.kubectl(['annotate', 'ingress', 'quarantined', '-n', EXEMPT, 'rendergate.dev/timeout-server-']);
+
+      await cluster.eventually(async () => expect(acceptedRevisions(await quarantine(cluster))).toEqual([]));
+    });
+
+    if (hasOwnConfig) {
+      step('an object that the release applied is pruned with its Ingress', async (cluster) => {
+        await cluster.kubectl(['delete', 'ingress', 'plain', '-n', 'shop']);
+
+        await cluster.eventually(() =>
+          expect(cluster.get('configmap', 'plain', '-n', 'shop')).rejects.toThrow('NotFound'),
+        );
+      });
+    } else {
+      step('existing Ingresses get the address of the load balancer in their status', async (cluster) => {
+        await cluster.eventually(async () => {
+          const { status } = await cluster.get<V1Ingress>('ingress', 'secure', '-n', 'shop');
+          expect(status?.loadBalancer?.ingress).toEqual([{ ip: address }]);
+        });
+      });
+    }
+  });
+}
+
+(whyNoRelease() === undefined ? describe : describe.skip)(
+  `upgrading a server outside a cluster from ${RELEASE}`,
+  () => {
+    const cleanUps: (() => unknown)[] = [];
+
+    afterAll(async () => {
+      for (const cleanUp of cleanUps.reverse()) await cleanUp();
+    });
+
+    it(
+      'opens the output directory and keeps serving the revision in quarantine.json',
+      async () => {
+        const scratch = makeScratch('rg-upgrade-');
+        cleanUps.push(() => scratch.remove());
+        const [resources, output] = [join(scratch.path, 'resources'), join(scratch.path, 'output')];
+        const file = join(output, 'quarantine.json');
+        const accepted = (): unknown[] => (existsSync(file) ? acceptedRevisions(readFileSync(file, 'utf8')) : []);
+        const serve = async (checkout: string): Promise<ServeProcess> => {
+          const server = await startServe({
+            cli: join(checkout, PROGRAM),
+            config: join(checkout, 'deploy/haproxy'),
+            resources,
+            output,
+          });
+          cleanUps.push(() => server.stop());
+          await server.published();
+          return server;
+        };
+        manifests(resources, [ingress('quarantined'), ...shopObjects()]);
+        const released = await serve(buildRelease());
+        manifests(resources, [badIngress('quarantined')]);
+        await until(() => accepted().length > 0);
+        expect(await released.stop('SIGTERM')).toBe(0);
+        const before = accepted();
+
+        manifests(resources, [badIngress('quarantined'), ...shopObjects(), ingress('added')]);
+        const files = filesIn((await serve(PROJECT_ROOT)).current);
+
+        for (const name of ['stored', 'quarantined', 'added'])
+          expect(files['hosts.map']).toContain(`${name}.example.com`);
+        expect(files['haproxy.cfg']).not.toContain('parsecs');
+        expect(accepted()).toEqual(before);
+      },
+      TEST_MS,
+    );
+  },
+);
+
+function unzip(encoded = ''): string {
+  return gunzipSync(Buffer.from(encoded, 'base64')).toString();
+}
+
+/** The last good revision of each quarantined object, which is stored nowhere else. */
+function acceptedRevisions(record: string): unknown[] {
+  return (JSON.parse(record) as { entries: { accepted: unknown }[] }).entries.map(({ accepted }) => accepted);
+}
+
+/** Repeats the check while the action runs, and once after it. No failure is retried. */
+async function checkingThroughout(check: () => Promise<void>, action: () => Promise<void>): Promise<void> {
+  const running = action();
+  const settled = Promise.allSettled([running]).then(() => true);
+  while (!(await Promise.race([settled, setTimeout(500, false)]))) await check();
+  await running;
+  await check();
+}
+
+/** Copies the release's configuration, as its users had to, and has it apply a ConfigMap for each Ingress. */
+function writeOwnConfig(release: string, directory: string): void {
+  cpSync(join(release, 'deploy/haproxy'), directory, { recursive: true });
+  const file = join(directory, 'rendergate.yaml');
+  const config = parseDocument(readFileSync(file, 'utf8'));
+  const template =
+    '---\napiVersion: v1\nkind: ConfigMap\nmetadata: { name: <%= item.metadata.name %>, namespace: shop }\n';
+  config.setIn(['spec', 'components', 'map'], { source: 'ingresses', group: 'maps', kind: 'resources', template });
+  config.setIn(['spec', 'outputs', 'maps.yaml'], { kind: 'resources', template: "<%~ group('maps') %>\n" });
+  config.setIn(['spec', 'apply'], {
+    kinds: [{ apiVersion: 'v1', kind: 'ConfigMap', resource: 'configmaps' }],
+    namespaces: ['shop'],
+  });
+  writeFileSync(file, config.toString());
+}
+
+/** Creates what serves `URLS`, with the IngressClass that users of the release created themselves. */
+async function createApplications(cluster: TestCluster): Promise<void> {
+  cluster.pushImage('web', WEB_IMAGE);
+  await cluster.kubectl(['create', 'namespace', 'shop']);
+  for (const namespace of ['shop', EXEMPT]) {
+    await cluster.kubectl(['create', 'deployment', 'web', '--image=web', '-n', namespace]);
+    await cluster.kubectl(['expose', 'deployment', 'web', '--port=80', '-n', namespace]);
+  }
+  const host = 'secure.example.com';
+  const pair = await generate([{ name: 'commonName', value: host }], {
+    algorithm: 'sha256',
+    extensions: [{ name: 'subjectAltName', altNames: [{ type: 2, value: host }] }],
+  });
+  writeFileSync(join(cluster.directory, 'secure.crt'), pair.cert);
+  const data = { 'tls.crt': base64(pair.cert), 'tls.key': base64(pair.private) };
+  const items = [
+    ...shopObjects().filter(({ kind }) => kind === 'IngressClass'),
+    {
+      apiVersion: 'v1',
+      kind: 'Secret',
+      metadata: { name: 'secure', namespace: 'shop' },
+      type: 'kubernetes.io/tls',
+      data,
+    },
+    ingress('plain'),
+    ingress('secure', { spec: { tls: [{ hosts: [host], secretName: 'secure' }] } }),
+    ingress('quarantined', { metadata: { namespace: EXEMPT } }),
+  ];
+  await cluster.apply({ apiVersion: 'v1', kind: 'List', items });
+}
