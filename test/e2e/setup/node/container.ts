@@ -27,7 +27,7 @@ export interface Container {
   /** Aborted when the process has ended. */
   readonly ended: AbortSignal;
   /** Runs a command in the container and returns its exit code. */
-  exec(command: readonly string[], timeoutMs?: number): Promise<number>;
+  exec(command: readonly string[], timeoutSeconds?: number): Promise<number>;
   /** The default is the image's stop signal. */
   kill(signal?: string): void;
 }
@@ -75,11 +75,13 @@ export async function startContainer(options: ContainerOptions): Promise<Contain
     ip: network.ip,
     exitCode,
     ended: ended.signal,
-    exec: async (command, timeout) => {
+    exec: async (command, timeoutSeconds = 0) => {
       if (ended.signal.aborted) return KILLED;
       const enter = [`--target=${pid}`, '--mount', '--pid', '--net', '--uts', '--root', '--wd'];
+      // Killing nsenter instead would leave an orphan that nothing reaps, and the container could never end.
+      const limit = ['timeout', '--foreground', '--signal=KILL', String(timeoutSeconds)];
       return exitCodeOf(
-        spawn('nsenter', [...enter, ...asUser, ...command], { env, timeout, stdio: ['ignore', log, log] }),
+        spawn('nsenter', [...enter, ...asUser, ...limit, ...command], { env, stdio: ['ignore', log, log] }),
       );
     },
     kill: (signal = image.stopSignal) => {

@@ -43,7 +43,7 @@ export async function untilFailing(container: Container, probe?: V1Probe): Promi
 
 async function passes(container: Container, probe: V1Probe): Promise<boolean> {
   const { exec, httpGet, timeoutSeconds = 1 } = probe;
-  if (exec?.command !== undefined) return (await container.exec(exec.command, timeoutSeconds * 1000)) === 0;
+  if (exec?.command !== undefined) return (await container.exec(exec.command, timeoutSeconds)) === 0;
   if (httpGet?.scheme !== 'HTTP') unsupported(probe);
   const port = container.spec.ports?.find(({ name }) => name === httpGet.port)?.containerPort ?? httpGet.port;
   try {
