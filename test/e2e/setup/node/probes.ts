@@ -6,6 +6,8 @@ import { unsupported } from './environment.js';
 
 /** A probe that is not passing yet is repeated sooner than its period, to keep the tests short. */
 const RETRY_SECONDS = 0.5;
+/** Replaces each probe's own timeout, which relies on CPU requests that this node does not reserve. */
+const TIMEOUT_SECONDS = 60;
 
 /** Returns false if the signal ends the wait. */
 export function sleep(seconds: number, signal: AbortSignal): Promise<boolean> {
@@ -42,12 +44,12 @@ export async function untilFailing(container: Container, probe?: V1Probe): Promi
 }
 
 async function passes(container: Container, probe: V1Probe): Promise<boolean> {
-  const { exec, httpGet, timeoutSeconds = 1 } = probe;
-  if (exec?.command !== undefined) return (await container.exec(exec.command, timeoutSeconds)) === 0;
+  const { exec, httpGet } = probe;
+  if (exec?.command !== undefined) return (await container.exec(exec.command, TIMEOUT_SECONDS)) === 0;
   if (httpGet?.scheme !== 'HTTP') unsupported(probe);
   const port = container.spec.ports?.find(({ name }) => name === httpGet.port)?.containerPort ?? httpGet.port;
   try {
-    const signal = AbortSignal.timeout(timeoutSeconds * 1000);
+    const signal = AbortSignal.timeout(TIMEOUT_SECONDS * 1000);
     const { statusCode, body } = await request(`http://${container.ip}:${port}${httpGet.path ?? '/'}`, {
       signal,
       reset: true,
