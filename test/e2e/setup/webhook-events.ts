@@ -13,7 +13,9 @@ export const DENIED = /admission webhook "validate\.rendergate\.dev" denied the 
 /** Returns a function that lists the revisions since this call that were not armed, however briefly they were stored. */
 export async function watchWebhooks(cluster: TestCluster): Promise<() => Promise<WebhookEvent[]>> {
   const resource = 'validatingwebhookconfigurations';
-  const events = await cluster.watch<V1ValidatingWebhookConfiguration>(`/apis/admissionregistration.k8s.io/v1/${resource}`);
+  const events = await cluster.watch<V1ValidatingWebhookConfiguration>(
+    `/apis/admissionregistration.k8s.io/v1/${resource}`,
+  );
   return () =>
     cluster.eventually(async () => {
       // A watch that lags or has ended would hide revisions.

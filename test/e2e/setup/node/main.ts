@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { V1ConfigMap, V1EndpointSlice, V1Pod, V1Secret, V1Service } from '@kubernetes/client-node';
 import { findAssets } from '../assets.js';
 import { startControlPlane } from '../control-plane.js';
-import { createNodeNetwork, NODE_IP, NODE_NAME } from './network.js';
+import { createNodeNetwork, NODE_IP, NODE_NAME, SERVICE_RANGE } from './network.js';
 import { NodeApi } from './node-api.js';
 import { PodWorker } from './pod.js';
 import { Services } from './services.js';
@@ -26,7 +26,12 @@ writeFileSync('/run/resolv.conf', `nameserver ${NODE_IP}\n`);
 const certificates = join(directory, 'pki');
 const { kubeconfig } = await startControlPlane(
   assets,
-  ['--bind-address=0.0.0.0', `--advertise-address=${NODE_IP}`, `--cert-dir=${certificates}`],
+  [
+    '--bind-address=0.0.0.0',
+    `--advertise-address=${NODE_IP}`,
+    `--cert-dir=${certificates}`,
+    `--service-cluster-ip-range=${SERVICE_RANGE}`,
+  ],
   { serviceAccountAdmission: true },
 );
 spawn(

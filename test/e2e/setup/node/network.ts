@@ -4,6 +4,7 @@ export const NODE_NAME = 'node';
 export const NODE_IP = '10.244.0.1';
 /** The cluster IP of the Service `kubernetes`. */
 export const API_SERVICE_IP = '10.0.0.1';
+export const SERVICE_RANGE = '10.0.0.0/24';
 export const LOAD_BALANCER_PREFIX = '203.0.113';
 
 export interface PodNetwork {
