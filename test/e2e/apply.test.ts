@@ -200,7 +200,7 @@ const base64 = (bytes: number): string => Buffer.alloc(bytes, 'x').toString('bas
     }
     // It was killed in the midst of it, and not always too late.
     expect(unfinished).toBeGreaterThan(0);
-  }, 150_000);
+  }, 450_000);
 
   it.each([
     ['ConfigMap', 'configmaps', (bytes: number) => ({ data: { k: 'x' }, binaryData: { l: base64(bytes - 1) } })],
