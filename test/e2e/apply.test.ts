@@ -159,9 +159,12 @@ const base64 = (bytes: number): string => Buffer.alloc(bytes, 'x').toString('bas
     // Deleted by hand and made anew by another: then it is theirs.
     plane.mustKubectl(['delete', 'configmap', 'd', '-n', 'edge']);
     plane.mustKubectl(['create', 'configmap', 'd', '-n', 'edge', '--from-literal=line=theirs']);
-    await remove('evil', 'd');
+    // One at a time: a pass that still renders d would find the replacement before the prune does.
+    await remove('d');
     await running.log.wait(({ msg }) => msg === 'resource made anew by another');
-    await applied(running);
+    const from = running.log.lines.length;
+    await remove('evil');
+    await applied(running, from);
     expect([line('foreign'), line('d')]).toEqual(['theirs', 'theirs']);
     plane.mustKubectl(['delete', 'configmap', 'd', '-n', 'edge']);
   });
