@@ -1,43 +1,5 @@
 import tseslint from 'typescript-eslint';
-
-/** Folders from the top of the house to its ground floor (DESIGN.md, 2): a folder may import only what stands below it. */
-const FLOORS = [
-  ['cli'],
-  ['server'],
-  ['admission', 'reconcile', 'install'],
-  ['check', 'cluster', 'http', 'render'],
-  ['template', 'graph', 'store', 'config'],
-];
-const GROUND = {
-  graph: ['template', 'store', 'config'],
-  store: ['template', 'graph', 'config'],
-  config: ['template', 'graph'],
-};
-
-function forbiddenFor(floor, folder) {
-  const upper = FLOORS.slice(0, floor).flat();
-  const siblings = GROUND[folder] ?? [];
-  return [...upper, ...siblings].map((name) => ({
-    group: [`../${name}/*`, `**/src/${name}/*`],
-    message: `src/${folder} stands below src/${name}: imports go downwards only.`,
-  }));
-}
-
-function onlyIn(folder, name) {
-  return folder === 'cluster' ? [] : [{ name, message: `Only src/cluster imports ${name}.` }];
-}
-
-const layers = FLOORS.flatMap((folders, floor) =>
-  folders.map((folder) => ({
-    files: [`src/${folder}/**/*.ts`],
-    rules: {
-      'no-restricted-imports': [
-        'error',
-        { patterns: forbiddenFor(floor, folder), paths: onlyIn(folder, '@kubernetes/client-node') },
-      ],
-    },
-  })),
-);
+import { layers } from './scripts/eslint-layers.mjs';
 
 export default tseslint.config(
   { ignores: ['dist/', 'node_modules/', 'deploy/**/*.d.ts'] },
@@ -53,5 +15,12 @@ export default tseslint.config(
     },
   },
   { files: ['**/*.test.ts'], rules: { 'max-lines': 'off' } },
-  ...layers,
+  { files: ['src/**'], plugins: { rendergate: { rules: { layers } } }, rules: { 'rendergate/layers': 'error' } },
+  {
+    files: ['src/**'],
+    ignores: ['src/cluster/**'],
+    rules: {
+      'no-restricted-imports': ['error', { name: '@kubernetes/client-node', message: 'Only src/cluster imports it.' }],
+    },
+  },
 );

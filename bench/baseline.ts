@@ -1,5 +1,5 @@
 import type { ComponentSpec, OutputSpec, RenderConfig } from '../src/config/render-config.js';
-import type { RenderPlan } from '../src/render/plan.js';
+import type { RenderPlan } from '../src/render/session/plan.js';
 import { indexVectors } from '../src/store/key-index.js';
 import { parsePath, pathExists } from '../src/store/json-path.js';
 import type { StoredObject } from '../src/store/canonical.js';

@@ -3,7 +3,7 @@ import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { ApiClient } from '../src/cluster/api-client.js';
+import { ApiClient } from '../src/cluster/client/api-client.js';
 import { findAssets, HOW_TO_GET } from '../test/e2e/setup/assets.js';
 import { type ControlPlane, startControlPlane } from '../test/e2e/setup/control-plane.js';
 import { SHIPPED_CONFIG } from '../test/support/project.js';

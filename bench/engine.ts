@@ -1,10 +1,11 @@
 import { fileURLToPath } from 'node:url';
 import { loadConfig } from '../src/config/load-config.js';
 import type { RenderConfig } from '../src/config/render-config.js';
-import { planRender, type RenderPlan } from '../src/render/plan.js';
-import { ProgressBuffer } from '../src/render/progress.js';
-import type { ObjectChange, ReconcileReply } from '../src/render/protocol.js';
-import { Renderer } from '../src/render/renderer.js';
+import { planRender, type RenderPlan } from '../src/render/session/plan.js';
+import { ProgressBuffer } from '../src/render/protocol/progress.js';
+import type { ReconcileReply } from '../src/render/protocol/messages.js';
+import type { ObjectChange } from '../src/render/protocol/objects.js';
+import { Renderer } from '../src/render/worker/renderer.js';
 import { BodyCache } from '../src/store/body-cache.js';
 import { HttpStore } from '../src/store/http-store.js';
 import { createCompartment, lockdownThread } from '../src/template/compartment.js';

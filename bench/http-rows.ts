@@ -1,10 +1,10 @@
 import type { RenderConfig } from '../src/config/render-config.js';
-import { httpKey } from '../src/render/keys.js';
-import type { Answer } from '../src/render/need.js';
-import { planRender } from '../src/render/plan.js';
-import { ProgressBuffer } from '../src/render/progress.js';
-import type { ObjectChange } from '../src/render/protocol.js';
-import { Renderer } from '../src/render/renderer.js';
+import { httpKey } from '../src/render/protocol/keys.js';
+import type { Answer } from '../src/render/protocol/need.js';
+import { planRender } from '../src/render/session/plan.js';
+import { ProgressBuffer } from '../src/render/protocol/progress.js';
+import type { ObjectChange } from '../src/render/protocol/objects.js';
+import { Renderer } from '../src/render/worker/renderer.js';
 import { BodyCache } from '../src/store/body-cache.js';
 import { HttpStore } from '../src/store/http-store.js';
 import { createCompartment, lockdownThread } from '../src/template/compartment.js';

@@ -1,8 +1,8 @@
 import { readFileSync, readlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import type { ApiClient } from '../src/cluster/api-client.js';
-import { linesOf } from '../src/cluster/watch-lines.js';
+import type { ApiClient } from '../src/cluster/client/api-client.js';
+import { linesOf } from '../src/cluster/watch/watch-lines.js';
 import { ingress, placeOf } from './data.js';
 import type { KubeStore } from './kube-store.js';
 

@@ -1,6 +1,6 @@
-import { ApiError } from '../src/cluster/api-error.js';
-import type { ApiClient } from '../src/cluster/api-client.js';
-import { inPool } from '../src/cluster/pool.js';
+import { ApiError } from '../src/cluster/client/api-error.js';
+import type { ApiClient } from '../src/cluster/client/api-client.js';
+import { inPool } from '../src/util/pool.js';
 import type { Manifest } from './data.js';
 
 /** Plural of the REST path. */

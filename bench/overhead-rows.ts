@@ -1,6 +1,6 @@
 import { EMPTY_GENERATION, nodeCount } from '../src/graph/generation.js';
 import { GraphSession, type Reader } from '../src/graph/session.js';
-import type { Renderer } from '../src/render/renderer.js';
+import type { Renderer } from '../src/render/worker/renderer.js';
 import { componentRun, plainStoresOf } from './baseline.js';
 import { ingressClass, type Manifest } from './data.js';
 import { changesOf, fedRenderer, reconcile, templateWorld, type TemplateWorld } from './engine.js';

@@ -1,6 +1,6 @@
-import { RenderThread } from '../src/render/render-thread.js';
-import type { ObjectChange } from '../src/render/protocol.js';
-import type { Renderer } from '../src/render/renderer.js';
+import { RenderThread } from '../src/render/host/render-thread.js';
+import type { ObjectChange } from '../src/render/protocol/objects.js';
+import type { Renderer } from '../src/render/worker/renderer.js';
 import { type PlainFile, plainStoresOf, renderPlain } from './baseline.js';
 import { cluster, ingress, placeOf } from './data.js';
 import {

@@ -1,6 +1,6 @@
 import pino from 'pino';
 import type { Checker } from '../src/check/checker.js';
-import { startService } from '../src/cli/serve.js';
+import { startService } from '../src/app/serve.js';
 import { shippedConfig } from './engine.js';
 import { heapAfterCollection } from './heap.js';
 

@@ -1,6 +1,6 @@
-import type { Renderer } from '../src/render/renderer.js';
-import { Reviewer } from '../src/render/reviewer.js';
-import { RenderSession } from '../src/render/render-session.js';
+import type { Renderer } from '../src/render/worker/renderer.js';
+import { Reviewer } from '../src/render/review/reviewer.js';
+import { RenderSession } from '../src/render/session/render-session.js';
 import { ingress, placeOf } from './data.js';
 import { changesOf, fedRenderer, reconcile, type TemplateWorld, templateWorld } from './engine.js';
 import { type StateDifference, stateDifference } from './state-diff.js';

@@ -1,5 +1,5 @@
-import type { ChunkNode, ChunkTree } from '../src/render/chunk-tree.js';
-import type { RenderState } from '../src/render/render-state.js';
+import type { ChunkNode, ChunkTree } from '../src/render/output/chunk-tree.js';
+import type { RenderState } from '../src/render/session/render-state.js';
 import type { BTree } from '../src/store/snapshot.js';
 
 /** What one committed state does not share with the one before it: counted from outside, by identity. */

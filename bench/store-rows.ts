@@ -1,7 +1,7 @@
 import type { WatchedResource } from '../src/config/render-config.js';
-import { findKey } from '../src/render/keys.js';
-import { PinnedBodies } from '../src/render/pinned-bodies.js';
-import { StoreSet } from '../src/render/store-set.js';
+import { findKey } from '../src/render/protocol/keys.js';
+import { PinnedBodies } from '../src/render/session/pinned-bodies.js';
+import { StoreSet } from '../src/render/worker/store-set.js';
 import { BodyCache } from '../src/store/body-cache.js';
 import { shippedConfig } from './engine.js';
 import { collectGarbage, median, medianRatio, timed } from './statistics.js';

@@ -21,7 +21,7 @@ rmSync(outdir, { recursive: true, force: true });
 const { metafile } = await build({
   entryPoints: [
     { in: `${dist}src/cli/main.js`, out: 'rendergate' },
-    { in: `${dist}src/render/thread-main.js`, out: 'render-thread' },
+    { in: `${dist}src/render/worker/thread-main.js`, out: 'render-thread' },
   ],
   outdir,
   bundle: true,

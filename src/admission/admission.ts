@@ -1,11 +1,11 @@
 import type { Checker } from '../check/checker.js';
 import type { VerdictCache } from '../check/verdict-cache.js';
 import type { RenderConfig } from '../config/render-config.js';
-import type { ObjectChange } from '../render/protocol.js';
-import type { RenderHost } from '../render/render-host.js';
+import type { ObjectChange } from '../render/protocol/objects.js';
+import type { RenderHost } from '../render/host/render-host.js';
 import { answerReview, recordOf } from './answer.js';
 import { BadObjects } from './bad-objects.js';
-import { CheckDesk } from './check-desk.js';
+import { CheckBatcher } from './check-batcher.js';
 import { budgetOf } from './deadline.js';
 import { type AdmissionRequest, type DecodedReview, decodeReview } from './decode-review.js';
 import { ALLOWED_FAULTY, denied, type Judgement, unjudged, withoutWork } from './decision.js';
@@ -46,13 +46,13 @@ export class Admission {
 
   constructor(private readonly options: AdmissionOptions) {
     const { host, checker, verdicts, config } = options;
-    const desk = new CheckDesk(host, checker, verdicts);
+    const batcher = new CheckBatcher(host, checker, verdicts);
     // A thread that is lost forgets what it was told, which is allowed: the ledger only ever adds strictness.
     this.ledger = new Ledger({
       remember: (body) => host.tell('remember', body),
       forget: (body) => host.tell('forget', body),
     });
-    this.#judge = new Judge({ host, desk, ledger: this.ledger, bad: this.#bad, settings: config.admission });
+    this.#judge = new Judge({ host, batcher, ledger: this.ledger, bad: this.#bad, settings: config.admission });
   }
 
   /** Reviews waiting or being judged. */

@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto';
-import type { ObjectChange } from '../render/protocol.js';
+import type { ObjectChange } from '../render/protocol/objects.js';
 
 const LIFETIME_MS = 10 * 60 * 1000;
 const MAX_ENTRIES = 1_000;

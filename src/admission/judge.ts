@@ -1,14 +1,15 @@
 import type { AdmissionSettings } from '../config/render-config.js';
 import type { CheckOutcome } from '../check/checker.js';
-import type { QuarantineEntry, ReviewCourse, ReviewRender, ReviewReply, TracedFault } from '../render/protocol.js';
-import { limitOf, unlessAborted } from '../render/limited-signal.js';
-import { describeNeed } from '../render/need.js';
-import { lateFault } from '../render/quarantine.js';
-import type { RenderHost } from '../render/render-host.js';
-import { ThreadLost } from '../render/render-thread.js';
-import { objectLabel } from '../render/keys.js';
+import type { ReviewCourse, ReviewRender, ReviewReply, TracedFault } from '../render/protocol/messages.js';
+import type { QuarantineEntry } from '../render/protocol/objects.js';
+import { limitOf, unlessAborted } from '../util/limited-signal.js';
+import { describeNeed } from '../render/protocol/need.js';
+import { lateFault } from '../render/protocol/render-fault.js';
+import type { RenderHost } from '../render/host/render-host.js';
+import { ThreadLost } from '../render/host/render-thread.js';
+import { objectLabel } from '../render/protocol/keys.js';
 import type { BadObjects } from './bad-objects.js';
-import type { CheckDesk, CheckedJob } from './check-desk.js';
+import type { CheckBatcher, CheckedJob } from './check-batcher.js';
 import { type Decision, denied, type Judgement, unjudged, withoutWork } from './decision.js';
 import type { Ledger } from './ledger.js';
 import {
@@ -23,7 +24,7 @@ import type { ReviewedChange } from './reviewed-change.js';
 
 export interface JudgeOptions {
   readonly host: RenderHost;
-  readonly desk: CheckDesk;
+  readonly batcher: CheckBatcher;
   readonly ledger: Ledger;
   readonly bad: BadObjects;
   readonly settings: AdmissionSettings;
@@ -220,7 +221,7 @@ export class Judge {
     const limit = limitOf(call.signal, call.deadline - performance.now());
     const { reviewed } = call;
     try {
-      return await this.options.desk.check({
+      return await this.options.batcher.check({
         render: render.render,
         digest: render.digest,
         label: reviewed.label,

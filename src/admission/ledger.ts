@@ -1,4 +1,5 @@
-import type { ObjectChange, ThreadApi } from '../render/protocol.js';
+import type { ThreadApi } from '../render/protocol/messages.js';
+import type { ObjectChange } from '../render/protocol/objects.js';
 import type { ReviewedChange } from './reviewed-change.js';
 
 /** The render thread's half of the ledger: told of every change that comes into it and leaves it, in order. */

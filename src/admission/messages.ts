@@ -1,5 +1,6 @@
-import type { QuarantineEntry, TracedFault } from '../render/protocol.js';
-import type { RenderProgress } from '../render/progress.js';
+import type { TracedFault } from '../render/protocol/messages.js';
+import type { QuarantineEntry } from '../render/protocol/objects.js';
+import type { RenderProgress } from '../render/protocol/progress.js';
 import type { ReviewedChange } from './reviewed-change.js';
 
 /** The API server passes warnings of this length on without cutting them (protocol line R5). */

@@ -2,8 +2,8 @@ import { isDeepStrictEqual } from 'node:util';
 
 import type { RenderConfig, WatchedResource } from '../config/render-config.js';
 import { selectionOf, type Selects } from '../config/selection.js';
-import { objectLabel } from '../render/keys.js';
-import type { ObjectChange } from '../render/protocol.js';
+import { objectLabel } from '../render/protocol/keys.js';
+import type { ObjectChange } from '../render/protocol/objects.js';
 import type { AdmissionRequest } from './decode-review.js';
 
 /** What a request asks of us. */

@@ -1,6 +1,7 @@
 import type { CheckSettings } from '../config/render-config.js';
 import type { CheckEnd, Trouble } from './check-runner.js';
-import type { CheckFile, CheckFinding, CheckOutcome } from './checker.js';
+import type { CheckFile, CheckOutcome } from './checker.js';
+import type { CheckFinding } from '../render/protocol/finding.js';
 import { checkerTrouble } from './checker-trouble.js';
 import { parseFindings } from './findings.js';
 import { UNSAFE_NAME } from './private-directory.js';

@@ -1,3 +1,5 @@
+import type { CheckFinding } from '../render/protocol/finding.js';
+
 /** The contract between whoever needs a rendered configuration checked and whoever runs the checker. */
 
 export interface CheckFile {
@@ -17,18 +19,6 @@ export interface CheckRequest {
   readonly lane: CheckLane;
   /** Ends the run (the process and its children are killed); the outcome is then `unavailable`. */
   readonly signal: AbortSignal;
-}
-
-/** One message of the checker, made safe: valid text on one line, nothing quoted that the files do not show anyway. */
-export interface CheckFinding {
-  readonly severity: 'alert' | 'warning';
-  /** File and line (from 1) that the checker blames, when it names them. */
-  readonly file?: string;
-  readonly line?: number;
-  /** Other output files that the message names (a certificate, a map). */
-  readonly mentions: readonly string[];
-  /** The message without its place; empty when it had to be withheld. */
-  readonly text: string;
 }
 
 export type CheckOutcome =

@@ -1,5 +1,6 @@
 import { CheckLines } from './check-lines.js';
-import type { CheckFile, CheckFinding } from './checker.js';
+import type { CheckFile } from './checker.js';
+import type { CheckFinding } from '../render/protocol/finding.js';
 import { splitMessages, type CheckerMessage } from './checker-messages.js';
 import { filterMessage } from './message-filter.js';
 import { placeMessage, type PlacedMessage } from './message-place.js';

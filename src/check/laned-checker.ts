@@ -1,6 +1,6 @@
 import { performance } from 'node:perf_hooks';
 import type { CheckSettings } from '../config/render-config.js';
-import { firstOf } from '../render/limited-signal.js';
+import { firstOf } from '../util/limited-signal.js';
 import { ABORTED, outcomeOf } from './check-outcome.js';
 import type { CheckEnd, CheckRunner } from './check-runner.js';
 import type { CheckFile, Checker, CheckOutcome, CheckRequest } from './checker.js';

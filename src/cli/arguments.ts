@@ -1,5 +1,5 @@
 import { InvalidArgumentError } from 'commander';
-import type { ObjectPlace } from './open-publishing.js';
+import type { ObjectPlace } from '../app/startup/open-publishing.js';
 
 export function port(text: string): number {
   const value = Number(text);

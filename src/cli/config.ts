@@ -1,7 +1,7 @@
 import { inlineDocument } from '../config/inline-config.js';
 import { configFileOf } from '../config/load-config.js';
 import { readOrThrow } from '../config/read-files.js';
-import { loadCheckedConfig } from './load.js';
+import { loadCheckedConfig } from '../app/load.js';
 
 /** Checks a configuration and prints its document, with `inline` as the cluster takes it. Throws ConfigError. */
 export function printConfig({ config: path, inline }: { readonly config: string; readonly inline: boolean }): void {

@@ -1,11 +1,5 @@
-import { ManifestPathError } from '../cluster/manifest-directory.js';
+import { ManifestPathError } from '../manifests/manifest-directory.js';
 import { ConfigError } from '../config/render-config.js';
-
-/** The command was called wrongly; its message says how to call it. */
-export class UsageError extends Error {
-  override readonly name = 'UsageError';
-  readonly code = 'USAGE';
-}
 
 /** Codes of errors whose message is written for a person; of any other the name is given too, where it has one of its own. */
 const KNOWN_CODES: ReadonlySet<string> = new Set([

@@ -1,18 +1,7 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { DNS_LABEL, DNS_SUBDOMAIN, type NameFormat } from '../input/names.js';
 import { withConfig, withCredentials } from './options.js';
-
-export type ValidationMode = 'strict' | 'warn' | 'ignore';
-
-/** Options that `review`, `render` and `explain` share. */
-export interface InputOptions {
-  readonly config: string;
-  readonly credentials?: string;
-  readonly resources: readonly string[];
-  readonly namespace?: string;
-  readonly ingressClass?: readonly string[];
-  readonly validate: ValidationMode;
-}
+import type { ValidationMode } from '../input/options.js';
 
 const DEFAULT_RESOURCES: readonly string[] = ['.'];
 

@@ -10,8 +10,9 @@ import { addManifestsCommand } from './commands/manifests.js';
 import { addRenderCommand } from './commands/render.js';
 import { addReviewCommand } from './commands/review.js';
 import { addServeCommand } from './commands/serve.js';
-import { reportFailure, UsageError } from './failure.js';
-import { packageVersion } from './package-root.js';
+import { reportFailure } from './failure.js';
+import { UsageError } from '../util/usage-error.js';
+import { packageVersion } from '../util/package-root.js';
 
 /** Exit codes: 0 done or allowed, 1 denied or a fault in the input, 2 misused or not judged. */
 const MISUSED = 2;

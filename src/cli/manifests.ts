@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { messageOf } from '../cluster/system-error.js';
+import { messageOf } from '../util/system-error.js';
 import { CONFIG_FILE, configFileOf } from '../config/load-config.js';
 import { parseConfig } from '../config/parse-config.js';
 import { readOrThrow, templateReader } from '../config/read-files.js';
@@ -11,9 +11,9 @@ import { type ConfigFile, type InstallOptions, NAME } from '../install/manifest.
 import { printInstallation, printRemoval } from '../install/print.js';
 import type { Values } from '../install/values-schema.js';
 import { type ParsedValues, parseValues, type ValuesFile } from '../install/values.js';
-import { UsageError } from './failure.js';
-import { compileMistakes, loadCheckedConfig, parseCheckedObject } from './load.js';
-import { packageVersion, SHIPPED_CONFIG } from './package-root.js';
+import { UsageError } from '../util/usage-error.js';
+import { compileMistakes, loadCheckedConfig, parseCheckedObject } from '../app/load.js';
+import { packageVersion, SHIPPED_CONFIG } from '../util/package-root.js';
 
 /** Flags take precedence over values. */
 export interface ManifestsOptions {

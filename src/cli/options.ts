@@ -1,7 +1,7 @@
 import { type Command, Option } from 'commander';
 import { CREDENTIALS_FOLDER } from '../install/read-urls.js';
 import { apiSeconds, port } from './arguments.js';
-import { SHIPPED_CONFIG } from './package-root.js';
+import { SHIPPED_CONFIG } from '../util/package-root.js';
 
 export const KUBECONFIG = new Option('--kubeconfig <file>', 'follow the cluster of this kubeconfig');
 export const CONTEXT = new Option('--context <name>', 'context of the kubeconfig');

@@ -1,5 +1,5 @@
 import type { Logger } from 'pino';
-import type { ListedPart, ObjectChange, ObjectRef } from '../render/protocol.js';
+import type { ListedPart, ObjectChange, ObjectRef } from '../render/protocol/objects.js';
 
 /** Where the objects come from: a directory of manifests, or an API server (DESIGN 10). */
 export interface Cluster {

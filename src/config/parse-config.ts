@@ -17,7 +17,7 @@ import {
 } from './render-config.js';
 import { API_VERSION, type ConfigDocument, KIND, SHIPPED, shown } from './schema.js';
 import { ownValue, valueAt } from './schema-issues.js';
-import { SHIPPED_CONFIG, SHIPPED_DIRECTORY } from './shipped.js';
+import { SHIPPED_CONFIG, SHIPPED_DIRECTORY } from '../util/package-root.js';
 import { type CheckTemplate, type ReadTemplate, type TemplateLookup, Templates } from './templates.js';
 import { refuseUnusedGroups } from './unused-groups.js';
 import { MAX_CHARACTERS, normalizeLineEnds, parseYamlText, type SyntaxMistake } from './yaml-text.js';

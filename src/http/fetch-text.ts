@@ -1,7 +1,7 @@
 import type { Dispatcher } from 'undici';
-import { systemErrorCode } from '../cluster/system-error.js';
+import { systemErrorCode } from '../util/system-error.js';
 import type { HttpSettings } from '../config/render-config.js';
-import { limitOf, within } from '../render/limited-signal.js';
+import { limitOf, within } from '../util/limited-signal.js';
 
 /** What a request came to. A failure says nothing of the content, the others do. */
 export type Fetched =

@@ -1,10 +1,10 @@
 import { setMaxListeners } from 'node:events';
 import type { Logger } from 'pino';
 import type { Agent } from 'undici';
-import { SaidOnce } from '../cluster/said-once.js';
+import { LogDeduplicator } from '../util/log-deduplicator.js';
 import type { HttpSettings } from '../config/render-config.js';
-import { unlessAborted } from '../render/limited-signal.js';
-import { type ContentVerdicts, describeNeed, type HttpAnswer, type HttpNeed } from '../render/need.js';
+import { unlessAborted } from '../util/limited-signal.js';
+import { type ContentVerdicts, describeNeed, type HttpAnswer, type HttpNeed } from '../render/protocol/need.js';
 import { NO_CONTENT } from '../store/http-store.js';
 import { Credentials } from './credentials.js';
 import { CredentialsError, type Fetched, fetchText } from './fetch-text.js';
@@ -40,7 +40,7 @@ const BOUNDS: UrlBounds = { most: 10_000, mostText: 128 * MIB, lookMs: 20_000 };
 const MAX_NOTED = 1_000;
 /** Of the time for an answer, so much may pass until there is a connection. */
 const CONNECT_SHARE = 0.75;
-/** What `SaidOnce` knows the lack of room by; no key of a URL is like it. */
+/** What `LogDeduplicator` knows the lack of room by; no key of a URL is like it. */
 const NO_ROOM = '';
 /** After a failure it is asked again sooner than after an answer, and then ever later up to the interval. */
 const FIRST_RETRY_MS = 1_000;
@@ -61,7 +61,7 @@ export class HttpInputs {
   readonly #behind = new Set<WatchedUrl>();
   readonly #timers = new Map<WatchedUrl, NodeJS.Timeout>();
   readonly #first = new Map<WatchedUrl, Promise<void>>();
-  readonly #said = new SaidOnce();
+  readonly #said = new LogDeduplicator();
   /** Made with the first URL: most configurations have none, and the library takes a fifth of a start. */
   #agent: Promise<Agent> | undefined;
   readonly #lines = new Map<string, OriginLine>();

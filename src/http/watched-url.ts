@@ -1,4 +1,4 @@
-import type { HttpNeed } from '../render/need.js';
+import type { HttpNeed } from '../render/protocol/need.js';
 import { type HttpContent, NO_CONTENT, sameHttpContent } from '../store/http-store.js';
 import type { Fetched, Validators } from './fetch-text.js';
 

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { isMapping, type Mapping } from '../cluster/manifest.js';
+import { isMapping, type Mapping } from '../manifests/manifest.js';
 import { DNS_LABEL, DNS_SUBDOMAIN, HOST, LABEL_VALUE, type NameFormat, QUALIFIED_NAME } from './names.js';
 
 // Rules that the API server enforces and the generated models do not carry, for the kinds that routing depends on.

@@ -1,7 +1,7 @@
 import { type Decision, denied, unjudged } from '../admission/decision.js';
-import { UsageError } from '../cli/failure.js';
-import type { InputOptions } from '../cli/input-options.js';
-import type { Mapping } from '../cluster/manifest.js';
+import { UsageError } from '../util/usage-error.js';
+import type { InputOptions } from './options.js';
+import type { Mapping } from '../manifests/manifest.js';
 import { CLUSTER_SCOPED } from '../config/cluster-scoped.js';
 import type { RenderConfig } from '../config/render-config.js';
 import { API_VERSION, KIND } from '../config/schema.js';

@@ -1,8 +1,8 @@
-import { UsageError } from '../cli/failure.js';
+import { UsageError } from '../util/usage-error.js';
 import type { OfflineCluster } from './offline-cluster.js';
-import type { ManifestObject } from '../cluster/manifest.js';
+import type { ManifestObject } from '../manifests/manifest.js';
 import type { RenderConfig } from '../config/render-config.js';
-import type { ObjectChange } from '../render/protocol.js';
+import type { ObjectChange } from '../render/protocol/objects.js';
 import { valuesAt } from '../store/json-path.js';
 import type { TypeMeta } from './schemas.js';
 import { examples, singleLine } from './summary.js';

@@ -1,5 +1,5 @@
 import type { Cluster } from '../cluster/cluster.js';
-import type { ObjectChange, ObjectRef } from '../render/protocol.js';
+import type { ObjectChange, ObjectRef } from '../render/protocol/objects.js';
 
 /** The objects that an offline command uses in place of a cluster. */
 export class OfflineCluster implements Pick<Cluster, 'objects' | 'absent' | 'read'> {

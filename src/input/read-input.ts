@@ -1,9 +1,10 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
-import { ManifestPathError } from '../cluster/manifest-directory.js';
-import { comparePaths, decode, type FileReading, readManifestFile, walk } from '../cluster/manifest-files.js';
-import { type ManifestObject, type ManifestProblem, parseManifests } from '../cluster/manifest.js';
-import { systemErrorCode } from '../cluster/system-error.js';
+import { ManifestPathError } from '../manifests/manifest-directory.js';
+import { comparePaths, decode, type FileReading, readManifestFile, walk } from '../manifests/manifest-files.js';
+import { type ManifestObject, parseManifests } from '../manifests/manifest.js';
+import type { ManifestProblem } from '../manifests/manifest-problem.js';
+import { systemErrorCode } from '../util/system-error.js';
 import { CLUSTER_SCOPED } from '../config/cluster-scoped.js';
 import {
   isHelmTemplate,

@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { dirname, join, resolve, sep } from 'node:path';
-import { readManifestFile } from '../cluster/manifest-files.js';
-import { loadJson, loadYaml } from '../cluster/manifest-text.js';
-import { documentsOf, isMapping } from '../cluster/manifest.js';
+import { readManifestFile } from '../manifests/manifest-files.js';
+import { loadJson, loadYaml } from '../manifests/manifest-text.js';
+import { documentsOf, isMapping } from '../manifests/manifest.js';
 import { valuesAt } from '../store/json-path.js';
 
 // Recognizes the files of a GitOps repository that are not plain manifests.

@@ -1,12 +1,12 @@
 import { resolve } from 'node:path';
-import { UsageError } from '../cli/failure.js';
-import type { InputOptions, ValidationMode } from '../cli/input-options.js';
-import { ownNamespace } from '../cli/own-namespace.js';
-import { acceptsOf } from '../cluster/embedded-cluster.js';
-import { type Accepts, placesOf } from '../cluster/manifest-set.js';
+import { UsageError } from '../util/usage-error.js';
+import type { InputOptions, ValidationMode } from './options.js';
+import { ownNamespace } from '../util/own-namespace.js';
+import { acceptsOf } from '../manifests/embedded-cluster.js';
+import { type Accepts, placesOf } from '../manifests/manifest-set.js';
 import { inNamespace } from '../config/controller-resources.js';
 import type { RenderConfig } from '../config/render-config.js';
-import { refKey } from '../render/keys.js';
+import { refKey } from '../render/protocol/keys.js';
 import { IngressClasses } from './ingress-classes.js';
 import { OfflineCluster } from './offline-cluster.js';
 import { type InputObject, readInput } from './read-input.js';

@@ -1,4 +1,4 @@
-import type { ManifestObject } from '../cluster/manifest.js';
+import type { ManifestObject } from '../manifests/manifest.js';
 import { API_VERSION } from '../config/schema.js';
 import { hasSchema, type TypeMeta } from './schemas.js';
 

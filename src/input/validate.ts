@@ -1,6 +1,6 @@
 import type * as z from 'zod';
-import type { FieldPath } from '../cluster/manifest-place.js';
-import { formatPath } from '../cluster/manifest.js';
+import type { FieldPath } from '../manifests/manifest-problem.js';
+import { formatPath } from '../manifests/manifest.js';
 import { hintFor, nearest } from '../config/diagnostics.js';
 import type { InputObject } from './read-input.js';
 import { groupOf, hasSchema, isKubernetesGroup, schemaOf, type TypeMeta } from './schemas.js';

@@ -1,7 +1,7 @@
 import { inNamespace } from '../config/controller-resources.js';
 import type { RenderConfig, WatchedResource } from '../config/render-config.js';
 import { onlyName } from '../config/selection.js';
-import { groupOf } from './api-group.js';
+import { groupOf } from '../cluster/client/api-group.js';
 import {
   type InstallOptions,
   type Manifest,

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { packageRoot } from '../config/shipped.js';
+import { packageRoot } from '../util/package-root.js';
 
 export const CHART = join(packageRoot(), 'deploy', 'chart');
 

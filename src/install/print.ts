@@ -1,5 +1,5 @@
 import { stringify } from 'yaml';
-import { PUBLISHED_LABEL } from '../cluster/secret-publisher.js';
+import { PUBLISHED_LABEL } from '../dataplane/publish/secret-publisher.js';
 import type { RenderConfig } from '../config/render-config.js';
 import { installation, removal } from './install.js';
 import { HAPROXY_NAME, type InstallOptions, type Manifest, publishedNamespace } from './manifest.js';

@@ -1,7 +1,7 @@
 import type { WatchedResource } from '../config/render-config.js';
-import { groupOf, versionOf } from './api-group.js';
-import { selectionCondition } from './selection-condition.js';
-import type { ClassOwnership } from '../cluster/webhook-classes.js';
+import { groupOf, versionOf } from '../cluster/client/api-group.js';
+import { selectionCondition } from '../cluster/webhook/selection-condition.js';
+import type { ClassOwnership } from '../cluster/webhook/webhook-classes.js';
 import {
   BEST_EFFORT_WEBHOOK_NAME,
   DEPENDENCY_WEBHOOK_NAME,
@@ -9,7 +9,7 @@ import {
   WEBHOOK_NAME,
   type WebhookMatch,
   type WebhookRule,
-} from '../cluster/webhook-configuration.js';
+} from '../cluster/webhook/webhook-configuration.js';
 
 const MAX_CONDITION_NAME = 63;
 const WRITES = ['CREATE', 'UPDATE'];

@@ -7,7 +7,7 @@ import {
   PROBE_WEBHOOK_NAME,
   WEBHOOK_NAME,
   type WebhookMatch,
-} from '../cluster/webhook-configuration.js';
+} from '../cluster/webhook/webhook-configuration.js';
 import type { RenderConfig } from '../config/render-config.js';
 import { type InstallOptions, type Manifest, metadata, NAME, publishedNamespace } from './manifest.js';
 

@@ -1,6 +1,7 @@
-import type { CheckFinding } from '../check/checker.js';
-import type { RenderHost } from '../render/render-host.js';
-import type { ObjectRef, TracedFault } from '../render/protocol.js';
+import type { CheckFinding } from '../render/protocol/finding.js';
+import type { RenderHost } from '../render/host/render-host.js';
+import type { TracedFault } from '../render/protocol/messages.js';
+import type { ObjectRef } from '../render/protocol/objects.js';
 
 export interface BlamedObject extends ObjectRef {
   readonly faults: readonly string[];

@@ -1,5 +1,5 @@
 import type { Logger } from 'pino';
-import type { RenderHost } from '../render/render-host.js';
+import type { RenderHost } from '../render/host/render-host.js';
 
 /**
  * A cold render has no time-out, so one that never returns would go unseen: once it passes the time that a warm render may

@@ -1,18 +1,17 @@
 import type { Checker } from '../check/checker.js';
 import type { VerdictCache } from '../check/verdict-cache.js';
-import { messageOf } from '../cluster/system-error.js';
+import { messageOf } from '../util/system-error.js';
 import type { RenderSettings } from '../config/render-config.js';
+import type { ReconcileReply, ThreadApi } from '../render/protocol/messages.js';
 import type {
   ListedPart,
   ObjectChange,
   ObjectRef,
   QuarantineEntry,
-  ReconcileReply,
   StoredQuarantine,
-  ThreadApi,
-} from '../render/protocol.js';
-import { objectLabel } from '../render/keys.js';
-import { ThreadLost } from '../render/render-thread.js';
+} from '../render/protocol/objects.js';
+import { objectLabel } from '../render/protocol/keys.js';
+import { ThreadLost } from '../render/host/render-thread.js';
 import { ColdWatch } from './cold-watch.js';
 import { Deployment, type DeploymentOptions } from './deployment.js';
 import { QuarantineReport } from './quarantine-report.js';

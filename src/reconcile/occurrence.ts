@@ -1,4 +1,4 @@
-import type { RenderedResource } from '../render/rendered-resources.js';
+import type { RenderedResource } from '../render/protocol/outputs.js';
 
 /**
  * One published render (decision 0024). It is known by its identity alone: two of the same resources are two, and nobody

@@ -1,4 +1,5 @@
-import type { EffectNews, ObjectRef, QuarantineEntry } from '../render/protocol.js';
+import type { EffectNews } from '../render/protocol/messages.js';
+import type { ObjectRef, QuarantineEntry } from '../render/protocol/objects.js';
 
 /** A render that passed its check, or needed none. */
 export interface Acceptance {

@@ -1,6 +1,6 @@
 import type { Logger } from 'pino';
-import { objectLabel } from '../render/keys.js';
-import type { QuarantineEntry } from '../render/protocol.js';
+import { objectLabel } from '../render/protocol/keys.js';
+import type { QuarantineEntry } from '../render/protocol/objects.js';
 
 /** Says once what came into quarantine and what left it. */
 export class QuarantineReport {

@@ -1,9 +1,9 @@
 import type { Logger } from 'pino';
-import { Backoff } from '../cluster/backoff.js';
-import type { ApplyFailure, ApplyResult } from '../cluster/resource-applier.js';
-import { SaidOnce } from '../cluster/said-once.js';
-import { messageOf } from '../cluster/system-error.js';
-import type { RenderedResource } from '../render/rendered-resources.js';
+import { Backoff } from '../util/backoff.js';
+import type { ApplyFailure, ApplyResult } from '../cluster/apply/resource-applier.js';
+import { LogDeduplicator } from '../util/log-deduplicator.js';
+import { messageOf } from '../util/system-error.js';
+import type { RenderedResource } from '../render/protocol/outputs.js';
 import { ApplyGate } from './apply-gate.js';
 import { type Occurrence, OccurrenceBoard, publishAndWait, type Receipt } from './occurrence.js';
 
@@ -43,7 +43,7 @@ export class ResourceLoop {
   readonly #board: OccurrenceBoard;
   readonly #gate = new ApplyGate();
   readonly #backoff = new Backoff();
-  readonly #said = new SaidOnce();
+  readonly #said = new LogDeduplicator();
   #handled: Promise<void> = Promise.resolve();
   #working: Promise<void> = Promise.resolve();
   #problem: string | undefined;

@@ -1,7 +1,8 @@
 import type { Checker, CheckFile, CheckOutcome } from '../check/checker.js';
 import type { VerdictCache } from '../check/verdict-cache.js';
-import type { ObjectRef, ReconcileReply } from '../render/protocol.js';
-import type { RenderHost } from '../render/render-host.js';
+import type { ReconcileReply } from '../render/protocol/messages.js';
+import type { ObjectRef } from '../render/protocol/objects.js';
+import type { RenderHost } from '../render/host/render-host.js';
 import { type BlamedObject, blameByHalving, blameByLine } from './blame.js';
 
 export type Rendered = ReconcileReply & { readonly kind: 'rendered' };

@@ -1,8 +1,8 @@
 import { closeSync, fchmodSync, fsyncSync, openSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { Logger } from 'pino';
-import { makeFolder } from '../cluster/make-folder.js';
-import { systemErrorCode } from '../cluster/system-error.js';
+import { makeFolder } from '../util/make-folder.js';
+import { systemErrorCode } from '../util/system-error.js';
 
 /**
  * The JSON value last written, or undefined when there is none. A file that holds no JSON is moved aside to

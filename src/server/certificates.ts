@@ -3,9 +3,9 @@ import { dirname, join } from 'node:path';
 
 import type { Logger } from 'pino';
 
-import { checkPair, codeOf } from '../cluster/certificate-pair.js';
-import type { CertificatePair } from '../cluster/certificate-pair.js';
-import { certificatesIn } from '../cluster/tls-secret.js';
+import { checkPair, codeOf } from '../cluster/certificates/certificate-pair.js';
+import type { CertificatePair } from '../cluster/certificates/certificate-pair.js';
+import { certificatesIn } from '../cluster/certificates/tls-secret.js';
 import { type FileWatch, watchFiles } from './watched-files.js';
 
 export { developmentCertificate } from './development-certificate.js';

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import type { Logger } from 'pino';
-import { codeOf } from '../cluster/certificate-pair.js';
+import { codeOf } from '../cluster/certificates/certificate-pair.js';
 import { CertificateError } from './certificates.js';
 import { type FileWatch, watchFiles } from './watched-files.js';
 

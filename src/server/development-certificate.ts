@@ -2,9 +2,9 @@ import { X509Certificate, randomBytes } from 'node:crypto';
 import { open, readFile, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 
-import { checkPair, covers } from '../cluster/certificate-pair.js';
-import { type IssuedCertificate, issueCertificate } from '../cluster/issue-certificate.js';
-import { makeFolder } from '../cluster/make-folder.js';
+import { checkPair, covers } from '../cluster/certificates/certificate-pair.js';
+import { type IssuedCertificate, issueCertificate } from '../cluster/certificates/issue-certificate.js';
+import { makeFolder } from '../util/make-folder.js';
 
 const FILES = { cert: 'tls.crt', key: 'tls.key', ca: 'ca.crt' } as const;
 const ALWAYS = ['localhost', '127.0.0.1', '::1'];

@@ -1,4 +1,4 @@
-import { messageOf } from '../cluster/system-error.js';
+import { messageOf } from '../util/system-error.js';
 import type { HealthCheck, HealthResult } from './contract.js';
 
 export interface HealthReport {

@@ -8,7 +8,7 @@ import { createSecureContext, type SecureContextOptions } from 'node:tls';
 
 import type { Logger } from 'pino';
 
-import type { CertificatePair } from '../cluster/certificate-pair.js';
+import type { CertificatePair } from '../cluster/certificates/certificate-pair.js';
 import { CallerGate, type ClientCheck } from './client-certificates.js';
 import { handleConnectionErrors } from './connection-errors.js';
 import type { HealthCheck, ReviewHandler } from './contract.js';

@@ -1,7 +1,7 @@
 import { watch } from 'node:fs';
 import { dirname } from 'node:path';
 import type { Logger } from 'pino';
-import { messageOf } from '../cluster/system-error.js';
+import { messageOf } from '../util/system-error.js';
 
 export interface WatchedFiles<T> {
   readonly files: readonly string[];

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import type { ReviewRecord } from '../../src/admission/review-record.js';
-import { ReviewDesk, type ReviewDeskOptions } from '../../src/admission/review-desk.js';
-import { parseCheckedObject } from '../../src/cli/load.js';
+import { ReviewRouter, type ReviewRouterOptions } from '../../src/admission/review-router.js';
+import { parseCheckedObject } from '../../src/app/load.js';
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -23,9 +23,9 @@ interface Answered {
   readonly status?: { readonly code: number; readonly message: string; readonly details?: Fields };
 }
 
-function openDesk(options: Partial<ReviewDeskOptions> = {}) {
+function openRouter(options: Partial<ReviewRouterOptions> = {}) {
   const records: ReviewRecord[] = [];
-  const desk = new ReviewDesk({
+  const router = new ReviewRouter({
     parse: parseCheckedObject,
     followed: { namespace: 'gate', name: 'main' },
     judgeInUse: () => undefined,
@@ -36,7 +36,7 @@ function openDesk(options: Partial<ReviewDeskOptions> = {}) {
   const post = async (body: unknown) => {
     const text = typeof body === 'string' ? body : JSON.stringify(body);
     const signal = new AbortController().signal;
-    const reply = await desk.handle({ body: text, timeout: undefined, receivedAt: performance.now(), signal });
+    const reply = await router.handle({ body: text, timeout: undefined, receivedAt: performance.now(), signal });
     return { status: reply.status, ...(JSON.parse(reply.body) as { response: Answered }) };
   };
   const review = async (object: Fields, request: Fields = {}): Promise<Answered> => {
@@ -52,7 +52,7 @@ const changed = (spec: Fields): Fields => ({ ...OBJECT, spec: { ...OBJECT.spec, 
 
 describe('the review of a RenderConfig', () => {
   it('allows a good one without a render, and a word where nobody uses it', async () => {
-    const { review, records } = openDesk();
+    const { review, records } = openRouter();
     expect(await review(OBJECT)).toMatchObject({ allowed: true });
     expect(records).toMatchObject([
       { object: 'renderconfigs gate/main', verdict: 'allowed', reason: 'config', executed: 0 },
@@ -65,7 +65,7 @@ describe('the review of a RenderConfig', () => {
   });
 
   it('denies a broken one with all mistakes, effect and fix', async () => {
-    const { review } = openDesk();
+    const { review } = openRouter();
     const broken = changed({
       components: { site: { source: 'site', group: 'lines', kind: 'text', template: 'a\n<% if ( %>\n' } },
       outputs: { 'out.txt': { kind: 'text', tempalte: 'x' } },
@@ -87,13 +87,13 @@ describe('the review of a RenderConfig', () => {
 
   it('says the place of a word that a template for HAProxy has put between quotes', async () => {
     const site = { source: 'sites', group: 'lines', template: 'a\n  b "<%= item.c %>"\n' };
-    const { allowed, status } = await openDesk().review(changed({ components: { site } }));
+    const { allowed, status } = await openRouter().review(changed({ components: { site } }));
     expect(allowed).toBe(false);
     expect(status?.message).toMatch(/site\.template, line 2, .*<%= item\.c %> stands between quotes/);
   });
 
   it('never holds up a deletion, and warns of that of the one in use', async () => {
-    const { review } = openDesk();
+    const { review } = openRouter();
     const request = { operation: 'DELETE', object: null, oldObject: OBJECT };
     const { allowed, warnings } = await review(OBJECT, request);
     expect([allowed, warnings]).toEqual([true, [expect.stringContaining('goes on with its last state')]]);
@@ -106,7 +106,7 @@ describe('the review of a RenderConfig', () => {
   });
 
   it('never takes the main thread for itself, however many are sent and however large', async () => {
-    const { review } = openDesk();
+    const { review } = openRouter();
     const site = { source: 'sites', group: 'lines', kind: 'text', template: '<%= a %>'.repeat(30_000) };
     const large = await review(changed({ components: { site: { ...site, template: 'x'.repeat(300_000) } } }));
     expect(large).toMatchObject({ allowed: true, warnings: [expect.stringContaining('its status will tell')] });
@@ -120,7 +120,7 @@ describe('the review of a RenderConfig', () => {
     const judge = {
       review: () => Promise.resolve({ status: 200, body: `{"response":{"allowed":${judged.push('x') > 0}}}` }),
     };
-    const { review } = openDesk({ judgeInUse: () => judge });
+    const { review } = openRouter({ judgeInUse: () => judge });
     await review(OBJECT, { subResource: 'status' });
     await review(OBJECT, { kind: { group: 'example.org', version: 'v1', kind: 'RenderConfig' } });
     await review(OBJECT);
@@ -130,7 +130,7 @@ describe('the review of a RenderConfig', () => {
 
 describe('a review without a configuration', () => {
   it('is not judged, and says why and when to come again', async () => {
-    const { review, records } = openDesk();
+    const { review, records } = openRouter();
     const { allowed, status } = await review(
       { metadata: { name: 'web' } },
       { kind: { group: 'example.org', kind: 'Site' } },
@@ -141,7 +141,7 @@ describe('a review without a configuration', () => {
   });
 
   it('has a defined answer where it is malformed', async () => {
-    const { post } = openDesk();
+    const { post } = openRouter();
     expect(await post('{')).toMatchObject({ status: 400, response: { allowed: false } });
   });
 });

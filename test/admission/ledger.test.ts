@@ -2,7 +2,8 @@ import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals
 
 import { Ledger } from '../../src/admission/ledger.js';
 import type { ReviewedChange } from '../../src/admission/reviewed-change.js';
-import type { ObjectChange, ThreadApi } from '../../src/render/protocol.js';
+import type { ThreadApi } from '../../src/render/protocol/messages.js';
+import type { ObjectChange } from '../../src/render/protocol/objects.js';
 import { gone, site } from '../support/render-config.js';
 
 function admitted(name: string, more: Partial<ReviewedChange> & { size?: number } = {}): ReviewedChange {

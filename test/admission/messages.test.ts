@@ -9,7 +9,7 @@ import {
   warningLines,
 } from '../../src/admission/messages.js';
 import type { ReviewedChange } from '../../src/admission/reviewed-change.js';
-import type { TracedFault } from '../../src/render/protocol.js';
+import type { TracedFault } from '../../src/render/protocol/messages.js';
 import { site } from '../support/render-config.js';
 
 const REVIEWED: ReviewedChange = {

@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
-import type { CheckFile, CheckFinding } from '../../src/check/checker.js';
+import type { CheckFile } from '../../src/check/checker.js';
+import type { CheckFinding } from '../../src/render/protocol/finding.js';
 import { parseFindings } from '../../src/check/findings.js';
 import { file } from './stand-in.js';
 

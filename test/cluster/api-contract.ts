@@ -1,10 +1,10 @@
 // What rendergate relies on in the API server. These tests run against the fakes and against a real server.
 import { randomUUID } from 'node:crypto';
 import { describe, expect, it } from '@jest/globals';
-import type { ApiCall, ApiClient } from '../../src/cluster/api-client.js';
-import { ApiError, isStaleWrite } from '../../src/cluster/api-error.js';
-import { isOurs, LINEAGE_LABEL } from '../../src/cluster/applied-object.js';
-import { APPLY_PATCH } from '../../src/cluster/apply-body.js';
+import type { ApiCall, ApiClient } from '../../src/cluster/client/api-client.js';
+import { ApiError, isStaleWrite } from '../../src/cluster/client/api-error.js';
+import { isOurs, LINEAGE_LABEL } from '../../src/cluster/apply/applied-object.js';
+import { APPLY_PATCH } from '../../src/cluster/client/apply-body.js';
 
 type Client = Pick<ApiClient, 'json'>;
 

@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync, readdirSync, watch } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { ApiError } from '../../src/cluster/api-error.js';
+import { ApiError } from '../../src/cluster/client/api-error.js';
 import { type ControlPlane } from '../e2e/setup/control-plane.js';
 import { EdgeWorld, service } from '../e2e/setup/edge-world.js';
 import { MapHistory } from '../e2e/setup/map-history.js';

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { loadConfig } from '../../src/config/load-config.js';
-import type { ObjectChange } from '../../src/render/protocol.js';
-import { RenderHost } from '../../src/render/render-host.js';
+import type { ObjectChange } from '../../src/render/protocol/objects.js';
+import { RenderHost } from '../../src/render/host/render-host.js';
 import { SHIPPED_CONFIG } from '../support/project.js';
 
 const MANY = 15_000;

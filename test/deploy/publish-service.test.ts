@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { loadConfig } from '../../src/config/load-config.js';
 import type { RenderConfig } from '../../src/config/render-config.js';
-import type { ObjectChange } from '../../src/render/protocol.js';
+import type { ObjectChange } from '../../src/render/protocol/objects.js';
 import { SHIPPED_CONFIG } from '../support/project.js';
 import { openRooted, type World } from '../support/runtime-world.js';
 import { ingress, ingressClass, rule } from './objects.js';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 
 import { developmentCertificate } from '../../src/server/development-certificate.js';
-import type { IssuedCertificate } from '../../src/cluster/issue-certificate.js';
+import type { IssuedCertificate } from '../../src/cluster/certificates/issue-certificate.js';
 import { freePorts } from '../support/free-ports.js';
 import { makeScratch } from '../support/scratch.js';
 import { ingress, ingressClass, rule, service, to } from './objects.js';

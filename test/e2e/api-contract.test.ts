@@ -2,10 +2,10 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { pino } from 'pino';
-import { ApiClient } from '../../src/cluster/api-client.js';
-import { ignoreMissing } from '../../src/cluster/api-error.js';
-import { Reflector } from '../../src/cluster/reflector.js';
-import { type ApplyResult, ResourceApplier } from '../../src/cluster/resource-applier.js';
+import { ApiClient } from '../../src/cluster/client/api-client.js';
+import { ignoreMissing } from '../../src/cluster/client/api-error.js';
+import { Reflector } from '../../src/cluster/watch/reflector.js';
+import { type ApplyResult, ResourceApplier } from '../../src/cluster/apply/resource-applier.js';
 import {
   applyCall,
   eventContract,
@@ -18,7 +18,7 @@ import {
   statusContract,
   type Stored,
 } from '../cluster/api-contract.js';
-import { kubeconfigContract } from '../cluster/kubeconfig-contract.js';
+import { kubeconfigContract } from '../cluster/client/kubeconfig-contract.js';
 import { until } from '../support/until.js';
 import { findAssets, HOW_TO_GET } from './setup/assets.js';
 import { type ControlPlane, startControlPlane } from './setup/control-plane.js';

@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
 import { application, ingressClass, type Manifest } from '../../bench/data.js';
 import { KubeStore } from '../../bench/kube-store.js';
-import { readDocuments } from '../../src/render/resource-documents.js';
+import { readDocuments } from '../../src/render/output/resource-documents.js';
 import { findHaproxy } from '../cases/checker-shim.js';
 import { copyConfig } from '../cases/config-copy.js';
 import { manifests, rendergate } from '../cli/run-cli.js';

@@ -2,14 +2,14 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { text as readText } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { ApiClient } from '../../src/cluster/api-client.js';
-import { issueCertificate } from '../../src/cluster/issue-certificate.js';
+import { ApiClient } from '../../src/cluster/client/api-client.js';
+import { issueCertificate } from '../../src/cluster/certificates/issue-certificate.js';
 import {
   CONFIGURATION,
   configurationPath,
   type Webhook,
   type WebhookConfiguration,
-} from '../../src/cluster/webhook-configuration.js';
+} from '../../src/cluster/webhook/webhook-configuration.js';
 import { findHaproxy } from '../cases/checker-shim.js';
 import { freePorts } from '../support/free-ports.js';
 import { makeScratch } from '../support/scratch.js';

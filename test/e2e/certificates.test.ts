@@ -2,14 +2,17 @@ import { connect } from 'node:tls';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
-import { reviewScope } from '../../src/cli/review-scope.js';
-import { ApiClient } from '../../src/cluster/api-client.js';
-import type { CertificatePair } from '../../src/cluster/certificate-pair.js';
-import { issueCertificate } from '../../src/cluster/issue-certificate.js';
-import { certificatesIn } from '../../src/cluster/tls-secret.js';
-import { WebhookCertificate, type WebhookCertificateOptions } from '../../src/cluster/webhook-certificate.js';
-import { readRegisteredBundle } from '../../src/cluster/webhook-configuration.js';
-import { WebhookRegistration } from '../../src/cluster/webhook-registration.js';
+import { reviewScope } from '../../src/app/review-scope.js';
+import { ApiClient } from '../../src/cluster/client/api-client.js';
+import type { CertificatePair } from '../../src/cluster/certificates/certificate-pair.js';
+import { issueCertificate } from '../../src/cluster/certificates/issue-certificate.js';
+import { certificatesIn } from '../../src/cluster/certificates/tls-secret.js';
+import {
+  WebhookCertificate,
+  type WebhookCertificateOptions,
+} from '../../src/cluster/certificates/webhook-certificate.js';
+import { readRegisteredBundle } from '../../src/cluster/webhook/webhook-configuration.js';
+import { WebhookRegistration } from '../../src/cluster/webhook/webhook-registration.js';
 import type { ReviewCall, ReviewReply } from '../../src/server/contract.js';
 import { watching } from '../install/installed.js';
 import { recordingLog, startTestServer, type TestServer } from '../server/running-server.js';

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
-import { parseIndex } from '../../src/cluster/published-occurrence.js';
+import { parseIndex } from '../../src/dataplane/publish/published-occurrence.js';
 import { findHaproxy } from '../cases/checker-shim.js';
 import { LogLines } from '../support/log-lines.js';
 import { CLI, SHIPPED_CONFIG } from '../support/project.js';

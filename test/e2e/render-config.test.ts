@@ -2,7 +2,7 @@ import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'no
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { load } from 'js-yaml';
-import { loadCheckedConfig } from '../../src/cli/load.js';
+import { loadCheckedConfig } from '../../src/app/load.js';
 import { inlineDocument } from '../../src/config/inline-config.js';
 import { renderConfigDefinition } from '../../src/install/crd.js';
 import { webhook } from '../../src/install/webhook.js';

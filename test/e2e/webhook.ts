@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
-import { reviewScope } from '../../src/cli/review-scope.js';
-import type { Webhook } from '../../src/cluster/webhook-configuration.js';
+import { reviewScope } from '../../src/app/review-scope.js';
+import type { Webhook } from '../../src/cluster/webhook/webhook-configuration.js';
 import { webhookMatches } from '../../src/install/webhook-rules.js';
 import { loadConfig } from '../../src/config/load-config.js';
 import { webhook } from '../../src/install/webhook.js';

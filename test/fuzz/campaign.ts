@@ -1,5 +1,5 @@
 import type { TemplateCompartment } from '../../src/template/compartment.js';
-import { runBounded, TimedOut } from '../../src/render/run-bounded.js';
+import { runBounded, TimedOut } from '../../src/render/worker/run-bounded.js';
 import { type FuzzConfig, randomConfig, renderConfigOf } from './fuzz-config.js';
 import { Difference } from './comparison.js';
 import { History } from './history.js';

@@ -1,6 +1,6 @@
-import type { ObjectChange } from '../../src/render/protocol.js';
-import type { RenderContext } from '../../src/render/render-context.js';
-import { Renderer } from '../../src/render/renderer.js';
+import type { ObjectChange } from '../../src/render/protocol/objects.js';
+import type { RenderContext } from '../../src/render/session/render-context.js';
+import { Renderer } from '../../src/render/worker/renderer.js';
 import { type Comparison, Difference } from './comparison.js';
 import { stateDifference } from './same-state.js';
 

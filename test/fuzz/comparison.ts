@@ -1,10 +1,10 @@
-import type { InstanceResult } from '../../src/render/instance-result.js';
-import type { ObjectEvent, StatusNews } from '../../src/render/protocol.js';
-import type { Contribution } from '../../src/render/contribution.js';
-import { declaredBackend } from '../../src/render/declared-plan.js';
+import type { InstanceResult } from '../../src/render/stages/instance-result.js';
+import type { ObjectEvent, StatusNews } from '../../src/render/protocol/messages.js';
+import type { Contribution } from '../../src/render/effects/contribution.js';
+import { declaredBackend } from '../../src/render/effects/declared-plan.js';
 import { textOf } from '../../src/template/safe-text.js';
 import type { NaiveDeclared } from './naive-plan.js';
-import { fileOwner, lineOwner, type Outputs } from '../../src/render/output-tree.js';
+import { fileOwner, lineOwner, type Outputs } from '../../src/render/output/output-tree.js';
 import type { NaiveFile, WrittenFile } from './naive-files.js';
 import { difference, printable } from './same-state.js';
 

@@ -1,5 +1,5 @@
-import type { ObjectChange } from '../../src/render/protocol.js';
-import { findKey } from '../../src/render/keys.js';
+import type { ObjectChange } from '../../src/render/protocol/objects.js';
+import { findKey } from '../../src/render/protocol/keys.js';
 import { BodyCache } from '../../src/store/body-cache.js';
 import { compileDropped, ingest, ingestReference, type StoredObject } from '../../src/store/canonical.js';
 

@@ -1,11 +1,12 @@
 import type { RenderConfig } from '../../src/config/render-config.js';
 import { nodeByKey } from '../../src/graph/generation.js';
 import { HttpStore } from '../../src/store/http-store.js';
-import { httpKey, instanceKey as engineKey, isInstanceKey } from '../../src/render/keys.js';
-import type { GroupState } from '../../src/render/group-state.js';
-import type { InstanceResult } from '../../src/render/instance-result.js';
-import type { ObjectChange, ReconcileReply, StoredQuarantine } from '../../src/render/protocol.js';
-import { Renderer } from '../../src/render/renderer.js';
+import { httpKey, instanceKey as engineKey, isInstanceKey } from '../../src/render/protocol/keys.js';
+import type { GroupState } from '../../src/render/effects/group-state.js';
+import type { InstanceResult } from '../../src/render/stages/instance-result.js';
+import type { ReconcileReply } from '../../src/render/protocol/messages.js';
+import type { ObjectChange, StoredQuarantine } from '../../src/render/protocol/objects.js';
+import { Renderer } from '../../src/render/worker/renderer.js';
 import { Reviews } from './reviews.js';
 import { auditGraph } from '../graph/audit.js';
 import { Comparison, Difference, eventText, fileText, resultText, statusText } from './comparison.js';

@@ -1,9 +1,9 @@
-import { flatFiles } from '../../src/render/output-tree.js';
-import type { ObjectChange } from '../../src/render/protocol.js';
-import type { Renderer } from '../../src/render/renderer.js';
-import { RenderSession } from '../../src/render/render-session.js';
-import type { RenderState } from '../../src/render/render-state.js';
-import { RenderFailure } from '../../src/render/template-fault.js';
+import { flatFiles } from '../../src/render/output/output-tree.js';
+import type { ObjectChange } from '../../src/render/protocol/objects.js';
+import type { Renderer } from '../../src/render/worker/renderer.js';
+import { RenderSession } from '../../src/render/session/render-session.js';
+import type { RenderState } from '../../src/render/session/render-state.js';
+import { RenderFailure } from '../../src/render/stages/template-fault.js';
 import type { Comparison } from './comparison.js';
 import type { NaiveFile } from './naive-files.js';
 import { stateText } from './same-state.js';

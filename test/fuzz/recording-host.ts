@@ -1,8 +1,8 @@
 import type { RenderConfig } from '../../src/config/render-config.js';
-import { InstanceIo } from '../../src/render/instance-io.js';
-import { planRender } from '../../src/render/plan.js';
-import { ProgressBuffer } from '../../src/render/progress.js';
-import type { RenderContext } from '../../src/render/render-context.js';
+import { InstanceIo } from '../../src/render/stages/instance-io.js';
+import { planRender } from '../../src/render/session/plan.js';
+import { ProgressBuffer } from '../../src/render/protocol/progress.js';
+import type { RenderContext } from '../../src/render/session/render-context.js';
 import { HttpStore } from '../../src/store/http-store.js';
 import { compileAll } from '../../src/template/compile-all.js';
 import type { TemplateCompartment } from '../../src/template/compartment.js';

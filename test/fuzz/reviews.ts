@@ -1,6 +1,6 @@
-import type { ObjectChange } from '../../src/render/protocol.js';
-import type { Renderer } from '../../src/render/renderer.js';
-import { Reviewer } from '../../src/render/reviewer.js';
+import type { ObjectChange } from '../../src/render/protocol/objects.js';
+import type { Renderer } from '../../src/render/worker/renderer.js';
+import { Reviewer } from '../../src/render/review/reviewer.js';
 import { type Comparison, Difference, fileText } from './comparison.js';
 import type { Edit } from './naive-changes.js';
 import type { Oracle } from './oracle.js';

@@ -1,9 +1,9 @@
 import type { Generation, GraphNode } from '../../src/graph/generation.js';
 import { freeIds } from '../graph/audit.js';
-import type { ChunkTree } from '../../src/render/chunk-tree.js';
-import type { ContributionIndex } from '../../src/render/contribution-index.js';
-import type { GroupState } from '../../src/render/group-state.js';
-import type { RenderState } from '../../src/render/render-state.js';
+import type { ChunkTree } from '../../src/render/output/chunk-tree.js';
+import type { ContributionIndex } from '../../src/render/effects/contribution-index.js';
+import type { GroupState } from '../../src/render/effects/group-state.js';
+import type { RenderState } from '../../src/render/session/render-state.js';
 
 /** How two committed states differ in what must not depend on history; undefined when they do not. */
 export function stateDifference(warm: RenderState, cold: RenderState): string | undefined {

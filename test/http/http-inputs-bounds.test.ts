@@ -3,7 +3,7 @@ import pino from 'pino';
 
 import { HttpInputs, type HttpInputsOptions } from '../../src/http/http-inputs.js';
 import { Slots } from '../../src/http/slots.js';
-import type { HttpAnswer, HttpNeed } from '../../src/render/need.js';
+import type { HttpAnswer, HttpNeed } from '../../src/render/protocol/need.js';
 import { until } from '../support/until.js';
 import { SilentServer } from './silent-server.js';
 import { TextServer } from './text-server.js';

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 
 import type { HttpOrigin, RenderConfig } from '../../src/config/render-config.js';
-import type { ObjectChange } from '../../src/render/protocol.js';
+import type { ObjectChange } from '../../src/render/protocol/objects.js';
 import { post } from '../admission/posting.js';
 import { component, type ConfigParts, gone, output, renderConfig, site } from '../support/render-config.js';
 import { openRooted, type World, type WorldOptions } from '../support/runtime-world.js';

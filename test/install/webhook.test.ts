@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
-import { reviewScope } from '../../src/cli/review-scope.js';
-import type { Webhook } from '../../src/cluster/webhook-configuration.js';
+import { reviewScope } from '../../src/app/review-scope.js';
+import type { Webhook } from '../../src/cluster/webhook/webhook-configuration.js';
 import { singleWebhookMatch, webhookMatches } from '../../src/install/webhook-rules.js';
 import type { ComponentSpec, RenderConfig, WatchedResource } from '../../src/config/render-config.js';
 import { webhook } from '../../src/install/webhook.js';

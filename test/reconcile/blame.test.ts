@@ -2,8 +2,8 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 
 import { blameByHalving, blameByLine } from '../../src/reconcile/blame.js';
-import type { ObjectRef } from '../../src/render/protocol.js';
-import type { RenderHost } from '../../src/render/render-host.js';
+import type { ObjectRef } from '../../src/render/protocol/objects.js';
+import type { RenderHost } from '../../src/render/host/render-host.js';
 import { component, output, renderConfig, site } from '../support/render-config.js';
 import { renderReview, rootedHost } from '../support/rooted-host.js';
 

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 
 import { ColdWatch } from '../../src/reconcile/cold-watch.js';
-import type { RenderProgress } from '../../src/render/progress.js';
+import type { RenderProgress } from '../../src/render/protocol/progress.js';
 
 const PROGRESS: RenderProgress = {
   stage: 'instances',

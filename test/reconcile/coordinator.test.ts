@@ -5,11 +5,11 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import pino from 'pino';
 
 import { createHaproxyChecker } from '../../src/check/haproxy-checker.js';
-import { SecretPublisher } from '../../src/cluster/secret-publisher.js';
-import type { ObjectChange } from '../../src/render/protocol.js';
-import { ThreadLost } from '../../src/render/render-thread.js';
+import { SecretPublisher } from '../../src/dataplane/publish/secret-publisher.js';
+import type { ObjectChange } from '../../src/render/protocol/objects.js';
+import { ThreadLost } from '../../src/render/host/render-thread.js';
 import { findHaproxy } from '../cases/checker-shim.js';
-import { AppliedObjectsApi } from '../cluster/applied-objects-api.js';
+import { AppliedObjectsApi } from '../cluster/apply/applied-objects-api.js';
 import { component, gone, output, renderConfig, site, type ConfigParts } from '../support/render-config.js';
 import { renderReview } from '../support/rooted-host.js';
 import { openWorld, type World, type WorldOptions } from '../support/runtime-world.js';

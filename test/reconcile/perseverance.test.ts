@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, describe, expect, it } from '@jest/globals';
 
 import type { CheckOutcome, CheckRequest } from '../../src/check/checker.js';
-import { ThreadLost } from '../../src/render/render-thread.js';
+import { ThreadLost } from '../../src/render/host/render-thread.js';
 import { component, renderConfig, site } from '../support/render-config.js';
 import { openRooted, openWorld, type World } from '../support/runtime-world.js';
 import { makeScratch, type Scratch } from '../support/scratch.js';

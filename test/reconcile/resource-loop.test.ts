@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import pino from 'pino';
 import { Occurrence, OccurrenceBoard, publishAndWait, type Receipt } from '../../src/reconcile/occurrence.js';
 import { type ApplyReport, ResourceLoop } from '../../src/reconcile/resource-loop.js';
-import type { RenderedResource } from '../../src/render/rendered-resources.js';
+import type { RenderedResource } from '../../src/render/protocol/outputs.js';
 import { failure, ScriptedApplier } from '../support/scripted-applier.js';
 
 const RESOURCES: readonly RenderedResource[] = [

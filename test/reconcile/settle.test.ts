@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import type { CheckOutcome } from '../../src/check/checker.js';
 import { VerdictCache } from '../../src/check/verdict-cache.js';
 import { type Rendered, settle } from '../../src/reconcile/settle.js';
-import type { RenderHost } from '../../src/render/render-host.js';
+import type { RenderHost } from '../../src/render/host/render-host.js';
 
 const PASSED: CheckOutcome = { kind: 'passed', warnings: [], durationMs: 1 };
 const REFUSED: CheckOutcome = {

@@ -12,7 +12,7 @@ import type { Logger } from 'pino';
 
 import type { ReviewCall, ReviewReply } from '../../src/server/contract.js';
 import { developmentCertificate } from '../../src/server/development-certificate.js';
-import type { IssuedCertificate } from '../../src/cluster/issue-certificate.js';
+import type { IssuedCertificate } from '../../src/cluster/certificates/issue-certificate.js';
 import { startHealthServer, startServer } from '../../src/server/https-server.js';
 import type { RunningServer, ServerOptions } from '../../src/server/https-server.js';
 import { createMetrics } from '../../src/server/metrics.js';

@@ -1,6 +1,6 @@
 import { renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ApiClient } from '../../src/cluster/api-client.js';
+import { ApiClient } from '../../src/cluster/client/api-client.js';
 import { application, ingressClass, type Manifest } from '../../bench/data.js';
 import { KubeStore } from '../../bench/kube-store.js';
 import { manifests } from '../cli/run-cli.js';

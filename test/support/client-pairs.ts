@@ -1,5 +1,5 @@
 import { generate } from 'selfsigned';
-import { endLine } from '../../src/cluster/issue-certificate.js';
+import { endLine } from '../../src/cluster/certificates/issue-certificate.js';
 
 /** PEM texts. */
 export interface Pair {

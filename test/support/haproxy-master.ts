@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
 
-import { askMaster, parseProcesses, type MasterState } from '../../src/reconcile/master-socket.js';
+import { askMaster, parseProcesses, type MasterState } from '../../src/dataplane/reload/master-socket.js';
 import { killGroup } from '../../src/check/run-program.js';
 import { findHaproxy } from '../cases/checker-shim.js';
 

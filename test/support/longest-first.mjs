@@ -1,7 +1,14 @@
 import Sequencer from '@jest/test-sequencer';
 
 /** Suites of many processes, the longest first: begun last, one would keep a single worker busy at the end. */
-const LONG = ['cases/cases', 'cli/review', 'fuzz/fuzz', 'e2e/serve', 'reconcile/coordinator', 'cli/explain'];
+const LONG = [
+  'cases/cases',
+  'cli/offline/review',
+  'fuzz/fuzz',
+  'e2e/serve',
+  'reconcile/coordinator',
+  'cli/offline/explain',
+];
 
 /** A fresh clone knows no durations, so jest would go by the size of the files. */
 export default class LongestFirst extends Sequencer {

@@ -6,8 +6,9 @@ import type {
   SnippetSpec,
   TemplateSource,
 } from '../../src/config/render-config.js';
-import type { ObjectChange, ReconcileReply } from '../../src/render/protocol.js';
-import type { RenderThread } from '../../src/render/render-thread.js';
+import type { ReconcileReply } from '../../src/render/protocol/messages.js';
+import type { ObjectChange } from '../../src/render/protocol/objects.js';
+import type { RenderThread } from '../../src/render/host/render-thread.js';
 
 /** Small configurations for tests that need the real render thread and no real cluster. */
 

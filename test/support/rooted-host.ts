@@ -1,6 +1,7 @@
 import type { RenderConfig } from '../../src/config/render-config.js';
-import type { ObjectChange, ReviewRender } from '../../src/render/protocol.js';
-import { RenderHost } from '../../src/render/render-host.js';
+import type { ReviewRender } from '../../src/render/protocol/messages.js';
+import type { ObjectChange } from '../../src/render/protocol/objects.js';
+import { RenderHost } from '../../src/render/host/render-host.js';
 
 /** A render host with a real thread whose first render of these objects is accepted. */
 export async function rootedHost(config: RenderConfig, objects: readonly ObjectChange[] = []): Promise<RenderHost> {

@@ -2,13 +2,13 @@ import pino from 'pino';
 
 import type { ReviewRecord } from '../../src/admission/review-record.js';
 import type { Checker } from '../../src/check/checker.js';
-import { createRuntime, type Runtime, type RuntimeOptions } from '../../src/cli/runtime.js';
-import { acceptsOf, EmbeddedCluster } from '../../src/cluster/embedded-cluster.js';
+import { createRuntime, type Runtime, type RuntimeOptions } from '../../src/app/runtime.js';
+import { acceptsOf, EmbeddedCluster } from '../../src/manifests/embedded-cluster.js';
 import type { RenderConfig } from '../../src/config/render-config.js';
 import type { ReconcileReport } from '../../src/reconcile/coordinator.js';
-import { createReloader, type Reloader, type ReloadTarget } from '../../src/reconcile/reload.js';
+import { createReloader, type Reloader, type ReloadTarget } from '../../src/dataplane/reload/reload.js';
 import type { Applier, ApplyReport } from '../../src/reconcile/resource-loop.js';
-import type { ObjectChange } from '../../src/render/protocol.js';
+import type { ObjectChange } from '../../src/render/protocol/objects.js';
 import { ScriptedChecker } from './scripted-checker.js';
 
 export interface WorldOptions {

@@ -1,6 +1,6 @@
-import type { ApplyFailure, ApplyResult } from '../../src/cluster/resource-applier.js';
+import type { ApplyFailure, ApplyResult } from '../../src/cluster/apply/resource-applier.js';
 import type { Applier } from '../../src/reconcile/resource-loop.js';
-import type { RenderedResource } from '../../src/render/rendered-resources.js';
+import type { RenderedResource } from '../../src/render/protocol/outputs.js';
 
 export function failure(reason: ApplyFailure['reason']): ApplyFailure {
   return { object: 'configmaps shop/a', from: 'sites shop/a, component site', reason, message: `it is ${reason}` };

@@ -1,4 +1,5 @@
-import type { Checker, CheckFinding, CheckOutcome, CheckRequest } from '../../src/check/checker.js';
+import type { Checker, CheckOutcome, CheckRequest } from '../../src/check/checker.js';
+import type { CheckFinding } from '../../src/render/protocol/finding.js';
 
 type Verdict = (request: CheckRequest) => CheckOutcome | Promise<CheckOutcome>;
 

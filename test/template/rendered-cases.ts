@@ -1,6 +1,6 @@
 import type { OutputKind, SnippetSpec } from '../../src/config/render-config.js';
-import type { ObjectChange, QuarantineEntry } from '../../src/render/protocol.js';
-import { RenderHost } from '../../src/render/render-host.js';
+import type { ObjectChange, QuarantineEntry } from '../../src/render/protocol/objects.js';
+import { RenderHost } from '../../src/render/host/render-host.js';
 import { component, output, renderConfig, type ConfigParts } from '../support/render-config.js';
 
 /** A component template; with its kind where that is not `text`. */

@@ -9,5 +9,5 @@ export function addCheckerCommand(root: Command): void {
     .requiredOption('--socket <path>', 'Unix socket to serve on; owner and group of the socket may connect')
     .option('--probe', 'only ask whether a checker answers there (exit code 0), for probes', false)
     .addOption(LOG_LEVEL)
-    .action(async (options) => (await import('../checker.js')).checker(options));
+    .action(async (options) => (await import('../../app/checker.js')).checker(options));
 }

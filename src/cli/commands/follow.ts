@@ -18,5 +18,5 @@ export function addFollowCommand(root: Command): void {
     .addOption(HOST)
     .addOption(HEALTH_PORT)
     .addOption(LOG_LEVEL)
-    .action(async (options) => (await import('../follow.js')).follow(options));
+    .action(async (options) => (await import('../../app/follow.js')).follow(options));
 }

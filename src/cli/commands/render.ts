@@ -7,5 +7,5 @@ export function addRenderCommand(root: Command): void {
       'Render the load balancer configuration into a directory. Exit code 0 complete and checked, 1 incomplete or rejected by the checker, 2 not checked or misused.',
     )
     .requiredOption('-o, --output <dir>', 'directory to write to')
-    .action(async (options) => (await import('../render.js')).render(options));
+    .action(async (options) => (await import('../offline/render.js')).render(options));
 }

@@ -17,5 +17,5 @@ export function addReviewCommand(root: Command): void {
         .default('UPDATE'),
     )
     .addOption(new Option('--output <format>', 'output format').choices(['text', 'json', 'diff']).default('text'))
-    .action(async (options) => (await import('../review.js')).review(options));
+    .action(async (options) => (await import('../offline/review.js')).review(options));
 }

@@ -89,5 +89,5 @@ export function addServeCommand(root: Command): void {
     .option('--client-name <names...>', 'and only for these common names of it')
     .option('--propagation <seconds>', 'how long to serve on after SIGTERM, while readiness fails already', seconds, 0)
     .addOption(LOG_LEVEL)
-    .action(async (options) => (await import('../serve.js')).serve(options));
+    .action(async (options) => (await import('../../app/serve.js')).serve(options));
 }

@@ -1,5 +1,5 @@
-import type { ApiClient } from '../../../src/cluster/api-client.js';
-import { linesOf } from '../../../src/cluster/watch-lines.js';
+import type { ApiClient } from '../../../src/cluster/client/api-client.js';
+import { linesOf } from '../../../src/cluster/watch/watch-lines.js';
 import { OTHERS } from './edge-world.js';
 
 interface MapEvent {

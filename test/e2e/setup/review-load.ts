@@ -1,4 +1,4 @@
-import type { ApiClient } from '../../../src/cluster/api-client.js';
+import type { ApiClient } from '../../../src/cluster/client/api-client.js';
 import { badIngress, ingress } from '../shop.js';
 
 const INGRESSES = '/apis/networking.k8s.io/v1/namespaces/shop/ingresses';

@@ -1,5 +1,5 @@
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
-import type { ApiClient } from '../../../src/cluster/api-client.js';
+import type { ApiClient } from '../../../src/cluster/client/api-client.js';
 import type { ServeProcess } from '../../support/server.js';
 
 const PROBE_EVERY_MS = 100;

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { loadAll } from 'js-yaml';
-import { packageRoot } from '../../../src/cli/package-root.js';
+import { packageRoot } from '../../../src/util/package-root.js';
 import type { Manifest } from '../../../src/install/manifest.js';
 import { rendergate } from '../../cli/run-cli.js';
 import { type ServeProcess, startServe } from '../../support/server.js';

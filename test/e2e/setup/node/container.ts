@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { json } from 'node:stream/consumers';
 import type { V1Container, V1Pod } from '@kubernetes/client-node';
-import { systemErrorCode } from '../../../../src/cluster/system-error.js';
+import { systemErrorCode } from '../../../../src/util/system-error.js';
 import type { Image } from '../images.js';
 import { environmentOf, expand, unsupported } from './environment.js';
 import type { PodNetwork } from './network.js';

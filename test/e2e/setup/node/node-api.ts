@@ -1,6 +1,6 @@
 import { KubeConfig, type KubernetesListObject, type KubernetesObject, makeInformer } from '@kubernetes/client-node';
-import { ApiClient } from '../../../../src/cluster/api-client.js';
-import { ignoreMissing } from '../../../../src/cluster/api-error.js';
+import { ApiClient } from '../../../../src/cluster/client/api-client.js';
+import { ignoreMissing } from '../../../../src/cluster/client/api-error.js';
 
 /** The API calls of the node's components. */
 export class NodeApi {

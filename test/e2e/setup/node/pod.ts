@@ -1,7 +1,7 @@
 import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { V1Container, V1Pod } from '@kubernetes/client-node';
-import { hasStatus } from '../../../../src/cluster/api-error.js';
+import { hasStatus } from '../../../../src/cluster/client/api-error.js';
 import { pullImage } from '../images.js';
 import { type Container, startContainer } from './container.js';
 import { unsupported } from './environment.js';

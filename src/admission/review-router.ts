@@ -1,0 +1,71 @@
+import type { ReviewHttpCall } from './admission.js';
+import { answerReview, recordOf } from './answer.js';
+import { CpuShare } from './cpu-share.js';
+import { configLabel, type ConfigReviewOptions, isConfigReview, reviewConfig } from './config-review.js';
+import { type AdmissionRequest, type DecodedReview, decodeReview } from './decode-review.js';
+import { denied, type Judgement, unjudged, withoutWork } from './decision.js';
+import { unjudgedMessage } from './messages.js';
+import { rawLabel } from './reviewed-change.js';
+import type { ReviewRecord } from './review-record.js';
+
+type Answer = Promise<{ readonly status: number; readonly body: string }>;
+
+export interface ReviewRouterOptions extends ConfigReviewOptions {
+  /** Who judges other objects now; undefined while there is no configuration. */
+  readonly judgeInUse: () => { review(call: ReviewHttpCall, decoded: DecodedReview): Answer } | undefined;
+  /** Why there is none. */
+  readonly whyNone: () => string;
+  /** As Admission's: called once for each review. */
+  readonly onReview: (record: ReviewRecord) => void;
+}
+
+/** One review of the shipped configuration takes some 50 ms. */
+const CONFIG_BURST_MS = 1_000;
+const CONFIG_SHARE = 0.25;
+
+/**
+ * Where reviews come in: those of RenderConfigs are judged here, those of other objects by the iteration in use. Never
+ * rejects, as Admission.
+ */
+export class ReviewRouter {
+  readonly #share = new CpuShare(CONFIG_BURST_MS, CONFIG_SHARE);
+
+  constructor(private readonly options: ReviewRouterOptions) {}
+
+  async handle(call: ReviewHttpCall): Answer {
+    const decoded = decodeReview(call.body);
+    if (decoded.kind === 'request' && isConfigReview(decoded.request))
+      return this.#answer(decoded.request, call, configLabel(decoded.request), this.#judgeConfig(decoded.request));
+    const judge = this.options.judgeInUse();
+    return judge === undefined ? this.#withoutConfig(decoded, call) : judge.review(call, decoded);
+  }
+
+  /** Templates are compiled on the main thread: however many are sent, the reviews of other objects go on. */
+  #judgeConfig(request: AdmissionRequest): Judgement {
+    try {
+      const busy = unjudgedMessage('too many RenderConfigs are sent for review at once', 'retry');
+      return this.#share.spend(() => reviewConfig(request, this.options)) ?? withoutWork(unjudged('busy', busy));
+    } catch {
+      const fix = 'retry, and report what it was';
+      return withoutWork(unjudged('internal', unjudgedMessage('an error of rendergate itself', fix)));
+    }
+  }
+
+  #withoutConfig(decoded: DecodedReview, call: ReviewHttpCall): Awaited<Answer> {
+    if (decoded.kind === 'malformed') {
+      const { uid, apiVersion, message } = decoded;
+      const body = answerReview(apiVersion, uid, withoutWork(denied('malformed', message, 400)));
+      return { status: uid === '' ? 400 : 200, body };
+    }
+    const { request } = decoded;
+    const text = unjudgedMessage(`there is no RenderConfig in use: ${this.options.whyNone()}`, 'mend the RenderConfig');
+    return this.#answer(request, call, rawLabel(request), withoutWork(unjudged('no-config', text, 503, 5)));
+  }
+
+  #answer(request: AdmissionRequest, call: ReviewHttpCall, object: string, judgement: Judgement): Awaited<Answer> {
+    const { uid, operation, dryRun, apiVersion } = request;
+    const totalMs = performance.now() - call.receivedAt;
+    this.options.onReview(recordOf({ uid, operation, object, dryRun, totalMs }, judgement));
+    return { status: 200, body: answerReview(apiVersion, uid, judgement) };
+  }
+}

@@ -1,0 +1,29 @@
+import type { Cluster } from '../cluster/cluster.js';
+import type { HttpInputs } from '../http/http-inputs.js';
+import { findKey } from '../render/protocol/keys.js';
+import type { Answer, HttpNeed, Need, ObjectAnswer, ObjectNeed } from '../render/protocol/need.js';
+
+export interface AnswerSources {
+  readonly cluster: Pick<Cluster, 'read'>;
+  /** Undefined where templates can't ask any URL. */
+  readonly inputs: Pick<HttpInputs, 'provide'> | undefined;
+}
+
+/** Answers what renders need, each kind from where it comes. Undefined when the signal aborts before all are there. */
+export async function answerNeeds(
+  needs: readonly Need[],
+  { cluster, inputs }: AnswerSources,
+  signal: AbortSignal,
+): Promise<readonly Answer[] | undefined> {
+  const objects = needs.filter((need): need is ObjectNeed => need.kind === 'object');
+  const urls = needs.filter((need): need is HttpNeed => need.kind === 'http');
+  const [read, fetched] = await Promise.all([
+    objects.length === 0 ? [] : cluster.read(objects, signal),
+    urls.length === 0 ? [] : inputs?.provide(urls, signal),
+  ]);
+  return read === undefined || fetched === undefined ? undefined : [...read.map(objectAnswer), ...fetched];
+}
+
+function objectAnswer(object: Omit<ObjectAnswer, 'kind' | 'key'>): ObjectAnswer {
+  return { ...object, kind: 'object', key: findKey(object.alias, object.namespace, object.name) };
+}

@@ -1,0 +1,148 @@
+import type { Logger } from 'pino';
+import type { ApiClient } from '../cluster/client/api-client.js';
+import type { ClusterSink } from '../cluster/cluster.js';
+import type { ClusterEvent, Regarding } from '../cluster/status/event-text.js';
+import type { EventWriter } from '../cluster/status/event-writer.js';
+import type { StatusWriter } from '../cluster/status/status-writer.js';
+import type { RenderConfig, WatchedResource } from '../config/render-config.js';
+import type { Acceptance, OutcomeSink } from '../reconcile/outcome.js';
+import type { ObjectEvent } from '../render/protocol/messages.js';
+import type { ObjectRef, QuarantineEntry } from '../render/protocol/objects.js';
+import type { Metrics } from '../server/metrics.js';
+import { ownName } from '../util/own-namespace.js';
+
+/**
+ * What the cluster is told of its objects: their status, as components patch it, and Events, theirs and ours (issue 4, part
+ * 5). Each replica follows everything; the leader writes.
+ */
+export class ClusterReports implements OutcomeSink {
+  readonly #resources: ReadonlyMap<string, WatchedResource>;
+
+  constructor(
+    config: RenderConfig,
+    private readonly statuses: StatusWriter,
+    private readonly events: EventWriter,
+    /** This Pod, which Events that are about no object of a tenant are about; undefined outside of one. */
+    private readonly self: Regarding | undefined,
+  ) {
+    this.#resources = new Map(config.watchedResources.map((resource) => [resource.alias, resource]));
+  }
+
+  lead(term: AbortSignal): void {
+    void this.statuses.lead(term);
+    void this.events.lead(term);
+  }
+
+  /** Sees what the stores get to see, status included. */
+  before({ listed, changed }: ClusterSink): ClusterSink {
+    return {
+      listed: (part, changes) => {
+        this.statuses.listed(part, changes);
+        listed(part, changes);
+      },
+      changed: (changes) => {
+        this.statuses.changed(changes);
+        changed(changes);
+      },
+    };
+  }
+
+  // --- Outcomes
+
+  accepted({ effects, quarantined, came, left, awaitsResources, isLeader }: Acceptance): void {
+    this.statuses.accepted(effects, quarantined, awaitsResources);
+    const events = [
+      ...effects.events.map((event) => this.#recorded(event)),
+      ...came.map((entry) => this.#quarantined(entry)),
+      ...left.map((entry) => this.#event(entry, 'Normal', 'LeftQuarantine', 'it is no longer held back')),
+    ];
+    // What a first render finds may stand since long before it.
+    this.events.tell(events, isLeader && !effects.whole ? 'occurred' : 'stands');
+  }
+
+  refused(suspects: readonly ObjectRef[], problem: string): void {
+    this.statuses.refused(suspects);
+    this.#ofSelf('OutputRefused', problem);
+  }
+
+  deployed(): void {
+    this.statuses.deployed();
+  }
+
+  notDeployed(problem: string): void {
+    this.statuses.notDeployed();
+    this.#ofSelf('NotDeployed', problem);
+  }
+
+  /** Another manager had fields that a status patch sets. */
+  conflict(ref: ObjectRef, uid: string, problem: string): void {
+    const note = `its status is written by another too, and was taken back: ${problem}`;
+    this.events.tell([this.#event({ ...ref, uid }, 'Warning', 'StatusConflict', note)], 'occurred');
+  }
+
+  // --- Events
+
+  #recorded(event: ObjectEvent): ClusterEvent {
+    return this.#event(event, event.type, event.reason, event.message);
+  }
+
+  #quarantined(entry: QuarantineEntry): ClusterEvent {
+    // More people may read Events than Secrets, and a reason may quote what is wrong.
+    const reason = this.#resources.get(entry.alias)?.kind === 'Secret' ? 'the log says why' : entry.reason;
+    // The same words however often it happens: then it is one Event that counts.
+    const effect = 'held back; its last accepted revision is served, if there is one';
+    return this.#event(entry, 'Warning', 'Quarantined', `${effect}: ${reason}`);
+  }
+
+  #event(
+    { alias, namespace, name, uid }: ObjectRef & { readonly uid?: string },
+    type: ClusterEvent['type'],
+    reason: string,
+    note: string,
+  ): ClusterEvent {
+    const { apiVersion = '', kind = '' } = this.#resources.get(alias) ?? {};
+    const regarding = { apiVersion, kind, namespace, name, ...(uid === undefined ? {} : { uid }) };
+    return { regarding, type, reason, note };
+  }
+
+  #ofSelf(reason: string, note: string): void {
+    if (this.self === undefined) return;
+    this.events.tell([{ regarding: this.self, type: 'Warning', reason, note }], 'occurred');
+  }
+}
+
+export interface ReportOptions {
+  readonly config: RenderConfig;
+  readonly client: ApiClient | undefined;
+  /** Of this installation. */
+  readonly namespace: string;
+  readonly metrics: Pick<Metrics, 'recordClusterWrite'>;
+  readonly log: Logger;
+}
+
+/** Undefined where there is no cluster to tell anything. */
+export async function openReports(options: ReportOptions): Promise<ClusterReports | undefined> {
+  const { config, client, namespace, metrics, log } = options;
+  if (client === undefined) return undefined;
+  const { StatusWriter } = await import('../cluster/status/status-writer.js');
+  const { EventWriter } = await import('../cluster/status/event-writer.js');
+  const patched = new Set(
+    config.components.flatMap(({ effects, sources }) => (effects.includes('statusPatch') ? sources : [])),
+  );
+  const statuses = new StatusWriter({
+    ...{ client, log, manager: `rendergate.${namespace}` },
+    targets: config.watchedResources.filter(({ alias }) => patched.has(alias)),
+    onResult: (result) => metrics.recordClusterWrite('status', result),
+    onConflict: (ref, uid, problem) => reports.conflict(ref, uid, problem),
+  });
+  const onResult = (result: string): void => metrics.recordClusterWrite('event', result);
+  const events = new EventWriter({ client, log, instance: ownName(), onResult });
+  const reports = new ClusterReports(config, statuses, events, ownPod(namespace));
+  return reports;
+}
+
+function ownPod(namespace: string): Regarding | undefined {
+  const { POD_NAME: name, POD_UID: uid } = process.env;
+  if (name === undefined) return undefined;
+  return { apiVersion: 'v1', kind: 'Pod', namespace, name, ...(uid === undefined ? {} : { uid }) };
+}

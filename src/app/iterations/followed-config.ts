@@ -1,0 +1,139 @@
+import type { Logger } from 'pino';
+import { LogDeduplicator } from '../../util/log-deduplicator.js';
+import type { RenderConfig } from '../../config/render-config.js';
+import type { HealthCheck, HealthResult } from '../../server/contract.js';
+import type { Iteration } from './iteration.js';
+import { type Candidate, IterationSwap, type Outcome } from './iteration-swap.js';
+import type { Iterations } from './iterations.js';
+
+export interface FollowOptions {
+  /** Opens an iteration that publishes only in terms which it is given. */
+  readonly open: (config: RenderConfig, generation: number) => Promise<Iteration>;
+  /** Told of each configuration that comes into use. */
+  readonly onInUse: (config: RenderConfig) => void;
+  readonly log: Logger;
+}
+
+export interface Problem {
+  /** Undefined: there is no RenderConfig. */
+  readonly generation: number | undefined;
+  readonly kind: 'invalid' | 'refused' | 'failing' | 'pending' | 'missing';
+  readonly message: string;
+}
+
+/**
+ * Follows a RenderConfig, wherever it comes from: each change is tried beside the iteration in use, and comes into its place
+ * or is reported in log and /readyz, while the one in use stays.
+ */
+export abstract class FollowedConfig implements Iterations {
+  protected readonly swap: IterationSwap;
+  protected readonly said = new LogDeduplicator();
+  /** Why the newest configuration can't even be tried, whatever becomes of those before it. */
+  protected unusable: Problem | undefined;
+  #problem: Problem | undefined;
+  protected stand: () => void = () => undefined;
+  readonly mayStand = new Promise<void>((resolve) => (this.stand = resolve));
+
+  constructor(
+    /** What messages call it. */
+    protected readonly title: string,
+    protected readonly options: FollowOptions,
+    /** Open already, for the first candidate. */
+    first?: Iteration,
+  ) {
+    void first?.synced.then(() => this.stand());
+    this.swap = new IterationSwap({
+      first,
+      open: (candidate) => this.#open(candidate),
+      onOutcome: (candidate, outcome) => this.onOutcome(candidate, outcome),
+    });
+  }
+
+  get current(): Iteration | undefined {
+    return this.swap.current;
+  }
+
+  get whyNone(): string {
+    return `${this.title}: ${firstLine(this.standing?.message ?? 'its first render has not begun')}`;
+  }
+
+  /** Whether the newest configuration cannot be used. One that is still being tried is not rejected. */
+  get isRejected(): boolean {
+    return this.standing !== undefined && this.standing.kind !== 'pending';
+  }
+
+  get checks(): readonly HealthCheck[] {
+    return [{ name: 'render-config', check: () => this.#health() }];
+  }
+
+  abstract start(): void;
+
+  lead(term: AbortSignal): void {
+    this.swap.lead(term);
+  }
+
+  close(): Promise<void> {
+    return this.swap.close();
+  }
+
+  async #open({ config, generation }: Candidate): Promise<Iteration> {
+    const iteration = await this.options.open(config, generation);
+    void iteration.synced.then(() => this.stand());
+    return iteration;
+  }
+
+  /** Not ready only where there is nothing that reviews could be judged by, now or when its first render ends. */
+  #health(): HealthResult {
+    const { generation } = this.swap;
+    const problem = this.standing;
+    if (generation === undefined && (this.current === undefined || this.#problem?.kind === 'failing'))
+      return { ok: false, reason: this.whyNone };
+    if (problem === undefined)
+      return generation === undefined ? { ok: true } : { ok: true, note: `generation ${generation}` };
+    const which = problem.generation === undefined ? 'it' : `generation ${problem.generation}`;
+    const inUse = generation === undefined ? '' : `generation ${generation} is in use; `;
+    return { ok: true, note: `${inUse}${which}: ${firstLine(problem.message)}` };
+  }
+
+  protected onOutcome({ generation, config }: Candidate, outcome: Outcome): void {
+    if (outcome.kind === 'in-use') {
+      this.#problem = undefined;
+      this.said.over('problem');
+      this.options.onInUse(config);
+      this.options.log.info({ object: this.title, generation }, 'the RenderConfig is in use');
+    } else if (outcome.kind === 'pending') this.#problem = { generation, ...outcome };
+    else this.report({ generation, ...outcome });
+  }
+
+  /** Why the newest configuration is not in use; undefined when it is. */
+  protected get standing(): Problem | undefined {
+    return this.unusable ?? this.#problem;
+  }
+
+  protected report(problem: Problem): void {
+    this.#problem = problem;
+    this.tell(problem);
+  }
+
+  /** Once, in the log. */
+  protected tell({ generation, kind, message }: Problem): void {
+    if (!this.said.isNews('problem', `${generation} ${message}`)) return;
+    const fix =
+      kind === 'failing' ? 'mend what the problem names, or correct the RenderConfig' : 'correct the RenderConfig';
+    this.options.log.error(
+      { object: this.title, generation, problem: message, effect: this.effect, fix },
+      'the RenderConfig is not taken into use',
+    );
+  }
+
+  protected get effect(): string {
+    const { generation } = this.swap;
+    return generation === undefined
+      ? 'nothing is in use yet, so no review is judged'
+      : `generation ${generation} stays in use`;
+  }
+}
+
+export function firstLine(text: string): string {
+  return text.split('\n')[0] ?? text;
+}

@@ -1,0 +1,153 @@
+import type { ApiClient } from '../../cluster/client/api-client.js';
+import { followObject } from '../../cluster/watch/follow-object.js';
+import type { Reflector } from '../../cluster/watch/reflector.js';
+import {
+  type Condition,
+  RENDER_CONFIGS,
+  type RenderConfigObject,
+  RenderConfigStatus,
+} from '../../cluster/status/render-config-status.js';
+import { objectMistakes } from '../../config/object-mistakes.js';
+import { ConfigError } from '../../config/render-config.js';
+import { firstLine, FollowedConfig, type FollowOptions, type Problem } from './followed-config.js';
+import type { Candidate, Outcome } from './iteration-swap.js';
+import { parseCheckedObject } from '../load.js';
+import { ownName } from '../../util/own-namespace.js';
+
+export interface FollowedObjectOptions extends FollowOptions {
+  readonly client: ApiClient;
+  readonly namespace: string;
+  readonly name: string;
+}
+
+/** Follows a RenderConfig object, whose status and Events tell what becomes of it, too. */
+export class FollowedObject extends FollowedConfig {
+  readonly #status: RenderConfigStatus;
+  readonly #watch: Reflector;
+  /** uid and generation that were looked at last. */
+  #seen = '';
+
+  constructor(options: FollowedObjectOptions) {
+    const { client, namespace, name, log } = options;
+    super(`renderconfigs ${namespace}/${name}`, options);
+    this.#status = new RenderConfigStatus({ client, log, instance: ownName() });
+    this.#watch = followObject<RenderConfigObject>({
+      ...{ client, log, untilListed: 'nothing is rendered or reviewed until it is read' },
+      object: { ...RENDER_CONFIGS, namespace, name },
+      onObject: (object) => this.#onObject(object),
+    });
+  }
+
+  override get whyNone(): string {
+    if (this.#watch.isListed) return super.whyNone;
+    return `${this.title} is not read yet: ${this.#watch.problem ?? 'it is being listed'}`;
+  }
+
+  start(): void {
+    this.#watch.start();
+  }
+
+  override lead(term: AbortSignal): void {
+    void this.#status.lead(term);
+    super.lead(term);
+  }
+
+  override async close(): Promise<void> {
+    await this.#watch.close();
+    await super.close();
+  }
+
+  #onObject(object: RenderConfigObject | undefined): void {
+    this.#status.shown(object);
+    if (object === undefined) return this.#onMissing();
+    const { uid, generation } = object.metadata;
+    if (this.#seen === `${uid} ${generation}`) return;
+    this.#seen = `${uid} ${generation}`;
+    this.said.over('missing');
+    try {
+      const config = parseCheckedObject(object);
+      this.unusable = undefined;
+      this.swap.offer({ config, generation, wasRefused: wasRefused(object) });
+    } catch (error) {
+      this.#onInvalid(generation, messageOf(error));
+    }
+  }
+
+  #onMissing(): void {
+    this.#seen = '';
+    this.swap.withdraw();
+    this.unusable = { generation: undefined, kind: 'missing', message: 'there is no such object; apply one' };
+    this.stand();
+    if (!this.said.isNews('missing', '')) return;
+    const { effect } = this;
+    const fix = 'apply a RenderConfig of this name; `rendergate config --inline` makes one of files';
+    this.options.log.warn({ object: this.title, effect, fix }, 'there is no RenderConfig');
+  }
+
+  #onInvalid(generation: number, message: string): void {
+    // A first configuration has nothing in its place.
+    if (this.swap.generation !== undefined) this.swap.withdraw();
+    this.unusable = { generation, kind: 'invalid', message };
+    this.tell(this.unusable);
+    this.stand();
+    this.#tellInvalid(generation, message);
+  }
+
+  #tellInvalid(generation: number, message: string): void {
+    const conditions: readonly Condition[] = [
+      { type: 'Accepted', status: 'False', reason: 'Invalid', message },
+      { type: 'Programmed', status: 'False', reason: 'Invalid', message: this.effect },
+    ];
+    this.#status.tell({ generation, conditions });
+  }
+
+  /** The leader has something to tell then, whether its objects are listed or not. */
+  protected override report(problem: Problem): void {
+    super.report(problem);
+    this.stand();
+  }
+
+  protected override onOutcome(candidate: Candidate, outcome: Outcome): void {
+    super.onOutcome(candidate, outcome);
+    // The object tells of its newest generation: this one is older, but may have come into use meanwhile.
+    if (this.unusable?.generation !== undefined)
+      return this.#tellInvalid(this.unusable.generation, this.unusable.message);
+    const { generation } = candidate;
+    this.#status.tell({ generation, conditions: [VALID, this.#programmed(generation, outcome)] });
+  }
+
+  #programmed(generation: number, outcome: Outcome): Condition {
+    if (outcome.kind === 'in-use')
+      return condition('True', 'InUse', `generation ${generation} is rendered, checked and in use`);
+    const { kind, message } = outcome;
+    if (kind === 'pending') return condition('Unknown', 'Pending', message);
+    return condition('False', kind === 'refused' ? REFUSED : 'NotYet', `${message}\neffect: ${this.effect}`);
+  }
+}
+
+/** The reason by which a later process knows that it was given up. */
+const REFUSED = 'Refused';
+const VALID: Condition = {
+  type: 'Accepted',
+  status: 'True',
+  reason: 'Valid',
+  message: 'fields and templates are right',
+};
+
+function condition(status: Condition['status'], reason: string, message: string): Condition {
+  return { type: 'Programmed', status, reason, message };
+}
+
+/** As the status tells, which outlives the process that wrote it. */
+function wasRefused({ metadata, status }: RenderConfigObject): boolean {
+  const programmed = status?.conditions?.find(({ type }) => type === 'Programmed');
+  return programmed?.reason === REFUSED && programmed.observedGeneration === metadata.generation;
+}
+
+/** A reflector's callback must not throw, whatever the object is. */
+function messageOf(error: unknown): string {
+  if (!(error instanceof ConfigError)) return `it can't be read: ${firstLine(String(error))}`;
+  const { diagnostics } = error;
+  const count = diagnostics.length === 1 ? '' : `${diagnostics.length} mistakes: `;
+  return `${count}${objectMistakes(diagnostics).join('\n')}`;
+}

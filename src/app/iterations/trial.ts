@@ -1,0 +1,113 @@
+import { objectLabel } from '../../render/protocol/keys.js';
+import type { QuarantineEntry } from '../../render/protocol/objects.js';
+import type { RenderHost } from '../../render/host/render-host.js';
+import type { Iteration } from './iteration.js';
+
+export type TrialEnd =
+  | { readonly kind: 'passed' }
+  | { readonly kind: 'refused'; readonly message: string }
+  /** A newer configuration came, or the program ends. */
+  | { readonly kind: 'superseded' };
+
+export interface TrialOptions {
+  /**
+   * What is put aside already: an object that does not render under the new configuration and does under the old one is
+   * the new one's fault. Undefined: there is no old one, and all may be put aside.
+   */
+  readonly mayBeAside: readonly QuarantineEntry[] | undefined;
+  /**
+   * There is nothing to fall back to, so it is not given up for what may pass: like an iteration from a file it goes on as
+   * objects change.
+   */
+  readonly isPatient: boolean;
+  readonly signal: AbortSignal;
+  /** Why it has not passed yet; undefined: what was in its way is over. */
+  readonly tell: (problem: string | undefined) => void;
+}
+
+/** Objects are listed in less time, or something is in the way that somebody has to be told of. */
+const LISTING_MS = 5_000;
+
+const FOREVER_MS = 2 ** 31 - 1;
+
+/** Renders an iteration cold and waits for its check. Never rejects. */
+export async function tryIteration(iteration: Iteration, options: TrialOptions): Promise<TrialEnd> {
+  const { signal, isPatient, tell, mayBeAside } = options;
+  const { coordinator, host } = iteration.runtime;
+  // By what may pass by itself.
+  let isHindered = false;
+  const hinder = (problem: string | undefined): void => {
+    if (problem !== undefined || isHindered) tell(problem);
+    isHindered = problem !== undefined;
+  };
+  const listing = setInterval(() => hinder(unlisted(iteration)), LISTING_MS);
+  void iteration.synced.then(() => {
+    clearInterval(listing);
+    hinder(undefined);
+  });
+  const stalling = setInterval(stallWatch(host, hinder), iteration.config.render.timeoutMs);
+  try {
+    return await new Promise<TrialEnd>((resolve) => {
+      const refuse = (message: string): void => {
+        isHindered = false;
+        if (isPatient) tell(message);
+        else resolve({ kind: 'refused', message });
+      };
+      signal.addEventListener('abort', () => resolve({ kind: 'superseded' }));
+      if (signal.aborted) resolve({ kind: 'superseded' });
+      // It judges reviews then, whether HAProxy has taken its configuration yet or not.
+      if (isPatient) void host.waitForRoot(FOREVER_MS, signal).then((rooted) => rooted && resolve({ kind: 'passed' }));
+      iteration.onThreadLost = (reason, instance) => refuse(lostMessage(reason, instance));
+      iteration.onReport = ({ result }) => {
+        if (result === 'cancelled') return;
+        if (!host.rooted) return refuse(coordinator.problem ?? 'its first render failed');
+        const broken = mayBeAside === undefined ? [] : newlyAside(coordinator.quarantined, mayBeAside);
+        resolve(broken.length === 0 ? { kind: 'passed' } : { kind: 'refused', message: brokenMessage(broken) });
+      };
+      iteration.start();
+    });
+  } finally {
+    isHindered = false;
+    clearInterval(listing);
+    clearInterval(stalling);
+    iteration.onReport = () => undefined;
+    iteration.onThreadLost = () => undefined;
+  }
+}
+
+function unlisted({ cluster: { failures } }: Iteration): string | undefined {
+  return failures.length === 0 ? undefined : `its objects are not there: ${failures.join('; ')}`;
+}
+
+/** A cold render has no time-out (decision 0029, 1), but whoever mends a template that never returns has to be told, and heard. */
+function stallWatch(host: RenderHost, hinder: (problem: string | undefined) => void): () => void {
+  let last = '';
+  return () => {
+    const { stage, done, instance } = host.progress;
+    // Where none was running, one that has just begun may show what was there before.
+    const now = stage === 'idle' ? '' : `${done} ${instance}`;
+    if (now !== '')
+      hinder(now === last ? `its first render does not get on; ${instance || stage} was running last` : undefined);
+    last = now;
+  };
+}
+
+function newlyAside(now: readonly QuarantineEntry[], before: readonly QuarantineEntry[]): readonly QuarantineEntry[] {
+  const known = new Set(before.map(label));
+  return now.filter((entry) => !known.has(label(entry)));
+}
+
+function label({ alias, namespace, name }: QuarantineEntry): string {
+  return objectLabel(alias, namespace, name);
+}
+
+function brokenMessage(broken: readonly QuarantineEntry[]): string {
+  const shown = broken.slice(0, 3).map((entry) => `${label(entry)}: ${entry.reason}`);
+  const rest = broken.length > shown.length ? [`and ${broken.length - shown.length} more`] : [];
+  const count = broken.length === 1 ? '1 object would not be served' : `${broken.length} objects would not be served`;
+  return [`${count} any more`, ...shown, ...rest].join('\n');
+}
+
+function lostMessage(reason: string, instance: string): string {
+  return `its render thread ended: ${reason}${instance === '' ? '' : ` (at ${instance})`}`;
+}

@@ -1,0 +1,181 @@
+import { randomUUID } from 'node:crypto';
+import type { Logger } from 'pino';
+import type { ApiClient } from '../cluster/client/api-client.js';
+import type { CertificatePair } from '../cluster/certificates/certificate-pair.js';
+import type { Leadership } from '../cluster/leader/leadership.js';
+import type { WebhookCertificate } from '../cluster/certificates/webhook-certificate.js';
+import type { WebhookRegistration } from '../cluster/webhook/webhook-registration.js';
+import type { RenderConfig } from '../config/render-config.js';
+import { NAME } from '../install/manifest.js';
+import type { HealthCheck } from '../server/contract.js';
+import { checkInstallName } from './check-install-name.js';
+import { UsageError } from '../util/usage-error.js';
+import { ownName, ownNamespace } from '../util/own-namespace.js';
+import { reviewScope } from './review-scope.js';
+
+export interface DutyFlags {
+  readonly namespace?: string;
+  readonly service?: string;
+  /** One of several replicas: only the one that holds the Lease publishes and writes. */
+  readonly leaderElect?: boolean;
+  /** Seconds; 15 where none is given. */
+  readonly leaseDuration?: number;
+  /** The certificate is kept in this Secret, and its CA in the webhook's registration. */
+  readonly tlsSecret?: string;
+  /** Seconds; 300 where none is given. */
+  readonly tlsPropagation?: number;
+  /** The ValidatingWebhookConfiguration to arm and maintain. With `tlsSecret` it defaults to `rendergate`. */
+  readonly webhookConfiguration?: string;
+}
+
+type TermListener = (term: AbortSignal) => void;
+
+/**
+ * What a replica does in the cluster besides reviewing: it is elected, and while it leads it keeps the certificate and
+ * the registration of the webhook (DESIGN 9). Without an election it leads from the start.
+ */
+export class LeaderTasks {
+  #term: AbortSignal | undefined;
+  readonly #listeners: TermListener[] = [];
+  readonly #closing = new AbortController();
+  /** Takes each new pair into use; throws for one that can't be. */
+  onPair: (pair: CertificatePair) => void = () => undefined;
+  /** Another configuration is in use: what is sent for review follows it. */
+  onConfig: (config: RenderConfig) => void = () => undefined;
+  /** Whether this replica has finished its first render. */
+  canReview: () => boolean = () => false;
+
+  constructor(
+    private readonly leadership: Leadership | undefined,
+    public certificate: WebhookCertificate | undefined,
+  ) {}
+
+  get isElected(): boolean {
+    return this.leadership !== undefined;
+  }
+
+  /** Entries of /readyz: a follower is as ready as the leader. */
+  get checks(): readonly HealthCheck[] {
+    const { leadership } = this;
+    if (leadership === undefined) return [];
+    return [{ name: 'leadership', check: () => ({ ok: true, note: leadershipNote(leadership) }) }];
+  }
+
+  /** Told of the running term, and of each that follows. */
+  eachTerm(listener: TermListener): void {
+    this.#listeners.push(listener);
+    if (this.#term !== undefined && !this.#term.aborted) listener(this.#term);
+  }
+
+  /** The first certificate: a leader may have to make it. */
+  get ready(): Promise<CertificatePair> {
+    if (this.certificate === undefined) throw new Error('there is no certificate without --tls-secret');
+    return this.certificate.ready;
+  }
+
+  /** Takes part in the election. */
+  start(): void {
+    if (this.leadership === undefined) this.#begin(this.#closing.signal);
+    else this.leadership.start((term) => this.#begin(term));
+  }
+
+  /** Ends the term and gives the Lease back. */
+  async close(): Promise<void> {
+    this.#closing.abort();
+    await this.leadership?.close();
+    await this.certificate?.close();
+  }
+
+  #begin(term: AbortSignal): void {
+    this.#term = term;
+    for (const listener of this.#listeners) listener(term);
+  }
+}
+
+/** Without a configuration the registered rules stay until there is one. Throws UsageError where flags do not go together. */
+export async function openLeaderTasks(
+  config: RenderConfig | undefined,
+  flags: DutyFlags,
+  client: ApiClient | undefined,
+  log: Logger,
+): Promise<LeaderTasks> {
+  const { leaderElect = false, tlsSecret } = flags;
+  const configuration = flags.webhookConfiguration ?? (tlsSecret === undefined ? undefined : NAME);
+  if (!leaderElect && configuration === undefined) return new LeaderTasks(undefined, undefined);
+  if (client === undefined && flags.webhookConfiguration !== undefined)
+    throw new UsageError('--webhook-configuration needs a cluster: give --kube');
+  if (client === undefined) throw new UsageError('--leader-elect and --tls-secret need a cluster: give --kube');
+  const namespace = ownNamespace(flags.namespace);
+  if (configuration !== undefined) await checkInstallName(client, namespace, configuration);
+  const leaderTasks = new LeaderTasks(
+    leaderElect ? await leadershipIn(namespace, flags, client, log) : undefined,
+    undefined,
+  );
+  if (configuration === undefined) return leaderTasks;
+  const target = { client, namespace, configuration, log };
+  const registration = await keepRegistered(leaderTasks, config, target);
+  // Whoever provides the certificate files, such as cert-manager, also provides the caBundle.
+  if (tlsSecret === undefined) registration.trust('');
+  else await keepCertificate(leaderTasks, registration, { ...flags, tlsSecret }, target);
+  return leaderTasks;
+}
+
+/** Whoever can't lead can judge all the same, so it is never a reason not to be Ready. */
+function leadershipNote({ isLeader, holder, problem }: Leadership): string {
+  const role = isLeader ? 'leader' : holder === undefined ? 'follower, no leader known' : `follower of ${holder}`;
+  return problem === undefined ? role : `${role}; the Lease is out of reach: ${problem}`;
+}
+
+async function leadershipIn(
+  namespace: string,
+  { leaseDuration }: DutyFlags,
+  client: ApiClient,
+  log: Logger,
+): Promise<Leadership> {
+  const { Leadership, leaseTiming } = await import('../cluster/leader/leadership.js');
+  const identity = `${ownName()}_${randomUUID().slice(0, 8)}`;
+  return new Leadership({ client, namespace, name: NAME, identity, log, timing: leaseTiming(leaseDuration) });
+}
+
+interface RegistrationTarget {
+  readonly client: ApiClient;
+  readonly namespace: string;
+  readonly configuration: string;
+  readonly log: Logger;
+}
+
+async function keepRegistered(
+  leaderTasks: LeaderTasks,
+  config: RenderConfig | undefined,
+  target: RegistrationTarget,
+): Promise<WebhookRegistration> {
+  const { WebhookRegistration } = await import('../cluster/webhook/webhook-registration.js');
+  const scope = config === undefined ? undefined : reviewScope(config);
+  const registration = new WebhookRegistration({ ...target, scope, canReview: () => leaderTasks.canReview() });
+  leaderTasks.onConfig = (next) => registration.review(reviewScope(next));
+  leaderTasks.eachTerm((term) => void registration.lead(term));
+  return registration;
+}
+
+async function keepCertificate(
+  leaderTasks: LeaderTasks,
+  registration: WebhookRegistration,
+  { service, tlsSecret: secret, tlsPropagation }: DutyFlags & { readonly tlsSecret: string },
+  target: RegistrationTarget,
+): Promise<void> {
+  if (service === undefined) throw new UsageError('--tls-secret needs --service: the certificate is for its name');
+  const { WebhookCertificate } = await import('../cluster/certificates/webhook-certificate.js');
+  const certificate = new WebhookCertificate({
+    ...target,
+    service,
+    secret,
+    ...(tlsPropagation === undefined ? {} : { propagationMs: tlsPropagation * 1000 }),
+    onPair: (pair, caBundle) => {
+      leaderTasks.onPair(pair);
+      registration.trust(caBundle);
+    },
+  });
+  leaderTasks.certificate = certificate;
+  leaderTasks.eachTerm((term) => void certificate.lead(term));
+  certificate.start();
+}

@@ -1,0 +1,25 @@
+import type { Metrics } from '../server/metrics.js';
+import type { Runtime } from './runtime.js';
+
+const NONE = { done: 0, known: 0 };
+
+/** Samples the levels of what is in use; undefined: of a replica without a configuration. */
+export async function refreshGauges(
+  runtime: Pick<Runtime, 'host' | 'admission'> | undefined,
+  metrics: Metrics,
+): Promise<void> {
+  if (runtime === undefined) return metrics.setLevels({ coldRender: NONE });
+  const { host, admission } = runtime;
+  if (!host.rooted) return metrics.setLevels({ coldRender: host.progress, queueLength: admission.queueLength });
+  metrics.setLevels({ coldRender: NONE });
+  const status = await host.request('status', null).catch(() => undefined);
+  if (status === undefined) return;
+  metrics.setLevels({
+    quarantinedObjects: status.quarantined.length,
+    instances: status.instances,
+    graphNodes: status.nodes,
+    storedObjects: new Map(Object.entries(status.objects)),
+    ledgerEntries: admission.ledger.size,
+    queueLength: admission.queueLength,
+  });
+}

@@ -1,0 +1,59 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { ReviewScope } from '../cluster/webhook/webhook-registration.js';
+import { loadConfig } from '../config/load-config.js';
+import type { RenderConfig, WatchedResource } from '../config/render-config.js';
+import { singleWebhookMatch, webhookMatches } from '../install/webhook-rules.js';
+import { SHIPPED_CONFIG } from '../util/package-root.js';
+
+const INGRESS_ALIASES = ['ingresses', 'ingressclasses'];
+/** Any use of `resources` other than plain access to another store. A false match only turns the bypass off. */
+const MAY_READ_INGRESSES = /\bresources\b(?!\.(?!ingress)\w)/;
+
+let shippedConfig: RenderConfig | undefined;
+
+/** What a configuration needs the API server to send for review. */
+export function reviewScope(config: RenderConfig): ReviewScope {
+  const resources = config.watchedResources.filter(({ review }) => review);
+  const { controller } = config.extraContext;
+  return {
+    resources,
+    controller: typeof controller === 'string' && selectsByClass(config) ? controller : undefined,
+    matches: (namespace, classes) => webhookMatches(resources, namespace, classes),
+    singleMatch: singleWebhookMatch(resources),
+  };
+}
+
+/**
+ * Templates decide which Ingresses are served, and a custom one may ignore classes. So the class is only known to decide
+ * while the shipped templates are the only ones that see Ingresses.
+ */
+function selectsByClass(config: RenderConfig): boolean {
+  const shipped = (shippedConfig ??= loadConfig(SHIPPED_CONFIG));
+  const known = new Set(ingressTemplates(shipped));
+  return (
+    isDeepStrictEqual(ingressWatches(config), ingressWatches(shipped)) &&
+    ingressTemplates(config).every((text) => known.has(text))
+  );
+}
+
+/** Selectors on Ingresses are left out: they only narrow what is served. */
+function ingressWatches({ watchedResources }: RenderConfig): Partial<WatchedResource>[] {
+  return watchedResources.flatMap((watched): Partial<WatchedResource>[] => {
+    const { alias, kind, ignoreFields } = watched;
+    if (kind === 'Ingress') return [{ alias, ignoreFields }];
+    return kind === 'IngressClass' ? [watched] : [];
+  });
+}
+
+/** The text of every template that may see an Ingress or an IngressClass. */
+function ingressTemplates({ components, snippets, outputs }: RenderConfig): string[] {
+  const bySource = components
+    .filter(
+      ({ sources, bindings }) => bindings !== undefined || sources.some((alias) => INGRESS_ALIASES.includes(alias)),
+    )
+    .flatMap(({ template, bindings }) => (bindings === undefined ? [template] : [template, bindings]));
+  const byLookup = [...components, ...snippets, ...outputs.map(({ content }) => content)]
+    .flatMap((part) => ('template' in part ? [part.template] : []))
+    .filter(({ text }) => MAY_READ_INGRESSES.test(text));
+  return [...bySource, ...byLookup].map(({ text }) => text.trim());
+}

@@ -1,0 +1,216 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import type { Logger } from 'pino';
+import { Admission } from '../admission/admission.js';
+import type { ReviewRecord } from '../admission/review-record.js';
+import type { Checker, CheckLane, CheckOutcome } from '../check/checker.js';
+import { createHaproxyChecker, type HaproxyChecker } from '../check/haproxy-checker.js';
+import { createRemoteChecker } from '../check/remote-runner.js';
+import { VerdictCache } from '../check/verdict-cache.js';
+import type { Cluster } from '../cluster/cluster.js';
+import type { RenderConfig } from '../config/render-config.js';
+import { Coordinator, type ReconcileReport } from '../reconcile/coordinator.js';
+import type { Places } from '../reconcile/deployment.js';
+import type { OutcomeSink } from '../reconcile/outcome.js';
+import { flatFilesOf } from '../dataplane/publish/publication.js';
+import { createPublisher } from '../dataplane/publish/publish-directory.js';
+import type { Reloader } from '../dataplane/reload/reload.js';
+import type { Applier, ApplyReport } from '../reconcile/resource-loop.js';
+import type { FlatFile } from '../render/protocol/outputs.js';
+import type { QuarantineEntry } from '../render/protocol/objects.js';
+import { HttpInputs, type UrlBounds } from '../http/http-inputs.js';
+import { RenderHost } from '../render/host/render-host.js';
+import { answerNeeds } from './answer-needs.js';
+import { quarantineBeside, quarantineInMemory, type QuarantineStore } from './quarantine-store.js';
+
+interface FurtherPlace extends Pick<Places, 'stands'> {
+  publish(files: readonly FlatFile[], occurrence: string, signal?: AbortSignal): Promise<unknown>;
+}
+
+export interface RuntimeOptions {
+  readonly config: RenderConfig;
+  readonly cluster: Pick<Cluster, 'objects' | 'absent' | 'read'>;
+  /** Output directory; undefined for commands that publish nothing. */
+  readonly output: string | undefined;
+  /** Further places that accepted configurations are published to. */
+  readonly publishTo?: readonly FurtherPlace[];
+  /** Told after each publication that HAProxy has to take it. */
+  readonly reloader?: Reloader | undefined;
+  /** Brings rendered resources into the cluster. */
+  readonly applier?: Applier | undefined;
+  readonly onApply?: (report: ApplyReport) => void;
+  readonly onApplied?: (revision: number) => void;
+  /** Told what has become of the objects, for the cluster. */
+  readonly outcome?: OutcomeSink;
+  /** Where quarantined objects are kept; by default beside the output. */
+  readonly quarantine?: QuarantineStore | undefined;
+  readonly log: Logger;
+  /** Unix socket of a `rendergate checker` that is asked instead of a child of this process. */
+  readonly checkerSocket?: string | undefined;
+  /** Directory of the files with credentials that `spec.http.origins` names. */
+  readonly credentials?: string | undefined;
+  /** A URL was asked; with how it ended. */
+  readonly onFetch?: ((result: 'text' | 'none' | 'unchanged' | 'failed') => void) | undefined;
+  /** Other bounds for the URLs that templates read than usual; for tests. */
+  readonly urlBounds?: Partial<UrlBounds> | undefined;
+  /** Replaces the real checker; for benchmarks. */
+  readonly checker?: Checker;
+  /** True where the coordinator publishes only in terms of leadership that it is given. */
+  readonly isElected?: boolean;
+  /** Whether cold renders have a time-out, too. */
+  readonly boundsCold?: boolean;
+  readonly onCheck?: (lane: CheckLane, outcome: CheckOutcome) => void;
+  readonly onReview?: (record: ReviewRecord) => void;
+  readonly onReconcile?: (report: ReconcileReport) => void;
+  /** The render thread was lost at this instance (`backends of ingresses shop/web`, or empty) and is replaced. */
+  readonly onThreadLost?: (reason: string, instance: string) => void;
+}
+
+/** Everything between the objects and the answers, wired together: what `serve`, `review`, `render` and the demo run. */
+export interface Runtime {
+  readonly host: RenderHost;
+  readonly coordinator: Coordinator;
+  readonly admission: Admission;
+  readonly checker: Checker;
+  close(): Promise<void>;
+}
+
+const AFTER_LOSS = {
+  effect: 'a new, cold thread starts; reviews wait for it',
+  fix: 'if it happens again, raise render.heap and the memory of the container',
+};
+
+export function createRuntime(options: RuntimeOptions): Runtime {
+  const { config, cluster, output, log } = options;
+  // What may fail comes first, while nothing is open that would have to be closed.
+  const isBeside = options.quarantine === undefined && output !== undefined;
+  const state = isBeside ? quarantineBeside(output, log) : quarantineInMemory(options.quarantine);
+  const inputs = openInputs(options, { host: () => host, onChange: () => coordinator.inputsChanged() });
+  const host = new RenderHost({
+    config,
+    onContents: (verdicts) => inputs?.settled(verdicts),
+    objects: () => cluster.objects(),
+    absent: () => cluster.absent,
+    provide: (needs, signal) => answerNeeds(needs, { cluster, inputs }, signal),
+    quarantine: state.read,
+    onRestart: (reason, instance, reconciles) => {
+      log.error({ reason, instance, ...AFTER_LOSS }, 'render thread lost');
+      coordinator.threadLost(instance, reconciles);
+      options.onThreadLost?.(reason, instance);
+    },
+  });
+  const checker = options.checker ?? openChecker(options);
+  const observed = observedChecker(checker, options);
+  const verdicts = new VerdictCache();
+  const admission = new Admission({
+    config,
+    host,
+    checker: observed,
+    verdicts,
+    onReview: options.onReview ?? (() => undefined),
+    onInternalError: (text) => log.error({ text }, 'review failed by an error of rendergate itself'),
+  });
+  const coordinator = new Coordinator({
+    host,
+    checker: observed,
+    verdicts,
+    settings: config.render,
+    publisher: output === undefined ? undefined : publisherTo(output, options.publishTo ?? []),
+    reloader: options.reloader,
+    applier: options.applier,
+    onApply: options.onApply,
+    onApplied: options.onApplied,
+    resyncMs: config.apply.resyncMs,
+    restored: state.read()?.entries.filter(mayBeRetried) ?? [],
+    isElected: options.isElected === true,
+    boundsCold: options.boundsCold,
+    ...(options.outcome === undefined ? {} : { outcome: options.outcome }),
+    saveQuarantine: state.write,
+    log,
+    onAccepted: (revision) => admission.ledger.accepted(revision),
+    ...(options.onReconcile === undefined ? {} : { onReport: options.onReconcile }),
+  });
+  return { host, coordinator, admission, checker, close: () => closeAll(coordinator, host, checker, inputs) };
+}
+
+/** Whoever reads URLs for templates; undefined where the configuration names none that may be read. */
+function openInputs(
+  { config: { http: settings }, credentials = '', log, onFetch, urlBounds: bounds }: RuntimeOptions,
+  { host, onChange }: { readonly host: () => RenderHost; readonly onChange: () => void },
+): HttpInputs | undefined {
+  if (settings === undefined) return undefined;
+  return new HttpInputs({
+    ...{ settings, credentials, log, onFetch, bounds },
+    onChange: (answers) => {
+      host().tell('supply', { answers });
+      onChange();
+    },
+    // A thread that is lost has read nothing; its successor will.
+    holds: (key) =>
+      host()
+        .request('holdsContent', { key })
+        .catch(() => true),
+  });
+}
+
+function openChecker({ config: { check: settings }, checkerSocket: socket, log }: RuntimeOptions): Checker {
+  if (socket !== undefined) return createRemoteChecker({ settings, socket, log });
+  return createHaproxyChecker({ settings, log: (message, fields) => log.warn(fields, message) });
+}
+
+function observedChecker(checker: Checker, { onCheck }: RuntimeOptions): Checker {
+  if (onCheck === undefined) return checker;
+  return {
+    get identity() {
+      return checker.identity;
+    },
+    get problem() {
+      return checker.problem;
+    },
+    async check(request) {
+      const outcome = await checker.check(request);
+      onCheck(request.lane, outcome);
+      return outcome;
+    },
+  };
+}
+
+/** One publication is in the directory and in every further place, or has failed and is repeated whole. */
+function publisherTo(output: string, further: readonly FurtherPlace[]): Places {
+  const directory = createPublisher({ directory: output });
+  return {
+    current: () => directory.current(),
+    stands: async (signal) => {
+      for (const place of further) if (!(await place.stands(signal))) return false;
+      return (await directory.current()) !== undefined;
+    },
+    publish: async (publication, occurrence, signal) => {
+      const published = await directory.publish(publication, occurrence, signal);
+      const files = further.length === 0 ? [] : await flatFilesOf(publication);
+      for (const place of further) await place.publish(files, occurrence, signal);
+      return published;
+    },
+  };
+}
+
+/** What has killed a thread would do it again: it waits until it has changed itself. What it had read died with the thread. */
+function mayBeRetried({ faults }: QuarantineEntry): boolean {
+  return !faults.some((fault) => fault.startsWith('thread '));
+}
+
+/** A render that can be cancelled stops at its next instance, long before that. */
+const STOP_MS = 2_000;
+
+async function closeAll(
+  coordinator: Coordinator,
+  host: RenderHost,
+  checker: Checker,
+  inputs: HttpInputs | undefined,
+): Promise<void> {
+  const stopped = coordinator.close();
+  // A template that never returns reads no cancel word: then ending the thread ends the render that waits for it.
+  await Promise.race([stopped, delay(STOP_MS, undefined, { ref: false })]);
+  await host.close();
+  await inputs?.close();
+  await stopped;
+  if ('close' in checker) await (checker as HaproxyChecker).close();
+}

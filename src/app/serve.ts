@@ -1,0 +1,265 @@
+import pino, { type Logger } from 'pino';
+import type { ReviewRecord } from '../admission/review-record.js';
+import type { Checker } from '../check/checker.js';
+import type { HaproxyChecker } from '../check/haproxy-checker.js';
+import { ReviewRouter } from '../admission/review-router.js';
+import type { ApiClient } from '../cluster/client/api-client.js';
+import type { Siblings } from '../cluster/leader/siblings.js';
+import type { RenderConfig } from '../config/render-config.js';
+import { DEFAULT_BODY_BYTES } from '../config/schema.js';
+import type { ReconcileReport } from '../reconcile/coordinator.js';
+import { VersionWatch } from '../dataplane/reload/version-watch.js';
+import { tuneHeap } from '../util/heap-tuning.js';
+import { startHealthServer, startServer, type RunningServer } from '../server/https-server.js';
+import { createMetrics, type Metrics } from '../server/metrics.js';
+import { installShutdown } from '../server/shutdown.js';
+import { type LeaderTasks, type DutyFlags, openLeaderTasks } from './leader-tasks.js';
+import type { Iteration } from './iterations/iteration.js';
+import type { Iterations } from './iterations/iterations.js';
+import { loadCheckedConfig, parseCheckedObject } from './load.js';
+import { watchMemory } from './memory-watch.js';
+import { clientCheck, type ClientFlags, watchClients } from './startup/open-clients.js';
+import { type ClusterOptions, openCluster } from './startup/open-cluster.js';
+import { openFolder } from './startup/open-folder.js';
+import { type ConfigFlags, followedName, openIterations } from './startup/open-iterations.js';
+import { openPublishing, type PublishFlags } from './startup/open-publishing.js';
+import { openSiblings, type SiblingFlags } from './startup/open-siblings.js';
+import { closeOpened, type Opened, startChecks, STARTING } from './startup/opened.js';
+import { type CertificateFlags, ownCertificate } from './startup/own-certificate.js';
+import { ownNamespace } from '../util/own-namespace.js';
+import { quarantineInCluster, type QuarantineStore } from './quarantine-store.js';
+import { readyChecks, type ReadyParts } from './ready-checks.js';
+import { refreshGauges } from './refresh-gauges.js';
+import { ReviewReports } from './review-reports.js';
+import type { Runtime } from './runtime.js';
+
+export interface ServeOptions
+  extends ClusterOptions, SiblingFlags, PublishFlags, DutyFlags, ClientFlags, ConfigFlags, CertificateFlags {
+  readonly output: string;
+  readonly host?: string;
+  readonly healthPort: number;
+  readonly propagation: number;
+  readonly logLevel: string;
+  /** Unix socket of `rendergate checker`, which checks instead of a child of this process. */
+  readonly checkerSocket?: string;
+  /** Folder of the files that `spec.http.origins` names. */
+  readonly credentials?: string;
+}
+
+/** Reviews in flight at SIGTERM get this long; the API server's own limit is 30 s. */
+const DRAIN_MS = 30_000;
+/** Gauges that follow the render thread are refreshed as often as Prometheus usually scrapes. */
+const LEVELS_EVERY_MS = 15_000;
+
+export interface Service {
+  readonly runtime: Runtime;
+  readonly server: RunningServer;
+  readonly metrics: Metrics;
+  /** Path of the CA to trust for the development certificate. */
+  readonly ca: string | undefined;
+  close(): Promise<void>;
+}
+
+export async function serve(options: ServeOptions): Promise<void> {
+  const log = pino({ level: options.logLevel, base: null });
+  const opened: Opened = { watches: [] };
+  // First of all: process 1 of a container ignores signals that it has no handler for.
+  installShutdown(
+    {
+      startDraining: () => opened.health?.drain.start(),
+      // Until it serves no Service sends it anything.
+      get propagationMs() {
+        return opened.server === undefined ? 0 : options.propagation * 1000;
+      },
+      close: () => closeOpened(opened),
+    },
+    log,
+  );
+  const config = options.renderConfig === undefined ? loadCheckedConfig(options.config) : undefined;
+  await startService(config, options, log, { opened });
+}
+
+/** For the demo and for benchmarks. */
+export interface ServiceExtra {
+  readonly onReview?: (record: ReviewRecord) => void;
+  readonly checker?: Checker;
+  /** Told of each part as it opens, for whoever may have to close them before all are open. */
+  readonly opened?: Opened;
+}
+
+/**
+ * Starts everything, and follows the file that the configuration comes from, or without one the RenderConfig that the options
+ * name. The plain port answers from the beginning and says what is waited for; HTTPS follows with the certificate, before the
+ * first render has ended, so that reviews meet the gate and not a closed port. Leaves nothing open when it rejects.
+ */
+export async function startService(
+  config: RenderConfig | undefined,
+  options: ServeOptions,
+  log: Logger,
+  extra: ServiceExtra = {},
+): Promise<Service> {
+  const { opened = { watches: [] } } = extra;
+  try {
+    return await openService(config, options, log, { ...extra, opened });
+  } catch (error) {
+    await closeOpened(opened);
+    throw error;
+  }
+}
+
+async function openService(
+  config: RenderConfig | undefined,
+  options: ServeOptions,
+  log: Logger,
+  extra: ServiceExtra & { readonly opened: Opened },
+): Promise<Service> {
+  const { opened } = extra;
+  openFolder('--output', options.output);
+  const clients = clientCheck(options);
+  const { clusterFor, from, client } = await openCluster(options);
+  opened.client = client;
+  const leaderTasks = (opened.leaderTasks = await openLeaderTasks(config, options, client, log));
+  const ownTls = leaderTasks.certificate === undefined ? await ownCertificate(options, log) : undefined;
+  const metrics = createMetrics();
+  const ca = (): string | undefined => leaderTasks.certificate?.caBundle ?? ownTls?.ca;
+  const siblings = (opened.siblings = await openSiblings(options, client, ca, log));
+  const { host, healthPort } = options;
+  const live = [{ name: 'ping', check: () => ({ ok: true }) as const }];
+  const health = (opened.health = await startHealthServer({ host, healthPort, live, ready: STARTING, metrics, log }));
+  const reports = (opened.reports = new ReviewReports((record) => {
+    logReview(log, record);
+    metrics.recordReview(record);
+  }));
+  const onReview = (record: ReviewRecord): void => {
+    extra.onReview?.(record);
+    reports.add(record);
+  };
+  // Read only when HAProxy was reloaded, which comes after.
+  const versions = new VersionWatch(() => checkerVersion(iterations.current), log);
+  const shared = {
+    output: options.output,
+    credentials: options.credentials,
+    onFetch: metrics.recordFetch,
+    checkerSocket: options.checkerSocket,
+    ...(await openPublishing(options, client, log, (version, pod) => void versions.compare(version, pod))),
+    quarantine: await sharedQuarantine(options, client, leaderTasks, log),
+    onReview,
+    onReconcile: (report: ReconcileReport) => {
+      metrics.recordReconcile(report);
+      // All objects have passed through this thread.
+      if (report.kind === 'cold') setImmediate(tuneHeap);
+    },
+    onApply: metrics.recordApply,
+    ...(extra.checker === undefined ? {} : { checker: extra.checker }),
+  };
+  const iterations = (opened.iterations = await openIterations(config, options, {
+    ...{ clusterFor, client, leaderTasks, log, shared, metrics },
+    onOpen: (iteration) =>
+      void checkerVersion(iteration).then((version) => log.info({ version: version ?? 'unknown' }, 'checker')),
+  }));
+  health.setReady(startChecks(iterations, leaderTasks));
+  leaderTasks.eachTerm((term) => leadIn(term, iterations, metrics));
+  metrics.setLevels({ isLeader: !leaderTasks.isElected });
+  // Before it listens: that takes a certificate, a certificate a leader, and a leader a configuration that can be followed.
+  iterations.start();
+  // Not before: whoever can't list the objects would keep the others from publishing.
+  void iterations.mayStand.then(() => leaderTasks.start());
+  const tls = ownTls ?? { ...(await leaderTasks.ready), caFile: undefined };
+  const router = new ReviewRouter({
+    parse: parseCheckedObject,
+    followed: followedName(options),
+    judgeInUse: () => iterations.current,
+    whyNone: () => iterations.whyNone,
+    onReview,
+  });
+  const server = (opened.server = await startServer({
+    ...{ host, port: options.port, health, tls },
+    clients,
+    get maxBodyBytes() {
+      return iterations.current?.config.admission.maxBodyBytes ?? DEFAULT_BODY_BYTES;
+    },
+    review: (call) => router.handle(call),
+    live,
+    ready: [...iterations.checks, ...readyChecks(() => partsOf(iterations.current, siblings)), ...leaderTasks.checks],
+    metrics,
+    log,
+    drainMs: DRAIN_MS,
+  }));
+  leaderTasks.canReview = () => iterations.current?.runtime.host.rooted === true;
+  leaderTasks.onPair = (pair) => server.setTls(pair);
+  // One that came between.
+  if (leaderTasks.certificate?.pair !== undefined) server.setTls(leaderTasks.certificate.pair);
+  const levels = setInterval(() => void refreshGauges(iterations.current?.runtime, metrics), LEVELS_EVERY_MS).unref();
+  // Each by itself: if one fails, those before it are known.
+  opened.watches.push({ close: () => clearInterval(levels) });
+  opened.watches.push(watchMemory({ log }));
+  opened.watches.push(watchClients(options, clients, server, log));
+  if (ownTls !== undefined) opened.watches.push(ownTls.follow(server));
+  log.info(
+    {
+      host,
+      port: server.port,
+      healthPort: server.healthPort,
+      ca: tls.caFile,
+      resources: from,
+      output: options.output,
+    },
+    'listening',
+  );
+  return {
+    get runtime() {
+      if (iterations.current === undefined) throw new Error(iterations.whyNone);
+      return iterations.current.runtime;
+    },
+    server,
+    metrics,
+    ca: tls.caFile,
+    close: () => closeOpened(opened),
+  };
+}
+
+function partsOf(iteration: Iteration | undefined, siblings: Siblings | undefined): ReadyParts | undefined {
+  return iteration === undefined ? undefined : { ...iteration.runtime, cluster: iteration.cluster, siblings };
+}
+
+function leadIn(term: AbortSignal, iterations: Iterations, metrics: Metrics): void {
+  metrics.setLevels({ isLeader: true });
+  term.addEventListener('abort', () => metrics.setLevels({ isLeader: false }), { once: true });
+  iterations.lead(term);
+}
+
+/** Replicas share what is in quarantine; a server of its own keeps it beside its output. */
+async function sharedQuarantine(
+  { leaderElect, namespace }: ServeOptions,
+  client: ApiClient | undefined,
+  leaderTasks: LeaderTasks,
+  log: Logger,
+): Promise<QuarantineStore | undefined> {
+  if (client === undefined || leaderElect !== true) return undefined;
+  return quarantineInCluster(ownNamespace(namespace), client, leaderTasks, log);
+}
+
+async function checkerVersion(iteration: Iteration | undefined): Promise<string | undefined> {
+  const { checker } = iteration?.runtime ?? {};
+  return checker !== undefined && 'probeVersion' in checker ? (checker as HaproxyChecker).probeVersion() : undefined;
+}
+
+function logReview(log: Logger, record: ReviewRecord): void {
+  const { message, phasesMs, totalMs, ...rest } = record;
+  const phases = Object.fromEntries(
+    Object.entries(phasesMs).map(([phase, ms]: [string, number]) => [phase, round(ms)]),
+  );
+  log.info(
+    {
+      ...rest,
+      phasesMs: phases,
+      totalMs: round(totalMs),
+      ...(message === '' ? {} : { cause: message.split('\n')[0] }),
+    },
+    'review',
+  );
+}
+
+function round(ms: number): number {
+  return Math.round(ms * 100) / 100;
+}

@@ -1,0 +1,28 @@
+import type { Logger } from 'pino';
+import { type ClientCheck, loadClientCa, watchClientCa } from '../../server/client-certificates.js';
+import type { RunningServer } from '../../server/https-server.js';
+import { UsageError } from '../../util/usage-error.js';
+
+export interface ClientFlags {
+  /** File with the CAs of callers: /validate needs a client certificate then. */
+  readonly clientCa?: string;
+  /** Common names of those who may call. */
+  readonly clientName?: readonly string[];
+}
+
+/** Throws UsageError where flags do not go together, CertificateError for a file that can't be used. */
+export function clientCheck({ clientCa: file, clientName: names = [] }: ClientFlags): ClientCheck | undefined {
+  if (file === undefined && names.length > 0) throw new UsageError('--client-name needs --client-ca');
+  return file === undefined ? undefined : { ca: loadClientCa(file), names };
+}
+
+/** Keeps the CAs as the file has them. */
+export function watchClients(
+  { clientCa: file }: ClientFlags,
+  check: ClientCheck | undefined,
+  server: Pick<RunningServer, 'setClientCa'>,
+  log: Logger,
+): { close(): void } {
+  if (file === undefined || check === undefined) return { close: () => undefined };
+  return watchClientCa(file, (ca) => server.setClientCa(ca), log, { served: check.ca });
+}

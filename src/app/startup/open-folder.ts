@@ -1,0 +1,22 @@
+import { accessSync, constants } from 'node:fs';
+import { makeFolder } from '../../util/make-folder.js';
+import { UsageError } from '../../util/usage-error.js';
+
+/** Makes the folder that an option names, if it is not there, before any work is done for it. Throws UsageError. */
+export function openFolder(option: string, path: string): void {
+  try {
+    makeFolder(path);
+    accessSync(path, constants.W_OK);
+  } catch (error) {
+    const { code = '' } = error as NodeJS.ErrnoException;
+    throw new UsageError(
+      `${option} ${path} ${REASONS[code] ?? `can't be written to (${code})`}; give a folder that this user may write to`,
+    );
+  }
+}
+
+const REASONS: Readonly<Record<string, string>> = {
+  EEXIST: 'is a file',
+  ENOTDIR: 'lies below a file',
+  ENOENT: 'lies where no folder can be made',
+};

@@ -1,0 +1,91 @@
+import type { Logger } from 'pino';
+import type { ApiClient } from '../../cluster/client/api-client.js';
+import type { RenderConfig } from '../../config/render-config.js';
+import type { Metrics } from '../../server/metrics.js';
+import type { LeaderTasks } from '../leader-tasks.js';
+import { openReports } from '../cluster-reports.js';
+import { UsageError } from '../../util/usage-error.js';
+import type { FollowedConfig, FollowOptions } from '../iterations/followed-config.js';
+import { FollowedFile } from '../iterations/followed-file.js';
+import { Iteration } from '../iterations/iteration.js';
+import type { Iterations } from '../iterations/iterations.js';
+import type { OpenedCluster } from './open-cluster.js';
+import { ownNamespace } from '../../util/own-namespace.js';
+import { resourceApplier } from './open-applier.js';
+import type { RuntimeOptions } from '../runtime.js';
+
+export interface ConfigFlags {
+  /** File or folder that the configuration was loaded from; empty where it was made. */
+  readonly config: string;
+  /** Name of a RenderConfig in the own namespace, in the place of a file. */
+  readonly renderConfig?: string;
+  readonly namespace?: string;
+}
+
+export interface IterationParts {
+  readonly clusterFor: OpenedCluster['clusterFor'];
+  readonly client: ApiClient | undefined;
+  readonly leaderTasks: LeaderTasks;
+  readonly log: Logger;
+  /** What all iterations have in common. */
+  readonly shared: Omit<RuntimeOptions, 'config' | 'cluster' | 'log' | 'isElected' | 'applier' | 'outcome'>;
+  readonly metrics: Metrics;
+  readonly onOpen: (iteration: Iteration) => void;
+}
+
+/**
+ * Follows the file that the configuration was loaded from, or without one the RenderConfig that the flags name. Throws
+ * UsageError where flags do not go together, and what the first iteration of a file throws.
+ */
+export async function openIterations(
+  config: RenderConfig | undefined,
+  flags: ConfigFlags,
+  { clusterFor, client, leaderTasks, log, shared, metrics, onOpen }: IterationParts,
+): Promise<Iterations> {
+  const open = async (of: RenderConfig, ofLog: Logger): Promise<Iteration> => {
+    const applier = await resourceApplier(of, flags, client, ofLog);
+    const namespace = ownNamespace(flags.namespace);
+    const reports = await openReports({ config: of, client, namespace, metrics, log: ofLog });
+    const iteration = await Iteration.open({
+      config: of,
+      cluster: clusterFor(of),
+      ...shared,
+      ...applier,
+      log: ofLog,
+      reports,
+      onCheck: metrics.recordCheckerRun,
+    });
+    onOpen(iteration);
+    return iteration;
+  };
+  const options: FollowOptions = {
+    log,
+    open: (of, generation) => open(of, log.child({ generation })),
+    onInUse: (next) => leaderTasks.onConfig(next),
+  };
+  if (config !== undefined) return monitored(new FollowedFile(flags.config, await open(config, log), options), metrics);
+  const followed = followedName(flags);
+  if (client === undefined || followed === undefined)
+    throw new UsageError('--render-config needs a cluster: give --kube or --kubeconfig');
+  const { FollowedObject } = await import('../iterations/followed-object.js');
+  return monitored(new FollowedObject({ ...options, ...followed, client }), metrics);
+}
+
+function monitored(followed: FollowedConfig, metrics: Metrics): Iterations {
+  metrics.addCondition('rendergate_cold', () => followed.current?.runtime.host.rooted !== true);
+  metrics.addCondition('rendergate_config_rejected', () => followed.isRejected);
+  metrics.addCondition('rendergate_reconcile_failing', () => {
+    if (followed.current === undefined) return false;
+    const { runtime, cluster } = followed.current;
+    return runtime.coordinator.problem !== undefined || cluster.failures.length > 0;
+  });
+  return followed;
+}
+
+/** The RenderConfig that this server follows; undefined: it has a file. */
+export function followedName({
+  renderConfig,
+  namespace,
+}: Omit<ConfigFlags, 'config'>): { readonly namespace: string; readonly name: string } | undefined {
+  return renderConfig === undefined ? undefined : { namespace: ownNamespace(namespace), name: renderConfig };
+}

@@ -1,0 +1,49 @@
+import type { Logger } from 'pino';
+import type { ApiClient } from '../../cluster/client/api-client.js';
+import { FollowersReloader } from '../../dataplane/reload/reload-followers.js';
+import { UsageError } from '../../util/usage-error.js';
+import { openReloader, type ReloadFlags } from './open-reloader.js';
+import { ownNamespace } from '../../util/own-namespace.js';
+import type { RuntimeOptions } from '../runtime.js';
+
+export interface PublishFlags extends ReloadFlags {
+  readonly namespace?: string;
+  /** Accepted configurations are published to this Secret too. */
+  readonly publishSecret?: ObjectPlace;
+  /** Service over those who follow the Secret: they say whether their HAProxies run it, in the place of a reload from here. */
+  readonly followers?: ObjectPlace;
+}
+
+export interface ObjectPlace {
+  /** Our own where none is given. */
+  readonly namespace?: string;
+  readonly name: string;
+}
+
+/**
+ * Where accepted configurations go besides the output directory, and who says that HAProxy runs them. Throws UsageError
+ * where flags do not go together.
+ */
+export async function openPublishing(
+  flags: PublishFlags,
+  client: ApiClient | undefined,
+  log: Logger,
+  onRunning: (version: string, pod?: string) => void,
+): Promise<Pick<RuntimeOptions, 'publishTo' | 'reloader'>> {
+  const { publishSecret, followers } = flags;
+  const reloader = openReloader(flags, log, onRunning);
+  if (publishSecret === undefined && followers !== undefined)
+    throw new UsageError('--followers needs --publish-secret: it is what they follow');
+  if (publishSecret === undefined) return { reloader };
+  if (client === undefined) throw new UsageError('--publish-secret needs a cluster: give --kube or --kubeconfig');
+  const { SecretPublisher } = await import('../../dataplane/publish/secret-publisher.js');
+  const own = ownNamespace(flags.namespace);
+  const { namespace: place = own, name: secret } = publishSecret;
+  const publisher = new SecretPublisher({ client, namespace: place, secret, log });
+  const publishTo = [publisher];
+  if (followers === undefined) return { publishTo, reloader };
+  const { Followers } = await import('../../dataplane/follow/followers.js');
+  const { namespace = own, name: service } = followers;
+  const asked = { followers: new Followers({ client, namespace, service }), published: () => publisher.digest };
+  return { publishTo, reloader: new FollowersReloader({ ...asked, onRunning, log }) };
+}

@@ -1,0 +1,123 @@
+import { CLUSTER_SCOPED } from '../../config/cluster-scoped.js';
+import type { WatchedResource } from '../../config/render-config.js';
+import { loadServedResources } from '../../input/resources.js';
+import type { Claim, ExplainedInstance, Explanation, Reader, WrittenLines } from '../../render/protocol/explanation.js';
+import { objectLabel } from '../../render/protocol/keys.js';
+import type { ObjectRef } from '../../render/protocol/objects.js';
+import { UsageError } from '../../util/usage-error.js';
+import type { InputOptions } from '../../input/options.js';
+import { loadCheckedConfig } from '../../app/load.js';
+import { offline, problemOf, renderAgain } from './offline.js';
+
+export interface ExplainOptions extends InputOptions {
+  readonly output: 'text' | 'json';
+}
+
+/** Exit code 1 when the object is not stored, what looks for it is printed all the same; 2 when nothing was rendered. */
+export async function explain(object: string, options: ExplainOptions): Promise<void> {
+  const config = loadCheckedConfig(options.config);
+  const ref = parseObject(object, config.watchedResources, options.namespace);
+  const { cluster, summary } = loadServedResources(options, config);
+  process.exitCode = await offline({ ...options, config, cluster }, async (ready) => {
+    const { runtime, result } = ready;
+    if (result === 'failed') {
+      process.stderr.write(
+        `error: there is nothing to explain: ${runtime.coordinator.problem ?? 'the render failed'}\n`,
+      );
+      return 2;
+    }
+    const problem = problemOf(runtime.coordinator);
+    if (problem !== undefined)
+      process.stderr.write(`warning: what is explained has not passed the check: ${problem}\n`);
+    if (result === 'refused') await renderAgain(ready);
+    const explanation = await runtime.host.request('explain', { object: ref });
+    const text = options.output === 'json' ? JSON.stringify(explanation, null, 2) : describe(explanation).join('\n');
+    process.stdout.write(`${text}\n`);
+    return explanation.stored ? 0 : 1;
+  });
+  summary.print();
+}
+
+/** `ALIAS/NAMESPACE/NAME`, or `ALIAS/NAME` for a cluster-scoped object or one in the default namespace. Throws UsageError. */
+function parseObject(text: string, watched: readonly WatchedResource[], defaultNamespace = 'default'): ObjectRef {
+  const [alias = '', ...rest] = text.split('/');
+  const resource = watched.find((candidate) => candidate.alias === alias);
+  if (resource === undefined)
+    throw new UsageError(
+      `"${alias}" is not a watched resource; use one of ${watched.map((one) => one.alias).join(', ')}`,
+    );
+  const implied = CLUSTER_SCOPED.has(resource.kind) ? '' : defaultNamespace;
+  const [namespace, name] = rest.length === 1 ? [implied, rest[0]] : rest;
+  if (namespace === undefined || name === undefined || name === '' || rest.length > 2)
+    throw new UsageError(`"${text}" is not an object reference; use ALIAS/NAMESPACE/NAME or ALIAS/NAME`);
+  return { alias, namespace, name };
+}
+
+function describe({ object, stored, quarantine, derived, readers, instances }: Explanation): string[] {
+  const reason = quarantine === undefined ? undefined : `in quarantine: ${quarantine.reason}`;
+  const served = quarantine?.servedOld === true ? 'its last accepted revision is served' : 'it is not served';
+  return [
+    `${label(object)}${stored ? '' : ' (not there)'}`,
+    ...(reason === undefined ? [] : [`  ${printable(reason)}; ${served}`]),
+    ...(derived === undefined
+      ? []
+      : [`  seen by others as component ${derived.by} derives it: ${printable(derived.fields.join(', '))}`]),
+    ...(stored || readers.length > 0 ? [] : ['  nothing looks for it: see whether ALIAS/NAMESPACE/NAME is right']),
+    ...section(stored ? 'read by' : 'looked for by', readers.map(readerLine)),
+    ...instances.flatMap(instanceLines),
+  ];
+}
+
+function section(title: string, lines: readonly string[]): string[] {
+  return lines.length === 0 ? [] : [`  ${title}`, ...lines.map((line) => `    ${line}`)];
+}
+
+function readerLine(reader: Reader): string {
+  return `${reader.component} of ${label(reader)}, by ${printable(reader.through)}`;
+}
+
+function instanceLines({
+  component,
+  group,
+  active,
+  reads,
+  wrote,
+  claims,
+  events,
+  status,
+}: ExplainedInstance): string[] {
+  return [
+    `  component ${component} (group ${group})${active ? '' : ': not active, the object has none of the paths in its whenAnyPathExists'}`,
+    ...indented(section('reads', reads.map(printable))),
+    ...indented(section('wrote', wrote.map(writtenLine))),
+    ...indented(section('keys', claims.map(claimLine))),
+    ...indented(section('events', events.map(printable))),
+    ...indented(section('status', status === undefined ? [] : [printable(status)])),
+  ];
+}
+
+function indented(lines: readonly string[]): string[] {
+  return lines.map((line) => `  ${line}`);
+}
+
+/** A file's name may come from a tenant. */
+function writtenLine({ output, from, to }: WrittenLines): string {
+  if (from === undefined) return printable(output);
+  return `${output} ${from === to ? `line ${from}` : `lines ${from} to ${to}`}`;
+}
+
+function claimLine({ cell, key, won, winner, next }: Claim): string {
+  const rival = winner === undefined ? 'it waits for its publications' : `${label(winner)} has it`;
+  const holder = won ? 'it has it' : rival;
+  const after = next === undefined ? '' : `, next is ${label(next)}`;
+  return `${printable(`${cell} ${key}`)}: ${holder}${after}`;
+}
+
+/** Names and messages come from tenants: nothing of them may move the cursor of a terminal. */
+function printable(text: string): string {
+  return text.replace(/[^\x20-\x7e]/g, '?');
+}
+
+function label({ alias, namespace, name }: ObjectRef): string {
+  return printable(objectLabel(alias, namespace, name));
+}

@@ -1,0 +1,71 @@
+import { chmodSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { makeFolder } from '../../util/make-folder.js';
+import { loadServedResources } from '../../input/resources.js';
+import { warn } from '../../input/summary.js';
+import { objectLabel } from '../../render/protocol/keys.js';
+import type { FlatFile } from '../../render/protocol/outputs.js';
+import type { InputOptions } from '../../input/options.js';
+import { loadCheckedConfig } from '../../app/load.js';
+import { offline, type Offline, problemOf, renderAgain } from './offline.js';
+import { openFolder } from '../../app/startup/open-folder.js';
+
+export interface RenderOptions extends InputOptions {
+  readonly output: string;
+}
+
+/**
+ * Exit code 0 written and checked, 1 an object or a manifest file had to be left out or the checker refuses the files, 2 written
+ * but not checked.
+ */
+export async function render(options: RenderOptions): Promise<void> {
+  openFolder('--output', options.output);
+  const config = loadCheckedConfig(options.config);
+  const { cluster, summary } = loadServedResources(options, config);
+  const code = await offline({ ...options, config, cluster, told: ['object quarantined'] }, (ready) =>
+    writeRender(options.output, ready),
+  );
+  summary.print();
+  process.exitCode = Math.max(code, summary.has('unreadable', 'omitted') ? 1 : 0);
+}
+
+async function writeRender(directory: string, ready: Offline): Promise<number> {
+  const { result } = ready;
+  const { host, coordinator } = ready.runtime;
+  if (result === 'failed') return notRendered(coordinator.problem ?? 'the render failed');
+  const reply = await renderAgain(ready);
+  if (reply.kind === 'stopped') return notRendered(reply.message);
+  if (reply.kind === 'failed') return notRendered(reply.faults.map((fault) => fault.reason).join('; '));
+  const files = await host.request('files', { render: reply.render, all: true });
+  for (const file of files) writeFile(directory, file);
+  process.stdout.write(`${files.length} files written to ${directory}\n`);
+  const { events } = result === 'refused' ? await host.request('effects', { render: reply.render }) : ready;
+  for (const { type, message } of events) if (type === 'Warning') warn(message);
+  for (const { alias, namespace, name, reason } of reply.quarantined) {
+    process.stderr.write(`warning: ${objectLabel(alias, namespace, name)} is left out: ${reason}\n`);
+  }
+  const problem = problemOf(coordinator);
+  if (result === 'refused') {
+    process.stderr.write(`error: the files can't be used: ${problem}\n`);
+    return 1;
+  }
+  if (problem !== undefined) {
+    process.stderr.write(`warning: the files are not checked: ${problem}\n`);
+    return 2;
+  }
+  return reply.quarantined.length === 0 ? 0 : 1;
+}
+
+function notRendered(why: string): number {
+  process.stderr.write(`error: nothing was rendered: ${why}\n`);
+  return 1;
+}
+
+function writeFile(directory: string, file: FlatFile): void {
+  const path = join(directory, file.name);
+  makeFolder(dirname(path));
+  const mode = file.sensitive ? 0o600 : 0o644;
+  writeFileSync(path, file.text, { mode });
+  // Of a file that was there already writing keeps the mode.
+  chmodSync(path, mode);
+}

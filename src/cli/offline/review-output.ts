@@ -1,0 +1,77 @@
+import { hash } from 'node:crypto';
+import { createTwoFilesPatch } from 'diff';
+import type { Judgement } from '../../admission/decision.js';
+import type { ManifestObject } from '../../manifests/manifest.js';
+import { titleOf } from '../../input/summary.js';
+import type { FlatFile } from '../../render/protocol/outputs.js';
+import type { Offline } from './offline.js';
+
+/** What `--output json` prints for one review; a list of them for several. */
+export interface ReviewJson {
+  readonly verdict: string;
+  readonly code: number;
+  readonly message: string;
+  readonly warnings: readonly string[];
+  /** Why the object is allowed without a check of its content. */
+  readonly skipped?: string;
+  readonly executed: number;
+  readonly checkerRuns: number;
+  readonly phasesMs: Judgement['phasesMs'];
+  readonly object: {
+    readonly apiVersion: string;
+    readonly kind: string;
+    readonly namespace: string;
+    readonly name: string;
+  };
+}
+
+export function toJson(object: ManifestObject, judgement: Judgement): ReviewJson {
+  const { decision, warnings, executed, checkerRuns, phasesMs } = judgement;
+  const { apiVersion, kind, namespace, name } = object;
+  return {
+    verdict: decision.kind,
+    code: decision.kind === 'allowed' ? 200 : decision.code,
+    message: decision.kind === 'allowed' ? '' : decision.message,
+    warnings,
+    executed,
+    checkerRuns,
+    phasesMs,
+    object: { apiVersion, kind, namespace, name },
+  };
+}
+
+export function printText(result: ReviewJson): void {
+  for (const warning of result.warnings) process.stderr.write(`Warning: ${warning}\n`);
+  const work = `${result.executed} instances rendered, ${result.checkerRuns === 0 ? 'no checker run' : `${result.checkerRuns} checker ${result.checkerRuns === 1 ? 'run' : 'runs'}`}`;
+  process.stdout.write(`${titleOf(result.object)}: ${result.verdict} (${work})\n`);
+  if (result.message !== '') process.stdout.write(`${result.message}\n`);
+}
+
+/** A unified diff of every rendered file; of a sensitive one only its SHA-256. */
+export async function printDiff(result: ReviewJson, judgement: Judgement, { runtime }: Offline): Promise<void> {
+  if (result.message !== '') process.stderr.write(`${result.verdict}: ${result.message}\n`);
+  for (const warning of result.warnings) process.stderr.write(`Warning: ${warning}\n`);
+  if (judgement.render === undefined) return;
+  const before = new Map((await runtime.host.request('acceptedFiles', null)).map((file) => [file.name, file]));
+  const after = new Map(
+    (await runtime.host.request('files', { render: judgement.render, all: true })).map((file) => [file.name, file]),
+  );
+  for (const name of [...new Set([...before.keys(), ...after.keys()])].sort()) {
+    process.stdout.write(fileDiff(name, before.get(name), after.get(name)));
+  }
+}
+
+function fileDiff(name: string, before: FlatFile | undefined, after: FlatFile | undefined): string {
+  if (before?.text === after?.text) return '';
+  const from = before === undefined ? '/dev/null' : `a/${name}`;
+  const to = after === undefined ? '/dev/null' : `b/${name}`;
+  if (before?.sensitive === true || after?.sensitive === true) {
+    return `--- ${from}\n+++ ${to}\n@@ sensitive @@\n-sha256 ${digest(before)}\n+sha256 ${digest(after)}\n`;
+  }
+  // The library heads each patch with a line of "=": unified diffs have none.
+  return createTwoFilesPatch(from, to, before?.text ?? '', after?.text ?? '').replace(/^=+\n/, '');
+}
+
+function digest(file: FlatFile | undefined): string {
+  return file === undefined ? 'none' : hash('sha256', file.text);
+}

@@ -1,0 +1,224 @@
+import { isConfigReview, reviewConfig } from '../../admission/config-review.js';
+import { type Judgement, unjudged, withoutWork } from '../../admission/decision.js';
+import { type AdmissionRequest, decodeReview } from '../../admission/decode-review.js';
+import { type ReviewedChange, scopeOf } from '../../admission/reviewed-change.js';
+import type { ManifestObject } from '../../manifests/manifest.js';
+import { CLUSTER_SCOPED } from '../../config/cluster-scoped.js';
+import type { RenderConfig } from '../../config/render-config.js';
+import { type ChangedObject, changedObjects } from '../../input/changed-objects.js';
+import { IngressClasses } from '../../input/ingress-classes.js';
+import { loadResources } from '../../input/resources.js';
+import { Summary, titleOf } from '../../input/summary.js';
+import { refKey } from '../../render/protocol/keys.js';
+import type { ObjectChange } from '../../render/protocol/objects.js';
+import { compileDropped, ingest } from '../../store/canonical.js';
+import { UsageError } from '../../util/usage-error.js';
+import type { InputOptions } from '../../input/options.js';
+import { loadCheckedConfig, parseCheckedObject } from '../../app/load.js';
+import { offline, type Offline, problemOf } from './offline.js';
+import { printDiff, printText, type ReviewJson, toJson } from './review-output.js';
+
+export interface ReviewOptions extends InputOptions {
+  readonly filename: readonly string[];
+  readonly operation: 'CREATE' | 'UPDATE' | 'DELETE';
+  readonly output: 'text' | 'json' | 'diff';
+}
+
+/** One object, and what an API server would ask about it. */
+interface Posted {
+  readonly object: ChangedObject;
+  readonly request: AdmissionRequest;
+}
+
+interface ReviewRun {
+  readonly options: ReviewOptions;
+  readonly ready: Offline;
+  readonly classes: IngressClasses;
+  /** Set when there are Ingresses but no IngressClass of this controller. */
+  readonly classProblem: string | undefined;
+  readonly summary: Summary;
+}
+
+/** Each change is reviewed on top of the ones allowed before. Exit code: the worst of them. */
+export async function review(options: ReviewOptions): Promise<void> {
+  // Before the first render, which takes a while: a mistake in the call is told at once.
+  const config = loadCheckedConfig(options.config);
+  if ([...options.filename, ...options.resources].filter((path) => path === '-').length > 1)
+    throw new UsageError('standard input (-) can be read only once');
+  const summary = new Summary('Review', 'judged');
+  const classes = new IngressClasses(config, options.ingressClass);
+  const objects = changedObjects(options, config, summary);
+  const code =
+    objects.length === 0 ? printNothing(options) : await reviewAll(objects, config, { options, classes, summary });
+  summary.print();
+  process.exitCode = summary.has('unreadable', 'omitted', 'link') ? 2 : code;
+}
+
+async function reviewAll(
+  objects: readonly ChangedObject[],
+  config: RenderConfig,
+  run: Pick<ReviewRun, 'options' | 'classes' | 'summary'>,
+): Promise<number> {
+  const { options, classes } = run;
+  const posted = objects.map((object) => ({ object, request: requestAbout(object, options.operation) }));
+  // An invalid field in an object that is not under review must not fail the review.
+  const validate = options.validate === 'ignore' ? 'ignore' : 'warn';
+  const resources = loadResources({ ...options, validate }, config, classes, objects);
+  const valid = posted.filter(({ object }) => object.rejection === undefined);
+  const classProblem = classes.problem([...resources.objects, ...valid.map(({ object }) => object)]);
+  // An Ingress that is reviewed before its class exists would pass unchecked.
+  const newClasses = posted.filter(({ object }) => classes.isNew(object, resources.cluster));
+  const results: ReviewJson[] = [];
+  await offline({ ...options, config, cluster: resources.cluster }, async (ready) => {
+    await takeOutFaulty(valid, ready);
+    for (const one of new Set([...newClasses, ...posted]))
+      results[posted.indexOf(one)] = await reviewOne(one, { ...run, ready, classProblem });
+  });
+  if (options.output === 'json')
+    process.stdout.write(`${JSON.stringify(results.length === 1 ? results[0] : results, null, 2)}\n`);
+  const isIncomplete = resources.summary.has('unreadable');
+  if (isIncomplete)
+    process.stderr.write('error: the verdicts may be wrong because --resources has unreadable manifests\n');
+  resources.summary.print();
+  return isIncomplete ? 2 : Math.max(...results.map(exitCodeOf));
+}
+
+/** A merge request that does not affect the load balancer is not an error. */
+function printNothing({ filename, output }: ReviewOptions): number {
+  if (output === 'json') process.stdout.write('[]\n');
+  if (output === 'text') process.stdout.write(`nothing to review: everything in ${filename.join(', ')} was skipped\n`);
+  return 0;
+}
+
+function exitCodeOf(result: ReviewJson): number {
+  return { allowed: 0, denied: 1 }[result.verdict] ?? 2;
+}
+
+/** Offline, the change goes through the same decoding, scope and judge as a posted review. */
+function requestAbout(object: ManifestObject, operation: ReviewOptions['operation']): AdmissionRequest {
+  const namespace = CLUSTER_SCOPED.has(object.kind) ? '' : object.namespace || 'default';
+  const [group, version] = object.apiVersion.includes('/') ? object.apiVersion.split('/') : ['', object.apiVersion];
+  const value = JSON.parse(object.text) as unknown;
+  const body = JSON.stringify({
+    apiVersion: 'admission.k8s.io/v1',
+    kind: 'AdmissionReview',
+    request: {
+      uid: crypto.randomUUID(),
+      kind: { group, version, kind: object.kind },
+      namespace,
+      name: object.name,
+      operation,
+      object: operation === 'DELETE' ? null : value,
+      oldObject: operation === 'DELETE' ? value : null,
+    },
+  });
+  const decoded = decodeReview(body);
+  if (decoded.kind === 'malformed') throw new UsageError(decoded.message);
+  return decoded.request;
+}
+
+/**
+ * In the checkout of a merge request the resources hold the change already, so that what it breaks is in quarantine, and a
+ * review would find nothing new. What may be why is taken out first, and judged as if it were new: so a fault that lay there
+ * before counts against who touches it, or what it reads, where the webhook would let the change pass.
+ */
+async function takeOutFaulty(posted: readonly Posted[], ready: Offline): Promise<void> {
+  const aside = new Set(ready.runtime.coordinator.quarantined.map(refKey));
+  if (aside.size === 0) return;
+  const there = await alreadyThere(posted, ready);
+  const faulty = there.filter((change) => aside.delete(refKey(change)));
+  // Others in quarantine have not changed themselves: what they read may have.
+  for (const change of aside.size === 0 ? [] : there) {
+    const readers = await ready.runtime.host.request('readersAside', { object: change });
+    if (!faulty.includes(change) && readers.some((reader) => aside.has(refKey(reader)))) faulty.push(change);
+  }
+  if (faulty.length > 0)
+    await store(
+      faulty.map((change) => ({ ...change, text: undefined })),
+      ready,
+    );
+}
+
+/** Changes that the resources hold as they are. */
+async function alreadyThere(posted: readonly Posted[], { config, cluster }: Offline): Promise<readonly ObjectChange[]> {
+  const changes = posted.flatMap(({ request }) => {
+    const scope = scopeOf(request, config);
+    return scope.kind === 'change' ? [scope.change.change] : [];
+  });
+  const stored = await cluster.read(changes);
+  return changes.filter((change, at) => hasSameContent(change, stored[at]));
+}
+
+function hasSameContent(one: ObjectChange, other: ObjectChange | undefined): boolean {
+  const [left, right] = [one, other].map((change) =>
+    change?.text === undefined ? undefined : JSON.stringify(ingest(change.text, compileDropped([]))),
+  );
+  return left !== undefined && left === right;
+}
+
+async function reviewOne(posted: Posted, run: ReviewRun): Promise<ReviewJson> {
+  const { object } = posted;
+  const { options, ready, classes, summary } = run;
+  const { judgement, reviewed } = await judge(posted, run);
+  const { kind } = judgement.decision;
+  const skipped = kind === 'allowed' ? (object.skipped ?? classes.whyNotServed(object, ready.cluster)) : undefined;
+  const result = { ...toJson(object, judgement), ...(skipped !== undefined && { skipped }) };
+  if (kind === 'unjudged') summary.skip({ subject: titleOf(object), reason: 'could not be judged' });
+  else if (skipped !== undefined) summary.skip({ subject: titleOf(object), reason: skipped });
+  else summary.count(object, kind);
+  if (options.output === 'text') printText(result);
+  if (options.output === 'diff') await printDiff(result, judgement, ready);
+  if (judgement.render !== undefined) ready.runtime.host.tell('release', { render: judgement.render });
+  if (judgement.decision.kind === 'allowed' && reviewed !== undefined) await store([reviewed.change], ready);
+  return result;
+}
+
+async function judge(
+  { object, request }: Posted,
+  { ready, classProblem }: ReviewRun,
+): Promise<{ judgement: Judgement; reviewed?: ReviewedChange }> {
+  const { config, runtime } = ready;
+  if (object.rejection !== undefined) return { judgement: withoutWork(object.rejection) };
+  if (isConfigReview(request)) return { judgement: judgeConfig(request) };
+  const scope = scopeOf(request, config);
+  if (scope.kind === 'refused') throw new UsageError(scope.message);
+  if (scope.kind === 'outside') return { judgement: withoutWork({ kind: 'allowed', reason: scope.reason }) };
+  if (classProblem !== undefined && object.skipped === undefined)
+    return { judgement: withoutWork(unjudged('no-ingress-class', classProblem)) };
+  const receivedAt = performance.now();
+  // Without a root there is nothing to wait for: offline no other render comes.
+  const deadline = receivedAt + (runtime.host.rooted ? config.admission.budgetMs : 0);
+  const judgement = await runtime.admission.judge(scope.change, {
+    receivedAt,
+    deadline,
+    signal: new AbortController().signal,
+  });
+  return { judgement: explainNoRoot(judgement, ready), reviewed: scope.change };
+}
+
+/** There is no server to tell which one it uses: whoever has it reviewed means to use it. */
+function judgeConfig(request: AdmissionRequest): Judgement {
+  const followed = request.operation === 'DELETE' ? undefined : request;
+  return reviewConfig(request, { parse: parseCheckedObject, followed });
+}
+
+/** Offline no render comes later: what kept the first one from being accepted is the answer. */
+function explainNoRoot(judgement: Judgement, { runtime }: Offline): Judgement {
+  const { decision } = judgement;
+  const problem = problemOf(runtime.coordinator);
+  if (decision.kind !== 'unjudged' || decision.reason !== 'cold' || problem === undefined) return judgement;
+  return {
+    ...judgement,
+    decision: {
+      ...decision,
+      message: `not judged: the manifests fail even without the change: ${problem}`,
+    },
+  };
+}
+
+async function store(changes: readonly ObjectChange[], { cluster, runtime }: Offline): Promise<void> {
+  cluster.apply(changes);
+  const revision = runtime.coordinator.change(changes);
+  runtime.admission.shown(changes, revision);
+  await runtime.coordinator.settled();
+}

@@ -1,0 +1,113 @@
+import { randomUUID } from 'node:crypto';
+import { promisify } from 'node:util';
+import { gunzip, gzip } from 'node:zlib';
+import type { ApiCall, ApiClient } from '../client/api-client.js';
+import { hasStatus, ignoreMissing } from '../client/api-error.js';
+import { FIELD_MANAGER } from './applied-object.js';
+import { retriedCall } from '../client/retried-call.js';
+
+const zip = promisify(gzip);
+const unzip = promisify(gunzip);
+
+/** By key (`keyText`): the uid of each object that is ours, '' for one that may have been made and was not seen since. */
+export type OwnedObjects = ReadonlyMap<string, string>;
+
+export interface OwnedSetOptions {
+  readonly client: Pick<ApiClient, 'answer'>;
+  readonly namespace: string;
+  /** Name of the ConfigMap. Default: `rendergate-applied`. */
+  readonly name?: string;
+}
+
+interface StoredSet {
+  readonly metadata: { readonly resourceVersion: string; readonly annotations?: Readonly<Record<string, string>> };
+  readonly binaryData?: Readonly<Record<string, string>>;
+}
+
+const FORMAT = 'rendergate.dev/owned/v1';
+const FIELD = 'owned.json.gz';
+/** Another value for each write: by it a write is known whose answer was lost. */
+const WRITE = 'rendergate.dev/write';
+/** The API server takes 1 MiB; at about 50 bytes an object that is some 20,000 objects. */
+const MAX_BYTES = 1024 * 1024 - 4096;
+
+/**
+ * The deletion lineage (decision 0024): a ConfigMap that knows of every object before it is made and until it is gone, so
+ * that whoever leads after a crash prunes exactly what was made and nothing else. Written with the revision that was read:
+ * a leader whose term is over can't write over the next one's.
+ */
+export class OwnedSet {
+  readonly #name: string;
+  #resourceVersion: string | undefined;
+  #stored = '';
+
+  constructor(private readonly options: OwnedSetOptions) {
+    this.#name = options.name ?? 'rendergate-applied';
+  }
+
+  /** Throws when it can't be read: without it nothing may be applied. */
+  async read(signal: AbortSignal): Promise<OwnedObjects> {
+    const held = await this.#held(signal);
+    this.#resourceVersion = held?.metadata.resourceVersion;
+    const packed = held?.binaryData?.[FIELD];
+    this.#stored = packed === undefined ? '' : (await unzip(Buffer.from(packed, 'base64'))).toString('utf8');
+    return this.#stored === '' ? new Map() : parsed(this.#stored);
+  }
+
+  /** Writes it if it has changed since it was read or written. */
+  async write(objects: OwnedObjects, signal: AbortSignal): Promise<void> {
+    const entries = [...objects].sort(([a], [b]) => (a < b ? -1 : 1));
+    const text = JSON.stringify({ format: FORMAT, objects: Object.fromEntries(entries) });
+    if (text === this.#stored || (objects.size === 0 && this.#stored === '')) return;
+    const packed = (await zip(text)).toString('base64');
+    if (packed.length > MAX_BYTES)
+      throw new Error(`the record of ${objects.size} applied objects takes more than 1 MiB; render fewer resources`);
+    await this.#put(packed, signal);
+    this.#stored = text;
+  }
+
+  async #held(signal: AbortSignal): Promise<StoredSet | undefined> {
+    const call = { path: this.#path(this.#name), signal };
+    return (await retriedCall<StoredSet>(this.options.client, call).catch(ignoreMissing))?.value;
+  }
+
+  async #put(packed: string, signal: AbortSignal): Promise<void> {
+    const version = this.#resourceVersion;
+    const labels = { 'app.kubernetes.io/managed-by': 'rendergate' };
+    const annotations = { [WRITE]: randomUUID() };
+    const revision = version === undefined ? {} : { resourceVersion: version };
+    const metadata = { name: this.#name, labels, annotations, ...revision };
+    const body = { apiVersion: 'v1', kind: 'ConfigMap', metadata, binaryData: { [FIELD]: packed } };
+    const call = {
+      ...(version === undefined
+        ? ({ method: 'POST', path: this.#path() } as const)
+        : ({ method: 'PUT', path: this.#path(this.#name) } as const)),
+      ...{ query: { fieldManager: FIELD_MANAGER }, body, signal },
+    };
+    const stored = await this.#written(call, annotations[WRITE]);
+    this.#resourceVersion = stored.metadata.resourceVersion;
+  }
+
+  /** A repeated write is refused when the first try was done and its answer lost; then the record has its mark. */
+  async #written(call: ApiCall & { readonly signal: AbortSignal }, mark: string): Promise<StoredSet> {
+    try {
+      return (await retriedCall<StoredSet>(this.options.client, call)).value;
+    } catch (error) {
+      const held = hasStatus(error, 409) ? await this.#held(call.signal) : undefined;
+      if (held?.metadata.annotations?.[WRITE] === mark) return held;
+      throw error;
+    }
+  }
+
+  #path(name?: string): string {
+    const base = `/api/v1/namespaces/${this.options.namespace}/configmaps`;
+    return name === undefined ? base : `${base}/${name}`;
+  }
+}
+
+function parsed(text: string): OwnedObjects {
+  const { format, objects } = JSON.parse(text) as { readonly format?: string; readonly objects?: object };
+  if (format !== FORMAT || typeof objects !== 'object')
+    throw new Error(`the record of applied objects has the format ${String(format)}, which this version can't read`);
+  return new Map(Object.entries(objects as Readonly<Record<string, string>>));
+}

@@ -1,0 +1,95 @@
+import type { WatchedResource } from '../../config/render-config.js';
+import type { ObjectChange } from '../../render/protocol/objects.js';
+import type { ApiClient } from './api-client.js';
+import { hasStatus } from './api-error.js';
+
+interface ListPage {
+  readonly metadata: { readonly resourceVersion?: string; readonly continue?: string };
+  readonly items: readonly { readonly metadata: { readonly name: string; readonly namespace?: string } }[] | null;
+}
+
+export interface Listed {
+  readonly changes: readonly ObjectChange[];
+  /** Revision from which a watch goes on. */
+  readonly version: string;
+}
+
+/** What is listed and watched: a resource of all namespaces, or less of it. */
+export interface ListTarget extends Pick<
+  WatchedResource,
+  'alias' | 'apiVersion' | 'kind' | 'resource' | 'optional' | 'store' | 'labelSelector' | 'fieldSelector'
+> {
+  readonly namespace?: string | undefined;
+}
+
+/** client-go's page size. */
+const PAGE = '500';
+
+/** Path of a resource over all namespaces, or of the one that the target names. */
+export function resourcePath({
+  apiVersion,
+  resource,
+  namespace,
+}: Omit<ListTarget, 'alias' | 'kind' | 'optional'>): string {
+  const within = namespace === undefined ? '' : `namespaces/${namespace}/`;
+  return `${apiVersion.includes('/') ? '/apis' : '/api'}/${apiVersion}/${within}${resource}`;
+}
+
+/** The part of a list's or watch's query that narrows it. */
+export function selectorQuery({ labelSelector, fieldSelector }: ListTarget): Readonly<Record<string, string>> {
+  return {
+    ...(labelSelector === undefined ? {} : { labelSelector }),
+    ...(fieldSelector === undefined ? {} : { fieldSelector }),
+  };
+}
+
+/** For an on-demand store the server sends metadata only: as PartialObjectMetadata, or a list of them. */
+export function acceptOf({ store }: ListTarget, as: string): { readonly accept?: string } {
+  return store === 'onDemand' ? { accept: `application/json;as=${as};g=meta.k8s.io;v=v1` } : {};
+}
+
+/** All objects of a resource, page by page. Throws ApiError. */
+export async function listObjects(client: ApiClient, resource: ListTarget, signal?: AbortSignal): Promise<Listed> {
+  const changes: ObjectChange[] = [];
+  for (let token = '', version = ''; ;) {
+    const page = await client.json<ListPage>({
+      path: resourcePath(resource),
+      ...acceptOf(resource, 'PartialObjectMetadataList'),
+      query: { limit: PAGE, ...selectorQuery(resource), ...(token === '' ? {} : { continue: token }) },
+      ...(signal === undefined ? {} : { signal }),
+    });
+    for (const item of page.items ?? []) changes.push(changeOf(resource, item));
+    version = page.metadata.resourceVersion ?? version;
+    token = page.metadata.continue ?? '';
+    if (token === '') return { changes, version };
+  }
+}
+
+/** The server's current revision, for the price of one object's metadata. Throws ApiError. */
+export async function currentVersion(client: ApiClient, target: ListTarget, signal: AbortSignal): Promise<string> {
+  // Selectors would make the server scan for a match. That of a name stays: a Role with resourceNames requires it.
+  const byName = target.fieldSelector?.split(',').find((term) => term.trim().startsWith('metadata.name='));
+  const { metadata } = await client.json<ListPage>({
+    path: resourcePath(target),
+    accept: 'application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1,application/json',
+    query: { limit: '1', ...(byName === undefined ? {} : { fieldSelector: byName }) },
+    signal,
+  });
+  return metadata.resourceVersion ?? '';
+}
+
+/** Whether the server has refused because it does not know the resource, which may be so. */
+export function isAbsence({ optional }: ListTarget, error: unknown): boolean {
+  return optional && hasStatus(error, 404);
+}
+
+/** Items of a list say neither kind nor apiVersion; those of a watch do. */
+function changeOf(target: ListTarget, item: NonNullable<ListPage['items']>[number]): ObjectChange {
+  const { name, namespace = '' } = item.metadata;
+  return { alias: target.alias, namespace, name, text: objectText(target, item) };
+}
+
+/** Metadata alone call themselves a PartialObjectMetadata. */
+export function objectText({ apiVersion, kind, store }: ListTarget, object: object): string {
+  return JSON.stringify(store === 'onDemand' ? { ...object, apiVersion, kind } : { apiVersion, kind, ...object });
+}

@@ -1,0 +1,12 @@
+import type { WatchedResource } from '../../config/render-config.js';
+import { resourcePath } from './list-objects.js';
+
+/** REST path of one object; the namespace of a cluster-scoped one is ''. */
+export function objectPath(
+  { apiVersion, resource }: Pick<WatchedResource, 'apiVersion' | 'resource'>,
+  namespace: string,
+  name: string,
+): string {
+  const target = namespace === '' ? { apiVersion, resource } : { apiVersion, resource, namespace };
+  return `${resourcePath(target)}/${encodeURIComponent(name)}`;
+}

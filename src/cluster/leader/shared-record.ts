@@ -1,0 +1,125 @@
+import { promisify } from 'node:util';
+import { gunzip, gzip } from 'node:zlib';
+import type { Logger } from 'pino';
+import type { ApiClient } from '../client/api-client.js';
+import { hasStatus } from '../client/api-error.js';
+import { FIELD_MANAGER } from '../apply/applied-object.js';
+import { Backoff } from '../../util/backoff.js';
+import { Notifier } from '../../util/notifier.js';
+import { retriedCall } from '../client/retried-call.js';
+import { LogDeduplicator } from '../../util/log-deduplicator.js';
+import { messageOf } from '../../util/system-error.js';
+
+const zip = promisify(gzip);
+const unzip = promisify(gunzip);
+
+export interface SharedRecordOptions {
+  readonly client: Pick<ApiClient, 'answer' | 'json'>;
+  readonly namespace: string;
+  /** Of the Secret. */
+  readonly name: string;
+  /** What the record is, for the log: `quarantined objects`. */
+  readonly title: string;
+  readonly log: Pick<Logger, 'info' | 'warn'>;
+}
+
+const FIELD = 'record.json.gz';
+/** The API server takes 1 MiB for the whole object. */
+const MAX_BYTES = 1024 * 1024 - 4096;
+const IDLE_MS = 2 ** 31 - 1;
+
+/**
+ * A value that replicas share, and that outlives them: in a Secret, since objects of tenants may be in it (DESIGN 9, "in a
+ * cluster with the owned-set"). Read when a replica starts, written by the leader when it has changed.
+ */
+export class SharedRecord<T> {
+  #value: T | undefined;
+  /** What the Secret holds; undefined when nobody knows. */
+  #stored: string | undefined;
+  readonly #changed = new Notifier();
+  readonly #said = new LogDeduplicator();
+
+  constructor(private readonly options: SharedRecordOptions) {}
+
+  /** As it was read, or as this replica has set it since. */
+  get value(): T | undefined {
+    return this.#value;
+  }
+
+  /** Never rejects: a record that can't be read is no reason not to start. */
+  async read(signal: AbortSignal): Promise<void> {
+    const { client, title, log } = this.options;
+    try {
+      const { value } = await retriedCall<{ readonly data?: Readonly<Record<string, string>> }>(client, {
+        path: this.#path,
+        signal,
+      });
+      const packed = value.data?.[FIELD];
+      if (packed === undefined) return;
+      const text = (await unzip(Buffer.from(packed, 'base64'))).toString('utf8');
+      this.#value = JSON.parse(text) as T;
+      this.#stored = text;
+    } catch (error) {
+      if (hasStatus(error, 404)) return;
+      const effect = 'this replica starts without it, and may render otherwise than the others until it has its own';
+      log.warn({ secret: this.options.name, problem: messageOf(error), effect }, `the record of ${title} is not read`);
+    }
+  }
+
+  /** `isLeader`: it is the one to be shared. */
+  set(value: T, isLeader: boolean): void {
+    this.#value = value;
+    if (isLeader) this.#changed.notify();
+  }
+
+  /** Writes what is set until the term ends. Never rejects. */
+  async lead(term: AbortSignal): Promise<void> {
+    const backoff = new Backoff();
+    // Another may have led meanwhile.
+    this.#stored = undefined;
+    for (let waitMs = IDLE_MS; !term.aborted;) {
+      await this.#changed.wait(waitMs, term);
+      if (!term.aborted) waitMs = await this.#keep(backoff, term);
+    }
+  }
+
+  /** Gives the milliseconds to wait. */
+  async #keep(backoff: Backoff, term: AbortSignal): Promise<number> {
+    try {
+      await this.#write(term);
+      backoff.reset();
+      this.#said.over('failure');
+      return IDLE_MS;
+    } catch (error) {
+      if (!term.aborted) this.#failed(messageOf(error));
+      return backoff.next();
+    }
+  }
+
+  async #write(signal: AbortSignal): Promise<void> {
+    const text = JSON.stringify(this.#value);
+    if (text === this.#stored) return;
+    const packed = (await zip(text)).toString('base64');
+    if (packed.length > MAX_BYTES) return this.#failed('it takes more than 1 MiB');
+    const { client, namespace, name } = this.options;
+    const labels = { 'app.kubernetes.io/managed-by': 'rendergate' };
+    const metadata = { name, namespace, labels };
+    await client.json({
+      ...{ method: 'PATCH', path: this.#path, contentType: 'application/apply-patch+yaml', signal },
+      query: { fieldManager: FIELD_MANAGER, force: 'true' },
+      body: { apiVersion: 'v1', kind: 'Secret', metadata, type: 'Opaque', data: { [FIELD]: packed } },
+    });
+    this.#stored = text;
+  }
+
+  #failed(problem: string): void {
+    const { title, name, log } = this.options;
+    if (!this.#said.isNews('failure', problem)) return;
+    const effect = 'a replica that starts now does not know of the changes since';
+    log.warn({ secret: name, problem, effect }, `the record of ${title} is not written`);
+  }
+
+  get #path(): string {
+    return `/api/v1/namespaces/${this.options.namespace}/secrets/${this.options.name}`;
+  }
+}

@@ -1,0 +1,250 @@
+import type { Logger } from 'pino';
+import type { ApiClient } from '../client/api-client.js';
+import { ApiError, hasStatus } from '../client/api-error.js';
+import { Backoff } from '../../util/backoff.js';
+import { Notifier } from '../../util/notifier.js';
+import { cleanNote, cleanReason, type ClusterEvent, eventName, eventNamespace } from './event-text.js';
+import { resourcePath } from '../client/list-objects.js';
+import { microTime } from '../client/micro-time.js';
+import { objectPath } from '../client/object-path.js';
+import { LogDeduplicator } from '../../util/log-deduplicator.js';
+import { messageOf } from '../../util/system-error.js';
+import { TokenBucket } from '../../util/token-bucket.js';
+
+export type EventResult = 'written' | 'counted' | 'dropped' | 'failed';
+
+/** `occurred`: just now, so it counts. `stands`: it may have been told of before, by this process or another. */
+export type Telling = 'occurred' | 'stands';
+
+export interface EventWriterOptions {
+  readonly client: Pick<ApiClient, 'json'>;
+  /** This process: the Pod's name. */
+  readonly instance: string;
+  readonly log: Logger;
+  readonly onResult?: (result: EventResult) => void;
+  readonly now?: () => number;
+}
+
+interface Pending {
+  readonly event: ClusterEvent;
+  /** When it was told first, as the API server writes it. */
+  readonly time: string;
+  /** How often it has occurred since it was written last; 0: it has to be there, no more. */
+  occurrences: number;
+  readonly since: number;
+  tries: number;
+}
+
+interface ApiEvent {
+  readonly eventTime?: string;
+  readonly reportingInstance?: string;
+  readonly series?: { readonly count?: number };
+}
+
+const EVENTS = { apiVersion: 'events.k8s.io/v1', kind: 'Event', resource: 'events' } as const;
+const REPORTING_CONTROLLER = 'rendergate.dev/rendergate';
+
+/** What waits to be written; the oldest go first. */
+const MAX_PENDING = 1_000;
+/** Events whose names are remembered as written. */
+const MAX_KNOWN = 4_096;
+/** What a follower has seen: its leader has had so long to write it. */
+const FOLLOWED_MS = 600_000;
+const ALL = { burst: 100, perSecond: 10 } as const;
+/** client-go's filter of spam: 25 of one object, then one in five minutes. */
+const OF_ONE = { burst: 25, perSecond: 1 / 300 } as const;
+const MAX_TRIES = 5;
+
+/**
+ * Writes Events while it leads. What has the same object, reason and note is one Event whose series is counted on, as
+ * client-go's recorder does. A follower keeps what it was told, and sees to it when it leads that it is there.
+ */
+export class EventWriter {
+  readonly #pending = new Map<string, Pending>();
+  /** Count of each Event that is there, without what is pending; undefined where another has written it. */
+  readonly #known = new Map<string, number | undefined>();
+  readonly #ofOne = new Map<string, TokenBucket>();
+  readonly #all: TokenBucket;
+  readonly #notifier = new Notifier();
+  readonly #said = new LogDeduplicator();
+  readonly #now: () => number;
+  /** The last one. What still hangs of one before it changes nothing in it. */
+  #term: AbortSignal | undefined;
+  #pausedUntil = 0;
+
+  constructor(private readonly options: EventWriterOptions) {
+    this.#now = options.now ?? (() => performance.now());
+    this.#all = new TokenBucket(ALL.burst, ALL.perSecond, this.#now);
+  }
+
+  get #leads(): boolean {
+    return this.#term?.aborted === false;
+  }
+
+  tell(events: readonly ClusterEvent[], telling: Telling): void {
+    for (const event of events) this.#tell(event, telling === 'occurred' && this.#leads ? 1 : 0);
+    if (this.#pending.size > 0) this.#notifier.notify();
+  }
+
+  #tell(event: ClusterEvent, occurrences: number): void {
+    const name = eventName(event);
+    const held = this.#pending.get(name);
+    if (held !== undefined) held.occurrences += occurrences;
+    else if (occurrences === 0 && this.#known.has(name)) return;
+    else this.#pending.set(name, { event, time: microTime(), occurrences, since: this.#now(), tries: 0 });
+    const [oldest] = this.#pending.keys();
+    if (this.#pending.size <= MAX_PENDING || oldest === undefined) return;
+    this.#pending.delete(oldest);
+    // Whoever leads has the same one.
+    if (this.#leads) this.options.onResult?.('dropped');
+  }
+
+  /** Writes until the term ends. Never rejects. */
+  async lead(term: AbortSignal): Promise<void> {
+    this.#term = term;
+    for (const [name, pending] of this.#pending) {
+      // Who leads counts what occurs then.
+      pending.occurrences = 0;
+      if (this.#now() - pending.since > FOLLOWED_MS) this.#pending.delete(name);
+    }
+    const backoff = new Backoff();
+    while (!term.aborted) {
+      const waitMs = await this.#writeNext(backoff, term);
+      if (waitMs > 0) await this.#notifier.wait(waitMs, term);
+    }
+  }
+
+  /** Gives the milliseconds to wait. */
+  async #writeNext(backoff: Backoff, term: AbortSignal): Promise<number> {
+    const [next] = this.#pending;
+    if (next === undefined) return IDLE_MS;
+    const waitMs = Math.max(this.#pausedUntil - this.#now(), this.#all.waitMs());
+    if (waitMs > 0) return waitMs;
+    const [name, pending] = next;
+    if (pending.tries === 0 && !this.#bucketOf(pending.event).take()) return this.#give(name, 'dropped');
+    this.#all.take();
+    const { occurrences } = pending;
+    try {
+      const result = await this.#write(name, pending, term);
+      backoff.reset();
+      this.#said.over('failure');
+      pending.occurrences -= occurrences;
+      return pending.occurrences > 0 ? 0 : this.#give(name, result);
+    } catch (error) {
+      return term.aborted ? 0 : this.#failed(name, pending, error, backoff);
+    }
+  }
+
+  #give(name: string, result: EventResult): number {
+    this.#pending.delete(name);
+    this.options.onResult?.(result);
+    return 0;
+  }
+
+  async #write(name: string, pending: Pending, signal: AbortSignal): Promise<EventResult> {
+    const { occurrences } = pending;
+    if (this.#known.has(name)) {
+      if (occurrences === 0) return 'written';
+      if (await this.#countOn(name, pending, occurrences, signal)) return 'counted';
+    }
+    const isNew = await this.#create(name, pending, signal);
+    this.#remember(name, isNew ? 0 : undefined);
+    const more = isNew ? Math.max(1, occurrences) : occurrences;
+    if (more > 0) await this.#countOn(name, pending, more, signal);
+    return isNew ? 'written' : 'counted';
+  }
+
+  /** False where it is there. */
+  async #create(name: string, { event, time }: Pending, signal: AbortSignal): Promise<boolean> {
+    const { regarding, type } = event;
+    const namespace = eventNamespace(regarding);
+    const about = regarding.namespace === '' ? { ...regarding, namespace: undefined } : regarding;
+    const body = {
+      ...{ apiVersion: EVENTS.apiVersion, kind: EVENTS.kind, metadata: { name, namespace }, eventTime: time },
+      ...{ reportingController: REPORTING_CONTROLLER, reportingInstance: this.#instance },
+      ...{ action: ACTION, reason: cleanReason(event.reason), type, note: cleanNote(event.note) },
+      regarding: about,
+    };
+    const path = resourcePath({ ...EVENTS, namespace });
+    try {
+      await this.options.client.json({ method: 'POST', path, body, signal });
+      return true;
+    } catch (error) {
+      if (hasStatus(error, 409)) return false;
+      throw error;
+    }
+  }
+
+  /** False where it is gone: the API server keeps Events for an hour. */
+  async #countOn(name: string, pending: Pending, more: number, signal: AbortSignal): Promise<boolean> {
+    const path = objectPath(EVENTS, eventNamespace(pending.event.regarding), name);
+    const patch = (body: object): Promise<ApiEvent> =>
+      this.options.client.json({ method: 'PATCH', path, contentType: 'application/merge-patch+json', body, signal });
+    try {
+      // An empty patch changes nothing and answers with what is there: the right to read Events is not needed for it.
+      const count = this.#known.get(name) ?? this.#countBefore(pending, await patch({}));
+      // If the answer is lost, the next try writes the same count.
+      this.#remember(name, count);
+      if (count + more > 1) await patch({ series: { count: count + more, lastObservedTime: microTime() } });
+      this.#remember(name, count + more);
+      return true;
+    } catch (error) {
+      if (!hasStatus(error, 404)) throw error;
+      this.#known.delete(name);
+      return false;
+    }
+  }
+
+  /** One that we have made ourselves, by a try whose answer was lost, counts the first of what is pending. */
+  #countBefore({ time }: Pending, { series, eventTime, reportingInstance }: ApiEvent): number {
+    return series?.count ?? (eventTime === time && reportingInstance === this.#instance ? 0 : 1);
+  }
+
+  get #instance(): string {
+    return this.options.instance.slice(0, 128);
+  }
+
+  #remember(name: string, count: number | undefined): void {
+    this.#known.delete(name);
+    this.#known.set(name, count);
+    dropOldest(this.#known, MAX_KNOWN);
+  }
+
+  #bucketOf({ regarding: { apiVersion, kind, namespace, name } }: ClusterEvent): TokenBucket {
+    const key = [apiVersion, kind, namespace, name].join('\0');
+    const bucket = this.#ofOne.get(key) ?? new TokenBucket(OF_ONE.burst, OF_ONE.perSecond, this.#now);
+    this.#ofOne.delete(key);
+    this.#ofOne.set(key, bucket);
+    dropOldest(this.#ofOne, MAX_KNOWN);
+    return bucket;
+  }
+
+  #failed(name: string, pending: Pending, error: unknown, backoff: Backoff): number {
+    const status = error instanceof ApiError ? error.status : undefined;
+    const problem = messageOf(error);
+    // A namespace that is gone, or going, takes no Events.
+    if (status === 404 || (status === 403 && problem.includes('being terminated'))) return this.#give(name, 'dropped');
+    this.#report(problem, status);
+    const isRetried = status === undefined || status === 409 || status === 429 || status >= 500;
+    if (!isRetried || ++pending.tries >= MAX_TRIES) return this.#give(name, 'failed');
+    const asked = error instanceof ApiError ? (error.retryAfterMs ?? 0) : 0;
+    // What comes meanwhile rings the notifier, and waits as well.
+    this.#pausedUntil = this.#now() + Math.max(asked, backoff.next());
+    return 0;
+  }
+
+  #report(problem: string, status: number | undefined): void {
+    if (!this.#said.isNews('failure', status === 403 ? 'forbidden' : problem)) return;
+    const fix = status === 403 ? { fix: 'give the service account create and patch on events.events.k8s.io' } : {};
+    this.options.log.warn({ problem, effect: 'the log has what it would say', ...fix }, 'Event not written');
+  }
+}
+
+const IDLE_MS = 600_000;
+/** What was done when it came up, as the API demands. */
+const ACTION = 'Reconcile';
+
+function dropOldest<V>(map: Map<string, V>, most: number): void {
+  const [oldest] = map.keys();
+  if (map.size > most && oldest !== undefined) map.delete(oldest);
+}

@@ -1,0 +1,135 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import type { Logger } from 'pino';
+import type { WatchedResource } from '../../config/render-config.js';
+import { firstOf } from '../../util/limited-signal.js';
+import type { ObjectChange, ObjectRef } from '../../render/protocol/objects.js';
+import type { ApiClient } from '../client/api-client.js';
+import { hasStatus } from '../client/api-error.js';
+import { Backoff } from '../../util/backoff.js';
+import type { Cluster, ClusterSink } from '../cluster.js';
+import { isAbsence, listObjects, type ListTarget } from '../client/list-objects.js';
+import { objectPath } from '../client/object-path.js';
+import { inPool } from '../../util/pool.js';
+import { Reflector, type ReflectorOptions } from './reflector.js';
+import { messageOf } from '../../util/system-error.js';
+
+/** Calls for objects of on-demand stores at once: as many as an API server answers without holding others up. */
+const READS_AT_ONCE = 16;
+
+/**
+ * Everything that a configuration watches, from a real API server (DESIGN 10). The objects are the render thread's alone, and
+ * the client is its owner's.
+ */
+export class KubeCluster implements Cluster {
+  #reflectors: readonly Reflector[] = [];
+  readonly #closing = new AbortController();
+  /** By alias: why an object of an on-demand store can't be read now. */
+  readonly #unread = new Map<string, string>();
+
+  constructor(
+    private readonly client: ApiClient,
+    private readonly resources: readonly WatchedResource[],
+    private readonly tuning: Pick<ReflectorOptions, 'silenceMs' | 'absentMs'> = {},
+  ) {}
+
+  get problems(): readonly string[] {
+    const slow = this.#reflectors.filter(({ problem, isListed }) => problem === undefined && !isListed);
+    return [...this.failures, ...slow.map(({ label }) => `${label} not listed yet`)];
+  }
+
+  get failures(): readonly string[] {
+    const unfollowed = this.#reflectors.flatMap(({ label, problem, isListed }) =>
+      problem === undefined ? [] : [`${label} ${isListed ? 'not followed' : 'not listed yet'}: ${problem}`],
+    );
+    return [...unfollowed, ...this.#unread.values()];
+  }
+
+  get absent(): readonly string[] {
+    return this.#reflectors.filter(({ isAbsent }) => isAbsent).map(({ target }) => target.alias);
+  }
+
+  async read(refs: readonly ObjectRef[], signal: AbortSignal): Promise<readonly ObjectChange[] | undefined> {
+    const found: ObjectChange[] = [];
+    const ended = firstOf(signal, this.#closing.signal);
+    try {
+      await inPool(refs, READS_AT_ONCE, async (ref) => void found.push(await this.#read(ref, ended.signal)));
+      return found;
+    } catch (error) {
+      if (ended.signal.aborted) return undefined;
+      throw error;
+    } finally {
+      ended.lift();
+    }
+  }
+
+  async #read({ alias, namespace, name }: ObjectRef, signal: AbortSignal): Promise<ObjectChange> {
+    const ref = { alias, namespace, name };
+    const resource = this.resources.find((one) => one.alias === alias);
+    if (resource === undefined) return { ...ref, text: undefined };
+    const object = await untilAnswered(signal, {
+      ask: () => this.client.json<object>({ path: objectPath(resource, namespace, name), signal }),
+      isAbsence: (error) => hasStatus(error, 404),
+      onFailure: (problem) => this.#unread.set(alias, `${alias} not read: ${problem}`),
+    });
+    this.#unread.delete(alias);
+    return { ...ref, text: object === undefined ? undefined : JSON.stringify(object) };
+  }
+
+  /** Lists again what a lost thread has had. Resources that no thread was told of yet come by their own first list. */
+  async objects(): Promise<readonly ObjectChange[]> {
+    const told = this.#reflectors.filter(({ isListed }) => isListed);
+    return (await Promise.all(told.map(({ target }) => this.#listed(target)))).flat();
+  }
+
+  watch(log: Logger, sink: ClusterSink): Promise<{ readonly synced: Promise<void> }> {
+    this.#reflectors = this.resources
+      .flatMap(targetsOf)
+      .map((resource) => new Reflector({ resource, client: this.client, sink, log, ...this.tuning }));
+    for (const reflector of this.#reflectors) reflector.start();
+    const synced = Promise.all(this.#reflectors.map((reflector) => reflector.synced)).then(() => undefined);
+    return Promise.resolve({ synced });
+  }
+
+  async close(): Promise<void> {
+    this.#closing.abort();
+    await Promise.all(this.#reflectors.map((reflector) => reflector.close()));
+  }
+
+  async #listed(target: ListTarget): Promise<readonly ObjectChange[]> {
+    const { signal } = this.#closing;
+    const listed = await untilAnswered(signal, {
+      ask: () => listObjects(this.client, target, signal),
+      isAbsence: (error) => isAbsence(target, error),
+    });
+    return listed?.changes ?? [];
+  }
+}
+
+interface Question<T> {
+  ask(): Promise<T>;
+  /** Whether this is an answer, too: there is none. */
+  isAbsence(error: unknown): boolean;
+  onFailure?(problem: string): void;
+}
+
+/**
+ * Goes on until it has the answer: a thread with a part of the objects would render a part of the configuration. Undefined:
+ * there is none. Rejects only when the signal aborts.
+ */
+async function untilAnswered<T>(signal: AbortSignal, question: Question<T>): Promise<T | undefined> {
+  for (const backoff = new Backoff(); ;) {
+    try {
+      return await question.ask();
+    } catch (error) {
+      if (signal.aborted) throw error;
+      if (question.isAbsence(error)) return undefined;
+      question.onFailure?.(messageOf(error));
+      await delay(backoff.next(), undefined, { signal });
+    }
+  }
+}
+
+/** One for each namespace that it is narrowed to: nobody has to be allowed to read the others. */
+function targetsOf(resource: WatchedResource): readonly ListTarget[] {
+  return resource.namespaces?.map((namespace) => ({ ...resource, namespace })) ?? [resource];
+}

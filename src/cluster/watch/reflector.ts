@@ -1,0 +1,299 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import type { Logger } from 'pino';
+import type { ListedPart, ObjectChange } from '../../render/protocol/objects.js';
+import type { ApiClient } from '../client/api-client.js';
+import { ApiError, apiError, hasStatus } from '../client/api-error.js';
+import { Backoff } from '../../util/backoff.js';
+import {
+  acceptOf,
+  currentVersion,
+  isAbsence,
+  listObjects,
+  type ListTarget,
+  objectText,
+  resourcePath,
+  selectorQuery,
+} from '../client/list-objects.js';
+import { messageOf, systemErrorCode } from '../../util/system-error.js';
+import { linesOf } from './watch-lines.js';
+
+export interface ReflectorSink {
+  /** What is followed has exactly these objects. */
+  listed(part: ListedPart, changes: readonly ObjectChange[]): void;
+  changed(changes: readonly ObjectChange[]): void;
+}
+
+export interface ReflectorOptions {
+  readonly resource: ListTarget;
+  readonly client: ApiClient;
+  readonly sink: ReflectorSink;
+  readonly log: Logger;
+  /** A watch that has sent nothing for so long is given up; default: the client's. */
+  readonly silenceMs?: number;
+  /** How often an optional resource that the server does not know is looked for. */
+  readonly absentMs?: number;
+  /** What can't be done before the resource was listed, for the log. */
+  readonly untilListed?: string;
+}
+
+interface WatchEvent {
+  readonly type: string;
+  readonly object: {
+    readonly metadata?: { readonly name?: string; readonly namespace?: string; readonly resourceVersion?: string };
+    readonly code?: number;
+  };
+}
+
+/** client-go's: each watch ends by itself after 5 to 10 minutes, so that load spreads over API servers. */
+const WATCH_SECONDS = { least: 300, more: 300 } as const;
+/** A watch that ends sooner, and without a word, is not opened again at once. */
+const HASTE_MS = 1_000;
+/** Whoever has installed a CustomResourceDefinition looks for what comes of it. */
+const ABSENT_MS = 10_000;
+/** Failures in a row after which it is an error and no mere hiccup. */
+const LOUD_AFTER = 3;
+
+/**
+ * Keeps one resource's objects as the API server has them: one list, then a watch from its revision on, and again a list
+ * when the server has forgotten that revision, or is behind it (modelled on client-go's reflector.go). It holds no objects
+ * itself.
+ */
+export class Reflector {
+  #version: string | undefined;
+  #failures = 0;
+  #problem: string | undefined;
+  #fix: string | undefined;
+  #listed = false;
+  #absent = false;
+  readonly #backoff = new Backoff();
+  readonly #closing = new AbortController();
+  #running: Promise<void> | undefined;
+  #toListed: () => void = () => undefined;
+  /** Resolves once the resource has been listed for the first time. */
+  readonly synced = new Promise<void>((resolve) => (this.#toListed = resolve));
+
+  constructor(private readonly options: ReflectorOptions) {}
+
+  get target(): ListTarget {
+    return this.options.resource;
+  }
+
+  /** `services`, or `services of edge` where one namespace is followed. */
+  get label(): string {
+    const { alias, namespace } = this.target;
+    return namespace === undefined ? alias : `${alias} of ${namespace}`;
+  }
+
+  /** Whether the objects were listed at least once. */
+  get isListed(): boolean {
+    return this.#listed;
+  }
+
+  /** The server does not know the resource, which is optional. */
+  get isAbsent(): boolean {
+    return this.#absent;
+  }
+
+  /** Why it does not follow the server now, and what to do where that is known; undefined while it does. */
+  get problem(): string | undefined {
+    return this.#problem === undefined || this.#fix === undefined ? this.#problem : `${this.#problem}; ${this.#fix}`;
+  }
+
+  start(): void {
+    this.#running ??= this.#run();
+  }
+
+  async close(): Promise<void> {
+    this.#closing.abort();
+    await this.#running;
+  }
+
+  async #run(): Promise<void> {
+    const { signal } = this.#closing;
+    while (!signal.aborted) {
+      try {
+        if (this.#version !== undefined && !(await this.#canResume(this.#version, signal))) this.#version = undefined;
+        if (this.#version === undefined) await this.#list(signal);
+        await this.#watch(signal);
+      } catch (error) {
+        if (signal.aborted) return;
+        await this.#failed(error, signal);
+      }
+    }
+  }
+
+  /**
+   * A server that was restored from a backup accepts a watch from a revision that it has not reached, and sends nothing.
+   * A quiet resource looks the same, since bookmarks are not guaranteed. So the revision is probed before a watch resumes.
+   */
+  async #canResume(version: string, signal: AbortSignal): Promise<boolean> {
+    try {
+      const current = await currentVersion(this.options.client, this.target, signal);
+      return isNumber(current) && isNumber(version) ? BigInt(current) >= BigInt(version) : current === version;
+    } catch (error) {
+      // An authorizer may insist on the selectors, which only the full list has.
+      if (hasStatus(error, 403)) return false;
+      throw error;
+    }
+  }
+
+  async #list(signal: AbortSignal): Promise<void> {
+    const { client, resource, sink, log } = this.options;
+    const { changes, version } = await listObjects(client, resource, signal);
+    const { alias, namespace } = resource;
+    sink.listed({ alias, namespace }, changes);
+    this.#version = version;
+    this.#absent = false;
+    log.debug({ resource: this.label, objects: changes.length }, 'listed');
+    this.#isKnown();
+  }
+
+  /** Its CustomResourceDefinition is not there yet, or not any more: that is no failure. */
+  async #awaitDefinition(signal: AbortSignal): Promise<void> {
+    const { resource, sink, log, absentMs = ABSENT_MS } = this.options;
+    const { alias, namespace } = resource;
+    this.#version = undefined;
+    if (!this.#absent) {
+      sink.listed({ alias, namespace, isAbsent: true }, []);
+      log.info(
+        { resource: this.label, effect: 'what requires it is left out' },
+        'the cluster does not have this resource',
+      );
+    }
+    this.#absent = true;
+    this.#isKnown();
+    await delay(absentMs, undefined, { signal }).catch(() => undefined);
+  }
+
+  #isKnown(): void {
+    this.#listed = true;
+    this.#toListed();
+    this.#worked();
+  }
+
+  async #watch(signal: AbortSignal): Promise<void> {
+    const { client, resource, silenceMs = client.silenceMs } = this.options;
+    const seconds = WATCH_SECONDS.least + Math.floor(Math.random() * WATCH_SECONDS.more);
+    const stream = await client.stream(
+      {
+        path: resourcePath(resource),
+        ...acceptOf(resource, 'PartialObjectMetadata'),
+        query: {
+          ...selectorQuery(resource),
+          watch: '1',
+          allowWatchBookmarks: 'true',
+          resourceVersion: this.#version ?? '',
+          timeoutSeconds: String(seconds),
+        },
+        signal,
+      },
+      silenceMs,
+    );
+    const opened = performance.now();
+    // A watch that stays open works, even if no event or bookmark ever comes.
+    const established = setTimeout(() => this.#worked(), HASTE_MS);
+    let isSilent = true;
+    try {
+      for await (const lines of linesOf(stream)) {
+        isSilent = false;
+        this.#take(lines.filter((line) => line.trim() !== '').map((line) => this.#parsed(line)));
+        this.#worked();
+      }
+    } catch (error) {
+      // To have nothing to say is no failure: where the server is gone, the next watch can't be opened.
+      if (systemErrorCode(error) !== 'UND_ERR_BODY_TIMEOUT') throw error;
+      return this.#worked();
+    } finally {
+      clearTimeout(established);
+    }
+    if (isSilent && performance.now() - opened < HASTE_MS) throw new Error('the watch ended as soon as it was opened');
+  }
+
+  /** What can't be read may have been any event: only a list tells what the objects are now. */
+  #parsed(line: string): WatchEvent {
+    try {
+      return JSON.parse(line) as WatchEvent;
+    } catch {
+      this.#version = undefined;
+      throw new Error('the watch sent a line that is no JSON');
+    }
+  }
+
+  #take(events: readonly WatchEvent[]): void {
+    const changes: ObjectChange[] = [];
+    try {
+      for (const event of events) changes.push(...this.#changesOf(event));
+    } finally {
+      // What came before a bad event counts: the revision has moved past it.
+      if (changes.length > 0) this.options.sink.changed(changes);
+    }
+  }
+
+  #changesOf({ type, object }: WatchEvent): readonly ObjectChange[] {
+    if (type === 'ERROR') throw apiError('watch', object.code ?? 500, JSON.stringify(object));
+    const { name, namespace = '', resourceVersion = '' } = object.metadata ?? {};
+    if (this.#isRepeated(resourceVersion)) return [];
+    this.#version = resourceVersion;
+    if (type === 'BOOKMARK' || name === undefined) return [];
+    const { alias } = this.target;
+    return [{ alias, namespace, name, text: type === 'DELETED' ? undefined : objectText(this.target, object) }];
+  }
+
+  /** Events of one resource come with ascending revisions; a stream that goes back has lost its order, and is given up. */
+  #isRepeated(version: string): boolean {
+    if (!isNumber(version) || !isNumber(this.#version ?? '')) return false;
+    const [next, held] = [BigInt(version), BigInt(this.#version ?? '')];
+    if (next < held) {
+      this.#version = undefined;
+      throw new Error(`the watch went back from revision ${held} to ${next}`);
+    }
+    return next === held;
+  }
+
+  #worked(): void {
+    if (this.#problem !== undefined && this.#failures >= LOUD_AFTER)
+      this.options.log.info({ resource: this.label }, 'resource is followed again');
+    this.#failures = 0;
+    this.#problem = undefined;
+    this.#backoff.reset();
+  }
+
+  async #failed(error: unknown, signal: AbortSignal): Promise<void> {
+    if (isAbsence(this.target, error)) return this.#awaitDefinition(signal);
+    const isGone = hasStatus(error, 410);
+    if (isGone) this.#version = undefined;
+    this.#failures++;
+    this.#problem = messageOf(error);
+    const asked = error instanceof ApiError ? error.retryAfterMs : undefined;
+    const advice = this.#advice(error);
+    this.#fix = advice.fix;
+    const waitMs = isGone && this.#failures === 1 ? 0 : Math.max(this.#backoff.next(), asked ?? 0);
+    const fields = {
+      resource: this.label,
+      problem: this.#problem,
+      retryMs: Math.round(waitMs),
+      ...advice,
+    };
+    if (this.#failures < LOUD_AFTER) this.options.log.debug(fields, 'watch interrupted');
+    else this.options.log.error(fields, 'resource is not followed');
+    await delay(waitMs, undefined, { signal }).catch(() => undefined);
+  }
+
+  #advice(error: unknown): { readonly effect: string; readonly fix?: string } {
+    const { untilListed = 'nothing is rendered until it is listed' } = this.options;
+    const effect = this.#listed ? 'its last known objects are served' : untilListed;
+    if (!(error instanceof ApiError)) return { effect };
+    const { apiVersion, resource } = this.options.resource;
+    if (error.status === 403) return { effect, fix: `give the service account get, list and watch on ${resource}` };
+    if (error.status === 404)
+      return {
+        effect,
+        fix: `install the CustomResourceDefinition of ${resource} (${apiVersion}), or set optional: true`,
+      };
+    return { effect };
+  }
+}
+
+function isNumber(version: string): boolean {
+  return /^\d{1,30}$/.test(version);
+}

@@ -1,0 +1,259 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import type { Logger } from 'pino';
+import type { WatchedResource } from '../../config/render-config.js';
+import type { ApiClient } from '../client/api-client.js';
+import { hasStatus, isApplyConflict, isStaleWrite } from '../client/api-error.js';
+import { Backoff } from '../../util/backoff.js';
+import { Notifier } from '../../util/notifier.js';
+import { followObject } from '../watch/follow-object.js';
+import { LogDeduplicator } from '../../util/log-deduplicator.js';
+import { messageOf } from '../../util/system-error.js';
+import { type ClassOwnership, IngressClasses } from './webhook-classes.js';
+import {
+  BEST_EFFORT_WEBHOOK_NAME,
+  CONFIG_WEBHOOK_NAME,
+  CONFIGURATION,
+  configurationPath,
+  DEPENDENCY_WEBHOOK_NAME,
+  PROBE_WEBHOOK_NAME,
+  readConfiguration,
+  type Webhook,
+  WEBHOOK_NAME,
+  type WebhookConfiguration,
+  type WebhookMatch,
+} from './webhook-configuration.js';
+import { probeWebhook } from './webhook-probe.js';
+
+/** What the API server is to send for review. */
+export interface ReviewScope {
+  readonly resources: readonly WatchedResource[];
+  /** Set if only Ingresses in the classes of this controller are served. */
+  readonly controller?: string | undefined;
+  /** The rules and matchConditions of each webhook, by its name. */
+  readonly matches: (namespace: string, classes?: ClassOwnership) => ReadonlyMap<string, WebhookMatch>;
+  /** The same for a registration that has one webhook for all resources. */
+  readonly singleMatch: ReadonlyMap<string, WebhookMatch>;
+}
+
+export interface WebhookRegistrationOptions {
+  readonly client: ApiClient;
+  readonly namespace: string;
+  /** Undefined keeps the registered rules until `review` is called. */
+  readonly scope: ReviewScope | undefined;
+  /** Whether this replica has finished its first render. */
+  readonly canReview: () => boolean;
+  readonly log: Logger;
+  /** Name of the ValidatingWebhookConfiguration. Default: `rendergate`. */
+  readonly configuration?: string;
+}
+
+/** The watch tells each change; this is for what it could not tell. */
+const LOOK_MS = 60_000;
+/** Whoever writes the same fields again and again is not answered faster. */
+const QUARREL_MS = 5_000;
+const INSTALL = 'rendergate manifests | kubectl apply -f -';
+const ARMING_RETRY_MS = 1_000;
+/** A new Pod needs some seconds to become an endpoint of its Service. Until then, failed probes are expected. */
+const QUIET_PROBES = 15;
+
+const REVIEW_WEBHOOKS = [WEBHOOK_NAME, DEPENDENCY_WEBHOOK_NAME, BEST_EFFORT_WEBHOOK_NAME];
+const OWN_WEBHOOKS = [...REVIEW_WEBHOOKS, CONFIG_WEBHOOK_NAME, PROBE_WEBHOOK_NAME];
+
+/**
+ * Maintains caBundle, rules and matchConditions of our webhooks by server-side apply, and reverts changes that others make
+ * to them. A registration is installed without rules. It is armed (gets its rules) once a replica can answer, and stays
+ * armed. It is never created here, because deleting it is how an operator turns reviews off.
+ */
+export class WebhookRegistration {
+  readonly #name: string;
+  readonly #changed = new Notifier();
+  readonly #said = new LogDeduplicator();
+  #caBundle: string | undefined;
+  #scope: ReviewScope | undefined;
+  #failedProbes = 0;
+
+  constructor(private readonly options: WebhookRegistrationOptions) {
+    this.#scope = options.scope;
+    this.#name = options.configuration ?? 'rendergate';
+  }
+
+  /** PEM of the CAs that the API server is to trust from now on. Empty: the caBundle is left to others. */
+  trust(caBundle: string): void {
+    this.#caBundle = caBundle;
+    this.#changed.notify();
+  }
+
+  /** What the API server is to send from now on. */
+  review(scope: ReviewScope): void {
+    this.#scope = scope;
+    this.#changed.notify();
+  }
+
+  /** Keeps the configuration until the term ends; nothing is written before `trust` was called. Never rejects. */
+  async lead(term: AbortSignal): Promise<void> {
+    const { client, log } = this.options;
+    const watch = followObject<WebhookConfiguration>({
+      ...{ client, log, untilListed: 'changes of the webhook configuration are seen once a minute only' },
+      object: { ...CONFIGURATION, name: this.#name },
+      onObject: () => this.#changed.notify(),
+    });
+    watch.start();
+    const classes = new IngressClasses(client, log, () => this.#changed.notify());
+    const backoff = new Backoff();
+    while (!term.aborted) {
+      let waitMs = LOOK_MS;
+      try {
+        waitMs = await this.#keep(classes, term);
+        backoff.reset();
+      } catch (error) {
+        if (!term.aborted) waitMs = this.#failed(error, backoff);
+      }
+      await this.#changed.wait(waitMs, term);
+    }
+    await Promise.all([watch.close(), classes.close()]);
+  }
+
+  /** Returns the time until the next attempt. */
+  async #keep(classes: IngressClasses, term: AbortSignal): Promise<number> {
+    if (this.#caBundle === undefined) return LOOK_MS;
+    const found = await readConfiguration(this.options.client, this.#name, term);
+    const missing = this.#missingPart(found);
+    if (found === undefined || missing !== undefined) {
+      // Where nothing is reviewed there need be none.
+      if (this.#scope?.resources.length !== 0) this.#reportMissing(missing ?? '');
+      return LOOK_MS;
+    }
+    this.#said.over('missing');
+    const installed = (found.webhooks ?? []).filter(({ name }) => OWN_WEBHOOKS.includes(name));
+    const needsArming = !isArmed(installed) && this.#scope?.resources.length !== 0;
+    const mustWait = needsArming && !(await this.#canAnswer(installed, term));
+    const matches = await this.#matches(installed, mustWait ? undefined : this.#scope, classes, term);
+    const webhooks = installed.map((webhook) => this.#ownedFields(webhook, matches.get(webhook.name)));
+    const isForced = await this.#apply(found, webhooks, term);
+    this.#said.over('failure');
+    if (needsArming && isArmed(webhooks)) this.options.log.info({ configuration: this.#name }, 'webhook armed');
+    if (isForced) await delay(QUARREL_MS, undefined, { signal: term });
+    return mustWait ? ARMING_RETRY_MS : LOOK_MS;
+  }
+
+  async #canAnswer(installed: readonly Webhook[], term: AbortSignal): Promise<boolean> {
+    const { client, namespace, canReview, log } = this.options;
+    if (!canReview()) return false;
+    if (!hasWebhook(installed, PROBE_WEBHOOK_NAME)) return true;
+    const problem = await probeWebhook(client, namespace, term);
+    this.#failedProbes = problem === undefined ? 0 : this.#failedProbes + 1;
+    if (problem === undefined) return true;
+    const effect = 'changes are stored without review';
+    const fix = 'let the API server reach the HTTPS port of the rendergate Pods, and check the caBundle';
+    if (this.#failedProbes === 1) log.info({ problem }, 'waiting for the API server to reach the webhook');
+    if (this.#failedProbes % QUIET_PROBES === 0) log.warn({ problem, effect, fix }, 'the webhook is not armed');
+    return false;
+  }
+
+  /** Without a scope, repeats what is registered: an apply removes the fields that it omits. */
+  async #matches(
+    installed: readonly Webhook[],
+    scope: ReviewScope | undefined,
+    classes: IngressClasses,
+    term: AbortSignal,
+  ): Promise<ReadonlyMap<string, WebhookMatch>> {
+    const isSplit = REVIEW_WEBHOOKS.every((name) => hasWebhook(installed, name));
+    if (scope === undefined) {
+      const kept = installed.filter(({ name }) => REVIEW_WEBHOOKS.includes(name));
+      return new Map(kept.map((webhook) => [webhook.name, isSplit ? webhook : { rules: webhook.rules }]));
+    }
+    if (!isSplit) return scope.singleMatch;
+    return scope.matches(this.options.namespace, await classes.ownership(scope.controller, term));
+  }
+
+  #ownedFields(installed: Webhook, { rules, matchConditions }: WebhookMatch = {}): Webhook {
+    const caBundle = Buffer.from(this.#caBundle ?? '').toString('base64');
+    return {
+      name: installed.name,
+      ...(caBundle === '' ? {} : { clientConfig: { caBundle } }),
+      // The API server does not store an empty list, so each apply of one would count as a change.
+      rules: rules?.length === 0 && installed.rules === undefined ? undefined : rules,
+      matchConditions,
+    };
+  }
+
+  #missingPart(found: WebhookConfiguration | undefined): string | undefined {
+    if (found === undefined) return `there is no ${CONFIGURATION.kind} ${this.#name}`;
+    if (found.webhooks?.some(({ name }) => name === WEBHOOK_NAME)) return undefined;
+    return `the ${CONFIGURATION.kind} ${this.#name} has no webhook ${WEBHOOK_NAME}`;
+  }
+
+  #reportMissing(problem: string): void {
+    if (!this.#said.isNews('missing', problem)) return;
+    const effect = 'the API server sends nothing for review';
+    this.options.log.warn({ problem, effect, fix: INSTALL }, 'the webhook is not registered');
+  }
+
+  /** Whether fields had to be taken back from somebody. */
+  async #apply(found: WebhookConfiguration, webhooks: readonly Webhook[], term: AbortSignal): Promise<boolean> {
+    try {
+      await this.#patch(found, webhooks, false, term);
+      this.#said.over('conflict');
+      return false;
+    } catch (error) {
+      if (!isApplyConflict(error)) throw error;
+      this.#reportConflict(error.message);
+      await this.#patch(found, webhooks, true, term);
+      return true;
+    }
+  }
+
+  /**
+   * The least that the API server accepts for a change of an entry that is there: its key and our fields. The uid makes
+   * it refuse, instead of creating the object, when it was deleted meanwhile.
+   */
+  async #patch(
+    found: WebhookConfiguration,
+    webhooks: readonly Webhook[],
+    isForced: boolean,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { uid, resourceVersion } = found.metadata;
+    const { apiVersion, kind } = CONFIGURATION;
+    const { metadata } = await this.options.client.json<WebhookConfiguration>({
+      method: 'PATCH',
+      path: configurationPath(this.#name),
+      query: { fieldManager: 'rendergate', ...(isForced ? { force: 'true' } : {}) },
+      contentType: 'application/apply-patch+yaml',
+      body: { apiVersion, kind, metadata: { name: this.#name, uid }, webhooks },
+      signal,
+    });
+    if (metadata.resourceVersion === resourceVersion) return;
+    const rules = webhooks.flatMap((webhook) => webhook.rules ?? []);
+    this.options.log.info({ configuration: this.#name, rules: rules.length }, 'webhook registered');
+  }
+
+  #reportConflict(problem: string): void {
+    if (!this.#said.isNews('conflict', problem)) return;
+    const fix = `install the manifests of this version and configuration (${INSTALL}), and let nothing else set caBundle, rules or matchConditions (to use cert-manager, set the value certManager.enabled)`;
+    const effect = 'its caBundle and rules are put back';
+    this.options.log.warn({ problem, effect, fix }, 'the webhook configuration was changed by another');
+  }
+
+  #failed(error: unknown, backoff: Backoff): number {
+    const problem = messageOf(error);
+    if (!isStaleWrite(error) && this.#said.isNews('failure', problem)) {
+      const isForbidden = hasStatus(error, 403);
+      const fix = `give the service account get, list, watch and patch on the ${CONFIGURATION.kind} ${this.#name}`;
+      const effect = 'the API server may not trust a new certificate, or not send all changes for review';
+      this.options.log.error(
+        { problem, effect, ...(isForbidden ? { fix } : {}) },
+        'the webhook is not kept registered',
+      );
+    }
+    return backoff.next();
+  }
+}
+
+function hasWebhook(webhooks: readonly Webhook[], name: string): boolean {
+  return webhooks.some((webhook) => webhook.name === name);
+}
+
+function isArmed(webhooks: readonly Webhook[]): boolean {
+  return webhooks.some(({ name, rules = [] }) => REVIEW_WEBHOOKS.includes(name) && rules.length > 0);
+}

@@ -1,0 +1,177 @@
+import { setMaxListeners } from 'node:events';
+import { Agent } from 'undici';
+import * as z from 'zod';
+import { printableText } from '../../check/checker-messages.js';
+import { limitOf, within } from '../../util/limited-signal.js';
+import type { ApiClient } from '../../cluster/client/api-client.js';
+import { type EndpointSlice, endpointSlices, originOf } from '../../cluster/client/endpoint-slices.js';
+import { inPool } from '../../util/pool.js';
+import { messageOf } from '../../util/system-error.js';
+
+/** What `rendergate follow` answers at `/occurrence`. It goes over plain HTTP: nothing in it is secret. */
+export interface FollowerReport {
+  /** Taken last, whether HAProxy runs it or not; undefined before the first. */
+  readonly occurrence?: string | undefined;
+  /** Of that occurrence, as its index has it. */
+  readonly digest?: string | undefined;
+  /** Why HAProxy does not run it; undefined when it does. */
+  readonly problem?: string | undefined;
+  /** Of the HAProxy there; undefined where it is not reloaded through its socket, which tells it. */
+  readonly version?: string | undefined;
+}
+
+export interface FollowersOptions {
+  readonly client: Pick<ApiClient, 'json'>;
+  readonly namespace: string;
+  /** A Service over the port that `rendergate follow` answers on; its EndpointSlices tell address and port. */
+  readonly service: string;
+  /** Of one question to all of them, milliseconds; 2,000 by default. */
+  readonly limitMs?: number;
+}
+
+/** One HAProxy and the occurrence that was asked about: it runs it, has refused it, has yet to take it, or can't be asked. */
+export interface FollowerState {
+  readonly kind: 'runs' | 'refuses' | 'takes' | 'silent';
+  /** One line with the Pod, the cause, what follows and what to do; empty where it runs. */
+  readonly problem: string;
+  /** Of that HAProxy, where it is known. */
+  readonly running?: { readonly pod: string; readonly version: string } | undefined;
+}
+
+interface Follower {
+  /** Of its Pod; else where it listens. */
+  readonly name: string;
+  readonly origin: string;
+  readonly isServing: boolean;
+}
+
+const LIMIT_MS = 2_000;
+const AT_ONCE = 32;
+/** HAProxy's own words have 300 at most (message-filter.ts); Pod, effect and fix stand around them. */
+const MOST_CHARACTERS = 700;
+const MOST_BODY_BYTES = 8 * 1024;
+
+const reportSchema = z.object({
+  digest: z.string().optional(),
+  problem: z.string().optional(),
+  version: z.string().optional(),
+});
+
+/**
+ * Asks those who follow what is published (issue of live clusters, part 9) whether their HAProxies run it. HAProxies that
+ * serve decide (decision 0024): Pods that are Ready and not ending. So a dead node holds up nobody once the control plane
+ * has noticed, after about 50 s, nor does a Pod that can't start. Where none serves, those count that answer: before the
+ * first configuration there is nobody, and where no HAProxy can start with it they say why.
+ */
+export class Followers {
+  constructor(private readonly options: FollowersOptions) {}
+
+  /** Never rejects, and answers within the limit, or when the signal aborts. Empty: nobody is there. */
+  async ask(digest: string | undefined, signal: AbortSignal): Promise<readonly FollowerState[]> {
+    const { namespace, service, limitMs = LIMIT_MS } = this.options;
+    const limit = limitOf(signal, limitMs);
+    // Each call listens to it: Node would take more than ten for a leak.
+    setMaxListeners(0, limit.signal);
+    try {
+      const all = await this.#followers(limit.signal);
+      const serving = all.filter(({ isServing }) => isServing);
+      if (serving.length > 0) return await statesOf(serving, digest, limit.signal);
+      return (await statesOf(all, digest, limit.signal)).filter(({ kind }) => kind !== 'silent');
+    } catch (error) {
+      const fix = `let the service account list endpointslices in ${namespace}`;
+      return [silent(`the EndpointSlices of Service ${service} cannot be read: ${textOf(error, limit.signal)}`, fix)];
+    } finally {
+      limit.lift();
+    }
+  }
+
+  async #followers(signal: AbortSignal): Promise<readonly Follower[]> {
+    const { client, namespace, service: name } = this.options;
+    const slices = await endpointSlices(client, { namespace, name }, signal);
+    return slices.flatMap(followersIn);
+  }
+}
+
+/** Pods without the port are of an older version: they follow, too, and can't say so. */
+function followersIn({ ports, endpoints }: EndpointSlice): readonly Follower[] {
+  const port = ports?.[0]?.port;
+  if (port === undefined) return [];
+  return (endpoints ?? []).flatMap(({ addresses: [address] = [], conditions = {}, targetRef }) => {
+    if (address === undefined || conditions.terminating === true) return [];
+    const origin = originOf('http', address, port);
+    // Unlike `ready` it tells of the Pod where the Service publishes addresses that are not ready, too.
+    const isServing = (conditions.serving ?? conditions.ready) !== false;
+    return [{ name: targetRef?.name ?? new URL(origin).host, origin, isServing }];
+  });
+}
+
+async function statesOf(
+  followers: readonly Follower[],
+  digest: string | undefined,
+  signal: AbortSignal,
+): Promise<readonly FollowerState[]> {
+  // A pool for this question alone: nothing stays open.
+  const agent = new Agent({ maxResponseSize: MOST_BODY_BYTES });
+  const states: FollowerState[] = [];
+  try {
+    await inPool([...followers.entries()], AT_ONCE, async ([at, follower]) => {
+      states[at] = await stateOf(agent, follower, digest, signal);
+    });
+    return states;
+  } finally {
+    void agent.destroy();
+  }
+}
+
+async function stateOf(
+  agent: Agent,
+  { name, origin }: Follower,
+  wanted: string | undefined,
+  signal: AbortSignal,
+): Promise<FollowerState> {
+  try {
+    const { digest, problem, version } = await within(signal, reportOf(agent, origin, signal));
+    const running = version === undefined ? undefined : { pod: name, version };
+    if (digest !== wanted) return { kind: 'takes', problem: shown(`${name}: ${NOT_TAKEN}`), running };
+    if (problem === undefined) return { kind: 'runs', problem: '', running };
+    return { kind: 'refuses', problem: shown(`${name}: ${problem}`), running };
+  } catch (error) {
+    const fix = `let this server reach ${origin}, and run \`rendergate follow\` of the same version there`;
+    return silent(`${name} does not say what its HAProxy runs: ${textOf(error, signal)}`, fix);
+  }
+}
+
+async function reportOf(agent: Agent, origin: string, signal: AbortSignal): Promise<FollowerReport> {
+  const headers = { 'user-agent': 'rendergate' };
+  const { statusCode, body } = await agent.request({ origin, path: '/occurrence', method: 'GET', headers, signal });
+  const text = await body.text();
+  if (statusCode !== 200) throw new Error(`it answers with status ${statusCode}`);
+  const report = reportSchema.safeParse(parsed(text));
+  if (!report.success) throw new Error('its answer is no report');
+  return report.data;
+}
+
+function parsed(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}
+
+const NOT_TAKEN =
+  'it has not taken the published configuration yet; HAProxy still runs one before; see the log of `rendergate follow` there';
+
+function silent(cause: string, fix: string): FollowerState {
+  return { kind: 'silent', problem: shown(`${cause}; HAProxy may still run the configuration before; ${fix}`) };
+}
+
+function textOf(error: unknown, limit: AbortSignal): string {
+  if (limit.aborted) return 'no answer in time';
+  return messageOf(error);
+}
+
+/** Whoever answers may say anything, and it goes to log, status and Events: one line without control characters. */
+function shown(text: string): string {
+  return printableText(Buffer.from(text)).replace(/\s+/g, ' ').trim().slice(0, MOST_CHARACTERS);
+}

@@ -1,0 +1,146 @@
+import type { Logger } from 'pino';
+import type { ApiClient } from '../../cluster/client/api-client.js';
+import { Backoff } from '../../util/backoff.js';
+import { Notifier } from '../../util/notifier.js';
+import { followObject } from '../../cluster/watch/follow-object.js';
+import {
+  indexText,
+  joinParts,
+  type OccurrenceFile,
+  type OccurrenceIndex,
+  parseIndex,
+  partName,
+  unpackPart,
+} from '../publish/published-occurrence.js';
+import type { Reflector } from '../../cluster/watch/reflector.js';
+import { messageOf } from '../../util/system-error.js';
+
+export interface OccurrenceFollowerOptions {
+  readonly client: ApiClient;
+  readonly namespace: string;
+  readonly secret: string;
+  readonly log: Logger;
+  /** Puts a whole occurrence into force; one at a time. After a rejection it is called again. */
+  readonly take: (files: readonly OccurrenceFile[], index: OccurrenceIndex) => Promise<void>;
+}
+
+const NO_INDEX =
+  'the index Secret holds no index that this version of rendergate reads; run the version that the server has here, too';
+
+interface IndexSecret {
+  readonly data?: Readonly<Record<string, string>>;
+}
+
+/**
+ * Follows what a SecretPublisher publishes. Only whole occurrences are taken, checked by digest; while the API server or
+ * the publisher is away, or what they say is no occurrence, the last one stays in force.
+ */
+export class OccurrenceFollower {
+  #wanted: OccurrenceIndex | undefined;
+  #running: OccurrenceIndex | undefined;
+  /** Those fetched last, by their digests: of the next occurrence most are the same. */
+  readonly #parts = new Map<string, Buffer>();
+  #problem: string | undefined = 'no occurrence has been published yet';
+  #work: Promise<void> | undefined;
+  readonly #backoff = new Backoff();
+  readonly #newer = new Notifier();
+  readonly #closing = new AbortController();
+  readonly #reflector: Reflector;
+  #toTaken: () => void = () => undefined;
+  /** Resolves once the first occurrence is in force. */
+  readonly taken = new Promise<void>((resolve) => (this.#toTaken = resolve));
+
+  constructor(private readonly options: OccurrenceFollowerOptions) {
+    const { client, namespace, secret, log } = options;
+    this.#reflector = followObject<IndexSecret>({
+      ...{ client, log, untilListed: 'there is no configuration yet' },
+      object: { apiVersion: 'v1', kind: 'Secret', resource: 'secrets', name: secret, namespace },
+      onObject: (object) => this.#seen(object),
+    });
+  }
+
+  /** What is in force; undefined before the first. */
+  get running(): OccurrenceIndex | undefined {
+    return this.#running;
+  }
+
+  /** Why the newest is not in force, or can't be known; undefined while all is well. */
+  get problem(): string | undefined {
+    return this.#problem ?? this.#reflector.problem;
+  }
+
+  start(): void {
+    this.#reflector.start();
+  }
+
+  async close(): Promise<void> {
+    this.#closing.abort();
+    await this.#reflector.close();
+    await this.#work;
+  }
+
+  #seen(index: IndexSecret | undefined): void {
+    if (index === undefined) return this.#failed('the index Secret is not there');
+    const before = this.#wanted;
+    try {
+      this.#wanted = parseIndex(decoded(index.data?.['index.json']).toString('utf8'));
+    } catch {
+      return this.#failed(NO_INDEX);
+    }
+    if (before !== undefined && indexText(before) !== indexText(this.#wanted)) this.#newer.notify();
+    this.#work ??= this.#takeNewest().finally(() => (this.#work = undefined));
+  }
+
+  async #takeNewest(): Promise<void> {
+    const { signal } = this.#closing;
+    while (!signal.aborted && this.#wanted !== undefined && this.#wanted.digest !== this.#running?.digest) {
+      const index = this.#wanted;
+      try {
+        await this.options.take(joinParts(await this.#fetched(index, signal)), index);
+        this.#inForce(index);
+      } catch (error) {
+        if (signal.aborted) return;
+        this.#failed(messageOf(error));
+        // The parts of a newer index are fetched at once, also when it comes during the wait.
+        await this.#newer.wait(this.#backoff.next(), signal);
+      }
+    }
+    if (this.#wanted !== undefined && this.#wanted.digest === this.#running?.digest) this.#inForce(this.#wanted);
+  }
+
+  #inForce(index: OccurrenceIndex): void {
+    if (this.#running?.digest !== index.digest)
+      this.options.log.info({ occurrence: index.occurrence, digest: index.digest.slice(0, 16) }, 'occurrence in force');
+    this.#running = index;
+    this.#problem = undefined;
+    this.#backoff.reset();
+    this.#toTaken();
+  }
+
+  async #fetched({ parts: digests }: OccurrenceIndex, signal: AbortSignal): Promise<readonly Buffer[]> {
+    for (const digest of digests)
+      if (!this.#parts.has(digest)) this.#parts.set(digest, await this.#part(digest, signal));
+    const named = new Set(digests);
+    for (const digest of this.#parts.keys()) if (!named.has(digest)) this.#parts.delete(digest);
+    return digests.map((digest) => this.#parts.get(digest) as Buffer);
+  }
+
+  async #part(digest: string, signal: AbortSignal): Promise<Buffer> {
+    const { client, namespace, secret } = this.options;
+    const path = `/api/v1/namespaces/${namespace}/secrets/${partName(secret, digest)}`;
+    const { data } = await client.json<{ readonly data?: Readonly<Record<string, string>> }>({ path, signal });
+    return unpackPart(decoded(data?.['part']), digest);
+  }
+
+  #failed(problem: string): void {
+    if (problem === this.#problem) return;
+    this.#problem = problem;
+    const { namespace, secret, log } = this.options;
+    const effect = this.#running === undefined ? 'there is no configuration yet' : 'the last occurrence stays in force';
+    log.warn({ secret: `${namespace}/${secret}`, problem, effect }, 'occurrence not taken');
+  }
+}
+
+function decoded(value: string | undefined): Buffer {
+  return Buffer.from(value ?? '', 'base64');
+}

@@ -1,0 +1,101 @@
+import { fingerprint, readManifestFile, type FileReading } from './manifest-files.js';
+import { type Accepts, type Settlement, ManifestSet } from './manifest-set.js';
+import { parseManifests, type ManifestResult } from './manifest.js';
+import type { ManifestProblem } from './manifest-problem.js';
+
+/** News of a file as a whole, told once for each state. */
+export type FileEvent =
+  | {
+      readonly kind: 'broken';
+      readonly file: string;
+      /** At least one. */
+      readonly problems: readonly ManifestProblem[];
+      /** Objects of its last good state, which stay; 0 when it never had one. */
+      readonly kept: number;
+    }
+  | { readonly kind: 'encrypted'; readonly file: string }
+  | { readonly kind: 'repaired'; readonly file: string; readonly objects: number };
+
+/**
+ * The manifest files of one directory: reads them one by one and keeps, for each, the last good state. A file counts
+ * whole or not at all: half of a half-written one would look like removals.
+ */
+export class ManifestCache {
+  readonly #set: ManifestSet;
+  readonly #fingerprints = new Map<string, string>();
+  /** Files that do not parse now, with what was told of them. */
+  readonly #broken = new Map<string, string>();
+
+  constructor(
+    private readonly root: string,
+    private readonly accepts: Accepts,
+    private readonly tell: (news: FileEvent) => void,
+  ) {
+    this.#set = new ManifestSet(accepts);
+  }
+
+  /** Paths of all files that were there when they were last read. */
+  paths(): readonly string[] {
+    return [...this.#fingerprints.keys()];
+  }
+
+  /** Read before, and there at that time. */
+  knows(path: string): boolean {
+    return this.#fingerprints.has(path);
+  }
+
+  /** Something happened to the file since it was read, by its inode, size and times. */
+  isStale(path: string): boolean {
+    return this.#fingerprints.get(path) !== fingerprint(this.root, path);
+  }
+
+  /** Takes over what stands under the path now. */
+  read(path: string): void {
+    // Before the reading: what changes after it makes the file stale, what changes before is read.
+    const print = fingerprint(this.root, path);
+    const reading = readManifestFile(this.root, path);
+    this.take(path, reading);
+    // What kept it from being read may pass without a trace on the file, as too many open files do: it stays stale.
+    if (this.knows(path)) this.#fingerprints.set(path, reading.kind === 'unreadable' ? '' : print);
+  }
+
+  /** Takes over a reading done elsewhere. */
+  take(path: string, reading: FileReading): void {
+    if (reading.kind === 'gone') return this.#forget(path);
+    if (!this.knows(path)) this.#fingerprints.set(path, '');
+    const { objects, problems } = reading.kind === 'text' ? this.#parse(path, reading.text) : refused(reading.message);
+    if (problems.length > 0) return this.#keep(path, problems);
+    const available = objects.filter((object) => object.encrypted !== true);
+    if (available.length < objects.length) this.tell({ kind: 'encrypted', file: path });
+    this.#set.put(path, available);
+    if (this.#broken.delete(path)) this.tell({ kind: 'repaired', file: path, objects: this.#set.size(path) });
+  }
+
+  /** What all that was read since the last settlement comes to. */
+  settle(): Settlement {
+    return this.#set.settle();
+  }
+
+  #parse(path: string, text: string): ManifestResult {
+    // `some-command > shop.yaml` empties the file long before it writes it.
+    if (this.#set.size(path) > 0 && text.trim() === '') return refused('is empty: taken as half-written');
+    return parseManifests(text, path, { isWatched: (apiVersion, kind) => this.accepts(apiVersion, kind).length > 0 });
+  }
+
+  #keep(path: string, problems: readonly ManifestProblem[]): void {
+    const told = JSON.stringify(problems);
+    if (this.#broken.get(path) === told) return;
+    this.#broken.set(path, told);
+    this.tell({ kind: 'broken', file: path, problems, kept: this.#set.size(path) });
+  }
+
+  #forget(path: string): void {
+    this.#fingerprints.delete(path);
+    this.#broken.delete(path);
+    this.#set.drop(path);
+  }
+}
+
+function refused(message: string): ManifestResult {
+  return { objects: [], problems: [{ message }] };
+}

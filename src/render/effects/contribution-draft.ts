@@ -1,0 +1,111 @@
+import { type BTree, SEPARATOR } from '../../store/snapshot.js';
+import { type Contribution, entryKey, isRanked, sameContribution, sameWinner } from './contribution.js';
+import { FreshContributions } from './fresh-contributions.js';
+import {
+  type WinnerChange,
+  type ContributionIndex,
+  type Contributions,
+  winnerIn,
+  firstIn,
+  winnersIn,
+  contenders,
+} from './contribution-index.js';
+
+export function contributionsOver(base: ContributionIndex): Contributions {
+  return base.entries.size === 0 ? new FreshContributions() : new ContributionDraft(base);
+}
+
+/** Over an index with entries: a private copy of its tree; the base is never written. */
+class ContributionDraft implements Contributions {
+  readonly #entries: BTree<Contribution>;
+  readonly #counts: Map<string, number>;
+  /** Winners looked up so far, by cell and key: looking one up in the tree costs more than most templates. */
+  readonly #winners = new Map<string, Contribution | undefined>();
+  readonly mixed = new Map<string, Contribution>();
+
+  constructor(base: ContributionIndex) {
+    this.#entries = base.entries.clone();
+    this.#counts = new Map(base.counts);
+  }
+
+  toIndex(): ContributionIndex {
+    return { entries: this.#entries.clone(), counts: new Map(this.#counts) };
+  }
+
+  count(cell: string): number {
+    return this.#counts.get(cell) ?? 0;
+  }
+
+  winner(cell: string, key: string): Contribution | undefined {
+    const place = cell + SEPARATOR + key;
+    const held = this.#winners.get(place);
+    if (held !== undefined || this.#winners.has(place)) return held;
+    const found = winnerIn(this.#entries, cell, key);
+    this.#winners.set(place, found);
+    return found;
+  }
+
+  winners(cell: string): readonly Contribution[] {
+    return winnersIn(this.#entries, cell);
+  }
+
+  first(cell: string): Contribution | undefined {
+    return firstIn(this.#entries, cell);
+  }
+
+  contenders(cell: string, key: string): readonly Contribution[] {
+    return contenders(this.#entries, cell, key);
+  }
+
+  has(contribution: Contribution): boolean {
+    return this.#entries.has(entryKey(contribution));
+  }
+
+  replace(before: readonly Contribution[], after: readonly Contribution[]): readonly WinnerChange[] {
+    const touched = touchedKeys(before, after);
+    const winners = touched.map(({ cell, key }) => this.winner(cell, key));
+    before.forEach((contribution, at) => {
+      if (!sameAt(contribution, after[at])) this.#entries.delete(entryKey(contribution));
+    });
+    after.forEach((contribution, at) => {
+      if (!sameAt(contribution, before[at])) this.#entries.set(entryKey(contribution), contribution);
+    });
+    return touched.flatMap((contribution, at) => this.#change(contribution, winners[at]));
+  }
+
+  #change(touched: Contribution, before: Contribution | undefined): WinnerChange[] {
+    const { cell, key } = touched;
+    const place = cell + SEPARATOR + key;
+    const after = winnerIn(this.#entries, cell, key);
+    this.#winners.set(place, after);
+    // Those with a rank stand first: what is without one comes behind them, or was the winner until now.
+    if (isRanked(after) === true && (touched.rank === '' || before?.rank === '')) this.mixed.set(place, touched);
+    if (before === undefined && after !== undefined) this.#counts.set(cell, (this.#counts.get(cell) ?? 0) + 1);
+    if (before !== undefined && after === undefined) this.#uncount(cell);
+    return sameWinner(before, after) ? [] : [{ cell, key, before, after }];
+  }
+
+  #uncount(cell: string): void {
+    const left = (this.#counts.get(cell) ?? 1) - 1;
+    if (left === 0) this.#counts.delete(cell);
+    else this.#counts.set(cell, left);
+  }
+}
+
+/** Of each key that is touched a contribution that touches it: one without a rank, if there is one. */
+function touchedKeys(before: readonly Contribution[], after: readonly Contribution[]): Contribution[] {
+  const touched = new Map<string, Contribution>();
+  const note = (contribution: Contribution): void => {
+    const place = contribution.cell + SEPARATOR + contribution.key;
+    if (contribution.rank === '' || !touched.has(place)) touched.set(place, contribution);
+  };
+  before.forEach((contribution, at) => sameAt(contribution, after[at]) || note(contribution));
+  after.forEach((contribution, at) => sameAt(contribution, before[at]) || note(contribution));
+  return [...touched.values()];
+}
+
+/** Whether both have one place in the order, and say the same. */
+function sameAt(left: Contribution, right: Contribution | undefined): boolean {
+  if (left === right) return true;
+  return right !== undefined && left.owner === right.owner && left.call === right.call && sameContribution(left, right);
+}

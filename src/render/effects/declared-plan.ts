@@ -1,0 +1,123 @@
+import { shown, TemplateFault } from '../../template/faults.js';
+import type { PublishedKeys } from '../../template/template-io.js';
+import { Contribution } from './contribution.js';
+
+/** What an instance declares of the backend plan (decision 0023, `backendPlan`). */
+export interface DeclaredPlan {
+  /** Cell BACKENDS, key the backend's name, value a DeclaredBackend. */
+  readonly backends: readonly Contribution[];
+  /** Cell the profile's name, key its section: declarations of one profile have one key, or contradict each other. */
+  readonly profiles: readonly Contribution[];
+  /** Cell the name of a profile that no backend of this instance names: it is written for its own sake. */
+  readonly standalone: readonly Contribution[];
+}
+
+export interface DeclaredBackend {
+  /** The named `defaults` section that it takes its settings from; '' for none. */
+  readonly profile: string;
+  /** Text of its section. */
+  readonly text: string;
+  /** In the plan only while the instance owns a winner among these publications. */
+  readonly when?: PublishedKeys;
+}
+
+export const BACKENDS = 'backend';
+
+/** How the sections begin; their chunks have these as keys. */
+export const backendHead = (name: string): string => `backend ${name}`;
+export const profileHead = (name: string): string => `defaults ${name}`;
+
+export function declaredBackend({ value }: Contribution): DeclaredBackend {
+  return value as DeclaredBackend;
+}
+
+/** What a backend in force needs: its profile, in that one's cell. */
+export function needOf(backend: Contribution | undefined): readonly Contribution[] {
+  if (backend === undefined) return [];
+  const { profile } = declaredBackend(backend);
+  return profile === '' ? [] : [new Contribution(backend.owner, 0, profile, backend.key, '', null, '')];
+}
+
+/** What HAProxy takes for the name of a section. */
+const SECTION_NAME = /^[A-Za-z0-9_.:-]{1,255}$/;
+
+/** Collects the declarations of one instance. */
+export class PlanDeclarations {
+  readonly #backends: Contribution[] = [];
+  readonly #profiles: { readonly name: string; readonly text: string }[] = [];
+
+  constructor(private readonly owner: string) {}
+
+  profile(record: unknown, given: string): void {
+    const { name, from } = fieldsOf('profile', record, ['name', 'from']);
+    const text = sectionOf(profileHead(name), from, given);
+    if (this.#profiles.some((other) => other.name === name && other.text !== text))
+      throw new TemplateFault(`the profile ${name} is declared twice, and not alike`, undefined, name);
+    this.#profiles.push({ name, text });
+  }
+
+  /** Gives its place among the backends that the instance declares. */
+  backend(record: unknown, text: string, when: PublishedKeys | undefined): { name: string; call: number } {
+    const { name, profile } = fieldsOf(when === undefined ? 'backend' : 'backendWhenAny', record, ['name', 'profile']);
+    const call = this.#backends.length;
+    const value: DeclaredBackend = {
+      profile,
+      text: sectionOf(backendHead(name), profile, text),
+      ...(when === undefined ? {} : { when }),
+    };
+    this.#backends.push(new Contribution(this.owner, call, BACKENDS, name, '', value));
+    return { name, call };
+  }
+
+  /** Throws TemplateFault where a backend waits for a publication that the instance does not make. */
+  all(publications: readonly Contribution[]): DeclaredPlan {
+    const used = new Set(this.#backends.map((backend) => declaredBackend(backend).profile));
+    for (const backend of this.#backends) refuseMissing(backend, publications);
+    const profiles = this.#profiles.map(({ name, text }, call) => this.#named(call, name, text));
+    const standalone = profiles
+      .filter(({ cell }) => !used.has(cell))
+      .map(({ cell, call }) => this.#named(call, cell, ''));
+    return { backends: this.#backends, profiles, standalone };
+  }
+
+  #named(call: number, cell: string, key: string): Contribution {
+    return new Contribution(this.owner, call, cell, key, '', null, '');
+  }
+}
+
+function refuseMissing({ key: name, value }: Contribution, publications: readonly Contribution[]): void {
+  const { when } = value as DeclaredBackend;
+  if (when === undefined) return;
+  const { cell, keys } = when;
+  if (keys.length === 0) throw new TemplateFault(`backendWhenAny() names no key that backend ${name} could wait for`);
+  const missing = keys.find((key) => !publications.some((made) => made.cell === cell && made.key === key));
+  if (missing === undefined) return;
+  throw new TemplateFault(
+    `backend ${name} waits for the publication ${shown(missing)} in ${shown(cell)}, which its own component has to make: call shared.publish`,
+  );
+}
+
+function sectionOf(head: string, from: string, text: string): string {
+  const end = text === '' || text.endsWith('\n') ? '' : '\n';
+  return `${head}${from === '' ? '' : ` from ${from}`}\n${text}${end}`;
+}
+
+/** The fields as names of sections; the first is needed, others are '' where they are left out. */
+function fieldsOf<F extends string>(call: string, record: unknown, fields: readonly F[]): Readonly<Record<F, string>> {
+  if (typeof record !== 'object' || record === null)
+    throw new TemplateFault(`${call}() takes an object with ${fields.join(' and ')} first`);
+  const unknown = Object.keys(record).find((key) => !fields.includes(key as F));
+  if (unknown !== undefined)
+    throw new TemplateFault(`${call}() knows no ${shown(unknown)}, only ${fields.join(' and ')}`);
+  const named = fields.map((field, at) => {
+    const value = (record as Readonly<Record<string, unknown>>)[field] ?? '';
+    if (at > 0 && value === '') return [field, ''];
+    if (typeof value === 'string' && SECTION_NAME.test(value)) return [field, value];
+    throw new TemplateFault(
+      `${call}(): ${shown(String(value))} is no ${field} of letters, digits, ".", "_", "-" and ":"`,
+      undefined,
+      String(value),
+    );
+  });
+  return Object.fromEntries(named) as Record<F, string>;
+}

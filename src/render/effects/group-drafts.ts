@@ -1,0 +1,75 @@
+import type { IsInForce } from '../../template/backend-name.js';
+import type { ChunkTree } from '../output/chunk-tree.js';
+import type { Contribution } from './contribution.js';
+import { winnerIn, winnersIn } from './contribution-index.js';
+import { EMPTY_GROUP, GroupDraft, type GroupState } from './group-state.js';
+import { mentionsOf } from './mentions.js';
+import type { DeclarationFault, HasLost } from './plan-faults.js';
+
+/** The groups of a session: those of its base, and drafts of those that it has written to. */
+export class GroupDrafts {
+  readonly #drafts = new Map<string, GroupDraft>();
+
+  constructor(
+    private readonly base: ReadonlyMap<string, GroupState>,
+    /** Undefined where no component declares a backend. */
+    private readonly isInForce: IsInForce | undefined,
+  ) {}
+
+  winner(group: string, cell: string, key: string): Contribution | undefined {
+    const draft = this.#drafts.get(group);
+    return draft === undefined
+      ? winnerIn(this.#base(group).publications.entries, cell, key)
+      : draft.publications.winner(cell, key);
+  }
+
+  winners(group: string, cell: string): readonly Contribution[] {
+    const draft = this.#drafts.get(group);
+    return draft === undefined
+      ? winnersIn(this.#base(group).publications.entries, cell)
+      : draft.publications.winners(cell);
+  }
+
+  count(group: string, cell: string): number {
+    const draft = this.#drafts.get(group);
+    return draft === undefined
+      ? (this.#base(group).publications.counts.get(cell) ?? 0)
+      : draft.publications.count(cell);
+  }
+
+  trees(group: string): { readonly texts: ChunkTree; readonly uniqueTexts: ChunkTree } {
+    return this.#drafts.get(group) ?? this.#base(group);
+  }
+
+  /** The group to write to. */
+  draft(group: string): GroupDraft {
+    const held = this.#drafts.get(group);
+    if (held !== undefined) return held;
+    const draft = new GroupDraft(this.#base(group), this.isInForce);
+    this.#drafts.set(group, draft);
+    return draft;
+  }
+
+  /** Publications of these groups that do not go together. */
+  rankFaults(isMeant: (group: string) => boolean, hasLost: HasLost): readonly DeclarationFault[] {
+    return [...this.#drafts].flatMap(([group, draft]) => (isMeant(group) ? draft.rankFaults(group, hasLost) : []));
+  }
+
+  /** Another declaration of the backend is in force. */
+  followBackend(name: string): void {
+    for (const group of new Set([...this.base.keys(), ...this.#drafts.keys()])) {
+      const { mentions } = this.#drafts.get(group) ?? this.#base(group);
+      if (mentionsOf(mentions, name).length > 0) this.draft(group).followBackend(name);
+    }
+  }
+
+  toStates(): ReadonlyMap<string, GroupState> {
+    const groups = new Map(this.base);
+    for (const [name, draft] of this.#drafts) groups.set(name, draft.toState());
+    return groups;
+  }
+
+  #base(group: string): GroupState {
+    return this.base.get(group) ?? EMPTY_GROUP;
+  }
+}

@@ -1,0 +1,73 @@
+import { type OutputSpec, type TemplateSource } from '../../config/render-config.js';
+import { TemplateFault } from '../../template/faults.js';
+import type { TracePiece } from '../../template/template-io.js';
+import { instanceCall } from '../stages/instance-call.js';
+import { OutputIo } from './output-io.js';
+import type { ReadableRender } from '../session/tracked-reads.js';
+import type { InstanceResult } from '../stages/instance-result.js';
+import type { PlannedInstance } from '../stages/planned-instance.js';
+import type { RenderContext } from '../session/render-context.js';
+import { readDocuments, ResourceFault } from './resource-documents.js';
+import { blamedPiece, ownPiecesOfLine, piecesOfLine } from './tracer.js';
+
+const NO_READER = { input: () => undefined };
+
+/**
+ * The documents that an instance of kind `resources` wrote are looked at when it has run, so that what can't be applied is
+ * a fault of its object: denied in a review, in quarantine when it is stored. Throws TemplateFault with the template's line.
+ */
+export function checkInstanceResources(
+  context: RenderContext,
+  render: ReadableRender,
+  instance: PlannedInstance,
+  result: InstanceResult,
+): void {
+  const { plan, host } = context;
+  for (const { text } of result.uniques) {
+    const fault = faultIn(text, context);
+    if (fault !== undefined) throw new TemplateFault(fault.reason, undefined, fault.value);
+  }
+  const fault = faultIn(result.text, context);
+  if (fault === undefined) return;
+  const { spec } = instance;
+  const { io, call } = instanceCall(render, NO_READER, plan, instance);
+  const pieces = piecesOfLine(host.trace(spec.template, spec.kind, call, io).pieces, fault.line);
+  throw placed(fault, spec.template, pieces, `line ${fault.line + 1} of its resources`);
+}
+
+/** The same for an output's own text; `line` (from 0) is where it begins among the own text of its template. */
+export function checkOutputResources(
+  context: RenderContext,
+  render: ReadableRender,
+  { name, kind }: OutputSpec,
+  template: TemplateSource,
+  text: string,
+  line: number,
+): void {
+  const fault = faultIn(text, context);
+  if (fault === undefined) return;
+  const io = new OutputIo(render, NO_READER, context.plan, kind);
+  const pieces = ownPiecesOfLine(context.host.trace(template, kind, {}, io).pieces, line + fault.line);
+  throw placed(fault, template, pieces, `output ${name}, line ${line + fault.line + 1} of its own text`);
+}
+
+function faultIn(text: string, { plan }: RenderContext): ResourceFault | undefined {
+  try {
+    readDocuments(text, plan.config.apply);
+    return undefined;
+  } catch (error) {
+    if (error instanceof ResourceFault) return error;
+    throw error;
+  }
+}
+
+function placed(
+  fault: ResourceFault,
+  template: TemplateSource,
+  pieces: readonly TracePiece[],
+  where: string,
+): TemplateFault {
+  const { source, line, column } = blamedPiece(pieces) ?? { source: template, line: template.firstLine, column: 1 };
+  const place = { source, line: line - source.firstLine + 1, column };
+  return new TemplateFault(`${fault.reason} (${where})`, undefined, fault.value, undefined, place);
+}

@@ -1,0 +1,193 @@
+import { createHash, hash } from 'node:crypto';
+import type { OutputSpec } from '../../config/render-config.js';
+import { chunkAtLine, type ChunkTree, collectText, ownerOf, treeDigest } from './chunk-tree.js';
+import type { FlatFile, ListedFile } from '../protocol/outputs.js';
+
+/** A stretch of an output: text of its own template, with its SHA-256, or a mounted group or part of the backend plan. */
+export type OutputPiece = TextPiece | { readonly kind: 'group'; readonly tree: ChunkTree };
+
+export interface TextPiece {
+  readonly kind: 'text';
+  readonly text: string;
+  readonly digest: string;
+}
+
+export function textPiece(text: string): TextPiece {
+  return { kind: 'text', text, digest: hash('sha256', text) };
+}
+
+/** One rendered output, kept as chunks until somebody needs it flat (DESIGN 7). */
+export type OutputTree =
+  | { readonly kind: 'file'; readonly spec: OutputSpec; readonly pieces: readonly OutputPiece[] }
+  /** Each chunk is a file: its key the name, its text the content. */
+  | { readonly kind: 'directory'; readonly spec: OutputSpec; readonly files: ChunkTree };
+
+export type Outputs = ReadonlyMap<string, OutputTree>;
+
+/** Whether two outputs are known equal by the identity of their parts, without reading text that did not change. */
+export function sameOutputs(left: Outputs, right: Outputs): boolean {
+  return left.size === right.size && [...left].every(([name, tree]) => sameTree(tree, right.get(name)));
+}
+
+/** The same of what a checker gets. */
+export function sameChecked(left: Outputs, right: Outputs): boolean {
+  return [...left].every(([name, tree]) => isResources(tree) || sameTree(tree, right.get(name)));
+}
+
+function sameTree(left: OutputTree, right: OutputTree | undefined): boolean {
+  if (left.kind === 'directory') return right?.kind === 'directory' && left.files === right.files;
+  return (
+    right?.kind === 'file' &&
+    left.pieces.length === right.pieces.length &&
+    left.pieces.every((piece, at) => samePiece(piece, right.pieces[at]))
+  );
+}
+
+function samePiece(left: OutputPiece, right: OutputPiece | undefined): boolean {
+  if (left.kind === 'text') return right?.kind === 'text' && left.digest === right.digest;
+  return right?.kind === 'group' && left.tree === right.tree;
+}
+
+/**
+ * SHA-256 over names and contents of all files that a checker gets: the part of a verdict's key that says what was
+ * checked. Rendered resources are the API server's to judge.
+ */
+export function outputsDigest(outputs: Outputs): string {
+  const parts = [...outputs]
+    .filter(([, tree]) => !isResources(tree))
+    .map(([name, tree]) => {
+      if (tree.kind === 'directory') return `${name} ${treeDigest(tree.files)}`;
+      return `${name} ${tree.pieces.map(pieceDigest).join(' ')}`;
+    });
+  return hash('sha256', JSON.stringify(parts));
+}
+
+/** With a mark: a text may read like what the digest of a tree is made from. */
+function pieceDigest(piece: OutputPiece): string {
+  return piece.kind === 'group' ? `*${treeDigest(piece.tree)}` : piece.digest;
+}
+
+/**
+ * The same over the files as they are flat: where no subtree has a digest yet, as after a cold render, this costs a tenth.
+ * The two are never equal: where the files are those of the render before, its digest is theirs.
+ */
+export function flatDigest(outputs: Outputs): string {
+  const digest = createHash('sha256');
+  for (const file of filesOf(outputs, 'haproxy')) {
+    const { name } = file;
+    const texts = file.texts();
+    const length = texts.reduce((sum, text) => sum + text.length, 0);
+    digest.update(`${name.length} ${length} ${name}`);
+    for (const text of texts) digest.update(text);
+  }
+  return digest.digest('hex');
+}
+
+function eachChunk(tree: ChunkTree, see: (node: NonNullable<ChunkTree>) => void): void {
+  if (tree === undefined) return;
+  eachChunk(tree.left, see);
+  see(tree);
+  eachChunk(tree.right, see);
+}
+
+function isResources({ spec }: OutputTree): boolean {
+  return spec.kind === 'resources';
+}
+
+/** Files, flat, in the order of the configuration: `all`, or those that HAProxy gets to see. */
+export function flatFiles(outputs: Outputs, which: 'all' | 'haproxy' = 'all'): readonly FlatFile[] {
+  return filesOf(outputs, which).map(({ name, texts, sensitive }) => ({ name, text: texts().join(''), sensitive }));
+}
+
+/** The same files without their texts: costs what has changed, where the outputs' digest was asked for before. */
+export function listedFiles(outputs: Outputs, which: 'all' | 'haproxy'): readonly ListedFile[] {
+  return filesOf(outputs, which).map(({ name, digest, sensitive }) => ({ name, digest: digest(), sensitive }));
+}
+
+/** Texts of the files of these names, in that order, each in pieces of any size. */
+export function textsOfFiles(outputs: Outputs, names: readonly string[]): readonly (readonly string[])[] {
+  const files = new Map(filesOf(outputs, 'all').map((file) => [file.name, file]));
+  return names.map((name) => files.get(name)?.texts() ?? []);
+}
+
+interface OutputFile {
+  readonly name: string;
+  readonly sensitive: boolean;
+  readonly digest: () => string;
+  /** Its text in pieces of any size. */
+  readonly texts: () => readonly string[];
+}
+
+function filesOf(outputs: Outputs, which: 'all' | 'haproxy'): readonly OutputFile[] {
+  return [...outputs.values()].flatMap((tree) => {
+    if (which === 'haproxy' && isResources(tree)) return [];
+    const { name, sensitive } = tree.spec;
+    if (tree.kind === 'file') {
+      const { pieces } = tree;
+      const digest = (): string => hash('sha256', pieces.map(pieceDigest).join(' '));
+      return [{ name, sensitive, digest, texts: () => textsOf(pieces) }];
+    }
+    const files: OutputFile[] = [];
+    eachChunk(tree.files, (node) =>
+      files.push({ name: name + node.key, sensitive, digest: () => node.ownDigest, texts: () => [node.text] }),
+    );
+    return files;
+  });
+}
+
+function textsOf(pieces: readonly OutputPiece[]): readonly string[] {
+  const texts: string[] = [];
+  for (const piece of pieces) {
+    if (piece.kind === 'text') texts.push(piece.text);
+    else collectText(piece.tree, texts);
+  }
+  return texts;
+}
+
+/** Who wrote a line: an instance (with the line's number inside its chunk, from 0), or the output's own template. */
+export type LineOwner =
+  | {
+      readonly kind: 'instance';
+      readonly owner: string;
+      /** Of its chunk: the owner's, unless it was given to a call. */
+      readonly key: string;
+      readonly line: number;
+      readonly text: string;
+    }
+  /** `line` counts from 0 over the template's own text only, mounted groups left out. */
+  | { readonly kind: 'template'; readonly line: number };
+
+/** Finds the writer of line `line` (from 1) of a file output, in O(log n). */
+export function lineOwner(tree: OutputTree, line: number): LineOwner | undefined {
+  if (tree.kind === 'directory') return undefined;
+  let rest = line - 1;
+  let own = 0;
+  for (const piece of tree.pieces) {
+    const lines = piece.kind === 'text' ? piece.text.split('\n').length - 1 : (piece.tree?.lines ?? 0);
+    if (rest < lines || (piece.kind === 'text' && piece === tree.pieces.at(-1))) {
+      if (piece.kind === 'text') return { kind: 'template', line: own + rest };
+      const found = chunkAtLine(piece.tree, rest);
+      if (found === undefined) return undefined;
+      return {
+        kind: 'instance',
+        owner: found.chunk.owner,
+        key: found.chunk.key,
+        line: found.line,
+        text: found.chunk.text.split('\n')[found.line] ?? '',
+      };
+    }
+    rest -= lines;
+    if (piece.kind === 'text') own += lines;
+  }
+  return undefined;
+}
+
+/** The instance that wrote a file of a directory output. */
+export function fileOwner(outputs: Outputs, file: string): string | undefined {
+  for (const tree of outputs.values()) {
+    if (tree.kind !== 'directory' || !file.startsWith(tree.spec.name)) continue;
+    const owner = ownerOf(tree.files, file.slice(tree.spec.name.length));
+    if (owner !== undefined) return owner;
+  }
+  return undefined;
+}

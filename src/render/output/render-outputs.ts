@@ -1,0 +1,175 @@
+import type { OutputSpec, TemplateSource } from '../../config/render-config.js';
+import type { ChunkTree } from './chunk-tree.js';
+import { withBackendNames } from '../../template/backend-name.js';
+import { checkOutputResources } from './check-resources.js';
+import { OutputIo, planMount, splitAtMarks } from './output-io.js';
+import type { RenderFault } from '../protocol/render-fault.js';
+import { distinct, type Need, RenderSuspended } from '../protocol/need.js';
+import { type OutputPiece, type Outputs, type OutputTree, type TextPiece, textPiece } from './output-tree.js';
+import { mayBePrivate } from '../session/private-reads.js';
+import type { PlanDraft } from '../effects/backend-plan.js';
+import type { Demand } from '../stages/demand.js';
+import type { OutputRuns } from './output-runs.js';
+import type { RenderContext } from '../session/render-context.js';
+import type { ReadableRender } from '../session/tracked-reads.js';
+import type { OutputRun } from '../session/render-state.js';
+import { faultOf, RenderFailure } from '../stages/template-fault.js';
+
+/** The part of a render session that output templates use. */
+export interface OutputSession extends ReadableRender {
+  readonly context: RenderContext;
+  readonly demand: Demand;
+  readonly outputRuns: OutputRuns;
+  readonly backendPlan: PlanDraft;
+  readonly failedReads: Map<string, readonly string[]>;
+  groupTrees(group: string): { readonly texts: ChunkTree; readonly uniqueTexts: ChunkTree };
+  fileTree(output: string): ChunkTree;
+}
+
+/**
+ * Brings every output template up to date and puts the mounted groups in. Throws RenderFailure, and RenderSuspended with what
+ * all of them need: then those run again that need it, and no others.
+ */
+export function renderOutputs(session: OutputSession): Outputs {
+  const { config } = session.context.plan;
+  const mounted = new Set<string>();
+  const outputs = new Map<string, OutputTree>();
+  const needs: Need[] = [];
+  for (const spec of config.outputs) {
+    try {
+      outputs.set(spec.name, renderOutput(session, spec, mounted));
+    } catch (error) {
+      if (!(error instanceof RenderSuspended)) throw error;
+      needs.push(...error.needs.map((need) => (need.kind === 'http' ? { ...need, isVital: true } : need)));
+    }
+  }
+  if (needs.length > 0) throw new RenderSuspended(distinct(needs));
+  session.demand.end();
+  refuseUnmounted(session, mounted);
+  return outputs;
+}
+
+function renderOutput(session: OutputSession, spec: OutputSpec, mounted: Set<string>): OutputTree {
+  const { content, name } = spec;
+  if (content.from === 'cell') {
+    mounted.add(content.group);
+    session.demand.ask(content.group);
+    return { kind: 'directory', spec, files: session.fileTree(name) };
+  }
+  const run = heldRun(session, name) ?? runTemplate(session, spec, content.template);
+  session.outputRuns.keep(name, run);
+  return { kind: 'file', spec, pieces: run.parts.flatMap((part) => piecesOf(session, part, mounted)) };
+}
+
+/** The base's run, if the template would write the same now. What it had asked for is looked at in its order, up to a change. */
+function heldRun(session: OutputSession, output: string): OutputRun | undefined {
+  const run = session.outputRuns.held(output);
+  for (const group of run?.asked ?? []) {
+    session.demand.ask(group);
+    if (session.outputRuns.held(output) === undefined) return undefined;
+  }
+  return run;
+}
+
+/** A template that reads a demand-driven group ends there, and runs again when the group is up to date. */
+function runTemplate(session: OutputSession, spec: OutputSpec, template: TemplateSource): OutputRun {
+  for (;;) {
+    const attempt = tryTemplate(session, spec, template);
+    if (typeof attempt !== 'string') return attempt;
+    session.demand.ask(attempt);
+  }
+}
+
+/** The run, or the group that has to be brought up to date first. */
+function tryTemplate(session: OutputSession, spec: OutputSpec, template: TemplateSource): OutputRun | string {
+  const { kind } = spec;
+  const reads = new Set<string>();
+  const io = new OutputIo(session, { input: (key) => void reads.add(key) }, session.context.plan, kind);
+  try {
+    const text = session.context.host.run(template, kind, {}, io);
+    if (io.awaited !== undefined) return io.awaited;
+    const parts = partsOf(text, io.mounted);
+    if (kind === 'resources') checkOwnResources(session, spec, template, parts);
+    return { parts, reads: [...reads], asked: io.asked };
+  } catch (error) {
+    if (error instanceof RenderSuspended) throw error;
+    if (io.awaited !== undefined) return io.awaited;
+    const { host, plan } = session.context;
+    const isPrivate = mayBePrivate(plan.config, [...reads]);
+    const fault = faultOf(error, host.throwerOf(error, template), undefined, undefined, isPrivate);
+    // By what the fault names: it may be a snippet.
+    session.failedReads.set(fault.place?.template ?? spec.name, [...reads]);
+    throw new RenderFailure([fault]);
+  }
+}
+
+function checkOwnResources(
+  session: OutputSession,
+  spec: OutputSpec,
+  template: TemplateSource,
+  parts: OutputRun['parts'],
+): void {
+  let line = 0;
+  for (const part of parts) {
+    if (part.kind !== 'text') continue;
+    checkOutputResources(session.context, session, spec, template, part.text, line);
+    line += part.text.split('\n').length - 1;
+  }
+}
+
+/** A group's chunks end with a newline, so the one behind its tag goes; else each mount would leave an empty line. */
+function partsOf(text: string, mounted: readonly string[]): OutputRun['parts'] {
+  return splitAtMarks(text).flatMap((part, at, all): OutputRun['parts'] => {
+    if (at % 2 === 1) return [{ kind: 'mount', group: mounted[Number(part)] ?? '' }];
+    const before = at === 0 ? part : part.replace(/^\r?\n/, '');
+    const own = at === all.length - 1 ? before : before.replace(/[ \t]+$/, '');
+    return own === '' ? [] : [textPiece(own)];
+  });
+}
+
+function piecesOf(
+  session: OutputSession,
+  part: OutputRun['parts'][number],
+  mounted: Set<string>,
+): readonly OutputPiece[] {
+  if (part.kind === 'text') return namedPiece(session, part);
+  mounted.add(part.group);
+  const { profiles, backends } = session.backendPlan.trees;
+  if (part.group === planMount('profiles')) return mountedPieces(profiles);
+  if (part.group === planMount('backends')) return mountedPieces(backends);
+  session.demand.ask(part.group);
+  const { texts, uniqueTexts } = session.groupTrees(part.group);
+  return mountedPieces(texts, uniqueTexts);
+}
+
+/** What has no text leaves no piece: an output that mounts it now and did not before is still the same. */
+function mountedPieces(...trees: readonly ChunkTree[]): readonly OutputPiece[] {
+  return trees.flatMap((tree) => (tree === undefined ? [] : { kind: 'group', tree }));
+}
+
+/** Text that names backends follows the plan, although its template does not run again for it. */
+function namedPiece({ backendPlan }: OutputSession, piece: TextPiece): readonly TextPiece[] {
+  const text = withBackendNames(piece.text, backendPlan.isInForce);
+  if (text === piece.text) return [piece];
+  return text === '' ? [] : [textPiece(text)];
+}
+
+/** A group that writes text nobody mounts is a mistake that would else show as a missing part of the configuration. */
+function refuseUnmounted(session: OutputSession, mounted: ReadonlySet<string>): void {
+  const faults: RenderFault[] = [];
+  for (const name of session.context.plan.groups.keys()) {
+    const { texts, uniqueTexts } = session.groupTrees(name);
+    if (mounted.has(name) || (texts === undefined && uniqueTexts === undefined)) continue;
+    faults.push({
+      instance: undefined,
+      reason: `no output mounts the group ${name}, so its text would be lost; call <%~ group('${name}') %> in one`,
+    });
+  }
+  const { trees } = session.backendPlan;
+  for (const part of ['profiles', 'backends'] as const) {
+    if (mounted.has(planMount(part)) || trees[part] === undefined) continue;
+    const reason = `no output mounts the ${part} that components declare; call <%~ ${part}() %> in haproxy.cfg`;
+    faults.push({ instance: undefined, reason });
+  }
+  if (faults.length > 0) throw new RenderFailure(faults);
+}

@@ -1,0 +1,46 @@
+import type { ApplySettings } from '../../config/render-config.js';
+import type { ChunkNode, ChunkTree } from './chunk-tree.js';
+import { objectLabel, parseInstanceKey } from '../protocol/keys.js';
+import type { Outputs } from './output-tree.js';
+import { readDocuments } from './resource-documents.js';
+import type { ResourceDocument, RenderedResource } from '../protocol/outputs.js';
+
+/** Nodes are shared between renders, so only what has changed is parsed again. */
+const parsed = new WeakMap<ChunkNode, readonly ResourceDocument[]>();
+
+/** All resources of the outputs of kind `resources`, in their order. They were looked at when they were rendered. */
+export function renderedResources(outputs: Outputs, allowed: ApplySettings): readonly RenderedResource[] {
+  const resources: RenderedResource[] = [];
+  for (const tree of outputs.values()) {
+    const { kind, name, sensitive } = tree.spec;
+    if (kind !== 'resources' || tree.kind !== 'file') continue;
+    const take = (documents: readonly ResourceDocument[], from: string): void => {
+      for (const one of documents) resources.push({ ...one, from, sensitive: sensitive || one.kind === 'Secret' });
+    };
+    for (const piece of tree.pieces) {
+      if (piece.kind === 'text') take(readDocuments(piece.text, allowed), `output ${name}`);
+      else eachNode(piece.tree, (node) => take(documentsOf(node, allowed), writerOf(node)));
+    }
+  }
+  return resources;
+}
+
+function eachNode(tree: ChunkTree, see: (node: ChunkNode) => void): void {
+  if (tree === undefined) return;
+  eachNode(tree.left, see);
+  see(tree);
+  eachNode(tree.right, see);
+}
+
+function documentsOf(node: ChunkNode, allowed: ApplySettings): readonly ResourceDocument[] {
+  const held = parsed.get(node);
+  if (held !== undefined) return held;
+  const documents = readDocuments(node.text, allowed);
+  parsed.set(node, documents);
+  return documents;
+}
+
+function writerOf(node: ChunkNode): string {
+  const { component, source, namespace, name } = parseInstanceKey(node.owner);
+  return `${objectLabel(source, namespace, name)}, component ${component}`;
+}

@@ -1,0 +1,339 @@
+import type { CheckFinding } from '../protocol/finding.js';
+import type { TemplateSource } from '../../config/render-config.js';
+import { excerptOf } from '../../config/excerpt.js';
+import { isWritten } from '../../template/backend-name.js';
+import type { GivenText, TracePiece } from '../../template/template-io.js';
+import type { TextTrace } from '../../template/text-trace.js';
+import { uidOf } from '../../store/canonical.js';
+import { SEPARATOR } from '../../store/snapshot.js';
+import type { PlannedRender } from '../effects/backend-plan.js';
+import { backendHead, profileHead } from '../effects/declared-plan.js';
+import { deriverOf } from '../stages/derived-fields.js';
+import { instanceCall } from '../stages/instance-call.js';
+import { OutputIo, splitAtMarks } from './output-io.js';
+import type { ReadableRender } from '../session/tracked-reads.js';
+import type { InstanceResult } from '../stages/instance-result.js';
+import type { RenderFault } from '../protocol/render-fault.js';
+import { type InstanceId, objectLabel, parseInstanceKey, rawAlias } from '../protocol/keys.js';
+import { RenderSuspended } from '../protocol/need.js';
+import { fileOwner, type LineOwner, lineOwner, type Outputs, type OutputTree } from './output-tree.js';
+import type { BlamedRef, TracedFault } from '../protocol/messages.js';
+import { isOwner, isProjection, type RenderPlan } from '../session/plan.js';
+import type { DeclarationFault } from '../effects/plan-faults.js';
+import { type PlannedInstance, plannedInstance } from '../stages/planned-instance.js';
+import type { RenderContext } from '../session/render-context.js';
+import { fieldWithValue, findString, placedAt } from '../stages/template-fault.js';
+
+/** A finished render, still readable. */
+export interface TraceableRender extends PlannedRender {
+  readonly outputs: Outputs;
+}
+
+const NO_READER = { input: () => undefined };
+
+/**
+ * Maps a checker's message back to who wrote the line: source object, field, template line (DESIGN 8). The source map is
+ * made when it is needed, by running the one component again with its pieces recorded; components are pure.
+ */
+export function traceFinding(context: RenderContext, render: TraceableRender, finding: CheckFinding): TracedFault {
+  const { file: blamed, line } = finding;
+  for (const file of blamed === undefined ? finding.mentions : [...finding.mentions, blamed]) {
+    const owner = fileOwner(render.outputs, file);
+    if (owner !== undefined) return ofFile(context, render, finding, owner, file);
+  }
+  const tree = blamed === undefined ? undefined : render.outputs.get(blamed);
+  if (tree === undefined || line === undefined) return unplaced(finding);
+  const owner = lineOwner(tree, line);
+  if (owner === undefined) return unplaced(finding);
+  if (owner.kind === 'template') return ofTemplate(context, render, finding, tree, owner.line);
+  const traced = unlessSuspended(() => ofInstance(context, render, finding, owner));
+  // Who wrote the line is known all the same.
+  return traced ?? { ...unplaced(finding), object: blamedRef(context.plan, render, parseInstanceKey(owner.owner)) };
+}
+
+/** Undefined where the instance has read an object on demand that is not held any more. */
+function unlessSuspended<T>(trace: () => T): T | undefined {
+  try {
+    return trace();
+  } catch (error) {
+    if (error instanceof RenderSuspended) return undefined;
+    throw error;
+  }
+}
+
+/** The instance's object, with the uid that it has in this render. */
+export function blamedRef(
+  { derivable }: RenderPlan,
+  render: Pick<ReadableRender, 'snapshot'>,
+  { source: alias, namespace, name }: InstanceId,
+): BlamedRef {
+  // Where its own derivation failed, nobody sees it yet but as it is stored.
+  const stored = render.snapshot(derivable.has(alias) ? rawAlias(alias) : alias);
+  return { alias, namespace, name, uid: uidOf(stored.find(namespace, name)) };
+}
+
+function unplaced(finding: CheckFinding): TracedFault {
+  return {
+    id: normalized(finding.text),
+    object: undefined,
+    field: undefined,
+    template: undefined,
+    excerpt: undefined,
+    rendered: undefined,
+    text: finding.text,
+  };
+}
+
+/** A file of a directory: its line where the checker names one and a template wrote it, or else who published it whole. */
+function ofFile(
+  context: RenderContext,
+  render: TraceableRender,
+  finding: CheckFinding,
+  owner: string,
+  file: string,
+): TracedFault {
+  const ref = parseInstanceKey(owner);
+  const instance = plannedInstance(context.plan, ref, owner);
+  const { template } = instance.spec;
+  const object = blamedRef(context.plan, render, ref);
+  const label = objectLabel(ref.source, ref.namespace, ref.name);
+  const id = `${label} ${file} ${normalized(finding.text)}`;
+  const given = unlessSuspended(() => publishedAs(context, render, instance, file));
+  const at = finding.file === file && finding.line !== undefined ? finding.line - 1 : -1;
+  const line = piecesOfLine(given?.pieces ?? [], at);
+  if (line.length > 0)
+    return { ...placed(finding, template, line, { object, field: undefined, label, rendered: undefined }), id };
+  const place = given?.call ?? { source: template, line: template.firstLine, column: 1 };
+  return { ...unplaced(finding), id, object, template: placeOf(place) };
+}
+
+function publishedAs(
+  context: RenderContext,
+  render: TraceableRender,
+  instance: PlannedInstance,
+  file: string,
+): GivenText | undefined {
+  if (isProjection(instance.spec)) return undefined;
+  const { trace, result } = tracedInstance(context, render, instance);
+  const directories = context.plan.directories.get(instance.spec.group);
+  const published = result.publications.find(({ cell, key }) => `${directories?.get(cell)?.name}${key}` === file);
+  return published && trace.given('publish', published.call);
+}
+
+/** The instance's run once more, each text with who wrote it. */
+function tracedInstance(
+  context: RenderContext,
+  render: ReadableRender,
+  instance: PlannedInstance,
+): { readonly trace: TextTrace; readonly result: InstanceResult; readonly item: unknown } {
+  const { io, call } = instanceCall(render, NO_READER, context.plan, instance);
+  const trace = context.host.trace(instance.spec.template, instance.spec.kind, call, io);
+  return { trace, result: io.result(''), item: call.item };
+}
+
+function ofInstance(
+  context: RenderContext,
+  render: TraceableRender,
+  finding: CheckFinding,
+  owner: LineOwner & { kind: 'instance' },
+): TracedFault {
+  const id = parseInstanceKey(owner.owner);
+  const object = blamedRef(context.plan, render, id);
+  const instance = plannedInstance(context.plan, id, owner.owner);
+  const { trace, result, item } = tracedInstance(context, render, instance);
+  const isWrittenNow = (text: string): boolean => isWritten(text, render.backendPlan.isInForce);
+  const line =
+    owner.key === owner.owner
+      ? piecesOfLine(trace.pieces, owner.line, isWrittenNow)
+      : piecesOfGiven(givenTo(trace, result, owner.key), owner.line, isWrittenNow);
+  const field = fieldOf(item, line, owner.text, finding.text);
+  const rendered = render.outputs.get(finding.file ?? '')?.spec.sensitive === false ? owner.text.trim() : undefined;
+  return placed(finding, instance.spec.template, line, {
+    object,
+    field,
+    derivedBy: field === undefined || isOwner(instance.spec) ? undefined : deriverOf(render, object, field),
+    label: objectLabel(id.source, id.namespace, id.name),
+    rendered,
+  });
+}
+
+/** Text that the instance gave to a call for the chunk of this key, and how many lines we have put in front. */
+interface GivenChunk {
+  readonly given: GivenText | undefined;
+  readonly head: number;
+}
+
+function givenTo(trace: TextTrace, { uniques, declared }: InstanceResult, key: string): GivenChunk {
+  const line = uniques.find((unique) => unique.cell + SEPARATOR + unique.key === key);
+  if (line !== undefined) return { given: trace.given('unique', line.call), head: 0 };
+  const backend = declared?.backends.find(({ key: name }) => backendHead(name) === key);
+  if (backend !== undefined) return { given: trace.given('backend', backend.call), head: 1 };
+  const profile = declared?.profiles.find(({ cell }) => profileHead(cell) === key);
+  return { given: profile && trace.given('profile', profile.call), head: 1 };
+}
+
+/** The line in front of the text was written by the call. */
+function piecesOfGiven(
+  { given, head }: GivenChunk,
+  line: number,
+  isWrittenNow: (text: string) => boolean,
+): readonly TracePiece[] {
+  if (given === undefined) return [];
+  return line < head ? [given.call] : piecesOfLine(given.pieces, line - head, isWrittenNow);
+}
+
+/** Where the instance's template makes the call; nowhere, where it has none. */
+export function placeOfGiven(
+  context: RenderContext,
+  render: ReadableRender,
+  owner: string,
+  given: DeclarationFault['given'],
+): Pick<RenderFault, 'place' | 'excerpt'> {
+  const instance = plannedInstance(context.plan, parseInstanceKey(owner), owner);
+  if (isProjection(instance.spec)) return {};
+  const { trace, result } = tracedInstance(context, render, instance);
+  const made =
+    'section' in given ? givenTo(trace, result, given.section).given : trace.given('publish', given.publication);
+  const piece = made?.call;
+  if (piece === undefined) return {};
+  const { source, line, column } = piece;
+  return placedAt(source, { line: line - source.firstLine + 1, column });
+}
+
+function ofTemplate(
+  context: RenderContext,
+  render: TraceableRender,
+  finding: CheckFinding,
+  tree: OutputTree,
+  line: number,
+): TracedFault {
+  const { content, kind } = tree.spec;
+  if (content.from !== 'template') return unplaced(finding);
+  const io = new OutputIo(render, NO_READER, context.plan, kind);
+  const { pieces } = context.host.trace(content.template, kind, {}, io);
+  const isWrittenNow = (text: string): boolean => isWritten(text, render.backendPlan.isInForce);
+  return placed(finding, content.template, ownPiecesOfLine(pieces, line, isWrittenNow), {
+    object: undefined,
+    field: undefined,
+    label: tree.spec.name,
+    rendered: undefined,
+  });
+}
+
+interface Blamed {
+  readonly object: TracedFault['object'];
+  readonly field: string | undefined;
+  readonly derivedBy?: string | undefined;
+  readonly label: string;
+  readonly rendered: string | undefined;
+}
+
+function placed(
+  finding: CheckFinding,
+  template: TemplateSource,
+  line: readonly TracePiece[],
+  blamed: Blamed,
+): TracedFault {
+  const piece = blamedPiece(line, finding.text) ?? { source: template, line: template.firstLine, column: 1 };
+  const { source } = piece;
+  return {
+    id: `${blamed.label} ${source.name}:${piece.line} ${normalized(finding.text)}`,
+    object: blamed.object,
+    field: blamed.field,
+    ...(blamed.derivedBy === undefined ? {} : { derivedBy: blamed.derivedBy }),
+    template: placeOf(piece),
+    excerpt: excerptOf(source.text, piece.line - source.firstLine + 1, source.firstLine),
+    rendered: blamed.rendered,
+    text: finding.text,
+  };
+}
+
+type Place = Pick<TracePiece, 'source' | 'line' | 'column'>;
+
+function placeOf({ source, line, column }: Place): NonNullable<TracedFault['template']> {
+  return { name: source.name, file: source.file, line, column };
+}
+
+/** Of the pieces of a line the expression whose value the checker names, or else the first one; or the first text. */
+export function blamedPiece(line: readonly TracePiece[], message = ''): TracePiece | undefined {
+  const expressions = line.filter(({ code }) => code !== '');
+  const named = expressions
+    .map(({ text }) => unquoted(text))
+    .findIndex((value) => value.length > 1 && message.includes(value));
+  return expressions[named] ?? expressions[0] ?? line.find(({ text }) => text.trim() !== '') ?? line[0];
+}
+
+/** The same fault has the same text wherever its line moved: numbers of lines go. */
+function normalized(text: string): string {
+  return text
+    .replace(/\bline \d+/g, 'line')
+    .replace(/:\d+\b/g, '')
+    .trim();
+}
+
+/**
+ * Pieces that wrote (a part of) line `line`, counted from 0 over the lines that are written; a text piece is cut to its
+ * lines, each with its own place.
+ */
+export function piecesOfLine(
+  pieces: readonly TracePiece[],
+  line: number,
+  isWrittenNow: (text: string) => boolean = () => true,
+): readonly TracePiece[] {
+  return splitByLine(pieces).filter((parts) => isWrittenNow(textOf(parts)))[line] ?? [];
+}
+
+function textOf(parts: readonly TracePiece[]): string {
+  return parts.map(({ text }) => text).join('');
+}
+
+function splitByLine(pieces: readonly TracePiece[]): TracePiece[][] {
+  const lines: TracePiece[][] = [[]];
+  for (const piece of pieces) {
+    piece.text.split('\n').forEach((text, at) => {
+      if (at > 0) lines.push([]);
+      // An expression that writes several lines stands at one place of the template; plain text moves on with its lines.
+      const moved = at > 0 && piece.code === '' ? { line: piece.line + at, column: 1 } : {};
+      if (text !== '') lines.at(-1)?.push({ ...piece, text, ...moved });
+    });
+  }
+  return lines;
+}
+
+/** The lines of an output's own template, as `render-outputs` leaves them: mounted groups and the newline behind them cut out. */
+export function ownPiecesOfLine(
+  pieces: readonly TracePiece[],
+  line: number,
+  isWrittenNow: (text: string) => boolean = () => true,
+): readonly TracePiece[] {
+  const lines = splitByLine(pieces).filter((parts) => !isMountAlone(parts) && isWrittenNow(textOf(parts)));
+  return lines[line] ?? [];
+}
+
+function isMountAlone(parts: readonly TracePiece[]): boolean {
+  const text = textOf(parts);
+  return splitAtMarks(text).length > 1 && splitAtMarks(text).every((part, at) => at % 2 === 1 || part.trim() === '');
+}
+
+/** The field whose value the line shows: first what an expression wrote that the checker names, then any expression, then any annotation in the line. */
+function fieldOf(item: unknown, line: readonly TracePiece[], text: string, message: string): string | undefined {
+  const values = line.filter((piece) => piece.code !== '').map((piece) => unquoted(piece.text));
+  const ordered = [
+    ...values.filter((value) => message.includes(value)),
+    ...values.filter((value) => !message.includes(value)).reverse(),
+  ];
+  const fields = ordered.map((value) => fieldWithValue(item, value)).filter((field) => field !== undefined);
+  const annotation = fields.find((field) => field.startsWith('metadata.annotations'));
+  return annotation ?? annotationIn(item, text) ?? fields[0];
+}
+
+function annotationIn(item: unknown, text: string): string | undefined {
+  const metadata = (item as { readonly metadata?: { readonly annotations?: unknown } } | undefined)?.metadata;
+  return findString(metadata?.annotations, 'metadata.annotations', (value) => value.length > 1 && text.includes(value));
+}
+
+function unquoted(word: string): string {
+  return word.length > 1 && word.startsWith("'") && word.endsWith("'")
+    ? word.slice(1, -1).replaceAll(String.raw`'\''`, "'")
+    : word;
+}

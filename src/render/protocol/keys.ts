@@ -1,0 +1,181 @@
+import { hash } from 'node:crypto';
+import { SEPARATOR } from '../../store/snapshot.js';
+import { indexVectors } from '../../store/key-index.js';
+import type { StoreChange } from '../../store/object-store.js';
+import type { Path } from '../../store/json-path.js';
+
+/**
+ * Keys of graph nodes. Parts are joined by NUL, which no part may hold, so two reads never share a key and instance keys
+ * sort in canonical order: component, source, namespace, name (decision 0023). The first part of every other key begins
+ * with a mark that no component's name has: one may well be called `find`.
+ */
+const joined = (kind: string, ...parts: readonly string[]): string => [`?${kind}`, ...parts].join(SEPARATOR);
+
+/** Most beginnings that are held: cells, and namespaces, may be called after what tenants write. */
+const MOST_HELD = 1_000;
+
+/**
+ * What thousands of keys have in common but for their last part. Each piece that a string is put together from is an object
+ * of its own, and a cold render keeps the keys of all that was read.
+ */
+class Beginnings {
+  readonly #held = new Map<string, Map<string, string>>();
+
+  constructor(private readonly kind: string) {}
+
+  of(first: string, second: string): string {
+    let group = this.#held.get(first);
+    if (group === undefined) this.#held.set(first, (group = new Map<string, string>()));
+    let held = group.get(second);
+    if (held === undefined) {
+      if (group.size >= MOST_HELD) group.clear();
+      group.set(second, (held = [this.kind, first, second, ''].join(SEPARATOR)));
+    }
+    return held;
+  }
+}
+
+const objects = new Beginnings('');
+const selected = new Beginnings('?select');
+
+/** What every key that is about one object ends with: whoever makes several of them makes it once. */
+export const objectPart = (alias: string, namespace: string, name: string): string =>
+  objects.of(alias, namespace) + name;
+
+export const listKey = (alias: string): string => `?list${SEPARATOR}${alias}`;
+export const getKey = (alias: string, prefix: readonly string[]): string => joined('get', alias, ...prefix);
+export const findKeyOf = (object: string): string => `?find${object}`;
+export const findKey = (alias: string, namespace: string, name: string): string =>
+  findKeyOf(objectPart(alias, namespace, name));
+export const selectKey = (group: string, cell: string, key: string): string => selected.of(group, cell) + key;
+export const selectValuesKey = (group: string, cell: string): string => joined('values', group, cell);
+/** Whether the key's publications have a rank, or none. */
+export const rankingKey = (group: string, cell: string, key: string): string => joined('ranking', group, cell, key);
+export const countKey = (group: string, cell: string): string => joined('count', group, cell);
+/** The declaration of a backend, or of a profile, that is in force. */
+export const backendKey = (name: string): string => joined('backend', name);
+export const profileKey = (name: string): string => joined('profile', name);
+
+/** Content of a URL; what is sent along is in it as a digest only. */
+export const httpKey = (url: string, headers: Readonly<Record<string, string>>): string =>
+  joined('http', url, Object.keys(headers).length === 0 ? '' : hash('sha256', JSON.stringify(headers)));
+
+/** The context of bindings templates: `extraContext`. */
+export const CONTEXT_KEY = '?context';
+/** Whether the API server knows the optional resource. */
+export const presenceKey = (alias: string): string => joined('presence', alias);
+/** Props of a component's instances for the objects of an alias, or that it has none of them. */
+export const bindingKey = (component: string, alias: string): string => joined('binding', component, alias);
+/** Which components with `whenAnyPathExists` run for objects of an alias, where bindings decide it. */
+export const gatesKey = (alias: string): string => joined('gates', alias);
+
+const RAW = 'raw ';
+
+/**
+ * The stored side of an alias whose objects a component may derive; the alias itself stands for the derived view then. No
+ * alias has a blank.
+ */
+export const rawAlias = (alias: string): string => RAW + alias;
+const isRaw = (alias: string): boolean => alias.startsWith(RAW);
+/** The alias itself, of the stored side too. */
+export const aliasOf = (alias: string): string => (isRaw(alias) ? alias.slice(RAW.length) : alias);
+
+/** Kind of read, and of what: `find`, alias, namespace, name. */
+export function parseInputKey(key: string): readonly string[] {
+  return key.slice(1).split(SEPARATOR);
+}
+
+/** A URL for people: without its query, which may hold what is not for everybody. */
+export function urlLabel(url: string): string {
+  const { origin, pathname } = new URL(url);
+  return origin + pathname;
+}
+
+/** An input for people: `find ingresses shop/web`, `get services shop as stored`, `select routing route x`. */
+export function describeInput(key: string): string {
+  const [kind = '', first = '', ...rest] = parseInputKey(key);
+  if (kind === 'http') return `http ${urlLabel(first)}`;
+  const side = isRaw(first) ? ' as stored' : '';
+  if (kind !== 'find') return [kind, aliasOf(first), ...rest].join(' ') + side;
+  const [namespace = '', name = ''] = rest;
+  return `find ${objectLabel(aliasOf(first), namespace, name)}${side}`;
+}
+
+/** Query that tells which components with `whenAnyPathExists` are active for an object. */
+export const signatureKeyOf = (object: string): string => SIGNATURE + object;
+const SIGNATURE = '?signature';
+
+export function isSignatureKey(key: string): boolean {
+  return key.startsWith(SIGNATURE);
+}
+
+/** Query that renders a component's bindings template. */
+export const bindingsKey = (component: string): string => BINDINGS + component;
+const BINDINGS = `?bindings${SEPARATOR}`;
+
+export function parseBindingsKey(key: string): string {
+  return key.slice(BINDINGS.length);
+}
+
+const MARK = '?'.charCodeAt(0);
+
+/** Whether the query is a component's instance; the others' keys begin with a mark that no component's name has. */
+export function isInstanceKey(key: string): boolean {
+  return key.charCodeAt(0) !== MARK;
+}
+
+export function parseSignatureKey(key: string): {
+  readonly alias: string;
+  readonly namespace: string;
+  readonly name: string;
+} {
+  const [alias = '', namespace = '', name = ''] = key.slice(SIGNATURE.length + 1).split(SEPARATOR);
+  return { alias, namespace, name };
+}
+
+/** One component instance: component x source x namespace x name. */
+export interface InstanceId {
+  readonly component: string;
+  readonly source: string;
+  readonly namespace: string;
+  readonly name: string;
+}
+
+export function instanceKey(id: InstanceId): string {
+  return id.component + objectPart(id.source, id.namespace, id.name);
+}
+
+export function parseInstanceKey(key: string): InstanceId {
+  const [component = '', source = '', namespace = '', name = ''] = key.split(SEPARATOR);
+  return { component, source, namespace, name };
+}
+
+/** `ingresses shop/web`, or `ingressclasses haproxy` where there is no namespace; of a resource projection the alias. */
+export function objectLabel(alias: string, namespace: string, name: string): string {
+  if (name === '') return alias;
+  return namespace === '' ? `${alias} ${name}` : `${alias} ${namespace}/${name}`;
+}
+
+/** Key of an object among all stores. */
+export function identityKey(alias: string, namespace: string, name: string): string {
+  return `${alias}${SEPARATOR}${namespace}${SEPARATOR}${name}`;
+}
+
+export function refKey(ref: { readonly alias: string; readonly namespace: string; readonly name: string }): string {
+  return identityKey(ref.alias, ref.namespace, ref.name);
+}
+
+/**
+ * The inputs that a change can affect: its identity, the list, and every prefix of its old and its new key vectors.
+ * Reads that found nothing are inputs too, so a creation reaches those who missed it.
+ */
+export function inputsOfChange(change: StoreChange, paths: readonly Path[]): readonly string[] {
+  const keys = new Set([findKey(change.alias, change.namespace, change.name), listKey(change.alias)]);
+  for (const object of [change.before, change.after]) {
+    if (object === undefined) continue;
+    for (const vector of indexVectors(object, paths)) {
+      for (let length = 1; length <= vector.length; length++) keys.add(getKey(change.alias, vector.slice(0, length)));
+    }
+  }
+  return [...keys];
+}

@@ -1,0 +1,70 @@
+import { backendsOf, profilesOf, type InstanceResult } from '../stages/instance-result.js';
+import { backendKey, profileKey, rankingKey, selectKey } from '../protocol/keys.js';
+import type { RenderSession } from '../session/render-session.js';
+
+/** A change with a larger footprint is checked alone: comparing would cost more than it saves. */
+const MAX_FOOTPRINT = 2_000;
+
+/**
+ * What a review's session has executed and written: two that have nothing in common may share a check (DESIGN 8). Undefined
+ * when it is too much to compare, or when others may need a profile that says something else now.
+ */
+export function footprintOf(session: RenderSession): ReadonlySet<string> | undefined {
+  if (session.backendPlan.hasOtherProfiles) return undefined;
+  const footprint = new Set(session.executedKeys);
+  for (const { instance, before, after } of session.changed.values()) {
+    footprint.add(instance.key);
+    for (const result of [before, after]) addCells(footprint, instance.spec.group, result);
+    if (footprint.size > MAX_FOOTPRINT) return undefined;
+  }
+  return footprint;
+}
+
+function addCells(footprint: Set<string>, group: string, result: InstanceResult | undefined): void {
+  if (result === undefined) return;
+  for (const { cell, key } of [...result.publications, ...result.uniques])
+    footprint.add(`cell ${group} ${cell} ${key}`);
+  for (const name of backendsOf(result)) footprint.add(`backend ${name}`);
+}
+
+/** Every input that its executed instances have read, and those that its publications and declarations compete for. */
+export function readsOfReview(session: RenderSession): readonly string[] {
+  return [...session.executedKeys.flatMap((key) => session.graph.frameOf(key)), ...contestedInputs(session)];
+}
+
+/**
+ * Reviews that may share a check: none of them runs or writes what another one does, or reads what another one moves. Else one
+ * could hide in the shared render what the checker would refuse in the other's own (DESIGN 8).
+ */
+export class IndependentReviews {
+  readonly #written = new Set<string>();
+  readonly #read = new Set<string>();
+  readonly #moved = new Set<string>();
+
+  /** Whether it joins them: it is independent of all that have. */
+  join(writes: readonly string[], reads: readonly string[], moves: readonly string[]): boolean {
+    const isBound =
+      writes.some((key) => this.#written.has(key)) ||
+      reads.some((input) => this.#moved.has(input)) ||
+      moves.some((input) => this.#read.has(input));
+    if (isBound) return false;
+    for (const key of writes) this.#written.add(key);
+    for (const input of reads) this.#read.add(input);
+    for (const input of moves) this.#moved.add(input);
+    return true;
+  }
+}
+
+/** Publications whose winner has moved, and what of the backend plan the changed instances have to do with. */
+function contestedInputs(session: RenderSession): readonly string[] {
+  const changed = [...session.changed.values()];
+  const results = changed.flatMap(({ after }) => after ?? []);
+  return [
+    ...session.winnerChanges.map(({ group, cell, key }) => selectKey(group, cell, key)),
+    ...changed.flatMap(({ instance: { spec }, after }) =>
+      (after?.publications ?? []).map(({ cell, key }) => rankingKey(spec.group, cell, key)),
+    ),
+    ...results.flatMap(backendsOf).map(backendKey),
+    ...results.flatMap(profilesOf).map(profileKey),
+  ];
+}

@@ -1,0 +1,156 @@
+import { isController } from '../../config/controller-resources.js';
+import type { ComponentSpec, OutputSpec, RenderConfig, WatchedResource } from '../../config/render-config.js';
+import { parsePath, type Path } from '../../store/json-path.js';
+import { type GroupPlan, planGroups } from './group-plan.js';
+
+/** A component with `whenAnyPathExists`. */
+export interface GatedComponent {
+  readonly name: string;
+  readonly paths: readonly Path[];
+}
+
+/** What a configuration fixes for every render: which component runs for which source, in which wave. */
+export interface RenderPlan extends GroupPlan {
+  readonly config: RenderConfig;
+  readonly components: ReadonlyMap<string, ComponentSpec>;
+  readonly bySource: ReadonlyMap<string, readonly ComponentSpec[]>;
+  /** By alias: components that run for every object of it. */
+  readonly always: ReadonlyMap<string, readonly ComponentSpec[]>;
+  /** By alias: components that run for those of its objects that have one of their paths. */
+  readonly gated: ReadonlyMap<string, readonly GatedComponent[]>;
+  /** Aliases of which the stores have references only. */
+  readonly onDemand: ReadonlySet<string>;
+  /** Aliases that the cluster may not know. */
+  readonly optional: readonly string[];
+  /** By component: those of them without which it is stripped. */
+  readonly needs: ReadonlyMap<string, readonly string[]>;
+  /** Components whose sources come and go: a bindings template gives them, or their group is demand-driven. */
+  readonly bound: readonly ComponentSpec[];
+  /** Those of them that have `whenAnyPathExists`, by name. */
+  readonly boundGates: ReadonlyMap<string, GatedComponent>;
+  /** By alias: the component that derives its objects, where the configuration itself says so. */
+  readonly owners: ReadonlyMap<string, ComponentSpec>;
+  /**
+   * Aliases whose objects a component may derive: their snapshots have a stored side besides the view that everybody else
+   * sees.
+   */
+  readonly derivable: ReadonlySet<string>;
+  /** Whether a component declares backends. */
+  readonly hasBackendPlan: boolean;
+  /** Groups with a component whose backends may wait for its publications. */
+  readonly groupsWaitedFor: ReadonlySet<string>;
+  /** Directory outputs by group and cell: each winner of that cell is a file. */
+  readonly directories: ReadonlyMap<string, ReadonlyMap<string, OutputSpec>>;
+}
+
+/** The configuration has been checked: groups exist and do not consume each other in a circle. */
+export function planRender(config: RenderConfig): RenderPlan {
+  const plan = planGroups(config.components);
+  const optional = optionalAliases(config);
+  const owners = config.components.filter(isOwner);
+  const isBound = ({ bindings, group }: ComponentSpec): boolean =>
+    bindings !== undefined || plan.groups.get(group)?.chain !== undefined;
+  const bound = config.components.filter(isBound);
+  const fixed = config.components.filter((component) => !isBound(component));
+  return {
+    ...plan,
+    config,
+    components: new Map(config.components.map((component) => [component.name, component])),
+    bySource: componentsBySource(fixed),
+    always: componentsBySource(fixed.filter(({ whenAnyPathExists }) => whenAnyPathExists === undefined)),
+    gated: gatedBySource(fixed),
+    onDemand: new Set(config.watchedResources.filter(isOnDemand).map(({ alias }) => alias)),
+    optional,
+    needs: new Map(config.components.flatMap((component) => needsOf(component, optional))),
+    bound,
+    boundGates: new Map(bound.filter(isGated).map((component) => [component.name, gatedComponent(component)])),
+    owners: new Map(owners.flatMap((owner) => owner.sources.map((alias) => [alias, owner]))),
+    derivable: derivableAliases(config, owners),
+    groupsWaitedFor: groupsWaitedFor(config.components),
+    hasBackendPlan: config.components.some(({ effects }) => effects.includes('backendPlan')),
+    directories: directoriesOf(config.outputs),
+  };
+}
+
+function optionalAliases({ watchedResources }: RenderConfig): readonly string[] {
+  return watchedResources.filter(({ optional }) => optional).map(({ alias }) => alias);
+}
+
+function needsOf({ name, requires }: ComponentSpec, optional: readonly string[]): [string, readonly string[]][] {
+  const needs = requires.filter((alias) => optional.includes(alias));
+  return needs.length === 0 ? [] : [[name, needs]];
+}
+
+/** Whether the component has a derived view of its sources. */
+export function isOwner({ effects }: ComponentSpec): boolean {
+  return effects.includes('deriveResource');
+}
+
+/** Whether the component publishes one object as it is stored and runs no template (decision 0023). */
+export function isProjection({ mode }: ComponentSpec): boolean {
+  return mode === 'resourceProjection';
+}
+
+/** Where a bindings template chooses the sources of an owner, it may be any of them. */
+function derivableAliases(config: RenderConfig, owners: readonly ComponentSpec[]): ReadonlySet<string> {
+  const isAny = owners.some(({ bindings }) => bindings !== undefined);
+  return new Set(isAny ? sourceAliases(config) : owners.flatMap(({ sources }) => sources));
+}
+
+/** Aliases whose objects components may run for. */
+export function sourceAliases({ watchedResources }: RenderConfig): readonly string[] {
+  const sources = watchedResources.filter((resource) => !isController(resource) && !isOnDemand(resource));
+  return sources.map(({ alias }) => alias);
+}
+
+function isOnDemand({ store }: WatchedResource): boolean {
+  return store === 'onDemand';
+}
+
+/** Whether the component does without instances, since it requires what the API server does not know. */
+export function isStripped({ needs }: RenderPlan, component: string, absent: ReadonlySet<string>): boolean {
+  return absent.size > 0 && needs.get(component)?.some((alias) => absent.has(alias)) === true;
+}
+
+/** Components that run, or may run, for objects of the alias. */
+export function componentsFor(plan: RenderPlan, alias: string): readonly ComponentSpec[] {
+  return [...(plan.bySource.get(alias) ?? []), ...plan.bound];
+}
+
+function componentsBySource(components: readonly ComponentSpec[]): Map<string, ComponentSpec[]> {
+  const bySource = new Map<string, ComponentSpec[]>();
+  for (const component of components) {
+    for (const source of component.sources) bySource.set(source, [...(bySource.get(source) ?? []), component]);
+  }
+  return bySource;
+}
+
+function groupsWaitedFor(components: readonly ComponentSpec[]): ReadonlySet<string> {
+  const waiting = components.filter(
+    ({ effects }) => effects.includes('backendPlan') && effects.includes('publishValue'),
+  );
+  return new Set(waiting.map(({ group }) => group));
+}
+
+function gatedBySource(components: readonly ComponentSpec[]): Map<string, GatedComponent[]> {
+  const gated = componentsBySource(components.filter(isGated));
+  return new Map([...gated].map(([source, list]) => [source, list.map(gatedComponent)]));
+}
+
+function isGated({ whenAnyPathExists }: ComponentSpec): boolean {
+  return whenAnyPathExists !== undefined;
+}
+
+function gatedComponent({ name, whenAnyPathExists }: ComponentSpec): GatedComponent {
+  return { name, paths: (whenAnyPathExists ?? []).map(parsePath) };
+}
+
+function directoriesOf(outputs: readonly OutputSpec[]): RenderPlan['directories'] {
+  const directories = new Map<string, Map<string, OutputSpec>>();
+  for (const output of outputs) {
+    if (output.content.from !== 'cell') continue;
+    const { group, cell } = output.content;
+    directories.set(group, new Map([...(directories.get(group) ?? []), [cell, output]]));
+  }
+  return directories;
+}

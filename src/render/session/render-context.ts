@@ -1,0 +1,18 @@
+import type { BodyCache } from '../../store/body-cache.js';
+import type { HttpStore } from '../../store/http-store.js';
+import type { TemplateHost } from '../../template/template-host.js';
+import type { RenderPlan } from './plan.js';
+import type { ProgressBuffer } from '../protocol/progress.js';
+
+/** What all renders of one configuration share. */
+export interface RenderContext {
+  readonly plan: RenderPlan;
+  readonly host: TemplateHost;
+  /** What URLs had to say. */
+  readonly contents: HttpStore;
+  /** Bodies of objects in on-demand stores. */
+  readonly bodies: BodyCache;
+  readonly progress: ProgressBuffer;
+  /** Heap use above which a render ends with a clear message instead of the thread's death; bytes. */
+  readonly softHeapBytes: number;
+}

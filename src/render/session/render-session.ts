@@ -1,0 +1,421 @@
+import type { RenderConfig } from '../../config/render-config.js';
+import { type GraphPolicy, type Reader, GraphSession } from '../../graph/session.js';
+import type { ObjectEdit, StoreChange } from '../../store/object-store.js';
+import type { HttpContent } from '../../store/http-store.js';
+import type { ObjectSnapshot } from '../../store/snapshot.js';
+import { Activation, type ActivationHost, sameSignature } from '../stages/activation.js';
+import type { PlanDraft } from '../effects/backend-plan.js';
+import { Bindings, type BindingsHost } from '../stages/bindings.js';
+import { BindingRows } from '../stages/binding-rows.js';
+import type { ChunkTree } from '../output/chunk-tree.js';
+import type { Contribution } from '../effects/contribution.js';
+import { Demand } from '../stages/demand.js';
+import { DerivedViews, type ViewsHost } from '../stages/derived-views.js';
+import { type InstanceResult, sameResult } from '../stages/instance-result.js';
+import { InstanceRunner } from '../stages/instance-runner.js';
+import { CONTEXT_KEY, instanceKey, isInstanceKey, isSignatureKey, parseInstanceKey } from '../protocol/keys.js';
+import type { Outputs } from '../output/output-tree.js';
+import { OutputRuns } from '../output/output-runs.js';
+import { PendingInstances } from '../stages/pending-instances.js';
+import type { PendingWave } from '../stages/pending-wave.js';
+import { type HttpContents, PinnedContents } from './pinned-contents.js';
+import { PinnedBodies } from './pinned-bodies.js';
+import { PinnedSnapshots } from './pinned-snapshots.js';
+import type { DeclarationFault } from '../effects/plan-faults.js';
+import {
+  type ChangedInstance,
+  DERIVE_WAVE,
+  type PlannedInstance,
+  plannedInstance,
+  queryOf,
+  Subject,
+} from '../stages/planned-instance.js';
+import type { ObjectRef } from '../protocol/objects.js';
+import type { RenderContext } from './render-context.js';
+import { renderOutputs } from '../output/render-outputs.js';
+import { NOBODY_LOST, type RenderState } from './render-state.js';
+import { sealed } from './seal.js';
+import { RenderFailure } from '../stages/template-fault.js';
+import { placeOfGiven } from '../output/tracer.js';
+import type { GroupWinnerChange } from './selection-invalidation.js';
+import { SessionResults } from './session-results.js';
+
+/**
+ * One render's private state over a committed one (decision 0023, "Render transaction"). `apply` takes changes in, `run`
+ * brings every instance up to date, wave by wave, `outputs` puts the files together; `toState` makes the next
+ * committed state. Whoever drops the session instead leaves no trace.
+ */
+export class RenderSession {
+  #graph: GraphSession | undefined;
+  readonly outputRuns: OutputRuns;
+  readonly bodies: PinnedBodies | undefined;
+  readonly demand: Demand;
+  readonly #snapshots: PinnedSnapshots;
+  readonly #contents: PinnedContents;
+  readonly #results: SessionResults;
+  readonly #pending: PendingInstances;
+  readonly #runner: InstanceRunner;
+  readonly #touched = new Set<string>();
+  readonly #bindings: Bindings;
+  readonly #views: DerivedViews;
+  readonly #activation: Activation;
+  #context: RenderConfig['extraContext'];
+  /** Whether anybody can have read a binding or a derived view in this session. */
+  #isViewed = false;
+
+  constructor(
+    readonly context: RenderContext,
+    readonly base: RenderState,
+  ) {
+    const { plan } = context;
+    this.#snapshots = new PinnedSnapshots(plan, base.snapshots);
+    this.#contents = new PinnedContents(base.contents, context.contents);
+    this.#results = new SessionResults(
+      plan,
+      base,
+      (key) => this.#touch(key),
+      (instance) => (this.graph.valueOf(instance) as InstanceResult | undefined)?.declared,
+    );
+    this.#pending = new PendingInstances(plan);
+    this.#runner = new InstanceRunner(context, this, this.#pending);
+    this.outputRuns = new OutputRuns(base.outputRuns, this.#touched);
+    this.#context = base.context ?? context.host.extraContext;
+    const stages = this.#stagesHost();
+    this.bodies = plan.onDemand.size === 0 ? undefined : new PinnedBodies(plan.onDemand, context.bodies);
+    this.#bindings = new Bindings(plan, base, stages);
+    this.#views = new DerivedViews(stages);
+    this.#activation = new Activation(stages);
+    this.demand = new Demand(plan, {
+      ...{ bindings: this.#bindings, activation: this.#activation },
+      runWave: (number) => this.#runWave(number),
+      endWave: (number) => this.#results.endWave(number),
+    });
+  }
+
+  /** One for all of them: a session is made for every review. */
+  #stagesHost(): BindingsHost & ViewsHost & ActivationHost {
+    return {
+      templates: this.context.host,
+      context: () => this.#context,
+      graph: () => this.graph,
+      tell: (input) => this.#tell(input),
+      awaitInstance: (key) => this.#pending.await(key),
+      awaitNew: (component, subject) => this.#pending.awaitNew(component, subject),
+      retireInstance: (key) => this.#retire(key),
+      snapshot: (alias) => this.snapshot(alias),
+      objects: (alias) => this.#snapshots.objects(alias),
+      regate: (alias) => [...this.#snapshots.objects(alias)].forEach((ref) => this.#activation.regate(Subject.of(ref))),
+      derived: (ref) => this.#ownerResult(ref)?.derived,
+      moveView: (view) => this.#snapshots.moveView(view),
+      gated: (alias) => this.#bindings.gated(alias),
+      readGates: (alias, reader) => this.#bindings.readGates(alias, reader),
+    };
+  }
+
+  /** Made when it is used first: whoever only reads what is committed needs none, and a graph may yet have to be built. */
+  get graph(): GraphSession {
+    return (this.#graph ??= new GraphSession(this.base.generation, this.#policy(), (key) => this.#marked(key)));
+  }
+
+  #marked(key: string): void {
+    if (isInstanceKey(key)) this.#pending.await(key);
+    else if (isSignatureKey(key)) this.#activation.mark(key);
+    else this.#bindings.mark(key);
+  }
+
+  #policy(): GraphPolicy {
+    return {
+      inputsOnly: true,
+      compute: (key, reader, before) => this.#compute(key, reader, before),
+      equal: (left, right) => {
+        if (Array.isArray(left)) return sameSignature(left as readonly string[], right as readonly string[]);
+        if (left instanceof BindingRows) return left.text === (right as BindingRows).text;
+        return sameResult(left as InstanceResult, right as InstanceResult);
+      },
+    };
+  }
+
+  #compute(key: string, reader: Reader, before: unknown): unknown {
+    if (isInstanceKey(key)) return this.#runner.compute(key, reader, before as InstanceResult | undefined);
+    return isSignatureKey(key) ? this.#activation.compute(key, reader) : this.#bindings.compute(key, reader);
+  }
+
+  // --- Reads of instances and outputs
+
+  snapshot(alias: string): ObjectSnapshot {
+    return this.#snapshots.of(alias);
+  }
+
+  winner(group: string, cell: string, key: string): Contribution | undefined {
+    return this.#results.groups.winner(group, cell, key);
+  }
+
+  winners(group: string, cell: string): readonly Contribution[] {
+    return this.#results.groups.winners(group, cell);
+  }
+
+  count(group: string, cell: string): number {
+    return this.#results.groups.count(group, cell);
+  }
+
+  props(component: string, alias: string): unknown {
+    return this.#bindings.props(component, alias);
+  }
+
+  content(key: string): HttpContent | undefined {
+    return this.#contents.read(key);
+  }
+
+  owner(alias: string): string | undefined {
+    return this.#bindings.owner(alias)?.name;
+  }
+
+  get backendPlan(): PlanDraft {
+    return this.#results.backendPlan;
+  }
+
+  get absent(): ReadonlySet<string> {
+    return this.#bindings.absent;
+  }
+
+  groupTrees(group: string): { readonly texts: ChunkTree; readonly uniqueTexts: ChunkTree } {
+    return this.#results.groups.trees(group);
+  }
+
+  fileTree(output: string): ChunkTree {
+    return this.#results.files.get(output);
+  }
+
+  // --- What has happened so far
+
+  get changed(): ReadonlyMap<string, ChangedInstance> {
+    return this.#results.changed;
+  }
+
+  get winnerChanges(): readonly GroupWinnerChange[] {
+    return this.#results.winnerChanges;
+  }
+
+  get executedKeys(): readonly string[] {
+    return this.#runner.executedKeys;
+  }
+
+  /** What instances, by key, and outputs, by name, that threw had read until then. */
+  get failedReads(): Map<string, readonly string[]> {
+    return this.#runner.failedReads;
+  }
+
+  /** The instance that runs, or ran when the render was stopped. */
+  get running(): PlannedInstance | undefined {
+    return this.#runner.running;
+  }
+
+  /** How long it has run, in milliseconds; 0 when there is none. */
+  get runningMs(): number {
+    return this.running === undefined ? 0 : performance.now() - this.#runner.runningSince;
+  }
+
+  /** Inputs that have changed since the base. */
+  get touched(): ReadonlySet<string> {
+    return this.#touched;
+  }
+
+  /** Reads of publications, bindings and derived views that have another answer than before; each is told once. */
+  takeChangedSelections(): ReadonlySet<string> {
+    return this.#results.takeChangedSelections();
+  }
+
+  /** What it has read at URLs. */
+  get contents(): HttpContents {
+    return this.#contents.all;
+  }
+
+  /** Keys of those that are other contents than in the base, or new. */
+  get freshContents(): ReadonlySet<string> {
+    return this.#contents.fresh;
+  }
+
+  // --- Changes
+
+  /** Takes edits of one alias over the pinned snapshot; those that change nothing are passed over. */
+  applyEdits(alias: string, edits: readonly ObjectEdit[]): void {
+    const isDerivable = this.#snapshots.isDerivable(alias);
+    for (const change of this.#snapshots.edit(alias, edits)) {
+      for (const key of this.#snapshots.inputsOf(change)) this.#touch(key);
+      if (isDerivable) this.#views.note(change);
+      this.#followSource(change);
+    }
+  }
+
+  /** `extraContext` is another than in the base: bindings templates run again. */
+  followContext(): void {
+    this.#context = this.context.host.extraContext;
+    this.#touch(CONTEXT_KEY);
+  }
+
+  /** The store has other contents under these keys; whoever has read one runs again. */
+  followContents(keys: readonly string[]): void {
+    for (const key of this.#contents.follow(keys)) this.#touch(key);
+  }
+
+  /** The API server knows other optional resources than in the base. */
+  followAbsence(absent: ReadonlySet<string>): void {
+    this.#bindings.followAbsence(absent);
+  }
+
+  /** Somebody has an object of it, so the API server knows the resource. */
+  appear(alias: string): void {
+    if (this.absent.has(alias)) this.followAbsence(new Set([...this.absent].filter((other) => other !== alias)));
+  }
+
+  /** A cold start: pins the snapshot and asks for every instance of it. */
+  enumerate(snapshot: ObjectSnapshot): void {
+    const { alias } = snapshot;
+    const { plan } = this.context;
+    this.#snapshots.pin(snapshot);
+    if (!plan.bySource.has(alias)) return;
+    const subjects = Subject.allOf(snapshot);
+    for (const subject of subjects) this.#activation.markObject(subject);
+    for (const { name } of this.#bindings.always(alias)) this.#pending.awaitAllNew(name, alias, subjects);
+  }
+
+  #followSource(change: StoreChange): void {
+    if ((change.before === undefined) === (change.after === undefined)) return;
+    if (change.after === undefined) this.#activation.retireObject(Subject.of(change));
+    else this.#activation.markObject(Subject.of(change));
+    const { alias: source, namespace, name } = change;
+    for (const component of this.#bindings.always(source)) {
+      const key = instanceKey({ component: component.name, source, namespace, name });
+      if (change.after === undefined) this.#retire(key);
+      else this.#pending.await(key);
+    }
+  }
+
+  #retire(key: string): void {
+    this.#pending.remove(key);
+    const before = this.graph.valueOf(key) as InstanceResult | undefined;
+    this.graph.retire(key);
+    if (before === undefined) return;
+    const instance = plannedInstance(this.context.plan, parseInstanceKey(key), key);
+    this.#install({ instance, before, after: undefined });
+  }
+
+  // --- Execution
+
+  /**
+   * Brings all pending instances up to date. Throws RenderFailure with every fault of the first wave that has any (the
+   * session can go on after its cause was taken away), RenderStopped when cancelled or out of heap, and RenderSuspended when
+   * all of a wave has run that can without answers of the main thread: the next call goes on from there. A later wave may read
+   * what this one publishes, so it waits.
+   */
+  run(): void {
+    this.context.progress.stage('instances');
+    const { owners } = this.#pending;
+    for (const { alias, edit } of this.bodies?.takeMoved() ?? []) this.applyEdits(alias, [edit]);
+    this.demand.begin();
+    this.#bindings.settle();
+    if (owners.size > 0) this.#runner.run(owners, this.#install);
+    this.#views.settle();
+    this.#isViewed = true;
+    this.#activation.settle();
+    for (let number = 0; number < this.context.plan.steadyWaves; number++) this.#runWave(number);
+    this.#refuse(this.#results.settlePlan());
+  }
+
+  #runWave(number: number): void {
+    this.#results.beginWave(number);
+    this.#runner.run(this.#pending.waves[number] as PendingWave, this.#install);
+    this.#refuse(this.#results.rankFaults(number));
+    this.#results.endWave(number);
+  }
+
+  /** Instances whose declarations do not go with those of others have failed, although they ran. */
+  #refuse(faults: readonly DeclarationFault[]): void {
+    if (faults.length === 0) return;
+    const { failedReads } = this.#runner;
+    for (const { owner } of faults) failedReads.set(owner, this.graph.frameOf(queryOf(this.context.plan, owner)));
+    for (const { owner, input } of faults) failedReads.set(owner, [...(failedReads.get(owner) ?? []), input]);
+    throw new RenderFailure(
+      faults.map(({ owner, given, reason }) => ({
+        instance: parseInstanceKey(owner),
+        reason,
+        ...placeOfGiven(this.context, this, owner, given),
+      })),
+    );
+  }
+
+  /** `run` where no outputs are made: what those of the base had asked for is brought up to date, too. */
+  runWithoutOutputs(): void {
+    this.run();
+    this.demand.askAgain();
+  }
+
+  isSettled(group: string): boolean {
+    return this.demand.isSettled(group);
+  }
+
+  readonly #install = (change: ChangedInstance): void => {
+    const { instance } = change;
+    if (instance.wave === DERIVE_WAVE) this.#views.note(instance.subject.ref);
+    this.#results.install(change);
+  };
+
+  /** What the owner of the object's alias came to. */
+  #ownerResult(ref: ObjectRef): InstanceResult | undefined {
+    const key = this.#ownerKey(ref);
+    return key === undefined ? undefined : (this.graph.valueOf(key) as InstanceResult | undefined);
+  }
+
+  #ownerKey({ alias, namespace, name }: ObjectRef): string | undefined {
+    const component = this.owner(alias);
+    return component === undefined ? undefined : instanceKey({ component, source: alias, namespace, name });
+  }
+
+  /** What the object's derived view was made of: a change of one of these may mend who stumbled over the view. */
+  ownerReads(ref: ObjectRef): readonly string[] {
+    const key = this.#snapshots.isDerivable(ref.alias) ? this.#ownerKey(ref) : undefined;
+    return key === undefined ? NO_READS : this.graph.frameOf(key);
+  }
+
+  /** Over an empty base nobody has read a binding or a view before both are settled: there is nobody to tell. */
+  #tell(input: string): void {
+    if (this.#isViewed || this.base.generation.number > 0) this.#results.tell(input);
+  }
+
+  #touch(key: string): void {
+    this.#touched.add(key);
+    this.outputRuns.touch(key);
+    this.graph.touch(key);
+  }
+
+  // --- The end
+
+  /** Puts the files together; of the output templates, those run that read something else than before. */
+  outputs(): Outputs {
+    this.context.progress.stage('outputs');
+    this.#results.beginOutputs();
+    return renderOutputs(this);
+  }
+
+  toState(outputs: Outputs): RenderState {
+    const { groups, effects, files } = this.#results;
+    return sealed({
+      generation: this.graph.toGeneration(),
+      gatedInstances: this.base.gatedInstances + this.#activation.gained,
+      snapshots: this.#snapshots.all,
+      contents: this.#contents.all,
+      bindings: this.#bindings.rows,
+      absent: this.absent,
+      context: this.#context,
+      groups: groups.toStates(),
+      backendPlan: this.backendPlan.toPlan(),
+      files,
+      outputs,
+      outputRuns: this.outputRuns.all(),
+      effects: effects.toIndex(),
+      hasLost: NOBODY_LOST,
+    });
+  }
+}
+
+const NO_READS: readonly string[] = [];

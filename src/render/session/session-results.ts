@@ -1,0 +1,127 @@
+import { PlanDraft } from '../effects/backend-plan.js';
+import { type ChunkTree, withChunk, withoutChunk } from '../output/chunk-tree.js';
+import type { WinnerChange } from '../effects/contribution-index.js';
+import type { DeclaredPlan } from '../effects/declared-plan.js';
+import { EffectDraft } from '../effects/effect-index.js';
+import { GroupDrafts } from '../effects/group-drafts.js';
+import { EMPTY_RESULT } from '../stages/instance-result.js';
+import type { RenderPlan } from './plan.js';
+import type { DeclarationFault } from '../effects/plan-faults.js';
+import type { ChangedInstance } from '../stages/planned-instance.js';
+import type { RenderState } from './render-state.js';
+import { type GroupWinnerChange, SelectionInvalidation } from './selection-invalidation.js';
+
+/**
+ * What the instances of a session have come to: the text and the publications of groups, files, effects. Of another winner
+ * than before the readers are told when the wave of its group is over.
+ */
+export class SessionResults {
+  /** Over an empty base none is kept: all there is has changed. */
+  readonly changed = new Map<string, ChangedInstance>();
+  readonly groups: GroupDrafts;
+  readonly effects: EffectDraft;
+  readonly backendPlan: PlanDraft;
+  readonly files: Map<string, ChunkTree>;
+  readonly #news: SelectionInvalidation;
+  /** Over an empty base nobody has read anything before this session. */
+  readonly #isCold: boolean;
+  /** The latest wave that has begun in this session; the outputs come after all. */
+  #reached = 0;
+
+  constructor(
+    private readonly plan: RenderPlan,
+    private readonly base: RenderState,
+    touch: (input: string) => void,
+    declared: (owner: string) => DeclaredPlan | undefined,
+  ) {
+    this.#isCold = base.generation.number === 0;
+    this.backendPlan = new PlanDraft(base.backendPlan, this.#isCold, {
+      winner: (group, cell, key) => this.groups.winner(group, cell, key),
+      declared,
+      tell: (input) => this.tell(input),
+      hasLost: base.hasLost,
+    });
+    this.groups = new GroupDrafts(base.groups, plan.hasBackendPlan ? this.backendPlan.isInForce : undefined);
+    this.effects = new EffectDraft(base.effects);
+    this.files = new Map(base.files);
+    this.#news = new SelectionInvalidation(plan.waves, {
+      winner: (group, cell, key) => this.groups.winner(group, cell, key),
+      touch,
+    });
+  }
+
+  get winnerChanges(): readonly GroupWinnerChange[] {
+    return this.#news.winnerChanges;
+  }
+
+  beginWave(number: number): void {
+    this.#reached = Math.max(this.#reached, number);
+  }
+
+  /** They read what every wave has published. */
+  beginOutputs(): void {
+    this.#reached = Infinity;
+  }
+
+  /** All of the wave have run: what is wrong with their publications. */
+  rankFaults(wave: number): readonly DeclarationFault[] {
+    return this.groups.rankFaults((group) => this.plan.groups.get(group)?.wave === wave, this.base.hasLost);
+  }
+
+  endWave(number: number): void {
+    this.#news.settle(number);
+  }
+
+  install(change: ChangedInstance): void {
+    const { instance, before, after } = change;
+    const { key, spec } = instance;
+    if (!this.#isCold) this.#remember(change);
+    this.effects.install(key, before, after);
+    const { group } = spec;
+    this.backendPlan.install(group, key, before?.declared, after?.declared);
+    const changes = this.groups.draft(group).install(key, before ?? EMPTY_RESULT, after ?? EMPTY_RESULT);
+    for (const change of changes) this.#note(group, change);
+  }
+
+  #remember(change: ChangedInstance): void {
+    const { key } = change.instance;
+    const first = this.changed.get(key);
+    this.changed.set(key, first === undefined ? change : { ...change, before: first.before });
+  }
+
+  /** Writes the directory output that shows the publication. */
+  #note(group: string, change: WinnerChange): void {
+    if (this.plan.groupsWaitedFor.has(group)) this.backendPlan.followPublication(group, change);
+    const wave = this.plan.groups.get(group)?.wave ?? 0;
+    if (!this.#isUnread(wave)) this.#news.note(wave, group, change);
+    const { cell, key, after } = change;
+    const directory = this.plan.directories.get(group)?.get(cell);
+    if (directory === undefined) return;
+    const files = this.files.get(directory.name);
+    const next =
+      after === undefined
+        ? withoutChunk(files, key)
+        : withChunk(files, { key, text: String(after.value), owner: after.owner });
+    this.files.set(directory.name, next);
+  }
+
+  /** When all waves are over: which backends are in force. Gives what is wrong with the plan. */
+  settlePlan(): readonly DeclarationFault[] {
+    return this.backendPlan.settle((backend) => this.groups.followBackend(backend));
+  }
+
+  /** Over an empty base nobody can have read what a wave publishes before a later one, or the outputs, have begun. */
+  #isUnread(wave: number): boolean {
+    return this.#isCold && wave >= this.#reached;
+  }
+
+  /** Whoever made the read gets another answer now. */
+  tell(input: string): void {
+    this.#news.tell(input);
+  }
+
+  /** Reads of publications, bindings and derived views that have another answer than before; each is told once. */
+  takeChangedSelections(): ReadonlySet<string> {
+    return this.#news.takeChanged();
+  }
+}

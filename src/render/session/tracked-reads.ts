@@ -1,0 +1,117 @@
+import type { Reader } from '../../graph/session.js';
+import type { StoredObject } from '../../store/canonical.js';
+import type { HttpContent } from '../../store/http-store.js';
+import type { ObjectSnapshot } from '../../store/snapshot.js';
+import { TemplateFault } from '../../template/faults.js';
+import type { HttpRequest } from '../../template/http-request.js';
+import type { Contribution } from '../effects/contribution.js';
+import {
+  aliasOf,
+  countKey,
+  findKey,
+  getKey,
+  httpKey,
+  listKey,
+  presenceKey,
+  selectKey,
+  selectValuesKey,
+  urlLabel,
+} from '../protocol/keys.js';
+import { type Need, RenderSuspended } from '../protocol/need.js';
+import type { PinnedBodies } from './pinned-bodies.js';
+
+/** What a running render lets its instances read. */
+export interface ReadableRender {
+  snapshot(alias: string): ObjectSnapshot;
+  winner(group: string, cell: string, key: string): Contribution | undefined;
+  winners(group: string, cell: string): readonly Contribution[];
+  count(group: string, cell: string): number;
+  props(component: string, alias: string): unknown;
+  /** What was read at a URL; undefined: not known in this thread. */
+  content(key: string): HttpContent | undefined;
+  /** Bodies of on-demand stores; undefined where the configuration has none. */
+  readonly bodies: PinnedBodies | undefined;
+  /** Aliases of optional resources that the API server does not know. */
+  readonly absent: ReadonlySet<string>;
+  /** Name of the component that derives the objects of the alias. */
+  owner(alias: string): string | undefined;
+  /** Whether the publications of the group can be read: a demand-driven one may have to be asked for. */
+  isSettled(group: string): boolean;
+}
+
+/** Tracked reads that components and outputs share: each records the exact input, found or not. */
+export abstract class TrackedReads {
+  /** Set for good by the first read that could not be answered: a template may catch the error. */
+  suspension: RenderSuspended | undefined;
+
+  constructor(
+    protected readonly render: ReadableRender,
+    protected readonly reader: Pick<Reader, 'input'>,
+  ) {}
+
+  list(alias: string): readonly unknown[] {
+    this.reader.input(listKey(alias));
+    return this.#whole(alias, this.render.snapshot(alias).list());
+  }
+
+  get(alias: string, prefix: readonly string[]): readonly unknown[] {
+    const { paths } = this.render.snapshot(alias);
+    if (prefix.length > paths.length) {
+      throw new TemplateFault(
+        `resources.${aliasOf(alias)}.get() takes at most ${paths.length} values (indexBy), got ${prefix.length}`,
+      );
+    }
+    this.reader.input(prefix.length === 0 ? listKey(alias) : getKey(alias, prefix));
+    return this.#whole(alias, this.render.snapshot(alias).get(prefix));
+  }
+
+  find(alias: string, namespace: string, name: string): unknown {
+    this.reader.input(findKey(alias, namespace, name));
+    const found = this.render.snapshot(alias).find(namespace, name);
+    return found === undefined || this.render.bodies === undefined ? found : this.#whole(alias, [found])[0];
+  }
+
+  #whole(alias: string, objects: readonly StoredObject[]): readonly StoredObject[] {
+    return this.render.bodies?.whole(alias, objects, (needs) => this.suspend(needs)) ?? objects;
+  }
+
+  isPresent(alias: string): boolean {
+    this.reader.input(presenceKey(alias));
+    return !this.render.absent.has(alias);
+  }
+
+  select(group: string, cell: string, key: string): unknown {
+    this.authorize(group);
+    const winner = this.render.winner(group, cell, key);
+    this.reader.input(winner?.readKey(group) ?? selectKey(group, cell, key));
+    return winner?.value;
+  }
+
+  selectValues(group: string, cell: string): readonly unknown[] {
+    this.authorize(group);
+    this.reader.input(selectValuesKey(group, cell));
+    return Object.freeze(this.render.winners(group, cell).map(({ value }) => value));
+  }
+
+  count(group: string, cell: string): number {
+    this.authorize(group);
+    this.reader.input(countKey(group, cell));
+    return this.render.count(group, cell);
+  }
+
+  fetch({ url, headers }: HttpRequest): string | undefined {
+    const key = httpKey(url, headers);
+    this.reader.input(key);
+    const content = this.render.content(key) ?? this.suspend([{ kind: 'http', key, url, headers }]);
+    if (content.problem !== undefined)
+      throw new TemplateFault(`http.fetch does not read ${urlLabel(url)}: ${content.problem}`);
+    return content.text;
+  }
+
+  /** Abandons the run until the main thread has answered. */
+  protected suspend(needs: readonly Need[]): never {
+    throw (this.suspension ??= new RenderSuspended(needs));
+  }
+
+  protected abstract authorize(group: string): void;
+}

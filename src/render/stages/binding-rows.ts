@@ -1,0 +1,159 @@
+import type { ComponentSpec, RenderConfig, TemplateSource } from '../../config/render-config.js';
+import { JsonTooLarge } from '../../store/json-value.js';
+import { strictJson, StrictJsonError } from '../../store/strict-json.js';
+import { TemplateFault } from '../../template/faults.js';
+import type { TemplateHost } from '../../template/template-host.js';
+import type { TemplateIo, TracePiece } from '../../template/template-io.js';
+import { bindingFacts } from './binding-facts.js';
+import { isProjection, type RenderPlan, sourceAliases } from '../session/plan.js';
+import { descriptorMistake } from './projection-descriptor.js';
+import { faultOf, placedAt, RenderFailure } from './template-fault.js';
+
+export const NO_PROPS = Object.freeze({});
+
+/** What a bindings template has rendered: deep-frozen props by alias. */
+export class BindingRows {
+  static readonly NONE = new BindingRows({});
+  /** Canonical JSON of all rows: equal text is equal rows. */
+  readonly text: string;
+
+  constructor(private readonly rows: Readonly<Record<string, unknown>>) {
+    this.text = JSON.stringify(rows);
+  }
+
+  /** Of a component that has no bindings template. */
+  static plain(sources: readonly string[]): BindingRows {
+    return new BindingRows(Object.fromEntries(sources.map((alias) => [alias, NO_PROPS])));
+  }
+
+  get aliases(): readonly string[] {
+    return Object.keys(this.rows);
+  }
+
+  props(alias: string): unknown {
+    return Object.hasOwn(this.rows, alias) ? this.rows[alias] : undefined;
+  }
+
+  textOf(alias: string): string | undefined {
+    const props = this.props(alias);
+    return props === undefined ? undefined : JSON.stringify(props);
+  }
+}
+
+/**
+ * Runs the component's bindings template and takes its text apart. It sees nothing but stable inputs: `extraContext` and
+ * what the configuration says. Throws RenderFailure, at the line of the template that wrote what is wrong.
+ */
+export function renderBindings(
+  plan: RenderPlan,
+  host: TemplateHost,
+  spec: ComponentSpec,
+  bindings: TemplateSource,
+  extraContext: RenderConfig['extraContext'],
+  absent: ReadonlySet<string>,
+): BindingRows {
+  const call = { ...bindingFacts(plan, absent), extraContext };
+  const io = { ...NOTHING_ELSE, isPresent: (alias: string) => !absent.has(alias) };
+  let text = '';
+  try {
+    text = host.run(bindings, 'json', call, io);
+    return new BindingRows(rowsOf(text, plan, spec));
+  } catch (error) {
+    const place =
+      error instanceof BindingFault
+        ? placeOfOffset(host.trace(bindings, 'json', call, io).pieces, error.offset, bindings)
+        : undefined;
+    const fault = faultOf(error, host.throwerOf(error, bindings), undefined, undefined, false);
+    throw new RenderFailure([{ ...fault, reason: reasonOf(spec, fault.reason), ...placedAt(bindings, place) }]);
+  }
+}
+
+function reasonOf({ name }: ComponentSpec, reason: string): string {
+  return `the bindings of component ${name}: ${reason}`;
+}
+
+/** A fault of the text that a template wrote, at an offset of it. */
+class BindingFault extends TemplateFault {
+  constructor(
+    readonly offset: number,
+    reason: string,
+  ) {
+    super(reason);
+  }
+}
+
+function rowsOf(text: string, plan: RenderPlan, spec: ComponentSpec): Readonly<Record<string, unknown>> {
+  const rows = parsed(text, plan.config.render.maxInstanceBytes);
+  if (!isRecord(rows)) throw new BindingFault(0, `its text is no JSON object of props by alias`);
+  if (isProjection(spec) && Object.keys(rows).length > 1)
+    throw new BindingFault(0, 'it selects several aliases; a resource projection publishes one object');
+  const aliases = sourceAliases(plan.config);
+  for (const [alias, props] of Object.entries(rows)) {
+    const at = Math.max(0, text.indexOf(JSON.stringify(alias)));
+    if (!aliases.includes(alias)) {
+      const choices = aliases.join(', ');
+      throw new BindingFault(
+        at,
+        `${JSON.stringify(alias.slice(0, 60))} is no alias of spec.watchedResources (${choices})`,
+      );
+    }
+    if (!isRecord(props)) throw new BindingFault(at, `the props for ${alias} are no object; write {} for none`);
+    const mistake = isProjection(spec) ? descriptorMistake(plan, spec, alias, props) : undefined;
+    if (mistake !== undefined) throw new BindingFault(at, `the descriptor for ${alias} ${mistake}`);
+  }
+  return rows;
+}
+
+function parsed(text: string, maxCharacters: number): unknown {
+  try {
+    return strictJson(text, { left: maxCharacters });
+  } catch (error) {
+    if (error instanceof StrictJsonError) throw new BindingFault(error.offset, `its text ${error.message}`);
+    if (!(error instanceof JsonTooLarge)) throw error;
+    throw new TemplateFault(`its text has more than ${maxCharacters} characters; the limit is render.maxInstanceBytes`);
+  }
+}
+
+function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}
+
+/** Where in the template's own text the text at the offset was written; pieces tell lines of the template's file. */
+function placeOfOffset(
+  pieces: readonly TracePiece[],
+  offset: number,
+  { firstLine }: TemplateSource,
+): { readonly line: number; readonly column: number } | undefined {
+  let left = offset;
+  const found = pieces.find(({ text }) => left < text.length || ((left -= text.length), false)) ?? pieces.at(-1);
+  if (found === undefined) return undefined;
+  const { text, code, line, column } = found;
+  const written = left < text.length ? text.slice(0, left) : text.trimEnd();
+  const before = code === '' ? written.split('\n').length - 1 : 0;
+  return { line: line - firstLine + 1 + before, column: before === 0 ? column : 1 };
+}
+
+function refuse(): never {
+  throw new TemplateFault(
+    'a bindings template sees extraContext, plan, paths and settings only; what depends on objects belongs into the component itself',
+  );
+}
+
+const NOTHING_ELSE: Omit<TemplateIo, 'isPresent'> = {
+  list: refuse,
+  get: refuse,
+  find: refuse,
+  publish: refuse,
+  unique: refuse,
+  select: refuse,
+  selectValues: refuse,
+  count: refuse,
+  event: refuse,
+  status: refuse,
+  derive: refuse,
+  fetch: refuse,
+  mount: refuse,
+  mountPlan: refuse,
+  profile: refuse,
+  backend: refuse,
+};

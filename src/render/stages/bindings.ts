@@ -1,0 +1,231 @@
+import type { ComponentSpec, RenderConfig } from '../../config/render-config.js';
+import type { GraphSession, Reader } from '../../graph/session.js';
+import { BindingRows, NO_PROPS, renderBindings } from './binding-rows.js';
+import type { RenderFault } from '../protocol/render-fault.js';
+import {
+  bindingKey,
+  bindingsKey,
+  CONTEXT_KEY,
+  gatesKey,
+  instanceKey,
+  parseBindingsKey,
+  presenceKey,
+} from '../protocol/keys.js';
+import { type GatedComponent, isOwner, isProjection, isStripped, type RenderPlan } from '../session/plan.js';
+import type { ObjectRef } from '../protocol/objects.js';
+import type { RenderState } from '../session/render-state.js';
+import type { TemplateHost } from '../../template/template-host.js';
+import { RenderFailure } from './template-fault.js';
+
+/** What the binding plan asks of the session it belongs to. */
+export interface BindingsHost {
+  readonly templates: TemplateHost;
+  /** `extraContext` of this render. */
+  context(): RenderConfig['extraContext'];
+  graph(): GraphSession;
+  /** Tells whoever observed the input. */
+  tell(input: string): void;
+  /** Every object of the alias. */
+  objects(alias: string): Iterable<ObjectRef>;
+  awaitInstance(key: string): void;
+  retireInstance(key: string): void;
+  /** Other components with `whenAnyPathExists` run for objects of the alias. */
+  regate(alias: string): void;
+}
+
+const NONE: readonly never[] = Object.freeze([]);
+const NO_KEYS: ReadonlySet<string> = new Set();
+/** A resource projection has one instance for an alias: it looks for its object itself. */
+const NO_OBJECT = { namespace: '', name: '' };
+
+/**
+ * Which components run for which aliases, and with which props (decision 0023, "Component identity and inputs"). A bindings
+ * template is one query; each of its rows is an input of the instances it is for, so that those alone run again whose own
+ * props have changed. A row that goes retires its instances as the deletion of their objects would; so does the definition
+ * of an optional resource for those that require it.
+ */
+export class Bindings {
+  #rows: ReadonlyMap<string, BindingRows>;
+  #due: ReadonlySet<string> = NO_KEYS;
+  readonly #gates: ReadonlyMap<string, GatedComponent>;
+  /** Aliases that the API server does not know. */
+  #absent: ReadonlySet<string>;
+
+  constructor(
+    private readonly plan: RenderPlan,
+    base: Pick<RenderState, 'bindings' | 'absent'>,
+    private readonly host: BindingsHost,
+  ) {
+    this.#rows = base.bindings;
+    this.#absent = base.absent;
+    this.#gates = plan.boundGates;
+    for (const { name, group } of plan.bound)
+      if (!base.bindings.has(name) && plan.groups.get(group)?.chain === undefined) this.mark(bindingsKey(name));
+  }
+
+  get absent(): ReadonlySet<string> {
+    return this.#absent;
+  }
+
+  /** Other optional resources are missing than before: what requires them goes as if its objects had, or comes back. */
+  followAbsence(absent: ReadonlySet<string>): void {
+    const before = this.#absent;
+    this.#absent = absent;
+    for (const alias of this.plan.optional) {
+      if (before.has(alias) !== absent.has(alias)) this.host.tell(presenceKey(alias));
+    }
+    for (const name of this.plan.needs.keys()) {
+      const spec = this.plan.components.get(name);
+      if (spec === undefined || isStripped(this.plan, name, before) === this.#isStripped(name)) continue;
+      // What is bound has been told: its query gives it no sources while it is stripped.
+      if (this.plan.bound.includes(spec)) continue;
+      for (const alias of spec.sources) this.#moveSource(spec, alias, !this.#isStripped(name));
+    }
+  }
+
+  #isStripped(component: string): boolean {
+    return isStripped(this.plan, component, this.#absent);
+  }
+
+  #unstripped<T extends { readonly name: string }>(components: readonly T[]): readonly T[] {
+    return this.#absent.size === 0 ? components : components.filter(({ name }) => !this.#isStripped(name));
+  }
+
+  get rows(): ReadonlyMap<string, BindingRows> {
+    return this.#rows;
+  }
+
+  props(component: string, alias: string): unknown {
+    return this.#rows.get(component)?.props(alias) ?? NO_PROPS;
+  }
+
+  /** Components that run for every object of the alias. */
+  always(alias: string): readonly ComponentSpec[] {
+    const fixed = this.#unstripped(this.plan.always.get(alias) ?? NONE);
+    if (this.plan.bound.length === 0) return fixed;
+    const bound = this.#boundTo(alias).filter((spec) => !this.#gates.has(spec.name) && !isProjection(spec));
+    return [...fixed, ...bound];
+  }
+
+  /** Components that run for those objects of the alias that have one of their paths, in canonical order. */
+  gated(alias: string): readonly GatedComponent[] {
+    const fixed = this.#unstripped(this.plan.gated.get(alias) ?? NONE);
+    if (this.#gates.size === 0) return fixed;
+    const bound = this.#boundTo(alias).flatMap(({ name }) => this.#gates.get(name) ?? []);
+    return [...fixed, ...bound].sort((a, b) => (a.name < b.name ? -1 : 1));
+  }
+
+  /** The component that derives the objects of the alias. */
+  owner(alias: string): ComponentSpec | undefined {
+    const owner = this.plan.owners.get(alias);
+    return owner !== undefined && !this.#isStripped(owner.name) ? owner : this.#boundTo(alias).find(isOwner);
+  }
+
+  #boundTo(alias: string): readonly ComponentSpec[] {
+    return this.plan.bound.filter(({ name }) => this.#rows.get(name)?.props(alias) !== undefined);
+  }
+
+  mark(key: string): void {
+    this.#due = new Set([...this.#due, key]);
+  }
+
+  /** An output asks for the demand-driven group: its components get their sources, if they have none yet. */
+  wake(group: string): void {
+    for (const { name } of this.#membersOf(group)) if (!this.#rows.has(name)) this.mark(bindingsKey(name));
+  }
+
+  /** No output asks for it any more: its instances go, and their results with them. */
+  sleep(group: string): void {
+    for (const { name } of this.#membersOf(group)) {
+      if (!this.#rows.has(name)) continue;
+      this.host.graph().retire(bindingsKey(name));
+      this.#move(name, BindingRows.NONE);
+      this.#rows = new Map([...this.#rows].filter(([component]) => component !== name));
+    }
+  }
+
+  isAwake(group: string): boolean {
+    return this.#membersOf(group).some(({ name }) => this.#rows.has(name));
+  }
+
+  #membersOf(group: string): readonly ComponentSpec[] {
+    return this.plan.bound.filter((component) => component.group === group);
+  }
+
+  /** Observes what decides which gated components an object's signature is about. */
+  readGates(alias: string, reader: Reader): void {
+    if (this.#gates.size > 0 || this.plan.needs.size > 0) reader.input(gatesKey(alias));
+  }
+
+  /**
+   * Renders the templates whose context has changed, and creates and retires instances as they say. Throws RenderFailure with
+   * the faults of all of them.
+   */
+  settle(): void {
+    if (this.#due.size === 0) return;
+    const faults = [...this.#due].sort().flatMap((key) => this.#evaluate(key));
+    if (faults.length > 0) throw new RenderFailure(faults);
+    this.#due = NO_KEYS;
+    this.#refuseSecondOwners();
+  }
+
+  #evaluate(key: string): readonly RenderFault[] {
+    try {
+      const { value, changed } = this.host.graph().evaluate(key);
+      if (changed) this.#move(parseBindingsKey(key), value as BindingRows);
+      return NONE;
+    } catch (error) {
+      if (error instanceof RenderFailure) return error.faults;
+      throw error;
+    }
+  }
+
+  compute(key: string, reader: Reader): BindingRows {
+    const spec = this.plan.components.get(parseBindingsKey(key));
+    if (spec === undefined) throw new Error(`${key} is of no component`);
+    for (const alias of this.plan.optional) reader.input(presenceKey(alias));
+    if (this.#isStripped(spec.name)) return BindingRows.NONE;
+    if (spec.bindings === undefined) return BindingRows.plain(spec.sources);
+    reader.input(CONTEXT_KEY);
+    return renderBindings(this.plan, this.host.templates, spec, spec.bindings, this.host.context(), this.#absent);
+  }
+
+  #move(component: string, after: BindingRows): void {
+    const spec = this.plan.components.get(component);
+    const before = this.#rows.get(component) ?? BindingRows.NONE;
+    this.#rows = new Map([...this.#rows, [component, after]]);
+    for (const alias of new Set([...before.aliases, ...after.aliases])) {
+      if (spec === undefined || before.textOf(alias) === after.textOf(alias)) continue;
+      this.host.tell(bindingKey(component, alias));
+      if (before.textOf(alias) !== undefined && after.textOf(alias) !== undefined) continue;
+      this.#moveSource(spec, alias, after.textOf(alias) !== undefined);
+    }
+  }
+
+  /** The component runs for objects of the alias from now on, or does not any more. */
+  #moveSource(spec: ComponentSpec, alias: string, isBound: boolean): void {
+    if (spec.whenAnyPathExists !== undefined) {
+      this.host.tell(gatesKey(alias));
+      return this.host.regate(alias);
+    }
+    const subjects = isProjection(spec) ? [NO_OBJECT] : this.host.objects(alias);
+    for (const { namespace, name } of subjects) {
+      const key = instanceKey({ component: spec.name, source: alias, namespace, name });
+      if (isBound) this.host.awaitInstance(key);
+      else this.host.retireInstance(key);
+    }
+  }
+
+  /** The configuration's own check can't see the sources that a template gives. */
+  #refuseSecondOwners(): void {
+    const faults: RenderFault[] = [];
+    for (const alias of this.plan.derivable) {
+      const fixed = this.plan.owners.get(alias);
+      const owners = [...(fixed === undefined ? [] : [fixed]), ...this.#boundTo(alias).filter(isOwner)];
+      const names = owners.map(({ name }) => name).join(' and ');
+      const reason = `the components ${names} both derive the objects of ${alias}; a source has one owner, so join them or bind one of them to another source`;
+      if (owners.length > 1) faults.push({ instance: undefined, reason });
+    }
+    if (faults.length > 0) throw new RenderFailure(faults);
+  }
+}

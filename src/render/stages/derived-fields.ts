@@ -1,0 +1,49 @@
+import type { ReadableRender } from '../session/tracked-reads.js';
+import { rawAlias } from '../protocol/keys.js';
+import type { ObjectRef } from '../protocol/objects.js';
+import { childPath } from './template-fault.js';
+
+/** More than a person reads. */
+const MOST = 20;
+
+/** Paths of the fields in which an object's derived view differs from what is stored; names only, values may be secret. */
+export function derivedFields(stored: unknown, derived: unknown): readonly string[] {
+  const found: string[] = [];
+  compare(stored, derived, '', found);
+  return found.length > MOST ? [...found.slice(0, MOST), `and ${found.length - MOST} more`] : found;
+}
+
+function compare(stored: unknown, derived: unknown, path: string, found: string[]): void {
+  if (stored === derived) return;
+  if (!isRecord(stored) || !isRecord(derived)) {
+    if (JSON.stringify(stored) !== JSON.stringify(derived)) found.push(path);
+    return;
+  }
+  for (const key of new Set([...Object.keys(stored), ...Object.keys(derived)]))
+    compare(own(stored, key), own(derived, key), childPath(path, key, false), found);
+}
+
+/** The component that has derived this field of the object: it is not so in the stored one. */
+export function deriverOf(render: ReadableRender, ref: ObjectRef, field: string): string | undefined {
+  const { alias, namespace, name } = ref;
+  const owner = render.owner(alias);
+  if (owner === undefined) return undefined;
+  const stored = render.snapshot(rawAlias(alias)).find(namespace, name);
+  const derived = render.snapshot(alias).find(namespace, name);
+  if (stored === derived) return undefined;
+  return derivedFields(stored, derived).some((path) => isWithin(field, path) || isWithin(path, field))
+    ? owner
+    : undefined;
+}
+
+function isWithin(field: string, path: string): boolean {
+  return field === path || (field.startsWith(path) && /^[.[]/.test(field.slice(path.length)));
+}
+
+function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}
+
+function own(owner: Readonly<Record<string, unknown>>, key: string): unknown {
+  return Object.hasOwn(owner, key) ? owner[key] : undefined;
+}

@@ -1,0 +1,226 @@
+import type { ComponentEffect, ComponentSpec } from '../../config/render-config.js';
+import type { Reader } from '../../graph/session.js';
+import { type JsonBudget, JsonTooLarge, jsonValue } from '../../store/json-value.js';
+import { shown, TemplateFault } from '../../template/faults.js';
+import type { SafeText } from '../../template/safe-text.js';
+import type { PlanPart, PublishedKeys, TemplateIo } from '../../template/template-io.js';
+import { backendName, isBackendName, jsonWithNames } from '../../template/backend-name.js';
+import { Contribution } from '../effects/contribution.js';
+import { type DeclaredPlan, PlanDeclarations } from '../effects/declared-plan.js';
+import { EMPTY_RESULT, type InstanceResult, type LogicalEvent } from './instance-result.js';
+import { isOwner, type RenderPlan } from '../session/plan.js';
+import { statusText } from '../effects/status-patch.js';
+import { type ReadableRender, TrackedReads } from '../session/tracked-reads.js';
+
+const CONTROL = /[\u0000-\u001f\u007f-\u009f\u2028\u2029]/;
+/** An object that gives occasion to thousands of events would flood the log; the rest is counted. */
+const MAX_EVENTS = 100;
+/** The API server takes 1,024 characters for the note of an Event. */
+const MAX_MESSAGE = 1_024;
+const NONE: readonly never[] = Object.freeze([]);
+const FILE_NAME = /^[A-Za-z0-9][A-Za-z0-9._-]{0,250}$/;
+
+type Given = Pick<Contribution, 'cell' | 'key' | 'rank' | 'value'>;
+
+/** Reads and effects of one component instance. */
+export class InstanceIo extends TrackedReads implements TemplateIo {
+  /** Lists are made when something is put in: most instances have none. */
+  #uniques: Contribution[] | undefined;
+  #publications: Contribution[] | undefined;
+  #events: LogicalEvent[] | undefined;
+  #moreEvents = 0;
+  #status: string | undefined;
+  #declarations: PlanDeclarations | undefined;
+  #budget: JsonBudget | undefined;
+
+  constructor(
+    render: ReadableRender,
+    reader: Pick<Reader, 'input'>,
+    protected readonly plan: RenderPlan,
+    private readonly component: ComponentSpec,
+    /** Key of the instance, which owns what it contributes. */
+    private readonly owner: string,
+    /** What its last run came to. */
+    private readonly before: InstanceResult = EMPTY_RESULT,
+  ) {
+    super(render, reader);
+  }
+
+  publish(cell: string, key: string, value: unknown, rank: string | undefined): void {
+    this.#needs('publishValue', 'shared.publish');
+    if (value === undefined || typeof value === 'function')
+      throw new TemplateFault(`shared.publish("${cell}", ...) got ${typeof value}; publish null or nothing`);
+    this.#contribute((this.#publications ??= []), this.before.publications, { cell, key, rank: rank ?? '', value });
+    if (this.plan.directories.get(this.component.group)?.has(cell) === true) checkFile(key, value);
+  }
+
+  unique(cell: string, key: string, text: string): void {
+    const line = text.endsWith('\n') || text === '' ? text : `${text}\n`;
+    this.#contribute((this.#uniques ??= []), this.before.uniques, { cell, key, rank: '', value: line }, line);
+  }
+
+  /** What the run before has contributed in the same place serves again where it says the same. */
+  #contribute(list: Contribution[], before: readonly Contribution[], given: Given, text?: string): void {
+    const known = before[list.length];
+    list.push(
+      known !== undefined && this.#saysAgain(known, given) ? known : this.#contributed(list.length, given, text),
+    );
+  }
+
+  #saysAgain(known: Contribution, { cell, key, rank, value }: Given): boolean {
+    const budget = this.#charged;
+    if (budget.keeps !== undefined) return false;
+    try {
+      return known.isMadeOf(cell, key, rank, value, budget);
+    } catch (error) {
+      throw this.#refusalOf(error);
+    }
+  }
+
+  #contributed(call: number, { cell, key, rank, value }: Given, text: string | undefined): Contribution {
+    refuseControl(cell);
+    refuseControl(key);
+    if (rank !== '') refuseControl(rank);
+    const kept = this.counted(value);
+    const budget = this.#charged;
+    const json = budget.kept === true ? jsonWithNames(kept) : text;
+    budget.kept = false;
+    return new Contribution(this.owner, call, cell, key, rank, kept, json);
+  }
+
+  /** A frozen copy, canonical and charged to what the instance may contribute. */
+  protected counted(value: unknown): unknown {
+    try {
+      return jsonValue(value, this.#charged);
+    } catch (error) {
+      throw this.#refusalOf(error);
+    }
+  }
+
+  #refusalOf(error: unknown): unknown {
+    if (!(error instanceof JsonTooLarge)) return error;
+    return new TemplateFault(
+      `contributes more than ${this.plan.config.render.maxInstanceBytes} characters; the limit is render.maxInstanceBytes`,
+    );
+  }
+
+  get #charged(): JsonBudget {
+    return (this.#budget ??= this.#newBudget());
+  }
+
+  #newBudget(): JsonBudget {
+    const left = this.plan.config.render.maxInstanceBytes;
+    return this.plan.hasBackendPlan && !isOwner(this.component) ? { left, keeps: isBackendName } : { left };
+  }
+
+  event(type: 'Normal' | 'Warning', reason: string, message: string): void {
+    this.#needs('recordEvent', 'event');
+    const events = (this.#events ??= []);
+    if (events.length < MAX_EVENTS) events.push({ type, reason, message: message.slice(0, MAX_MESSAGE) });
+    else this.#moreEvents++;
+  }
+
+  status(patch: unknown): void {
+    this.#needs('statusPatch', 'status');
+    if (this.#status !== undefined)
+      throw new TemplateFault(
+        `component ${this.component.name} calls status() twice; put all variants of the patch into one call`,
+      );
+    this.#status = statusText(patch);
+  }
+
+  profile(record: unknown, text: string): void {
+    this.#needs('backendPlan', 'profile');
+    this.#plan.profile(record, this.counted(text) as string);
+  }
+
+  backend(record: unknown, text: string, when: PublishedKeys | undefined): SafeText {
+    this.#needs('backendPlan', when === undefined ? 'backend' : 'backendWhenAny');
+    return backendName({ owner: this.owner, ...this.#plan.backend(record, this.counted(text) as string, when) });
+  }
+
+  get #plan(): PlanDeclarations {
+    return (this.#declarations ??= new PlanDeclarations(this.owner));
+  }
+
+  /** The effect makes an instance one of another kind: OwnerIo. */
+  derive(_patch: unknown): unknown {
+    return this.#needs('deriveResource', 'derive');
+  }
+
+  mount(group: string): SafeText {
+    throw new TemplateFault(
+      `group(${shown(group)}) works in outputs only; a component reads another group by shared.select`,
+    );
+  }
+
+  mountPlan(part: PlanPart): SafeText {
+    throw new TemplateFault(`${part}() works in outputs only: it writes what components have declared`);
+  }
+
+  protected override authorize(group: string): void {
+    const { consumes, optionalConsumes, name } = this.component;
+    if (consumes.includes(group) || optionalConsumes.includes(group)) return;
+    throw new TemplateFault(`component ${name} reads the group ${shown(group)} without naming it in consumes`);
+  }
+
+  #needs(effect: ComponentEffect, call: string): void {
+    if (this.component.effects.includes(effect)) return;
+    throw new TemplateFault(`component ${this.component.name} calls ${call} without declaring the effect ${effect}`);
+  }
+
+  /** The result; only publications and a backend plan go together (decision 0023). */
+  result(written: string): InstanceResult {
+    const text = written.trim() === '' ? '' : written.endsWith('\n') ? written : `${written}\n`;
+    const uniques = settled(this.#uniques, this.before.uniques);
+    const publications = settled(this.#publications, this.before.publications);
+    const declared = this.#declarations?.all(publications);
+    const others = Number(declared !== undefined || publications.length > 0);
+    if (Number(text !== '') + Number(uniques.length > 0) + others > 1)
+      this.#refuseMixing(text, uniques, publications, declared);
+    const events = this.#allEvents();
+    // Most have none, and no property for it.
+    const status = this.#status;
+    const result = { text, uniques, publications, events, derived: undefined };
+    if (status === undefined && declared === undefined) return result;
+    return { ...result, ...(status === undefined ? {} : { status }), ...(declared === undefined ? {} : { declared }) };
+  }
+
+  #refuseMixing(
+    text: string,
+    uniques: readonly unknown[],
+    publications: readonly unknown[],
+    declared: DeclaredPlan | undefined,
+  ): never {
+    const kinds = [
+      text !== '' && 'text',
+      uniques.length > 0 && 'shared.unique',
+      publications.length > 0 && 'shared.publish',
+      declared !== undefined && 'the backend plan',
+    ];
+    const used = kinds.filter((kind) => kind !== false).join(' and ');
+    throw new TemplateFault(`component ${this.component.name} mixes ${used}; one component uses one of them`);
+  }
+
+  #allEvents(): readonly LogicalEvent[] {
+    const events = this.#events ?? NONE;
+    if (this.#moreEvents === 0) return events;
+    const message = `and ${this.#moreEvents} more events of component ${this.component.name}`;
+    return [...events, { type: 'Warning', reason: 'MoreEvents', message }];
+  }
+}
+
+/** The list of the run before, where it holds the same ones; else a copy, for one that has grown keeps room for more. */
+function settled(list: readonly Contribution[] = NONE, before: readonly Contribution[]): readonly Contribution[] {
+  const isSame = list.length === before.length && list.every((made, at) => made === before[at]);
+  return isSame ? before : list.slice();
+}
+
+function refuseControl(part: string): void {
+  if (CONTROL.test(part)) throw new TemplateFault(`the key ${shown(part)} holds a control character`, undefined, part);
+}
+
+function checkFile(key: string, value: unknown): void {
+  if (!FILE_NAME.test(key)) throw new TemplateFault(`${shown(key)} is no safe file name`, undefined, key);
+  if (typeof value !== 'string') throw new TemplateFault(`the file ${shown(key)} needs a string as its content`);
+}

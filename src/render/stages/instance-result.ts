@@ -1,0 +1,86 @@
+import { sameContribution, type Contribution } from '../effects/contribution.js';
+import { type DeclaredPlan, needOf } from '../effects/declared-plan.js';
+import type { StoredObject } from '../../store/canonical.js';
+import { sameContent } from '../../store/object-store.js';
+import { referencesIn } from '../../template/backend-name.js';
+
+/** A logical Event on the source object (decision 0023, `recordEvent`). */
+export interface LogicalEvent {
+  readonly type: 'Normal' | 'Warning';
+  readonly reason: string;
+  readonly message: string;
+}
+
+/** Everything one execution of a component instance produced. Effects are part of the value (DESIGN 5). */
+export interface InstanceResult {
+  readonly text: string;
+  readonly uniques: readonly Contribution[];
+  readonly publications: readonly Contribution[];
+  readonly events: readonly LogicalEvent[];
+  /** Patch of the source object's status as canonical JSON. */
+  readonly status?: string;
+  /** Backends and profiles that it declares (`backendPlan`). */
+  readonly declared?: DeclaredPlan;
+  /** The object as everybody else sees it (`deriveResource`); undefined: as it is stored. */
+  readonly derived: StoredObject | undefined;
+}
+
+export const EMPTY_RESULT: InstanceResult = { text: '', uniques: [], publications: [], events: [], derived: undefined };
+
+/** Equal in every byte and effect: then nothing that consumes the instance has to run. */
+export function sameResult(left: InstanceResult, right: InstanceResult): boolean {
+  return (
+    left.text === right.text &&
+    left.status === right.status &&
+    sameList(left.publications, right.publications, sameContribution) &&
+    sameList(left.uniques, right.uniques, sameContribution) &&
+    sameList(left.events, right.events, sameEvent) &&
+    samePlan(left.declared, right.declared) &&
+    sameContent(left.derived, right.derived)
+  );
+}
+
+function samePlan(left: DeclaredPlan | undefined, right: DeclaredPlan | undefined): boolean {
+  if (left === undefined || right === undefined) return left === right;
+  return (
+    sameList(left.backends, right.backends, sameContribution) &&
+    sameList(left.profiles, right.profiles, sameContribution)
+  );
+}
+
+function sameList<T>(left: readonly T[], right: readonly T[], same: (a: T, b: T) => boolean): boolean {
+  return left === right || (left.length === right.length && left.every((entry, at) => same(entry, right[at] as T)));
+}
+
+/** Events that an instance records now and did not before; one that was Normal and is a Warning now is new. */
+export function eventsAdded(
+  before: InstanceResult | undefined,
+  after: InstanceResult | undefined,
+): readonly LogicalEvent[] {
+  if (after === undefined || after.events.length === 0) return NO_EVENTS;
+  const known = new Set(before?.events.map(eventText));
+  return after.events.filter((event) => !known.has(eventText(event)));
+}
+
+const NO_EVENTS: readonly LogicalEvent[] = [];
+
+function eventText({ type, reason, message }: LogicalEvent): string {
+  return `${type} ${reason} ${message}`;
+}
+
+function sameEvent(a: LogicalEvent, b: LogicalEvent): boolean {
+  return a.type === b.type && a.reason === b.reason && a.message === b.message;
+}
+
+/** Backends that the instance declares, or names by what `backend()` gave. */
+export function backendsOf({ text, uniques, publications, declared }: InstanceResult): readonly string[] {
+  const texts = [text, ...[...uniques, ...publications].map((made) => made.text)];
+  const named = texts.flatMap(referencesIn).map(({ name }) => name);
+  return [...named, ...(declared?.backends ?? []).map(({ key }) => key)];
+}
+
+/** Profiles that the instance declares, or needs for its backends. */
+export function profilesOf({ declared }: InstanceResult): readonly string[] {
+  const needed = (declared?.backends ?? []).flatMap(needOf);
+  return [...needed, ...(declared?.profiles ?? [])].map(({ cell }) => cell);
+}

@@ -1,0 +1,133 @@
+import type { GraphSession, Reader } from '../../graph/session.js';
+import { checkInstanceResources } from '../output/check-resources.js';
+import { deriverOf } from './derived-fields.js';
+import { stopOverLimit } from '../session/heap-limit.js';
+import { instanceCall, itemOf } from './instance-call.js';
+import type { InstanceResult } from './instance-result.js';
+import type { RenderFault } from '../protocol/render-fault.js';
+import { instanceKey } from '../protocol/keys.js';
+import { distinct, type Need, RenderSuspended } from '../protocol/need.js';
+import type { PendingInstances } from './pending-instances.js';
+import type { PendingWave } from './pending-wave.js';
+import { type ChangedInstance, DERIVE_WAVE, type PlannedInstance } from './planned-instance.js';
+import { isProjection } from '../session/plan.js';
+import { mayBePrivate } from '../session/private-reads.js';
+import { type ProjectingRender, projectResource } from './projection.js';
+import type { ObjectRef } from '../protocol/objects.js';
+import type { RenderContext } from '../session/render-context.js';
+import { faultOf, RenderFailure, RenderStopped } from './template-fault.js';
+
+/** Reading the heap's size takes about 2 us; an instance writes at most 1 MiB by default. */
+const HEAP_CHECK_EVERY = 64;
+
+/** The session whose instances run. */
+export interface RunningRender extends ProjectingRender {
+  readonly graph: GraphSession;
+  ownerReads(ref: ObjectRef): readonly string[];
+}
+
+/** Why instances of a wave did not come to an end. */
+interface WaveEnds {
+  readonly faults: RenderFault[];
+  readonly needs: Need[];
+}
+
+/** Runs the instances of a session, wave by wave, and counts. */
+export class InstanceRunner {
+  readonly executedKeys: string[] = [];
+  /** What instances that threw had read until then. */
+  readonly failedReads = new Map<string, readonly string[]>();
+  /** The instance that runs, or ran when the render was stopped. */
+  running: PlannedInstance | undefined;
+  /** `performance.now()` when it began. */
+  runningSince = 0;
+  #done = 0;
+
+  constructor(
+    private readonly context: RenderContext,
+    private readonly render: RunningRender,
+    private readonly pending: PendingInstances,
+  ) {}
+
+  /**
+   * Installs each result at once: nobody in a wave reads what the wave publishes. Throws RenderFailure with every fault, or
+   * RenderSuspended with all that instances need from the main thread; the others' results are in. Faults wait for the
+   * answers: who is put aside must not depend on what this thread happens to know.
+   */
+  run(wave: PendingWave, install: (change: ChangedInstance) => void): void {
+    const ends: WaveEnds = { faults: [], needs: [] };
+    for (const instance of wave.take()) {
+      const change = this.#runInstance(instance, ends);
+      if (change !== undefined) install(change);
+    }
+    // What takes too much time or memory from here on is nobody's own doing.
+    this.running = undefined;
+    this.context.progress.rest();
+    if (ends.needs.length > 0) throw new RenderSuspended(distinct(ends.needs));
+    if (ends.faults.length > 0) throw new RenderFailure(ends.faults);
+  }
+
+  #runInstance(instance: PlannedInstance, { faults, needs }: WaveEnds): ChangedInstance | undefined {
+    this.#beforeInstance(instance);
+    const { key, isNew } = instance;
+    const { graph } = this.render;
+    try {
+      const { value, before, changed, outcome } = isNew ? graph.evaluateNew(key) : graph.evaluate(key);
+      if (outcome === 'executed') this.executedKeys.push(key);
+      if (!changed) return undefined;
+      return { instance, before: before as InstanceResult | undefined, after: value as InstanceResult };
+    } catch (error) {
+      if (error instanceof RenderStopped) throw error;
+      this.pending.putBack(instance);
+      if (error instanceof RenderSuspended) needs.push(...error.needs);
+      else this.#fail(instance, error, faults);
+      return undefined;
+    }
+  }
+
+  #fail(instance: PlannedInstance, error: unknown, faults: RenderFault[]): void {
+    const own = error instanceof RenderFailure ? error.faults : [this.#fault(instance, error)];
+    // A projection is no instance of the objects that it fails for.
+    for (const fault of own) {
+      const key = fault.instance === undefined ? instance.key : instanceKey(fault.instance);
+      this.failedReads.set(key, this.render.graph.failedReads);
+    }
+    faults.push(...own);
+  }
+
+  #beforeInstance(instance: PlannedInstance): void {
+    const { progress, softHeapBytes } = this.context;
+    progress.counts(++this.#done, this.pending.known);
+    this.running = instance;
+    this.runningSince = performance.now();
+    progress.instance(instance.key);
+    if (progress.cancelled) throw new RenderStopped('cancelled', 'the render was cancelled');
+    if (this.#done % HEAP_CHECK_EVERY === 1) stopOverLimit(progress, softHeapBytes);
+  }
+
+  compute(key: string, reader: Reader, before: InstanceResult | undefined): InstanceResult {
+    const instance = this.running;
+    if (instance?.key !== key) throw new Error(`${key} is computed although it is not the instance that runs`);
+    const { template, kind } = instance.spec;
+    if (isProjection(instance.spec)) return projectResource(this.render, reader, this.context.plan, instance);
+    const { io, call } = instanceCall(this.render, reader, this.context.plan, instance, before);
+    const result = io.result(this.context.host.run(template, kind, call, io));
+    if (kind === 'resources') checkInstanceResources(this.context, this.render, instance, result);
+    return result;
+  }
+
+  #fault(instance: PlannedInstance, error: unknown): RenderFault {
+    const { spec, subject } = instance;
+    const { alias: source, namespace, name } = subject.ref;
+    const compiled = this.context.host.throwerOf(error, spec.template);
+    const { config } = this.context.plan;
+    // What was derived from a Secret is not the object's own.
+    const isOwn = !mayBePrivate(config, this.render.ownerReads(subject.ref));
+    const item = itemOf(this.render, isOwn ? instance : { ...instance, wave: DERIVE_WAVE });
+    const isPrivate = !isOwn || mayBePrivate(config, this.render.graph.failedReads);
+    const fault = faultOf(error, compiled, { component: spec.name, source, namespace, name }, item, isPrivate);
+    const isSeen = fault.field !== undefined && instance.wave !== DERIVE_WAVE;
+    const derivedBy = isSeen ? deriverOf(this.render, subject.ref, fault.field) : undefined;
+    return derivedBy === undefined ? fault : { ...fault, derivedBy };
+  }
+}

@@ -1,0 +1,76 @@
+import { valuesAt } from '../../store/json-path.js';
+import { mergePatch } from '../../store/merge-patch.js';
+import { sameContent } from '../../store/object-store.js';
+import type { StoredObject } from '../../store/canonical.js';
+import { TemplateFault } from '../../template/faults.js';
+import { InstanceIo } from './instance-io.js';
+import type { InstanceResult } from './instance-result.js';
+import { rawAlias } from '../protocol/keys.js';
+
+/** Fields that make an object the one that it is. */
+const IDENTITY = [
+  ['apiVersion'],
+  ['kind'],
+  ['metadata', 'name'],
+  ['metadata', 'namespace'],
+  ['metadata', 'uid'],
+] as const;
+
+/** As deep as an object may be when it is taken in. */
+const MAX_DEPTH = 64;
+
+/**
+ * Reads and effects of an instance that derives its object (decision 0023, "Derived resource stage"): it reads the stores as
+ * they are, and of what is derived only its own chain of patches.
+ */
+export class OwnerIo extends InstanceIo {
+  #derived: StoredObject | undefined;
+  #item: StoredObject | undefined;
+
+  /** The stored object, to which the first patch applies. */
+  of(item: StoredObject | undefined): this {
+    this.#item = item;
+    return this;
+  }
+
+  override list(alias: string): readonly unknown[] {
+    return super.list(this.#stored(alias));
+  }
+
+  override get(alias: string, prefix: readonly string[]): readonly unknown[] {
+    return super.get(this.#stored(alias), prefix);
+  }
+
+  override find(alias: string, namespace: string, name: string): unknown {
+    return super.find(this.#stored(alias), namespace, name);
+  }
+
+  #stored(alias: string): string {
+    return this.plan.derivable.has(alias) ? rawAlias(alias) : alias;
+  }
+
+  override derive(patch: unknown): StoredObject {
+    if (typeof patch !== 'object' || patch === null || Array.isArray(patch))
+      throw new TemplateFault('derive() takes an object: a JSON Merge Patch (RFC 7386) of the own item');
+    const before = this.#derived ?? this.#item ?? {};
+    const after = mergePatch(before, this.counted(patch)) as StoredObject;
+    refuseDepth(after, 0);
+    for (const path of IDENTITY) {
+      if (valuesAt(before, path)[0] === valuesAt(after, path)[0]) continue;
+      throw new TemplateFault(`derive() can't change ${path.join('.')}: an object stays the one that it is`);
+    }
+    // A patch may take back what another has changed.
+    this.#derived = sameContent(after, this.#item) ? undefined : after;
+    return after;
+  }
+
+  override result(written: string): InstanceResult {
+    return { ...super.result(written), derived: this.#derived };
+  }
+}
+
+function refuseDepth(value: unknown, depth: number): void {
+  if (typeof value !== 'object' || value === null) return;
+  if (depth >= MAX_DEPTH) throw new TemplateFault(`derive() makes the object nest deeper than ${MAX_DEPTH} levels`);
+  for (const below of Object.values(value)) refuseDepth(below, depth + 1);
+}

@@ -1,0 +1,121 @@
+import type { ComponentSpec } from '../../config/render-config.js';
+import type { ObjectSnapshot } from '../../store/snapshot.js';
+import type { StoredObject } from '../../store/canonical.js';
+import type { InstanceResult } from './instance-result.js';
+import {
+  findKey,
+  findKeyOf,
+  type InstanceId,
+  instanceKey,
+  objectPart,
+  parseInstanceKey,
+  rawAlias,
+} from '../protocol/keys.js';
+import { isOwner, isProjection, type RenderPlan } from '../session/plan.js';
+import type { ObjectRef } from '../protocol/objects.js';
+
+/**
+ * The object that instances are of. All components of a cold render share one, with the item that was looked up and the
+ * key of its read (decision 0023, "Cold source transactions").
+ */
+export class Subject {
+  /** What templates see as `renderSubject`. */
+  readonly ref: ObjectRef;
+  /** What all keys that are about it end with. */
+  readonly part: string;
+  readonly findKey: string;
+  #snapshot: ObjectSnapshot | undefined;
+  #item: StoredObject | undefined;
+
+  constructor(
+    alias: string,
+    namespace: string,
+    name: string,
+    snapshot?: ObjectSnapshot,
+    item?: StoredObject,
+    part = objectPart(alias, namespace, name),
+  ) {
+    this.ref = Object.freeze({ alias, namespace, name });
+    this.part = part;
+    this.findKey = findKeyOf(this.part);
+    this.#snapshot = snapshot;
+    this.#item = item;
+  }
+
+  static of({ alias, namespace, name }: ObjectRef): Subject {
+    return new Subject(alias, namespace, name);
+  }
+
+  /** All objects of the snapshot, in canonical order. */
+  static allOf(snapshot: ObjectSnapshot): readonly Subject[] {
+    const subjects: Subject[] = [];
+    snapshot.forEach((item, namespace, name) => {
+      subjects.push(new Subject(snapshot.alias, namespace, name, snapshot, item));
+    });
+    return subjects;
+  }
+
+  /** Key of the read of the object as it is stored, where its alias has a derived view. */
+  get storedKey(): string {
+    const { alias, namespace, name } = this.ref;
+    return findKey(rawAlias(alias), namespace, name);
+  }
+
+  itemIn(snapshot: ObjectSnapshot): StoredObject | undefined {
+    if (snapshot !== this.#snapshot) {
+      this.#item = snapshot.find(this.ref.namespace, this.ref.name);
+      this.#snapshot = snapshot;
+    }
+    return this.#item;
+  }
+}
+
+/** Owners of derived views run before all waves. */
+export const DERIVE_WAVE = -1;
+
+/** A component instance as a render's work knows it: nobody has to take its key apart again. */
+export interface PlannedInstance {
+  readonly key: string;
+  readonly spec: ComponentSpec;
+  readonly wave: number;
+  readonly subject: Subject;
+  /** It has no result yet: where nothing is committed, none has to be looked for. */
+  readonly isNew: boolean;
+}
+
+/** An instance whose result differs from the one before this session. */
+export interface ChangedInstance {
+  readonly instance: PlannedInstance;
+  readonly before: InstanceResult | undefined;
+  readonly after: InstanceResult | undefined;
+}
+
+/** A component, and the wave that its instances run in. */
+export type PlannedComponent = Pick<PlannedInstance, 'spec' | 'wave'>;
+
+/** Throws where the configuration has no such component. */
+export function plannedInstance(plan: RenderPlan, id: InstanceId, key: string): PlannedInstance {
+  const part = key.slice(id.component.length);
+  const subject = new Subject(id.source, id.namespace, id.name, undefined, undefined, part);
+  return { key, ...plannedComponent(plan, id.component), subject, isNew: false };
+}
+
+/** The component's instance of an object of which it has had none. */
+export function newInstance({ spec, wave }: PlannedComponent, subject: Subject): PlannedInstance {
+  return { key: spec.name + subject.part, spec, wave, subject, isNew: true };
+}
+
+/** Key of the query that an owner's contributions come from: a resource projection has one for all objects of its alias. */
+export function queryOf({ components }: RenderPlan, owner: string): string {
+  const { component, source } = parseInstanceKey(owner);
+  const spec = components.get(component);
+  if (spec === undefined || !isProjection(spec)) return owner;
+  return instanceKey({ component, source, namespace: '', name: '' });
+}
+
+/** Throws where the configuration has none of this name. */
+export function plannedComponent(plan: RenderPlan, name: string): PlannedComponent {
+  const spec = plan.components.get(name);
+  if (spec === undefined) throw new Error(`no component is called ${name}`);
+  return { spec, wave: isOwner(spec) ? DERIVE_WAVE : (plan.groups.get(spec.group)?.wave ?? 0) };
+}

@@ -1,0 +1,45 @@
+import type { ComponentSpec } from '../../config/render-config.js';
+import type { RenderPlan } from '../session/plan.js';
+
+/** What the bindings of a resource projection say: which object it looks for, and where it publishes it (decision 0023). */
+export interface ProjectionDescriptor {
+  /** The whole key vector: a value for each path of the alias's `indexBy`. */
+  readonly get: readonly string[];
+  readonly cell: string;
+  readonly key: string;
+  /** Of several publications of a key the one with the smallest rank wins. */
+  readonly rank?: string;
+}
+
+const FIELDS: readonly string[] = ['get', 'cell', 'key', 'rank'];
+
+/**
+ * Why it is none, or not written in the one way that a descriptor has (order of fields and blanks aside); undefined when
+ * nothing is wrong with it.
+ */
+export function descriptorMistake(
+  { config, directories }: RenderPlan,
+  { group }: ComponentSpec,
+  alias: string,
+  { get, cell, key, rank, ...rest }: Readonly<Record<string, unknown>>,
+): string | undefined {
+  const [unknown] = Object.keys(rest);
+  if (unknown !== undefined)
+    return `has the field ${JSON.stringify(unknown.slice(0, 60))}; there are ${FIELDS.join(', ')}`;
+  const paths = config.watchedResources.find((watched) => watched.alias === alias)?.indexBy ?? [];
+  if (paths.length === 0) return 'can name no object: give the resource an indexBy';
+  if (!Array.isArray(get) || get.length !== paths.length || !get.every(isText))
+    return `needs a text in "get" for each path of its indexBy (${paths.join(', ')})`;
+  if (!isText(cell) || !isText(key)) return 'needs the texts "cell" and "key", under which the object is published';
+  if (rank !== undefined && (!isText(rank) || rank === ''))
+    return 'has a "rank" that is no text; leave it out for none';
+  const output = directories.get(group)?.get(cell);
+  return output === undefined
+    ? undefined
+    : `has a cell whose values are the files of ${output.name}; an object is none`;
+}
+
+/** Texts of descriptors become parts of keys. */
+function isText(value: unknown): value is string {
+  return typeof value === 'string' && !/[\u0000-\u001f\u007f-\u009f\u2028\u2029]/.test(value);
+}

@@ -1,0 +1,86 @@
+import type { Reader } from '../../graph/session.js';
+import type { StoredObject } from '../../store/canonical.js';
+import { identityOf } from '../../store/canonical.js';
+import { Contribution } from '../effects/contribution.js';
+import type { ReadableRender } from '../session/tracked-reads.js';
+import { EMPTY_RESULT, type InstanceResult } from './instance-result.js';
+import { bindingKey, getKey, instanceKey, objectLabel, rawAlias } from '../protocol/keys.js';
+import type { RenderPlan } from '../session/plan.js';
+import type { PlannedInstance } from './planned-instance.js';
+import type { ProjectionDescriptor } from './projection-descriptor.js';
+import type { RenderState } from '../session/render-state.js';
+import { RenderFailure } from './template-fault.js';
+
+/** The render that a projection is part of, and the one that it is made from. */
+export interface ProjectingRender extends ReadableRender {
+  readonly base: RenderState;
+}
+
+/**
+ * Publishes the one object that has the descriptor's key vector, whole and as it is stored, or nothing where there is none
+ * (decision 0023, "Exact resource projection"). Throws RenderFailure where there are several.
+ */
+export function projectResource(
+  render: ProjectingRender,
+  reader: Pick<Reader, 'input'>,
+  plan: RenderPlan,
+  instance: PlannedInstance,
+): InstanceResult {
+  const { alias } = instance.subject.ref;
+  const component = instance.spec.name;
+  const side = plan.derivable.has(alias) ? rawAlias(alias) : alias;
+  reader.input(bindingKey(component, alias));
+  const { get, cell, key, rank = '' } = render.props(component, alias) as ProjectionDescriptor;
+  reader.input(getKey(side, get));
+  const [object, ...others] = render.snapshot(side).get(get);
+  if (object === undefined) return EMPTY_RESULT;
+  if (others.length > 0) {
+    const before = render.base.snapshots.get(side)?.get(get) ?? [];
+    throw severalMatches(instance, get, [object, ...others], before);
+  }
+  const owner = instanceKey({ component, source: alias, ...identityOf(object) });
+  return { ...EMPTY_RESULT, publications: [new Contribution(owner, 0, cell, key, rank, object)] };
+}
+
+/**
+ * Who had the key before keeps it, else the oldest object; the others are at fault. Where several had it before, the
+ * descriptor is.
+ */
+function severalMatches(
+  { spec, subject }: PlannedInstance,
+  get: readonly string[],
+  matches: readonly StoredObject[],
+  before: readonly StoredObject[],
+): RenderFailure {
+  const { alias: source } = subject.ref;
+  const labelOf = (object: StoredObject): string => {
+    const { namespace, name } = identityOf(object);
+    return objectLabel(source, namespace, name);
+  };
+  const known = new Set(before.map(labelOf));
+  const standing = matches.filter((object) => known.has(labelOf(object)));
+  const which = `with the key ${JSON.stringify(get)}, of which component ${spec.name} publishes exactly one`;
+  if (standing.length > 1) {
+    const reason = `${standing.map(labelOf).join(' and ')} are both objects ${which}; give it a key that one object has`;
+    return new RenderFailure([{ instance: undefined, reason }]);
+  }
+  const [first] = standing.length === 1 ? standing : [...matches].sort(byAge);
+  return new RenderFailure(
+    matches
+      .filter((object) => object !== first)
+      .map((object) => ({
+        instance: { component: spec.name, source, ...identityOf(object) },
+        reason: `it is another object ${which}; ${first === undefined ? '' : labelOf(first)} has been there before`,
+      })),
+  );
+}
+
+function byAge(left: StoredObject, right: StoredObject): number {
+  const [a, b] = [createdAt(left), createdAt(right)];
+  return a < b ? -1 : Number(a > b);
+}
+
+/** RFC 3339 in UTC, so that texts sort as times do; '' where no API server has stored the object. */
+function createdAt({ metadata }: StoredObject): string {
+  return String((metadata as { readonly creationTimestamp?: unknown } | undefined)?.creationTimestamp ?? '');
+}

@@ -1,0 +1,147 @@
+import type { TemplateSource } from '../../config/render-config.js';
+import { type CompiledTemplate, placeInStack } from '../../template/compiled-template.js';
+import { excerptOf } from '../../config/excerpt.js';
+import { shown, TemplateFault } from '../../template/faults.js';
+import type { RenderFault } from '../protocol/render-fault.js';
+import { type InstanceId, objectLabel } from '../protocol/keys.js';
+
+/** A render that can't go on because of its data or templates: every fault of the wave, never only the first. */
+export class RenderFailure extends Error {
+  override readonly name = 'RenderFailure';
+  readonly code = 'RENDER_FAILED';
+
+  constructor(readonly faults: readonly RenderFault[]) {
+    super(faults.map((fault) => fault.reason).join('; '));
+  }
+}
+
+/** The render was told to end, or ran out of heap: nothing of it is kept. */
+export class RenderStopped extends Error {
+  override readonly name = 'RenderStopped';
+  readonly code = 'RENDER_STOPPED';
+
+  constructor(
+    readonly why: 'cancelled' | 'heap',
+    message: string,
+  ) {
+    super(message);
+  }
+}
+
+/**
+ * Makes a fault of whatever a template threw: place, excerpt, and the source field that the value at fault came from.
+ * `isPrivate`: a value may be a Secret's, so only one that stands in the item itself is shown.
+ */
+export function faultOf(
+  error: unknown,
+  compiled: CompiledTemplate | undefined,
+  instance: InstanceId | undefined,
+  item: unknown,
+  isPrivate: boolean,
+): RenderFault {
+  if (error instanceof TemplateFault) return ofTemplateFault(error, compiled, instance, item, isPrivate);
+  const reason =
+    error instanceof Error
+      ? `${error.name}: ${isPrivate ? withoutValue(error) : error.message}`
+      : `the template threw ${typeof error}`;
+  const place = compiled === undefined ? undefined : placeInStack(error, compiled);
+  return { instance, reason: oneLine(reason), ...placedAt(compiled?.source, place) };
+}
+
+/** A SyntaxError of a running template quotes the text that JSON.parse, RegExp or BigInt could not read: perhaps a Secret's. */
+function withoutValue(error: Error): string {
+  return error.name === 'SyntaxError'
+    ? 'a text is not the JSON, regular expression or number that it is read as'
+    : error.message;
+}
+
+function ofTemplateFault(
+  error: TemplateFault,
+  compiled: CompiledTemplate | undefined,
+  instance: InstanceId | undefined,
+  item: unknown,
+  isPrivate: boolean,
+): RenderFault {
+  const tag = error.tag === undefined ? undefined : compiled?.tags[error.tag];
+  const place = tag ?? error.place ?? (compiled === undefined ? undefined : placeInStack(error, compiled));
+  const field = error.field ?? (error.value === undefined ? undefined : fieldWithValue(item, error.value));
+  const expression =
+    tag !== undefined && field === undefined && tag.code !== '' ? `<%= ${oneLine(tag.code).slice(0, 80)} %>: ` : '';
+  const hides = isPrivate && error.value !== undefined && field === undefined;
+  const said = hides ? error.reason.replace(shown(error.value), '(not shown)') : error.reason;
+  const bound = /render\.maxInstanceBytes/.test(error.reason) ? { bound: 'size' as const } : {};
+  return {
+    instance,
+    reason: oneLine(expression + said),
+    ...(field === undefined ? {} : { field }),
+    ...placedAt(error.place?.source ?? compiled?.source, place),
+    ...bound,
+  };
+}
+
+/** Place and excerpt for a fault at a line and column of the template's own text. */
+export function placedAt(
+  source: TemplateSource | undefined,
+  place: { line: number; column: number } | undefined,
+): Partial<RenderFault> {
+  if (source === undefined || place === undefined) return {};
+  return {
+    place: { template: source.name, file: source.file, line: place.line + source.firstLine - 1, column: place.column },
+    excerpt: excerptOf(source.text, place.line, source.firstLine),
+  };
+}
+
+function oneLine(text: string): string {
+  return text.replace(/\s+/g, ' ').trim().slice(0, 400);
+}
+
+/** Path of the first string in the object that is, or else contains, the value; undefined when there is none. */
+export function fieldWithValue(item: unknown, value: string): string | undefined {
+  if (value === '') return undefined;
+  let containing: string | undefined;
+  const isIt = (text: string, path: string): boolean => {
+    if (text === value) return true;
+    // `metadata.uid` and the like contain short values by accident.
+    if (containing === undefined && value.length > 2 && text.includes(value)) containing = path;
+    return false;
+  };
+  for (const [path, part] of mostLikelyFirst(item)) {
+    const exact = findString(part, path, isIt);
+    if (exact !== undefined) return exact;
+  }
+  return containing;
+}
+
+/** The same value may be a name in `metadata` by accident: what a person set comes first. */
+function mostLikelyFirst(item: unknown): readonly (readonly [path: string, part: unknown])[] {
+  if (typeof item !== 'object' || item === null) return [];
+  const { metadata, ...rest } = item as { readonly metadata?: { readonly annotations?: unknown } };
+  return [['metadata.annotations', metadata?.annotations], ...Object.entries(rest), ['metadata', metadata]];
+}
+
+export function findString(
+  value: unknown,
+  path: string,
+  matches: (text: string, path: string) => boolean,
+): string | undefined {
+  if (typeof value === 'string' || typeof value === 'number') return matches(String(value), path) ? path : undefined;
+  if (typeof value !== 'object' || value === null) return undefined;
+  for (const [key, child] of Object.entries(value)) {
+    const found = findString(child, childPath(path, key, Array.isArray(value)), matches);
+    if (found !== undefined) return found;
+  }
+  return undefined;
+}
+
+export function childPath(path: string, key: string, inList: boolean): string {
+  if (inList) return `${path}[${key}]`;
+  if (!/^[A-Za-z_][A-Za-z0-9_]*$/.test(key)) return `${path}[${JSON.stringify(key)}]`;
+  return path === '' ? key : `${path}.${key}`;
+}
+
+/** Identity of a fault: object, template line and text, so that it is the same wherever its output moves (DESIGN 8). */
+export function faultId(fault: RenderFault): string {
+  const { instance, place, reason, field } = fault;
+  const object = instance === undefined ? '' : objectLabel(instance.source, instance.namespace, instance.name);
+  return `${object} ${place?.template ?? ''}:${place?.line ?? ''} ${field ?? ''} ${reason}`;
+}

@@ -1,0 +1,54 @@
+import { type HttpContent, type HttpStore, NO_CONTENT, sameHttpContent } from '../../store/http-store.js';
+import type { ContentVerdicts, HttpVersion } from '../protocol/need.js';
+import type { HttpContents } from '../session/pinned-contents.js';
+
+/**
+ * Contents of URLs that no accepted render has seen yet: the candidates of decision 0023. The graph is a faithful cache of its
+ * inputs whatever becomes of them (DESIGN 7), so a render with candidates is committed like any other; but only a render
+ * that passes its check makes them accepted content, and one that is refused takes them out of the store again.
+ */
+export class FreshContents {
+  /** Keys that renders have read anew since the last acceptance. */
+  readonly #read = new Set<string>();
+  #refused: HttpVersion[] = [];
+
+  constructor(
+    private readonly store: HttpStore,
+    private readonly accepted: () => HttpContents | undefined,
+  ) {}
+
+  note(keys: Iterable<string>): void {
+    for (const key of keys) this.#read.add(key);
+  }
+
+  /** Of those that were read, what is a candidate in this render. */
+  in(contents: HttpContents): readonly string[] {
+    return [...this.#read].filter((key) => this.#isFresh(key, contents.get(key)));
+  }
+
+  #isFresh(key: string, content: HttpContent | undefined): boolean {
+    if (content === undefined || content === NO_CONTENT || content.problem !== undefined) return false;
+    return !sameHttpContent(content, this.accepted()?.get(key));
+  }
+
+  /** Whoever reads them gets again what was accepted last, or nothing. */
+  refuse(keys: readonly string[], contents: HttpContents): void {
+    for (const key of keys) {
+      const accepted = this.accepted()?.get(key);
+      this.store.put(key, accepted === undefined || accepted.problem !== undefined ? NO_CONTENT : accepted);
+    }
+    this.#refused.push(...versionsOf(keys, contents));
+  }
+
+  /** The render with these contents is the accepted root now. */
+  accept(keys: readonly string[], contents: HttpContents): ContentVerdicts {
+    const refused = this.#refused;
+    this.#refused = [];
+    this.#read.clear();
+    return { accepted: versionsOf(keys, contents), refused };
+  }
+}
+
+function versionsOf(keys: readonly string[], contents: HttpContents): readonly HttpVersion[] {
+  return keys.map((key) => ({ key, version: contents.get(key)?.version ?? 0 }));
+}

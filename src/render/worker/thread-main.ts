@@ -1,0 +1,76 @@
+import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
+import { BodyCache } from '../../store/body-cache.js';
+import { HttpStore } from '../../store/http-store.js';
+import { createCompartment, lockdownThread } from '../../template/compartment.js';
+import { TemplateHost } from '../../template/template-host.js';
+import { planRender } from '../session/plan.js';
+import { WakeSignal } from '../protocol/wake-signal.js';
+import { listedFiles, textsOfFiles } from '../output/output-tree.js';
+import { ProgressBuffer } from '../protocol/progress.js';
+import { Renderer } from './renderer.js';
+import { type Handlers, RequestLoop } from './request-loop.js';
+import { Reviewer } from '../review/reviewer.js';
+import type { ThreadData } from '../protocol/thread-data.js';
+
+/** Part of the thread's heap that a render may use before it ends with a message; the rest is room for the collector. */
+const SOFT_HEAP_SHARE = 0.8;
+
+function createHandlers(renderer: Renderer, reviewer: Reviewer): Handlers {
+  return {
+    store: ({ changes, replace, relist }) => {
+      const { stores } = renderer;
+      if (relist !== undefined) return { refused: stores.relist(relist, changes) };
+      return { refused: replace === undefined ? stores.apply(changes) : stores.replace(replace, changes) };
+    },
+    reconcile: (body, id) => renderer.reconcile(body, id),
+    review: (body) => reviewer.review(body),
+    combine: (body) => reviewer.combine(body),
+    files: ({ render, all }) => renderer.files(render, all),
+    listing: ({ render, all }) => listedFiles(renderer.renders.of(render).outputs, all === true ? 'all' : 'haproxy'),
+    texts: ({ render, names }) => textsOfFiles(renderer.renders.of(render).outputs, names),
+    resources: ({ render }) => renderer.resources(render),
+    acceptedFiles: () => renderer.acceptedFiles(),
+    explain: ({ object }) => renderer.explain(object),
+    trace: ({ render, findings }) => renderer.trace(render, findings),
+    effects: ({ render }) => renderer.effects(render),
+    accept: ({ render }) => renderer.accept(render),
+    refuseContents: ({ render, blamed }) => renderer.refuseContents(render, blamed),
+    holdsContent: ({ key }) => renderer.holdsContent(key),
+    quarantine: ({ objects }) => nothing(renderer.putAside(objects)),
+    unquarantine: ({ objects }) => nothing(renderer.unquarantine(objects)),
+    readersAside: ({ object }) => reviewer.readersAside(object),
+    suspects: () => renderer.suspects(),
+    restore: (stored) => nothing(renderer.restore(stored)),
+    remember: (body) => nothing(reviewer.remember(body)),
+    forget: (body) => nothing(reviewer.forget(body)),
+    supply: ({ answers }) => nothing(renderer.supply(answers)),
+    abandon: ({ review }) => nothing(review === undefined ? renderer.abandon() : reviewer.abandon(review)),
+    release: ({ render }) => nothing(reviewer.release(render)),
+    status: () => renderer.status(),
+  };
+}
+
+function nothing(_done: void): null {
+  return null;
+}
+
+function start(port: MessagePort): void {
+  const { config, templates, progress, wakeSignal } = workerData as ThreadData;
+  lockdownThread();
+  const host = new TemplateHost(createCompartment(), config, templates, config.render.maxInstanceBytes);
+  const softHeapBytes = config.render.heapMiB * 1024 * 1024 * SOFT_HEAP_SHARE;
+  const renderer = new Renderer({
+    plan: planRender(config),
+    host,
+    contents: new HttpStore(),
+    bodies: new BodyCache(),
+    progress: new ProgressBuffer(progress),
+    softHeapBytes,
+  });
+  const reviewer = new Reviewer(renderer);
+  const handlers = createHandlers(renderer, reviewer);
+  const loop = new RequestLoop(port, new WakeSignal(wakeSignal), handlers, renderer, reviewer);
+  port.on('message', (text: string) => loop.take(text));
+}
+
+if (parentPort !== null) start(parentPort);

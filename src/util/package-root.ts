@@ -1,0 +1,20 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+/** The folder of our package.json: the same from source, from dist/ and from an installed package. */
+export function packageRoot(): string {
+  let folder = dirname(fileURLToPath(import.meta.url));
+  while (!existsSync(join(folder, 'package.json'))) folder = dirname(folder);
+  return folder;
+}
+
+/** The directory of the shipped configuration, relative to the package. */
+export const SHIPPED_DIRECTORY = 'deploy/haproxy';
+
+/** The HAProxy configuration that ships with rendergate. */
+export const SHIPPED_CONFIG = join(packageRoot(), SHIPPED_DIRECTORY);
+
+export function packageVersion(): string {
+  return (JSON.parse(readFileSync(join(packageRoot(), 'package.json'), 'utf8')) as { version: string }).version;
+}

@@ -1,0 +1,146 @@
+import { mkdirSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import type { LogLine } from '../../support/log-lines.js';
+import { makeScratch, type Scratch } from '../../support/scratch.js';
+import { type ServeProcess, startServe } from '../../support/server.js';
+import { until } from '../../support/until.js';
+import { manifests } from '../../cli/run-cli.js';
+
+const DOCUMENT = `apiVersion: rendergate.dev/v1alpha1
+kind: RenderConfig
+metadata: { name: small }
+spec:
+  watchedResources:
+    ingresses: { apiVersion: networking.k8s.io/v1, kind: Ingress, resource: ingresses, review: true }
+  components:
+    lines: { sources: [ingresses], group: lines, kind: text, templateFile: templates/line.eta }
+  outputs:
+    haproxy.cfg: { kind: text, template: "<%~ group('lines') %>" }
+  check: { command: ["true"] }
+`;
+const LINE = 'templates/line.eta';
+const GOOD = '<%= item.metadata.name %>\n';
+const NOT_TAKEN = 'the RenderConfig is not taken into use';
+
+let scratch: Scratch;
+let server: ServeProcess;
+
+beforeEach(() => {
+  scratch = makeScratch('rg-file-');
+});
+
+afterEach(async () => {
+  await server.stop();
+  scratch.remove();
+});
+
+/** Writes the files of a configuration into a folder, and gives its path. */
+function configuration(name: string, line = GOOD): string {
+  const folder = scratch.folder(name);
+  mkdirSync(join(folder, 'templates'));
+  writeFileSync(join(folder, 'rendergate.yaml'), DOCUMENT);
+  writeFileSync(join(folder, LINE), line);
+  return folder;
+}
+
+async function serve(config: string): Promise<void> {
+  const metadata = { name: 'web', namespace: 'shop' };
+  const resources = manifests(join(scratch.path, 'manifests'), [
+    { apiVersion: 'networking.k8s.io/v1', kind: 'Ingress', metadata, spec: {} },
+  ]);
+  server = await startServe({ config, resources, output: join(scratch.path, 'out') });
+  await server.published();
+}
+
+const published = (): string => readFileSync(join(server.current, 'haproxy.cfg'), 'utf8');
+const ready = async (): Promise<string> => (await server.get('/readyz?verbose')).text;
+const notTaken = (): readonly LogLine[] => server.log.lines.filter(({ msg }) => msg === NOT_TAKEN);
+
+describe('a configuration of files that changes', () => {
+  it('comes into use, whichever of its files it is', async () => {
+    const folder = configuration('config');
+    await serve(folder);
+    writeFileSync(join(folder, LINE), `new ${GOOD}`);
+    await until(() => published() === 'new web\n');
+    expect(await ready()).toContain('[+]render-config ok: generation 2');
+    writeFileSync(join(folder, 'other.eta'), `other ${GOOD}`);
+    writeFileSync(join(folder, 'rendergate.yaml'), DOCUMENT.replace(LINE, 'other.eta'));
+    await until(() => published() === 'other web\n');
+    writeFileSync(join(folder, 'other.eta'), `another ${GOOD}`);
+    await until(() => published() === 'another web\n');
+    expect(notTaken()).toEqual([]);
+    expect(await server.stop('SIGTERM')).toBe(0);
+  });
+
+  it('is followed where it is mounted, by the swap of a link', async () => {
+    const mount = scratch.folder('mount');
+    const swapTo = (folder: string): void => {
+      symlinkSync(folder, join(mount, '..data_tmp'));
+      renameSync(join(mount, '..data_tmp'), join(mount, '..data'));
+    };
+    swapTo(configuration('mount/..1'));
+    symlinkSync('..data/rendergate.yaml', join(mount, 'rendergate.yaml'));
+    symlinkSync('..data/templates', join(mount, 'templates'));
+    await serve(mount);
+    for (const at of [2, 3]) {
+      swapTo(configuration(`mount/..${at}`, `${at} ${GOOD}`));
+      rmSync(join(mount, `..${at - 1}`), { recursive: true });
+      await until(() => published() === `${at} web\n`);
+    }
+  });
+
+  it('changes nothing while it has a mistake or is away, which is told once', async () => {
+    const folder = configuration('config');
+    await serve(folder);
+    writeFileSync(join(folder, LINE), 'good\n<% if ( { %>\n');
+    const told = await server.log.wait(({ msg }) => msg === NOT_TAKEN);
+    expect(told).toMatchObject({
+      problem: expect.stringMatching(/^\/.*\/templates\/line\.eta:2:\d+: spec\.components\.lines\.templateFile: /),
+      effect: 'generation 1 stays in use',
+      fix: 'correct the RenderConfig',
+    });
+    expect(await ready()).toMatch(
+      /\[\+\]render-config ok: generation 1 is in use; generation 2: \/.*line\.eta:2:\d+: .*does not compile/,
+    );
+    rmSync(join(folder, 'rendergate.yaml'));
+    await until(async () => (await ready()).includes('rendergate.yaml:1:1: the RenderConfig is not there'));
+    expect(published()).toBe('web\n');
+    writeFileSync(join(folder, LINE), GOOD);
+    writeFileSync(join(folder, 'rendergate.yaml'), DOCUMENT);
+    await until(async () => (await ready()).includes('[+]render-config ok: generation 1\n'));
+    expect(notTaken()).toHaveLength(2);
+    expect(server.log.lines.filter(({ msg }) => msg === 'published')).toHaveLength(1);
+  });
+
+  it('is refused where an object would not be served any more', async () => {
+    const folder = configuration('config');
+    await serve(folder);
+    writeFileSync(join(folder, LINE), `<% fail('metadata.name', 'no good') %>${GOOD}`);
+    const { problem } = await server.log.wait(({ msg }) => msg === NOT_TAKEN);
+    expect(problem).toMatch(/^1 object would not be served any more\ningresses shop\/web: .*no good/);
+    expect(await ready()).toContain('generation 1 is in use; generation 2: 1 object would not be served any more');
+    expect(published()).toBe('web\n');
+    // What no file says any more is not tried again, and once it is said again it is.
+    rmSync(join(folder, 'rendergate.yaml'));
+    await until(async () => (await ready()).includes('the RenderConfig is not there'));
+    rmSync(join(scratch.path, 'manifests', '0.json'));
+    await until(() => published() === '');
+    expect(await ready()).toContain('generation 1 is in use; generation 3');
+    writeFileSync(join(folder, 'rendergate.yaml'), DOCUMENT);
+    await until(async () => (await ready()).includes('[+]render-config ok: generation 2\n'));
+  });
+});
+
+describe('a first configuration of files that does not come into use', () => {
+  it('can be mended', async () => {
+    const folder = configuration('config');
+    writeFileSync(join(folder, 'rendergate.yaml'), DOCUMENT.replace('["true"]', '["false"]'));
+    const output = join(scratch.path, 'out');
+    server = await startServe({ config: folder, resources: manifests(join(scratch.path, 'manifests'), []), output });
+    await server.log.wait(({ msg }) => msg === 'reconcile failed');
+    expect((await server.get('/readyz')).status).toBe(200);
+    writeFileSync(join(folder, 'rendergate.yaml'), DOCUMENT);
+    await server.published();
+  });
+});

@@ -1,0 +1,40 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { expect, it } from '@jest/globals';
+import { violation } from '../scripts/eslint-layers.mjs';
+import { PROJECT_ROOT } from './support/project.js';
+
+const SOURCE = join(PROJECT_ROOT, 'src');
+
+function importsOf(file: string): string[] {
+  const found = readFileSync(join(SOURCE, file), 'utf8').matchAll(/(?:from |import\()'(\.[^']+)\.js'\)?[;)]/g);
+  return [...found].map(([, path]) => join(dirname(file), `${path}.ts`));
+}
+
+it('has no import cycles, counting type imports', () => {
+  const visited = new Set<string>();
+  const cyclesFrom = (file: string, path: string[]): string[] => {
+    if (path.includes(file)) return [[...path.slice(path.indexOf(file)), file].join(' > ')];
+    if (visited.has(file)) return [];
+    visited.add(file);
+    return importsOf(file).flatMap((imported) => cyclesFrom(imported, [...path, file]));
+  };
+  const files = readdirSync(SOURCE, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.ts'));
+  expect(importsOf('cli/main.ts')).toContain('cli/commands/serve.ts');
+  expect(files.flatMap((file) => cyclesFrom(file, []))).toEqual([]);
+});
+
+it.each([
+  ['admission/a.ts', 'render/host/b.js', true],
+  ['check/a.ts', 'render/protocol/b.js', true],
+  ['render/worker/a.ts', 'render/session/b.js', true],
+  ['admission/a.ts', 'render/session/b.js', false],
+  ['render/host/a.ts', 'render/worker/b.js', false],
+  ['render/worker/a.ts', 'render/host/b.js', false],
+  ['render/protocol/a.ts', 'render/output/b.js', false],
+  ['render/output/a.ts', 'check/b.js', false],
+  ['graph/a.ts', 'store/b.js', false],
+  ['unlisted/a.ts', 'util/b.js', false],
+])('lint lets %s import %s: %s', (importer, imported, allowed) => {
+  expect(violation(importer, imported) === undefined).toBe(allowed);
+});

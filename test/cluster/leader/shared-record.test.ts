@@ -1,0 +1,122 @@
+import { getEventListeners } from 'node:events';
+import { afterEach, describe, expect, it } from '@jest/globals';
+import pino from 'pino';
+import type { ApiCall, ApiClient } from '../../../src/cluster/client/api-client.js';
+import { ApiError } from '../../../src/cluster/client/api-error.js';
+import { SharedRecord } from '../../../src/cluster/leader/shared-record.js';
+import { until } from '../../e2e/defined-answer.js';
+
+type Value = { readonly entries: readonly string[] };
+
+/** One Secret as the API server keeps it. */
+class Store {
+  data: Readonly<Record<string, string>> | undefined;
+  writes = 0;
+  refuse: ApiError | undefined;
+  readonly log: Readonly<Record<string, unknown>>[] = [];
+  readonly #term = new AbortController();
+
+  open(): SharedRecord<Value> {
+    const log = pino({}, { write: (line: string) => void this.log.push(JSON.parse(line) as Record<string, unknown>) });
+    const client = {
+      answer: (call: ApiCall) => this.#answer(call).then((value) => ({ status: 200, value })),
+      json: (call: ApiCall) => this.#answer(call),
+    } as unknown as ApiClient;
+    return new SharedRecord<Value>({ client, namespace: 'gate', name: 'record', title: 'things', log });
+  }
+
+  lead(record: SharedRecord<Value>): void {
+    void record.lead(this.#term.signal);
+  }
+
+  /** What waits for the end of the term. */
+  get listeners(): number {
+    return getEventListeners(this.#term.signal, 'abort').length;
+  }
+
+  close(): void {
+    this.#term.abort();
+  }
+
+  #answer({ method, path, body }: ApiCall): Promise<unknown> {
+    expect(path).toBe('/api/v1/namespaces/gate/secrets/record');
+    if (this.refuse !== undefined) return Promise.reject(this.refuse);
+    if (method === 'PATCH') {
+      this.writes++;
+      this.data = (body as { readonly data: Readonly<Record<string, string>> }).data;
+    } else if (this.data === undefined) return Promise.reject(new ApiError(404, 'not found'));
+    return Promise.resolve({ data: this.data });
+  }
+}
+
+const signal = new AbortController().signal;
+
+describe('a record that replicas share', () => {
+  let store: Store;
+  afterEach(() => store.close());
+
+  it('is read by the next replica as the leader wrote it, and written once', async () => {
+    store = new Store();
+    const leader = store.open();
+    await leader.read(signal);
+    expect(leader.value).toBeUndefined();
+    store.lead(leader);
+    leader.set({ entries: ['a'] }, true);
+    await until(() => store.writes === 1);
+    const next = store.open();
+    await next.read(signal);
+    expect(next.value).toEqual({ entries: ['a'] });
+    store.lead(next);
+    next.set({ entries: ['a'] }, true);
+    next.set({ entries: ['b'] }, true);
+    await until(() => store.writes === 2);
+    expect(store.log).toEqual([]);
+  });
+
+  it('is not written by a follower, who has its own value all the same', async () => {
+    store = new Store();
+    const follower = store.open();
+    follower.set({ entries: ['mine'] }, false);
+    expect(follower.value).toEqual({ entries: ['mine'] });
+    store.lead(follower);
+    follower.set({ entries: ['led'] }, true);
+    await until(() => store.writes > 0);
+    expect(store.writes).toBe(1);
+  });
+
+  it('that cannot be read, or holds something else, is no reason not to start', async () => {
+    store = new Store();
+    store.data = { 'record.json.gz': 'bm8gemlw' };
+    const damaged = store.open();
+    await damaged.read(signal);
+    store.refuse = new ApiError(403, 'forbidden');
+    const forbidden = store.open();
+    await forbidden.read(signal);
+    expect([damaged.value, forbidden.value]).toEqual([undefined, undefined]);
+    expect(store.log.map(({ msg }) => msg)).toEqual(Array(2).fill('the record of things is not read'));
+  });
+
+  it('is written at a later try, and the log says once what it means until then', async () => {
+    store = new Store();
+    store.refuse = new ApiError(500, 'no');
+    const leader = store.open();
+    store.lead(leader);
+    leader.set({ entries: ['a'] }, true);
+    await until(() => store.log.length === 1);
+    store.refuse = undefined;
+    await until(() => store.writes === 1);
+    expect(store.log).toHaveLength(1);
+    await until(() => store.listeners === 1, 10_000, 'a term that holds on to nothing but the wait');
+  });
+
+  it('that is too large for a Secret is not written, and the log says so', async () => {
+    store = new Store();
+    const leader = store.open();
+    store.lead(leader);
+    const noise = Array.from({ length: 200_000 }, (_, at) => `${(at * 2654435761) % 2 ** 32}`);
+    leader.set({ entries: noise }, true);
+    await until(() => store.log.length === 1);
+    expect(store.log[0]).toMatchObject({ problem: 'it takes more than 1 MiB', secret: 'record' });
+    expect(store.writes).toBe(0);
+  });
+});

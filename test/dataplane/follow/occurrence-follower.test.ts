@@ -1,0 +1,101 @@
+import { hash } from 'node:crypto';
+import type { ServerResponse } from 'node:http';
+import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import pino from 'pino';
+import { ApiClient } from '../../../src/cluster/client/api-client.js';
+import { OccurrenceFollower } from '../../../src/dataplane/follow/occurrence-follower.js';
+import { cutOccurrence, indexText, packPart, partName } from '../../../src/dataplane/publish/published-occurrence.js';
+import { until } from '../../support/until.js';
+import { event, FakeApiServer, list, refusal } from '../../cluster/fake-api-server.js';
+
+describe('a follower', () => {
+  let fake: FakeApiServer;
+  let client: ApiClient;
+  let follower: OccurrenceFollower;
+  let watch: ServerResponse | undefined;
+  /** Packed, by the names of their Secrets. */
+  const parts = new Map<string, Buffer>();
+  const fetched: string[] = [];
+  const taken: string[] = [];
+
+  beforeEach(async () => {
+    for (const kept of [fetched, taken]) kept.length = 0;
+    parts.clear();
+    watch = undefined;
+    fake = await FakeApiServer.start();
+    client = new ApiClient({ kubeconfig: fake.kubeconfig });
+    follower = new OccurrenceFollower({
+      ...{ client, namespace: 'own', secret: 'published', log: pino({ level: 'silent' }) },
+      take: (files, { occurrence }) => Promise.resolve(void taken.push(`${occurrence}: ${files.length}`)),
+    });
+    // The wait after a failure takes days.
+    jest.spyOn(Math, 'random').mockReturnValue(1_000_000);
+  });
+
+  afterEach(async () => {
+    jest.restoreAllMocks();
+    await follower.close();
+    await client.close();
+    await fake.stop();
+  });
+
+  const indexSecret = (text: string, version: number): object => {
+    const data = { 'index.json': Buffer.from(text).toString('base64') };
+    return { metadata: { namespace: 'own', name: 'published', resourceVersion: String(version) }, data };
+  };
+
+  /** The text of its index. */
+  async function publish(occurrence: string, ...texts: readonly string[]): Promise<string> {
+    const files = texts.map((text, at) => ({ name: String(at), text, sensitive: false }));
+    const cut = await cutOccurrence(files, occurrence);
+    for (const [digest, part] of cut.parts) parts.set(partName('published', digest), await packPart(part));
+    return indexText(cut.index);
+  }
+
+  async function follow(index: string): Promise<void> {
+    fake.lists.push((response, query, request) => {
+      if (query.has('fieldSelector')) return list(1, [indexSecret(index, 1)])(response, query, request);
+      const name = request.url?.split('/').at(-1) ?? '';
+      const part = parts.get(name);
+      if (part === undefined) return refusal(404)(response, query, request);
+      fetched.push(name);
+      response.end(JSON.stringify({ data: { part: part.toString('base64') } }));
+    });
+    fake.watches.push((response) => {
+      response.flushHeaders();
+      watch = response;
+    });
+    follower.start();
+    await until(() => watch !== undefined);
+  }
+
+  const change = (index: string): void => void watch?.write(event('MODIFIED', indexSecret(index, 2)));
+
+  it('takes a newer occurrence at once while it waits after a failure', async () => {
+    await follow(JSON.stringify({ occurrence: 'lost', parts: ['f'.repeat(64)] }));
+    await until(() => follower.problem?.includes('404') === true);
+    change(await publish('newer'));
+    await until(() => taken.length > 0, 20_000, 'the newer occurrence');
+    expect(taken).toEqual(['newer: 0']);
+  });
+
+  it('fetches only what has changed', async () => {
+    const lines = Array.from({ length: 30_000 }, (_, line) => hash('sha256', String(line)));
+    await follow(await publish('one', lines.join('\n')));
+    await until(() => taken.length === 1);
+    const all = fetched.splice(0).length;
+    change(await publish('two', lines.join('\n'), 'more'));
+    await until(() => taken.length === 2);
+    expect([taken, fetched.length]).toEqual([['one: 1', 'two: 2'], 1]);
+    expect(all).toBeGreaterThan(2);
+  });
+
+  it('keeps what it has when another version has written the index, and says what to do', async () => {
+    await follow(await publish('one'));
+    await until(() => taken.length === 1);
+    change(JSON.stringify({ occurrence: 'other', digest: 'f'.repeat(64), parts: 1 }));
+    await until(() => follower.problem !== undefined);
+    expect(follower.problem).toContain('run the version that the server has here, too');
+    expect(follower.running?.occurrence).toBe('one');
+  });
+});
