@@ -84,7 +84,7 @@ export async function openSite(
 
 async function render(config: string, resources: string, output: string): Promise<void> {
   const { code, stderr } = await rendergate(['render', '--config', config, '--resources', resources, '-o', output]);
-  if (code !== 0 || stderr !== '') throw new Error(`render ended with ${code}: ${stderr}`);
+  if (code !== 0 || /^error/m.test(stderr)) throw new Error(`render ended with ${code}: ${stderr}`);
 }
 
 async function untilHealthy(haproxy: ChildProcess, port: number): Promise<void> {

@@ -17,7 +17,7 @@ export interface Assets {
 const KUBERNETES = '1.34.4';
 const ETCD = '3.6.4';
 const PROGRAMS = ['etcd', 'kube-apiserver', 'kubectl'] as const;
-const CONDA_PACKAGES = ['kubernetes-server=1.34', 'kubernetes-client=1.34', 'etcd', 'kubernetes-helm', 'prometheus'];
+const CONDA_PACKAGES = ['kubernetes-server=1.34', 'kubernetes-client=1.34', 'etcd', 'kubernetes-helm'];
 
 function cacheFolder(): string {
   return join(process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache'), 'rendergate', `kubernetes-${KUBERNETES}`);

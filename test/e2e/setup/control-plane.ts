@@ -55,7 +55,9 @@ export async function startControlPlane(
     run(assets.apiserver, logOf('apiserver'), [
       ...['--etcd-servers', etcdUrl, '--secure-port', String(port), '--bind-address', '127.0.0.1'],
       ...['--cert-dir', join(scratch.path, 'apiserver'), '--client-ca-file', join(scratch.path, 'ca.crt')],
-      ...['--service-account-issuer', 'https://kubernetes.default', '--service-cluster-ip-range', '10.0.0.0/24'],
+      ...['--service-account-issuer', 'https://kubernetes.default'],
+      // The API server dials the cluster IP of a webhook's Service, so that has to be a loopback address.
+      ...['--service-cluster-ip-range', '127.96.0.0/24'],
       ...['--service-account-key-file', join(scratch.path, 'sa.pub')],
       ...['--service-account-signing-key-file', join(scratch.path, 'sa.key')],
       ...['--authorization-mode', 'RBAC'],
