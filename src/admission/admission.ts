@@ -35,7 +35,7 @@ export interface ReviewHttpCall {
 }
 
 /**
- * From the text of an AdmissionReview to the text of its answer (DESIGN 8): decode, scope, deadline, queue, judge. Never
+ * From the text of an AdmissionReview to the text of its answer (docs/architecture.md#admission): decode, scope, deadline, queue, judge. Never
  * rejects: a fault of our own is an unjudged review with the uid of its request.
  */
 export class Admission {

@@ -6,7 +6,7 @@ const MAX_ENTRIES = 1_000;
 
 /**
  * Objects whose render killed or blocked the thread: for ten minutes the same content is denied without a render, so that
- * a client's retries can't take the service down (DESIGN 8). Only a digest is kept.
+ * a client's retries can't take the service down (docs/architecture.md#admission). Only a digest is kept.
  */
 export class BadObjects {
   readonly #until = new Map<string, { readonly until: number; readonly reason: string }>();

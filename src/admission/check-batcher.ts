@@ -35,7 +35,7 @@ const ABORTED: CheckOutcome = {
 
 /**
  * Where rendered reviews wait for the checker. One run at a time; whatever waits when it is free and is independent shares
- * the next run (DESIGN 8, "Shared checks"): its pass is a pass of each. After a refusal those that the source map blames
+ * the next run (docs/architecture.md#admission): its pass is a pass of each. After a refusal those that the source map blames
  * are judged alone and the rest again together.
  */
 export class CheckBatcher {

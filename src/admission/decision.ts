@@ -1,6 +1,6 @@
 import type { PhaseTimes } from './review-record.js';
 
-/** What a review came to. Three outcomes of different kind, never one dressed as another (DESIGN 8). */
+/** What a review came to. Three outcomes of different kind, never one dressed as another (docs/architecture.md#admission). */
 export type Decision =
   | { readonly kind: 'allowed'; readonly reason: string }
   /** The change is bad: 400 to 499. */

@@ -47,7 +47,7 @@ type LedgerTie = 'clashes with' | 'passes only with';
 type Rendered = ReviewRender & { readonly kind: 'rendered' };
 
 /**
- * Judges one change: cold gate, overlay render on the accepted root, check, verdict on the change (DESIGN 8). Never rejects
+ * Judges one change: cold gate, overlay render on the accepted root, check, verdict on the change (docs/architecture.md#admission). Never rejects
  * for anything a caller can cause.
  */
 export class Judge {
@@ -186,13 +186,13 @@ export class Judge {
     return this.#blameLedger(call, render, { ...checked, decision: judged.decision, warnings: all });
   }
 
-  /** The ledger only adds strictness: who may pass without it is asked to come again, never denied (DESIGN 8). */
+  /** The ledger only adds strictness: who may pass without it is asked to come again, never denied (docs/architecture.md#admission). */
   async #blameLedger(call: JudgeCall, { isOverLedger }: ReviewCourse, judgement: Judgement): Promise<Judgement> {
     if (judgement.decision.kind !== 'denied' || !isOverLedger) return judgement;
     return this.#secondLook(call, judgement, 'refused', 'clashes with');
   }
 
-  /** What is in the ledger may never be stored, so a pass that leans on it has to hold without it too (DESIGN 8). */
+  /** What is in the ledger may never be stored, so a pass that leans on it has to hold without it too (docs/architecture.md#admission). */
   async #withoutLedgerToo(call: JudgeCall, render: Rendered, judgement: Judgement): Promise<Judgement> {
     const { operation, dying } = call.reviewed;
     if (!render.leansOnLedger || operation === 'DELETE' || dying) return judgement;
@@ -245,7 +245,7 @@ export class Judge {
 
   /**
    * The verdict is on the change. A fault that stood before is not its doing; a deletion and the removal of a finalizer are
-   * never held up, what they break is quarantined (DESIGN 8).
+   * never held up, what they break is quarantined (docs/architecture.md#admission).
    */
   #onFaults(
     reviewed: ReviewedChange,
@@ -288,7 +288,7 @@ async function isInTime({ signal, deadline }: JudgeCall, asked: Promise<unknown>
   }
 }
 
-/** Nothing holds up a deletion, nor what only finalizers keep, whatever was wrong with it before (DESIGN 8). */
+/** Nothing holds up a deletion, nor what only finalizers keep, whatever was wrong with it before (docs/architecture.md#admission). */
 function spareLeaving(reviewed: ReviewedChange, judgement: Judgement): Judgement {
   const { decision } = judgement;
   if (decision.kind !== 'denied') return judgement;

@@ -24,7 +24,7 @@ const MAX_BYTES = 32 * 1024 * 1024;
 
 /**
  * Objects admitted here that the accepted root does not have yet, so that two reviews in quick succession see each other
- * (DESIGN 8). It only adds strictness, is not shared between replicas, and forgets by itself: an admitted object may
+ * (docs/architecture.md#admission). It only adds strictness, is not shared between replicas, and forgets by itself: an admitted object may
  * never be stored (protocol line B4). The changes themselves are the render thread's: a review only names what it must
  * not see, since a full ledger with every review would cost more than the review.
  */

@@ -36,7 +36,7 @@ export function message(lines: readonly (string | undefined)[]): string {
 const EFFECT =
   'effect: with this change the load balancer could not take its configuration, so it was not admitted; what is served stays as it is';
 
-/** Object and field, cause, effect, fix: all a person needs, on one screen (DESIGN 8). */
+/** Object and field, cause, effect, fix: all a person needs, on one screen (docs/architecture.md#admission). */
 export function denyMessage(reviewed: ReviewedChange, faults: readonly TracedFault[]): string {
   const [first] = faults;
   if (first === undefined) return message([`${reviewed.label}: the checker refuses the configuration`, EFFECT]);
@@ -104,7 +104,7 @@ export function coldMessage(progress: RenderProgress, coldForMs: number): string
   ]);
 }
 
-/** A 503 also says how to get out (DESIGN 8). */
+/** A 503 also says how to get out (docs/architecture.md#admission). */
 const WAY_OUT = 'way out for operators: kubectl delete validatingwebhookconfiguration rendergate';
 
 /** Too little done says nothing about the rest. */

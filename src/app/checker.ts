@@ -17,7 +17,7 @@ export interface CheckerOptions {
 const PROBE_MS = 3_000;
 
 /**
- * The checker in a container of its own (DESIGN 8): what HAProxy could be made to do with a configuration, it does where there
+ * The checker in a container of its own (docs/architecture.md#admission): what HAProxy could be made to do with a configuration, it does where there
  * is no token, no key of the webhook and nobody else's process. Command and limits come from the own configuration.
  */
 export async function checker(options: CheckerOptions): Promise<void> {

@@ -12,8 +12,7 @@ import type { Metrics } from '../server/metrics.js';
 import { ownName } from '../util/own-namespace.js';
 
 /**
- * What the cluster is told of its objects: their status, as components patch it, and Events, theirs and ours (issue 4, part
- * 5). Each replica follows everything; the leader writes.
+ * What the cluster is told of its objects: their status, as components patch it, and Events, theirs and ours. Each replica follows everything; the leader writes.
  */
 export class ClusterReports implements OutcomeSink {
   readonly #resources: ReadonlyMap<string, WatchedResource>;

@@ -32,7 +32,7 @@ type TermListener = (term: AbortSignal) => void;
 
 /**
  * What a replica does in the cluster besides reviewing: it is elected, and while it leads it keeps the certificate and
- * the registration of the webhook (DESIGN 9). Without an election it leads from the start.
+ * the registration of the webhook (docs/architecture.md#reconcile). Without an election it leads from the start.
  */
 export class LeaderTasks {
   #term: AbortSignal | undefined;

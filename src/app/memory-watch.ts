@@ -16,7 +16,7 @@ const MIB = 1024 * 1024;
 
 /**
  * Warns once when the process comes near its container's memory. The heap limit of the render thread counts neither
- * ArrayBuffers nor one giant allocation (DESIGN 1), so only the process as a whole shows what the kernel will kill it for.
+ * ArrayBuffers nor one giant allocation (docs/architecture.md#threads), so only the process as a whole shows what the kernel will kill it for.
  */
 export function watchMemory(options: MemoryWatchOptions): { close(): void } {
   const { log, limit = containerMemory(), used = () => process.memoryUsage.rss(), everyMs = 5_000 } = options;

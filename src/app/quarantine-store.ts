@@ -6,7 +6,7 @@ import type { StoredQuarantine } from '../render/protocol/objects.js';
 import { readState, writeState } from '../reconcile/state-file.js';
 import type { LeaderTasks } from './leader-tasks.js';
 
-/** Accepted revisions of quarantined objects, kept so that cold, restarted and follower renders agree (DESIGN 9). */
+/** Accepted revisions of quarantined objects, kept so that cold, restarted and follower renders agree (docs/architecture.md#reconcile). */
 export interface QuarantineStore {
   /** What was written last, by this process or one before. */
   read(): StoredQuarantine | undefined;

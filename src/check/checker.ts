@@ -14,7 +14,7 @@ export interface CheckFile {
 export type CheckLane = 'reconcile' | 'admission';
 
 export interface CheckRequest {
-  /** Asked once, when there is a place for the run: flat text is made only where it is needed (DESIGN 7). */
+  /** Asked once, when there is a place for the run: flat text is made only where it is needed (docs/architecture.md#rendering). */
   readonly files: () => Promise<readonly CheckFile[]>;
   readonly lane: CheckLane;
   /** Ends the run (the process and its children are killed); the outcome is then `unavailable`. */

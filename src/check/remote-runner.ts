@@ -21,7 +21,7 @@ export interface RemoteCheckerOptions {
 const GRACE_MS = 5_000;
 
 /**
- * The checker in another process, behind a Unix socket (DESIGN 8): lanes, verdicts and what may be shown of a message are
+ * The checker in another process, behind a Unix socket (docs/architecture.md#admission): lanes, verdicts and what may be shown of a message are
  * decided here as for a child. While it is away there are no verdicts; it is looked for until it is back.
  */
 export function createRemoteChecker(options: RemoteCheckerOptions): HaproxyChecker {

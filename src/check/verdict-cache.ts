@@ -4,7 +4,7 @@ import type { CheckOutcome } from './checker.js';
 const MOST_VERDICTS = 256;
 
 /**
- * Verdicts by checker identity and content (DESIGN 8). Only what the checker said about the files is remembered: a killed,
+ * Verdicts by checker identity and content (docs/architecture.md#admission). Only what the checker said about the files is remembered: a killed,
  * late or missing checker has said nothing.
  */
 export class VerdictCache {

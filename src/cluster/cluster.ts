@@ -1,7 +1,7 @@
 import type { Logger } from 'pino';
 import type { ListedPart, ObjectChange, ObjectRef } from '../render/protocol/objects.js';
 
-/** Where the objects come from: a directory of manifests, or an API server (DESIGN 10). */
+/** Where the objects come from: a directory of manifests, or an API server (docs/architecture.md#modes). */
 export interface Cluster {
   /** All objects, for a render thread that has to be fed again; nothing of what was not read yet. */
   objects(): readonly ObjectChange[] | Promise<readonly ObjectChange[]>;

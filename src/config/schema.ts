@@ -39,7 +39,7 @@ function whole(least: number, most: number, unit: string) {
 }
 
 /**
- * Half of the container's memory (DESIGN 12): the other half is for the main thread, buffers and checkers. At least 256 MiB,
+ * Half of the container's memory (docs/architecture.md#glossary): the other half is for the main thread, buffers and checkers. At least 256 MiB,
  * below which a few hundred objects do not fit; at most 4 GiB, since a whole node is not ours to take, and a heap that
  * large is collected in pauses that reviews would notice: who needs more says so.
  */

@@ -22,7 +22,7 @@ export const CHECKER_VOLUMES = [memoryVolume('checker-socket'), memoryVolume('ch
 export const CHECKER_SOCKET_MOUNT = { name: 'checker-socket', mountPath: SOCKET_FOLDER, readOnly: true };
 
 /**
- * Where HAProxy reads configurations that nobody has accepted yet (DESIGN 8): no token, no key, nobody else's process. A
+ * Where HAProxy reads configurations that nobody has accepted yet (docs/architecture.md#admission): no token, no key, nobody else's process. A
  * container that starts before the server and ends after it, so that there are verdicts as long as reviews are answered.
  * It shares the Pod's network, as all of its containers do, so it gives up the use of any by itself.
  */

@@ -8,7 +8,7 @@ export interface BlamedObject extends ObjectRef {
   readonly reason: string;
 }
 
-/** Objects that the source map makes responsible for what the checker refused (DESIGN 9). */
+/** Objects that the source map makes responsible for what the checker refused (docs/architecture.md#reconcile). */
 export async function blameByLine(
   host: RenderHost,
   render: number,

@@ -49,7 +49,7 @@ const RETRY_MS = { first: 1_000, most: 30_000 } as const;
 export const STAYS = '; the last accepted configuration stays';
 
 /**
- * The reconcile loop: render, check, accept, publish (DESIGN 9). One cycle at a time; triggers that arrive meanwhile make
+ * The reconcile loop: render, check, accept, publish (docs/architecture.md#reconcile). One cycle at a time; triggers that arrive meanwhile make
  * one more. What the checker refuses is never published; objects that break it are quarantined and the rest goes on.
  * A follower (decision 0023's Warmer) does the same and tells nobody, so that its graph is warm when it is to lead.
  */
@@ -137,7 +137,7 @@ export class Coordinator {
 
   /**
    * The thread died at this instance (`backends of ingresses shop/web`). In a reconcile render a stored object did it and is
-   * held back in the cold render that follows (DESIGN 8); a review's object is the judge's to remember.
+   * held back in the cold render that follows (docs/architecture.md#admission); a review's object is the judge's to remember.
    */
   threadLost(instance: string, reconciles: boolean): void {
     const [, component, alias, title = ''] = /^(\S+) of (\S+) (.*)$/.exec(instance) ?? [];
@@ -272,7 +272,7 @@ export class Coordinator {
     this.#trigger.fire();
   }
 
-  /** The outputs wait and the check alone is repeated (DESIGN 7): the graph is committed, so the next render is warm. */
+  /** The outputs wait and the check alone is repeated (docs/architecture.md#rendering): the graph is committed, so the next render is warm. */
   #unchecked(message: string): 'unchecked' {
     this.#fail(message, `the last accepted configuration stays; the check is repeated in ${this.#retryMs} ms`);
     this.#repeatLater();

@@ -49,7 +49,7 @@ const RESYNC_MS = 600_000;
 const LOOK_MS = 60_000;
 
 /**
- * Brings an accepted render to those who use it (DESIGN 9): outputs are published and HAProxy reloaded, then its resources
+ * Brings an accepted render to those who use it (docs/architecture.md#reconcile): outputs are published and HAProxy reloaded, then its resources
  * go to the cluster. Only what a leader deploys is seen by anybody.
  */
 export class Deployment {

@@ -16,7 +16,7 @@ export interface Acceptance {
 }
 
 /**
- * Who tells the cluster what has become of its objects: status and Events (issue 4, part 5). The coordinator calls in the
+ * Who tells the cluster what has become of its objects: status and Events. The coordinator calls in the
  * order of what happens, and waits for nobody; no call may throw.
  */
 export interface OutcomeSink {

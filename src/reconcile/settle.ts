@@ -26,10 +26,10 @@ export interface SettleOptions {
   readonly signal: AbortSignal;
 }
 
-/** DESIGN 9: after so many checks in one cycle the accepted output stays and the state is reported. */
+/** docs/architecture.md#reconcile: after so many checks in one cycle the accepted output stays and the state is reported. */
 const MAX_CHECKS = 16;
 
-/** Checks a render, and renders again without whom the checker's findings blame, until it passes (DESIGN 9, quarantine). */
+/** Checks a render, and renders again without whom the checker's findings blame, until it passes (docs/architecture.md#reconcile, quarantine). */
 export async function settle(first: Rendered, options: SettleOptions): Promise<Settled> {
   const { host } = options;
   let rendered = first;

@@ -55,7 +55,7 @@ const JITTER = 0.2;
 const RELEASE_TRIES = 3;
 
 /**
- * Elects one leader among processes by a Lease (DESIGN 9; modelled on client-go's leaderelection). Writes carry the
+ * Elects one leader among processes by a Lease (docs/architecture.md#reconcile; modelled on client-go's leaderelection). Writes carry the
  * resourceVersion that was read, so of two only one succeeds. The times in the Lease are for people: a lease has run out
  * when it has not changed for its duration by the own clock, and the holder's term has ended before, counted from the
  * beginning of its last successful request. A process that stands still for longer (SIGSTOP) finds out when it goes on.

@@ -29,8 +29,7 @@ const MAX_BYTES = 1024 * 1024 - 4096;
 const IDLE_MS = 2 ** 31 - 1;
 
 /**
- * A value that replicas share, and that outlives them: in a Secret, since objects of tenants may be in it (DESIGN 9, "in a
- * cluster with the owned-set"). Read when a replica starts, written by the leader when it has changed.
+ * A value that replicas share, and that outlives them: in a Secret, since objects of tenants may be in it (docs/architecture.md#reconcile). Read when a replica starts, written by the leader when it has changed.
  */
 export class SharedRecord<T> {
   #value: T | undefined;

@@ -17,7 +17,7 @@ import { messageOf } from '../../util/system-error.js';
 const READS_AT_ONCE = 16;
 
 /**
- * Everything that a configuration watches, from a real API server (DESIGN 10). The objects are the render thread's alone, and
+ * Everything that a configuration watches, from a real API server (docs/architecture.md#modes). The objects are the render thread's alone, and
  * the client is its owner's.
  */
 export class KubeCluster implements Cluster {

@@ -58,7 +58,7 @@ const reportSchema = z.object({
 });
 
 /**
- * Asks those who follow what is published (issue of live clusters, part 9) whether their HAProxies run it. HAProxies that
+ * Asks those who follow what is published whether their HAProxies run it. HAProxies that
  * serve decide (decision 0024): Pods that are Ready and not ending. So a dead node holds up nobody once the control plane
  * has noticed, after about 50 s, nor does a Pod that can't start. Where none serves, those count that answer: before the
  * first configuration there is nobody, and where no HAProxy can start with it they say why.

@@ -33,7 +33,7 @@ export class PublishError extends Error {
 }
 
 /**
- * Publishes into a directory (DESIGN 9): `releases/<occurrence>/...`, and the symbolic link `current` to the newest, moved
+ * Publishes into a directory (docs/architecture.md#reconcile): `releases/<occurrence>/...`, and the symbolic link `current` to the newest, moved
  * by one rename. Killed at any point, `current` stands for a whole release; what is left half-done has a hidden name and
  * is removed at the next start. One publisher at a time has the directory.
  */

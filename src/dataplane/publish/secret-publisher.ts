@@ -38,7 +38,7 @@ interface SecretList {
 }
 
 /**
- * Publishes occurrences as Secrets, for HAProxies in other Pods (issue of live clusters, part 9): first the parts, then
+ * Publishes occurrences as Secrets, for HAProxies in other Pods: first the parts, then
  * the index, so that an index never names what is not there. Parts that are there already are not written again. Those of
  * the occurrence before stay, since a follower may be reading them; older ones are removed.
  */

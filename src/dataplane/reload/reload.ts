@@ -21,7 +21,7 @@ export interface Reloader {
   /**
    * Makes HAProxy take what is published, and resolves when a worker with it has started. Reloads are done one after the
    * other; those asked for while one runs become one more together, with the signal of the first of them. Rejects with an
-   * error that says in one line why, what follows and what to do (DESIGN 9).
+   * error that says in one line why, what follows and what to do (docs/architecture.md#reconcile).
    */
   reload(signal?: AbortSignal): Promise<void>;
 }

@@ -1,7 +1,7 @@
 import type { Logger } from 'pino';
 
 /**
- * Compares the checker's version with that of the HAProxy that serves (DESIGN 9): with another release branch (`2.6`,
+ * Compares the checker's version with that of the HAProxy that serves (docs/architecture.md#reconcile): with another release branch (`2.6`,
  * `2.8`) a verdict may not hold. Each running version that differs is told once, and once for each Pod.
  */
 export class VersionWatch {

@@ -30,7 +30,7 @@ const STACK_MIB = 4;
 
 /**
  * The main thread's end of one render thread. Requests are answered in order; a thread that dies rejects what is under way
- * with ThreadLost and takes its stores with it: whoever owns it starts another and feeds it again (DESIGN 1).
+ * with ThreadLost and takes its stores with it: whoever owns it starts another and feeds it again (docs/architecture.md#threads).
  */
 export class RenderThread {
   readonly #worker: Worker;

@@ -7,9 +7,9 @@ const HASHED_TOGETHER = 8;
 const SECRET = randomBytes(32).toString('hex');
 
 /**
- * A persistent ordered tree of text chunks (DESIGN 7): AVL by key, each node with the totals of its subtree. Replacing one
+ * A persistent ordered tree of text chunks (docs/architecture.md#rendering): AVL by key, each node with the totals of its subtree. Replacing one
  * chunk copies the path to it and shares the rest, so an unchanged output is known by the identity of its root and a line
- * is found without touching the text of others. Our own because only here subtrees carry totals (DESIGN 11).
+ * is found without touching the text of others. Our own because only here subtrees carry totals (docs/performance.md).
  */
 export class ChunkNode {
   readonly height: number;

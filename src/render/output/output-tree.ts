@@ -16,7 +16,7 @@ export function textPiece(text: string): TextPiece {
   return { kind: 'text', text, digest: hash('sha256', text) };
 }
 
-/** One rendered output, kept as chunks until somebody needs it flat (DESIGN 7). */
+/** One rendered output, kept as chunks until somebody needs it flat (docs/architecture.md#rendering). */
 export type OutputTree =
   | { readonly kind: 'file'; readonly spec: OutputSpec; readonly pieces: readonly OutputPiece[] }
   /** Each chunk is a file: its key the name, its text the content. */

@@ -32,7 +32,7 @@ export interface TraceableRender extends PlannedRender {
 const NO_READER = { input: () => undefined };
 
 /**
- * Maps a checker's message back to who wrote the line: source object, field, template line (DESIGN 8). The source map is
+ * Maps a checker's message back to who wrote the line: source object, field, template line (docs/architecture.md#admission). The source map is
  * made when it is needed, by running the one component again with its pieces recorded; components are pure.
  */
 export function traceFinding(context: RenderContext, render: TraceableRender, finding: CheckFinding): TracedFault {

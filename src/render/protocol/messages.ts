@@ -6,7 +6,7 @@ import type { ListedFile, RenderedResource } from './outputs.js';
 import type { ObjectChange, ListedPart, ObjectRef, QuarantineEntry, StoredQuarantine } from './objects.js';
 
 /**
- * The typed messages between the main thread and the render thread (DESIGN 1). Requests and replies travel as JSON text:
+ * The typed messages between the main thread and the render thread (docs/architecture.md#threads). Requests and replies travel as JSON text:
  * that is several times cheaper than structured clones of objects.
  */
 

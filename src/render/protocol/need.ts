@@ -3,7 +3,7 @@ import { objectLabel, urlLabel } from './keys.js';
 import type { ObjectChange, ObjectRef } from './objects.js';
 
 /**
- * What a read has to know and the render thread has not (DESIGN 1). The render is suspended until the main thread has
+ * What a read has to know and the render thread has not (docs/architecture.md#threads). The render is suspended until the main thread has
  * answered; each kind has its own answer.
  */
 export type Need = HttpNeed | ObjectNeed;

@@ -20,7 +20,7 @@ export interface ObjectRef {
   readonly name: string;
 }
 
-/** An object that is kept out of the render, or at its last accepted revision, because it breaks it (DESIGN 9). */
+/** An object that is kept out of the render, or at its last accepted revision, because it breaks it (docs/architecture.md#reconcile). */
 export interface QuarantineEntry extends ObjectRef {
   /** Faults by identity: object, template line and text without place. */
   readonly faults: readonly string[];

@@ -1,7 +1,7 @@
 import { objectLabel, parseInstanceKey } from './keys.js';
 
 /**
- * The shared buffer through which the main thread sees a busy render thread (DESIGN 1). Words are written by the render
+ * The shared buffer through which the main thread sees a busy render thread (docs/architecture.md#threads). Words are written by the render
  * thread alone, but for the cancel word.
  */
 export interface RenderProgress {

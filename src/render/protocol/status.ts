@@ -1,6 +1,6 @@
 /**
  * What a component wants to stand in the `status` of its object, by how things stand with it: its render was accepted; it
- * is in use; it is in quarantine or was refused with everything else; HAProxy did not take it (issue 3, `statusPatch`).
+ * is in use; it is in quarantine or was refused with everything else; HAProxy did not take it.
  */
 export const STATUS_VARIANTS = ['rendered', 'deployed', 'renderFailed', 'deployFailed'] as const;
 

@@ -38,7 +38,7 @@ export class RepairedRender {
   ) {}
 }
 
-/** Decides which objects come into quarantine, and when they get another try (DESIGN 9). */
+/** Decides which objects come into quarantine, and when they get another try (docs/architecture.md#reconcile). */
 export class QuarantineManager {
   readonly quarantine = new Quarantine();
   /** Store revisions whose changes have had their say on the quarantine. */
@@ -147,7 +147,7 @@ export class QuarantineManager {
   }
 
   /**
-   * A quarantined object is tried again when it, or something it read, has changed (DESIGN 9). Each change counts once,
+   * A quarantined object is tried again when it, or something it read, has changed (docs/architecture.md#reconcile). Each change counts once,
    * whether or not a commit came of it: else what was put aside for its time would take it again at every try.
    */
   liftWhatMayHaveMended(isWarm: boolean, contents: HttpStore): void {

@@ -36,7 +36,7 @@ type FindObject = (ref: ObjectRef) => StoredObject | undefined;
 
 /**
  * Stored objects that would break the check or the render, each held at its last accepted revision or left out, so that
- * everybody else's changes go on (DESIGN 9). What is put in or lifted becomes an edit of the next render.
+ * everybody else's changes go on (docs/architecture.md#reconcile). What is put in or lifted becomes an edit of the next render.
  */
 export class Quarantine {
   readonly #held = new Map<string, Held>();

@@ -10,7 +10,7 @@ const MOVED_TOGETHER = 8;
 const LONGEST_MS = 60_000;
 
 /**
- * The accepted root with what was admitted a moment ago on top: the ground on which the next reviews are judged (DESIGN 8).
+ * The accepted root with what was admitted a moment ago on top: the ground on which the next reviews are judged (docs/architecture.md#admission).
  * It moves with the ledger, so that each review renders only what came into the ledger and what left it; else a burst of
  * n reviews would render n * n changes. Never committed, never checked.
  */

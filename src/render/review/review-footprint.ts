@@ -6,7 +6,7 @@ import type { RenderSession } from '../session/render-session.js';
 const MAX_FOOTPRINT = 2_000;
 
 /**
- * What a review's session has executed and written: two that have nothing in common may share a check (DESIGN 8). Undefined
+ * What a review's session has executed and written: two that have nothing in common may share a check (docs/architecture.md#admission). Undefined
  * when it is too much to compare, or when others may need a profile that says something else now.
  */
 export function footprintOf(session: RenderSession): ReadonlySet<string> | undefined {
@@ -34,7 +34,7 @@ export function readsOfReview(session: RenderSession): readonly string[] {
 
 /**
  * Reviews that may share a check: none of them runs or writes what another one does, or reads what another one moves. Else one
- * could hide in the shared render what the checker would refuse in the other's own (DESIGN 8).
+ * could hide in the shared render what the checker would refuse in the other's own (docs/architecture.md#admission).
  */
 export class IndependentReviews {
   readonly #written = new Set<string>();

@@ -45,7 +45,7 @@ const LEDGER_LAG_MS = 250;
 const PATIENCE = 1.2;
 
 /**
- * Renders hypothetical changes over the accepted root, in sessions that are always dropped (DESIGN 8). Nothing of a
+ * Renders hypothetical changes over the accepted root, in sessions that are always dropped (docs/architecture.md#admission). Nothing of a
  * review can reach the graph: it is persistent, and a session only ever adds to its own layer.
  */
 export class Reviewer {
@@ -279,7 +279,7 @@ export class Reviewer {
     throw error;
   }
 
-  /** Quarantines that a person who changes this object should hear of (DESIGN 8). */
+  /** Quarantines that a person who changes this object should hear of (docs/architecture.md#admission). */
   #standing(change: ObjectChange): readonly QuarantineEntry[] {
     const { quarantine } = this.renderer;
     if (quarantine.size === 0) return [];
@@ -304,7 +304,7 @@ export class Reviewer {
   // --- Shared checks
 
   /**
-   * Renders the changes of several reviews together, for one check (DESIGN 8). Those that depend on others, or stand on another
+   * Renders the changes of several reviews together, for one check (docs/architecture.md#admission). Those that depend on others, or stand on another
    * root than the first, are left for later. The ground is that of the last one, which has most in.
    */
   combine({ renders, timeoutMs }: ThreadApi['combine'][0]): ThreadApi['combine'][1] {

@@ -9,7 +9,7 @@ const COLLECTED = 0.9;
 
 /**
  * Notes how much heap the thread uses, and ends the render with a clear message before the engine would end the thread
- * (DESIGN 1). Throws RenderStopped.
+ * (docs/architecture.md#threads). Throws RenderStopped.
  */
 export function stopOverLimit(progress: ProgressBuffer, limitBytes: number): void {
   let used = getHeapStatistics().used_heap_size;

@@ -11,7 +11,7 @@ export interface LogicalEvent {
   readonly message: string;
 }
 
-/** Everything one execution of a component instance produced. Effects are part of the value (DESIGN 5). */
+/** Everything one execution of a component instance produced. Effects are part of the value (docs/architecture.md#graph). */
 export interface InstanceResult {
   readonly text: string;
   readonly uniques: readonly Contribution[];

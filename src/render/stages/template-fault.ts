@@ -139,7 +139,7 @@ export function childPath(path: string, key: string, inList: boolean): string {
   return path === '' ? key : `${path}.${key}`;
 }
 
-/** Identity of a fault: object, template line and text, so that it is the same wherever its output moves (DESIGN 8). */
+/** Identity of a fault: object, template line and text, so that it is the same wherever its output moves (docs/architecture.md#admission). */
 export function faultId(fault: RenderFault): string {
   const { instance, place, reason, field } = fault;
   const object = instance === undefined ? '' : objectLabel(instance.source, instance.namespace, instance.name);

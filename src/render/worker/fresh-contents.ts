@@ -4,7 +4,7 @@ import type { HttpContents } from '../session/pinned-contents.js';
 
 /**
  * Contents of URLs that no accepted render has seen yet: the candidates of decision 0023. The graph is a faithful cache of its
- * inputs whatever becomes of them (DESIGN 7), so a render with candidates is committed like any other; but only a render
+ * inputs whatever becomes of them (docs/architecture.md#rendering), so a render with candidates is committed like any other; but only a render
  * that passes its check makes them accepted content, and one that is refused takes them out of the store again.
  */
 export class FreshContents {

@@ -17,7 +17,7 @@ let stopsAt: number | undefined;
 
 /**
  * Runs a synchronous task and stops it, endless loops and backtracking expressions included, when its time is up: the
- * engine only offers that around a script (DESIGN 1), and takes a thread for each, 0.1 to 0.3 ms. So a task whose caller
+ * engine only offers that around a script (docs/architecture.md#threads), and takes a thread for each, 0.1 to 0.3 ms. So a task whose caller
  * can wait until `latestMs` needs none of its own where the one around it ends in between; it is that one then that
  * throws. Throws TimedOut. Nothing of a stopped task runs any more, not even its `finally`, so it must only have written
  * to state that is dropped.
