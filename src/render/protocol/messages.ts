@@ -1,6 +1,6 @@
 import type { CheckFinding } from './finding.js';
 import type { Explanation } from './explanation.js';
-import type { RenderFault } from './render-fault.js';
+import type { FaultDetails, RenderFault } from './render-fault.js';
 import type { Answer, ContentVerdicts, Need } from './need.js';
 import type { ListedFile, RenderedResource } from './outputs.js';
 import type { ObjectChange, ListedPart, ObjectRef, QuarantineEntry, StoredQuarantine } from './objects.js';
@@ -23,7 +23,7 @@ export interface BlamedRef extends ObjectRef {
 }
 
 /** Where a checker's message or a fault leads: the object, its field, the template line. */
-export interface TracedFault {
+export interface TracedFault extends FaultDetails {
   /** Identity of the fault, the same wherever its line moves to. */
   readonly id: string;
   readonly object: BlamedRef | undefined;

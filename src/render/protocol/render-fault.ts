@@ -1,7 +1,15 @@
 import type { InstanceId } from './keys.js';
 
+/** What `fail()` tells the object's author besides the reason. Each is one printable line. */
+export interface FaultDetails {
+  /** The rejected value, ready to print: shortened, and quoted if it is a string. Never taken from a Secret. */
+  readonly value?: string;
+  readonly expected?: string;
+  readonly fix?: string;
+}
+
 /** Why an instance, or an output (then `instance` is undefined), could not be rendered. */
-export interface RenderFault {
+export interface RenderFault extends FaultDetails {
   readonly instance: InstanceId | undefined;
   /** What is wrong, in one line. */
   readonly reason: string;
