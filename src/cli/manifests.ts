@@ -3,7 +3,7 @@ import { dirname } from 'node:path';
 import { messageOf } from '../util/system-error.js';
 import { CONFIG_FILE, configFileOf } from '../config/load-config.js';
 import { parseConfig } from '../config/parse-config.js';
-import { readOrThrow, templateReader } from '../config/read-files.js';
+import { decode, readOrThrow, templateReader } from '../config/read-files.js';
 import type { RenderConfig } from '../config/render-config.js';
 import { templateFiles } from '../install/config-files.js';
 import { applyValues, documentOfValues, documentText } from '../install/installed-config.js';
@@ -77,9 +77,7 @@ function installedConfig(
 
 function readValuesFile(name: string): ValuesFile {
   try {
-    const bytes = readFileSync(name === '-' ? 0 : name);
-    const encoding = { fffe: 'utf-16le', feff: 'utf-16be' }[bytes.toString('hex', 0, 2)] ?? 'utf-8';
-    return { name, text: new TextDecoder(encoding, { fatal: true }).decode(bytes) };
+    return { name, text: decode(readFileSync(name === '-' ? 0 : name)) };
   } catch (error) {
     throw new UsageError(`cannot read --values ${name}: ${messageOf(error)}`);
   }

@@ -1,13 +1,20 @@
 import type { Command } from 'commander';
-import { LOG_LEVEL, withConfig } from '../options.js';
+import { examples } from '../examples.js';
+import { withConfig, withLogLevel } from '../options.js';
+
+const EXAMPLES = examples(
+  ['Listen for checks', 'checker --socket /run/checker/checker.sock'],
+  ['Test whether the checker is running', 'checker --socket /run/checker/checker.sock --probe'],
+);
 
 export function addCheckerCommand(root: Command): void {
-  withConfig(root.command('checker'))
+  withLogLevel(withConfig(root.command('checker')))
+    .summary('Run configuration checks in a separate container')
     .description(
-      'Run the checker for `serve --checker-socket`, in a container of its own: no token, no key, other user.',
+      'Run configuration checks for `serve --checker-socket`. Use a separate container and user, with no service account token or webhook key.',
     )
-    .requiredOption('--socket <path>', 'Unix socket to serve on; owner and group of the socket may connect')
-    .option('--probe', 'only ask whether a checker answers there (exit code 0), for probes', false)
-    .addOption(LOG_LEVEL)
+    .requiredOption('--socket <path>', 'Unix socket to listen on; its owner and group can connect')
+    .option('--probe', 'exit with code 0 if a checker responds on the socket (for container probes)', false)
+    .addHelpText('after', EXAMPLES)
     .action(async (options) => (await import('../../app/checker.js')).checker(options));
 }

@@ -1,9 +1,17 @@
 import type { Command } from 'commander';
+import { examples } from '../examples.js';
 import { withConfig } from '../options.js';
+
+const EXAMPLES = examples(
+  ['Validate a configuration', 'config --config my-config/'],
+  ['Apply it to a cluster', 'config --config my-config/ --inline | kubectl apply --server-side -n rendergate -f -'],
+);
 
 export function addConfigCommand(root: Command): void {
   withConfig(root.command('config'))
-    .description('Check a RenderConfig and print it; with --inline as `kubectl apply --server-side` takes it.')
-    .option('--inline', 'with the texts of the template files in it', false)
+    .summary('Validate and print a RenderConfig')
+    .description('Validate a RenderConfig and print it.')
+    .option('--inline', 'embed the files that it references, so that it can be applied to a cluster', false)
+    .addHelpText('after', EXAMPLES)
     .action(async (options) => (await import('../config.js')).printConfig(options));
 }

@@ -1,9 +1,14 @@
 import type { Command } from 'commander';
+import { examples } from '../examples.js';
+
+const EXAMPLES = examples(['Keep the demo running to send your own reviews', 'demo --keep-serving']);
 
 export function addDemoCommand(root: Command): void {
   root
     .command('demo')
-    .description('Start the webhook on the demo cluster, post reviews and show the verdicts.')
-    .option('--keep-serving', 'serve the demo until it is stopped, with a curl line to paste', false)
+    .summary('Run a demo without a cluster')
+    .description('Start the webhook on sample manifests, send it admission reviews and print the results.')
+    .option('--keep-serving', 'keep running until interrupted, and print a curl command to try', false)
+    .addHelpText('after', EXAMPLES)
     .action(async (options) => (await import('../demo/demo.js')).demo(options));
 }

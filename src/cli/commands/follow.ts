@@ -1,22 +1,37 @@
 import type { Command } from 'commander';
-import { API_TIMEOUT, CONTEXT, HEALTH_PORT, HOST, KUBECONFIG, LOG_LEVEL, withReload } from '../options.js';
+import { examples } from '../examples.js';
+import { withHealthPort, withKubeconfig, withLogLevel, withReload } from '../options.js';
+
+const EXAMPLES = examples(
+  [
+    'Fetch the first configuration before HAProxy starts',
+    'follow --namespace rendergate-published --output out/ --once',
+  ],
+  [
+    'Reload HAProxy after each change',
+    'follow --namespace rendergate-published --output out/ --reload-socket /run/master.sock',
+  ],
+);
 
 export function addFollowCommand(root: Command): void {
-  withReload(root.command('follow'))
-    .description('Beside a HAProxy: keep its directory at the configuration that `serve --publish-secret` publishes.')
-    .option('--kube', 'the default: the kubeconfig that kubectl would take, or the own service account')
-    .addOption(KUBECONFIG)
-    .addOption(CONTEXT)
-    .addOption(API_TIMEOUT)
+  const follow = root
+    .command('follow')
+    .summary('Keep an HAProxy on the published configuration')
+    .description(
+      'Run next to HAProxy: copy each configuration from the Secret of `serve --publish-secret` to a directory, then reload.',
+    )
+    .requiredOption('--output <dir>', 'write the configuration to DIR/current')
+    .option('--once', 'exit with code 0 after writing the first configuration (for an init container)', false)
+    .option('--secret <name>', 'name of the Secret', 'rendergate-published')
     .option(
       '--namespace <name>',
-      'namespace of the Secret, rendergate-published in an installation (default: from the service account, else rendergate)',
+      "namespace of the Secret, rendergate-published in a default install (default: the service account's, or rendergate)",
     )
-    .option('--secret <name>', 'name of the Secret', 'rendergate-published')
-    .requiredOption('--output <dir>', 'where the configuration is kept (DIR/current)')
-    .option('--once', 'end with code 0 when the first configuration is there, for an init container', false)
-    .addOption(HOST)
-    .addOption(HEALTH_PORT)
-    .addOption(LOG_LEVEL)
+    .option('--kube', "connect with kubectl's kubeconfig or the Pod's service account (the default)")
+    .addHelpText('after', EXAMPLES)
     .action(async (options) => (await import('../../app/follow.js')).follow(options));
+  withKubeconfig(follow);
+  withReload(follow);
+  withHealthPort(follow);
+  withLogLevel(follow);
 }

@@ -1,29 +1,35 @@
 import { type Command, InvalidArgumentError } from 'commander';
+import { examples } from '../examples.js';
 import { objectName } from '../arguments.js';
 import { withConfig } from '../options.js';
 
+const EXAMPLES = examples(
+  ['Install', 'manifests --image example.com/rendergate:v1 | kubectl apply -f -'],
+  ['Uninstall', 'manifests --uninstall | kubectl delete -f -'],
+);
+
 export function addManifestsCommand(root: Command): void {
   withConfig(root.command('manifests'))
-    .description(
-      'Print what `kubectl apply -f -` installs in a cluster, or with --uninstall what `kubectl delete -f -` removes.',
-    )
+    .summary('Print the install manifests')
+    .description('Print the Kubernetes manifests that install rendergate and HAProxy.')
     .option(
       '-f, --values <file>',
-      'values of the Helm chart; repeatable, - reads stdin, flags take precedence',
+      'Helm values file, or - for stdin; repeatable; flags take precedence',
       (file: string, earlier: string[] = []) => [...earlier, file],
     )
     .option('-n, --namespace <name>', 'namespace to create; uninstalling deletes it with its contents', 'rendergate')
     .option('--existing-namespace', 'do not create, label or delete the namespace')
     .option(
       '--fullname <name>',
-      'name of the cluster-scoped objects (default: rendergate, in another namespace rendergate-NAMESPACE)',
+      'name of the cluster-scoped objects (default: rendergate, or rendergate-NAMESPACE in another namespace)',
       objectName,
     )
-    .option('--image <image>', 'image of rendergate, built from deploy/Dockerfile', image)
-    .option('--replicas <count>', 'replicas of the webhook server (default: 2)', replicas)
-    .option('--haproxy-image <image>', 'image of HAProxy (default: the image of rendergate)', image)
-    .option('--render-config <name>', 'the server follows this RenderConfig instead of the files', objectName)
-    .option('--uninstall', 'print the removal', false)
+    .option('--image <image>', 'rendergate image, built from deploy/Dockerfile', image)
+    .option('--replicas <count>', 'number of webhook server replicas (default: 2)', replicas)
+    .option('--haproxy-image <image>', 'HAProxy image (default: the rendergate image)', image)
+    .option('--render-config <name>', 'make the server watch this RenderConfig object instead of files', objectName)
+    .option('--uninstall', 'print the objects to pass to `kubectl delete -f -`', false)
+    .addHelpText('after', EXAMPLES)
     .action(async (options) => (await import('../manifests.js')).printManifests(options));
 }
 

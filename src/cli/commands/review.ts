@@ -1,10 +1,18 @@
 import { type Command, Option } from 'commander';
+import { examples } from '../examples.js';
 import { repeatable, withInputs } from '../input-options.js';
+
+const EXAMPLES = examples(
+  ['Review one file against a directory of manifests', 'review -f ingress.yaml --resources manifests/'],
+  ['Show how the HAProxy configuration would change', 'review -f ingress.yaml --resources manifests/ --output diff'],
+  ['Review a deletion', 'review -f secret.yaml --resources manifests/ --operation DELETE'],
+);
 
 export function addReviewCommand(root: Command): void {
   withInputs(root.command('review'), 'strict')
+    .summary('Review manifests without a cluster')
     .description(
-      'Review manifests as the webhook would, without a cluster. Exit code 0 allowed, 1 denied, 2 not judged or misused.',
+      'Review manifests as the webhook would, without a cluster. Exit codes: 0 allowed, 1 denied, 2 not judged or usage error.',
     )
     .requiredOption(
       '-f, --filename <path>',
@@ -17,5 +25,6 @@ export function addReviewCommand(root: Command): void {
         .default('UPDATE'),
     )
     .addOption(new Option('--output <format>', 'output format').choices(['text', 'json', 'diff']).default('text'))
+    .addHelpText('after', EXAMPLES)
     .action(async (options) => (await import('../offline/review.js')).review(options));
 }

@@ -1,93 +1,120 @@
 import { type Command, Option } from 'commander';
+import { examples } from '../examples.js';
 import { dnsLabel, leaseSeconds, objectName, objectPlace, port, seconds } from '../arguments.js';
-import {
-  API_TIMEOUT,
-  CONTEXT,
-  HEALTH_PORT,
-  HOST,
-  KUBECONFIG,
-  LOG_LEVEL,
-  withConfig,
-  withCredentials,
-  withReload,
-} from '../options.js';
+import { withConfig, withCredentials, withHealthPort, withKubeconfig, withLogLevel, withReload } from '../options.js';
+
+const EXAMPLES = examples(
+  ['Serve a directory of manifests, without a cluster', 'serve --resources manifests/ --output out/'],
+  ['Watch a cluster and reload a local HAProxy', 'serve --kube --output out/ --reload-socket /run/master.sock'],
+  [
+    'Run as one of several replicas, with a managed certificate',
+    'serve --kube --leader-elect --service rendergate --tls-secret rendergate-tls',
+  ],
+);
 
 export function addServeCommand(root: Command): void {
-  withReload(withCredentials(withConfig(root.command('serve'))))
-    .addOption(
-      new Option('--render-config <name>', 'follow this RenderConfig in the own namespace instead of a file')
-        .argParser(objectName)
-        .conflicts(['config', 'resources']),
-    )
-    .option('--resources <path>', 'folder of manifests that stands for the cluster (default: ".")')
-    .option('--kube', 'follow a real cluster: the kubeconfig that kubectl would take, or the own service account')
-    .addOption(KUBECONFIG)
-    .addOption(CONTEXT)
-    .addOption(API_TIMEOUT)
-    .option(
-      '--namespace <name>',
-      'namespace of this Pod (default: from its service account, else rendergate)',
-      dnsLabel,
-    )
-    .option('--service <name>', 'Service of the replicas: a cold one is not Ready while a sibling validates', dnsLabel)
-    .description('Serve the webhook over HTTPS and keep the output directory up to date.')
-    .option('--output <dir>', 'where accepted configurations are published (DIR/current)', '.rendergate/output')
-    .option(
-      '--leader-elect',
-      'one of several replicas: only the one that holds the Lease "rendergate" publishes',
-      false,
-    )
+  const serve = root
+    .command('serve')
+    .summary('Run the admission webhook and controller')
+    .description('Serve the admission webhook over HTTPS and publish each configuration that passes the check.')
+    .addHelpText('after', EXAMPLES)
+    .action(async (options) => (await import('../../app/serve.js')).serve(options));
+
+  addConfigurationOptions(serve.optionsGroup('Configuration:'));
+  addClusterOptions(serve.optionsGroup('Cluster:'));
+  addReplicaOptions(serve.optionsGroup('High availability:'));
+  addPublishingOptions(serve.optionsGroup('Publishing and reloading:'));
+  addTlsOptions(serve.optionsGroup('TLS and webhook registration:'));
+  addServerOptions(serve.optionsGroup('Server:'));
+}
+
+function addConfigurationOptions(serve: Command): void {
+  withConfig(serve).addOption(
+    new Option('--render-config <name>', 'watch this RenderConfig object in --namespace instead of a file')
+      .argParser(objectName)
+      .conflicts(['config', 'resources']),
+  );
+  withCredentials(serve).option(
+    '--checker-socket <path>',
+    'send checks to `rendergate checker` on this Unix socket instead of running them locally',
+  );
+}
+
+function addClusterOptions(serve: Command): void {
+  serve
+    .option('--resources <path>', 'watch this directory of manifests instead of a cluster (default: ".")')
+    .option('--kube', "connect to a cluster with kubectl's kubeconfig or the Pod's service account");
+  withKubeconfig(serve).option(
+    '--namespace <name>',
+    "namespace that rendergate runs in (default: the service account's, or rendergate)",
+    dnsLabel,
+  );
+}
+
+function addReplicaOptions(serve: Command): void {
+  serve
+    .option('--leader-elect', 'publish only while this replica holds the Lease "rendergate"', false)
     .option(
       '--lease-duration <seconds>',
-      'time after which another replica takes the place of a leader that has vanished',
+      'how long other replicas wait before replacing an unresponsive leader',
       leaseSeconds,
       15,
     )
     .option(
+      '--service <name>',
+      'Service that selects the replicas; during its first render, a replica is not Ready if another can validate',
+      dnsLabel,
+    )
+    .option('--propagation <seconds>', 'how long to keep serving after SIGTERM while reporting not Ready', seconds, 0);
+}
+
+function addPublishingOptions(serve: Command): void {
+  serve
+    .option('--output <dir>', 'publish accepted configurations to DIR/current', '.rendergate/output')
+    .option(
+      '--publish-secret <[namespace/]name>',
+      'also publish to this Secret, which `rendergate follow` reads (default namespace: --namespace)',
+      objectPlace,
+    );
+  withReload(serve).addOption(
+    new Option(
+      '--followers <[namespace/]name>',
+      'Service that exposes the health ports of `rendergate follow`; used to confirm that every HAProxy reloaded',
+    )
+      .argParser(objectPlace)
+      .conflicts(['reloadSocket', 'reloadCommand']),
+  );
+}
+
+function addTlsOptions(serve: Command): void {
+  serve
+    .option(
       '--tls-secret <name>',
-      'keep the certificate in this Secret, and its CA in the webhook registration (needs --service)',
+      "issue and renew the certificate in this Secret and set the webhook's caBundle (requires --service)",
+    )
+    .option(
+      '--tls-propagation <seconds>',
+      'how long to wait for API servers to load a new CA before serving its certificate',
+      seconds,
+      300,
     )
     .option(
       '--webhook-configuration <name>',
       'write the rules of this ValidatingWebhookConfiguration once a replica can answer (default with --tls-secret: rendergate)',
       objectName,
     )
-    .option(
-      '--tls-propagation <seconds>',
-      'time after which every API server knows a new CA of it, and its certificate may be used',
-      seconds,
-      300,
-    )
-    .option(
-      '--checker-socket <path>',
-      'let `rendergate checker` at this Unix socket check, not a child of this process',
-    )
-    .option(
-      '--publish-secret <[namespace/]name>',
-      'publish to this Secret too, for `rendergate follow` beside each HAProxy (default namespace: the own)',
-      objectPlace,
-    )
-    .addOption(
-      new Option(
-        '--followers <[namespace/]name>',
-        'Service over the health ports of `rendergate follow`: each is asked whether its HAProxy runs what is published',
-      )
-        .argParser(objectPlace)
-        .conflicts(['reloadSocket', 'reloadCommand']),
-    )
-    .addOption(HOST)
-    .option('--port <port>', 'HTTPS port; 0 takes a free one', port, 8443)
-    .addOption(HEALTH_PORT)
-    .option('--certs <dir>', 'where a development certificate is generated and kept', 'certs')
-    .option('--tls-cert <file>', 'certificate chain to serve instead (PEM)')
-    .option('--tls-key <file>', 'its key (PEM)')
+    .option('--tls-cert <file>', 'serve this certificate chain (PEM)')
+    .option('--tls-key <file>', 'private key for --tls-cert (PEM)')
     .option(
       '--tls-ca <file>',
-      "its CA, by which replicas verify each other (PEM; default: ca.crt beside it if there, else the system's)",
+      'CA that replicas use to verify each other (PEM; default: ca.crt next to --tls-cert, or the system CAs)',
     )
-    .option('--client-ca <file>', 'reviews only for callers with a client certificate of these CAs (PEM)')
-    .option('--client-name <names...>', 'and only for these common names of it')
-    .option('--propagation <seconds>', 'how long to serve on after SIGTERM, while readiness fails already', seconds, 0)
-    .addOption(LOG_LEVEL)
-    .action(async (options) => (await import('../../app/serve.js')).serve(options));
+    .option('--certs <dir>', 'directory for the development certificate, generated if no other is configured', 'certs')
+    .option('--client-ca <file>', 'require a client certificate signed by one of these CAs for reviews (PEM)')
+    .option('--client-name <names...>', 'accept only client certificates with one of these common names');
+}
+
+function addServerOptions(serve: Command): void {
+  serve.option('--port <port>', 'HTTPS port of the webhook; 0 picks a free port', port, 8443);
+  withLogLevel(withHealthPort(serve)).helpOption('-h, --help', 'display help for command');
 }
