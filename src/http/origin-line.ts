@@ -1,5 +1,5 @@
+import PQueue from 'p-queue';
 import type { Fetched } from './fetch-text.js';
-import { Slots } from './slots.js';
 
 /** Requests that an origin gets at once. */
 export const AT_ONCE = 16;
@@ -12,7 +12,7 @@ export interface Asked {
 
 /** The line of those who ask one origin. Nobody waits in it who asks another. */
 export class OriginLine {
-  readonly #slots = new Slots(AT_ONCE);
+  readonly #queue = new PQueue({ concurrency: AT_ONCE });
   /** Connections that have not come about since there was an answer. */
   #misses = 0;
   #failure: Asked | undefined;
@@ -28,13 +28,14 @@ export class OriginLine {
    */
   ask(request: () => Promise<Asked>, isUrgent: boolean): Promise<Asked> {
     const missedBefore = this.#misses;
-    return this.#slots.use(async () => {
+    const send = async (): Promise<Asked> => {
       const isLost = this.#misses >= AT_ONCE && this.#misses > missedBefore;
       if (isLost && this.#failure !== undefined) return this.#failure;
       const asked = await request();
       if (asked.fetched.kind === 'failed') this.#failure = { ...asked, fetched: { ...asked.fetched, isDenied: false } };
       else this.#misses = 0;
       return asked;
-    }, isUrgent);
+    };
+    return this.#queue.add(send, { priority: isUrgent ? 1 : 0 });
   }
 }

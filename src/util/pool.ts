@@ -1,10 +1,19 @@
-/** Runs the job for each of the list, at most so many at once. Rejects with the first error, when those begun have ended. */
-export async function inPool<T>(list: readonly T[], atOnce: number, job: (one: T) => Promise<void>): Promise<void> {
-  const left = list[Symbol.iterator]();
-  const work = async (): Promise<void> => {
-    for (const one of { [Symbol.iterator]: () => left }) await job(one);
-  };
-  const ended = await Promise.allSettled(Array.from({ length: Math.min(atOnce, list.length) }, work));
-  const failed = ended.find((end): end is PromiseRejectedResult => end.status === 'rejected');
-  if (failed !== undefined) throw failed.reason;
+import PQueue from 'p-queue';
+
+/**
+ * Runs the job for each item, at most `concurrency` at a time. A failure drops the jobs that still wait. Rejects with the first
+ * error once the running jobs have ended, so the caller can release what they use.
+ */
+export async function inPool<T>(
+  list: readonly T[],
+  concurrency: number,
+  job: (item: T) => Promise<void>,
+): Promise<void> {
+  const queue = new PQueue({ concurrency });
+  queue.on('error', () => queue.clear());
+  try {
+    await queue.addAll(list.map((item) => () => job(item)));
+  } finally {
+    await queue.onIdle();
+  }
 }

@@ -1,14 +1,14 @@
 import { join } from 'node:path';
 
 import { describe, expect, it } from '@jest/globals';
+import PQueue from 'p-queue';
 
-import { Slots } from '../../src/http/slots.js';
 import { PROJECT_ROOT } from '../support/project.js';
 import { CONCURRENCY, findCaseTests } from './run-cases.js';
 
 /** Offline takes longer than all else here: `npm run cases` does both. */
 const tests = findCaseTests(join(PROJECT_ROOT, 'test/cases/data')).filter(({ name }) => !name.endsWith(' offline'));
-const slots = new Slots(CONCURRENCY);
+const queue = new PQueue({ concurrency: CONCURRENCY });
 const results = new Map<number, Promise<readonly string[]>>();
 
 /** Jest runs one test after the other; this one starts the next few already, so that both cores have work. */
@@ -17,7 +17,7 @@ const AHEAD = 4;
 function start(index: number): Promise<readonly string[]> {
   const test = tests[index];
   if (test === undefined) return Promise.resolve([]);
-  const running = results.get(index) ?? slots.use(() => test.run());
+  const running = results.get(index) ?? queue.add(() => test.run());
   results.set(index, running);
   return running;
 }

@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
+import PQueue from 'p-queue';
 
-import { Slots } from '../../src/http/slots.js';
 import { PROJECT_ROOT } from '../support/project.js';
 import { CONCURRENCY, findCaseTests } from './run-cases.js';
 import type { CaseTest } from './run-cases.js';
@@ -18,8 +18,8 @@ async function runDirectory(path: string, words: string): Promise<number> {
   if (!statSync(path, { throwIfNoEntry: false })?.isDirectory()) return misused(`${path} is no directory\n\n${USAGE}`);
   const tests = findCaseTests(path).filter(({ name }) => name.includes(words));
   if (tests.length === 0) return misused(`no case in ${path} has "${words}" in its name\n\n${USAGE}`);
-  const slots = new Slots(CONCURRENCY);
-  const results = await Promise.all(tests.map((test) => slots.use(() => runAndReport(test))));
+  const queue = new PQueue({ concurrency: CONCURRENCY });
+  const results = await Promise.all(tests.map((test) => queue.add(() => runAndReport(test))));
   const failed = results.filter((passed) => !passed).length;
   console.log(`${results.length - failed} passed, ${failed} failed`);
   return failed === 0 ? 0 : 1;

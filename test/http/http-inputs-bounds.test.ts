@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import pino from 'pino';
 
 import { HttpInputs, type HttpInputsOptions } from '../../src/http/http-inputs.js';
-import { Slots } from '../../src/http/slots.js';
+import { AT_ONCE, OriginLine } from '../../src/http/origin-line.js';
 import type { HttpAnswer, HttpNeed } from '../../src/render/protocol/need.js';
 import { until } from '../support/until.js';
 import { SilentServer } from './silent-server.js';
@@ -71,11 +71,16 @@ describe('an origin that can not be connected to', () => {
 
 it('what a render waits for goes before what is only asked again', async () => {
   open({});
-  const slots = new Slots(1);
+  const line = new OriginLine();
   const order: string[] = [];
-  const done = (name: string) => (): Promise<number> => Promise.resolve(order.push(name));
-  await Promise.all([slots.use(done('under way')), slots.use(done('again')), slots.use(done('first'), true)]);
-  expect(order).toEqual(['under way', 'first', 'again']);
+  const ask = (name: string, isUrgent = false): Promise<unknown> =>
+    line.ask(() => {
+      order.push(name);
+      return Promise.resolve({ fetched: { kind: 'none' }, authority: '' });
+    }, isUrgent);
+  const running = Array.from({ length: AT_ONCE }, () => 'under way');
+  await Promise.all([...running.map((name) => ask(name)), ask('again'), ask('first', true)]);
+  expect(order).toEqual([...running, 'first', 'again']);
 });
 
 describe('when texts take all the memory that they may', () => {

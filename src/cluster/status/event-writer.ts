@@ -1,3 +1,4 @@
+import { TokenBucket, type TokenBucketOpts } from 'limiter';
 import type { Logger } from 'pino';
 import type { ApiClient } from '../client/api-client.js';
 import { ApiError, hasStatus } from '../client/api-error.js';
@@ -9,7 +10,6 @@ import { microTime } from '../client/micro-time.js';
 import { objectPath } from '../client/object-path.js';
 import { LogDeduplicator } from '../../util/log-deduplicator.js';
 import { messageOf } from '../../util/system-error.js';
-import { TokenBucket } from '../../util/token-bucket.js';
 
 export type EventResult = 'written' | 'counted' | 'dropped' | 'failed';
 
@@ -22,7 +22,6 @@ export interface EventWriterOptions {
   readonly instance: string;
   readonly log: Logger;
   readonly onResult?: (result: EventResult) => void;
-  readonly now?: () => number;
 }
 
 interface Pending {
@@ -50,10 +49,17 @@ const MAX_PENDING = 1_000;
 const MAX_KNOWN = 4_096;
 /** What a follower has seen: its leader has had so long to write it. */
 const FOLLOWED_MS = 600_000;
-const ALL = { burst: 100, perSecond: 10 } as const;
+const ALL: TokenBucketOpts = { bucketSize: 100, tokensPerInterval: 10, interval: 'second' };
 /** client-go's filter of spam: 25 of one object, then one in five minutes. */
-const OF_ONE = { burst: 25, perSecond: 1 / 300 } as const;
+const OF_ONE: TokenBucketOpts = { bucketSize: 25, tokensPerInterval: 1, interval: 300_000 };
 const MAX_TRIES = 5;
+
+/** A TokenBucket starts empty, which would hold back the first burst. */
+function fullBucket(options: TokenBucketOpts): TokenBucket {
+  const bucket = new TokenBucket(options);
+  bucket.content = options.bucketSize;
+  return bucket;
+}
 
 /**
  * Writes Events while it leads. What has the same object, reason and note is one Event whose series is counted on, as
@@ -64,18 +70,14 @@ export class EventWriter {
   /** Count of each Event that is there, without what is pending; undefined where another has written it. */
   readonly #known = new Map<string, number | undefined>();
   readonly #ofOne = new Map<string, TokenBucket>();
-  readonly #all: TokenBucket;
+  readonly #all = fullBucket(ALL);
   readonly #notifier = new Notifier();
   readonly #said = new LogDeduplicator();
-  readonly #now: () => number;
   /** The last one. What still hangs of one before it changes nothing in it. */
   #term: AbortSignal | undefined;
   #pausedUntil = 0;
 
-  constructor(private readonly options: EventWriterOptions) {
-    this.#now = options.now ?? (() => performance.now());
-    this.#all = new TokenBucket(ALL.burst, ALL.perSecond, this.#now);
-  }
+  constructor(private readonly options: EventWriterOptions) {}
 
   get #leads(): boolean {
     return this.#term?.aborted === false;
@@ -91,7 +93,7 @@ export class EventWriter {
     const held = this.#pending.get(name);
     if (held !== undefined) held.occurrences += occurrences;
     else if (occurrences === 0 && this.#known.has(name)) return;
-    else this.#pending.set(name, { event, time: microTime(), occurrences, since: this.#now(), tries: 0 });
+    else this.#pending.set(name, { event, time: microTime(), occurrences, since: performance.now(), tries: 0 });
     const [oldest] = this.#pending.keys();
     if (this.#pending.size <= MAX_PENDING || oldest === undefined) return;
     this.#pending.delete(oldest);
@@ -105,7 +107,7 @@ export class EventWriter {
     for (const [name, pending] of this.#pending) {
       // Who leads counts what occurs then.
       pending.occurrences = 0;
-      if (this.#now() - pending.since > FOLLOWED_MS) this.#pending.delete(name);
+      if (performance.now() - pending.since > FOLLOWED_MS) this.#pending.delete(name);
     }
     const backoff = new Backoff();
     while (!term.aborted) {
@@ -118,11 +120,11 @@ export class EventWriter {
   async #writeNext(backoff: Backoff, term: AbortSignal): Promise<number> {
     const [next] = this.#pending;
     if (next === undefined) return IDLE_MS;
-    const waitMs = Math.max(this.#pausedUntil - this.#now(), this.#all.waitMs());
+    const waitMs = Math.max(this.#pausedUntil - performance.now(), this.#all.getWaitTime(1));
     if (waitMs > 0) return waitMs;
     const [name, pending] = next;
-    if (pending.tries === 0 && !this.#bucketOf(pending.event).take()) return this.#give(name, 'dropped');
-    this.#all.take();
+    if (pending.tries === 0 && !this.#bucketOf(pending.event).tryRemoveTokens(1)) return this.#give(name, 'dropped');
+    this.#all.tryRemoveTokens(1);
     const { occurrences } = pending;
     try {
       const result = await this.#write(name, pending, term);
@@ -212,7 +214,7 @@ export class EventWriter {
 
   #bucketOf({ regarding: { apiVersion, kind, namespace, name } }: ClusterEvent): TokenBucket {
     const key = [apiVersion, kind, namespace, name].join('\0');
-    const bucket = this.#ofOne.get(key) ?? new TokenBucket(OF_ONE.burst, OF_ONE.perSecond, this.#now);
+    const bucket = this.#ofOne.get(key) ?? fullBucket(OF_ONE);
     this.#ofOne.delete(key);
     this.#ofOne.set(key, bucket);
     dropOldest(this.#ofOne, MAX_KNOWN);
@@ -229,7 +231,7 @@ export class EventWriter {
     if (!isRetried || ++pending.tries >= MAX_TRIES) return this.#give(name, 'failed');
     const asked = error instanceof ApiError ? (error.retryAfterMs ?? 0) : 0;
     // What comes meanwhile rings the notifier, and waits as well.
-    this.#pausedUntil = this.#now() + Math.max(asked, backoff.next());
+    this.#pausedUntil = performance.now() + Math.max(asked, backoff.next());
     return 0;
   }
 
