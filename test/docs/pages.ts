@@ -1,0 +1,46 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { PROJECT_ROOT } from '../support/project.js';
+
+export interface CodeBlock {
+  readonly language: string;
+  /** The file that the reader saves the block as. */
+  readonly title: string | undefined;
+  readonly text: string;
+}
+
+const FENCE = /^```(\w*)(?: title="(.+)")?\n([^]*?)^```$/gm;
+
+/** The manual, as paths from the project root. */
+export const PAGES: readonly string[] = [
+  'README.md',
+  'CONTRIBUTING.md',
+  ...readdirSync(join(PROJECT_ROOT, 'docs')).map((name) => `docs/${name}`),
+].filter((path) => path.endsWith('.md'));
+
+export function read(path: string): string {
+  return readFileSync(join(PROJECT_ROOT, path), 'utf8');
+}
+
+export function prose(page: string): string {
+  return read(page).replace(FENCE, '');
+}
+
+export function codeBlocks(page: string): CodeBlock[] {
+  return [...read(page).matchAll(FENCE)].map(([, language = '', title, text = '']) => ({ language, title, text }));
+}
+
+/** The first group of each match. */
+export function captures(text: string, pattern: RegExp): string[] {
+  return [...text.matchAll(pattern)].map(([, group = '']) => group);
+}
+
+/** The YAML blocks that are not files of a tutorial. Those without a `kind` are chart values. */
+export function yamlExamples(type: 'RenderConfig' | 'values'): { name: string; text: string }[] {
+  return PAGES.flatMap((page) =>
+    codeBlocks(page)
+      .filter(({ language, title }) => language === 'yaml' && title === undefined)
+      .map(({ text }, index) => ({ name: `${page} #${index + 1}`, text }))
+      .filter(({ text }) => (/^kind: (\w+)/m.exec(text)?.[1] ?? 'values') === type),
+  );
+}
