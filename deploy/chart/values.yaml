@@ -36,7 +36,7 @@ admission:
 # Settings of the shipped templates, merged into their defaults.
 extraContext: {} # { defaults: { timeout server: 5m } }
 
-# Other RenderConfig fields, merged into the shipped configuration: components, outputs, snippets,
+# Other RenderConfig fields, merged into the shipped configuration: components, outputs, modules, snippets,
 # watchedResources and so on. Templates must be inline. RBAC rules follow the result.
 config: {}
 

@@ -199,6 +199,23 @@ spec:
                         nullable: true
                     x-kubernetes-preserve-unknown-fields: true
                     nullable: true
+                modules:
+                  nullable: true
+                  type: object
+                  additionalProperties:
+                    type: object
+                    properties:
+                      code:
+                        type: string
+                        nullable: true
+                      file:
+                        type: string
+                        nullable: true
+                    x-kubernetes-preserve-unknown-fields: true
+                    x-kubernetes-validations:
+                      - rule: "!has(self.file)"
+                        message: "file names a file, and in the cluster there is none: put the text into code (`rendergate config --inline` does it)"
+                    nullable: true
                 snippets:
                   nullable: true
                   type: object

@@ -1,8 +1,10 @@
 import { loadConfig } from '../config/load-config.js';
 import { parseConfigObject, type TemplateMistake } from '../config/parse-config.js';
-import type { OutputKind, RenderConfig, TemplateSource } from '../config/render-config.js';
-import { compileRendered } from '../template/compile-all.js';
+import type { ModuleSpec, RenderConfig, TemplateSource } from '../config/render-config.js';
+import type { SourceKind } from '../config/templates.js';
+import { compiledModule, compileRendered } from '../template/compile-all.js';
 import { TemplateCompileError } from '../template/faults.js';
+import { checkImports } from '../template/modules/check-imports.js';
 import { quotedReason } from '../template/template-host.js';
 
 /** Loads a RenderConfig and compiles its templates. Throws ConfigError with every mistake, those of templates included. */
@@ -15,14 +17,21 @@ export function parseCheckedObject(object: Readonly<Record<string, unknown>>): R
   return parseConfigObject(object, compileMistakes);
 }
 
-export function compileMistakes(source: TemplateSource, kind?: OutputKind): readonly TemplateMistake[] {
+export function compileMistakes(
+  source: TemplateSource,
+  kind?: SourceKind,
+  modules?: readonly ModuleSpec[],
+): readonly TemplateMistake[] {
   try {
-    const { quoted } = compileRendered(source);
-    if (kind !== 'haproxy' || quoted === undefined) return [];
-    return [{ line: quoted.line, column: quoted.column, message: quotedReason(quoted) }];
+    const compiled = kind === 'module' ? compiledModule(source) : compileRendered(source);
+    const mistakes = modules === undefined ? [] : checkImports(compiled, modules);
+    const { quoted } = compiled;
+    if (kind !== 'haproxy' || quoted === undefined) return mistakes;
+    return [...mistakes, { line: quoted.line, column: quoted.column, message: quotedReason(quoted) }];
   } catch (error) {
     if (!(error instanceof TemplateCompileError)) throw error;
     const { line, column } = error.place;
-    return [{ line: line - source.firstLine + 1, column, message: `the template does not compile: ${error.reason}` }];
+    const what = kind === 'module' ? 'module' : 'template';
+    return [{ line: line - source.firstLine + 1, column, message: `the ${what} does not compile: ${error.reason}` }];
   }
 }

@@ -32,8 +32,17 @@ function selectsByClass(config: RenderConfig): boolean {
   const known = new Set(ingressTemplates(shipped));
   return (
     isDeepStrictEqual(ingressWatches(config), ingressWatches(shipped)) &&
+    keepsModules(config, shipped) &&
     ingressTemplates(config).every((text) => known.has(text))
   );
+}
+
+/** Added modules do not matter: shipped code does not import them, and they see only what a custom template passes. */
+function keepsModules({ modules = [] }: RenderConfig, shipped: RenderConfig): boolean {
+  return modules.every(({ name, source }) => {
+    const original = shipped.modules?.find((module) => module.name === name);
+    return original === undefined || original.source.text.trim() === source.text.trim();
+  });
 }
 
 /** Selectors on Ingresses are left out: they only narrow what is served. */

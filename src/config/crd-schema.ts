@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { documentSchema, NAMED_SECTIONS } from './schema.js';
+import { documentSchema, MODULE_FIELDS, NAMED_SECTIONS, noFilesInCluster, TEMPLATE_FIELDS } from './schema.js';
 
 /** A node of a structural OpenAPI v3 schema, as a CustomResourceDefinition takes it. */
 export interface StructuralSchema {
@@ -12,11 +12,12 @@ export interface StructuralSchema {
 
 type JsonSchema = Readonly<Record<string, unknown>>;
 
-const NO_FILES = {
-  rule: '!has(self.templateFile)',
-  message:
-    'templateFile names a file, and in the cluster there is none: put the text into template (`rendergate config --inline` does it)',
-};
+function noFileRule([inline, file]: readonly [string, string]): object {
+  return {
+    rule: `!has(self.${file})`,
+    message: `${file} ${noFilesInCluster(inline)}`,
+  };
+}
 
 /**
  * The `spec` of a RenderConfig for the API server: generated from the schema that the program itself parses by, so that
@@ -72,13 +73,14 @@ function structural(schema: JsonSchema): StructuralSchema {
   const common = { ...(description === undefined ? {} : { description }), ...kept };
   if (properties !== undefined) {
     const fields = Object.entries(properties as Readonly<Record<string, JsonSchema>>);
+    const source = [TEMPLATE_FIELDS, MODULE_FIELDS].find(([, file]) => fields.some(([name]) => name === file));
     return {
       ...common,
       type: 'object',
       properties: Object.fromEntries(fields.map(([name, field]) => [name, structural(field)])),
       ...(Array.isArray(required) && required.length > 0 ? { required } : {}),
       'x-kubernetes-preserve-unknown-fields': true,
-      ...(fields.some(([name]) => name === 'templateFile') ? { 'x-kubernetes-validations': [NO_FILES] } : {}),
+      ...(source === undefined ? {} : { 'x-kubernetes-validations': [noFileRule(source)] }),
     };
   }
   if (items !== undefined) return { ...common, type: 'array', items: structural(items as JsonSchema) };

@@ -1,7 +1,7 @@
 import { type Diagnostics, hintFor, nearest } from './diagnostics.js';
 import { type RenderConfig, templatesOf } from './render-config.js';
 import { ownValue, valueAt } from './schema-issues.js';
-import { isRecord, NAMED_SECTIONS } from './schema.js';
+import { isRecord, MODULE_FIELDS, NAMED_SECTIONS } from './schema.js';
 
 type Mapping = Readonly<Record<string, unknown>>;
 type Merge = (inherited: unknown, override: unknown, name: string) => unknown;
@@ -10,6 +10,7 @@ type Merge = (inherited: unknown, override: unknown, name: string) => unknown;
 const ALTERNATIVES: readonly (readonly string[])[] = [
   ['template', 'templateFile', 'cell', 'mode'],
   ['source', 'sources', 'bindings'],
+  MODULE_FIELDS,
 ];
 
 /** Merges a document into the one it extends. The result is not validated yet. */

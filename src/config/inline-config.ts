@@ -2,9 +2,10 @@ import { parseDocument, Scalar } from 'yaml';
 import { configFileOf } from './load-config.js';
 import { readOrThrow } from './read-files.js';
 import type { RenderConfig, TemplateSource } from './render-config.js';
+import { MODULE_FIELDS, TEMPLATE_FIELDS } from './schema.js';
 
 /**
- * The document of a loaded configuration with the texts of its template files in it, as the cluster takes it; everything
+ * The document of a loaded configuration with the texts of its template and module files in it, as the cluster takes it; everything
  * else, comments included, stays as it is. `path` is what it was loaded from. Inherited templates stay inherited.
  * Throws ConfigError.
  */
@@ -14,11 +15,12 @@ export function inlineDocument(path: string, config: RenderConfig): string {
   if (!document.get('metadata')) document.set('metadata', { name: config.name });
   for (const { path: below, template } of templatesOf(config)) {
     const entry = ['spec', ...below];
-    if (!document.hasIn([...entry, 'templateFile'])) continue;
+    const [inline, file] = below[0] === 'modules' ? MODULE_FIELDS : TEMPLATE_FIELDS;
+    if (!document.hasIn([...entry, file])) continue;
     const text = new Scalar(template.text);
     text.type = Scalar.BLOCK_LITERAL;
-    document.deleteIn([...entry, 'templateFile']);
-    document.setIn([...entry, 'template'], text);
+    document.deleteIn([...entry, file]);
+    document.setIn([...entry, inline], text);
   }
   return document.toString({ lineWidth: 0, flowCollectionPadding: false });
 }
@@ -29,8 +31,9 @@ interface Placed {
   readonly template: TemplateSource;
 }
 
-function templatesOf({ snippets, components, outputs }: RenderConfig): readonly Placed[] {
+function templatesOf({ modules = [], snippets, components, outputs }: RenderConfig): readonly Placed[] {
   return [
+    ...modules.map(({ name, source }) => ({ path: ['modules', name], template: source })),
     ...snippets.map(({ name, template }) => ({ path: ['snippets', name], template })),
     ...components.map(({ name, template }) => ({ path: ['components', name], template })),
     ...components.flatMap(({ name, bindings }) =>

@@ -18,7 +18,7 @@ import {
 import { API_VERSION, type ConfigDocument, KIND, SHIPPED, shown } from './schema.js';
 import { ownValue, valueAt } from './schema-issues.js';
 import { SHIPPED_CONFIG, SHIPPED_DIRECTORY } from '../util/package-root.js';
-import { type CheckTemplate, type ReadTemplate, type TemplateLookup, Templates } from './templates.js';
+import { type CheckTemplate, type ReadTemplate, sourceFields, type TemplateLookup, Templates } from './templates.js';
 import { refuseUnusedGroups } from './unused-groups.js';
 import { MAX_CHARACTERS, normalizeLineEnds, parseYamlText, type SyntaxMistake } from './yaml-text.js';
 import { readYamlValue } from './yaml-value.js';
@@ -59,12 +59,6 @@ function readSource(text: string, file: string, readTemplate: ReadTemplate, chec
   return { root, templates, diagnostics };
 }
 
-/** What `templateFile` would have to read, where an object of the API server names one: never a path that came from outside. */
-const NO_FILES: ReadTemplate = () => ({
-  problem:
-    'names a file, and in the cluster there is none: put the text into template (`rendergate config --inline` does it)',
-});
-
 /**
  * The same for an object of the API server, which has no lines: mistakes have their field, and in templates `file` is the
  * field too, with the line of the template's own text. No path that the object names is read.
@@ -79,7 +73,7 @@ export function parseConfigObject(
   const root = { apiVersion, kind, metadata, spec: ownValue(spec, 'extends') ? spec : withoutRemovals(spec) };
   if (JSON.stringify(root).length > MAX_CHARACTERS) throw tooLarge();
   const diagnostics = new Diagnostics('', new Document(root), new LineCounter());
-  const templates = new Templates(undefined, NO_FILES, checkTemplate, diagnostics);
+  const templates = new Templates(undefined, undefined, checkTemplate, diagnostics);
   return parseSource({ root, templates, diagnostics }, checkTemplate);
 }
 
@@ -100,14 +94,16 @@ function parseSource(own: Source, checkTemplate: CheckTemplate): RenderConfig {
   crossCheck(config, namesIn(root), diagnostics);
   const loaded = complete(config, templates);
   if (base !== undefined) checkContextNames(base.root, loaded, diagnostics);
-  throwAny([...mistakesOf(own), ...(base === undefined ? [] : mistakesOf(base))]);
+  // A module that could not be read would make every import of it look wrong.
+  const modules = diagnostics.list.some(({ field }) => field.startsWith('spec.modules')) ? undefined : loaded.modules;
+  throwAny([...mistakesOf(own, modules), ...(base === undefined ? [] : mistakesOf(base, modules))]);
   refuseUnusedGroups(loaded, diagnostics);
   throwAny(diagnostics.list);
   return loaded;
 }
 
-function mistakesOf({ diagnostics, templates }: Source): readonly ConfigDiagnostic[] {
-  return [...diagnostics.list, ...templates.faults];
+function mistakesOf({ diagnostics, templates }: Source, modules: RenderConfig['modules']): readonly ConfigDiagnostic[] {
+  return [...diagnostics.list, ...templates.mistakes(modules)];
 }
 
 /** The document that `spec.extends` names, if any. */
@@ -130,8 +126,7 @@ function inherit(own: Source, base: Source): { readonly root: unknown; readonly 
     valueAt(own.root, path) === undefined && valueAt(root, path) !== undefined;
   own.diagnostics.inherit(base.diagnostics, isInherited);
   const of: TemplateLookup['of'] = (use, raw, path) => {
-    if (!isInherited([...path, 'template']) && !isInherited([...path, 'templateFile']))
-      return own.templates.of(use, raw, path);
+    if (!sourceFields(use).some((field) => isInherited([...path, field]))) return own.templates.of(use, raw, path);
     const template = base.templates.of(use, raw, path);
     return { ...template, file: `${SHIPPED_DIRECTORY}/${template.file}`, inherited: true };
   };
@@ -193,6 +188,10 @@ function complete({ metadata, spec }: ConfigDocument, templates: TemplateLookup)
   return {
     name: metadata.name,
     watchedResources: resourcesOf(spec),
+    modules: sorted(spec.modules).map(([name, module]) => ({
+      name,
+      source: templates.of({ name: `${name} (module)`, kind: 'module' }, module, ['spec', 'modules', name]),
+    })),
     snippets: sorted(spec.snippets).map(([name, snippet]) => ({
       name,
       template: templates.of({ name }, snippet, ['spec', 'snippets', name]),

@@ -61,6 +61,15 @@ export interface TemplateSource {
   readonly inherited?: true;
 }
 
+/** The module that exports the pure helpers. */
+export const BUILTIN_MODULE = 'rendergate';
+
+/** JavaScript that templates and other modules import by name. */
+export interface ModuleSpec {
+  readonly name: string;
+  readonly source: TemplateSource;
+}
+
 export interface SnippetSpec {
   readonly name: string;
   readonly template: TemplateSource;
@@ -184,6 +193,8 @@ export interface RenderConfig {
   /** Sorted by alias. */
   readonly watchedResources: readonly WatchedResource[];
   /** Sorted by name. */
+  readonly modules?: readonly ModuleSpec[];
+  /** Sorted by name. */
   readonly snippets: readonly SnippetSpec[];
   /** Sorted by name. */
   readonly components: readonly ComponentSpec[];
@@ -199,9 +210,10 @@ export interface RenderConfig {
   readonly extraContext: { readonly [key: string]: Json };
 }
 
-/** Every template of a configuration. */
-export function templatesOf({ snippets, components, outputs }: RenderConfig): TemplateSource[] {
+/** Every template and module of a configuration. */
+export function templatesOf({ modules = [], snippets, components, outputs }: RenderConfig): TemplateSource[] {
   return [
+    ...modules.map(({ source }) => source),
     ...snippets.map(({ template }) => template),
     ...components.flatMap(({ template, bindings = template }) => [template, bindings]),
     ...outputs.flatMap(({ content }) => (content.from === 'template' ? [content.template] : [])),

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { JsonPathError, parsePath, ANY } from '../store/json-path.js';
 import { containerMemory } from './container-memory.js';
-import { COMPONENT_EFFECTS, type Json, OUTPUT_KINDS } from './render-config.js';
+import { BUILTIN_MODULE, COMPONENT_EFFECTS, type Json, OUTPUT_KINDS } from './render-config.js';
 import { parseFieldSelector, parseLabelSelector, SelectorError } from './selection.js';
 
 /**
@@ -115,6 +115,12 @@ const controllerResource = z.strictObject({
 
 const watchedResource = controllerResource.extend({ review: z.boolean().default(false) });
 
+const moduleName = word(NAME, NAME_HINT).refine((name) => name !== BUILTIN_MODULE, {
+  error: 'this name is reserved for the built-in helpers; choose another',
+});
+
+const moduleEntry = z.strictObject({ code: text.optional(), file: text.optional() });
+
 const snippet = z.strictObject({ ...template, requires: orEmpty(z.array(text).default([])) });
 
 const component = z.strictObject({
@@ -212,6 +218,7 @@ export const SHIPPED = 'shipped';
 export const NAMED_SECTIONS: readonly string[] = [
   'watchedResources',
   'controllerResources',
+  'modules',
   'snippets',
   'components',
   'outputs',
@@ -221,6 +228,7 @@ const spec = z.strictObject({
   extends: z.literal(SHIPPED).optional().describe('Inherit the shipped configuration. The other fields override it.'),
   watchedResources: z.record(alias, watchedResource),
   controllerResources: orEmpty(z.record(alias, controllerResource).default({})),
+  modules: orEmpty(z.record(moduleName, moduleEntry).default({})),
   snippets: orEmpty(z.record(word(NAME, NAME_HINT), snippet).default({})),
   components: z.record(word(NAME, NAME_HINT), component),
   outputs: z.record(z.string(), output),
@@ -240,7 +248,15 @@ export const documentSchema = z.strictObject({
 });
 
 export type ConfigDocument = z.infer<typeof documentSchema>;
-export type RawTemplate = { readonly template?: string | undefined; readonly templateFile?: string | undefined };
+export type RawSource = { readonly [Field in 'template' | 'templateFile' | 'code' | 'file']?: string | undefined };
+
+/** The field that holds the text, and its alternative that names a file. */
+export const TEMPLATE_FIELDS = ['template', 'templateFile'] as const;
+export const MODULE_FIELDS = ['code', 'file'] as const;
+
+export function noFilesInCluster(inlineField: string): string {
+  return `names a file, and in the cluster there is none: put the text into ${inlineField} (\`rendergate config --inline\` does it)`;
+}
 
 export function shown(value: unknown): string {
   if (value === undefined) return 'a missing value';

@@ -1,8 +1,8 @@
 import { basename, dirname, join } from 'node:path';
 import { type Diagnostics, fieldName, type FieldPath, hintFor, type Place } from './diagnostics.js';
 import { excerptOf } from './excerpt.js';
-import type { ConfigDiagnostic, OutputKind, TemplateSource } from './render-config.js';
-import { type RawTemplate, shown } from './schema.js';
+import type { ConfigDiagnostic, ModuleSpec, OutputKind, TemplateSource } from './render-config.js';
+import { MODULE_FIELDS, noFilesInCluster, type RawSource, shown, TEMPLATE_FIELDS } from './schema.js';
 import { offsetInFile } from './template-place.js';
 
 /** Text of a template file beside the document, or why it can't be used and which files there are. */
@@ -17,98 +17,108 @@ export interface TemplateMistake {
   readonly message: string;
 }
 
-/** What is wrong with a template itself; `kind` is that of the text that it writes, where that is fixed. */
-export type CheckTemplate = (source: TemplateSource, kind?: OutputKind) => readonly TemplateMistake[];
+/** The kind of text that a template writes, or `module`. */
+export type SourceKind = OutputKind | 'module';
+
+/** What is wrong with a template or module. Its imports are checked only if `modules` is given. */
+export type CheckTemplate = (
+  source: TemplateSource,
+  kind?: SourceKind,
+  modules?: readonly ModuleSpec[],
+) => readonly TemplateMistake[];
 
 /** What a template is called, and what it writes: a snippet writes what its caller does. */
 interface TemplateUse {
   readonly name: string;
-  readonly kind?: OutputKind;
+  readonly kind?: SourceKind;
+}
+
+/** A text, and the file in which its mistakes are shown. */
+interface Located {
+  readonly source: TemplateSource;
+  readonly file: string;
+  readonly fileText: string;
+  /** Maps a place in the source to the file, where they differ. */
+  readonly toFile?: (place: Place) => Place;
+}
+
+export function sourceFields({ kind }: TemplateUse): typeof MODULE_FIELDS | typeof TEMPLATE_FIELDS {
+  return kind === 'module' ? MODULE_FIELDS : TEMPLATE_FIELDS;
 }
 
 export type TemplateLookup = Pick<Templates, 'of'>;
 
-/** Finds the text of each template and the line of a file on which it begins. */
+/** Finds the text of each template and module, and the line of a file on which it begins. */
 export class Templates {
-  readonly faults: ConfigDiagnostic[] = [];
+  readonly #found: (Located & { readonly kind: SourceKind | undefined; readonly field: string })[] = [];
 
   constructor(
     /** The file that inline templates stand in; undefined for an object. */
     private readonly document: { readonly file: string; readonly text: string } | undefined,
-    private readonly read: ReadTemplate,
+    /** Undefined for an object: a path that comes from the API server is never read. */
+    private readonly read: ReadTemplate | undefined,
     private readonly check: CheckTemplate,
     private readonly diagnostics: Diagnostics,
   ) {}
 
-  of(use: TemplateUse, { template, templateFile }: RawTemplate, path: FieldPath): TemplateSource {
-    if ((template === undefined) === (templateFile === undefined)) {
-      this.diagnostics.add(path, 'needs either template (the text) or templateFile (a file beside this one)');
+  of(use: TemplateUse, raw: RawSource, entry: FieldPath): TemplateSource {
+    const [inlineField, fileField] = sourceFields(use);
+    const { [inlineField]: text, [fileField]: file } = raw;
+    if ((text === undefined) === (file === undefined)) {
+      this.diagnostics.add(entry, `needs either ${inlineField} (the text) or ${fileField} (a file beside this one)`);
     }
-    return templateFile === undefined
-      ? this.#inline(use, template ?? '', [...path, 'template'])
-      : this.#fromFile(use, templateFile, [...path, 'templateFile']);
+    const path = [...entry, file === undefined ? inlineField : fileField];
+    const located = file === undefined ? this.#inline(use, text ?? '', path) : this.#fromFile(use, file, path);
+    this.#found.push({ ...located, kind: use.kind, field: fieldName(path) });
+    return located.source;
   }
 
-  #inline(use: TemplateUse, text: string, path: FieldPath): TemplateSource {
-    return this.document === undefined
-      ? this.#inObject(use, text, path)
-      : this.#inDocument(use, text, path, this.document);
+  /** Checks every text that `of` has returned. This is a second pass, because imports need all modules. */
+  mistakes(modules: readonly ModuleSpec[] | undefined): ConfigDiagnostic[] {
+    return this.#found.flatMap(({ source, kind, field, file, fileText, toFile }) =>
+      this.#mistakesOf(source, kind, modules).map(({ message, ...inSource }) => {
+        const place = toFile?.(inSource) ?? inSource;
+        return { file, ...place, field, message: `${message}\n${excerptOf(fileText, place.line)}` };
+      }),
+    );
   }
 
-  #inObject({ name, kind }: TemplateUse, text: string, path: FieldPath): TemplateSource {
-    const source: TemplateSource = { name, text, file: fieldName(path), firstLine: 1 };
-    for (const { message, ...place } of this.#mistakesOf(source, kind))
-      this.#tell(path, source.file, place, message, text);
-    return source;
-  }
-
-  #inDocument(
-    { name, kind }: TemplateUse,
-    text: string,
-    path: FieldPath,
-    document: { readonly file: string; readonly text: string },
-  ): TemplateSource {
+  #inline({ name }: TemplateUse, text: string, path: FieldPath): Located {
+    if (this.document === undefined) {
+      const file = fieldName(path);
+      return { source: { name, text, file, firstLine: 1 }, file, fileText: text };
+    }
+    const { file, text: fileText } = this.document;
     const scalar = this.diagnostics.scalarAt(path);
     const isBlock = scalar?.type === 'BLOCK_LITERAL' || scalar?.type === 'BLOCK_FOLDED';
     const firstLine = scalar === undefined ? 1 : this.diagnostics.lineOf(scalar) + (isBlock ? 1 : 0);
-    const source: TemplateSource = { name, text, file: basename(document.file), firstLine };
-    for (const { line, column, message } of this.#mistakesOf(source, kind)) {
-      const place =
-        scalar === undefined
-          ? { line: firstLine, column }
-          : this.diagnostics.placeAt(offsetInFile(scalar, document.text, line, column));
-      this.#tell(path, document.file, place, message, document.text);
-    }
-    return source;
+    const toFile = ({ line, column }: Place): Place =>
+      scalar === undefined
+        ? { line: firstLine, column }
+        : this.diagnostics.placeAt(offsetInFile(scalar, fileText, line, column));
+    return { source: { name, text, file: basename(file), firstLine }, file, fileText, toFile };
   }
 
-  #fromFile({ name, kind }: TemplateUse, file: string, path: FieldPath): TemplateSource {
-    const found = this.read(file);
+  #fromFile(use: TemplateUse, file: string, path: FieldPath): Located {
+    const found = this.read?.(file) ?? { problem: noFilesInCluster(sourceFields(use)[0]) };
     if ('problem' in found) {
       this.diagnostics.add(path, `${shown(file)} ${found.problem}${hintFor(file, found.files ?? [])}`);
     }
-    const source: TemplateSource = { name, text: 'text' in found ? found.text : '', file, firstLine: 1 };
-    for (const { line, column, message } of this.#mistakesOf(source, kind)) {
-      this.#tell(path, join(dirname(this.document?.file ?? ''), file), { line, column }, message, source.text);
-    }
-    return source;
+    const source: TemplateSource = { name: use.name, text: 'text' in found ? found.text : '', file, firstLine: 1 };
+    return { source, file: join(dirname(this.document?.file ?? ''), file), fileText: source.text };
   }
 
-  #mistakesOf(source: TemplateSource, kind: OutputKind | undefined): readonly TemplateMistake[] {
+  #mistakesOf(source: TemplateSource, kind?: SourceKind, modules?: readonly ModuleSpec[]): readonly TemplateMistake[] {
     // Renders mark the places of groups and the names of backends with them.
     const at = source.text.search(/[\0\u0001]/);
     const found = source.text[at] === '\0' ? 'NUL' : 'U+0001';
     if (at !== -1) return [{ ...placeOf(source.text, at), message: `a template can hold no ${found} character` }];
-    return this.check(source, kind);
-  }
-
-  #tell(path: FieldPath, file: string, place: Place, message: string, text: string): void {
-    const excerpt = excerptOf(text, place.line);
-    this.faults.push({ file, ...place, field: fieldName(path), message: `${message}\n${excerpt}` });
+    return this.check(source, kind, modules);
   }
 }
 
-function placeOf(text: string, at: number): Place {
+/** Line and column of an offset. */
+export function placeOf(text: string, at: number): Place {
   const lines = text.slice(0, at).split('\n');
   return { line: lines.length, column: (lines.at(-1)?.length ?? 0) + 1 };
 }

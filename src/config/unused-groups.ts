@@ -5,9 +5,13 @@ import type { RenderConfig } from './render-config.js';
  * Groups whose work would be lost without a word (decision 0023, "Render transaction": every group has to be called): no output
  * names them, none takes its files from them, no other group consumes them, and they have no effect in the cluster.
  */
-export function refuseUnusedGroups({ components, outputs, snippets }: RenderConfig, diagnostics: Diagnostics): void {
+export function refuseUnusedGroups(
+  { components, outputs, snippets, modules = [] }: RenderConfig,
+  diagnostics: Diagnostics,
+): void {
   const texts = [
     ...outputs.flatMap(({ content }) => (content.from === 'template' ? [content.template] : [])),
+    ...modules.map(({ source }) => source),
     ...snippets.map(({ template }) => template),
   ].map(({ text }) => text);
   const used = new Set([

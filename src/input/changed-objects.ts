@@ -4,6 +4,7 @@ import type { InputOptions } from './options.js';
 import type { Mapping } from '../manifests/manifest.js';
 import { CLUSTER_SCOPED } from '../config/cluster-scoped.js';
 import type { RenderConfig } from '../config/render-config.js';
+import { ownValue, valueAt } from '../config/schema-issues.js';
 import { API_VERSION, KIND } from '../config/schema.js';
 import { selectionOf } from '../config/selection.js';
 import { isIngressClass } from './ingress-classes.js';
@@ -99,6 +100,13 @@ function whyNoVerdict(object: ChangedObject, isDirectory: boolean, options: Chan
   if (isIngressClass(object) && options.ingressClass?.includes(object.name) === true)
     return 'replaced by --ingress-class';
   if (!isDirectory) return undefined;
-  if (object.kind === KIND && object.text.includes('"templateFile":')) return 'configuration file for --config';
+  if (object.kind === KIND && namesFiles(object.text)) return 'configuration file for --config';
   return object.skipped === NOT_WATCHED ? NOT_WATCHED : undefined;
+}
+
+function namesFiles(renderConfig: string): boolean {
+  const modules = Object.values(valueAt(JSON.parse(renderConfig), ['spec', 'modules']) ?? {});
+  return (
+    renderConfig.includes('"templateFile":') || modules.some((entry) => typeof ownValue(entry, 'file') === 'string')
+  );
 }

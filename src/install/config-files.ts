@@ -13,7 +13,7 @@ export function configFiles(path: string, config: RenderConfig): ConfigFile[] {
   return [{ path: CONFIG_FILE, text: readOrThrow(file) }, ...templateFiles(file, config)];
 }
 
-/** The template files that a document names, sorted by their paths from its folder. */
+/** The template and module files that a document names, sorted by their paths from its folder. */
 export function templateFiles(document: string, config: RenderConfig): ConfigFile[] {
   // A projection has no template, and so no file.
   const named = templatesOf(config).filter(

@@ -57,6 +57,7 @@ export const valuesSchema = z.strictObject({
     .strictObject({
       watchedResources: section,
       controllerResources: section,
+      modules: section,
       snippets: section,
       components: section,
       outputs: section,

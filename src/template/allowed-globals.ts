@@ -4,3 +4,8 @@ export const ALLOWED_GLOBALS: readonly string[] = [
   ...['String', 'Symbol', 'SyntaxError', 'TypeError', 'Infinity', 'NaN', 'undefined', 'isFinite', 'isNaN'],
   ...['parseFloat', 'parseInt', 'decodeURIComponent', 'encodeURIComponent'],
 ];
+
+/** The globals that generated code binds as constants, because a lookup in the compartment's global scope is slow. */
+export const BOUND_GLOBALS: readonly string[] = ALLOWED_GLOBALS.filter(
+  (name) => !['undefined', 'NaN', 'Infinity'].includes(name),
+);

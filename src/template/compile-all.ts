@@ -1,6 +1,7 @@
 import type { RenderConfig, TemplateSource } from '../config/render-config.js';
 import { compileTemplate } from './compile-template.js';
 import type { CompiledTemplate, CompiledTemplates } from './compiled-template.js';
+import { compileModule } from './modules/compile-module.js';
 import { BOUND_NAMES, renderedOf } from './template-host.js';
 import type { TemplateCall } from './template-io.js';
 
@@ -17,10 +18,18 @@ export function compileRendered(source: TemplateSource): CompiledTemplate {
   return compiled;
 }
 
-/** Compiles every template of a configuration, or throws the first TemplateCompileError. */
+/** Compiles a module once, or throws TemplateCompileError. */
+export function compiledModule(source: TemplateSource): CompiledTemplate {
+  const compiled = known.get(source) ?? compileModule(source);
+  known.set(source, compiled);
+  return compiled;
+}
+
+/** Compiles every template and module of a configuration, or throws the first TemplateCompileError. */
 export function compileAll(config: RenderConfig): CompiledTemplates {
   const bindings = config.components.flatMap((component) => component.bindings ?? []);
   return new Map([
+    ...(config.modules ?? []).map(({ source }) => [source, compiledModule(source)] as const),
     ...renderedOf(config).map((source) => [source, compileRendered(source)] as const),
     ...bindings.map((source) => [source, compileTemplate(source, BOUND_NAMES, BINDINGS_PARAMETERS)] as const),
   ]);

@@ -1,13 +1,15 @@
-import { parse, type Node } from 'acorn';
+import { type AnyNode, type ImportDeclaration, parse } from 'acorn';
 import type { TemplateSource } from '../config/render-config.js';
 import { excerptOf } from '../config/excerpt.js';
-import type { CompiledTemplate, TemplateTag } from './compiled-template.js';
+import { type CompiledTemplate, sourceUrl, type TemplateTag } from './compiled-template.js';
 import { TemplateCompileError } from './faults.js';
+import { importDeclarations, readImport } from './modules/imports.js';
 import { parseTemplate, type TemplatePart } from './parse-template.js';
 import { firstQuotedTag } from './quoted-tags.js';
+import { blank, type Reject, rejectForbidden, rejectMarks, rejectSyntax, visit } from './syntax.js';
 
 /** Values the render function takes on each call; everything else is bound once. */
-const CALL_PARAMETERS: readonly string[] = ['item', 'source', 'props', 'renderSubject', 'args'];
+export const CALL_PARAMETERS: readonly string[] = ['item', 'source', 'props', 'renderSubject', 'args'];
 
 /**
  * Turns a template into the source of a function (docs/architecture.md#templates). Line n of the program is line n of the template, so that a
@@ -22,14 +24,22 @@ export function compileTemplate(
   parameters: readonly string[] = CALL_PARAMETERS,
 ): CompiledTemplate {
   const parts = parseTemplate(source);
-  const plain = programOf(parts, bound, parameters, false, source);
-  const names = refuseForbidden(source, plain);
-  refuseMarks(source, plain);
-  const traced = programOf(parts, bound, parameters, true, source);
+  const frame = { source, bound, parameters, prelude: '' };
+  const written = programOf(parts, frame, false);
+  const reject: Reject = (offset, reason) => {
+    throw errorAt(source, written, offset, reason);
+  };
+  const { names, declarations } = analyze(written, reject);
+  rejectMarks(written.text, reject);
+  const imports = declarations.map((node) => readImport(node, placeAt(written, node.start), reject));
+  const body = withoutImports(parts, written, declarations);
+  const linked = { ...frame, prelude: importDeclarations(imports) };
+  const plain = programOf(body, linked, false);
+  const traced = programOf(body, linked, true);
   const readsContext = names.has('extraContext');
   const tags = parts.map(tagOf);
   const quoted = tags[firstQuotedTag(parts) ?? -1];
-  return { source, program: plain.text, tracedProgram: traced.text, tags, readsContext, quoted };
+  return { source, program: plain.text, tracedProgram: traced.text, tags, readsContext, quoted, imports };
 }
 
 /** Text that the template writes while `capture` runs its function is given back, and stands nowhere else. */
@@ -50,18 +60,25 @@ function tagOf(part: TemplatePart): TemplateTag {
   return { kind: part.kind, line: part.line, column: part.column, code: part.kind === 'text' ? '' : part.code };
 }
 
+/** What surrounds the template's own code. */
+interface Frame {
+  readonly source: TemplateSource;
+  readonly bound: readonly string[];
+  readonly parameters: readonly string[];
+  readonly prelude: string;
+}
+
 function programOf(
   parts: readonly TemplatePart[],
-  bound: readonly string[],
-  parameters: readonly string[],
+  { source, bound, parameters, prelude }: Frame,
   traced: boolean,
-  source: TemplateSource,
 ): Program {
   const names = [...new Set(bound)].join(',');
-  let text = `(function(__b){"use strict";const {__w,__s,__t,__c,${names}}=__b;return function({${parameters.join(',')}}){let __o="";`;
+  // No named parameter: it would be a variable that outlives the call.
+  let text = `(function(){"use strict";const {__w,__s,__t,__c,__modules,${names}}=arguments[0];return function({${parameters.join(',')}}){let __o="";`;
   if (parts.some((part) => part.kind !== 'text' && /\bcapture\b/.test(part.code))) text += CAPTURE;
   // A block of its own: what a template declares may have the name of a parameter that came later.
-  text += '{';
+  text += `{${prelude}`;
   const bodyAt = text.length;
   let line = 1;
   const codes: { at: number; part: TemplatePart & { readonly code: string } }[] = [];
@@ -73,7 +90,7 @@ function programOf(
     text += before + code + after;
     line += newlines(code + after);
   });
-  return { text: `${text}${END};})\n//# sourceURL=template:${encodeURIComponent(source.name)}`, bodyAt, codes };
+  return { text: `${text}${END};})\n//# sourceURL=${sourceUrl(source)}`, bodyAt, codes };
 }
 
 type Statement = readonly [before: string, code: string, after: string];
@@ -101,71 +118,63 @@ function literal(text: string): string {
     .replace(/import/g, 'im\\u0070ort');
 }
 
-const FORBIDDEN: Readonly<Record<string, string>> = {
-  AwaitExpression: 'await',
-  YieldExpression: 'yield',
-  ImportExpression: 'import()',
-  MetaProperty: 'a meta property',
-  DebuggerStatement: 'debugger',
-};
-
-/**
- * Async code, generators and imports are refused: nothing may outlive the call or run where no timeout reaches it. Gives
- * the names that the code uses.
- */
-function refuseForbidden(source: TemplateSource, program: Program): ReadonlySet<string> {
+/** Rejects what a template may not contain. Returns the names that its code uses, and its imports. */
+function analyze(
+  program: Program,
+  reject: Reject,
+): { names: ReadonlySet<string>; declarations: readonly ImportDeclaration[] } {
   const names = new Set<string>();
-  visit(parsed(source, program), (node) => {
-    const { async, generator, start } = node as Node & { async?: boolean; generator?: boolean };
-    if (node.type === 'Identifier' && start >= program.bodyAt) names.add((node as Node & { name: string }).name);
-    const what =
-      FORBIDDEN[node.type] ?? (async === true ? 'an async function' : generator === true ? 'a generator' : undefined);
-    if (what === undefined) return;
-    throw errorAt(source, program, start, `${what} is not allowed in a template: render code is synchronous and pure`);
+  const declarations: ImportDeclaration[] = [];
+  visit(parsed(program, reject), (node, parent) => {
+    rejectForbidden(node, 'template', reject);
+    if (node.type === 'Identifier' && node.start >= program.bodyAt) names.add(node.name);
+    if (node.type.startsWith('Export')) reject(node.start, 'a template cannot export; move the code into spec.modules');
+    if (node.type !== 'ImportDeclaration') return;
+    if (parent?.start !== program.bodyAt - 1) reject(node.start, 'an import must be outside any block or function');
+    declarations.push(node);
   });
-  return names;
+  return { names, declarations };
 }
 
-function parsed(source: TemplateSource, program: Program): Node {
+function parsed(program: Program, reject: Reject): AnyNode {
   try {
-    return parse(program.text, { ecmaVersion: 2022, sourceType: 'script' });
+    return parse(program.text, { ecmaVersion: 2022, sourceType: 'script', allowImportExportEverywhere: true });
   } catch (error) {
-    const { pos = 0, message } = error as SyntaxError & { pos?: number };
-    throw errorAt(source, program, pos, message.replace(/ \(\d+:\d+\)$/, ''));
+    return rejectSyntax(error, reject);
   }
 }
 
-/** What SES takes for an HTML comment or an import expression, even in a string of the template's code. */
-const MARKS = /<!--|-->|(?:^|[^.]|\.\.\.)\bimport\s*(?:\(|\/[/*])/;
-
-function refuseMarks(source: TemplateSource, program: Program): void {
-  const found = MARKS.exec(program.text);
-  if (found === null) return;
-  const mark = found[0].includes('import') ? 'import(' : found[0];
-  const reason = `code can't hold "${mark}", not even in a string: part it by a blank, or join the string of two`;
-  throw errorAt(source, program, found.index + Math.max(0, found[0].indexOf('import')), reason);
+function withoutImports(
+  parts: readonly TemplatePart[],
+  program: Program,
+  declarations: readonly ImportDeclaration[],
+): readonly TemplatePart[] {
+  const text = declarations.reduce((code, { start, end }) => blank(code, start, end, ';'), program.text);
+  const changed = new Map<TemplatePart, TemplatePart>(
+    program.codes.map(({ at, part }) => [part, { ...part, code: text.slice(at, at + part.code.length) }]),
+  );
+  return parts.map((part) => changed.get(part) ?? part);
 }
 
-function visit(node: Node, see: (node: Node) => void): void {
-  see(node);
-  for (const value of Object.values(node)) {
-    for (const child of Array.isArray(value) ? value : [value]) {
-      if (typeof child === 'object' && child !== null && typeof (child as Node).type === 'string')
-        visit(child as Node, see);
-    }
-  }
+function codeAt(program: Program, offset: number): Program['codes'][number] {
+  return program.codes.findLast((code) => code.at <= offset) ?? { at: 0, part: NO_CODE };
 }
 
-/** The error at a place of the program, told as the place of the template that it comes from. */
-function errorAt(source: TemplateSource, program: Program, offset: number, reason: string): TemplateCompileError {
-  const { at, part } = program.codes.findLast((code) => code.at <= offset) ?? { at: 0, part: NO_CODE };
+/** The place in the template that an offset of the program comes from. */
+function placeAt(program: Program, offset: number): { line: number; column: number } {
+  const { at, part } = codeAt(program, offset);
   const code = part.code.slice(0, Math.max(0, offset - at));
-  const line = part.line + newlines(code);
   const column = code.length - (code.lastIndexOf('\n') + 1) + (code.includes('\n') ? 1 : part.column);
+  return { line: part.line + newlines(code), column };
+}
+
+function errorAt(source: TemplateSource, program: Program, offset: number, reason: string): TemplateCompileError {
+  const { at, part } = codeAt(program, offset);
+  const { line, column } = placeAt(program, offset);
   const place = { template: source.name, file: source.file, line: line + source.firstLine - 1, column };
   const beyond = offset > at + part.code.length && offset >= program.text.lastIndexOf(END);
   const hint = beyond ? ' (at the end of the template: is a block left open?)' : '';
   return new TemplateCompileError(place, reason + hint, excerptOf(source.text, line, source.firstLine));
 }
 
-const NO_CODE = { code: '', line: 1, column: 1 } as const;
+const NO_CODE = { kind: 'code', code: '', line: 1, column: 1 } as const;

@@ -30,9 +30,38 @@ export class TemplateFault extends Error {
   }
 }
 
+/** The third argument of `fail()`. */
+export interface FailOptions {
+  readonly value?: unknown;
+  readonly expected?: unknown;
+  readonly fix?: unknown;
+}
+
+/** A field that a template rejects on purpose. Its author needs the value and the fix, not the template's code. */
+export class FieldFault extends TemplateFault {
+  declare readonly field: string;
+  readonly given: string | number | boolean | undefined;
+  readonly expected: string | undefined;
+  readonly fix: string | undefined;
+
+  /** Converts the options here, so that no template code runs after the instance has ended. */
+  constructor(field: string, reason: string, { value, expected, fix }: FailOptions = {}) {
+    super(reason, field);
+    this.given = isScalar(value) ? value : JSON.stringify(value ?? undefined);
+    this.expected = expected ? String(expected) : undefined;
+    this.fix = fix ? String(fix) : undefined;
+  }
+}
+
+export function isScalar(value: unknown): value is string | number | boolean {
+  return typeof value === 'string' || typeof value === 'number' || typeof value === 'boolean';
+}
+
 // A template can catch one: what hangs on the class would outlive the call.
 Object.freeze(TemplateFault);
 Object.freeze(TemplateFault.prototype);
+Object.freeze(FieldFault);
+Object.freeze(FieldFault.prototype);
 
 /** A template that can't be compiled. */
 export class TemplateCompileError extends Error {

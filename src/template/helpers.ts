@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { isIP } from 'node:net';
 import { dump } from 'js-yaml';
-import { shown, TemplateFault } from './faults.js';
+import { type FailOptions, FieldFault, shown, TemplateFault } from './faults.js';
 
 /**
  * Pure helpers that every template sees. All are deterministic functions of their arguments and hold no state
@@ -24,8 +24,8 @@ export const HELPERS = {
     quantity(field, value, DURATION_UNITS, 'a duration such as 90s or 750ms'),
   size: (field: string, value: unknown): number =>
     quantity(field, value, SIZE_UNITS, 'a number of bytes, with k, m or g behind it or without'),
-  fail(field: string, reason: string): never {
-    throw new TemplateFault(String(reason), String(field));
+  fail(field: string, reason: string, options?: FailOptions | null): never {
+    throw new FieldFault(String(field), String(reason), options ?? {});
   },
 } as const;
 
@@ -106,8 +106,8 @@ function quantity(field: string, value: unknown, units: Readonly<Record<string, 
   const text = String(value).trim();
   const [, digits, unit = ''] = /^(\d{1,15})([a-z]*)$/.exec(text.toLowerCase()) ?? [];
   const factor = Object.hasOwn(units, unit) ? units[unit] : undefined;
-  if (digits === undefined || factor === undefined) throw new TemplateFault(`${shown(text)} is not ${expected}`, field);
+  if (digits === undefined || factor === undefined) throw new FieldFault(field, `${shown(text)} is not ${expected}`);
   const amount = Math.round(Number(digits) * factor);
-  if (!Number.isSafeInteger(amount)) throw new TemplateFault(`${shown(text)} is too large`, field);
+  if (!Number.isSafeInteger(amount)) throw new FieldFault(field, `${shown(text)} is too large`);
   return amount;
 }

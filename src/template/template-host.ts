@@ -1,12 +1,13 @@
 import { controllerName, isController } from '../config/controller-resources.js';
 import type { RenderConfig, SnippetSpec, TemplateSource, WatchedResource } from '../config/render-config.js';
-import { ALLOWED_GLOBALS } from './allowed-globals.js';
+import { BOUND_GLOBALS } from './allowed-globals.js';
 import { type CompiledTemplate, type CompiledTemplates, placeInStack, type TemplateTag } from './compiled-template.js';
 import type { TemplateCompartment } from './compartment.js';
-import { shown, TemplateFault } from './faults.js';
+import { FieldFault, shown, TemplateFault } from './faults.js';
 import { HELPERS } from './helpers.js';
 import { httpRequest } from './http-request.js';
 import { formatWord, interpolate, type TemplateKind } from './interpolate.js';
+import { ModuleLoader } from './modules/module-loader.js';
 import { checkRawLines } from './raw-lines.js';
 import { safeText, textOf, type SafeText } from './safe-text.js';
 import type { TemplateCall, TemplateIo, TextCall, TracePiece } from './template-io.js';
@@ -16,7 +17,7 @@ type RenderFunction = (call: TemplateCall) => string;
 
 /** Names that a template may use besides its call parameters. */
 export const BOUND_NAMES: readonly string[] = [
-  ...ALLOWED_GLOBALS.filter((name) => !['undefined', 'NaN', 'Infinity'].includes(name)),
+  ...BOUND_GLOBALS,
   ...Object.keys(HELPERS),
   ...[
     'fmt',
@@ -63,6 +64,7 @@ export class TemplateHost {
   /** Whether a bindings template alone reads `extraContext`, so that the graph knows all that depends on it. */
   readonly contextIsTracked: boolean;
   readonly #snippets: ReadonlyMap<string, SnippetSpec>;
+  readonly #modules: ModuleLoader;
   /** Set by rawLines(): what a tenant wrote as raw configuration is never checked together with others' changes. */
   rawLinesUsed = false;
   #io: TemplateIo | undefined;
@@ -85,6 +87,7 @@ export class TemplateHost {
     this.#snippets = new Map(config.snippets.map((one) => [one.name, { ...one, requires: needed(one.requires) }]));
     this.#extraContext = deepFrozen(config.extraContext);
     this.#bound = this.#boundValues();
+    this.#modules = new ModuleLoader(compartment, config.modules ?? [], compiled, (kind) => this.#helpersFor(kind));
     this.contextIsTracked = renderedOf(config).every((source) => this.compiled.get(source)?.readsContext === false);
   }
 
@@ -140,9 +143,10 @@ export class TemplateHost {
     }
   }
 
-  /** Where the error that a run of the template has thrown comes from: a snippet that it calls, or the template itself. */
+  /** Where the error that a run of the template has thrown comes from: a module, a snippet, or the template itself. */
   throwerOf(error: unknown, template: TemplateSource): CompiledTemplate | undefined {
-    return this.compiled.get((error instanceof Object ? this.#thrownIn.get(error) : undefined) ?? template);
+    const snippet = error instanceof Object ? this.#thrownIn.get(error) : undefined;
+    return this.#modules.throwerOf(error) ?? this.compiled.get(snippet ?? template);
   }
 
   #load(template: TemplateSource, kind: TemplateKind): RenderFunction {
@@ -172,6 +176,13 @@ export class TemplateHost {
       },
       __c: (run: (write: () => void) => string) => (write: () => void) => this.#making(() => run(write)),
       __t: (tag: number, text: string) => this.#traced(compiled, tag, text),
+      __modules: this.#modules.importsOf(compiled, kind),
+    });
+    return Object.freeze({ ...this.#helpersFor(kind), ...own });
+  }
+
+  #helpersFor(kind: TemplateKind): Readonly<Record<string, unknown>> {
+    const own = withFrozenFunctions({
       text: (strings: readonly string[], ...values: readonly unknown[]) =>
         this.#joined(taggedParts(strings, values, kind)),
       snippet: (name: unknown, args: unknown) => this.#snippet(String(name), args, kind),
@@ -201,7 +212,7 @@ export class TemplateHost {
   #callOf(text: string): TracePiece | undefined {
     const compiled = this.#running === undefined ? undefined : this.compiled.get(this.#running);
     if (compiled === undefined) return undefined;
-    return pieceAt(compiled.source, placeInStack(new Error('here'), compiled) ?? { line: 1, column: 1 }, text);
+    return pieceAt(compiled.source, placeInStack(fullStack(), compiled) ?? { line: 1, column: 1 }, text);
   }
 
   #counted(text: string): string {
@@ -316,6 +327,15 @@ export class TemplateHost {
   }
 }
 
+/** The template's own frame may be below many frames of modules. */
+function fullStack(): Error {
+  const limit = Error.stackTraceLimit;
+  Error.stackTraceLimit = 100;
+  const error = new Error('here');
+  Error.stackTraceLimit = limit;
+  return error;
+}
+
 /** Why a template for HAProxy can't have this tag. */
 export function quotedReason({ kind, code }: TemplateTag): string {
   const tag = `<%${kind === 'word' ? '=' : '~'} ${code.trim()} %>`;
@@ -364,7 +384,7 @@ function taggedParts(strings: readonly string[], values: readonly unknown[], kin
 
 function rawLines(field: string, value: string): SafeText {
   const checked = checkRawLines(value);
-  if (!checked.ok) throw new TemplateFault(checked.reason, field);
+  if (!checked.ok) throw new FieldFault(field, checked.reason);
   return safeText(checked.lines.join('\n'));
 }
 

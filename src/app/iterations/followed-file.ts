@@ -12,7 +12,7 @@ import type { Candidate, Outcome } from './iteration-swap.js';
 import { loadCheckedConfig } from '../load.js';
 
 /**
- * Follows the file that the program was started with, and the template files that it names. Each content that can be used is
+ * Follows the file that the program was started with, and the template and module files that it names. Each content that can be used is
  * a generation, counted from the start; one that can't changes nothing.
  */
 export class FollowedFile extends FollowedConfig {

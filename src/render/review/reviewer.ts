@@ -365,12 +365,12 @@ function isRenderEnd(error: unknown): boolean {
 }
 
 function tracedFault(session: RenderSession, fault: RenderFault): TracedFault {
-  const { instance, field, place, excerpt, reason, derivedBy } = fault;
+  const { instance, field, place, excerpt, reason, bound: _bound, ...details } = fault;
   return {
     id: faultId(fault),
     object: instance && blamedRef(session.context.plan, session, instance),
     field,
-    ...(derivedBy === undefined ? {} : { derivedBy }),
+    ...details,
     template: place && { name: place.template, file: place.file, line: place.line, column: place.column },
     excerpt,
     rendered: undefined,

@@ -125,9 +125,17 @@ export class InstanceRunner {
     const isOwn = !mayBePrivate(config, this.render.ownerReads(subject.ref));
     const item = itemOf(this.render, isOwn ? instance : { ...instance, wave: DERIVE_WAVE });
     const isPrivate = !isOwn || mayBePrivate(config, this.render.graph.failedReads);
-    const fault = faultOf(error, compiled, { component: spec.name, source, namespace, name }, item, isPrivate);
+    const { value, ...fault } = faultOf(
+      error,
+      compiled,
+      { component: spec.name, source, namespace, name },
+      item,
+      isPrivate,
+    );
     const isSeen = fault.field !== undefined && instance.wave !== DERIVE_WAVE;
     const derivedBy = isSeen ? deriverOf(this.render, subject.ref, fault.field) : undefined;
-    return derivedBy === undefined ? fault : { ...fault, derivedBy };
+    const isSecret = config.watchedResources.some(({ alias, kind }) => alias === source && kind === 'Secret');
+    const showsValue = value !== undefined && !isSecret && (isOwn || derivedBy === undefined);
+    return { ...fault, ...(showsValue ? { value } : {}), ...(derivedBy === undefined ? {} : { derivedBy }) };
   }
 }

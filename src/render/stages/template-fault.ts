@@ -1,8 +1,8 @@
 import type { TemplateSource } from '../../config/render-config.js';
 import { type CompiledTemplate, placeInStack } from '../../template/compiled-template.js';
 import { excerptOf } from '../../config/excerpt.js';
-import { shown, TemplateFault } from '../../template/faults.js';
-import type { RenderFault } from '../protocol/render-fault.js';
+import { FieldFault, isScalar, shown, TemplateFault } from '../../template/faults.js';
+import type { FaultDetails, RenderFault } from '../protocol/render-fault.js';
 import { type InstanceId, objectLabel } from '../protocol/keys.js';
 
 /** A render that can't go on because of its data or templates: every fault of the wave, never only the first. */
@@ -39,6 +39,10 @@ export function faultOf(
   item: unknown,
   isPrivate: boolean,
 ): RenderFault {
+  if (error instanceof FieldFault) {
+    const { excerpt: _code, ...fault } = ofTemplateFault(error, compiled, instance, item, isPrivate);
+    return { ...fault, ...detailsOf(error, item, isPrivate) };
+  }
   if (error instanceof TemplateFault) return ofTemplateFault(error, compiled, instance, item, isPrivate);
   const reason =
     error instanceof Error
@@ -46,6 +50,29 @@ export function faultOf(
       : `the template threw ${typeof error}`;
   const place = compiled === undefined ? undefined : placeInStack(error, compiled);
   return { instance, reason: oneLine(reason), ...placedAt(compiled?.source, place) };
+}
+
+function detailsOf({ field, given, expected, fix }: FieldFault, item: unknown, isPrivate: boolean): FaultDetails {
+  const own = valueOfField(item, String(field));
+  const mayShow = !isPrivate || findString(own, '', (text) => text.includes(String(given))) !== undefined;
+  const value = given !== undefined && mayShow ? given : own;
+  return {
+    ...(isScalar(value) ? { value: typeof value === 'string' ? shown(value) : String(value) } : {}),
+    ...(expected === undefined ? {} : { expected: oneLine(expected) }),
+    ...(fix === undefined ? {} : { fix: oneLine(fix) }),
+  };
+}
+
+/** One step of a field path: `name`, `[0]`, `["name"]` or `['name']`. */
+const FIELD_STEP = /\["([^"]*)"\]|\['([^']*)'\]|\[([^\]]*)\]|([^.[]+)/g;
+
+function valueOfField(item: unknown, field: string): unknown {
+  let value = item;
+  for (const [, ...forms] of field.matchAll(FIELD_STEP)) {
+    if (typeof value !== 'object' || value === null) return undefined;
+    value = Object.getOwnPropertyDescriptor(value, forms.join(''))?.value;
+  }
+  return value;
 }
 
 /** A SyntaxError of a running template quotes the text that JSON.parse, RegExp or BigInt could not read: perhaps a Secret's. */
@@ -143,5 +170,7 @@ export function childPath(path: string, key: string, inList: boolean): string {
 export function faultId(fault: RenderFault): string {
   const { instance, place, reason, field } = fault;
   const object = instance === undefined ? '' : objectLabel(instance.source, instance.namespace, instance.name);
-  return `${object} ${place?.template ?? ''}:${place?.line ?? ''} ${field ?? ''} ${reason}`;
+  // Such a reason does not repeat the value, and another wrong value is another fault.
+  const value = fault.value !== undefined && (fault.expected ?? fault.fix) !== undefined ? ` ${fault.value}` : '';
+  return `${object} ${place?.template ?? ''}:${place?.line ?? ''} ${field ?? ''} ${reason}${value}`;
 }

@@ -38,6 +38,12 @@ export function instancesOf(context: RenderContext, state: RenderState): number 
   return instances;
 }
 
-export function describeFault(fault: RenderFault): string {
-  return fault.field === undefined ? fault.reason : `${fault.field}: ${fault.reason}`;
+/** One line, for logs and Events. */
+export function describeFault({ field, reason, value, expected }: RenderFault): string {
+  const details = [
+    ...(value === undefined || reason.includes(value) ? [] : [`value: ${value}`]),
+    ...(expected === undefined ? [] : [`expected: ${expected}`]),
+  ];
+  const cause = details.length === 0 ? reason : `${reason} (${details.join(', ')})`;
+  return field === undefined ? cause : `${field}: ${cause}`;
 }

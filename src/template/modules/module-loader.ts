@@ -1,0 +1,69 @@
+import { BUILTIN_MODULE, type ModuleSpec } from '../../config/render-config.js';
+import type { TemplateCompartment } from '../compartment.js';
+import { type CompiledTemplate, type CompiledTemplates, innermostUrl, sourceUrl } from '../compiled-template.js';
+import { shown, TemplateFault } from '../faults.js';
+import { HELPERS } from '../helpers.js';
+import type { TemplateKind } from '../interpolate.js';
+
+/** Exports of the built-in module. None reads an input, so a module sees only what its caller passes. */
+export const BUILTIN_EXPORTS: readonly string[] = [...Object.keys(HELPERS), 'text', 'lines', 'fmt', 'rawLines'];
+
+type Bindings = Readonly<Record<string, unknown>>;
+
+/** Evaluates each module on first use, once per output kind: the kind decides how `text` quotes values. */
+export class ModuleLoader {
+  readonly #compiled: ReadonlyMap<string, CompiledTemplate | undefined>;
+  readonly #loaded = new Map<string, Bindings>();
+
+  constructor(
+    private readonly compartment: TemplateCompartment,
+    modules: readonly ModuleSpec[],
+    compiled: CompiledTemplates,
+    private readonly helpersFor: (kind: TemplateKind) => Bindings,
+  ) {
+    this.#compiled = new Map(modules.map(({ name, source }) => [name, compiled.get(source)]));
+  }
+
+  /** The exports of the module of each import, in order. */
+  importsOf({ imports }: CompiledTemplate, kind: TemplateKind): readonly Bindings[] {
+    return Object.freeze(imports.map(({ module }) => this.#load(module, kind)));
+  }
+
+  /** The module whose code threw the error, if any. */
+  throwerOf(error: unknown): CompiledTemplate | undefined {
+    const url = innermostUrl(error);
+    return [...this.#compiled.values()].find((module) => module !== undefined && sourceUrl(module.source) === url);
+  }
+
+  #load(name: string, kind: TemplateKind): Bindings {
+    const key = `${kind} ${name}`;
+    const exports =
+      this.#loaded.get(key) ?? (name === BUILTIN_MODULE ? this.#builtin(kind) : this.#evaluate(name, kind));
+    this.#loaded.set(key, exports);
+    return exports;
+  }
+
+  #builtin(kind: TemplateKind): Bindings {
+    const helpers = this.helpersFor(kind);
+    return Object.freeze(Object.fromEntries(BUILTIN_EXPORTS.map((name) => [name, helpers[name]])));
+  }
+
+  #evaluate(name: string, kind: TemplateKind): Bindings {
+    const compiled = this.#compiled.get(name);
+    if (compiled === undefined) throw new TemplateFault(`unknown module ${shown(name)}`);
+    const run = this.compartment.evaluate(compiled.program) as (bindings: Bindings) => Bindings;
+    return run({
+      ...this.compartment.globals,
+      __modules: this.importsOf(compiled, kind),
+      __moduleFreeze: freezeConstant,
+    });
+  }
+}
+
+/** Also freezes functions and their `prototype`. A frozen value is an earlier constant, a helper or part of the language. */
+function freezeConstant(value: unknown): unknown {
+  if (Object.isFrozen(value)) return value;
+  Object.freeze(value);
+  for (const property of Object.values(Object.getOwnPropertyDescriptors(value))) freezeConstant(property.value);
+  return value;
+}
