@@ -16,7 +16,7 @@ import { IngressChanges } from './ingress-changes.js';
 import { KubeStore } from './kube-store.js';
 import { type Served, serveKube } from './served.js';
 import { median, medianRatio } from './statistics.js';
-import { atMost, leftOut, reported, type Row } from './table.js';
+import { atMost, reported, type Row, skipped } from './table.js';
 
 const SIZE = 3_000;
 const LARGE = 10_000;
@@ -28,7 +28,7 @@ const MIB = 1024;
 /** What a replica takes on a real kube-apiserver: its start, a change of an object, its memory. */
 export async function clusterRows(names: readonly string[]): Promise<readonly Row[]> {
   const assets = findAssets();
-  if (assets === undefined) return names.map((name) => leftOut(name, `there is no control plane: ${HOW_TO_GET}`));
+  if (assets === undefined) return names.map((name) => skipped(name, `there is no control plane: ${HOW_TO_GET}`));
   const plane = await startControlPlane(assets, ['--service-cluster-ip-range', '10.0.0.0/12']);
   const client = new ApiClient({ kubeconfig: plane.kubeconfig });
   const world = new World(plane, client);

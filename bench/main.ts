@@ -6,7 +6,8 @@ import { type Row, tableOf } from './table.js';
 
 const HELP = `usage: npm run bench -- [--json] [--only NAME] [--report-only]
 
-  --json         print a JSON list of rows {name, value, unit, bound, ok, note} and nothing else
+  --json         print a JSON list of rows {name, value, unit, bound, ok, note} and nothing else;
+                 a row that did not run has ok: null and skipped: true
   --only NAME    measure and print one row
   --report-only  exit with 0 whatever the bounds say
   --list         print the names of all rows
@@ -31,7 +32,7 @@ async function main(): Promise<number> {
   }
   const shown = rows.filter((row) => options.only === undefined || row.name === options.only);
   process.stdout.write(options.json ? `${JSON.stringify(shown, undefined, 2)}\n` : tableOf(shown));
-  return options.reportOnly || shown.every((row) => row.ok) ? 0 : 1;
+  return options.reportOnly || shown.every((row) => row.ok !== false) ? 0 : 1;
 }
 
 function readOptions(): Options | number {

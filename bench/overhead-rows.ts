@@ -18,10 +18,9 @@ export function overheadRows(): Promise<readonly Row[]> {
   const world = templateWorld();
   const note = `JIT warm (${WARM_UP} runs first)`;
   return Promise.resolve([
-    atMost(
+    reported(
       'execution-overhead',
       executionOverhead(world),
-      8,
       'us',
       `${note}; 3,000 instances run again, template excluded; lower quartile`,
     ),

@@ -5,7 +5,9 @@ export interface Row {
   readonly value: number | null;
   readonly unit: string;
   readonly bound: string | null;
-  readonly ok: boolean;
+  /** null: the row did not run. */
+  readonly ok: boolean | null;
+  readonly skipped?: true;
   /** State of the JIT, what stands in which process, and what was measured beside it. */
   readonly note: string;
 }
@@ -28,9 +30,9 @@ export function allEqual(name: string, counts: readonly number[], unit: string, 
   return { name, value: first, unit, bound: `= ${first}`, ok: counts.every((count) => count === first), note };
 }
 
-/** What needs something that is not there is no failure. */
-export function leftOut(name: string, why: string): Row {
-  return { name, value: null, unit: '', bound: null, ok: true, note: why };
+/** A row that could not run here neither passes nor fails. */
+export function skipped(name: string, why: string): Row {
+  return { name, value: null, unit: '', bound: null, ok: null, skipped: true, note: why };
 }
 
 function rounded(value: number): number {
@@ -40,7 +42,7 @@ function rounded(value: number): number {
 /** The rows as text, one line each, and the failed ones counted at the end. */
 export function tableOf(rows: readonly Row[]): string {
   const cells = rows.map(({ name, value, unit, bound, ok, note }) => {
-    const verdict = value === null ? 'left out' : bound === null ? 'reported' : ok ? 'ok' : 'FAILED';
+    const verdict = ok === null ? 'skipped' : bound === null ? 'reported' : ok ? 'ok' : 'FAILED';
     return [name, String(value ?? '-'), unit, bound ?? '', verdict, note];
   });
   const all = [['name', 'value', 'unit', 'bound', 'ok', 'note'], ...cells];
@@ -48,6 +50,6 @@ export function tableOf(rows: readonly Row[]): string {
   const lines = all.map((line) =>
     line.map((cell, column) => (column === 1 ? cell.padStart(widths[1] ?? 0) : cell.padEnd(widths[column] ?? 0))),
   );
-  const failed = rows.filter((row) => !row.ok).length;
-  return `${lines.map((line) => line.join('  ').trimEnd()).join('\n')}\n\n${rows.length} rows, ${failed} failed\n`;
+  const count = (ok: Row['ok']): number => rows.filter((row) => row.ok === ok).length;
+  return `${lines.map((line) => line.join('  ').trimEnd()).join('\n')}\n\n${rows.length} rows, ${count(false)} failed, ${count(null)} skipped\n`;
 }
