@@ -24,6 +24,9 @@ export interface ConfigCopy {
   readonly watched: ReadonlySet<string>;
 }
 
+/** Replaces /etc/resolv.conf, so that no DNS query leaves the machine. Not port 53, where a local stub would forward it. */
+export const LOOPBACK_NAMESERVER = '127.0.0.1:9';
+
 const USUAL_CHECK = ['haproxy', '-c', '-C', '{dir}', '-f', 'haproxy.cfg'];
 
 /** Copies the shipped configuration with its templates into `directory` and changes what a test needs changed. */
@@ -31,6 +34,7 @@ export function copyConfig(directory: string, changes: ConfigChanges = {}): Conf
   cpSync(SHIPPED_CONFIG, directory, { recursive: true });
   const path = join(directory, configFileOf(directory));
   const document = parseDocument(readFileSync(path, 'utf8'));
+  document.setIn(['spec', 'extraContext', 'nameservers'], [LOOPBACK_NAMESERVER]);
   for (const feature of changes.features ?? []) document.setIn(['spec', 'extraContext', camelCase(feature)], true);
   if (changes.checker !== undefined) {
     const shipped = fields(fields(fields(document.toJS())['spec'])['check'])['command'];

@@ -5,6 +5,7 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { parse } from 'yaml';
 import { createMetrics } from '../../src/server/metrics.js';
 import { findHaproxy } from '../cases/checker-shim.js';
+import { LOOPBACK_NAMESERVER } from '../cases/config-copy.js';
 import { manifests } from '../cli/run-cli.js';
 import { findAssets } from '../e2e/setup/assets.js';
 import { ingress, reviewOf, shopObjects } from '../e2e/shop.js';
@@ -37,7 +38,8 @@ afterAll(() => scratch.remove());
   let status: string | undefined;
 
   function configure(settings: object): void {
-    const extraContext = { bind: { http: [http], https: [] }, status: { bind: status }, ...settings };
+    const nameservers = [LOOPBACK_NAMESERVER];
+    const extraContext = { bind: { http: [http], https: [] }, status: { bind: status }, nameservers, ...settings };
     const spec = { extends: 'shipped', extraContext };
     writeFileSync(config, JSON.stringify({ apiVersion: 'rendergate.dev/v1alpha1', kind: 'RenderConfig', spec }));
   }

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { Agent, request } from 'undici';
 import { findHaproxy } from '../cases/checker-shim.js';
+import { LOOPBACK_NAMESERVER } from '../cases/config-copy.js';
 import { type Origin, startOrigin } from '../deploy/origin.js';
 import { freePorts } from '../support/free-ports.js';
 import { SHIPPED_CONFIG } from '../support/project.js';
@@ -36,6 +37,7 @@ const RELOADS = 50;
     cpSync(SHIPPED_CONFIG, config, { recursive: true });
     const file = join(config, 'rendergate.yaml');
     const text = readFileSync(file, 'utf8')
+      .replace('nameservers: []', `nameservers: ["${LOOPBACK_NAMESERVER}"]`)
       .replace('"*:8080"', `"127.0.0.1:${http}"`)
       .replace('"*:8443"', `"127.0.0.1:${https}"`)
       .replace('"*:8404"', `"127.0.0.1:${status}"`);
