@@ -2,7 +2,7 @@ import tseslint from 'typescript-eslint';
 import { layers } from './scripts/eslint-layers.mjs';
 
 export default tseslint.config(
-  { ignores: ['dist/', 'node_modules/', 'deploy/**/*.d.ts'] },
+  { ignores: ['dist/', 'node_modules/', 'deploy/haproxy/*.d.ts'] },
   ...tseslint.configs.recommended,
   {
     rules: {
@@ -15,6 +15,14 @@ export default tseslint.config(
     },
   },
   { files: ['**/*.test.ts'], rules: { 'max-lines': 'off' } },
+  {
+    // The type checker offers these globals and Node's, but the template compartment does not.
+    files: ['deploy/haproxy/modules/*.js'],
+    rules: {
+      'no-undef': 'error',
+      'no-restricted-globals': ['error', 'Date', 'Intl', 'Promise', 'Proxy', 'Reflect', 'WeakMap', 'WeakSet'],
+    },
+  },
   { files: ['src/**'], plugins: { rendergate: { rules: { layers } } }, rules: { 'rendergate/layers': 'error' } },
   {
     files: ['src/**'],

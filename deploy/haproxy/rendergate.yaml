@@ -1,14 +1,14 @@
 # The shipped configuration: Ingress v1 for HAProxy 2.6 and newer. To change it, extend it: see docs/configuration.md.
+# docs/routing.md and docs/annotations.md describe its behaviour.
 #
-#   ingress       reads one Ingress, decides whether it is ours, publishes its plan and its claims (group routing)
-#   hosts         hosts.map: host -> site                     paths         paths.map: site + path -> backend
-#   backends      one backend for each Ingress, Service, port  crt-list      crt-list.txt: certificate -> host
-#   certificates  certs/: one PEM file for each Secret in use
+#   ingress       validates an Ingress, and publishes its plan and its claims to hosts, routes and certificates
+#   hosts         writes hosts.map: the hosts that rules name
+#   paths         writes paths.map: the backend for each host and path
+#   backends      writes one backend for each Service port of an Ingress
+#   crt-list      writes crt-list.txt: the certificate for each host
+#   certificates  writes certs/: one PEM file for each Secret in use
 #
-# A host and path, or the certificate of a host, that several Ingresses claim belongs to the oldest of them. Claims are
-# publications ranked by age, so the winner is the same in whatever order things happen. Who is the oldest to name a host
-# also serves by its default backend what no path there matches (else a 404). Hosts that nobody names go to the default
-# backend of an Ingress that has no rules, or one without a host.
+# If several Ingresses claim the same route or certificate, the oldest wins.
 apiVersion: rendergate.dev/v1alpha1
 kind: RenderConfig
 metadata:
@@ -28,7 +28,7 @@ spec:
       resource: ingressclasses
       indexBy: ["$.metadata.name"]
       review: true
-      # Every Ingress of a class reads it: what a chart's upgrade writes there is no change to them.
+      # A chart upgrade changes these fields. Ignoring them avoids rendering every Ingress of the class again.
       ignoreFields: ["$.metadata.labels", "$.metadata.generation"]
     services:
       apiVersion: v1
@@ -37,14 +37,14 @@ spec:
       indexBy: ["$.metadata.namespace"]
       review: true
       ignoreFields: ["$.status"]
-    # Written by a controller, many times a minute: a refusal would reach nobody who could act on it.
+    # Not reviewed: a controller writes them many times a minute, and nobody would see a denial.
     endpointslices:
       apiVersion: discovery.k8s.io/v1
       kind: EndpointSlice
       resource: endpointslices
       indexBy: ["$.metadata.namespace", "$.metadata.labels['kubernetes.io/service-name']"]
       review: false
-    # Others are not our business, and those of Helm alone can take gigabytes.
+    # Only TLS Secrets are needed. Helm's release Secrets alone can take gigabytes.
     secrets:
       apiVersion: v1
       kind: Secret
@@ -71,6 +71,31 @@ spec:
         - $.spec.ports
         - $.spec.selector
         - $.status.conditions
+
+  modules:
+    annotation-parsers: { file: modules/annotation-parsers.js }
+    annotation-table: { file: modules/annotation-table.js }
+    annotations: { file: modules/annotations.js }
+    backends: { file: modules/backends.js }
+    claims: { file: modules/claims.js }
+    crt-list: { file: modules/crt-list.js }
+    directives: { file: modules/directives.js }
+    fields: { file: modules/fields.js }
+    hostnames: { file: modules/hostnames.js }
+    ingress-backends: { file: modules/ingress-backends.js }
+    ingress-class: { file: modules/ingress-class.js }
+    ingress-plan: { file: modules/ingress-plan.js }
+    ingress-rules: { file: modules/ingress-rules.js }
+    ingress-status: { file: modules/ingress-status.js }
+    ingress-tls: { file: modules/ingress-tls.js }
+    instance: { file: modules/instance.js }
+    ip-family: { file: modules/ip-family.js }
+    load-balance: { file: modules/load-balance.js }
+    path-map: { file: modules/path-map.js }
+    path-rewrite: { file: modules/path-rewrite.js }
+    proxy-settings: { file: modules/proxy-settings.js }
+    servers: { file: modules/servers.js }
+    tls-secret: { file: modules/tls-secret.js }
 
   components:
     ingress:
@@ -129,25 +154,24 @@ spec:
     publishService: ""
     # Fixed addresses, which take precedence over publishService. With neither, no status is written.
     publishedAddresses: [] # [{ ip: 203.0.113.7 }] or [{ hostname: lb.example.com }]
-    # IngressClasses with this spec.controller are ours.
+    # rendergate serves the IngressClasses with this spec.controller.
     controller: rendergate.dev/haproxy
-    # Annotation config-backend: raw lines from Ingresses, as far as the allow-list lets them through.
+    # Enables the annotation config-backend, which adds raw directives from an allow-list.
     configBackend: false
-    # Where HAProxy listens: `*` is every address, of IPv6 too in a cluster of IPv6. `options` are further words of every bind
-    # line (accept-proxy).
+    # Listening addresses. `*` is every IPv4 address and, in an IPv6 cluster, every IPv6 address.
+    # `options` are added to each bind line, for example accept-proxy.
     bind: { http: ["*:8080"], https: ["*:8443"], options: [] }
-    # Networks of HTTP proxies before HAProxy, such as a CDN or an ALB: their X-Forwarded-* headers count, nobody else's do.
-    # Whoever else is in these networks can name any address.
+    # Networks of HTTP proxies in front of HAProxy, such as a CDN or an ALB. Only their X-Forwarded-* headers are trusted.
+    # Any host in these networks can claim any client address.
     trustedProxies: [] # [10.0.7.0/28, 2001:db8:7::/64]
     # /healthz for probes, /metrics for Prometheus, and with `page: true` /status. The last two name every backend.
     status: { bind: "*:8404", page: false, metrics: true }
-    # HAProxy's threads; each takes memory for every server. Unset: one per CPU, at most 4 (always 4 before HAProxy 3.0).
+    # The number of HAProxy threads. Each uses memory for every server. Default: one per CPU, at most 4 (always 4 before 3.0).
     nbthread: null
-    # Name servers (address:port) for ExternalName Services; empty: those of /etc/resolv.conf.
+    # DNS servers (address:port) for ExternalName Services. Default: those in /etc/resolv.conf.
     nameservers: []
-    # Directives of these two sections beside the ones of templates/haproxy.cfg.eta, or in place of them: the name is the
-    # beginning of the line, the value the rest, written as in HAProxy's manual (quotes too: log-format: '"%ci %ST"'); true
-    # has no rest, false removes one.
-    # Without maxconn HAProxy takes 25,000 connections, or fewer where the limit of open files is low, and starts in any case.
+    # Adds or overrides directives in these sections of templates/haproxy.cfg.eta. A key is the start of a line and its value
+    # is the rest, in HAProxy's syntax (log-format: '"%ci %ST"'). `true` writes the key alone, and `false` removes the line.
+    # Without maxconn, HAProxy accepts 25,000 connections, or fewer if the limit on open files is low.
     global: {}
     defaults: { timeout server: 60s, timeout client: 60s }

@@ -34,9 +34,9 @@ describe('a value with another meaning than elsewhere', () => {
     expect(said).toEqual([
       ['shop/new: timeout-server 60 has no unit, so it is 60 ms'],
       ['shop/new: ssl-redirect is on, but there is no certificate for a.example.com'],
-      ['shop/new: spec.tls[0] names no Secret, so it brings no certificate'],
-      [expect.stringMatching(/path-rewrite"\]: "\/\$1" has \$1, .*: write \\1, or %24 for a dollar sign$/)],
-      ['shop/new: the path "/api(/|$)(.*)" is matched as it stands, not as a regular expression'],
+      ['shop/new: spec.tls[0] is ignored: it has no secretName'],
+      [expect.stringMatching(/path-rewrite"\]: \$1 does not refer to a group in HAProxy$/)],
+      ['shop/new: path "/api(/|$)(.*)" is matched literally, not as a regular expression'],
     ]);
   });
 });
@@ -67,10 +67,10 @@ describe('a Secret', () => {
       secret(certificate, key + hidden('DH PARAMETERS')),
     );
     expect(said.map(([line]) => line?.replace(/^.*?: /, ''))).toEqual([
-      'data["tls.crt"]: holds a private key, which belongs into tls.key',
-      'data["tls.crt"]: holds a private key, which belongs into tls.key',
-      ...Array<string>(2).fill('data["tls.crt"]: holds something else than certificates'),
-      'data["tls.key"]: holds something else than a private key',
+      'data["tls.crt"]: contains a private key',
+      'data["tls.crt"]: contains a private key',
+      ...Array<string>(2).fill('data["tls.crt"]: contains a PEM block that is not a certificate'),
+      'data["tls.key"]: contains a PEM block that is not a private key',
     ]);
   });
 });

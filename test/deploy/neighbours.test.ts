@@ -78,14 +78,14 @@ function ingress(
 
 describe('a namespace that comes into the hosts of another is told', () => {
   it.each([
-    ['below', ['other/below: takes pay.example.com from *.example.com of victim/wild']],
-    ['no-paths', ['other/no-paths: takes a.example.com from *.example.com of victim/wild']],
-    ['same-host', ['other/same-host: shop.example.org is also served by victim/shop, of another namespace']],
+    ['below', ['other/below: pay.example.com overrides *.example.com of victim/wild']],
+    ['no-paths', ['other/no-paths: a.example.com overrides *.example.com of victim/wild']],
+    ['same-host', ['other/same-host: shop.example.org is also served by victim/shop in another namespace']],
     [
       'certificate',
       [
-        'other/certificate: brings the certificate of shop.example.org, which victim/shop serves',
-        'other/certificate: takes b.example.com from the certificate of *.example.com of victim/wild',
+        'other/certificate: provides the certificate for shop.example.org, which victim/shop serves',
+        'other/certificate: the certificate for b.example.com overrides *.example.com of victim/wild',
       ],
     ],
   ])('%s', (name, expected) => {

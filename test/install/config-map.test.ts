@@ -48,7 +48,9 @@ describe('the ConfigMap', () => {
   it('holds the document byte for byte, and is rendergate.yaml whatever the document was called', () => {
     const folder = scratch.folder('renamed');
     const text = readFileSync(join(SHIPPED_CONFIG, 'rendergate.yaml'), 'utf8');
-    const inline = text.replaceAll(/templateFile: \S+?(?=[,\s])/g, 'template: "x"');
+    const inline = text
+      .replaceAll(/templateFile: \S+?(?=[,\s])/g, 'template: "x"')
+      .replaceAll(/file: modules\S+/g, 'code: "// x"');
     writeFileSync(join(folder, 'edge.yaml'), inline);
     const path = join(folder, 'edge.yaml');
     expect(configFiles(path, loadConfig(path))).toEqual([{ path: 'rendergate.yaml', text: inline }]);

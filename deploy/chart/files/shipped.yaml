@@ -63,6 +63,53 @@ spec:
         - $.spec.ports
         - $.spec.selector
         - $.status.conditions
+  modules:
+    annotation-parsers:
+      file: modules/annotation-parsers.js
+    annotation-table:
+      file: modules/annotation-table.js
+    annotations:
+      file: modules/annotations.js
+    backends:
+      file: modules/backends.js
+    claims:
+      file: modules/claims.js
+    crt-list:
+      file: modules/crt-list.js
+    directives:
+      file: modules/directives.js
+    fields:
+      file: modules/fields.js
+    hostnames:
+      file: modules/hostnames.js
+    ingress-backends:
+      file: modules/ingress-backends.js
+    ingress-class:
+      file: modules/ingress-class.js
+    ingress-plan:
+      file: modules/ingress-plan.js
+    ingress-rules:
+      file: modules/ingress-rules.js
+    ingress-status:
+      file: modules/ingress-status.js
+    ingress-tls:
+      file: modules/ingress-tls.js
+    instance:
+      file: modules/instance.js
+    ip-family:
+      file: modules/ip-family.js
+    load-balance:
+      file: modules/load-balance.js
+    path-map:
+      file: modules/path-map.js
+    path-rewrite:
+      file: modules/path-rewrite.js
+    proxy-settings:
+      file: modules/proxy-settings.js
+    servers:
+      file: modules/servers.js
+    tls-secret:
+      file: modules/tls-secret.js
   components:
     ingress:
       sources:

@@ -115,7 +115,7 @@ reviews:
                 - path: /
                   pathType: Prefix
                   backend: { service: { name: web, port: { number: 80 } } }
-    expect: { verdict: allowed, warningsContain: [ "Service n2/web has an address for a name" ] }
+    expect: { verdict: allowed, warningsContain: [ "Service n2/web has an IP address as its externalName" ] }
   - operation: CREATE
     stored: true
     object:
@@ -134,7 +134,7 @@ reviews:
                 - path: /
                   pathType: Prefix
                   backend: { service: { name: web, port: { number: 80 } } }
-    expect: { verdict: allowed, warningsContain: [ "Service n3/web has an address for a name" ] }
+    expect: { verdict: allowed, warningsContain: [ "Service n3/web has an IP address as its externalName" ] }
   - operation: CREATE
     stored: true
     object:

@@ -1,0 +1,27 @@
+import { fail } from 'rendergate';
+
+const HOST = /^(\*\.)?[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$/;
+
+/**
+ * @param {unknown} value
+ * @param {string} field
+ */
+export function parseHost(value, field) {
+  const host = typeof value === 'string' ? value.toLowerCase() : '';
+  if (host.length > 253 || !HOST.test(host)) {
+    fail(field, 'is not a valid DNS name', {
+      value,
+      expected: 'at most 253 letters, digits, "-" and ".", optionally starting with "*."',
+      fix: 'use a name such as shop.example.com, without a scheme, port or path',
+    });
+  }
+  return host;
+}
+
+/**
+ * The wildcard that covers a host. A wildcard is returned unchanged.
+ * @param {string} host
+ */
+export function wildcardOf(host) {
+  return host.replace(/^[^.]+/, '*');
+}

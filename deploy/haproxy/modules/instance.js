@@ -1,0 +1,19 @@
+/** @import { Instance } from './types.js' */
+
+/**
+ * "namespace/name" of the source object.
+ * @param {Pick<Instance, 'renderSubject'>} instance
+ */
+export function objectKey({ renderSubject }) {
+  return `${renderSubject.namespace}/${renderSubject.name}`;
+}
+
+/**
+ * Records a Warning Event. kubectl shows its first 120 characters, so keep the message short.
+ * @param {Pick<Instance, 'renderSubject' | 'event'>} instance
+ * @param {string} reason
+ * @param {string} message
+ */
+export function warn(instance, reason, message) {
+  instance.event('Warning', reason, `${objectKey(instance)}: ${message}`);
+}

@@ -1,0 +1,71 @@
+// Resolves the claims of an Ingress to lines of paths.map. `lostTo` names the Ingress that has the line instead.
+/** @import { Plan, PlanReader } from './types.js' */
+import { isOtherNamespace, isSameAge, ownerOf, routeKey } from './claims.js';
+import { wildcardOf } from './hostnames.js';
+import { warn } from './instance.js';
+
+/**
+ * @param {PlanReader} instance
+ * @param {Plan | undefined} plan
+ */
+export function pathEntries(instance, plan) {
+  if (!plan) return [];
+  const entries = [];
+  for (const { host, routes } of plan.hosts) {
+    if (host !== '*') warnAboutOtherNamespaces(instance, host);
+    for (const route of routes) {
+      const key = routeKey(host, route);
+      const title = host + (route.exact || route.path === '/' ? route.path : route.path.slice(0, -1));
+      const lostTo = reportLoss(instance, plan, title, instance.shared.select('routing', 'route', key));
+      entries.push({ key, title, backend: plan.backends[route.backend]?.name, lostTo });
+    }
+  }
+  return entries;
+}
+
+/**
+ * Only the oldest Ingress that names a host can set its default backend.
+ * @param {PlanReader} instance
+ * @param {Plan | undefined} plan
+ */
+export function defaultEntries(instance, plan) {
+  if (!plan || plan.fallback === null) return [];
+  const { shared } = instance;
+  const backend = plan.backends[plan.fallback]?.name;
+  const hosts = plan.hosts.length === 0 ? ['*'] : plan.hosts.map(({ host }) => host);
+  return hosts.map((host) => {
+    const winner = host === '*' ? shared.select('routing', 'route', '=*') : shared.select('routing', 'host', host);
+    return { host, backend, lostTo: reportLoss(instance, plan, `the default backend for ${host}`, winner) };
+  });
+}
+
+/**
+ * If another Ingress won the claim, warns and returns its name.
+ * @param {PlanReader} instance
+ * @param {Plan} plan
+ * @param {string} title
+ * @param {string} winner
+ */
+function reportLoss(instance, { rank }, title, winner) {
+  if (winner === rank) return undefined;
+  const why = isSameAge(winner, rank) ? 'same age, first by name' : 'older';
+  warn(instance, 'RouteTaken', `${title} is already served by ${ownerOf(winner)} (${why})`);
+  return ownerOf(winner);
+}
+
+/**
+ * Namespaces do not own hosts, so sharing one is allowed.
+ * @param {PlanReader} instance
+ * @param {string} host
+ */
+function warnAboutOtherNamespaces(instance, host) {
+  const oldest = instance.shared.select('routing', 'host', host);
+  if (isOtherNamespace(instance, oldest)) {
+    warn(instance, 'HostShared', `${host} is also served by ${ownerOf(oldest)} in another namespace`);
+  }
+  const wildcard = wildcardOf(host);
+  const covering = wildcard === host ? undefined : instance.shared.select('routing', 'host', wildcard);
+  if (isOtherNamespace(instance, covering)) {
+    warn(instance, 'WildcardNarrowed', `${host} overrides ${wildcard} of ${ownerOf(covering)}`);
+  }
+}

@@ -1,0 +1,36 @@
+/** @import { ExtraContext } from './types.js' */
+import { toJson } from 'rendergate';
+
+/**
+ * Validates the operator's settings and fills in defaults.
+ * @param {ExtraContext} extraContext
+ */
+export function proxySettings(extraContext) {
+  const { nbthread = null, publishService } = extraContext;
+  const status = { bind: '*:8404', page: false, metrics: true, ...extraContext.status };
+  if (nbthread !== null && !/^[1-9]\d*$/.test(String(nbthread))) {
+    throw invalid('nbthread', nbthread, 'set a whole number of at least 1, or leave it out');
+  }
+  if (publishService && (typeof publishService !== 'string' || !/^[a-z0-9-]+$/.test(publishService))) {
+    throw invalid('publishService', publishService, "give only the name of a Service in rendergate's namespace");
+  }
+  if (typeof status.metrics !== 'boolean') throw invalid('status.metrics', status.metrics, 'set true or false');
+  const global = Object.keys(extraContext.global ?? {});
+  return {
+    nbthread,
+    setsThreads: nbthread !== null || global.some((line) => /^(nbthread|thread-|cpu-)/.test(line)),
+    setsFileLimit: global.some((line) => /^(maxconn|ulimit-n)\b/.test(line)),
+    bind: { http: ['*:8080'], https: ['*:8443'], options: [], ...extraContext.bind },
+    status,
+    nameservers: extraContext.nameservers ?? [],
+  };
+}
+
+/**
+ * @param {string} key
+ * @param {unknown} value
+ * @param {string} fix
+ */
+function invalid(key, value, fix) {
+  return new Error(`extraContext.${key} is ${toJson(value)}; ${fix}`);
+}

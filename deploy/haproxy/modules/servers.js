@@ -1,0 +1,101 @@
+/** @import { KubernetesObject } from 'rendergate' */
+/** @import { Backend, Instance, Server } from './types.js' */
+import { isIp, sha256 } from 'rendergate';
+import { listOf } from './fields.js';
+import { warn } from './instance.js';
+import { clusterIpFamily } from './ip-family.js';
+
+const DNS_NAME = /^[A-Za-z0-9_]([A-Za-z0-9_.-]{0,251}[A-Za-z0-9_])?\.?$/;
+
+/**
+ * The servers of a backend. Warns and returns none if its Service or port cannot be used.
+ * @param {Instance} instance
+ * @param {Backend} backend
+ * @returns {Server[]}
+ */
+export function serversOf(instance, { service: name, port }) {
+  const { resources } = instance;
+  const { namespace } = instance.renderSubject;
+  /** @type {(reason: string, problem: string) => never[]} */
+  const unusable = (reason, problem) => {
+    warn(instance, reason, `Service ${namespace}/${name} ${problem}, requests get a 503`);
+    return [];
+  };
+  const service = resources.services.find(namespace, name);
+  if (!service) return unusable('ServiceMissing', 'is missing');
+  const servicePort = findTcpPort(service, port);
+  if (service.spec?.type !== 'ExternalName') {
+    if (!servicePort) return unusable('PortMissing', `has no TCP port ${port}`);
+    return endpointServers(resources.endpointslices.get(namespace, name), servicePort.name ?? '');
+  }
+
+  const { externalName } = service.spec;
+  const number = typeof port === 'number' ? port : servicePort?.port;
+  if (typeof externalName !== 'string' || !DNS_NAME.test(externalName) || !isPort(number)) {
+    return unusable('ExternalNameUnusable', `has no usable externalName for port ${port}`);
+  }
+  const host = externalName.replace(/\.$/, '');
+  if (/(^|\.)localhost$/i.test(host)) return unusable('ExternalNameLocal', "leads to HAProxy's own host");
+  // The API server rejects loopback and link-local addresses in endpoints, but accepts them as an externalName.
+  if (isIp(host)) return unusable('ExternalNameAddress', 'has an IP address as its externalName');
+  // HAProxy prefers IPv6 by default, which few clusters can reach.
+  return [{ name: host, address: `${host}:${number}`, resolvePrefer: clusterIpFamily(resources) }];
+}
+
+/**
+ * The ready endpoints or, if there are none, the terminating ones that still serve. Sorted, without duplicates.
+ * @param {readonly KubernetesObject[]} slices
+ * @param {string} portName
+ * @returns {Server[]}
+ */
+export function endpointServers(slices, portName) {
+  const ready = new Set();
+  const terminating = new Set();
+  for (const slice of slices) {
+    // The API server does not check FQDN slices for loopback and link-local addresses.
+    if (slice.addressType === 'FQDN') continue;
+    const port = listOf(slice.ports).find((candidate) => (candidate?.name ?? '') === portName)?.port;
+    if (!isPort(port)) continue;
+    for (const endpoint of listOf(slice.endpoints)) {
+      const ip = endpoint?.addresses?.[0];
+      // An IPv6 address with a zone is valid only on its own node.
+      if (!isIp(ip) || ip.includes('%')) continue;
+      const address = ip.includes(':') ? `[${ip}]:${port}` : `${ip}:${port}`;
+      if (endpoint.conditions?.ready !== false) ready.add(address);
+      else if (endpoint.conditions.serving === true) terminating.add(address);
+    }
+  }
+  const addresses = [...(ready.size > 0 ? ready : terminating)].sort();
+  return addresses.map((address) => ({ name: address.replace(/[[\]]/g, ''), address }));
+}
+
+/**
+ * Consistent hashing places a server by its id, of which HAProxy uses 20 bits. An id derived from the address stays
+ * the same when other servers are added or removed.
+ * @param {Server[]} servers
+ */
+export function withStableIds(servers) {
+  const taken = new Set();
+  return servers.map((server) => {
+    let id = Number.parseInt(sha256(server.address).slice(0, 5), 16) || 1;
+    while (taken.has(id)) id += 1;
+    taken.add(id);
+    return { ...server, id };
+  });
+}
+
+/**
+ * A Service may list the same port number for UDP (HTTP/3), with different endpoints.
+ * @param {KubernetesObject} service
+ * @param {number | string} port
+ * @returns {{ name?: string, port?: unknown } | undefined}
+ */
+function findTcpPort(service, port) {
+  const key = typeof port === 'number' ? 'port' : 'name';
+  return listOf(service.spec?.ports).find((one) => one?.[key] === port && (one.protocol ?? 'TCP') === 'TCP');
+}
+
+/** @param {unknown} value */
+function isPort(value) {
+  return typeof value === 'number' && Number.isInteger(value) && value > 0 && value < 65536;
+}

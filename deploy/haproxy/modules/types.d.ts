@@ -1,0 +1,87 @@
+import type { FailDetails, KubernetesObject, ResourceAccessor, SharedAccessor } from 'rendergate';
+
+export type Resources = Record<'ingressclasses' | 'services' | 'endpointslices' | 'secrets', ResourceAccessor>;
+
+/** Directives by the start of their line. `true` writes the key alone; `false` and `null` write nothing. */
+export type Directives = Record<string, string | number | boolean | null>;
+
+export interface Address {
+  ip?: string | undefined;
+  hostname?: string | undefined;
+}
+
+/** The keys are described in rendergate.yaml. */
+export interface ExtraContext {
+  controller?: string;
+  publishService?: string;
+  publishedAddresses?: Address[];
+  configBackend?: boolean;
+  bind?: { http?: string[]; https?: string[]; options?: string[] };
+  trustedProxies?: string[];
+  status?: { bind?: string; page?: boolean; metrics?: boolean };
+  nbthread?: number | string | null;
+  nameservers?: string[];
+  global?: Directives;
+  defaults?: Directives;
+}
+
+/** The part of a component's environment that its template passes to modules. */
+export interface Instance {
+  item: KubernetesObject;
+  renderSubject: { namespace: string; name: string };
+  resources: Resources;
+  shared: SharedAccessor;
+  extraContext: ExtraContext;
+  event(type: 'Normal' | 'Warning', reason: string, message: string): void;
+}
+
+/** Enough of an instance to read publications and record warnings. */
+export type PlanReader = Pick<Instance, 'renderSubject' | 'shared' | 'event'>;
+
+/** A validated Ingress. The component `ingress` publishes it, and the other components read it. */
+export type Plan = {
+  backends: Backend[];
+  certificates: { file: string; hosts: string[] }[];
+  /** The index of `spec.defaultBackend` in `backends`. */
+  fallback: number | null;
+  /** The host `*` has the rules without a host. */
+  hosts: { host: string; routes: Route[] }[];
+  rank: string;
+};
+
+export type Backend = { name: string; port: number | string; service: string };
+
+/** `backend` is an index in `Plan.backends`. */
+export type Route = { backend: number; exact: boolean; path: string };
+
+export interface Server {
+  name: string;
+  address: string;
+  /** Set for an ExternalName Service: the address family to resolve its name to. */
+  resolvePrefer?: 'ipv4' | 'ipv6';
+  id?: number;
+}
+
+/** One row of the annotation table. */
+export interface Annotation {
+  /** Without the prefix. */
+  name: string;
+  parse(value: string, context: ParseContext): unknown;
+  /** Pass the value to the parser untrimmed and with its line breaks. */
+  multiline?: boolean;
+  /** The form of a valid value, for denials and the reference page. */
+  expected: string;
+  /** Markdown. */
+  description: string;
+  example: string;
+}
+
+/** Tells a parser where the value came from, so that one parser can serve several annotations. */
+export interface ParseContext {
+  name: string;
+  field: string;
+  extraContext: ExtraContext;
+  /** Denies the object. Details that are left out come from the annotation and its row in the table. */
+  reject(reason: string, details?: FailDetails): never;
+  warn(reason: string, message: string): void;
+}

@@ -1,0 +1,89 @@
+/** What a module can import from 'rendergate'. Templates have the same helpers as globals. */
+declare module 'rendergate' {
+  /** Text that a template wrote: what `<%~ %>` takes. A plain string goes through `<%= %>`. */
+  interface SafeText {
+    toString(): string;
+    readonly __safeText: never;
+  }
+
+  /** Deep-frozen JSON. Objects come from outside: any part may be missing, null or of another type. */
+  type KubernetesObject = {
+    readonly metadata: { readonly name: string; readonly namespace?: string; readonly [key: string]: any };
+    readonly [key: string]: any;
+  };
+
+  /** Reads of one watched resource; each is recorded exactly, a miss too. Lists are in order of namespace and name. */
+  interface ResourceAccessor {
+    /** Every object. Whoever calls it runs again whenever any of them changes. */
+    list(): readonly KubernetesObject[];
+    /** Objects whose `indexBy` values begin with these. */
+    get(...indexPrefix: readonly (string | number)[]): readonly KubernetesObject[];
+    /** One object, or undefined. The namespace of a cluster-scoped one is ''. */
+    find(namespace: string, name: string): KubernetesObject | undefined;
+  }
+
+  interface SharedAccessor {
+    /**
+     * Contributes a value to a cell of the component's group (effect publishValue). The smallest rank wins, else the first in
+     * the order of component, source, namespace, name and call. All publications of a key have a rank, or none has.
+     */
+    publish(cell: string, key: string, value: Json, options?: { readonly rank?: string }): void;
+    /** Line or lines of the component's group that are written once for each key, in the order of cell and key. */
+    unique(cell: string, key: string, text: SafeText): void;
+    /** The winner's value, or undefined. The group has to be named in `consumes` or `optionalConsumes`. */
+    select(group: string, cell: string, key: string): any;
+    /** All winners' values, in the order of their keys. */
+    selectValues(group: string, cell: string): readonly any[];
+    /** Number of keys of the cell. */
+    count(group: string, cell: string): number;
+  }
+
+  type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json };
+
+  /** What a denial shows besides the field and the reason. */
+  interface FailDetails {
+    /** Defaults to the value of the field, except in a Secret. */
+    readonly value?: unknown;
+    readonly expected?: string;
+    readonly fix?: string;
+  }
+
+  /** What `fail` and the validating helpers throw. */
+  interface Fault extends Error {
+    readonly reason: string;
+  }
+
+  /** Ends this instance with a fault of its source object; `field` is the path in it, such as `spec.rules[0].host`. */
+  function fail(field: string, reason: string, details?: FailDetails): never;
+  /** One word for a place where HAProxy evaluates log-format: `%` is doubled. */
+  function fmt(value: string | number | boolean): SafeText;
+  /** Raw configuration lines that passed the allow-list; otherwise the instance fails, naming `field`. */
+  function rawLines(field: string, lines: string): SafeText;
+  /**
+   * Tagged template: interpolates safely, by the kind of this template. Its own strings stand as they are; so `text([line])`
+   * is for lines of the operator, never for what comes from an object.
+   */
+  function text(strings: readonly string[], ...values: readonly (string | number | boolean | SafeText)[]): SafeText;
+  /** Joined by line breaks. */
+  function lines(texts: readonly SafeText[]): SafeText;
+  function base64Decode(text: string): string;
+  function base64Encode(text: string): string;
+  /** Hexadecimal. */
+  function sha256(text: string): string;
+  function toJson(value: unknown): string;
+  function toYaml(value: unknown): string;
+  /** A new array, stable, by code units (numbers by value). */
+  function sortBy<T>(values: readonly T[], keyOf?: (value: T) => string | number): T[];
+  function unique<T>(values: readonly T[]): T[];
+  function isCidr(text: unknown): text is string;
+  function isIp(text: unknown): text is string;
+  function isIpv6(text: unknown): text is string;
+  /** One name from several parts: two different lists of parts never give the same one. */
+  function identifier(...parts: readonly (string | number)[]): string;
+  /** A path in the one form that all its spellings share, percent-encoded; without blanks. */
+  function pathKey(path: string): string;
+  /** "90s" to milliseconds, or fail(field, ...). */
+  function duration(field: string, value: string | number): number;
+  /** "10m" to bytes, or fail(field, ...). */
+  function size(field: string, value: string | number): number;
+}

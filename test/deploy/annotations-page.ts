@@ -1,0 +1,28 @@
+import { join } from 'node:path';
+import { stringify } from 'yaml';
+import type * as Table from '../../deploy/haproxy/modules/annotation-table.js';
+import type { Annotation } from '../../deploy/haproxy/modules/types.js';
+import { PROJECT_ROOT } from '../support/project.js';
+import { loadModule } from './load-module.js';
+
+const { ANNOTATIONS, PREFIX } = loadModule<typeof Table>('annotation-table');
+
+export const ANNOTATION_ROWS: Annotation[] = Object.values(ANNOTATIONS).sort((a, b) => (a.name < b.name ? -1 : 1));
+export const ANNOTATIONS_PAGE = join(PROJECT_ROOT, 'docs/annotations.md');
+
+export function annotationsPage(): string {
+  return `# Annotations
+
+<!-- Generated from deploy/haproxy/modules/annotation-table.js by "npm run manifests". Do not edit. -->
+
+Set these in \`metadata.annotations\` of an Ingress. Each applies to all of its paths. Values are strings, so quote numbers and booleans.
+
+An invalid value is denied. An unknown annotation with the prefix \`${PREFIX}\` is ignored with a [warning](routing.md#warnings).
+
+${ANNOTATION_ROWS.map(section).join('\n')}`;
+}
+
+function section({ name, description, expected, example }: Annotation): string {
+  const yaml = stringify({ [PREFIX + name]: example }, { version: '1.1', lineWidth: 0 });
+  return `## ${name}\n\n${description}\n\nValue: ${expected}.\n\n\`\`\`yaml\n${yaml}\`\`\`\n`;
+}

@@ -1,0 +1,22 @@
+import { join } from 'node:path';
+import { buildSync } from 'esbuild';
+import { HELPERS } from '../../src/template/helpers.js';
+import { SHIPPED_CONFIG } from '../support/project.js';
+
+/**
+ * Loads a shipped module into this process, without a render thread. Helpers that write text (`text`, `lines`, `fmt`,
+ * `rawLines`) need a running template, so test their callers through a render.
+ */
+export function loadModule<Exports>(name: string): Exports {
+  const entryPoints = [join(SHIPPED_CONFIG, 'modules', `${name}.js`)];
+  const { outputFiles } = buildSync({
+    entryPoints,
+    bundle: true,
+    external: ['rendergate'],
+    format: 'cjs',
+    write: false,
+  });
+  const module = { exports: {} };
+  new Function('module', 'require', outputFiles[0]?.text ?? '')(module, () => HELPERS);
+  return module.exports as Exports;
+}

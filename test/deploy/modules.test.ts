@@ -1,0 +1,210 @@
+import { describe, expect, it, jest } from '@jest/globals';
+
+import type * as Annotations from '../../deploy/haproxy/modules/annotations.js';
+import type * as Claims from '../../deploy/haproxy/modules/claims.js';
+import type * as Rules from '../../deploy/haproxy/modules/ingress-rules.js';
+import type * as Tls from '../../deploy/haproxy/modules/ingress-tls.js';
+import type * as PathMap from '../../deploy/haproxy/modules/path-map.js';
+import type * as Settings from '../../deploy/haproxy/modules/proxy-settings.js';
+import type * as Servers from '../../deploy/haproxy/modules/servers.js';
+import type * as TlsSecret from '../../deploy/haproxy/modules/tls-secret.js';
+import type { Instance } from '../../deploy/haproxy/modules/types.js';
+import { loadModule } from './load-module.js';
+import { ingress, rule, to } from './objects.js';
+
+/** An instance for the Ingress shop/web, with only the parts that a test gives it. */
+function instanceOf(spec: object, parts: object = {}): Instance {
+  const renderSubject = { namespace: 'shop', name: 'web' };
+  return {
+    item: ingress('shop', 'web', spec),
+    renderSubject,
+    extraContext: {},
+    event: jest.fn(),
+    ...parts,
+  } as unknown as Instance;
+}
+
+const reasonsOf = ({ event }: Instance): string[] => jest.mocked(event).mock.calls.map(([, reason]) => reason);
+
+describe('readAnnotations', () => {
+  const { readAnnotations } = loadModule<typeof Annotations>('annotations');
+  const annotated = (annotations: Record<string, string>): Instance =>
+    instanceOf({}, { item: ingress('shop', 'web', {}, annotations) });
+
+  it.each([
+    ['allow-source-range', '10.0.0.1,, ::1/128', { allowSourceRange: ['10.0.0.1', '::1/128'] }],
+    ['body-size-max', ' 2K ', { bodySizeMax: 2048 }],
+    ['body-size-max', '0', { bodySizeMax: 0 }],
+    ['ssl-redirect', 'false', { sslRedirect: false }],
+    ['path-rewrite', '/new', { pathRewrite: { regex: '.*', replacement: '/new' } }],
+    [
+      'path-rewrite',
+      '%[a-f]{40}  /',
+      { pathRewrite: { regex: '(*LIMIT_MATCH=1000)\\x25[a-f]{40}', replacement: '/' } },
+    ],
+    ['config-backend', '', {}],
+  ])('parses %s: %j', (name, value, settings) => {
+    expect(readAnnotations(annotated({ [name]: value }))).toEqual(settings);
+  });
+
+  it('warns about an unknown name and a timeout without a unit', () => {
+    const instance = annotated({ 'timeout-connect': '5', timeoutServer: '5s' });
+    expect(readAnnotations(instance)).toEqual({ timeoutConnect: '5' });
+    expect(reasonsOf(instance)).toEqual(['UnknownAnnotation', 'TimeoutWithoutUnit']);
+  });
+
+  it('rejects raw configuration unless the operator enabled it', () => {
+    expect(() => readAnnotations(annotated({ 'config-backend': 'retries 1' }))).toThrow('disabled');
+  });
+});
+
+describe('readRules', () => {
+  const { readRules } = loadModule<typeof Rules>('ingress-rules');
+
+  it('normalizes hosts and paths, shares backends and drops a repeated path', () => {
+    const rules = [null, rule('A.example', ['Prefix', '/%61', 'x'], ['Exact', '/a', 'x'], ['Prefix', '//a/', 'x'])];
+    const instance = instanceOf({ rules, defaultBackend: to('x') });
+    const routes = [
+      { backend: 0, exact: false, path: '/a/' },
+      { backend: 0, exact: true, path: '/a' },
+    ];
+    expect(readRules(instance)).toEqual({
+      backends: [{ name: 'shop_web_x_80', service: 'x', port: 80 }],
+      fallback: 0,
+      hosts: [{ host: 'a.example', routes }],
+    });
+    expect(reasonsOf(instance)).toEqual(['PathGivenTwice']);
+  });
+
+  it('shortens long backend names and keeps them distinct', () => {
+    const long = 'x'.repeat(200);
+    const { backends } = readRules(
+      instanceOf({ rules: [rule('a', ['Prefix', '/', `${long}1`])], defaultBackend: to(`${long}2`) }),
+    );
+    expect([...new Set(backends.map(({ name }) => name))].map((name) => name.length)).toEqual([113, 113]);
+  });
+
+  it.each([
+    ['host: is not a valid DNS name', rule('a.example:80')],
+    ['host: is not a valid DNS name', rule('*')],
+    ['pathType: is not a supported', rule('a', ['Regex', '/', 'x'])],
+    ['path: does not start with "/"', rule('a', ['Exact', 'a', 'x'])],
+    ['path: contains a line break', rule('a', ['Exact', '/\n', 'x'])],
+    ['path: is too long', rule('a', ['Exact', `/${'ä'.repeat(333)}`, 'x'])],
+  ])('rejects with %s', (message, given) => {
+    expect(() => readRules(instanceOf({ rules: [given] }))).toThrow(message);
+  });
+});
+
+it('readTls defaults to the hosts of the rules and skips unusable entries', () => {
+  const { readTls } = loadModule<typeof Tls>('ingress-tls');
+  const secrets = { find: (_namespace: string, name: string) => (name === 'tls' ? {} : undefined) };
+  const tls = [{}, { secretName: 'a/b' }, { secretName: 'gone' }, { secretName: 'tls' }];
+  const instance = instanceOf({ tls }, { resources: { secrets } });
+  expect(readTls(instance, ['a'])).toEqual([{ secret: 'shop/tls', file: 'shop_tls.pem', hosts: ['a'] }]);
+  expect(reasonsOf(instance)).toEqual(['NoTlsSecret', 'SecretIgnored', 'SecretMissing']);
+});
+
+describe('claims', () => {
+  const { rankOf } = loadModule<typeof Claims>('claims');
+  const { pathEntries } = loadModule<typeof PathMap>('path-map');
+  const rank = (name: string, creationTimestamp?: string): string =>
+    rankOf({ item: { metadata: { name, creationTimestamp } }, renderSubject: { namespace: 'shop', name } });
+  const [OLD, NEW] = ['2024-01-01T00:00:00Z', '2025-01-01T00:00:00Z'];
+
+  it('rank by age, then by name, with a missing timestamp last', () => {
+    const ranks = [rank('z', OLD), rank('b', NEW), rank('c', NEW), rank('a')];
+    expect(ranks.toSorted()).toEqual(ranks);
+  });
+
+  it.each([
+    [OLD, 'older'],
+    [NEW, 'same age, first by name'],
+  ])('are lost to an Ingress of %s: %s', (created, why) => {
+    const instance = instanceOf({}, { shared: { select: () => rank('first', created) } });
+    const hosts = [{ host: 'a', routes: [{ backend: 0, exact: false, path: '/x/' }] }];
+    const plan = { backends: [], certificates: [], fallback: null, hosts, rank: rank('web', NEW) };
+    expect(pathEntries(instance, plan)).toMatchObject([{ key: 'a/x/', lostTo: 'shop/first' }]);
+    expect(instance.event).toHaveBeenCalledWith(
+      'Warning',
+      'RouteTaken',
+      `shop/web: a/x is already served by shop/first (${why})`,
+    );
+  });
+});
+
+describe('servers', () => {
+  const { endpointServers, serversOf, withStableIds } = loadModule<typeof Servers>('servers');
+  const ready = (ip: string): object => ({ addresses: [ip] });
+  const terminating = (ip: string, serving: boolean): object => ({
+    addresses: [ip],
+    conditions: { ready: false, serving },
+  });
+
+  it.each([
+    [
+      'are sorted and distinct',
+      [ready('fd00::1'), ready('10.0.0.1'), ready('10.0.0.1')],
+      ['10.0.0.1:80', '[fd00::1]:80'],
+    ],
+    ['prefer ready endpoints', [terminating('10.0.0.1', true), ready('10.0.0.2')], ['10.0.0.2:80']],
+    ['fall back to serving ones', [terminating('10.0.0.1', true), terminating('10.0.0.2', false)], ['10.0.0.1:80']],
+    ['skip names and zones', [ready('example.com'), ready('fe80::1%eth0'), null], []],
+  ])('%s', (_title, endpoints, addresses) => {
+    const slice = { metadata: { name: 'x' }, ports: [{ port: 80 }], endpoints };
+    expect(endpointServers([slice], '').map(({ address }) => address)).toEqual(addresses);
+  });
+
+  it.each([
+    ['ServiceMissing', undefined],
+    ['PortMissing', { ports: [{ port: 80, protocol: 'UDP' }] }],
+    ['ExternalNameUnusable', { type: 'ExternalName', externalName: 'a b' }],
+    ['ExternalNameAddress', { type: 'ExternalName', externalName: '192.0.2.1.' }],
+    ['ExternalNameLocal', { type: 'ExternalName', externalName: 'a.LOCALHOST' }],
+  ])('are empty with the warning %s', (reason, spec) => {
+    const instance = instanceOf({}, { resources: { services: { find: () => spec && { spec } } } });
+    expect(serversOf(instance, { name: 'x', service: 'x', port: 80 })).toEqual([]);
+    expect(reasonsOf(instance)).toEqual([reason]);
+  });
+
+  it('have ids that survive a removal and differ when hashes collide', () => {
+    const ids = (...addresses: string[]): number[] =>
+      withStableIds(addresses.map((address) => ({ name: address, address }))).map(({ id }) => id);
+    expect(ids('a', 'b', 'c').slice(1)).toEqual(ids('b', 'c'));
+    expect(new Set(ids('a', 'a')).size).toBe(2);
+  });
+});
+
+describe('pemBundle', () => {
+  const { pemBundle } = loadModule<typeof TlsSecret>('tls-secret');
+  const block = (label: string): string => `-----BEGIN ${label}-----\nAAAA\n-----END ${label}-----`;
+  const [CRT, KEY] = [block('CERTIFICATE'), block('PRIVATE KEY')];
+  const bundle = (crt: string, key: string): string => pemBundle({ 'tls.crt': btoa(crt), 'tls.key': btoa(key) });
+
+  it('ends both parts with a line break', () => {
+    expect(bundle(CRT, KEY)).toBe(`${CRT}\n${KEY}\n`);
+  });
+
+  it.each([
+    ['is missing or empty', '', KEY],
+    ['is not PEM', '\u0001', KEY],
+    ['contains no PEM certificate', KEY, CRT],
+    ['contains no PEM private key', CRT, block('EC PARAMETERS')],
+    ['is encrypted', CRT, block('ENCRYPTED PRIVATE KEY')],
+    ['the limit is 5000', CRT, KEY.padEnd(5000)],
+  ])('rejects with "%s"', (message, crt, key) => {
+    expect(() => bundle(crt, key)).toThrow(message);
+  });
+});
+
+describe('proxySettings', () => {
+  const { proxySettings } = loadModule<typeof Settings>('proxy-settings');
+
+  it.each<[string, object]>([
+    ['nbthread is 0', { nbthread: 0 }],
+    ['publishService is "edge/proxy"', { publishService: 'edge/proxy' }],
+    ['status.metrics is "no"', { status: { metrics: 'no' } }],
+  ])('throws when %s', (message, extraContext) => {
+    expect(() => proxySettings(extraContext)).toThrow(`extraContext.${message}; `);
+  });
+});
