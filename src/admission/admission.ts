@@ -89,7 +89,7 @@ export class Admission {
     if (scope.kind === 'refused') return { label, judgement: withoutWork(denied('request', scope.message, 400)) };
     const { budgetMs, queueLength } = this.options.config.admission;
     if (this.#under >= queueLength) {
-      const cause = `${this.#under} reviews are waiting already (admission.queueLength)`;
+      const cause = `${this.#under} reviews are already queued (admission.queueLength)`;
       return {
         label,
         judgement: withoutWork(
@@ -122,7 +122,13 @@ export class Admission {
       const text = error instanceof Error ? (error.message.split('\n')[0] ?? '') : 'unknown';
       this.#internal(text);
       return withoutWork(
-        unjudged('internal', unjudgedMessage('an error of rendergate itself', 'retry, and report what its log says')),
+        unjudged(
+          'internal',
+          unjudgedMessage(
+            'internal error in rendergate',
+            'retry; if it persists, report a bug with the rendergate log',
+          ),
+        ),
       );
     } finally {
       this.#under--;

@@ -15,7 +15,7 @@ export interface ConfigReviewOptions {
 
 /** Of what is compiled while others wait; several times the shipped configuration. */
 const MAX_CHARACTERS = 256 * 1024;
-const TOO_LARGE = 'too large to be compiled in a review: its status will tell whether it is right';
+const TOO_LARGE = 'too large to compile during admission: check its status for errors';
 
 const [GROUP] = API_VERSION.split('/');
 
@@ -36,7 +36,9 @@ export function reviewConfig(request: AdmissionRequest, { parse, followed }: Con
   const warn = (...texts: string[]): readonly string[] => texts.map(warningLine);
   if (request.operation === 'DELETE') {
     const warnings = isFollowed
-      ? warn("rendergate uses this RenderConfig: it goes on with its last state, but can't start anew without one")
+      ? warn(
+          'rendergate uses this RenderConfig: running replicas keep the last version, but new ones cannot start without it',
+        )
       : [];
     return { ...withoutWork({ kind: 'allowed', reason: 'deletion' }), warnings };
   }
@@ -51,7 +53,7 @@ export function reviewConfig(request: AdmissionRequest, { parse, followed }: Con
     return withoutWork(denied('config', denyText(configLabel(request), error)));
   }
   const target = followed === undefined ? 'a file' : `${followed.namespace}/${followed.name}`;
-  const warnings = isFollowed ? [] : warn(`nobody uses this RenderConfig: rendergate follows ${target}`);
+  const warnings = isFollowed ? [] : warn(`this RenderConfig is not used: rendergate watches ${target}`);
   return { ...withoutWork({ kind: 'allowed', reason: 'config' }), warnings };
 }
 
@@ -60,7 +62,7 @@ function denyText(label: string, { diagnostics }: ConfigError): string {
   return message([
     `${label} has ${count} mistake${count === 1 ? '' : 's'}`,
     ...objectMistakes(diagnostics),
-    'effect: it was not admitted; the configuration in use stays as it is',
+    'effect: the change was not admitted; the running configuration is unchanged',
     `fix:    correct ${count === 1 ? 'this field' : 'these fields'} and apply it again`,
   ]);
 }

@@ -80,7 +80,7 @@ function decodeDocument(document: unknown): DecodedReview {
   const request = recordOf(review?.['request']);
   const uid = textOf(request, 'uid');
   if (review === undefined || review['kind'] !== 'AdmissionReview') {
-    return malformed(uid, API_VERSION, 'the body is no AdmissionReview; kind has to be AdmissionReview');
+    return malformed(uid, API_VERSION, 'the body is not an AdmissionReview; kind must be AdmissionReview');
   }
   if (review['apiVersion'] !== API_VERSION) {
     const sent = textOf(review, 'apiVersion')
@@ -93,8 +93,7 @@ function decodeDocument(document: unknown): DecodedReview {
     );
   }
   if (request === undefined) return malformed('', API_VERSION, 'the AdmissionReview has no request');
-  if (uid === '')
-    return malformed('', API_VERSION, 'the AdmissionReview has no request.uid, which every answer has to repeat');
+  if (uid === '') return malformed('', API_VERSION, 'the AdmissionReview has no request.uid, which is required');
   return { kind: 'request', request: decodeRequest(request, uid) };
 }
 

@@ -107,7 +107,7 @@ export class Judge {
     const { bad, host } = this.options;
     const own = isAtWork && host.lastLost?.endsWith(` of ${reviewed.label}`) === true;
     if (!own || reviewed.operation === 'DELETE') return LOST;
-    const reason = `rendering it ended the render thread (out of memory or stack): the object asks for too much\n${BOUND_FIX}`;
+    const reason = `rendering it crashed the render thread (out of memory or stack): the object is too large or complex\n${BOUND_FIX}`;
     bad.remember(reviewed.change, reason);
     return withoutWork(denied('too-much', `${reviewed.label}: ${reason}`));
   }
@@ -117,8 +117,8 @@ export class Judge {
     if (render.kind === 'cold') return this.#cold(call);
     if (render.kind === 'late') return withoutWork(TOO_LATE, performance.now() - call.receivedAt);
     if (render.kind === 'suspended') {
-      const cause = `${render.needs.map(describeNeed).join(', ')} did not answer in time, and it depends on that`;
-      const fix = 'retry; if it persists, look whether rendergate can reach it';
+      const cause = `${render.needs.map(describeNeed).join(', ')} did not answer in time, and the review depends on it`;
+      const fix = 'retry; if it persists, check that rendergate can reach it';
       return withoutWork(unjudged('input-late', unjudgedMessage(cause, fix), 504));
     }
     if (render.kind === 'refused')
@@ -148,14 +148,14 @@ export class Judge {
     const { reviewed } = call;
     // Whatever came out, a deletion is never denied.
     if (reviewed.operation === 'DELETE') {
-      const warning = `what no longer works without ${reviewed.label} could not be found out in time`;
+      const warning = `timed out finding the objects that depend on ${reviewed.label}`;
       return { decision: { kind: 'allowed', reason: 'deletion' }, warnings: warningLines([warning]) };
     }
     const hadFullTime = render.renderMs >= settings.renderTimeoutMs * 0.9;
     if (!render.own || !hadFullTime) {
       const fix =
         'retry; if it persists, raise admission.renderTimeout and CPU, or look at the template of that instance';
-      const message = unjudgedMessage(`the render did not end in time (at ${render.instance || 'its outputs'})`, fix);
+      const message = unjudgedMessage(`the render timed out (at ${render.instance || 'its outputs'})`, fix);
       return { decision: unjudged('render-timeout', message, 504), warnings: [] };
     }
     const [component = ''] = render.instance.split(' of ');
@@ -264,18 +264,18 @@ export class Judge {
 }
 
 const BOUND_FIX =
-  'effect: it could not be rendered with the rest, so it was not admitted\nfix:    make the object smaller, or look at the template that renders it';
+  'effect: the object could not be rendered, so it was not admitted\nfix:    make the object smaller, or check the template that renders it';
 
 const TOO_LATE = unjudged(
   'late',
   unjudgedMessage(
-    'its time was up while it waited for the render thread',
+    'the review timed out waiting for the render thread',
     'retry; give rendergate more CPU if it persists',
   ),
   504,
 );
 const LOST = withoutWork(
-  unjudged('thread-lost', unjudgedMessage('the render thread ended and is being replaced', 'retry')),
+  unjudged('thread-lost', unjudgedMessage('the render thread exited and is restarting', 'retry')),
 );
 
 /** Whether it is there before the review's time is up: the thread may be busy with another render for long. */
@@ -339,10 +339,10 @@ function onHeap(reviewed: ReviewedChange, render: ReviewRender & { kind: 'heap' 
 
 function onUnavailable(outcome: CheckOutcome & { kind: 'unavailable' }): Decision {
   const late = outcome.reason === 'timeout' || outcome.reason === 'aborted';
-  const cause = late ? 'the checker did not end in time' : outcome.message;
+  const cause = late ? 'the checker timed out' : outcome.message;
   return unjudged(
     `checker-${outcome.reason}`,
-    unjudgedMessage(cause, 'retry; if it persists, look at the log of rendergate'),
+    unjudgedMessage(cause, 'retry; if it persists, check the rendergate log'),
     late ? 504 : 503,
   );
 }
@@ -353,7 +353,7 @@ function allowed(judged: Omit<Judgement, 'decision'>, reason: string): Judgement
 
 function onLedger(reviewed: ReviewedChange, how: LedgerTie | 'may depend on'): Decision {
   const cause = `${reviewed.label} ${how} a change that was admitted a moment ago and may not be stored yet`;
-  return unjudged('ledger', unjudgedMessage(cause, 'retry in a second, when it is known'));
+  return unjudged('ledger', unjudgedMessage(cause, 'retry in a second'));
 }
 
 type Work = Pick<Judgement, 'executed' | 'checkerRuns' | 'phasesMs' | 'render'>;

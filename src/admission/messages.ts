@@ -33,17 +33,18 @@ export function message(lines: readonly (string | undefined)[]): string {
   return text.length > MAX_MESSAGE ? `${text.slice(0, MAX_MESSAGE - 1).replace(/[\ud800-\udbff]$/, '')}…` : text;
 }
 
-const EFFECT =
-  'effect: with this change the load balancer could not take its configuration, so it was not admitted; what is served stays as it is';
+const EFFECT = 'effect: the change was not admitted; the load balancer keeps its current configuration';
 
 /** Object and field, cause, effect, fix: all a person needs, on one screen (docs/architecture.md#admission). */
 export function denyMessage(reviewed: ReviewedChange, faults: readonly TracedFault[]): string {
   const [first] = faults;
   if (first === undefined) return message([`${reviewed.label}: the checker refuses the configuration`, EFFECT]);
-  const elsewhere = first.object !== undefined && titleOf(first) !== reviewed.title;
+  const elsewhere = isElsewhere(reviewed, first);
   const subject = first.field === undefined ? '' : ` ${first.field}:`;
   return message([
     `${reviewed.label}:${elsewhere ? ` breaks ${titleOf(first)}:` : ''}${subject} ${causeOf(first)}`,
+    first.value === undefined ? undefined : `value:  ${first.value}`,
+    first.expected === undefined ? undefined : `expected: ${first.expected}`,
     first.rendered === undefined ? undefined : `line:   ${first.rendered.slice(0, 160)}`,
     first.template === undefined ? undefined : `from:   template ${first.template.name}, ${placeOf(first.template)}`,
     first.excerpt,
@@ -51,6 +52,10 @@ export function denyMessage(reviewed: ReviewedChange, faults: readonly TracedFau
     EFFECT,
     `fix:    ${fixOf(reviewed, first)}`,
   ]);
+}
+
+function isElsewhere(reviewed: ReviewedChange, fault: TracedFault): boolean {
+  return fault.object !== undefined && titleOf(fault) !== reviewed.title;
 }
 
 function placeOf({ file, line, column }: NonNullable<TracedFault['template']>): string {
@@ -64,7 +69,7 @@ function titleOf(fault: TracedFault): string {
 
 function causeOf(fault: TracedFault): string {
   return fault.text === ''
-    ? 'the checker refuses it (its text is withheld, since it may show data of a Secret)'
+    ? 'the checker refuses it (its text is withheld because it may contain Secret data)'
     : fault.text;
 }
 
@@ -81,10 +86,11 @@ function others(faults: readonly TracedFault[]): string[] {
 
 function fixOf(reviewed: ReviewedChange, fault: TracedFault): string {
   if (fault.field !== undefined && fault.derivedBy !== undefined)
-    return `component ${fault.derivedBy} derives ${fault.field}, which is not so in the object: correct what makes it do so (rendergate explain), or set the field yourself`;
+    return `component ${fault.derivedBy} derives ${fault.field}, so the value is not from your manifest: correct the component's input (see rendergate explain), or set the field yourself`;
+  if (fault.fix !== undefined) return isElsewhere(reviewed, fault) ? `in ${titleOf(fault)}: ${fault.fix}` : fault.fix;
   if (fault.field !== undefined) return `correct ${fault.field} and apply it again`;
   if (fault.object === undefined)
-    return 'the fault is in the template, not in the object: show this to whoever runs rendergate';
+    return 'the error is in the template, not in the object: send this message to your rendergate administrator';
   return titleOf(fault) === reviewed.title
     ? 'correct the object and apply it again'
     : `correct ${titleOf(fault)} first, or leave this change out`;
@@ -98,14 +104,14 @@ export function coldMessage(progress: RenderProgress, coldForMs: number): string
   const state = stage === 'idle' ? 'has not passed its check yet' : `is still running (${share})`;
   return message([
     `not judged: the first full render ${state}`,
-    'effect: until then no change can be validated, so this one was not admitted',
-    'fix:    retry, kubectl does so by itself; if it persists, raise memory and CPU of rendergate and look at its log',
+    'effect: changes cannot be validated yet, so this one was not admitted',
+    'fix:    retry (kubectl retries automatically); if it persists, give rendergate more memory and CPU and check its log',
     WAY_OUT,
   ]);
 }
 
 /** A 503 also says how to get out (docs/architecture.md#admission). */
-const WAY_OUT = 'way out for operators: kubectl delete validatingwebhookconfiguration rendergate';
+const WAY_OUT = 'emergency bypass for operators: kubectl delete validatingwebhookconfiguration rendergate';
 
 /** Too little done says nothing about the rest. */
 function estimate(done: number, known: number, elapsedMs: number): string {
@@ -116,7 +122,7 @@ function estimate(done: number, known: number, elapsedMs: number): string {
 export function unjudgedMessage(cause: string, fix: string): string {
   return message([
     `not judged: ${cause}`,
-    'effect: an unchecked change is never admitted; what is served stays as it is',
+    'effect: an unchecked change is never admitted; the load balancer keeps its current configuration',
     `fix:    ${fix}`,
     WAY_OUT,
   ]);

@@ -46,8 +46,8 @@ export class ReviewRouter {
       const busy = unjudgedMessage('too many RenderConfigs are sent for review at once', 'retry');
       return this.#share.spend(() => reviewConfig(request, this.options)) ?? withoutWork(unjudged('busy', busy));
     } catch {
-      const fix = 'retry, and report what it was';
-      return withoutWork(unjudged('internal', unjudgedMessage('an error of rendergate itself', fix)));
+      const fix = 'retry; if it persists, report a bug with this message';
+      return withoutWork(unjudged('internal', unjudgedMessage('internal error in rendergate', fix)));
     }
   }
 
@@ -58,7 +58,10 @@ export class ReviewRouter {
       return { status: uid === '' ? 400 : 200, body };
     }
     const { request } = decoded;
-    const text = unjudgedMessage(`there is no RenderConfig in use: ${this.options.whyNone()}`, 'mend the RenderConfig');
+    const text = unjudgedMessage(
+      `there is no RenderConfig in use: ${this.options.whyNone()}`,
+      'correct the RenderConfig',
+    );
     return this.#answer(request, call, rawLabel(request), withoutWork(unjudged('no-config', text, 503, 5)));
   }
 

@@ -74,7 +74,7 @@ function changeOf(request: AdmissionRequest, watched: WatchedResource, operation
   if (name === '')
     return {
       kind: 'refused',
-      message: `a ${operation} without request.name and without an object does not say which object it means`,
+      message: `a ${operation} without request.name and without an object does not identify an object`,
     };
   const text = operation === 'DELETE' || object === undefined ? undefined : objectText(object, namespace, name);
   return {

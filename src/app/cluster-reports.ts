@@ -53,7 +53,7 @@ export class ClusterReports implements OutcomeSink {
     const events = [
       ...effects.events.map((event) => this.#recorded(event)),
       ...came.map((entry) => this.#quarantined(entry)),
-      ...left.map((entry) => this.#event(entry, 'Normal', 'LeftQuarantine', 'it is no longer held back')),
+      ...left.map((entry) => this.#event(entry, 'Normal', 'LeftQuarantine', 'the object is no longer quarantined')),
     ];
     // What a first render finds may stand since long before it.
     this.events.tell(events, isLeader && !effects.whole ? 'occurred' : 'stands');
@@ -75,7 +75,7 @@ export class ClusterReports implements OutcomeSink {
 
   /** Another manager had fields that a status patch sets. */
   conflict(ref: ObjectRef, uid: string, problem: string): void {
-    const note = `its status is written by another too, and was taken back: ${problem}`;
+    const note = `another client changed its status, and rendergate restored it: ${problem}`;
     this.events.tell([this.#event({ ...ref, uid }, 'Warning', 'StatusConflict', note)], 'occurred');
   }
 
@@ -87,9 +87,10 @@ export class ClusterReports implements OutcomeSink {
 
   #quarantined(entry: QuarantineEntry): ClusterEvent {
     // More people may read Events than Secrets, and a reason may quote what is wrong.
-    const reason = this.#resources.get(entry.alias)?.kind === 'Secret' ? 'the log says why' : entry.reason;
+    const reason =
+      this.#resources.get(entry.alias)?.kind === 'Secret' ? 'see the rendergate log for the cause' : entry.reason;
     // The same words however often it happens: then it is one Event that counts.
-    const effect = 'held back; its last accepted revision is served, if there is one';
+    const effect = 'quarantined; its last accepted revision is served, if there is one';
     return this.#event(entry, 'Warning', 'Quarantined', `${effect}: ${reason}`);
   }
 

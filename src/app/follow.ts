@@ -91,7 +91,7 @@ function report(running: OccurrenceIndex | undefined, problem: string | undefine
 
 /** Ready while HAProxy has a configuration: an old one serves better than none. */
 function readiness(running: OccurrenceIndex | undefined, problem: string | undefined): HealthResult {
-  if (running === undefined) return { ok: false, reason: problem ?? 'the first occurrence is being taken' };
+  if (running === undefined) return { ok: false, reason: problem ?? 'loading the first published configuration' };
   const inForce = `${running.occurrence} (${running.digest.slice(0, 16)})`;
   return { ok: true, note: problem === undefined ? inForce : `${inForce}; ${problem}` };
 }

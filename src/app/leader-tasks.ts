@@ -103,8 +103,8 @@ export async function openLeaderTasks(
   const configuration = flags.webhookConfiguration ?? (tlsSecret === undefined ? undefined : NAME);
   if (!leaderElect && configuration === undefined) return new LeaderTasks(undefined, undefined);
   if (client === undefined && flags.webhookConfiguration !== undefined)
-    throw new UsageError('--webhook-configuration needs a cluster: give --kube');
-  if (client === undefined) throw new UsageError('--leader-elect and --tls-secret need a cluster: give --kube');
+    throw new UsageError('--webhook-configuration needs a cluster: pass --kube');
+  if (client === undefined) throw new UsageError('--leader-elect and --tls-secret need a cluster: pass --kube');
   const namespace = ownNamespace(flags.namespace);
   if (configuration !== undefined) await checkInstallName(client, namespace, configuration);
   const leaderTasks = new LeaderTasks(
@@ -123,7 +123,7 @@ export async function openLeaderTasks(
 /** Whoever can't lead can judge all the same, so it is never a reason not to be Ready. */
 function leadershipNote({ isLeader, holder, problem }: Leadership): string {
   const role = isLeader ? 'leader' : holder === undefined ? 'follower, no leader known' : `follower of ${holder}`;
-  return problem === undefined ? role : `${role}; the Lease is out of reach: ${problem}`;
+  return problem === undefined ? role : `${role}; the Lease is unreachable: ${problem}`;
 }
 
 async function leadershipIn(

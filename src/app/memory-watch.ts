@@ -29,10 +29,10 @@ export function watchMemory(options: MemoryWatchOptions): { close(): void } {
           usedMiB: Math.round((share * limit) / MIB),
           limitMiB: Math.round(limit / MIB),
           effect:
-            'the kernel ends the process at the limit; reviews are then denied until it has started and rendered again',
+            'the process is OOM-killed at the limit; reviews are then denied until it has restarted and rendered again',
           fix: 'raise the memory of the container, or lower render.heap and check.memory',
         },
-        'memory is nearly used up',
+        'memory usage is near the limit',
       );
     }
     warned = share > (warned ? REARM_BELOW : WARN_ABOVE);

@@ -50,13 +50,13 @@ function sources({ cluster: { problems } }: ReadyParts): HealthResult {
 async function renderGraph(parts: ReadyParts): Promise<HealthResult> {
   const { host, siblings } = parts;
   if (host.rooted) return { ok: true };
-  if (siblings === undefined) return { ok: true, note: `${coldState(parts)}, and no sibling can validate` };
+  if (siblings === undefined) return { ok: true, note: `${coldState(parts)}, and no other replica can validate` };
   const { kind, reason } = await siblings.ask();
   if (host.rooted) return { ok: true };
   const state = coldState(parts);
-  if (kind === 'none') return { ok: true, note: `${state}, and no sibling can validate: ${reason}` };
-  if (kind === 'graph') return { ok: false, reason: `${state}; a sibling validates meanwhile: ${reason}` };
-  return { ok: false, reason: `${state}, and it cannot be ruled out that a sibling has one: ${reason}` };
+  if (kind === 'none') return { ok: true, note: `${state}, and no other replica can validate: ${reason}` };
+  if (kind === 'graph') return { ok: false, reason: `${state}; another replica is validating: ${reason}` };
+  return { ok: false, reason: `${state}, and it is unknown whether another replica can validate: ${reason}` };
 }
 
 function ownGraph(parts: ReadyParts): HealthResult {
@@ -65,7 +65,7 @@ function ownGraph(parts: ReadyParts): HealthResult {
 
 function coldState({ host }: ReadyParts): string {
   const { done, known, stage } = host.progress;
-  return `no graph yet (${stage}, ${done} of ${known} instances)`;
+  return `first render not complete (${stage}, ${done} of ${known} instances)`;
 }
 
 function reconcile({ coordinator: { problem, quarantined } }: ReadyParts): HealthResult {

@@ -75,7 +75,7 @@ export interface Runtime {
 }
 
 const AFTER_LOSS = {
-  effect: 'a new, cold thread starts; reviews wait for it',
+  effect: 'a new thread starts with a full render; reviews wait for it',
   fix: 'if it happens again, raise render.heap and the memory of the container',
 };
 
@@ -107,7 +107,7 @@ export function createRuntime(options: RuntimeOptions): Runtime {
     checker: observed,
     verdicts,
     onReview: options.onReview ?? (() => undefined),
-    onInternalError: (text) => log.error({ text }, 'review failed by an error of rendergate itself'),
+    onInternalError: (text) => log.error({ text }, 'review failed with an internal error'),
   });
   const coordinator = new Coordinator({
     host,

@@ -7,7 +7,7 @@ import { parseFindings } from './findings.js';
 import { UNSAFE_NAME } from './private-directory.js';
 import { haproxyInstallCommand } from './haproxy-location.js';
 
-export const ABORTED: Trouble = { reason: 'aborted', message: 'the check was given up before it ended' };
+export const ABORTED: Trouble = { reason: 'aborted', message: 'the check was canceled' };
 
 /**
  * What the end of a run says about the files. Only exit code 0 is `passed`; every other one is `refused`, unless the
@@ -31,7 +31,7 @@ export function outcomeOf(
 function troubleOf(end: Exclude<CheckEnd, { kind: 'exited' }>, settings: CheckSettings): Trouble {
   switch (end.kind) {
     case 'signalled':
-      return { reason: 'killed', message: `the checker was killed (${end.signal}) and said nothing about the files` };
+      return { reason: 'killed', message: `the checker was killed (${end.signal}) before it reported a result` };
     case 'timeout':
       return {
         reason: 'timeout',
@@ -68,6 +68,6 @@ function silentRefusal(end: { readonly code: number; readonly output: Buffer }):
   const deaf = /^Configuration file has no error but will not start \(no listener\)/m.test(
     end.output.toString('latin1'),
   );
-  const said = deaf ? 'no section has a bind line, so HAProxy would not start' : 'the checker named no fault';
-  return { severity: 'alert', mentions: [], text: `${said} (it ended with code ${end.code})` };
+  const said = deaf ? 'no section has a bind line, so HAProxy would not start' : 'the checker reported no error';
+  return { severity: 'alert', mentions: [], text: `${said} (it exited with code ${end.code})` };
 }

@@ -53,12 +53,12 @@ export function encodeFiles(files: readonly CheckFile[]): {
 /** The files of a body, as views of it. A string says what is wrong, without a word of the body. */
 export function decodeFiles(body: Buffer): readonly FileToWrite[] | string {
   const end = body.indexOf(LINE_END);
-  if (end < 0) return 'the body has no head line';
+  if (end < 0) return 'the body has no header line';
   const parsed = head.safeParse(jsonOf(body.subarray(0, end)));
-  if (!parsed.success) return `the head line is not one of protocol ${PROTOCOL}`;
+  if (!parsed.success) return `the header line does not match protocol ${PROTOCOL}`;
   const { files } = parsed.data;
   const total = files.reduce((sum, { bytes }) => sum + bytes, 0);
-  if (total !== body.length - end - 1) return 'the contents are not as long as the head line says';
+  if (total !== body.length - end - 1) return 'the content length does not match the header line';
   let at = end + 1;
   return files.map(({ name, bytes, sensitive }) => ({ name, sensitive, text: body.subarray(at, (at += bytes)) }));
 }

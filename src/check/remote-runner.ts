@@ -143,23 +143,23 @@ function readReply(res: IncomingMessage): Promise<Reply> {
 
 const REASONS: ReadonlyMap<string, string> = new Map([
   ['ENOENT', 'there is no such socket'],
-  ['ECONNREFUSED', 'nobody listens'],
-  ['ECONNRESET', 'it went away during the check'],
-  ['EPIPE', 'it went away during the check'],
-  ['EACCES', 'this user may not connect'],
+  ['ECONNREFUSED', 'connection refused'],
+  ['ECONNRESET', 'it disconnected during the check'],
+  ['EPIPE', 'it disconnected during the check'],
+  ['EACCES', 'permission denied'],
 ]);
 
-const LOOK = "look at the log and the restarts of the Pod's container checker";
+const LOOK = 'check the log and restart count of the checker container';
 const BUSY = 'the checker has too many checks waiting; try again';
 const NO_PROGRAM = `the checker cannot run: its program is missing in the checker's container; install HAProxy there or set check.command (${LOOK})`;
 const NOT_RUN = `the checker cannot run in its container: ${LOOK}`;
 
 function away(socket: string, why: string): string {
-  return `the checker is away (${socket}: ${why}); it is used again as soon as it is back; if it does not come back, ${LOOK}`;
+  return `the checker is unavailable (${socket}: ${why}); rendergate reconnects automatically; if it persists, ${LOOK}`;
 }
 
 function nonsense(status: number): string {
-  return `the checker's answer is none (HTTP ${status}): both containers must be of one version of rendergate; ${LOOK}`;
+  return `the checker sent an invalid response (HTTP ${status}): both containers must run the same version of rendergate; ${LOOK}`;
 }
 
 function late(ms: number): string {
@@ -167,7 +167,7 @@ function late(ms: number): string {
 }
 
 function tooLarge(bytes: number): string {
-  return `the files cannot be checked: they have ${bytes} bytes, and a checker behind a socket takes ${MOST_BODY_BYTES}`;
+  return `the files cannot be checked: they have ${bytes} bytes, and the limit with --checker-socket is ${MOST_BODY_BYTES}`;
 }
 
 function none(reason: Trouble['reason'], message: string): CheckEnd {

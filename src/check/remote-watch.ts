@@ -69,13 +69,13 @@ export class RemoteWatch {
   #connect(): void {
     const req = httpRequest({ socketPath: this.socket, path: '/watch', agent: false });
     this.#request = req;
-    const late = setTimeout(() => req.destroy(new Error('it says nothing')), HELLO_WITHIN_MS);
+    const late = setTimeout(() => req.destroy(new Error('it does not respond')), HELLO_WITHIN_MS);
     let reason = 'the connection ended';
     req.on('response', (res) =>
       readHello(res, (hello) => {
         clearTimeout(late);
         if (hello !== undefined) return this.#connected(hello);
-        reason = 'what it says is not understood; both containers must be of one version of rendergate';
+        reason = 'its response is invalid; both containers must run the same version of rendergate';
         req.destroy();
       }),
     );
@@ -107,16 +107,16 @@ export class RemoteWatch {
     this.#hello = undefined;
     this.#identity = undefined;
     this.#away += 1;
-    this.#problem = `the checker is away (${reason}): nothing is judged until it is back`;
+    this.#problem = `the checker is unavailable (${reason}): nothing is judged until it is back`;
     if (wasThere)
       this.log.warn(
         {
           socket: this.socket,
           reason,
-          effect: 'nothing is judged or published until it is back, and it is looked for until then',
-          fix: "if it does not come back, look at the log and the restarts of the Pod's container checker",
+          effect: 'nothing is judged or published until it is back; rendergate reconnects automatically',
+          fix: 'if it persists, check the log and restart count of the checker container',
         },
-        'checker away',
+        'checker unavailable',
       );
     this.#timer = setTimeout(() => this.#connect(), this.#retryMs).unref();
     this.#retryMs = Math.min(this.#retryMs * 2, RETRY_MS.most);
@@ -128,10 +128,10 @@ export class RemoteWatch {
     if (same && timeoutMs === this.settings.timeoutMs) return;
     this.log.warn(
       {
-        effect: 'files are checked as the configuration of the checker says',
-        fix: 'start `rendergate checker` with the configuration that `serve` has',
+        effect: 'the checker uses its own check settings',
+        fix: 'start `rendergate checker` with the same configuration as `serve`',
       },
-      "the checker's command or time limit is not that of check in the configuration",
+      "the checker's command or timeout differs from spec.check",
     );
   }
 

@@ -174,7 +174,7 @@ function exitOf(run: ProgramRun, code: number | null, signal: string | null, out
 
 function startFailure(run: ProgramRun, error: unknown): RunEnd {
   const code = errorCode(error);
-  if (!existsSync(run.directory)) return { kind: 'failed', problem: 'its directory went away before it started' };
+  if (!existsSync(run.directory)) return { kind: 'failed', problem: 'its directory was removed before it started' };
   if (code === 'ENOENT') return { kind: 'missing', problem: `${run.program} was not found` };
   if (code === 'EACCES') return { kind: 'missing', problem: `${run.program} is not executable${userOf(run)}` };
   return { kind: 'failed', problem: `${run.program} did not start (${code})` };

@@ -107,10 +107,10 @@ function checkNamespace(name: string, { existingNamespace }: Values): void {
   // The second namespace has a longer name, which may take 63.
   if (!/^[a-z0-9]([a-z0-9-]{0,51}[a-z0-9])?$/.test(name))
     throw new UsageError(
-      `--namespace ${JSON.stringify(name)} is no name of small letters, digits and "-" (at most 53)`,
+      `--namespace ${JSON.stringify(name)} must consist of lowercase letters, digits and "-" (at most 53 characters)`,
     );
   if (SHARED.has(name) && !existingNamespace)
     throw new UsageError(
-      `--namespace ${name} is the cluster's own: pass --existing-namespace, or else uninstalling deletes it`,
+      `--namespace ${name} is a system namespace: pass --existing-namespace so that uninstalling does not delete it`,
     );
 }

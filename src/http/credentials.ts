@@ -24,8 +24,7 @@ export class Credentials {
     const file = this.settings.origins[origin]?.credentials;
     if (file === undefined) return undefined;
     const value = this.#read(file).trim();
-    if (!PRINTABLE.test(value))
-      throw new CredentialsError(`its credentials (${file}) are no line that a header can hold`);
+    if (!PRINTABLE.test(value)) throw new CredentialsError(`its credentials (${file}) are not a valid header value`);
     return value;
   }
 

@@ -56,7 +56,7 @@ async function follow(agent: Dispatcher, settings: HttpSettings, call: FetchCall
   let url = new URL(call.url);
   for (let redirects = 0; redirects <= MAX_REDIRECTS; redirects++) {
     if (settings.origins[url.origin] === undefined)
-      return failed(`it leads to ${url.origin}, which is not in spec.http.origins`);
+      return failed(`it redirects to ${url.origin}, which is not in spec.http.origins`);
     const answer = await send(agent, url, call);
     if (answer.statusCode === 304 && call.validators.page === url.href) {
       await answer.body.dump();
@@ -67,10 +67,10 @@ async function follow(agent: Dispatcher, settings: HttpSettings, call: FetchCall
     if (!REDIRECTS.has(answer.statusCode) || typeof location !== 'string')
       return await read(answer, url, settings.maxBytes);
     await answer.body.dump();
-    if (!URL.canParse(location, url.href)) return failed('it leads to something that is no URL');
+    if (!URL.canParse(location, url.href)) return failed('it redirects to an invalid URL');
     url = new URL(location, url);
   }
-  return failed(`it leads on more than ${MAX_REDIRECTS} times`);
+  return failed(`it redirects more than ${MAX_REDIRECTS} times`);
 }
 
 function send(agent: Dispatcher, url: URL, call: FetchCall): Promise<Dispatcher.ResponseData> {
@@ -104,7 +104,7 @@ async function read(answer: Dispatcher.ResponseData, url: URL, maxBytes: number)
   if (statusCode !== 200) {
     await body.dump();
     if (statusCode === 404 || statusCode === 410) return { kind: 'none' };
-    return { ...failed(`it answers ${statusCode}`), isDenied: statusCode === 401 || statusCode === 403 };
+    return { ...failed(`it returned HTTP ${statusCode}`), isDenied: statusCode === 401 || statusCode === 403 };
   }
   const { 'content-encoding': encoding = 'identity' } = headers;
   const chunks: Uint8Array[] = [];
@@ -115,7 +115,7 @@ async function read(answer: Dispatcher.ResponseData, url: URL, maxBytes: number)
     // To leave the loop closes the connection.
     if (bytes > maxBytes) return failed(`it is longer than ${maxBytes} bytes (spec.http.maxBytes)`);
   }
-  if (encoding !== 'identity') return failed('it comes compressed, which nobody has asked for');
+  if (encoding !== 'identity') return failed('the response is compressed, which was not requested');
   const text = new TextDecoder('utf-8', { fatal: true }).decode(Buffer.concat(chunks));
   return { kind: 'text', text, validators: isStorable(answer) ? validatorsOf(url, headers) : {} };
 }
@@ -139,7 +139,7 @@ function failed(why: string): Fetched & { readonly kind: 'failed' } {
 function causeOf(error: unknown): string {
   if (error instanceof CredentialsError) return error.message;
   const { code } = error as { readonly code?: unknown };
-  if (code === 'ERR_ENCODING_INVALID_ENCODED_DATA') return 'it is no UTF-8 text';
+  if (code === 'ERR_ENCODING_INVALID_ENCODED_DATA') return 'it is not UTF-8 text';
   return typeof code === 'string' ? `the connection failed (${code})` : 'the connection failed';
 }
 

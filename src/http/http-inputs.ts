@@ -124,8 +124,8 @@ export class HttpInputs {
   #holdOff(url: WatchedUrl): void {
     this.#beyond.add(url);
     const problem = this.#noRoom;
-    const effect = 'objects that need another one are denied, or in quarantine until there is room';
-    const fix = 'look which templates make URLs of fields of objects, and whose objects have so many';
+    const effect = 'objects that need another URL are denied, or quarantined until usage is below the limit';
+    const fix = 'check which templates build URLs from object fields, and which objects use the most';
     if (this.#said.isNews(NO_ROOM, problem)) this.options.log.warn({ problem, effect, fix }, 'too many URLs are read');
   }
 
@@ -165,8 +165,8 @@ export class HttpInputs {
     if (url === undefined) return;
     url.refuse(version);
     this.#behind.add(url);
-    const about = { url: describeNeed(url.need), effect: 'what was accepted before stays in use' };
-    this.options.log.warn(about, 'the new content of a URL is refused: no configuration can be had with it');
+    const about = { url: describeNeed(url.need), effect: 'the last accepted content stays in use' };
+    this.options.log.warn(about, 'the new content of a URL was rejected: it does not produce a valid configuration');
   }
 
   #offer(url: WatchedUrl): boolean {
@@ -271,12 +271,14 @@ export class HttpInputs {
     onFetch?.(fetched.kind);
     const url = describeNeed(need);
     if (fetched.kind !== 'failed') {
-      if (this.#said.over(need.key)) log.info({ url }, 'a URL answers again');
+      if (this.#said.over(need.key)) log.info({ url }, 'a URL is reachable again');
       return;
     }
     const effect =
-      (untried ?? content)?.text === undefined ? 'templates see nothing there' : 'its last content stays in use';
-    if (this.#said.isNews(need.key, fetched.why)) log.warn({ url, problem: fetched.why, effect }, 'a URL is not read');
+      (untried ?? content)?.text === undefined
+        ? 'http.fetch() returns undefined for it'
+        : 'its last content stays in use';
+    if (this.#said.isNews(need.key, fetched.why)) log.warn({ url, problem: fetched.why, effect }, 'cannot fetch a URL');
   }
 }
 

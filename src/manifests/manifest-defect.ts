@@ -25,7 +25,7 @@ export interface Defect {
  * parsing, so the walk meets them as often as JSON would write them: a bomb or a cycle ends at a bound.
  */
 export function findDefect(value: unknown, budget: Budget, depth = 1): Defect | undefined {
-  if (--budget.nodes < 0) return here(`has more than ${MAX_NODES} values, aliases written out: split the file`);
+  if (--budget.nodes < 0) return here(`has more than ${MAX_NODES} values after expanding aliases: split the file`);
   if (typeof value === 'string') return countCharacters(value, budget);
   if (typeof value === 'number') return Number.isFinite(value) ? undefined : here('is a number that JSON cannot hold');
   if (typeof value !== 'object' || value === null) return undefined;
@@ -44,7 +44,7 @@ function findDefectBelow(value: object, budget: Budget, depth: number): Defect |
 
 function countCharacters(text: string, budget: Budget): Defect | undefined {
   budget.characters -= text.length;
-  return budget.characters < 0 ? here(`has more than ${MAX_CHARACTERS} characters, aliases written out`) : undefined;
+  return budget.characters < 0 ? here(`has more than ${MAX_CHARACTERS} characters after expanding aliases`) : undefined;
 }
 
 function here(message: string): Defect {

@@ -127,7 +127,7 @@ function readLinked(root: string, path: string): FileReading {
   try {
     target = realpathSync(join(root, path));
   } catch {
-    return { kind: 'unreadable', message: 'is a symbolic link to nothing' };
+    return { kind: 'unreadable', message: 'is a broken symbolic link' };
   }
   const inside = relative(realpathSync(root), target).split(sep);
   if (inside[0] === '..') return { kind: 'unreadable', message: 'is a symbolic link out of the directory' };

@@ -26,7 +26,7 @@ export function noticeOfConflict({ holds, ignored, objects }: Conflict): Manifes
   const more = objects.length > 1 ? ` and ${objects.length - 1} more` : '';
   const message =
     holds === ignored ? `has ${objects[0]}${more} twice` : `has the same object as ${holds}: ${objects[0]}${more}`;
-  const effect = holds === ignored ? 'the first one counts' : `the one in ${holds} counts, this one is ignored`;
+  const effect = holds === ignored ? 'the first one is used' : `the one in ${holds} is used, this one is ignored`;
   return { file: ignored, message, effect };
 }
 

@@ -140,7 +140,7 @@ export class ManifestWatcher {
     if (this.#working) return this.#plan(this.options.debounceMs);
     this.#working = true;
     this.#work = this.#readAll()
-      .catch((err: unknown) => this.options.log.error({ err }, 'A batch of manifest changes was not taken'))
+      .catch((err: unknown) => this.options.log.error({ err }, 'A batch of manifest changes could not be loaded'))
       .finally(() => {
         this.#working = false;
       });

@@ -41,7 +41,7 @@ export class ColdWatch {
         heapMiB,
         instance,
         effect: 'reviews are denied with 503 until it ends',
-        fix: 'wait if "done" grows; raise memory and CPU if it is slow; if it stands still, look at the instance named here: its template may not return',
+        fix: 'wait if "done" grows; raise memory and CPU if it is slow; if it stalls, check the instance named here: its template may be in an endless loop',
       },
       'the first full render takes longer than render.timeout',
     );

@@ -343,7 +343,7 @@ export class Coordinator {
   }
 
   #unpublished(cause: string): void {
-    this.#fail(`the output could not be published, it is tried again in ${this.#retryMs} ms: ${cause}`);
+    this.#fail(`the output could not be published, retrying in ${this.#retryMs} ms: ${cause}`);
     this.#repeatLater();
   }
 }
@@ -351,7 +351,7 @@ export class Coordinator {
 /** Its first line: the rest is a stack, which belongs to nobody who reads a problem. */
 function internalError(error: unknown): string {
   const message = messageOf(error);
-  return `an error of rendergate itself: ${message.split('\n')[0] ?? ''}`;
+  return `internal error in rendergate: ${message.split('\n')[0] ?? ''}`;
 }
 
 function round(ms: number): number {

@@ -165,5 +165,6 @@ function failedWhole(error: unknown): ApplyResult {
 
 const NOTHING: ApplyResult = { applied: 0, pruned: 0, failures: [] };
 const MAX_TOLD = 20;
-const HELD_EFFECT = 'they are applied when HAProxy runs the configuration of the same render; the ones before stay';
-const FAILED_EFFECT = 'what could not be applied stays as it is; it is tried again';
+const HELD_EFFECT =
+  'they are applied once HAProxy runs the matching configuration; the previous resources stay in place';
+const FAILED_EFFECT = 'the failed resources are unchanged and will be retried';

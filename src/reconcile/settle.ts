@@ -46,7 +46,7 @@ export async function settle(first: Rendered, options: SettleOptions): Promise<S
     rendered = next;
   }
   // Giving up here would keep everybody else waiting.
-  const message = `the checker still refuses the configuration after ${MAX_CHECKS} tries, it goes on from there`;
+  const message = `the checker still refuses the configuration after ${MAX_CHECKS} tries; continuing in the next cycle`;
   return released(rendered, options, { kind: 'refused', message, again: 'now' });
 }
 
@@ -112,7 +112,10 @@ async function settleByHalving(
   if (signal.aborted) return { kind: 'cancelled' };
   if (unanswered[0] !== undefined) return unanswered[0];
   if (guilty.length === 0)
-    return { kind: 'refused', message: `the checker refuses the configuration, and no object is to blame: ${said}` };
+    return {
+      kind: 'refused',
+      message: `the checker refuses the configuration, and the error cannot be traced to an object: ${said}`,
+    };
   const clean = await renderedWithout(guilty);
   if (clean.kind === 'failed') return clean;
   const outcome = await check(clean, options);

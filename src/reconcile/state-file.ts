@@ -51,7 +51,7 @@ export function writeState(file: string, state: unknown, log?: Logger): boolean 
     syncNames(dirname(file));
     return true;
   } catch (error) {
-    const effect = 'a restart starts from the state written before';
+    const effect = 'a restart loads the last saved state';
     log?.warn({ file, reason: systemErrorCode(error), effect }, 'State file cannot be written');
     removeQuietly(next);
     return false;

@@ -43,7 +43,7 @@ function readAuthorities({ certFile, caFile }: CertificateFiles): string {
   const found = certificatesIn(readOrEmpty(file));
   if (found.length === 0 && caFile !== undefined)
     throw new CertificateError(
-      `TLS CA file ${file}: it cannot be read, or holds no PEM certificate; siblings cannot be verified by it; put the CA of the certificate there`,
+      `TLS CA file ${file}: it cannot be read, or contains no PEM certificate; other replicas cannot be verified; put the CA of the certificate there`,
     );
   return found.join('');
 }

@@ -117,7 +117,7 @@ class CheckerDesk {
     if (length > this.limits.bodyBytes)
       return refuse(req, res, 413, `the files are larger than ${this.limits.bodyBytes} bytes`);
     if (this.#pending >= this.options.settings.concurrency + this.limits.waiting)
-      return refuse(req, res, 503, 'too many checks wait');
+      return refuse(req, res, 503, 'too many checks are queued');
     const gone = new AbortController();
     res.once('close', () => gone.abort());
     this.#pending += 1;

@@ -38,7 +38,7 @@ export function loadClientCa(file: string): string {
   const blocks = text.match(CERTIFICATE) ?? [];
   // Half a bundle would lock out callers without a word.
   if (blocks.length === 0 || blocks.length !== text.split('-----BEGIN').length - 1)
-    refuse('it holds no PEM blocks CERTIFICATE, or others too, or one without an end');
+    refuse('it must contain only complete CERTIFICATE PEM blocks, at least one');
   blocks.forEach((block, at) => {
     const problem = problemOf(block);
     if (problem !== undefined) refuse(`its certificate ${at + 1} ${problem}`);
@@ -48,7 +48,7 @@ export function loadClientCa(file: string): string {
 
 function problemOf(block: string): string | undefined {
   try {
-    return new X509Certificate(block).ca ? undefined : 'is not that of a CA';
+    return new X509Certificate(block).ca ? undefined : 'is not a CA certificate';
   } catch (error) {
     return `cannot be parsed (${codeOf(error)})`;
   }
@@ -102,7 +102,7 @@ export class CallerGate {
     const certificate = socket instanceof TLSSocket ? socket.getPeerX509Certificate() : undefined;
     if (!(socket instanceof TLSSocket) || certificate === undefined) return unauthorized('none was presented');
     if (!socket.authorized) return unauthorized(`the one presented is not accepted (${reasonOf(socket)})`);
-    if (Date.parse(certificate.validTo) <= Date.now()) return unauthorized('the one presented has expired meanwhile');
+    if (Date.parse(certificate.validTo) <= Date.now()) return unauthorized('the one presented has expired');
     return this.names.length === 0 || this.#isNamed(socket) ? undefined : FORBIDDEN;
   }
 

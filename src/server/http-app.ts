@@ -80,7 +80,7 @@ async function answerReview(
   if (req.headers.expect !== undefined && req.httpVersion === '1.1') res.writeContinue();
   const body = await readBody(req, maxBodyBytes, budget);
   if (body.kind === 'too-large') return refuse(req, res, 413, tooLarge);
-  if (body.kind === 'crowded') return refuse(req, res, 503, 'too many large reviews are under way; try again');
+  if (body.kind === 'crowded') return refuse(req, res, 503, 'too many large reviews are in progress; try again');
   if (body.kind !== 'read') return;
   try {
     const reply = await validate.review({

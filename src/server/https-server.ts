@@ -242,7 +242,7 @@ function listen(server: HttpServer, host: string | undefined, port: number): Pro
 
 function listenFailure(host = 'any address', port: number, error: NodeJS.ErrnoException): string {
   const why = error.code === 'EADDRINUSE' ? 'the port is in use' : error.message;
-  return `cannot listen on ${host} port ${port}: ${why}; nothing is served; choose another address or end the process there`;
+  return `cannot listen on ${host} port ${port}: ${why}; nothing is served; choose another address or stop the process that uses it`;
 }
 
 /** The probes answer until the reviews are through. */

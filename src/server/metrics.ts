@@ -185,7 +185,7 @@ function applyRecorder(registry: Registry): Metrics['recordApply'] {
   const registers = [registry];
   const counter = (name: string, help: string): Counter => new Counter({ name, help, registers });
   const applied = counter('rendergate_resources_applied_total', 'Rendered resources applied, unchanged ones included.');
-  const pruned = counter('rendergate_resources_pruned_total', 'Objects deleted that are rendered no more.');
+  const pruned = counter('rendergate_resources_pruned_total', 'Objects deleted because they are no longer rendered.');
   const failures = new Counter({
     name: 'rendergate_resource_failures_total',
     help: 'Rendered resources that could not be applied or pruned, by reason.',
@@ -275,13 +275,13 @@ function levelSetter(registry: Registry): Metrics['setLevels'] {
   const instances = gauge('rendergate_instances', 'Component instances of the committed graph.');
   const nodes = gauge('rendergate_graph_nodes', 'Nodes of the committed graph.');
   const ledger = gauge('rendergate_ledger_entries', 'Admitted objects that the watch has not shown yet.');
-  const queue = gauge('rendergate_review_queue_length', 'Reviews that wait.');
+  const queue = gauge('rendergate_review_queue_length', 'Reviews waiting in the queue.');
   const leader = gauge('rendergate_leader', '1 while this replica leads, and publishes; else 0.');
   const done = gauge('rendergate_cold_render_instances_done', 'Instances that the running cold render has executed.');
   const known = gauge('rendergate_cold_render_instances_known', 'Instances that the running cold render knows of.');
   const stored = new Gauge({
     name: 'rendergate_stored_objects',
-    help: 'Objects of the stores by alias.',
+    help: 'Watched objects by alias.',
     labelNames: ['alias'] as const,
     registers: [registry],
   });

@@ -21,13 +21,13 @@ const SILENCE_MS = 500;
  */
 export async function listenOnSocket(server: Server, path: string): Promise<() => void> {
   if (Buffer.byteLength(path) > LONGEST_PATH)
-    throw new SocketPathError(`the socket ${path} has a path of more than ${LONGEST_PATH} bytes: take a shorter one`);
+    throw new SocketPathError(`the socket ${path} has a path of more than ${LONGEST_PATH} bytes: use a shorter one`);
   await removeAbandonedSocket(path);
   await new Promise<void>((resolve, reject) => {
     const onError = (error: NodeJS.ErrnoException): void =>
       reject(
         new SocketPathError(
-          `cannot listen on the socket ${path} (${error.code}): its folder has to be there, and writable`,
+          `cannot listen on the socket ${path} (${error.code}): its directory must exist and be writable`,
         ),
       );
     server.once('error', onError);
@@ -46,9 +46,9 @@ export async function listenOnSocket(server: Server, path: string): Promise<() =
 async function removeAbandonedSocket(path: string): Promise<void> {
   const found = lstatSync(path, { throwIfNoEntry: false });
   if (found === undefined) return;
-  if (!found.isSocket()) throw new SocketPathError(`${path} is no socket and is not touched: give another path`);
+  if (!found.isSocket()) throw new SocketPathError(`${path} exists and is not a socket: use another path`);
   if (await answers(path))
-    throw new SocketPathError(`another process serves the socket ${path}: end it, or give another path`);
+    throw new SocketPathError(`another process serves the socket ${path}: stop it, or use another path`);
   rmSync(path, { force: true });
 }
 

@@ -90,7 +90,8 @@ function loadOrUndefined<T>(load: () => T): T | undefined {
 
 /** A folder that can't be watched (missing, removed, no inotify left) is covered by the timed re-read. */
 function watchFolder(folder: string, onEvent: () => void, log: Logger): () => void {
-  const onFailure = (error: unknown): void => log.debug({ folder, err: error }, 'folder not watched, only re-read');
+  const onFailure = (error: unknown): void =>
+    log.debug({ folder, err: error }, 'cannot watch the directory; polling instead');
   try {
     const watcher = watch(folder, { persistent: false }, onEvent);
     watcher.on('error', onFailure);

@@ -50,8 +50,7 @@ export function splitWords(line: string): WordsResult {
 function step(scanner: Scanner, character: string): string | undefined {
   if (character === "'" || character === '"') return quoteMark(scanner, character);
   if (character === '\\' && scanner.quote !== "'") return escape(scanner);
-  if (character === '$' && scanner.quote === '"')
-    return '"$" in double quotes stands for a variable of the environment';
+  if (character === '$' && scanner.quote === '"') return '"$" in double quotes expands an environment variable';
   if (isBlank(character) && scanner.quote === '') return endWord(scanner);
   emit(scanner, character, 1);
   return undefined;
@@ -77,7 +76,8 @@ function escape(scanner: Scanner): string | undefined {
 function hexEscape(scanner: Scanner): string | undefined {
   const digits = scanner.line.slice(scanner.at + 2, scanner.at + 4);
   const code = /^[0-9a-fA-F]{2}$/.test(digits) ? Number.parseInt(digits, 16) : -1;
-  if (code < 0x20 || code > 0x7e) return `the escape "\\x${digits.replace(/[^ -~]/g, '?')}" is no printable character`;
+  if (code < 0x20 || code > 0x7e)
+    return `the escape "\\x${digits.replace(/[^ -~]/g, '?')}" is not a printable character`;
   emit(scanner, String.fromCharCode(code), 4);
   return undefined;
 }

@@ -16,8 +16,8 @@ export function interpolate(value: unknown, kind: TemplateKind, tag?: number): s
   if (kind === 'json') return jsonText(value, tag);
   if (kind === 'resources') return jsonScalar(value, tag);
   const text = scalarText(value, tag);
-  if (CONTROL.test(text)) throw refusal('holds a control character or a line break', text, tag);
-  if (!text.isWellFormed()) throw refusal('holds half a surrogate pair', text, tag);
+  if (CONTROL.test(text)) throw refusal('contains a control character or a line break', text, tag);
+  if (!text.isWellFormed()) throw refusal('contains an unpaired Unicode surrogate', text, tag);
   return WORDS[kind](text, tag);
 }
 
@@ -39,7 +39,7 @@ function scalarText(value: unknown, tag: number | undefined): string {
 function jsonText(value: unknown, tag: number | undefined): string {
   const text = JSON.stringify(value) as string | undefined;
   if (text !== undefined) return text;
-  throw new TemplateFault(`the value is ${typeof value}, which JSON has no form for`, undefined, undefined, tag);
+  throw new TemplateFault(`the value is ${typeof value}, which JSON cannot represent`, undefined, undefined, tag);
 }
 
 function refusal(reason: string, text: string, tag: number | undefined): TemplateFault {
@@ -49,13 +49,18 @@ function refusal(reason: string, text: string, tag: number | undefined): Templat
 const WORDS: Readonly<Record<Exclude<OutputKind, 'resources'>, (text: string, tag: number | undefined) => string>> = {
   haproxy(text, tag) {
     if (text.includes('%')) {
-      throw refusal('holds a percent sign, which HAProxy may evaluate; the template has to use fmt() here', text, tag);
+      throw refusal(
+        'contains a percent sign, which HAProxy may evaluate; the template has to use fmt() here',
+        text,
+        tag,
+      );
     }
     return haproxyWord(text);
   },
   map: fileWord,
   crtList(text, tag) {
-    if (/[[\]]/.test(text)) throw refusal('holds a bracket, which a certificate list gives a meaning', text, tag);
+    if (/[[\]]/.test(text))
+      throw refusal('contains a bracket, which has a special meaning in a certificate list', text, tag);
     return fileWord(text, tag);
   },
   text: (text) => text,
@@ -71,9 +76,9 @@ const YAML_MARKS = /[[\]{},]|[:#](?=[ "])|(?<=[ "])[:#]|[\u007f-\u009f\u2028\u20
  */
 function jsonScalar(value: unknown, tag: number | undefined): string {
   const text = scalarText(value, tag);
-  if (typeof value === 'number' && !Number.isFinite(value)) throw refusal('is no number of JSON', text, tag);
+  if (typeof value === 'number' && !Number.isFinite(value)) throw refusal('is not a valid JSON number', text, tag);
   if (typeof value !== 'string') return text;
-  if (!text.isWellFormed()) throw refusal('holds half a surrogate pair', text, tag);
+  if (!text.isWellFormed()) throw refusal('contains an unpaired Unicode surrogate', text, tag);
   return JSON.stringify(text).replace(YAML_MARKS, unicodeEscape);
 }
 
@@ -89,8 +94,8 @@ export function haproxyWord(text: string): string {
 
 /** Map files and certificate lists have no quoting: what can't stand there as it is can't stand there. */
 function fileWord(text: string, tag: number | undefined): string {
-  if (/\s/.test(text)) throw refusal('holds a blank, which would end the word', text, tag);
-  if (text.startsWith('#')) throw refusal('begins with #, which would make a comment of the line', text, tag);
+  if (/\s/.test(text)) throw refusal('contains whitespace, which would end the word', text, tag);
+  if (text.startsWith('#')) throw refusal('begins with #, which would start a comment', text, tag);
   if (text === '') throw refusal('is empty', text, tag);
   return text;
 }
@@ -98,7 +103,7 @@ function fileWord(text: string, tag: number | undefined): string {
 /** One word for a place where HAProxy evaluates log-format: a doubled percent sign is a plain one there. */
 export function formatWord(value: unknown): string {
   const text = scalarText(value, undefined);
-  if (CONTROL.test(text)) throw refusal('holds a control character or a line break', text, undefined);
-  if (!text.isWellFormed()) throw refusal('holds half a surrogate pair', text, undefined);
+  if (CONTROL.test(text)) throw refusal('contains a control character or a line break', text, undefined);
+  if (!text.isWellFormed()) throw refusal('contains an unpaired Unicode surrogate', text, undefined);
   return haproxyWord(text.replaceAll('%', '%%'));
 }

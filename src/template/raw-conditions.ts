@@ -44,7 +44,7 @@ function term(line: RawLine): string | undefined {
   const word = take(line).replace(/^!+/, '');
   if (word === '' || word === '||' || word === 'or') return undefined;
   if (word === '{') return anonymousAcl(line);
-  return /^[A-Za-z0-9_.:-]+$/.test(word) ? undefined : `${shown(word)} is no name of an ACL`;
+  return /^[A-Za-z0-9_.:-]+$/.test(word) ? undefined : `${shown(word)} is not a valid ACL name`;
 }
 
 function anonymousAcl(line: RawLine): string | undefined {
@@ -92,7 +92,7 @@ function aclFlags(line: RawLine, end: number): string | undefined {
     if (flag === '--') return undefined;
     if (flag === '-m') {
       const method = line.at < end ? take(line) : '';
-      if (!MATCH_METHODS.has(method)) return `${shown(method)} is no allowed way of matching`;
+      if (!MATCH_METHODS.has(method)) return `${shown(method)} is not an allowed match method`;
     } else if (flag !== '-i' && flag !== '-n') {
       return `the flag ${shown(flag)} is not allowed`;
     }

@@ -106,7 +106,7 @@ function variableAction(line: RawLine, word: string): string | undefined {
 
 function parts(line: RawLine, expected: readonly Part[]): string | undefined {
   for (const part of expected) {
-    if (atEnd(line)) return 'a word is missing at the end';
+    if (atEnd(line)) return 'an argument is missing at the end';
     const refusal = PARTS[part](take(line));
     if (refusal !== undefined) return refusal;
     if (part === 'replacement') line.out.push(escapeValues(line.out.pop() ?? ''));
@@ -116,7 +116,7 @@ function parts(line: RawLine, expected: readonly Part[]): string | undefined {
 
 const PARTS: Readonly<Record<Part, (word: string) => string | undefined>> = {
   word: () => undefined,
-  name: (word) => (/^[A-Za-z0-9_.=-]+$/.test(word) ? undefined : `${shown(word)} is no plain name`),
+  name: (word) => (/^[A-Za-z0-9_.=-]+$/.test(word) ? undefined : `${shown(word)} is not a plain name`),
   header: refuseHeader,
   format: refuseFormat,
   replacement: refuseReplacement,
@@ -140,8 +140,8 @@ const FRAMING: ReadonlySet<string> = new Set([
 ]);
 
 function refuseHeader(name: string): string | undefined {
-  if (!/^[A-Za-z0-9_.=-]+$/.test(name)) return `${shown(name)} is no plain name`;
-  return FRAMING.has(name.toLowerCase()) ? `the header ${shown(name)} is HAProxy's own` : undefined;
+  if (!/^[A-Za-z0-9_.=-]+$/.test(name)) return `${shown(name)} is not a plain name`;
+  return FRAMING.has(name.toLowerCase()) ? `the header ${shown(name)} is managed by HAProxy` : undefined;
 }
 
 function setStatus(line: RawLine): string | undefined {

@@ -58,7 +58,7 @@ export function refuseExpression(source: string): string | undefined {
   for (let first = true; first || at < source.length; first = false) {
     CALL.lastIndex = at;
     const call = CALL.exec(source);
-    if (call === null) return `${shown(source)} is no plain sample expression`;
+    if (call === null) return `${shown(source)} is not a plain sample expression`;
     const [whole, name = '', argument, comma] = call;
     const refusal = first ? refuseFetch(name, argument) : refuseConverter(name, argument);
     if (refusal !== undefined) return refusal;
@@ -83,12 +83,12 @@ function refuseConverter(name: string, argument: string | undefined): string | u
 
 function refuseArgument(argument: string | undefined): string | undefined {
   if (argument === undefined || ARGUMENT.test(argument)) return undefined;
-  return `the argument ${shown(argument)} holds a quote, a backslash or a percent sign`;
+  return `the argument ${shown(argument)} contains a quote, a backslash or a percent sign`;
 }
 
 export function refuseVariable(name: string): string | undefined {
   if (VARIABLE.test(name)) return undefined;
-  return `the variable ${shown(name)} is not allowed: only those of txn, req and res are`;
+  return `the variable ${shown(name)} is not allowed: the scope must be txn, req or res`;
 }
 
 /** `%ci` and the like: what a tenant learns from its own requests anyway. */
@@ -102,7 +102,7 @@ export function refuseFormat(format: string): string | undefined {
     FORMAT_PART.lastIndex = at;
     const part = FORMAT_PART.exec(format);
     if (part === null)
-      return `${shown(format.slice(at))} is no plain format expression (a percent sign itself is written %%)`;
+      return `${shown(format.slice(at))} is not a plain format expression (write a literal percent sign as %%)`;
     const [whole, expression, name] = part;
     if (expression !== undefined) {
       const refusal = refuseExpression(expression);
@@ -120,7 +120,7 @@ export function refuseFormat(format: string): string | undefined {
  */
 export function refuseReplacement(format: string): string | undefined {
   if (!/\\([x%]|$)/.test(format.replaceAll('\\\\', ''))) return refuseFormat(format);
-  return `${shown(format)} holds a backslash that could write a line break (\\\\ is a plain one)`;
+  return `${shown(format)} contains a backslash that could write a line break (use \\\\ for a literal backslash)`;
 }
 
 /**

@@ -17,7 +17,7 @@ const CONTROL = /[\u0000-\u0008\u000b-\u001f\u007f-\u009f\u2028\u2029]/;
  * the contents of files that `-f` or `map()` name, so nothing may reach it that could. Comments and empty lines are left out.
  */
 export function checkRawLines(text: string): RawLinesResult {
-  if (!text.isWellFormed()) return { ok: false, reason: 'it holds half a surrogate pair' };
+  if (!text.isWellFormed()) return { ok: false, reason: 'it contains an unpaired Unicode surrogate' };
   const lines: string[] = [];
   const given = text.split('\n');
   for (const [at, line] of given.entries()) {
@@ -33,7 +33,7 @@ type Judged =
   { readonly ok: true; readonly words: readonly string[] } | { readonly ok: false; readonly reason: string };
 
 function judgeLine(text: string): Judged {
-  if (CONTROL.test(text)) return { ok: false, reason: `${shown(text)} holds a control character` };
+  if (CONTROL.test(text)) return { ok: false, reason: `${shown(text)} contains a control character` };
   const split = splitWords(text);
   if (!split.ok) return { ok: false, reason: `${shown(text.trim())}: ${split.reason}` };
   if (split.words.length === 0) return split;
@@ -48,7 +48,7 @@ function refuseWords(words: readonly string[]): string | undefined {
   if (bad !== undefined)
     return bad === ''
       ? 'an empty word, which ends the line for HAProxy'
-      : `the word ${shown(bad)} holds a control character`;
+      : `the word ${shown(bad)} contains a control character`;
   return words.length > MAX_WORDS ? `more than ${MAX_WORDS} words on a line` : undefined;
 }
 

@@ -77,7 +77,7 @@ describe('a change that cannot be judged', () => {
     await held.started;
     const third = await post(shop, 'three', { line: 'three' });
     expect(third).toMatchObject({ allowed: false, code: 503, reason: 'queue-full', retryAfterSeconds: 1 });
-    expect(third.message).toContain('2 reviews are waiting already');
+    expect(third.message).toContain('2 reviews are already queued');
     held.end();
     expect((await Promise.all(waiting)).map(({ allowed }) => allowed)).toEqual([true, true]);
     expect(shop.runtime.admission.queueLength).toBe(0);

@@ -60,7 +60,7 @@ describe('the review of a RenderConfig', () => {
     const other = await review({ ...OBJECT, metadata: { name: 'other' } });
     expect(other).toMatchObject({
       allowed: true,
-      warnings: ['nobody uses this RenderConfig: rendergate follows gate/main'],
+      warnings: ['this RenderConfig is not used: rendergate watches gate/main'],
     });
   });
 
@@ -80,7 +80,7 @@ describe('the review of a RenderConfig', () => {
     );
     expect(lines[3]).toMatch(/^spec\.components\.site\.template, line 2, column \d+: the template does not compile: /);
     expect(lines.slice(-2)).toEqual([
-      'effect: it was not admitted; the configuration in use stays as it is',
+      'effect: the change was not admitted; the running configuration is unchanged',
       'fix:    correct these fields and apply it again',
     ]);
   });
@@ -96,7 +96,7 @@ describe('the review of a RenderConfig', () => {
     const { review } = openRouter();
     const request = { operation: 'DELETE', object: null, oldObject: OBJECT };
     const { allowed, warnings } = await review(OBJECT, request);
-    expect([allowed, warnings]).toEqual([true, [expect.stringContaining('goes on with its last state')]]);
+    expect([allowed, warnings]).toEqual([true, [expect.stringContaining('running replicas keep the last version')]]);
     expect(await review({ ...OBJECT, metadata: { name: 'other' } }, request)).not.toHaveProperty('warnings');
     const dying = {
       ...changed({ components: {} }),
@@ -109,7 +109,7 @@ describe('the review of a RenderConfig', () => {
     const { review } = openRouter();
     const site = { source: 'sites', group: 'lines', kind: 'text', template: '<%= a %>'.repeat(30_000) };
     const large = await review(changed({ components: { site: { ...site, template: 'x'.repeat(300_000) } } }));
-    expect(large).toMatchObject({ allowed: true, warnings: [expect.stringContaining('its status will tell')] });
+    expect(large).toMatchObject({ allowed: true, warnings: [expect.stringContaining('check its status for errors')] });
     const codes: (number | undefined)[] = [];
     while (codes.at(-1) !== 503) codes.push((await review(changed({ components: { site } }))).status?.code);
     expect(codes.length).toBeGreaterThan(1);

@@ -73,7 +73,7 @@ describe('the body of a review', () => {
   );
 
   it.each<[string, string, RegExp]>([
-    ['another kind', reviewText(REQUEST, { kind: 'Pod' }), /no AdmissionReview/],
+    ['another kind', reviewText(REQUEST, { kind: 'Pod' }), /not an AdmissionReview/],
     ['another version', reviewText(REQUEST, { apiVersion: 'admission.k8s.io/v1beta1' }), /"admission.k8s.io\/v1beta1"/],
     ['no version', reviewText(REQUEST, { apiVersion: undefined }), /version "" is not supported/],
     ['a text that is cut off', reviewText(REQUEST).slice(0, -10), /not JSON/],

@@ -101,7 +101,7 @@ describe('a change whose own instance breaks a bound', () => {
     await world.store(site('pillar', { line: 'x' }), site('leaning', { line: 'x', needs: 'pillar' }));
     const reply = await post(world, 'pillar', { line: 'x' }, { operation: 'DELETE', dryRun: true });
     expect(reply).toMatchObject({ allowed: true, reason: 'deletion' });
-    expect(reply.warnings).toEqual(['what no longer works without sites shop/pillar could not be found out in time']);
+    expect(reply.warnings).toEqual(['timed out finding the objects that depend on sites shop/pillar']);
   });
 
   it('of memory is not blamed on another change of the same object that waits meanwhile, nor on its deletion', async () => {

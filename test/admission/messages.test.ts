@@ -72,15 +72,37 @@ describe('a deny', () => {
         'line:   timeout server parsecs',
         'from:   template site, site.eta:3:5',
         '>    3 | <%= item.spec.line %>',
-        'effect: with this change the load balancer could not take its configuration, so it was not admitted; what is served stays as it is',
+        'effect: the change was not admitted; the load balancer keeps its current configuration',
         'fix:    correct spec.line and apply it again',
       ].join('\n'),
     );
   });
 
+  it('shows the value, expected form and fix that fail() gave', () => {
+    const details = { text: 'is not a duration', value: '"soon"', expected: 'a number and a unit', fix: 'use 30s' };
+    expect(denyMessage(REVIEWED, [fault({ ...details, rendered: undefined, excerpt: undefined })]).split('\n')).toEqual(
+      [
+        'sites shop/web: spec.line: is not a duration',
+        'value:  "soon"',
+        'expected: a number and a unit',
+        'from:   template site, site.eta:3:5',
+        'effect: the change was not admitted; the load balancer keeps its current configuration',
+        'fix:    use 30s',
+      ],
+    );
+  });
+
+  it("says where to apply the fix of fail() when the value is not in the user's manifest", () => {
+    const object = { alias: 'sites', namespace: 'blog', name: 'old' };
+    expect(denyMessage(REVIEWED, [fault({ fix: 'use 30s', object })])).toContain('fix:    in blog/old: use 30s');
+    expect(denyMessage(REVIEWED, [fault({ fix: 'use 30s', derivedBy: 'defaults' })])).toContain(
+      'fix:    component defaults derives',
+    );
+  });
+
   it('says of a derived field where it comes from', () => {
     const message = denyMessage(REVIEWED, [fault({ derivedBy: 'defaults' })]);
-    expect(message).toContain('fix:    component defaults derives spec.line, which is not so in the object: ');
+    expect(message).toContain('fix:    component defaults derives spec.line, so the value is not from your manifest: ');
   });
 
   it('names the other object that breaks', () => {
@@ -93,7 +115,7 @@ describe('a deny', () => {
 
   it('sends whoever meets a fault of the template to the operator', () => {
     const message = denyMessage(REVIEWED, [fault({ object: undefined, field: undefined })]);
-    expect(message).toContain('whoever runs rendergate');
+    expect(message).toContain('your rendergate administrator');
     expect(message).not.toContain('undefined');
   });
 
@@ -159,7 +181,7 @@ describe('what could not be judged', () => {
       'not judged: the checker is missing',
       expect.stringMatching(/^effect: /),
       'fix:    install it',
-      expect.stringMatching(/^way out for operators: /),
+      expect.stringMatching(/^emergency bypass for operators: /),
     ]);
   });
 });

@@ -120,7 +120,7 @@ describe('what a request asks for', () => {
       objectUid: 'u-7',
     });
     expect(changeOf({ operation: 'DELETE', object: undefined }).change).toMatchObject({ name: 'web', text: undefined });
-    expect(refusal({ operation: 'DELETE', object: undefined, name: '' })).toContain('which object');
+    expect(refusal({ operation: 'DELETE', object: undefined, name: '' })).toContain('does not identify an object');
   });
 
   it('counts by the namespace of the request, and has it in the object', () => {
@@ -146,7 +146,7 @@ describe('what a request asks for', () => {
     const [one, two] = ['aaaa-0000001', 'aaaa-0000002'].map((uid) => changeOf({ name: '', uid, object }).change.name);
     expect(one).toMatch(/^web-[a-z0-9]+$/);
     expect(one).not.toBe(two);
-    expect(refusal({ name: '', object: siteObject('', {}) })).toContain('which object');
+    expect(refusal({ name: '', object: siteObject('', {}) })).toContain('does not identify an object');
   });
 
   it('knows a dry run', () => {

@@ -67,7 +67,10 @@ describe('Events', () => {
   it('of a quarantine say why, but never of a Secret', () => {
     reports.accepted(acceptance({ came: [held('sites', 'a'), held('secrets', 'b')] }));
     const notes = told.flatMap(({ events }) => events.map(({ note }) => note));
-    expect(notes).toEqual([expect.stringContaining('hunter2'), expect.stringContaining('the log says why')]);
+    expect(notes).toEqual([
+      expect.stringContaining('hunter2'),
+      expect.stringContaining('see the rendergate log for the cause'),
+    ]);
     expect(notes[1]).not.toContain('hunter2');
   });
 

@@ -77,7 +77,7 @@ const CONFIG = 'defaults\n  mode http\n  timeout client 5s\nfrontend f\n  bind u
     };
     const log = collectLog(child);
     await log.wait((line) => line['msg'] === msg);
-    await log.wait((line) => line['msg'] === 'occurrence in force');
+    await log.wait((line) => line['msg'] === 'published configuration written');
     const { healthPort } = await log.wait((line) => line['msg'] === 'listening');
     const reports = LOOPBACKS.map(async (host) =>
       (await fetch(`http://${host}:${Number(healthPort)}/occurrence`)).json(),
@@ -98,7 +98,7 @@ const CONFIG = 'defaults\n  mode http\n  timeout client 5s\nfrontend f\n  bind u
     const digest = await publish('one');
     const { version } = await haproxy.state();
     configure('no such section\n');
-    const problem = expect.stringContaining('it does not take the published configuration');
+    const problem = expect.stringContaining('it rejected the published configuration');
     expect(await reportAfter('reload failed')).toEqual({ occurrence: 'one', digest, problem, version });
   });
 });
@@ -116,7 +116,7 @@ if (!canUnshare) process.stderr.write('the test of SIGTERM in test/app/follow.te
     const args = ['follow', '--once', '--kubeconfig', api.kubeconfig, '--output', scratch.folder('out')];
     const container = spawn('unshare', [...OWN_PIDS, process.execPath, CLI, ...args]);
     try {
-      await collectLog(container).wait((line) => line['msg'] === 'occurrence not taken');
+      await collectLog(container).wait((line) => line['msg'] === 'cannot fetch or write the published configuration');
       const first = readFileSync(`/proc/${container.pid}/task/${container.pid}/children`, 'utf8');
       process.kill(Number(first), 'SIGTERM');
       await until(() => container.exitCode !== null, 10_000, 'its end');

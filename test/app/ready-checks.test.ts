@@ -4,7 +4,7 @@ import type { SiblingReport } from '../../src/cluster/leader/siblings.js';
 import type { HealthCheck, HealthResult } from '../../src/server/contract.js';
 
 const PROGRESS = { stage: 'instances', done: 3, known: 10, heapMiB: 50, instance: '' } as const;
-const STATE = 'no graph yet (instances, 3 of 10 instances)';
+const STATE = 'first render not complete (instances, 3 of 10 instances)';
 
 function open(parts: { -readonly [Key in keyof ReadyParts]?: Partial<ReadyParts[Key]> } = {}) {
   const host = { rooted: false, progress: PROGRESS, ...parts.host };
@@ -34,25 +34,28 @@ describe('the render-graph entry (decision 0029, 4)', () => {
   });
 
   it('fails while a Ready sibling reports a graph', async () => {
-    const { result } = open({ siblings: saying('graph', '10.0.0.2:8443 has one') });
-    const reason = `${STATE}; a sibling validates meanwhile: 10.0.0.2:8443 has one`;
+    const { result } = open({ siblings: saying('graph', '10.0.0.2:8443 can validate') });
+    const reason = `${STATE}; another replica is validating: 10.0.0.2:8443 can validate`;
     expect(await result('render-graph')).toEqual({ ok: false, reason });
   });
 
   it('fails while no sibling check can rule one out', async () => {
     const { result } = open({ siblings: saying('unknown', '403') });
-    const reason = `${STATE}, and it cannot be ruled out that a sibling has one: 403`;
+    const reason = `${STATE}, and it is unknown whether another replica can validate: 403`;
     expect(await result('render-graph')).toEqual({ ok: false, reason });
   });
 
   it('is healthy with a note when no sibling can validate', async () => {
     const { result } = open({ siblings: saying('none', 'no other replica is Ready') });
-    const note = `${STATE}, and no sibling can validate: no other replica is Ready`;
+    const note = `${STATE}, and no other replica can validate: no other replica is Ready`;
     expect(await result('render-graph')).toEqual({ ok: true, note });
   });
 
   it('is healthy with a note where there is one replica only', async () => {
-    expect(await open().result('render-graph')).toEqual({ ok: true, note: `${STATE}, and no sibling can validate` });
+    expect(await open().result('render-graph')).toEqual({
+      ok: true,
+      note: `${STATE}, and no other replica can validate`,
+    });
   });
 
   it('is healthy when the graph was published while the siblings were asked', async () => {

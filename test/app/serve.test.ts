@@ -132,7 +132,7 @@ describe('without a certificate', () => {
     expect(ready).toMatch(
       /^\[-\]sources failed: ingresses not listed yet: .*403: .*; give the service account get, list and watch on ingresses$/m,
     );
-    expect(ready).toContain('[-]certificate failed: there is none yet, so HTTPS is not served: Secret rendergate/');
+    expect(ready).toContain('[-]certificate failed: no certificate yet, so HTTPS is not served: Secret rendergate/');
     expect(await probe('/livez')).toBe('200 ok');
     await endsOnSigterm();
     expect(holders).toEqual([]);
@@ -217,7 +217,7 @@ describe('with the certificate of files', () => {
     const files = ['--tls-cert', join(folder, 'tls.crt'), '--tls-key', join(folder, 'tls.key')];
     start([...files, ...args], { POD_IP: '127.0.0.1', ...env });
     await log.wait((line) => line['msg'] === 'listening');
-    await readyzWith(/\[\+\]render-graph ok: .*none of the 1 Ready siblings has a graph either$/m);
+    await readyzWith(/\[\+\]render-graph ok: .*none of the 1 other Ready replicas has completed a render$/m);
   });
 });
 

@@ -31,7 +31,7 @@ describe('the files of a check', () => {
   });
 
   it.each([
-    ['no head line', Buffer.from('{"protocol":1,"files":[]}')],
+    ['no header line', Buffer.from('{"protocol":1,"files":[]}')],
     ['nothing at all', Buffer.alloc(0)],
     ['no JSON', bodyOf('{"protocol":1,')],
     ['another protocol', bodyOf({ protocol: 2, files: [] })],
@@ -71,7 +71,7 @@ describe('the files of a check', () => {
     const decoded = decodeFiles(body);
     expect(typeof decoded).toBe('string');
     expect(decoded).toMatch(
-      /^the (?:body has no head line|head line is not one of protocol 1|contents are not as long as the head line says)$/,
+      /^the (?:body has no header line|header line does not match protocol 1|content length does not match the header line)$/,
     );
   });
 });

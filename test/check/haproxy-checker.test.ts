@@ -34,7 +34,7 @@ describe('the verdict of a checker process', () => {
   it('is refused for any other exit code, and says so when the checker says nothing', async () => {
     expect(await outcomeOf('exit 42')).toEqual({
       kind: 'refused',
-      findings: [{ severity: 'alert', mentions: [], text: 'the checker named no fault (it ended with code 42)' }],
+      findings: [{ severity: 'alert', mentions: [], text: 'the checker reported no error (it exited with code 42)' }],
     });
   });
 

@@ -75,13 +75,15 @@ describe('a checker that is away', () => {
     const checker = remote([script]);
     const outcome = await checker.check(request());
     expect(outcome).toMatchObject({ kind: 'unavailable', reason: 'missing' });
-    expect(messageOf(outcome)).toMatch(/^the checker is away \(.*c\.sock: there is no such socket\).*look at the log/);
-    await until(() => shop.lines.some(({ msg }) => msg === 'checker away'));
+    expect(messageOf(outcome)).toMatch(
+      /^the checker is unavailable \(.*c\.sock: there is no such socket\).*check the log/,
+    );
+    await until(() => shop.lines.some(({ msg }) => msg === 'checker unavailable'));
     await shop.serve([script]);
     await connected(checker);
     expect(await checker.check(request())).toMatchObject({ kind: 'passed' });
     // Told once, however often it was looked for.
-    expect(shop.lines.filter(({ msg }) => msg === 'checker away')).toHaveLength(1);
+    expect(shop.lines.filter(({ msg }) => msg === 'checker unavailable')).toHaveLength(1);
   });
 
   it('goes away during a check: no verdict', async () => {
@@ -150,7 +152,7 @@ describe('whatever stands at the socket', () => {
     await shop.stranger(createServer(answers(status, body)));
     const outcome = await remote(['true']).check(request([file('a', 'x'.repeat(200_000))]));
     expect(outcome).toMatchObject({ kind: 'unavailable', reason: 'failed' });
-    expect(messageOf(outcome)).toContain('both containers must be of one version');
+    expect(messageOf(outcome)).toContain('both containers must run the same version');
     expect(messageOf(outcome)).not.toContain('key');
   });
 
@@ -166,8 +168,8 @@ describe('whatever stands at the socket', () => {
     async (hello) => {
       await shop.stranger(createServer((_req, res) => void res.writeHead(200).end(hello)));
       const checker = remote(['true']);
-      await until(() => shop.lines.some(({ msg }) => msg === 'checker away'));
-      expect(checker.problem).toContain('the checker is away');
+      await until(() => shop.lines.some(({ msg }) => msg === 'checker unavailable'));
+      expect(checker.problem).toContain('the checker is unavailable');
       expect(shop.lines.some(({ msg }) => msg === 'checker connected')).toBe(false);
     },
   );

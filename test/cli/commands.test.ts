@@ -23,7 +23,7 @@ afterAll(() => scratch.remove());
 /** Making folders there has no end on Node 20 if it is left to Node. */
 const BELOW_PROC: [string[], string] = [
   ['render', '-o', '/proc/none/below'],
-  '--output /proc/none/below lies where no folder can be made; give a folder that this user may write to',
+  '--output /proc/none/below cannot be created; use a directory that this user can write to',
 ];
 
 describe('rendergate', () => {
@@ -34,7 +34,7 @@ describe('rendergate', () => {
       expect(root.stdout).toMatch(new RegExp(`^  ${command}\\b`, 'm'));
     const review = await rendergate(['review', '--help']);
     expect(review.code).toBe(0);
-    expect(review.stdout).toMatch(/Exit code\s0\sallowed,\s1\sdenied,\s2\snot\sjudged\sor\smisused/);
+    expect(review.stdout).toMatch(/Exit\scodes:\s0\sallowed,\s1\sdenied,\s2\snot\sjudged\sor\susage\serror/);
   });
 
   it('shows its version', async () => {
@@ -45,14 +45,14 @@ describe('rendergate', () => {
   it.each<[readonly string[], RegExp]>([
     [[], /Usage: rendergate/],
     [['revue'], /unknown command 'revue'/],
-    [['serve', '--port', '99999'], /is invalid\. Give a port from 0 to 65535/],
-    [['serve', '--port', 'x'], /Give a port/],
-    [['serve', '--propagation', 'soon'], /Give seconds from 0 to 3600/],
+    [['serve', '--port', '99999'], /is invalid\. Expected a port from 0 to 65535/],
+    [['serve', '--port', 'x'], /Expected a port/],
+    [['serve', '--propagation', 'soon'], /Expected seconds from 0 to 3600/],
     [['serve', '--log-level', 'loud'], /debug, info, warn, error/],
-    [['serve', '--service', 'a,b=c'], /Give a name of small letters/],
-    [['serve', '--namespace', '../x'], /Give a name of small letters/],
-    [['serve', '--publish-secret', 'a/b/c'], /Give it as NAME or NAMESPACE\/NAME/],
-    [['serve', '--publish-secret', '../x'], /Give a name of small letters/],
+    [['serve', '--service', 'a,b=c'], /Expected a name of lowercase letters/],
+    [['serve', '--namespace', '../x'], /Expected a name of lowercase letters/],
+    [['serve', '--publish-secret', 'a/b/c'], /Expected NAME or NAMESPACE\/NAME/],
+    [['serve', '--publish-secret', '../x'], /Expected a name of lowercase letters/],
     [['serve', '--followers', 'x', '--reload-socket', 'y'], /cannot be used with option '--reload-socket/],
     [['render'], /--output/],
   ])('called as %j exits with 2 and says how it is called', async (args, said) => {
@@ -79,17 +79,20 @@ describe('rendergate', () => {
   });
 
   it.each<[readonly string[], string]>([
-    [['render', '-o', 'FILE'], '--output FILE is a file; give a folder that this user may write to'],
-    [['serve', '--output', 'FILE/below'], '--output FILE/below lies below a file; give a folder'],
-    [['serve', '--certs', 'FILE'], '--certs FILE is a file; give a folder'],
-    [['follow', '--output', 'FILE'], '--output FILE is a file; give a folder'],
+    [['render', '-o', 'FILE'], '--output FILE is a file; use a directory that this user can write to'],
+    [['serve', '--output', 'FILE/below'], '--output FILE/below has a parent that is a file; use a directory'],
+    [['serve', '--certs', 'FILE'], '--certs FILE is a file; use a directory'],
+    [['follow', '--output', 'FILE'], '--output FILE is a file; use a directory'],
     ...(existsSync('/proc/self') ? [BELOW_PROC] : []),
     [
       ['review', '-f', 'FILE.not'],
       'FILE.not does not exist: -f takes a file or directory of manifests, or - for stdin',
     ],
-    [['serve', '--kube'], 'no cluster to follow: there is no kubeconfig (KUBECONFIG, ~/.kube/config) and no service'],
-    [['serve', '--kubeconfig', 'FILE.not'], 'no cluster to follow: --kubeconfig FILE.not: ENOENT'],
+    [
+      ['serve', '--kube'],
+      'cannot connect to a cluster: there is no kubeconfig (KUBECONFIG, ~/.kube/config) and no service',
+    ],
+    [['serve', '--kubeconfig', 'FILE.not'], 'cannot connect to a cluster: --kubeconfig FILE.not: ENOENT'],
   ])('%j ends at once with 2, and says what is wrong and what to give', async (args, said) => {
     const file = join(scratch.path, 'file');
     writeFileSync(file, '');
@@ -113,7 +116,7 @@ describe('rendergate', () => {
     ];
     const half = await rendergate([...serve, '--tls-cert', 'x.pem']);
     expect(half.code).toBe(2);
-    expect(half.stderr).toContain('--tls-cert and --tls-key go together');
+    expect(half.stderr).toContain('--tls-cert and --tls-key must be used together');
     const missing = await rendergate([...serve, '--tls-cert', '/nowhere.pem', '--tls-key', '/nowhere.key']);
     expect(missing.code).not.toBe(0);
     expect(missing.stderr).toMatch(/^error: TLS certificate file \/nowhere/m);

@@ -161,7 +161,7 @@ const base64 = (bytes: number): string => Buffer.alloc(bytes, 'x').toString('bas
     plane.mustKubectl(['create', 'configmap', 'd', '-n', 'edge', '--from-literal=line=theirs']);
     // One at a time: a pass that still renders d would find the replacement before the prune does.
     await remove('d');
-    await running.log.wait(({ msg }) => msg === 'resource made anew by another');
+    await running.log.wait(({ msg }) => msg === 'resource recreated by another client');
     const from = running.log.lines.length;
     await remove('evil');
     await applied(running, from);

@@ -152,7 +152,7 @@ type Lines = Record<string, unknown>[];
       ]);
       await until(() => said('the TLS Secret is not used').length > 0);
       expect(said('the TLS Secret is not used')).toEqual([
-        expect.objectContaining({ problem: 'tls.key: it holds no PEM block PRIVATE KEY', level: 40 }),
+        expect.objectContaining({ problem: 'tls.key: it contains no PRIVATE KEY PEM block', level: 40 }),
       ]);
       expect([certificate.pair, seen]).toEqual([first, [first.cert]]);
       void certificate.lead(newTerm().signal);
@@ -166,7 +166,7 @@ type Lines = Record<string, unknown>[];
 
     it.each([
       ['cert-manager', { annotations: { 'cert-manager.io/certificate-name': 'gate' } }],
-      ['somebody else (it has not our label)', {}],
+      ['another client (the rendergate label is missing)', {}],
       [
         'cert-manager',
         {
@@ -183,14 +183,18 @@ type Lines = Record<string, unknown>[];
       void certificate.lead(newTerm().signal);
       expect(await certificate.ready).toEqual({ cert: made.cert, key: made.key });
       expect(certificate.caBundle).toBe(made.ca);
-      await until(() => said('the TLS Secret is kept by others: only served').length > 0);
-      expect(said('the TLS Secret is kept by others: only served')).toEqual([expect.objectContaining({ by })]);
+      await until(
+        () => said('the TLS Secret is managed externally: rendergate serves it but does not renew it').length > 0,
+      );
+      expect(said('the TLS Secret is managed externally: rendergate serves it but does not renew it')).toEqual([
+        expect.objectContaining({ by }),
+      ]);
       const renewed = await issueCertificate({ names: ['other.svc'], authority: 'theirs', lifetimeMs: 86_400_000 });
       apply(secretOf({ ...renewed, ca: made.ca }, metadata));
       await until(() => certificate.pair?.cert === renewed.cert);
       expect(said('the API server will not accept the TLS certificate')).toEqual([
         expect.objectContaining({
-          warnings: [`it is not valid for ${SERVER_NAME}`, 'ca.crt does not hold the CA that has signed it'],
+          warnings: [`it is not valid for ${SERVER_NAME}`, 'ca.crt does not contain the CA that signed it'],
         }),
       ]);
       expect(said('TLS Secret written')).toEqual([]);
@@ -208,8 +212,8 @@ type Lines = Record<string, unknown>[];
       ]);
       const certificate = newCertificate({ client: newClient(kubeconfigFor('stranger')) });
       void certificate.lead(newTerm().signal);
-      await until(() => said('the TLS Secret cannot be kept').length > 0);
-      expect(said('the TLS Secret cannot be kept')).toEqual([
+      await until(() => said('cannot update the TLS Secret').length > 0);
+      expect(said('cannot update the TLS Secret')).toEqual([
         expect.objectContaining({
           problem: expect.stringContaining('403'),
           effect: 'there is no TLS certificate',
@@ -269,7 +273,7 @@ type Lines = Record<string, unknown>[];
         },
       });
       expect(webhooks[0]).toMatchObject({ timeoutSeconds: 3, rules: RULES });
-      expect(said('the webhook configuration was changed by another')).toEqual([]);
+      expect(said('the webhook configuration was changed by another client')).toEqual([]);
     });
 
     it('puts back what another makes of its fields, and reports who it was', async () => {
@@ -283,10 +287,10 @@ type Lines = Record<string, unknown>[];
         ...['-p', `[{"op":"replace","path":"/webhooks/0/clientConfig/caBundle","value":"${other}"}]`],
       ]);
       await until(() => bundle() === ca);
-      expect(said('the webhook configuration was changed by another')).toEqual([
+      expect(said('the webhook configuration was changed by another client')).toEqual([
         expect.objectContaining({
           problem: expect.stringMatching(/conflict with "meddler".*clientConfig\.caBundle/),
-          effect: 'its caBundle and rules are put back',
+          effect: 'its caBundle and rules are restored',
         }),
       ]);
     });

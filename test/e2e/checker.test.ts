@@ -119,12 +119,12 @@ const probed = (): number | null =>
 
     const seen = server.log.lines.length;
     first.process.kill('SIGKILL');
-    await server.log.wait(({ msg }) => msg === 'checker away', seen);
+    await server.log.wait(({ msg }) => msg === 'checker unavailable', seen);
     // Its verdict went with it.
     const away = await review(ingress('good'));
     expect(away.status).toMatchObject({ code: 503, details: { retryAfterSeconds: expect.any(Number) } });
-    expect(away.message).toMatch(/^.*not judged: the checker is away .*\neffect: .*\nfix: /);
-    expect((await server.get('/readyz?verbose')).text).toMatch(/\[\+\]checker ok: the checker is away/);
+    expect(away.message).toMatch(/^.*not judged: the checker is unavailable .*\neffect: .*\nfix: /);
+    expect((await server.get('/readyz?verbose')).text).toMatch(/\[\+\]checker ok: the checker is unavailable/);
     expect(probed()).toBe(1);
 
     const second = await startChecker();

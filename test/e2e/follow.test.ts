@@ -128,7 +128,7 @@ const NAMESPACE = 'rendergate-published';
       '-p',
       JSON.stringify({ data }),
     ]);
-    await log.wait((line) => line['msg'] === 'occurrence not taken');
+    await log.wait((line) => line['msg'] === 'cannot fetch or write the published configuration');
     expect(await metrics()).toContain('\nrendergate_proxy_stale 1');
     await plane.restartApiserver();
     expect(filesIn(join(scratch.path, followed))).toEqual(before);

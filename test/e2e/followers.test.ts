@@ -120,7 +120,7 @@ metadata: { name: <%= item.metadata.name %> }
   const said = (msg: string, from = 0): Promise<LogLine> => server.log.wait((line) => line['msg'] === msg, from);
 
   it('counts what is published as in use while no HAProxy is there, and says so', async () => {
-    await said('no HAProxy follows yet');
+    await said('no HAProxy Pod is Ready yet');
     await until(() => isApplied('stored'));
   });
 
@@ -135,7 +135,7 @@ metadata: { name: <%= item.metadata.name %> }
     writeFileSync(localFile('haproxy-b'), 'nonsense\n');
     add('held');
     const { problem } = await said('reload failed', from);
-    expect(problem).toMatch(/^haproxy-b: HAProxy was not reloaded: it does not take the published configuration/);
+    expect(problem).toMatch(/^haproxy-b: HAProxy was not reloaded: it rejected the published configuration/);
     await said('resources held', from);
     expect(isApplied('held')).toBe(false);
     expect((await server.get('/readyz?verbose')).text).toContain('[+]reconcile ok: haproxy-b: HAProxy was not');

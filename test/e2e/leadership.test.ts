@@ -149,7 +149,7 @@ const NAMESPACE = 'rendergate';
       rename('last.example.com');
       expect(await ended.stop('SIGTERM')).toBe(0);
       const messages = ended.log.lines.map(({ msg }) => msg);
-      expect(messages.slice(messages.indexOf('not leading any more'))).toEqual(['not leading any more', 'drained']);
+      expect(messages.slice(messages.indexOf('stopped leading'))).toEqual(['stopped leading', 'drained']);
       const leader = await leaderOf(others(ended));
       await until(() => hosts(leader).includes('last.example.com'));
       expect(leaseOf('rendergate')).toMatchObject({ leaseTransitions: 1, leaseDurationSeconds: 60 });

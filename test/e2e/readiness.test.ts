@@ -141,8 +141,8 @@ const LATE = 'the first full render takes longer than render.timeout';
 
   const COLD_DENIAL = [
     'not judged: the first full render is still running',
-    'effect: until then no change can be validated, so this one was not admitted',
-    'fix:    retry, kubectl does so by itself; if it persists, raise memory and CPU of rendergate',
+    'effect: changes cannot be validated yet, so this one was not admitted',
+    'fix:    retry (kubectl retries automatically); if it persists, give rendergate more memory and CPU',
   ];
 
   it('first render running, a sibling has a graph: NotReady; the sibling validates', async () => {
@@ -153,9 +153,9 @@ const LATE = 'the first full render takes longer than render.timeout';
     const cold = await start(HOSTS[2], NEVER_ENDS);
     await entryIs(
       cold,
-      /^500 internal server error: no graph yet \(.*; a sibling validates meanwhile: 127.* has one\n$/,
+      /^500 internal server error: first render not complete \(.*; another replica is validating: 127.* can validate\n$/,
     );
-    expect((await cold.get('/readyz')).text).toContain('[-]render-graph failed: no graph yet (');
+    expect((await cold.get('/readyz')).text).toContain('[-]render-graph failed: first render not complete (');
     expect(await probed()).toEqual([HOSTS[0], HOSTS[1]]);
     validates(first, 'by-first');
     validates(second, 'by-second');
@@ -164,11 +164,13 @@ const LATE = 'the first full render takes longer than render.timeout';
     // Killed, and the slice does not know it yet: nobody can say that the two have no graph.
     await Promise.all([first.stop('SIGKILL'), second.stop('SIGKILL')]);
     replicas = [cold];
-    await entryIs(cold, /^500 .*it cannot be ruled out that a sibling has one: 127.*ECONNREFUSED/);
-    await cold.log.wait((line) => line['msg'] === 'siblings cannot be asked for a render graph');
+    await entryIs(cold, /^500 .*it is unknown whether another replica can validate: 127.*ECONNREFUSED/);
+    await cold.log.wait((line) => line['msg'] === 'cannot probe other replicas');
     // Then it does, and the cold one is better than none.
     await until(async () => (await probed()).includes(HOSTS[2]));
-    expect(await entryOf(cold)).toMatch(/^200 ok: no graph yet .* no sibling can validate: no other replica is Ready$/);
+    expect(await entryOf(cold)).toMatch(
+      /^200 ok: first render not complete .* no other replica can validate: no other replica is Ready$/,
+    );
   });
 
   it('first render running, no sibling can validate: Ready with a note, denied with the cause and the fix', async () => {
@@ -176,7 +178,8 @@ const LATE = 'the first full render takes longer than render.timeout';
     // Nobody is Ready at first, so nobody waits for anybody.
     await until(async () => (await probed()).length === 3);
     // Now each is among the Ready siblings of the others, which must not make them wait after all.
-    const note = /^200 ok: no graph yet \(instances, .*: none of the 2 Ready siblings has a graph either$/;
+    const note =
+      /^200 ok: first render not complete \(instances, .*: none of the 2 other Ready replicas has completed a render$/;
     for (const replica of replicas) await entryIs(replica, note);
     expect(await probed()).toEqual(HOSTS);
 

@@ -160,7 +160,7 @@ const withComment = (text: string) => (spec: Document['spec']) => {
     expect([reason, message]).toEqual(['Invalid', expect.stringContaining('spec.components.hosts.template, line 2')]);
     expect((await ready()).text).toContain('[-]render-config failed: renderconfigs rendergate/main: spec.components');
     await until(() => events().includes('Warning Invalid main spec.components.hosts.template'));
-    await server.log.wait((line) => line['msg'] === 'the RenderConfig is not taken into use');
+    await server.log.wait((line) => line['msg'] === 'the RenderConfig was not activated');
 
     expect(apply(document(withComment('first'))).code).toBe(0);
     await condition('Programmed', 'True');
@@ -253,7 +253,7 @@ const withComment = (text: string) => (spec: Document['spec']) => {
       ).code,
     ).toBe(0);
     const { message } = await condition('Programmed', 'False');
-    expect(message).toContain('the checker refuses the configuration, and no object is to blame');
+    expect(message).toContain('the checker refuses the configuration, and the error cannot be traced to an object');
     await until(() => events().includes('Warning Refused main the checker refuses'));
     expect(published()).toContain('# first');
   });

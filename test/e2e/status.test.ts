@@ -140,7 +140,7 @@ interface EventSeen {
       expect.objectContaining({
         type: 'Warning',
         note: expect.stringMatching(
-          /^held back; its last accepted revision is served, if there is one: metadata\.annotations\["rendergate\.dev\/timeout-server"\]: /,
+          /^quarantined; its last accepted revision is served, if there is one: metadata\.annotations\["rendergate\.dev\/timeout-server"\]: /,
         ),
         reportingController: 'rendergate.dev/rendergate',
         reportingInstance: 'second',

@@ -68,9 +68,9 @@ describe('a URL', () => {
 
   it.each<[string, string, (typeof server.answers extends Map<string, infer A> ? A : never) | string]>([
     ['is too long', 'longer than 100 bytes', 'x'.repeat(101)],
-    ['answers an error', 'it answers 500', (_, response) => void response.writeHead(500).end('secret')],
+    ['answers an error', 'it returned HTTP 500', (_, response) => void response.writeHead(500).end('secret')],
     ['breaks off', 'the connection failed', (request) => void request.socket.destroy()],
-    ['is no text', 'no UTF-8 text', (_, response) => void response.end(Buffer.from([0xff, 0xfe, 0x00]))],
+    ['is no text', 'not UTF-8 text', (_, response) => void response.end(Buffer.from([0xff, 0xfe, 0x00]))],
     [
       'is compressed all the same',
       'compressed',
@@ -124,7 +124,7 @@ describe('a redirect', () => {
     leadTo('/out', `${other.origin}/inner`);
     expect(await read('/out')).toEqual({
       kind: 'failed',
-      why: `it leads to ${other.origin}, which is not in spec.http.origins`,
+      why: `it redirects to ${other.origin}, which is not in spec.http.origins`,
     });
     expect(other.headers).toEqual([]);
   });
@@ -141,7 +141,7 @@ describe('a redirect', () => {
 
   it('that never ends is left', async () => {
     leadTo('/circle', '/circle');
-    expect(await read('/circle')).toMatchObject({ kind: 'failed', why: 'it leads on more than 5 times' });
+    expect(await read('/circle')).toMatchObject({ kind: 'failed', why: 'it redirects more than 5 times' });
   });
 });
 

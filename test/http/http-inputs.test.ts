@@ -74,18 +74,18 @@ describe('the content of a URL', () => {
     server.answers.set('/x', 'one');
     await open([site('b', { list: 'x' })]);
     server.answers.set('/x', (_, response) => void response.writeHead(503).end());
-    await until(() => server.log.includes('/x 503') && said('a URL is not read') > 0);
+    await until(() => server.log.includes('/x 503') && said('cannot fetch a URL') > 0);
     expect(await served()).toBe('one\n');
     server.answers.set('/x', 'two');
     await comes('two\n');
-    expect([said('a URL is not read'), said('a URL answers again')]).toEqual([1, 1]);
+    expect([said('cannot fetch a URL'), said('a URL is reachable again')]).toEqual([1, 1]);
   });
 
   it('that the checker refuses is taken back, and the objects that read it are still served', async () => {
     server.answers.set('/x', 'one').set('/y', 'why');
     const checker = await open(OBJECTS);
     server.answers.set('/x', 'refused');
-    await until(() => said('the new content of a URL is refused: no configuration can be had with it') > 2);
+    await until(() => said('the new content of a URL was rejected: it does not produce a valid configuration') > 2);
     await world.runtime.coordinator.settled();
     expect(await served()).toBe('plain\none\nwhy\n');
     expect(world.runtime.coordinator.quarantined).toEqual([]);
@@ -138,7 +138,7 @@ describe('the content of a URL', () => {
     writeFileSync(join(scratch.path, 'token'), 'Bearer another\n');
     await comes('14\n');
     writeFileSync(join(scratch.path, 'token'), '\u0000');
-    await until(() => said('a URL is not read') > 0);
+    await until(() => said('cannot fetch a URL') > 0);
     const explained = await world.runtime.host.request('explain', {
       object: { alias: 'sites', namespace: 'shop', name: 'b' },
     });
@@ -156,16 +156,16 @@ it('a text is not for other credentials than those that it was given to, when th
   });
   await open([site('b', { list: 'x' })], { credentials: 'token' });
   const effects = (): unknown[] =>
-    world.log.flatMap((line) => (line.msg === 'a URL is not read' ? [line['effect']] : []));
+    world.log.flatMap((line) => (line.msg === 'cannot fetch a URL' ? [line['effect']] : []));
   // The server has had enough of the same ones: that says nothing of the text.
   valid = 'Bearer none';
   await until(() => effects().length === 1);
   expect(await served()).toBe('for some\n');
   valid = 'Bearer old';
-  await until(() => said('a URL answers again') === 1);
+  await until(() => said('a URL is reachable again') === 1);
   writeFileSync(token, 'Bearer new');
   await comes('nothing\n');
-  expect(effects()).toEqual(['its last content stays in use', 'templates see nothing there']);
+  expect(effects()).toEqual(['its last content stays in use', 'http.fetch() returns undefined for it']);
   writeFileSync(token, 'Bearer old');
   await comes('for some\n');
 });

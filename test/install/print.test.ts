@@ -91,11 +91,14 @@ describe('rendergate manifests', () => {
   });
 
   it.each([
-    [['--namespace', 'Edge'], /--namespace "Edge" is no name/],
+    [['--namespace', 'Edge'], /--namespace "Edge" must consist of lowercase letters/],
     [['--namespace', 'x'.repeat(54)], /at most 53/],
-    [['--namespace', 'kube-system'], /--namespace kube-system is the cluster's own: .* uninstalling deletes it/],
-    [['--replicas', '0'], /Give a whole number from 1 to 100/],
-    [['--image', 'a b'], /Give an image such as/],
+    [
+      ['--namespace', 'kube-system'],
+      /--namespace kube-system is a system namespace: .* uninstalling does not delete it/,
+    ],
+    [['--replicas', '0'], /Expected a whole number from 1 to 100/],
+    [['--image', 'a b'], /Expected an image such as/],
     [['--config', 'nowhere'], /nowhere/],
   ])('called with %j exits with 2, prints nothing and says why', async (args, said) => {
     const { code, stdout, stderr } = await rendergate(['manifests', ...args]);

@@ -195,7 +195,7 @@ describe('a file that does not parse', () => {
   });
 
   it.each<[string, (path: string) => void, string]>([
-    ['an emptied file', (path) => writeFileSync(path, ''), 'is empty: taken as half-written'],
+    ['an emptied file', (path) => writeFileSync(path, ''), 'is empty: assumed to be partly written'],
     ['half a character', (path) => writeFileSync(path, Buffer.from([0x61, 0xc3])), 'is not UTF-8 text'],
     ['a huge file', (path) => writeFileSync(path, Buffer.alloc(33 * 1024 * 1024, 35)), 'is larger than 32 MiB'],
     [
@@ -203,7 +203,7 @@ describe('a file that does not parse', () => {
       (path) => (unlinkSync(path), symlinkSync('/etc/hostname', path)),
       'is a symbolic link out of the directory',
     ],
-    ['a dead link', (path) => (unlinkSync(path), symlinkSync('nothing', path)), 'is a symbolic link to nothing'],
+    ['a dead link', (path) => (unlinkSync(path), symlinkSync('nothing', path)), 'is a broken symbolic link'],
   ])('may also be %s', async (_what, spoil, message) => {
     const watched = await folder({ 'a.yaml': service('a') }).start();
     spoil(watched.path('a.yaml'));
@@ -248,7 +248,7 @@ describe('an object in two files', () => {
       (text) => text.includes('of a'),
     );
     expect(watched.warnings()).toEqual([
-      'Manifest b.yaml has the same object as a.yaml: services shop/web; the one in a.yaml counts, this one is ignored',
+      'Manifest b.yaml has the same object as a.yaml: services shop/web; the one in a.yaml is used, this one is ignored',
     ]);
     watched.write('b.yaml', service('web', 'of b, still'));
     await barrier(watched);
@@ -262,7 +262,7 @@ describe('an object in two files', () => {
   it('is warned of too when it is twice in one file', async () => {
     const watched = await folder({ 'a.yaml': service('web', 'first') + service('web', 'second') }).start();
     expect(watched.objects.get('services shop/web')).toContain('first');
-    expect(watched.warnings()).toEqual(['Manifest a.yaml has services shop/web twice; the first one counts']);
+    expect(watched.warnings()).toEqual(['Manifest a.yaml has services shop/web twice; the first one is used']);
   });
 });
 

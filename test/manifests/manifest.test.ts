@@ -163,7 +163,7 @@ describe('bounds of parseManifests', () => {
     );
     expect(problems(`${SERVICE}${rows.join('\n')}\n`).join()).toContain('more than 1000000 values');
     const long = `${SERVICE}a: &a ${'x'.repeat(1 << 20)}\nb: [${Array(64).fill('*a').join()}]\n`;
-    expect(problems(long).join()).toContain('characters, aliases written out');
+    expect(problems(long).join()).toContain('characters after expanding aliases');
     expect(problems(`${SERVICE}a: &a\n  b: *a\n`).join()).toContain('nests deeper');
     const merges = `a: &a {${Array.from({ length: 5000 }, (_, i) => `k${i}: 1`).join()}}\n${Array.from({ length: 9 }, (_, i) => `m${i}: {<<: *a}`).join('\n')}`;
     expect(problems(merges).join()).toContain('merge keys exceeded');

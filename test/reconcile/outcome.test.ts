@@ -134,7 +134,9 @@ describe('the cluster is told', () => {
       findings: [{ severity: 'alert', mentions: [], text: 'out of memory' }],
     };
     await open({ checker: new ScriptedChecker(() => refusal) });
-    expect(told).toEqual(['refused a: the checker refuses the configuration, and no object is to blame']);
+    expect(told).toEqual([
+      'refused a: the checker refuses the configuration, and the error cannot be traced to an object',
+    ]);
   });
 
   it('that the render has failed', async () => {

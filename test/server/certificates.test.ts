@@ -123,7 +123,7 @@ describe('loadCertificate', () => {
     [
       'a key in the place of the certificate',
       () => writeFileSync(inScratch('tls.crt'), readFileSync(inScratch('tls.key'))),
-      'CERT: it holds no PEM block CERTIFICATE;',
+      'CERT: it contains no CERTIFICATE PEM block;',
     ],
     [
       'a half-written certificate',

@@ -153,7 +153,7 @@ describe('the socket', () => {
     writeFileSync(path, 'mine');
     const other = new SocketWorkshop();
     Object.assign(other, { socket: path });
-    await expect(other.serve(['true'])).rejects.toThrow('is no socket and is not touched');
+    await expect(other.serve(['true'])).rejects.toThrow('exists and is not a socket');
     expect(readFileSync(path, 'utf8')).toBe('mine');
     await other.close();
   });

@@ -192,11 +192,11 @@ describe('the file of the CAs', () => {
   });
 
   it.each([
-    ['nothing', () => '', /holds no PEM blocks/],
-    ['no PEM', () => 'canary', /holds no PEM blocks/],
+    ['nothing', () => '', /must contain only complete CERTIFICATE PEM blocks/],
+    ['no PEM', () => 'canary', /must contain only complete CERTIFICATE PEM blocks/],
     ['a block without its end', () => one.cert + two.cert.slice(0, 200), /one without an end/],
     ['a key', () => one.cert + one.key, /or others too/],
-    ['a certificate that is none of a CA', () => one.cert + caller.cert, /certificate 2 is not that of a CA/],
+    ['a certificate that is none of a CA', () => one.cert + caller.cert, /certificate 2 is not a CA certificate/],
     [
       'a block that is no certificate',
       () => '-----BEGIN CERTIFICATE-----\nY2FuYXJ5\n-----END CERTIFICATE-----\n',

@@ -150,12 +150,12 @@ describe.each(KINDS)('safe interpolation of every kind (%s)', (kind) => {
   it.each(['a\nglobal', 'a\r', 'a\tb', '\u0000', 'a\u001b[2J', '\u007f', '\u0085', 'a\u2028b', 'a\u2029b'])(
     'refuses the control character in %j',
     (value) => {
-      expect(faultOf(value, kind).reason).toMatch(/holds a control character or a line break/);
+      expect(faultOf(value, kind).reason).toMatch(/contains a control character or a line break/);
     },
   );
 
   it.each(['\ud800', 'a\udfffb', '\udc00\ud800'])('refuses half of a surrogate pair: %j', (value) => {
-    expect(faultOf(value, kind).reason).toMatch(/half a surrogate pair/);
+    expect(faultOf(value, kind).reason).toMatch(/unpaired Unicode surrogate/);
   });
 
   it.each([

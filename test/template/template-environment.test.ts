@@ -151,7 +151,7 @@ describe('the kind of a template', () => {
   });
 
   it('haproxy refuses a percent sign, which fmt() doubles in one word', () => {
-    expect(results['percent']?.fault).toMatch(/"50%" holds a percent sign/);
+    expect(results['percent']?.fault).toMatch(/"50%" contains a percent sign/);
     expect(splitWords(results['formatted']?.text.trim() ?? '')).toEqual({
       ok: true,
       words: ['log-format', '50%% of [x]'],
@@ -159,7 +159,7 @@ describe('the kind of a template', () => {
   });
 
   it('map and crtList refuse what would end or change a word there', () => {
-    expect(results['map']?.fault).toMatch(/"a b" holds a blank/);
-    expect(results['crtList']?.fault).toMatch(/"a\[b" holds a bracket/);
+    expect(results['map']?.fault).toMatch(/"a b" contains whitespace/);
+    expect(results['crtList']?.fault).toMatch(/"a\[b" contains a bracket/);
   });
 });

@@ -119,17 +119,17 @@ export abstract class FollowedConfig implements Iterations {
   protected tell({ generation, kind, message }: Problem): void {
     if (!this.said.isNews('problem', `${generation} ${message}`)) return;
     const fix =
-      kind === 'failing' ? 'mend what the problem names, or correct the RenderConfig' : 'correct the RenderConfig';
+      kind === 'failing' ? 'resolve the reported problem, or correct the RenderConfig' : 'correct the RenderConfig';
     this.options.log.error(
       { object: this.title, generation, problem: message, effect: this.effect, fix },
-      'the RenderConfig is not taken into use',
+      'the RenderConfig was not activated',
     );
   }
 
   protected get effect(): string {
     const { generation } = this.swap;
     return generation === undefined
-      ? 'nothing is in use yet, so no review is judged'
+      ? 'no configuration is active yet, so reviews cannot be judged'
       : `generation ${generation} stays in use`;
   }
 }

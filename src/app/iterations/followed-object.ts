@@ -80,7 +80,7 @@ export class FollowedObject extends FollowedConfig {
     this.stand();
     if (!this.said.isNews('missing', '')) return;
     const { effect } = this;
-    const fix = 'apply a RenderConfig of this name; `rendergate config --inline` makes one of files';
+    const fix = 'apply a RenderConfig with this name; `rendergate config --inline` builds one from files';
     this.options.log.warn({ object: this.title, effect, fix }, 'there is no RenderConfig');
   }
 
@@ -131,7 +131,7 @@ const VALID: Condition = {
   type: 'Accepted',
   status: 'True',
   reason: 'Valid',
-  message: 'fields and templates are right',
+  message: 'fields and templates are valid',
 };
 
 function condition(status: Condition['status'], reason: string, message: string): Condition {

@@ -73,7 +73,7 @@ export class IterationSwap {
     this.#retryMs = RETRY_MS.first;
     this.#endUnwanted();
     if (this.#mustEnd && candidate !== this.#tried)
-      this.options.onOutcome(candidate, { kind: 'pending', message: 'it is tried when the first render has ended' });
+      this.options.onOutcome(candidate, { kind: 'pending', message: 'waiting for the first render to finish' });
     // Back to what is in use: there is nothing to render.
     if (this.#inUse !== undefined && isSame(this.#inUse.config, candidate.config)) {
       this.#inUse = candidate;
@@ -226,5 +226,5 @@ function isSame(left: RenderConfig, right: RenderConfig): boolean {
 }
 
 function pending(old: Iteration | undefined): string {
-  return `it is being rendered and checked${old === undefined ? '' : '; until then the one before stays in use'}`;
+  return `it is being rendered and checked${old === undefined ? '' : '; until then the previous configuration stays in use'}`;
 }

@@ -76,7 +76,7 @@ export async function tryIteration(iteration: Iteration, options: TrialOptions):
 }
 
 function unlisted({ cluster: { failures } }: Iteration): string | undefined {
-  return failures.length === 0 ? undefined : `its objects are not there: ${failures.join('; ')}`;
+  return failures.length === 0 ? undefined : `its watched resources could not be listed: ${failures.join('; ')}`;
 }
 
 /** A cold render has no time-out (decision 0029, 1), but whoever mends a template that never returns has to be told, and heard. */
@@ -87,7 +87,9 @@ function stallWatch(host: RenderHost, hinder: (problem: string | undefined) => v
     // Where none was running, one that has just begun may show what was there before.
     const now = stage === 'idle' ? '' : `${done} ${instance}`;
     if (now !== '')
-      hinder(now === last ? `its first render does not get on; ${instance || stage} was running last` : undefined);
+      hinder(
+        now === last ? `its first render is not making progress; ${instance || stage} was running last` : undefined,
+      );
     last = now;
   };
 }

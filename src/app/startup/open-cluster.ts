@@ -33,7 +33,7 @@ export async function openCluster(options: ClusterOptions): Promise<OpenedCluste
   const own = ownNamespace(options.namespace);
   const isKube = options.kube === true || kubeconfig !== undefined || context !== undefined;
   if (isKube && resources !== undefined)
-    throw new UsageError('--resources and --kube exclude each other: a directory of manifests, or a cluster');
+    throw new UsageError('--resources and --kube are mutually exclusive: use a directory of manifests or a cluster');
   if (!isKube) {
     const directory = resources ?? '.';
     return {
@@ -61,6 +61,6 @@ export async function apiClient({ kubeconfig, context, apiTimeout }: ClusterOpti
     // Of a file that is no YAML, the lines after the first show what it holds.
     const [reason] = messageOf(error).split('\n');
     const from = kubeconfig === undefined ? '' : `--kubeconfig ${kubeconfig}: `;
-    throw new UsageError(`no cluster to follow: ${from}${reason}`);
+    throw new UsageError(`cannot connect to a cluster: ${from}${reason}`);
   }
 }

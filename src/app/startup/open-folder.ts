@@ -10,13 +10,13 @@ export function openFolder(option: string, path: string): void {
   } catch (error) {
     const { code = '' } = error as NodeJS.ErrnoException;
     throw new UsageError(
-      `${option} ${path} ${REASONS[code] ?? `can't be written to (${code})`}; give a folder that this user may write to`,
+      `${option} ${path} ${REASONS[code] ?? `can't be written to (${code})`}; use a directory that this user can write to`,
     );
   }
 }
 
 const REASONS: Readonly<Record<string, string>> = {
   EEXIST: 'is a file',
-  ENOTDIR: 'lies below a file',
-  ENOENT: 'lies where no folder can be made',
+  ENOTDIR: 'has a parent that is a file',
+  ENOENT: 'cannot be created',
 };

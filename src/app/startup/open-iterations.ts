@@ -66,7 +66,7 @@ export async function openIterations(
   if (config !== undefined) return monitored(new FollowedFile(flags.config, await open(config, log), options), metrics);
   const followed = followedName(flags);
   if (client === undefined || followed === undefined)
-    throw new UsageError('--render-config needs a cluster: give --kube or --kubeconfig');
+    throw new UsageError('--render-config needs a cluster: pass --kube or --kubeconfig');
   const { FollowedObject } = await import('../iterations/followed-object.js');
   return monitored(new FollowedObject({ ...options, ...followed, client }), metrics);
 }

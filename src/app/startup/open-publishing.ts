@@ -33,9 +33,9 @@ export async function openPublishing(
   const { publishSecret, followers } = flags;
   const reloader = openReloader(flags, log, onRunning);
   if (publishSecret === undefined && followers !== undefined)
-    throw new UsageError('--followers needs --publish-secret: it is what they follow');
+    throw new UsageError('--followers needs --publish-secret: followers read that Secret');
   if (publishSecret === undefined) return { reloader };
-  if (client === undefined) throw new UsageError('--publish-secret needs a cluster: give --kube or --kubeconfig');
+  if (client === undefined) throw new UsageError('--publish-secret needs a cluster: pass --kube or --kubeconfig');
   const { SecretPublisher } = await import('../../dataplane/publish/secret-publisher.js');
   const own = ownNamespace(flags.namespace);
   const { namespace: place = own, name: secret } = publishSecret;

@@ -24,10 +24,10 @@ export function openReloader(
 
 function targetOf({ output, reloadSocket, reloadCommand }: ReloadFlags): ReloadTarget | undefined {
   if (reloadSocket !== undefined && reloadCommand !== undefined)
-    throw new UsageError('--reload-socket and --reload-command exclude each other: give one of them');
+    throw new UsageError('--reload-socket and --reload-command are mutually exclusive');
   if (reloadSocket !== undefined) return { socket: reloadSocket, directory: join(output, 'current') };
   if (reloadCommand === undefined) return undefined;
   const command = reloadCommand.split(/\s+/).filter((word) => word !== '');
-  if (command.length === 0) throw new UsageError('--reload-command is empty; it begins with the name of a program');
+  if (command.length === 0) throw new UsageError('--reload-command is empty; it must start with the name of a program');
   return { command };
 }

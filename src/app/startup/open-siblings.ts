@@ -23,8 +23,7 @@ export async function openSiblings(
 ): Promise<Siblings | undefined> {
   const { service, port } = flags;
   if (service === undefined) return undefined;
-  if (client === undefined)
-    throw new UsageError('--service needs --kube: the API server tells the addresses of the replicas');
+  if (client === undefined) throw new UsageError('--service needs --kube: replica addresses come from the API server');
   if (port === 0) throw new UsageError('--service needs a fixed --port: all replicas listen on the same one');
   const { Siblings } = await import('../../cluster/leader/siblings.js');
   const namespace = ownNamespace(flags.namespace);

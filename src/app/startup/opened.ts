@@ -45,7 +45,7 @@ export function startChecks(iterations: Iterations, leaderTasks: LeaderTasks): r
   return [
     {
       name: 'certificate',
-      check: () => ({ ok: false, reason: `there is none yet, so HTTPS is not served: ${certificate()}` }),
+      check: () => ({ ok: false, reason: `no certificate yet, so HTTPS is not served: ${certificate()}` }),
     },
     {
       name: 'sources',

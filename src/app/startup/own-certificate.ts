@@ -29,7 +29,7 @@ export interface OwnCertificate extends CertificatePair {
 export async function ownCertificate(flags: CertificateFlags, log: Logger): Promise<OwnCertificate> {
   const { tlsCert: certFile, tlsKey: keyFile, tlsCa: caFile, certs } = flags;
   if ((certFile === undefined) !== (keyFile === undefined))
-    throw new UsageError('--tls-cert and --tls-key go together: give both or neither');
+    throw new UsageError('--tls-cert and --tls-key must be used together');
   if (certFile !== undefined && keyFile !== undefined)
     return certificateOfFiles({ certFile, keyFile, caFile }, serverNames(flags), log);
   if (caFile !== undefined) throw new UsageError('--tls-ca needs --tls-cert: it is the CA of that certificate');
@@ -69,7 +69,7 @@ function certificateOfFiles(
 function warn({ cert }: CertificatePair, file: string, names: readonly string[], log: Logger): void {
   const warnings = certificateWarnings(cert, names, new Date());
   if (warnings.length === 0) return;
-  const effect = 'the API server refuses the connection, and with it every request that is to be reviewed';
+  const effect = 'the API server cannot call the webhook, so it rejects every request that needs a review';
   const fix = `put a valid certificate${names.length === 0 ? '' : ` for ${names.join(', ')}`} there`;
   log.warn({ file, warnings, effect, fix }, 'the API server will not accept the TLS certificate');
 }

@@ -36,12 +36,12 @@ export function addManifestsCommand(root: Command): void {
 function replicas(text: string): number {
   const value = Number(text);
   if (!Number.isInteger(value) || value < 1 || value > 100)
-    throw new InvalidArgumentError('Give a whole number from 1 to 100.');
+    throw new InvalidArgumentError('Expected a whole number from 1 to 100.');
   return value;
 }
 
 function image(text: string): string {
   if (!/^[A-Za-z0-9][\w./:@-]*$/.test(text))
-    throw new InvalidArgumentError('Give an image such as example.com/name:tag.');
+    throw new InvalidArgumentError('Expected an image such as example.com/name:tag.');
   return text;
 }

@@ -34,8 +34,7 @@ function workOf(record: ReviewRecord | undefined): string {
       ? 'no checker run'
       : `${record.checkerRuns} checker run${record.checkerRuns > 1 ? 's' : ''}`;
   const why =
-    { unchanged: ', since no output changes', known: ', since this very output has passed already' }[record.reason] ??
-    '';
+    { unchanged: ', since no output changes', known: ', since the same output already passed' }[record.reason] ?? '';
   return ` (${record.reason}; ${record.executed} component instances executed, ${runs}${why})`;
 }
 
@@ -59,8 +58,6 @@ function kubectlText(change: DemoChange, answer: DemoAnswer): string[] {
   const said = reason === 'Invalid' ? 'The request is invalid' : `Error from server (${reason})`;
   const lines = `${said}: admission webhook "validate.rendergate.dev" denied the request: ${message}`.split('\n');
   const retry =
-    details === undefined
-      ? []
-      : [`(retryAfterSeconds: ${details.retryAfterSeconds}; kubectl waits and repeats it by itself)`];
+    details === undefined ? [] : [`(retryAfterSeconds: ${details.retryAfterSeconds}; kubectl retries automatically)`];
   return [...warnings, ...lines, ...retry];
 }

@@ -24,7 +24,7 @@ const CHANGES = [
     operation: 'CREATE',
     says: 'an annotation with a line break and a global section in it',
   },
-  { file: '4-delete-needed-service.yaml', operation: 'DELETE', says: 'a Service that Ingresses still need goes' },
+  { file: '4-delete-needed-service.yaml', operation: 'DELETE', says: 'deleting a Service that Ingresses still use' },
   { file: '5-label-only.yaml', operation: 'UPDATE', says: 'only a label changes' },
 ] as const;
 const EARLY = {

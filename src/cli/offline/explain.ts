@@ -28,7 +28,7 @@ export async function explain(object: string, options: ExplainOptions): Promise<
     }
     const problem = problemOf(runtime.coordinator);
     if (problem !== undefined)
-      process.stderr.write(`warning: what is explained has not passed the check: ${problem}\n`);
+      process.stderr.write(`warning: this configuration has not passed the check: ${problem}\n`);
     if (result === 'refused') await renderAgain(ready);
     const explanation = await runtime.host.request('explain', { object: ref });
     const text = options.output === 'json' ? JSON.stringify(explanation, null, 2) : describe(explanation).join('\n');
@@ -57,13 +57,13 @@ function describe({ object, stored, quarantine, derived, readers, instances }: E
   const reason = quarantine === undefined ? undefined : `in quarantine: ${quarantine.reason}`;
   const served = quarantine?.servedOld === true ? 'its last accepted revision is served' : 'it is not served';
   return [
-    `${label(object)}${stored ? '' : ' (not there)'}`,
+    `${label(object)}${stored ? '' : ' (not found)'}`,
     ...(reason === undefined ? [] : [`  ${printable(reason)}; ${served}`]),
     ...(derived === undefined
       ? []
       : [`  seen by others as component ${derived.by} derives it: ${printable(derived.fields.join(', '))}`]),
-    ...(stored || readers.length > 0 ? [] : ['  nothing looks for it: see whether ALIAS/NAMESPACE/NAME is right']),
-    ...section(stored ? 'read by' : 'looked for by', readers.map(readerLine)),
+    ...(stored || readers.length > 0 ? [] : ['  no template looks it up: check ALIAS/NAMESPACE/NAME']),
+    ...section(stored ? 'read by' : 'looked up by', readers.map(readerLine)),
     ...instances.flatMap(instanceLines),
   ];
 }
@@ -107,8 +107,8 @@ function writtenLine({ output, from, to }: WrittenLines): string {
 }
 
 function claimLine({ cell, key, won, winner, next }: Claim): string {
-  const rival = winner === undefined ? 'it waits for its publications' : `${label(winner)} has it`;
-  const holder = won ? 'it has it' : rival;
+  const rival = winner === undefined ? 'it waits for its publications' : `won by ${label(winner)}`;
+  const holder = won ? 'won by this object' : rival;
   const after = next === undefined ? '' : `, next is ${label(next)}`;
   return `${printable(`${cell} ${key}`)}: ${holder}${after}`;
 }

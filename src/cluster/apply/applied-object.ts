@@ -103,5 +103,5 @@ export function isOnlyOurs({ metadata: { managedFields = [] } }: LiveObject): bo
 /** Field managers of an object, for a message; at most three. */
 export function managersOf({ metadata }: LiveObject): string {
   const names = new Set((metadata.managedFields ?? []).map(({ manager }) => manager ?? 'unknown'));
-  return [...names].slice(0, 3).join(', ') || 'nobody known';
+  return [...names].slice(0, 3).join(', ') || 'unknown manager';
 }

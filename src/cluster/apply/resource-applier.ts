@@ -87,7 +87,7 @@ export class ResourceApplier {
 function explainLineage(error: unknown): string {
   const message = messageOf(error);
   if (hasStatus(error, 403)) return `${message}; give the service account get, create and update on this ConfigMap`;
-  if (hasStatus(error, 409)) return `${message}; another replica has written it meanwhile`;
+  if (hasStatus(error, 409)) return `${message}; another replica updated it concurrently`;
   return message;
 }
 
@@ -162,7 +162,7 @@ class ApplyPass {
     const wanted: Wanted[] = [];
     for (const [first, second] of byIdentity.values()) {
       if (second === undefined) wanted.push(first);
-      else this.#fail(first, 'duplicate', `it is rendered twice, also by ${second.resource.from}; give them two names`);
+      else this.#fail(first, 'duplicate', `it is rendered twice, also by ${second.resource.from}; use different names`);
     }
     return { wanted, names: new Map([...byIdentity].map(([identity, [{ key }]]) => [identity, keyText(key)])) };
   }
@@ -290,9 +290,12 @@ class ApplyPass {
     const live = await this.#liveAdopted(key);
     if (live === undefined) return true;
     if (!isOurs(live, this.options.namespace)) {
-      const owner = this.#ours.get(id) === live.metadata.uid ? 'taken over' : 'made anew';
-      const effect = 'it is not deleted, and no longer looked after';
-      this.options.log.warn({ object: titleOf(key), by: managersOf(live), effect }, `resource ${owner} by another`);
+      const owner = this.#ours.get(id) === live.metadata.uid ? 'taken over' : 'recreated';
+      const effect = 'rendergate stops managing it and does not delete it';
+      this.options.log.warn(
+        { object: titleOf(key), by: managersOf(live), effect },
+        `resource ${owner} by another client`,
+      );
       return true;
     }
     return this.#delete(key, live.metadata.uid);
@@ -340,7 +343,7 @@ class ApplyPass {
   }
 
   #failForeign(one: Wanted, live: LiveObject): void {
-    const message = `it was made by another (${managersOf(live)}) and is left alone; rename the one that is rendered, or delete the other`;
+    const message = `it was created by another client (${managersOf(live)}) and is left alone; rename the rendered object, or delete the existing one`;
     this.#fail(one, 'foreign', message);
   }
 
@@ -364,7 +367,7 @@ class ApplyPass {
 /** What is written into it now goes with it. */
 function explainDeletion(finalizers: readonly string[] = []): string {
   const waits = finalizers.length === 0 ? '' : ` and waits for its finalizers (${finalizers.join(', ')})`;
-  return `it is being deleted${waits}; it is made anew when it is gone, so see to what keeps it if that takes long`;
+  return `it is being deleted${waits}; it will be recreated afterwards; if this persists, check what blocks the deletion`;
 }
 
 /** Told already. */
@@ -375,7 +378,10 @@ function explain(error: unknown, isSensitive: boolean): Pick<ApplyFailure, 'reas
   if (isPassing(error)) return { reason: 'unavailable', message };
   const status = error instanceof ApiError ? error.status : 0;
   if (isApplyConflict(error))
-    return { reason: 'conflict', message: `${message}; let one of the two set the field, or set spec.apply.conflicts` };
+    return {
+      reason: 'conflict',
+      message: `${message}; let only one manager set the field, or set spec.apply.conflicts`,
+    };
   if (isStaleWrite(error))
     return {
       reason: 'unavailable',
@@ -385,6 +391,9 @@ function explain(error: unknown, isSensitive: boolean): Pick<ApplyFailure, 'reas
   if (isSensitive)
     return { reason: 'refused', message: `the API server refuses it with ${status}; its text is not shown` };
   if (status === 403)
-    return { reason: 'refused', message: `${message}; the rights come from the manifests of this configuration` };
+    return {
+      reason: 'refused',
+      message: `${message}; to grant access, apply the output of rendergate manifests for this configuration`,
+    };
   return { reason: 'refused', message };
 }

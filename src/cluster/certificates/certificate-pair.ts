@@ -48,7 +48,7 @@ export function covers(leaf: X509Certificate, name: string): boolean {
 
 function parseCertificate(text: string): X509Certificate | string {
   if (text.trim() === '') return 'it is empty';
-  if (!text.includes('-----BEGIN CERTIFICATE-----')) return 'it holds no PEM block CERTIFICATE';
+  if (!text.includes('-----BEGIN CERTIFICATE-----')) return 'it contains no CERTIFICATE PEM block';
   try {
     return new X509Certificate(text);
   } catch (error) {
@@ -58,7 +58,7 @@ function parseCertificate(text: string): X509Certificate | string {
 
 function parseKey(text: string): KeyObject | string {
   if (text.trim() === '') return 'it is empty';
-  if (!/-----BEGIN [A-Z ]*PRIVATE KEY-----/.test(text)) return 'it holds no PEM block PRIVATE KEY';
+  if (!/-----BEGIN [A-Z ]*PRIVATE KEY-----/.test(text)) return 'it contains no PRIVATE KEY PEM block';
   if (/BEGIN ENCRYPTED PRIVATE KEY|Proc-Type: 4,ENCRYPTED/.test(text)) return 'it is protected by a passphrase';
   try {
     return createPrivateKey(text);

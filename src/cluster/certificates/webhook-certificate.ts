@@ -99,7 +99,7 @@ export class WebhookCertificate {
     if (!isListed) return `Secret ${this.#secretName} is not read yet: ${problem ?? 'it is being listed'}`;
     const unusable = this.#stored === undefined ? undefined : this.#said.standing('content');
     const standing = this.#said.standing('write') ?? unusable;
-    return `Secret ${this.#secretName}: ${standing ?? 'the leader makes it, and whoever has listed all resources may lead'}`;
+    return `Secret ${this.#secretName}: ${standing ?? 'the leader creates it; a replica can become leader once it has listed all resources'}`;
   }
 
   /** The CAs to trust, PEM. Empty when the Secret's owner names none: then the system's CAs count. */
@@ -135,7 +135,7 @@ export class WebhookCertificate {
   #missing(): void {
     const { log } = this.#options;
     if (!this.#said.isNews('content', 'missing')) return;
-    const fields = { secret: this.#secretName, next: 'the leader makes one' };
+    const fields = { secret: this.#secretName, next: 'the leader creates one' };
     if (this.#held === undefined) log.info(fields, 'waiting for the TLS Secret');
     else log.warn(fields, 'the TLS Secret was deleted: its last good pair stays in use');
   }
@@ -147,7 +147,7 @@ export class WebhookCertificate {
     }
     if (expiryOf(pair.cert) <= this.#options.clock()) return 'tls.crt: it has expired';
     if (ownerOf(stored) === 'rendergate' && anchorOf(pair.cert, bundle) === undefined)
-      return 'ca.crt: it does not hold the CA that has signed tls.crt';
+      return 'ca.crt: it does not contain the CA that signed tls.crt';
     return undefined;
   }
 
@@ -159,7 +159,7 @@ export class WebhookCertificate {
       effect: this.#held === undefined ? 'no review is answered over TLS' : 'the last good pair stays in use',
       fix: isOwn
         ? 'none needed: the leader replaces it'
-        : `put a valid certificate and its key there, or delete the Secret and the leader makes one`,
+        : 'put a valid certificate and its key there, or delete the Secret and the leader creates one',
     };
     this.#options.log.warn(fields, 'the TLS Secret is not used');
   }
@@ -187,13 +187,13 @@ export class WebhookCertificate {
   #warn({ pair, bundle }: TlsContent): void {
     const warnings = [...certificateWarnings(pair.cert, [this.#calledName], new Date(this.#options.clock()))];
     if (bundle.length > 0 && anchorOf(pair.cert, bundle) === undefined)
-      warnings.push('ca.crt does not hold the CA that has signed it');
+      warnings.push('ca.crt does not contain the CA that signed it');
     if (warnings.length === 0) return;
     const fields = {
       secret: this.#secretName,
       warnings,
-      effect: 'the API server refuses the connection, and with it every request that is to be reviewed',
-      fix: `let the Secret hold a certificate for ${this.#calledName}, and its CA in ca.crt`,
+      effect: 'the API server cannot call the webhook, so it rejects every request that needs a review',
+      fix: `update the Secret with a certificate for ${this.#calledName}, and its CA in ca.crt`,
     };
     this.#options.log.warn(fields, 'the API server will not accept the TLS certificate');
   }
@@ -247,9 +247,12 @@ export class WebhookCertificate {
   #leaveAlone(stored: TlsSecret): number {
     const owner = ownerOf(stored);
     if (this.#said.isNews('owner', owner)) {
-      const by = owner === 'cert-manager' ? 'cert-manager' : 'somebody else (it has not our label)';
-      const fix = 'to have rendergate make and renew one, delete the Secret';
-      this.#options.log.info({ secret: this.#secretName, by, fix }, 'the TLS Secret is kept by others: only served');
+      const by = owner === 'cert-manager' ? 'cert-manager' : 'another client (the rendergate label is missing)';
+      const fix = 'to have rendergate issue and renew the certificate, delete the Secret';
+      this.#options.log.info(
+        { secret: this.#secretName, by, fix },
+        'the TLS Secret is managed externally: rendergate serves it but does not renew it',
+      );
     }
     return LOOK_MS;
   }
@@ -286,10 +289,10 @@ export class WebhookCertificate {
     const status = error instanceof ApiError ? error.status : undefined;
     const fix = `give the service account create on Secrets in its namespace, get, list, watch and patch on ${this.#secretName}, and get on the ValidatingWebhookConfiguration ${configuration}`;
     const isRefused = status === 403;
-    if (status === 409) log.debug({ problem }, 'the TLS Secret was written by another: looked at again');
+    if (status === 409) log.debug({ problem }, 'the TLS Secret was updated concurrently: reading it again');
     else if (this.#said.isNews('write', isRefused ? `${problem}; ${fix}` : problem)) {
       const effect = this.#held === undefined ? 'there is no TLS certificate' : 'the TLS certificate is not renewed';
-      log.error({ problem, effect, ...(isRefused ? { fix } : {}) }, 'the TLS Secret cannot be kept');
+      log.error({ problem, effect, ...(isRefused ? { fix } : {}) }, 'cannot update the TLS Secret');
     }
     return waitMs;
   }

@@ -24,13 +24,13 @@ export async function endpointSlices(
     query: { labelSelector: `kubernetes.io/service-name=${name}` },
     signal,
   });
-  if (!Array.isArray(items)) throw new Error('the answer is no list');
+  if (!Array.isArray(items)) throw new Error('the response is not a list');
   return items as readonly EndpointSlice[];
 }
 
 /** In one form, so that an address equals itself. Throws for what is no IP address: a Pod has one. */
 export function originOf(scheme: 'http' | 'https', address: string, port: number): string {
   const url = `${scheme}://${isIP(address) === 6 ? `[${address}]` : address}:${port}`;
-  if (isIP(address) === 0 || !URL.canParse(url)) throw new Error(`${JSON.stringify(address)} is no IP address`);
+  if (isIP(address) === 0 || !URL.canParse(url)) throw new Error(`${JSON.stringify(address)} is not an IP address`);
   return new URL(url).origin;
 }

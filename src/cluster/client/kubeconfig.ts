@@ -88,7 +88,7 @@ export function loadKubeconfig({ kubeconfig, context, env = process.env }: Kubec
   const name = context ?? files.map((file) => file['current-context']).find((current) => current !== undefined);
   if (name === undefined && kubeconfig === undefined && known.size === 0) return serviceAccount();
   const choices = `its contexts are: ${[...known].join(', ') || 'none'}`;
-  if (name === undefined) throw new Error(`the kubeconfig has no current-context; give --context NAME; ${choices}`);
+  if (name === undefined) throw new Error(`the kubeconfig has no current-context; pass --context NAME; ${choices}`);
   return accessOf(files, name, choices);
 }
 
@@ -177,7 +177,7 @@ function serviceAccount(): ClusterAccess {
   const cluster = config.getCurrentCluster();
   if (cluster === null)
     throw new Error(
-      'there is no kubeconfig (KUBECONFIG, ~/.kube/config) and no service account of a Pod; give --kubeconfig FILE',
+      'there is no kubeconfig (KUBECONFIG, ~/.kube/config) and no service account of a Pod; pass --kubeconfig FILE',
     );
   return {
     cluster: { server: cluster.server, 'certificate-authority': cluster.caFile },

@@ -102,7 +102,7 @@ export class Leadership {
   /** Ends the term, then gives the lease back, so that another need not wait until it runs out. Never rejects. */
   async close(): Promise<void> {
     this.#closing.abort();
-    this.#endTerm('this process ends');
+    this.#endTerm('this process is shutting down');
     if (this.#running === undefined) return;
     await this.#running;
     await this.#release();
@@ -257,7 +257,7 @@ export class Leadership {
     this.#term = undefined;
     clearTimeout(this.#expiry);
     term.abort();
-    this.options.log.warn({ lease: this.#label, reason }, 'not leading any more');
+    this.options.log.warn({ lease: this.#label, reason }, 'stopped leading');
   }
 
   /** What was sent before may have taken effect without an answer, so it is looked up who holds the lease. */
@@ -272,7 +272,7 @@ export class Leadership {
         }
       });
     } catch (error) {
-      const effect = `another takes over when it has run out, in ${this.#timing.leaseMs / 1_000} s`;
+      const effect = `another replica takes over when the lease expires, in ${this.#timing.leaseMs / 1_000} s`;
       this.options.log.warn({ lease: this.#label, problem: messageOf(error), effect }, 'lease not released');
     }
   }
@@ -292,7 +292,7 @@ export class Leadership {
     const effect = this.isLeader
       ? `leadership ends ${this.#timing.renewMs / 1_000} s after the last renewal`
       : 'this replica cannot lead, so it does not publish';
-    this.options.log.error({ lease: this.#label, problem, effect, ...this.#advice(error) }, 'lease is out of reach');
+    this.options.log.error({ lease: this.#label, problem, effect, ...this.#advice(error) }, 'lease is unreachable');
   }
 
   #advice(error: unknown): { readonly fix?: string } {

@@ -60,8 +60,8 @@ export class SharedRecord<T> {
       this.#stored = text;
     } catch (error) {
       if (hasStatus(error, 404)) return;
-      const effect = 'this replica starts without it, and may render otherwise than the others until it has its own';
-      log.warn({ secret: this.options.name, problem: messageOf(error), effect }, `the record of ${title} is not read`);
+      const effect = 'this replica starts without it, so its output may temporarily differ from that of other replicas';
+      log.warn({ secret: this.options.name, problem: messageOf(error), effect }, `cannot read the record of ${title}`);
     }
   }
 
@@ -99,7 +99,7 @@ export class SharedRecord<T> {
     const text = JSON.stringify(this.#value);
     if (text === this.#stored) return;
     const packed = (await zip(text)).toString('base64');
-    if (packed.length > MAX_BYTES) return this.#failed('it takes more than 1 MiB');
+    if (packed.length > MAX_BYTES) return this.#failed('it is larger than 1 MiB');
     const { client, namespace, name } = this.options;
     const labels = { 'app.kubernetes.io/managed-by': 'rendergate' };
     const metadata = { name, namespace, labels };
@@ -114,8 +114,8 @@ export class SharedRecord<T> {
   #failed(problem: string): void {
     const { title, name, log } = this.options;
     if (!this.#said.isNews('failure', problem)) return;
-    const effect = 'a replica that starts now does not know of the changes since';
-    log.warn({ secret: name, problem, effect }, `the record of ${title} is not written`);
+    const effect = 'a replica that starts now loads an outdated record';
+    log.warn({ secret: name, problem, effect }, `cannot write the record of ${title}`);
   }
 
   get #path(): string {

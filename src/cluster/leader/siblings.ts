@@ -124,7 +124,7 @@ export class Siblings {
 
   async #reportOf(origins: readonly string[], signal: AbortSignal): Promise<SiblingReport> {
     const ca = this.options.ca();
-    if (ca === undefined) return unknown('there is no CA to verify a sibling with');
+    if (ca === undefined) return unknown('there is no CA to verify other replicas with');
     // A pool for this question alone: nothing stays open, and a CA that was replaced counts at once.
     const agent = new Agent({
       connect: {
@@ -146,11 +146,10 @@ export class Siblings {
   #tell({ kind, reason }: SiblingReport): void {
     const { log, namespace, service, port = HTTPS_PORT } = this.options;
     const effect = 'this replica is not Ready until its own first render has ended';
-    const fix = `if it persists, let the service account list endpointslices in ${namespace}, let the replicas reach port ${port} of each other, and give them certificates of one CA`;
+    const fix = `if it persists, let the service account list endpointslices in ${namespace}, let the replicas reach each other on port ${port}, and give them certificates from the same CA`;
     const isNews = this.#last?.report.kind !== kind && !this.#closing.signal.aborted;
-    if (kind !== 'unknown') log.debug({ service, namespace, kind, reason }, 'siblings asked');
-    else if (isNews)
-      log.warn({ service, namespace, reason, effect, fix }, 'siblings cannot be asked for a render graph');
+    if (kind !== 'unknown') log.debug({ service, namespace, kind, reason }, 'probed other replicas');
+    else if (isNews) log.warn({ service, namespace, reason, effect, fix }, 'cannot probe other replicas');
   }
 }
 
@@ -165,15 +164,15 @@ async function askOne(agent: Agent, origin: string, signal: AbortSignal): Promis
     };
     return readingOf(name, await within(signal, text()));
   } catch (error) {
-    return unknown(`${name} cannot be asked: ${textOf(error)}`);
+    return unknown(`${name} cannot be probed: ${textOf(error)}`);
   }
 }
 
 function readingOf(name: string, answer: string): SiblingReport {
-  if (answer === '200 ok') return { kind: 'graph', reason: `${name} has one` };
+  if (answer === '200 ok') return { kind: 'graph', reason: `${name} can validate` };
   if (answer.startsWith('200 ok: ') || answer.startsWith('500 internal server error: '))
-    return { kind: 'none', reason: `${name} has none` };
-  return unknown(`${name} does not answer as a sibling does (status ${answer.slice(0, 3)})`);
+    return { kind: 'none', reason: `${name} cannot validate yet` };
+  return unknown(`${name} sent an unexpected response (status ${answer.slice(0, 3)})`);
 }
 
 async function withGraph(asked: Promise<SiblingReport>): Promise<SiblingReport> {
@@ -185,8 +184,9 @@ async function withGraph(asked: Promise<SiblingReport>): Promise<SiblingReport> 
 function summary(answers: readonly SiblingReport[], siblings: number): SiblingReport {
   const silent = answers.find(({ kind }) => kind === 'unknown');
   if (silent !== undefined) return silent;
-  if (siblings > answers.length) return unknown(`only ${answers.length} of ${siblings} Ready siblings were asked`);
-  return { kind: 'none', reason: `none of the ${siblings} Ready siblings has a graph either` };
+  if (siblings > answers.length)
+    return unknown(`only ${answers.length} of ${siblings} other Ready replicas were probed`);
+  return { kind: 'none', reason: `none of the ${siblings} other Ready replicas has completed a render` };
 }
 
 function unknown(reason: string): SiblingReport {

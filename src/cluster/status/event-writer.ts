@@ -238,7 +238,7 @@ export class EventWriter {
   #report(problem: string, status: number | undefined): void {
     if (!this.#said.isNews('failure', status === 403 ? 'forbidden' : problem)) return;
     const fix = status === 403 ? { fix: 'give the service account create and patch on events.events.k8s.io' } : {};
-    this.options.log.warn({ problem, effect: 'the log has what it would say', ...fix }, 'Event not written');
+    this.options.log.warn({ problem, effect: 'the information is only in this log', ...fix }, 'Event not written');
   }
 }
 

@@ -154,8 +154,8 @@ export class RenderConfigStatus {
       const isForbidden = hasStatus(error, 403);
       const fix = 'give the service account patch on renderconfigs/status';
       this.options.log.error(
-        { problem, effect: 'only this log tells what became of it', ...(isForbidden ? { fix } : {}) },
-        'the status of the RenderConfig is not written',
+        { problem, effect: 'the result is only reported in this log', ...(isForbidden ? { fix } : {}) },
+        'cannot write the status of the RenderConfig',
       );
     }
     return backoff.next();

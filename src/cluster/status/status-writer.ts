@@ -243,7 +243,7 @@ export class StatusWriter {
     if (!isLast && !isForbidden) return this.options.log.debug({ object: labelOf(ref), problem }, 'status not written');
     if (!this.#said.isNews('failure', isForbidden ? 'forbidden' : problem)) return;
     const fix = isForbidden ? { fix: `give the service account patch on ${resource}/status` } : {};
-    const effect = `its status stays as it is; it is tried again in ${REST_MS / 60_000} minutes, and when it changes`;
+    const effect = `its status is unchanged; retrying in ${REST_MS / 60_000} minutes, or when it changes`;
     this.options.log.error({ object: labelOf(ref), problem, effect, ...fix }, 'status not written');
   }
 }

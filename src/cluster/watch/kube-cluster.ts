@@ -39,7 +39,7 @@ export class KubeCluster implements Cluster {
 
   get failures(): readonly string[] {
     const unfollowed = this.#reflectors.flatMap(({ label, problem, isListed }) =>
-      problem === undefined ? [] : [`${label} ${isListed ? 'not followed' : 'not listed yet'}: ${problem}`],
+      problem === undefined ? [] : [`${label} ${isListed ? 'watch failing' : 'not listed yet'}: ${problem}`],
     );
     return [...unfollowed, ...this.#unread.values()];
   }

@@ -156,7 +156,7 @@ export class Reflector {
     if (!this.#absent) {
       sink.listed({ alias, namespace, isAbsent: true }, []);
       log.info(
-        { resource: this.label, effect: 'what requires it is left out' },
+        { resource: this.label, effect: 'templates that require it are skipped' },
         'the cluster does not have this resource',
       );
     }
@@ -215,7 +215,7 @@ export class Reflector {
       return JSON.parse(line) as WatchEvent;
     } catch {
       this.#version = undefined;
-      throw new Error('the watch sent a line that is no JSON');
+      throw new Error('the watch sent a line that is not JSON');
     }
   }
 
@@ -252,7 +252,7 @@ export class Reflector {
 
   #worked(): void {
     if (this.#problem !== undefined && this.#failures >= LOUD_AFTER)
-      this.options.log.info({ resource: this.label }, 'resource is followed again');
+      this.options.log.info({ resource: this.label }, 'resource watch recovered');
     this.#failures = 0;
     this.#problem = undefined;
     this.#backoff.reset();
@@ -275,7 +275,7 @@ export class Reflector {
       ...advice,
     };
     if (this.#failures < LOUD_AFTER) this.options.log.debug(fields, 'watch interrupted');
-    else this.options.log.error(fields, 'resource is not followed');
+    else this.options.log.error(fields, 'cannot watch resource');
     await delay(waitMs, undefined, { signal }).catch(() => undefined);
   }
 

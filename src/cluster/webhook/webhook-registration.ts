@@ -93,7 +93,7 @@ export class WebhookRegistration {
   async lead(term: AbortSignal): Promise<void> {
     const { client, log } = this.options;
     const watch = followObject<WebhookConfiguration>({
-      ...{ client, log, untilListed: 'changes of the webhook configuration are seen once a minute only' },
+      ...{ client, log, untilListed: 'changes to the webhook configuration are only detected once a minute' },
       object: { ...CONFIGURATION, name: this.#name },
       onObject: () => this.#changed.notify(),
     });
@@ -231,8 +231,8 @@ export class WebhookRegistration {
   #reportConflict(problem: string): void {
     if (!this.#said.isNews('conflict', problem)) return;
     const fix = `install the manifests of this version and configuration (${INSTALL}), and let nothing else set caBundle, rules or matchConditions (to use cert-manager, set the value certManager.enabled)`;
-    const effect = 'its caBundle and rules are put back';
-    this.options.log.warn({ problem, effect, fix }, 'the webhook configuration was changed by another');
+    const effect = 'its caBundle and rules are restored';
+    this.options.log.warn({ problem, effect, fix }, 'the webhook configuration was changed by another client');
   }
 
   #failed(error: unknown, backoff: Backoff): number {
@@ -243,7 +243,7 @@ export class WebhookRegistration {
       const effect = 'the API server may not trust a new certificate, or not send all changes for review';
       this.options.log.error(
         { problem, effect, ...(isForbidden ? { fix } : {}) },
-        'the webhook is not kept registered',
+        'cannot update the webhook configuration',
       );
     }
     return backoff.next();

@@ -137,7 +137,7 @@ async function stateOf(
     return { kind: 'refuses', problem: shown(`${name}: ${problem}`), running };
   } catch (error) {
     const fix = `let this server reach ${origin}, and run \`rendergate follow\` of the same version there`;
-    return silent(`${name} does not say what its HAProxy runs: ${textOf(error, signal)}`, fix);
+    return silent(`${name} does not report which configuration its HAProxy runs: ${textOf(error, signal)}`, fix);
   }
 }
 
@@ -147,7 +147,7 @@ async function reportOf(agent: Agent, origin: string, signal: AbortSignal): Prom
   const text = await body.text();
   if (statusCode !== 200) throw new Error(`it answers with status ${statusCode}`);
   const report = reportSchema.safeParse(parsed(text));
-  if (!report.success) throw new Error('its answer is no report');
+  if (!report.success) throw new Error('its response is not a valid report');
   return report.data;
 }
 
@@ -160,10 +160,10 @@ function parsed(text: string): unknown {
 }
 
 const NOT_TAKEN =
-  'it has not taken the published configuration yet; HAProxy still runs one before; see the log of `rendergate follow` there';
+  'it has not loaded the published configuration yet; HAProxy still runs an earlier one; see the log of `rendergate follow` in that Pod';
 
 function silent(cause: string, fix: string): FollowerState {
-  return { kind: 'silent', problem: shown(`${cause}; HAProxy may still run the configuration before; ${fix}`) };
+  return { kind: 'silent', problem: shown(`${cause}; HAProxy may still run the previous configuration; ${fix}`) };
 }
 
 function textOf(error: unknown, limit: AbortSignal): string {

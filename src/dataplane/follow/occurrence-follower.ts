@@ -25,7 +25,7 @@ export interface OccurrenceFollowerOptions {
 }
 
 const NO_INDEX =
-  'the index Secret holds no index that this version of rendergate reads; run the version that the server has here, too';
+  'the index Secret has no index that this version of rendergate can read; run the same version as the server';
 
 interface IndexSecret {
   readonly data?: Readonly<Record<string, string>>;
@@ -40,7 +40,7 @@ export class OccurrenceFollower {
   #running: OccurrenceIndex | undefined;
   /** Those fetched last, by their digests: of the next occurrence most are the same. */
   readonly #parts = new Map<string, Buffer>();
-  #problem: string | undefined = 'no occurrence has been published yet';
+  #problem: string | undefined = 'no configuration has been published yet';
   #work: Promise<void> | undefined;
   readonly #backoff = new Backoff();
   readonly #newer = new Notifier();
@@ -80,7 +80,7 @@ export class OccurrenceFollower {
   }
 
   #seen(index: IndexSecret | undefined): void {
-    if (index === undefined) return this.#failed('the index Secret is not there');
+    if (index === undefined) return this.#failed('the index Secret does not exist');
     const before = this.#wanted;
     try {
       this.#wanted = parseIndex(decoded(index.data?.['index.json']).toString('utf8'));
@@ -110,7 +110,10 @@ export class OccurrenceFollower {
 
   #inForce(index: OccurrenceIndex): void {
     if (this.#running?.digest !== index.digest)
-      this.options.log.info({ occurrence: index.occurrence, digest: index.digest.slice(0, 16) }, 'occurrence in force');
+      this.options.log.info(
+        { occurrence: index.occurrence, digest: index.digest.slice(0, 16) },
+        'published configuration written',
+      );
     this.#running = index;
     this.#problem = undefined;
     this.#backoff.reset();
@@ -136,8 +139,12 @@ export class OccurrenceFollower {
     if (problem === this.#problem) return;
     this.#problem = problem;
     const { namespace, secret, log } = this.options;
-    const effect = this.#running === undefined ? 'there is no configuration yet' : 'the last occurrence stays in force';
-    log.warn({ secret: `${namespace}/${secret}`, problem, effect }, 'occurrence not taken');
+    const effect =
+      this.#running === undefined ? 'there is no configuration yet' : 'the previous configuration stays in use';
+    log.warn(
+      { secret: `${namespace}/${secret}`, problem, effect },
+      'cannot fetch or write the published configuration',
+    );
   }
 }
 

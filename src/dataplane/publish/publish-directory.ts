@@ -185,11 +185,11 @@ class DirectoryPublisher implements Publisher {
   async #refuseForeignCurrent(): Promise<void> {
     const stats = await lstat(join(this.#directory, 'current')).catch(ignoreMissing);
     if (stats !== undefined && !stats.isSymbolicLink())
-      throw new ForeignEntry('current is not a symbolic link of ours: move it away');
+      throw new ForeignEntry('current is not a symbolic link created by rendergate: move it away');
   }
 
   #error(occurrence: string, reason: string, cause?: unknown): PublishError {
-    const message = `Cannot publish ${occurrence} to ${this.#directory}: ${reason}. What was published before stays in use.`;
+    const message = `Cannot publish ${occurrence} to ${this.#directory}: ${reason}. The previous configuration stays in use.`;
     return new PublishError(message, cause === undefined ? undefined : { cause });
   }
 }
@@ -228,9 +228,9 @@ function ignoreMissing(error: unknown): undefined {
 const REASONS: ReadonlyMap<string, string> = new Map([
   ['ENOSPC', 'the disk is full; free some space'],
   ['EDQUOT', 'the disk quota is used up; free some space'],
-  ['EROFS', 'the file system is read-only; give a directory that can be written'],
-  ['EACCES', 'it may not be written; give this user the right to'],
-  ['EPERM', 'it may not be written; give this user the right to'],
+  ['EROFS', 'the file system is read-only; use a writable directory'],
+  ['EACCES', 'permission denied; give this user write access'],
+  ['EPERM', 'permission denied; give this user write access'],
   ['ENOTDIR', 'there is a file where a directory has to be; move it away'],
   ['EEXIST', 'there is a file where a directory has to be; move it away'],
   ['ENAMETOOLONG', 'a file name is longer than the file system allows'],

@@ -86,7 +86,7 @@ export function packPart(part: Buffer): Promise<Buffer> {
 export async function unpackPart(packed: Buffer, digest: string): Promise<Buffer> {
   const part = await promisify(gunzip)(packed, { maxOutputLength: PART_BYTES.most }).catch(() => undefined);
   if (part === undefined || (await digestOf(part)) !== digest)
-    throw new Error(`the part ${digest.slice(0, 16)} is not what the index names`);
+    throw new Error(`the part ${digest.slice(0, 16)} does not match its digest in the index`);
   return part;
 }
 

@@ -113,7 +113,7 @@ export function faultOfNames(files: readonly ListedFile[]): string | undefined {
     const outside = parts.some((part) => part === '' || part === '.' || part === '..');
     if (outside || UNFIT.test(name))
       return `the file name ${JSON.stringify(name)} is not a relative path inside the output`;
-    if (names.has(name)) return `the file ${name} is there twice`;
+    if (names.has(name)) return `the file ${name} is listed twice`;
     names.add(name);
   }
   const both = files.flatMap(({ name }) => parentsOf(name)).find((parent) => names.has(parent));

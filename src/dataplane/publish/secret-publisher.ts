@@ -199,6 +199,6 @@ function explain(error: unknown, namespace: string): string {
   if (error.status === 403)
     return `${message}; give the service account get, list, create, update and delete on secrets in ${namespace}`;
   if (error.status === 404) return `${message}; create the namespace ${namespace}`;
-  if (error.status === 409) return `${message}; another replica published meanwhile`;
+  if (error.status === 409) return `${message}; another replica published concurrently`;
   return message;
 }

@@ -38,13 +38,13 @@ function errorOf(end: RunEnd, timeoutMs: number): ReloadError {
   const byHand = 'run the command by hand to see why';
   switch (end.kind) {
     case 'exited':
-      return new ReloadError(`the reload command ended with code ${end.code}${lastWords(end.output)}`, byHand);
+      return new ReloadError(`the reload command exited with code ${end.code}${lastWords(end.output)}`, byHand);
     case 'signalled':
       return new ReloadError(`the reload command was killed (${end.signal})`, byHand, UNKNOWN_EFFECT);
     case 'timeout':
-      return new ReloadError(`the reload command did not end within ${timeoutMs} ms`, byHand, UNKNOWN_EFFECT);
+      return new ReloadError(`the reload command did not finish within ${timeoutMs} ms`, byHand, UNKNOWN_EFFECT);
     case 'aborted':
-      return new ReloadError('the reload command was given up before it ended', byHand, UNKNOWN_EFFECT);
+      return new ReloadError('the reload command was canceled', byHand, UNKNOWN_EFFECT);
     case 'missing':
     case 'failed':
       return new ReloadError(`the reload command cannot run: ${end.problem}`, 'correct --reload-command');

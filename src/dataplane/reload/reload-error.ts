@@ -1,6 +1,6 @@
 import { systemErrorCode } from '../../util/system-error.js';
 
-const EFFECT = 'HAProxy still runs the configuration before';
+const EFFECT = 'HAProxy still runs the previous configuration';
 
 /** The published configuration is not in use: `reason` says why, `effect` what follows, `fix` what to do. One line. */
 export class ReloadError extends Error {
@@ -17,17 +17,23 @@ export class ReloadError extends Error {
 }
 
 /** Nobody knows what became of a reload that was asked for and never reported. */
-export const UNKNOWN_EFFECT = 'HAProxy may still run the configuration before';
+export const UNKNOWN_EFFECT = 'HAProxy may still run the previous configuration';
 
 const UNREACHABLE: ReadonlyMap<string, readonly [reason: string, fix: string]> = new Map([
   ['ENOENT', ['there is no socket', 'start HAProxy in master-worker mode with this socket (-W -S)']],
-  ['ECONNREFUSED', ['nobody listens at the socket', 'start HAProxy in master-worker mode with this socket (-W -S)']],
-  ['EACCES', ['this user may not use the socket', "give it the right to (-S 'PATH,mode,660,group,NAME')"]],
+  [
+    'ECONNREFUSED',
+    ['nothing is listening on the socket', 'start HAProxy in master-worker mode with this socket (-W -S)'],
+  ],
+  ['EACCES', ['this user may not use the socket', "grant it access (-S 'PATH,mode,660,group,NAME')"]],
 ]);
 
 /** Why a master socket could not be reached. */
 export function unreachable(path: string, error: unknown): ReloadError {
   const code = systemErrorCode(error);
-  const [reason, fix] = UNREACHABLE.get(code) ?? [`the socket cannot be used (${code})`, 'look at its path and rights'];
+  const [reason, fix] = UNREACHABLE.get(code) ?? [
+    `the socket cannot be used (${code})`,
+    'check its path and permissions',
+  ];
   return new ReloadError(`${reason}: ${path}`, fix);
 }

@@ -72,7 +72,7 @@ export class FollowersReloader implements Reloader {
     const { log } = this.options;
     this.#wasLate = false;
     if (followers > 0) log.info({ followers, seconds: Math.round(ms) / 1000 }, 'HAProxy reloaded');
-    else log.warn({ effect: 'what is published counts as in use' }, 'no HAProxy follows yet');
+    else log.warn({ effect: 'the published configuration is treated as deployed' }, 'no HAProxy Pod is Ready yet');
   }
 
   #notTaken(others: readonly FollowerState[]): never {

@@ -56,7 +56,7 @@ export class ReloadLoop {
   /** Told once: a HAProxy that is away for an hour fails each try alike. */
   #failed(problem: string, signal: AbortSignal): void {
     if (signal.aborted) return;
-    if (problem !== this.#problem) this.log.error({ problem, effect: 'it is tried again' }, 'reload failed');
+    if (problem !== this.#problem) this.log.error({ problem, effect: 'the reload will be retried' }, 'reload failed');
     this.#problem = problem;
     clearTimeout(this.#retry);
     this.#retry = setTimeout(() => void this.#again(signal), this.#backoff.next());

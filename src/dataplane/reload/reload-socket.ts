@@ -100,7 +100,7 @@ class MasterTalk {
     for (;;) {
       const state = await this.#stateAfter();
       if (state !== undefined && hasLoaded(before, state)) {
-        if (state.failed > 0) throw new ReloadError('it does not take the published configuration', SEE_LOG);
+        if (state.failed > 0) throw new ReloadError('it rejected the published configuration', SEE_LOG);
         if (state.workers.some((worker) => !before.workers.includes(worker))) return state;
       }
       await delay(POLL_MS, undefined, { signal: this.signal });
@@ -129,9 +129,9 @@ class MasterTalk {
   tooLate(timeoutMs: number): ReloadError {
     if (!this.#asked)
       return new ReloadError(`its master did not answer within ${timeoutMs} ms: ${this.#path}`, SEE_LOG);
-    const gone = `its master went away and did not come back within ${timeoutMs} ms (${systemErrorCode(this.#trouble)})`;
+    const gone = `its master disconnected and did not come back within ${timeoutMs} ms (${systemErrorCode(this.#trouble)})`;
     if (this.#trouble !== undefined)
-      return new ReloadError(gone, `start it with absolute paths (-C, -f), ${SEE_LOG}`, 'HAProxy may have ended');
+      return new ReloadError(gone, `start it with absolute paths (-C, -f), ${SEE_LOG}`, 'HAProxy may have exited');
     return new ReloadError(`it did not finish loading within ${timeoutMs} ms`, SEE_LOG, UNKNOWN_EFFECT);
   }
 }
@@ -148,7 +148,7 @@ function refuseFailure(answer: Buffer): void {
   if (!/^Success=0\b/.test(text)) throw denied(text);
   const alerts = splitMessages(answer).filter(({ severity }) => severity === 'alert');
   const said = shown(alerts.map((alert) => alert.text).join('; '));
-  throw new ReloadError(`it does not take the published configuration${said === '' ? '' : `: ${said}`}`, SEE_LOG);
+  throw new ReloadError(`it rejected the published configuration${said === '' ? '' : `: ${said}`}`, SEE_LOG);
 }
 
 function denied(text: string): ReloadError {
@@ -163,9 +163,9 @@ function shown(text: string): string {
 
 function notTheMaster(path: string): ReloadError {
   const fix = 'give the path of the master socket (-S), not of a stats socket; HAProxy 2.6 or newer is needed';
-  return new ReloadError(`${path} does not answer as a HAProxy master does`, fix);
+  return new ReloadError(`${path} is not an HAProxy master socket`, fix);
 }
 
 function givenUp(): ReloadError {
-  return new ReloadError('the reload was given up before it ended', 'reload it by hand if need be', UNKNOWN_EFFECT);
+  return new ReloadError('the reload was canceled', 'reload it manually if needed', UNKNOWN_EFFECT);
 }

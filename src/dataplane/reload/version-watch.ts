@@ -24,10 +24,10 @@ export class VersionWatch {
     this.log.warn(
       {
         ...{ pod, checker, running: served },
-        effect: 'what the checker lets through may not be what this HAProxy takes, and the other way round',
-        fix: `let both be of one release: ${pod === undefined ? FIX_HERE : FIX_THERE}`,
+        effect: 'the checker and this HAProxy may disagree on whether a configuration is valid',
+        fix: `use the same release for both: ${pod === undefined ? FIX_HERE : FIX_THERE}`,
       },
-      'the checker is another release than the running HAProxy',
+      'the checker and the running HAProxy are different releases',
     );
   }
 }

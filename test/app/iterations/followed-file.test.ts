@@ -21,7 +21,7 @@ spec:
 `;
 const LINE = 'templates/line.eta';
 const GOOD = '<%= item.metadata.name %>\n';
-const NOT_TAKEN = 'the RenderConfig is not taken into use';
+const NOT_TAKEN = 'the RenderConfig was not activated';
 
 let scratch: Scratch;
 let server: ServeProcess;

@@ -228,7 +228,7 @@ describe('the first configuration', () => {
     world.offer(2, `refused ${LINE}`);
     world.swap.withdraw();
     world.offer(3, `refused ${LINE}`);
-    expect(world.outcomes.at(-1)).toBe('3 pending it is tried when the first render has ended');
+    expect(world.outcomes.at(-1)).toBe('3 pending waiting for the first render to finish');
     held.end();
     await world.settled('3 refused');
     expect([world.swap.generation, world.closed]).toEqual([1, [3]]);
@@ -239,7 +239,7 @@ describe('the first configuration', () => {
     const components = [component('site', '<% for (;;); %>')];
     const config = renderConfig({ components, render: { timeoutMs: 100 } });
     world.swap.offer({ config, generation: 1, wasRefused: false });
-    await world.settled('1 failing its first render does not get on; site of sites shop/a was running last');
+    await world.settled('1 failing its first render is not making progress; site of sites shop/a was running last');
     world.offer(2, LINE);
     await world.settled('2 in-use');
     expect(world.closed).toEqual([1]);

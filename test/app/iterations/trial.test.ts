@@ -43,7 +43,7 @@ it('tells of a first render that does not get on, not of one that has just begun
     await pass(1_000);
     expect(told).toEqual([]);
     await pass(1_000);
-    expect(told).toEqual(['its first render does not get on; instances was running last']);
+    expect(told).toEqual(['its first render is not making progress; instances was running last']);
     progress.done = 1;
     await pass(1_000);
     expect(told.slice(1)).toStrictEqual([undefined]);
@@ -56,7 +56,7 @@ it('tells of objects that can not be listed until they are, not of many that tak
     expect(told).toEqual([]);
     cluster.failures.push('secrets not listed yet: 403');
     await pass(5_000);
-    expect(told).toEqual(['its objects are not there: secrets not listed yet: 403']);
+    expect(told).toEqual(['its watched resources could not be listed: secrets not listed yet: 403']);
     sync();
     await pass(0);
     expect(told.slice(1)).toStrictEqual([undefined]);

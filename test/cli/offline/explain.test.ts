@@ -24,7 +24,7 @@ describe('rendergate explain', () => {
     expect(stdout).toMatch(/component backends \(group backends\)/);
     expect(stdout).toMatch(/haproxy\.cfg lines \d+ to \d+/);
     expect(stdout).toMatch(/find services shop\/front/);
-    expect(stdout).toMatch(/route shop\.example\.com\/api\/: it has it/);
+    expect(stdout).toMatch(/route shop\.example\.com\/api\/: won by this object/);
   });
 
   it('tells which component is not active for an Ingress without TLS, and why', async () => {
@@ -49,7 +49,7 @@ describe('rendergate explain', () => {
     const { code, stdout } = await explain('ingresses/shop');
     expect([code, stdout]).toEqual([
       1,
-      'ingresses default/shop (not there)\n  nothing looks for it: see whether ALIAS/NAMESPACE/NAME is right\n',
+      'ingresses default/shop (not found)\n  no template looks it up: check ALIAS/NAMESPACE/NAME\n',
     ]);
   });
 

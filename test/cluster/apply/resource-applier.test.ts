@@ -67,7 +67,7 @@ describe('the record of what is ours', () => {
 
   it.each([
     ['read', 'GET configmaps/rendergate-applied', 403, /give the service account get, create and update/],
-    ['written', 'POST own/configmaps', 409, /another replica has written it/],
+    ['written', 'POST own/configmaps', 409, /another replica updated it/],
   ])('that cannot be %s keeps everything from being applied', async (_, call, status, message) => {
     api.before = (_call, title) => {
       if (title === call) throw new ApiError(status, 'refused');
@@ -134,7 +134,7 @@ describe('objects of others', () => {
     expect(log.at(-1)).toMatchObject({
       object: 'configmaps own/a',
       by: 'kubectl',
-      msg: 'resource made anew by another',
+      msg: 'resource recreated by another client',
     });
   });
 

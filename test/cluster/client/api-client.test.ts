@@ -88,7 +88,7 @@ describe('a client', () => {
       /config: cluster "main": proxy-url: expected an http, https or socks5 URL$/,
     );
     expect(() => open({ ...fixture.config({}), 'current-context': '' })).toThrow(
-      'give --context NAME; its contexts are: main',
+      'pass --context NAME; its contexts are: main',
     );
   });
 });

@@ -135,7 +135,7 @@ describe('an election without faults', () => {
     expect([first.terms[0]?.aborted, second.terms.length]).toEqual([true, 0]);
     await pass(TAKE_OVER_MS + 30 * SECOND);
     expect([second.leadership.isLeader, election.violations]).toEqual([true, []]);
-    expect(log.find(({ msg }) => msg === 'not leading any more')).toMatchObject({ reason: 'not renewed for 10000 ms' });
+    expect(log.find(({ msg }) => msg === 'stopped leading')).toMatchObject({ reason: 'not renewed for 10000 ms' });
     await election.close();
   });
 
@@ -229,7 +229,7 @@ describe("a term's end", () => {
     election.api.lease = { metadata: { resourceVersion: '999' }, spec: { holderIdentity: 'x', leaseTransitions: 7 } };
     await pass(2 * retryMs);
     expect(only.terms.map(({ aborted }) => aborted)).toEqual([true]);
-    expect(log.at(-1)).toMatchObject({ msg: 'not leading any more', reason: 'x holds the lease' });
+    expect(log.at(-1)).toMatchObject({ msg: 'stopped leading', reason: 'x holds the lease' });
     await pass(TAKE_OVER_MS + 5 * SECOND);
     expect(election.api.lease).toMatchObject({ spec: { holderIdentity: only.identity, leaseTransitions: 8 } });
     await election.close();
@@ -255,7 +255,7 @@ describe('a lease out of reach', () => {
     await pass(60 * SECOND);
     expect(log).toEqual([
       expect.objectContaining({
-        msg: 'lease is out of reach',
+        msg: 'lease is unreachable',
         fix: expect.stringMatching(fix),
         effect: expect.anything(),
       }),
@@ -276,7 +276,7 @@ describe('a lease out of reach', () => {
     election.api.faults = NO_FAULTS;
     await pass(5 * SECOND);
     expect([only.leadership.isLeader, only.terms.length, only.leadership.problem]).toEqual([true, 1, undefined]);
-    expect(messages()).toEqual(['leading', 'lease is out of reach', 'lease is reachable again']);
+    expect(messages()).toEqual(['leading', 'lease is unreachable', 'lease is reachable again']);
     await election.close();
   });
 

@@ -93,7 +93,7 @@ describe('a record that replicas share', () => {
     const forbidden = store.open();
     await forbidden.read(signal);
     expect([damaged.value, forbidden.value]).toEqual([undefined, undefined]);
-    expect(store.log.map(({ msg }) => msg)).toEqual(Array(2).fill('the record of things is not read'));
+    expect(store.log.map(({ msg }) => msg)).toEqual(Array(2).fill('cannot read the record of things'));
   });
 
   it('is written at a later try, and the log says once what it means until then', async () => {
@@ -116,7 +116,7 @@ describe('a record that replicas share', () => {
     const noise = Array.from({ length: 200_000 }, (_, at) => `${(at * 2654435761) % 2 ** 32}`);
     leader.set({ entries: noise }, true);
     await until(() => store.log.length === 1);
-    expect(store.log[0]).toMatchObject({ problem: 'it takes more than 1 MiB', secret: 'record' });
+    expect(store.log[0]).toMatchObject({ problem: 'it is larger than 1 MiB', secret: 'record' });
     expect(store.writes).toBe(0);
   });
 });

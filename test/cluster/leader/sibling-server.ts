@@ -62,7 +62,7 @@ export function says(status: number, text: string, headers: Readonly<Record<stri
 }
 
 export const GRAPH = says(200, 'ok');
-export const COLD = says(200, 'ok: no graph yet (instances, 3 of 10 instances)');
+export const COLD = says(200, 'ok: first render not complete (instances, 3 of 10 instances)');
 
 function listening(server: Server | TcpServer, host: string, port: number): Promise<void> {
   return new Promise((resolve, reject) => {

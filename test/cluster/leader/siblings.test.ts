@@ -102,7 +102,7 @@ describe('what is asked', () => {
     );
     expect(await siblings.ask()).toEqual({
       kind: 'none',
-      reason: 'none of the 2 Ready siblings has a graph either',
+      reason: 'none of the 2 other Ready replicas has completed a render',
     });
     // The answer of a sibling that asked in turn would wait for ours.
     expect([own.asked, second.asked, third.asked]).toEqual([
@@ -122,7 +122,7 @@ describe('what is asked', () => {
   (hasIPv6 ? it : it.skip)('is asked over IPv6 too', async () => {
     const six = await start('::1', GRAPH);
     slices([['::1', true]]);
-    expect(await siblings.ask()).toEqual({ kind: 'graph', reason: `[::1]:${port} has one` });
+    expect(await siblings.ask()).toEqual({ kind: 'graph', reason: `[::1]:${port} can validate` });
     expect(six.asked).toHaveLength(1);
   });
 
@@ -151,7 +151,7 @@ describe('what is asked', () => {
     const limitMs = 30_000;
     expect(await open({ limitMs }).ask()).toEqual({
       kind: 'unknown',
-      reason: 'only 32 of 33 Ready siblings were asked',
+      reason: 'only 32 of 33 other Ready replicas were probed',
     });
     expect(all.flatMap(({ asked }) => asked)).toHaveLength(32);
     slices(addresses.slice(1).map((address) => [address, true]));
@@ -167,16 +167,21 @@ describe('a sibling', () => {
   };
 
   it.each<[string, Answer, string, RegExp]>([
-    ['that says exactly "ok" has a graph', GRAPH, 'graph', /^127\.0\.0\.2:\d+ has one$/],
-    ['that adds a note has none', COLD, 'none', /either$/],
-    ['whose entry fails has none', says(500, 'internal server error: no graph yet\n'), 'none', /either$/],
-    ['that says more than "ok" rules nothing out', says(200, 'ok\n'), 'unknown', /as a sibling does \(status 200\)$/],
+    ['that says exactly "ok" has a graph', GRAPH, 'graph', /^127\.0\.0\.2:\d+ can validate$/],
+    ['that adds a note cannot validate yet', COLD, 'none', /either$/],
+    ['whose entry fails cannot validate yet', says(500, 'internal server error: no graph yet\n'), 'none', /either$/],
+    [
+      'that says more than "ok" rules nothing out',
+      says(200, 'ok\n'),
+      'unknown',
+      /sent an unexpected response \(status 200\)$/,
+    ],
     ['that says nothing rules nothing out', says(200, ''), 'unknown', /status 200/],
     ['that fails in other words rules nothing out', says(500, 'oops'), 'unknown', /status 500/],
     ['that is no replica of ours rules nothing out', says(404, 'ok'), 'unknown', /status 404/],
-    ['whose answer has no end rules nothing out', endless, 'unknown', /cannot be asked: .*exceeded max size$/],
-    ['that hangs up rules nothing out', (response) => response.destroy(), 'unknown', /cannot be asked: /],
-    ['that never answers rules nothing out', () => undefined, 'unknown', /cannot be asked: no answer in 700 ms$/],
+    ['whose answer has no end rules nothing out', endless, 'unknown', /cannot be probed: .*exceeded max size$/],
+    ['that hangs up rules nothing out', (response) => response.destroy(), 'unknown', /cannot be probed: /],
+    ['that never answers rules nothing out', () => undefined, 'unknown', /cannot be probed: no answer in 700 ms$/],
     [
       'that stops in the middle rules nothing out',
       (response) => void response.writeHead(200, { 'content-length': '2' }).write('o'),
@@ -252,7 +257,7 @@ describe('a sibling is not believed', () => {
     const second = await start(SECOND, GRAPH);
     slices([[SECOND, true]]);
     const report = await open({ ca: () => undefined }).ask();
-    expect(report).toEqual({ kind: 'unknown', reason: 'there is no CA to verify a sibling with' });
+    expect(report).toEqual({ kind: 'unknown', reason: 'there is no CA to verify other replicas with' });
     expect(second.asked).toEqual([]);
   });
 
@@ -271,10 +276,10 @@ describe('EndpointSlices that cannot be read rule nothing out:', () => {
   it.each<[string, () => void, RegExp]>([
     ['refused', () => void fake.lists.push(refusal(403)), /403: refused with 403/],
     ['no JSON', () => void fake.lists.push((response) => response.end('{"items":')), /JSON/],
-    ['no list', () => void fake.lists.push((response) => response.end('{}')), /the answer is no list$/],
+    ['no list', () => void fake.lists.push((response) => response.end('{}')), /the response is not a list$/],
     ['no answer', () => void fake.lists.push(() => undefined), /no answer in 700 ms$/],
-    ['no addresses', () => slices([['sibling.example', true]]), /"sibling\.example" is no IP address$/],
-    ['an odd address', () => slices([['fe80::1%eth0', true]]), /"fe80::1%eth0" is no IP address$/],
+    ['no addresses', () => slices([['sibling.example', true]]), /"sibling\.example" is not an IP address$/],
+    ['an odd address', () => slices([['fe80::1%eth0', true]]), /"fe80::1%eth0" is not an IP address$/],
   ])('%s', async (_what, prepare, reason) => {
     prepare();
     expect(await siblings.ask()).toEqual({ kind: 'unknown', reason: expect.stringMatching(reason) });

@@ -141,7 +141,7 @@ describe('the status of a RenderConfig', () => {
     store.status.tell({ generation: 1, conditions: programmed('True', 'InUse', 'in use') });
     await until(() => store.log.length === 1);
     expect(store.log[0]).toMatchObject({
-      msg: 'the status of the RenderConfig is not written',
+      msg: 'cannot write the status of the RenderConfig',
       fix: 'give the service account patch on renderconfigs/status',
     });
     store.refuse = undefined;

@@ -193,7 +193,7 @@ describe('a watch', () => {
   it.each([
     ['an answer of 410', refusal(410)],
     ['an event of 410', watch(event('ERROR', { code: 410, message: 'too old' }))],
-    ['a line that is no JSON', watch('{"type":\n')],
+    ['a line that is not JSON', watch('{"type":\n')],
     ['revisions that go back', watch(event('ADDED', object('b', 8)), event('ADDED', object('c', 6)))],
   ])('is followed by a new list after %s', async (_, first) => {
     fake.lists.push(list(20, [object('z', 15, { n: 26 })]));

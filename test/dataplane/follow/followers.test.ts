@@ -19,10 +19,10 @@ const kinds = async (): Promise<string[]> => (await ask()).map(({ kind }) => kin
 describe('a follower', () => {
   it.each<[string, FollowerReport, FollowerState['kind'], RegExp]>([
     ['runs what it took last', { occurrence: 'x', digest: WANTED }, 'runs', /^$/],
-    ['refuses it, with the Pod and the reason', REFUSED, 'refuses', /^pod-a: HAProxy was not reloaded: it does not/],
-    ['has yet to take it', { digest: BEFORE }, 'takes', /^pod-a: it has not taken the published configuration yet; /],
-    ['has yet to take it, whatever was wrong before', { ...REFUSED, digest: BEFORE }, 'takes', /not taken/],
-    ['has yet to take its first', {}, 'takes', /not taken/],
+    ['refuses it, with the Pod and the reason', REFUSED, 'refuses', /^pod-a: HAProxy was not reloaded: it rejected/],
+    ['has yet to take it', { digest: BEFORE }, 'takes', /^pod-a: it has not loaded the published configuration yet; /],
+    ['has yet to take it, whatever was wrong before', { ...REFUSED, digest: BEFORE }, 'takes', /not loaded/],
+    ['has yet to take its first', {}, 'takes', /not loaded/],
   ])('%s', async (_, report, kind, problem) => {
     await site.add('pod-a', report);
     expect(await ask()).toEqual([{ kind, problem: expect.stringMatching(problem) }]);
@@ -35,9 +35,13 @@ describe('a follower', () => {
   const wanted = JSON.stringify({ digest: WANTED });
 
   it.each<[string, Answer, RegExp]>([
-    ['of another version', says(404, wanted), /^pod-a does not say what its HAProxy runs: .* status 404; HAProxy may/],
-    ['that answers with a text', says(200, 'ok'), /its answer is no report/],
-    ['that answers with another document', says(200, '{"digest":[]}'), /its answer is no report/],
+    [
+      'of another version',
+      says(404, wanted),
+      /^pod-a does not report which configuration its HAProxy runs: .* status 404; HAProxy may/,
+    ],
+    ['that answers with a text', says(200, 'ok'), /its response is not a valid report/],
+    ['that answers with another document', says(200, '{"digest":[]}'), /its response is not a valid report/],
     ['that sends elsewhere', says(302, wanted, { location: 'http://127.0.0.1/' }), /status 302/],
     ['whose answer has no end', endless, /exceeded/],
     ['that hangs up', (response) => response.destroy(), /; let this server reach http:\/\/127\.0\.0\.1:\d+, and run/],

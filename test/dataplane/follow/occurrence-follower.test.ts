@@ -95,7 +95,7 @@ describe('a follower', () => {
     await until(() => taken.length === 1);
     change(JSON.stringify({ occurrence: 'other', digest: 'f'.repeat(64), parts: 1 }));
     await until(() => follower.problem !== undefined);
-    expect(follower.problem).toContain('run the version that the server has here, too');
+    expect(follower.problem).toContain('run the same version as the server');
     expect(follower.running?.occurrence).toBe('one');
   });
 });

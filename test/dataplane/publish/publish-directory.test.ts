@@ -161,7 +161,7 @@ describe('a failed publish', () => {
     ['', 'is not a relative path inside the output'],
     ['a\u0000b', 'is not a relative path inside the output'],
     ['a\ud800', 'is not a relative path inside the output'],
-    ['good', 'the file good is there twice'],
+    ['good', 'the file good is listed twice'],
     ['good/below', 'good is a file and a directory'],
     ['n'.repeat(300), 'a file name is longer than the file system allows (ENAMETOOLONG)'],
   ])('with the name %j leaves no trace', async (name, message) => {
@@ -170,7 +170,7 @@ describe('a failed publish', () => {
     const failing = publisher.publish([file('good', 'new'), file(name, 'bad')], '2');
     await expect(failing).rejects.toThrow(PublishError);
     await expect(failing).rejects.toThrow(message);
-    await expect(failing).rejects.toThrow('What was published before stays in use.');
+    await expect(failing).rejects.toThrow('The previous configuration stays in use.');
     expect(published('good')).toBe('old');
     expect(entries()).toEqual(['current', 'releases', 'releases/1']);
     await publisher.publish([file('good', 'newer')], '2');
@@ -184,7 +184,9 @@ describe('a failed publish', () => {
     await expect(publisher.publish([], '1')).rejects.toThrow(/a file where a directory has to be; move it away/);
     rmSync(join(directory, 'releases'));
     mkdirSync(join(directory, 'current'));
-    await expect(publisher.publish([], '1')).rejects.toThrow(/current is not a symbolic link of ours: move it away/);
+    await expect(publisher.publish([], '1')).rejects.toThrow(
+      /current is not a symbolic link created by rendergate: move it away/,
+    );
     expect(entries()).toEqual(['current', 'releases']);
     rmSync(join(directory, 'current'), { recursive: true });
     await publisher.publish([], '1');

@@ -60,7 +60,7 @@ describe('an occurrence', () => {
     const { index } = await cutOccurrence(SMALL, 'small');
     const [digest = ''] = index.parts;
     for (const other of [await packPart(Buffer.from('[]')), Buffer.from('no gzip'), Buffer.of()])
-      await expect(unpackPart(other, digest)).rejects.toThrow('is not what the index names');
+      await expect(unpackPart(other, digest)).rejects.toThrow('does not match its digest in the index');
   });
 });
 

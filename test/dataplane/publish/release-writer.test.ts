@@ -109,7 +109,7 @@ describe('the names of a release', () => {
   );
 
   it('are each its own, and none a file and a directory', () => {
-    expect(faultOf(file('a', ''), file('b', ''), file('a', ''))).toBe('the file a is there twice');
+    expect(faultOf(file('a', ''), file('b', ''), file('a', ''))).toBe('the file a is listed twice');
     expect(faultOf(file('a/b', ''), file('a', ''))).toBe('a is a file and a directory');
     expect(faultOf(file('a', ''), file('a/b/c', ''))).toBe('a is a file and a directory');
     expect(faultOf()).toBeUndefined();

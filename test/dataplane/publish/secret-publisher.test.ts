@@ -78,7 +78,7 @@ describe('published Secrets', () => {
   it('of a new leader stay in force when one writes that had stood still since it looked for parts', async () => {
     for (const text of ['one', 'two']) await publish(text);
     publishAfter('GET own/secrets');
-    await expect(publish('three')).rejects.toThrow('another replica published meanwhile');
+    await expect(publish('three')).rejects.toThrow('another replica published concurrently');
     expect(indexInForce().occurrence).toBe('of one');
   });
 

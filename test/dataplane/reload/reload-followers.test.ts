@@ -64,7 +64,7 @@ it('fails when one has not taken it in time, and does not wait as long for it ag
   published = 'two';
   first.digest = 'two';
   const reloader = open({ timeoutMs: 1, lateMs: LONG_MS });
-  await expect(reloader.reload()).rejects.toThrow('pod-b: it has not taken the published configuration yet');
+  await expect(reloader.reload()).rejects.toThrow('pod-b: it has not loaded the published configuration yet');
   const again = reloader.reload();
   await asked(2);
   second.digest = 'two';
@@ -74,7 +74,7 @@ it('fails when one has not taken it in time, and does not wait as long for it ag
 it('fails when one cannot be asked, and counts it no more once it is not Ready', async () => {
   site.see('pod-b', 1);
   const reloader = open({ lateMs: 1 });
-  await expect(reloader.reload()).rejects.toThrow(/^pod-b does not say what its HAProxy runs: /);
+  await expect(reloader.reload()).rejects.toThrow(/^pod-b does not report which configuration its HAProxy runs: /);
   site.see('pod-b', 1, { ready: false });
   await reloader.reload();
 });
@@ -82,7 +82,7 @@ it('fails when one cannot be asked, and counts it no more once it is not Ready',
 it('waits as long as ever for one that loads, whoever could not be asked before', async () => {
   site.see('pod-b', 1);
   const reloader = open({ lateMs: 1 });
-  await expect(reloader.reload()).rejects.toThrow(/^pod-b does not say/);
+  await expect(reloader.reload()).rejects.toThrow(/^pod-b does not report/);
   site.see('pod-b', 1, { ready: false });
   published = 'two';
   const reload = reloader.reload();
@@ -106,7 +106,9 @@ it('is about what is published last, also when that comes while it waits', async
 it('counts as done where nobody follows yet, with a note', async () => {
   for (const name of ['pod-a', 'pod-b']) site.see(name, 1, { ready: false });
   await open().reload();
-  expect(log).toMatchObject([{ msg: 'no HAProxy follows yet', effect: 'what is published counts as in use' }]);
+  expect(log).toMatchObject([
+    { msg: 'no HAProxy Pod is Ready yet', effect: 'the published configuration is treated as deployed' },
+  ]);
 });
 
 it('says which versions serve, whether they take it or not, and is not held up by one', async () => {

@@ -58,7 +58,7 @@ describe('HAProxy is reloaded', () => {
     const published = current();
     expect(shop.reports).toMatchObject([{ result: 'published' }]);
     expect(shop.runtime.coordinator.problem).toContain(
-      'HAProxy was not reloaded: the reload command ended with code 1',
+      'HAProxy was not reloaded: the reload command exited with code 1',
     );
     await shop.store(site('a', { line: 'one' }, { labels: { a: 'b' } }));
     expect(shop.runtime.coordinator.problem).toContain('HAProxy was not reloaded');

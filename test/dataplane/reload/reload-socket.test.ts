@@ -86,7 +86,7 @@ frontend f
     for (let count = 0; count < 2; count++)
       // From HAProxy 2.7 on the master says why.
       expect((await failure()).message).toMatch(
-        /^HAProxy was not reloaded: it does not take the published configuration(: .+)?; HAProxy still runs the configuration before; see HAProxy's own log for the cause$/,
+        /^HAProxy was not reloaded: it rejected the published configuration(: .+)?; HAProxy still runs the previous configuration; see HAProxy's own log for the cause$/,
       );
     expect(await answer()).toBe('one');
     publish('two', saying('two'));
@@ -120,7 +120,7 @@ frontend f
     publish('one', saying('one'));
     await start();
     publish('elsewhere', saying('two', '192.0.2.1:1'));
-    expect((await failure()).reason).toMatch(/^it does not take the published configuration(: .+)?$/);
+    expect((await failure()).reason).toMatch(/^it rejected the published configuration(: .+)?$/);
     expect(await answer()).toBe('one');
   });
 
@@ -138,8 +138,8 @@ frontend f
     await start();
     renameSync(join(scratch.path, 'current'), join(scratch.path, 'moved'));
     const { reason, fix, effect } = await failure(500);
-    expect(reason).toBe('its master went away and did not come back within 500 ms (ECONNREFUSED)');
-    expect([fix, effect]).toEqual([expect.stringContaining('absolute paths'), 'HAProxy may have ended']);
+    expect(reason).toBe('its master disconnected and did not come back within 500 ms (ECONNREFUSED)');
+    expect([fix, effect]).toEqual([expect.stringContaining('absolute paths'), 'HAProxy may have exited']);
   });
 
   it('is told from a stats socket', async () => {
@@ -196,11 +196,11 @@ describe('a socket', () => {
 
   it('that nobody made, or listens at, is told with what to start', async () => {
     expect((await failure()).message).toBe(
-      `HAProxy was not reloaded: there is no socket: ${socket}; HAProxy still runs the configuration before; ` +
+      `HAProxy was not reloaded: there is no socket: ${socket}; HAProxy still runs the previous configuration; ` +
         'start HAProxy in master-worker mode with this socket (-W -S)',
     );
     writeFileSync(socket, '');
-    expect((await failure()).reason).toBe(`nobody listens at the socket: ${socket}`);
+    expect((await failure()).reason).toBe(`nothing is listening on the socket: ${socket}`);
   });
 
   it('that reports success is asked whether a new worker has come', async () => {
@@ -230,9 +230,7 @@ describe('a socket', () => {
       "[ALERT] (1) : config : parsing [haproxy.cfg:7] : unknown keyword 'hunter2-token'\u001b[31m in 'frontend' section\u0007\n";
     await answerWith({ reload: () => `Success=0\n--\n${said}`, 'show proc': () => processes(3, 5) });
     const { reason, message } = await failure();
-    expect(reason).toMatch(
-      /^it does not take the published configuration: .*unknown keyword '…' in 'frontend' section$/,
-    );
+    expect(reason).toMatch(/^it rejected the published configuration: .*unknown keyword '…' in 'frontend' section$/);
     expect(message).not.toMatch(/hunter2|[\u0000-\u001f]/);
   });
 
@@ -243,14 +241,14 @@ describe('a socket', () => {
     await answerWith({ 'show proc': () => processes(3, 5), reload: () => undefined });
     expect(await failure(100)).toMatchObject({
       reason: 'it did not finish loading within 100 ms',
-      effect: 'HAProxy may still run the configuration before',
+      effect: 'HAProxy may still run the previous configuration',
     });
   });
 
   it('is left at once when the signal is aborted', async () => {
     const closing = new AbortController();
     await answerWith({ 'show proc': () => (closing.abort(), undefined) });
-    expect((await failure(20_000, closing.signal)).reason).toBe('the reload was given up before it ended');
-    expect((await failure(20_000, closing.signal)).reason).toBe('the reload was given up before it ended');
+    expect((await failure(20_000, closing.signal)).reason).toBe('the reload was canceled');
+    expect((await failure(20_000, closing.signal)).reason).toBe('the reload was canceled');
   });
 });

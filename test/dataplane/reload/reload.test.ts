@@ -39,11 +39,11 @@ describe('a reload through the master socket', () => {
   });
 
   it.each([
-    ['counts it as failed', [state(0, 0, 10), '', state(1, 1, 10)], 'does not take the published configuration'],
-    ['says that it failed', [state(0, 0, 10), 'Success=0\n'], 'does not take the published configuration'],
+    ['counts it as failed', [state(0, 0, 10), '', state(1, 1, 10)], 'rejected the published configuration'],
+    ['says that it failed', [state(0, 0, 10), 'Success=0\n'], 'rejected the published configuration'],
     ['refuses the command', [state(0, 0, 10), 'Permission denied\n'], 'refuses the command'],
     ['does not reload', [state(0, 0, 10), '', state(0, 0, 10)], 'did not finish loading within 400 ms'],
-    ['is no master', ['<html>'], 'does not answer as a HAProxy master does'],
+    ['is no master', ['<html>'], 'is not an HAProxy master socket'],
   ])('is refused where the other side %s', async (_, answers, reason) => {
     await answering(...answers);
     await expect(reloaderOf({ socket, directory: scratch.path }).reload()).rejects.toThrow(reason);
@@ -52,7 +52,7 @@ describe('a reload through the master socket', () => {
   it('says what to do where there is no socket', async () => {
     const missing = join(scratch.path, 'missing.sock');
     await expect(reloaderOf({ socket: missing, directory: scratch.path }).reload()).rejects.toThrow(
-      `there is no socket: ${missing}; HAProxy still runs the configuration before; start HAProxy in master-worker mode`,
+      `there is no socket: ${missing}; HAProxy still runs the previous configuration; start HAProxy in master-worker mode`,
     );
   });
 });
@@ -65,8 +65,8 @@ describe('a reload by command', () => {
   });
 
   it.each([
-    ['ends otherwise', node("console.error('no\\u001b[31m such unit'); process.exit(3)"), 'ended with code 3: no'],
-    ['takes too long', node('setInterval(() => {}, 1000)'), 'did not end within 400 ms'],
+    ['ends otherwise', node("console.error('no\\u001b[31m such unit'); process.exit(3)"), 'exited with code 3: no'],
+    ['takes too long', node('setInterval(() => {}, 1000)'), 'did not finish within 400 ms'],
     ['does not exist', { command: ['no-such-program-here'] }, 'correct --reload-command'],
   ])('is refused where it %s', async (_, target, reason) => {
     await expect(reloaderOf(target).reload()).rejects.toThrow(reason);

@@ -33,10 +33,10 @@ beforeAll(async () => {
 afterAll(() => host.close());
 
 it.each([
-  ['a Secret', { secret: 'password' }, 'the value (not shown) holds a blank'],
-  ["another group's publication", { published: 'password' }, 'the value (not shown) holds a blank'],
-  ['what is derived from a Secret', { copied: 'password' }, 'the value (not shown) holds a blank'],
-  ['nothing but the object', { line: 'a-b' }, 'the value "a b" holds a blank'],
+  ['a Secret', { secret: 'password' }, 'the value (not shown) contains whitespace'],
+  ["another group's publication", { published: 'password' }, 'the value (not shown) contains whitespace'],
+  ['what is derived from a Secret', { copied: 'password' }, 'the value (not shown) contains whitespace'],
+  ['nothing but the object', { line: 'a-b' }, 'the value "a b" contains whitespace'],
 ])('tells who may change a Site what it is about, and of %s no more than that', async (_, spec, said) => {
   const render = await renderReview(host, site('a', spec));
   expect(render.kind === 'fault' && render.faults.map(({ text }) => text)).toEqual([expect.stringContaining(said)]);

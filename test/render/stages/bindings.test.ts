@@ -115,7 +115,7 @@ describe('a component with bindings', () => {
       ['{\n "site": {} }', '"site" is no alias of spec.watchedResources (sites, switches, zones)', 6],
       ['{ "sites": 1 }', 'the props for sites are no object; write {} for none', 5],
       ['[]', 'its text is no JSON object of props by alias', 5],
-      ['\n\n<%= undefined %>', '<%= undefined %>: the value is undefined, which JSON has no form for', 7],
+      ['\n\n<%= undefined %>', '<%= undefined %>: the value is undefined, which JSON cannot represent', 7],
       ['\n<% resources.sites.list(); %>', 'a bindings template sees extraContext, plan, paths and settings only', 6],
       ['<% throw 1; %>', 'the template threw number', 5],
     ];

@@ -40,7 +40,7 @@ describe('the reason of a fault', () => {
     const word = (): string => interpolate('hunter2\n', 'haproxy');
     expect(reasonOf({ spec: { password: 'hunter2\n' } }, word)).toContain('the value "hunter2\\n" holds');
     expect(reasonOf({ spec: { auth: 'a-secret' } }, word)).toMatch(
-      /^the value \(not shown\) holds a control character/,
+      /^the value \(not shown\) contains a control character/,
     );
     expect(reasonOf({}, word, false)).toContain('the value "hunter2\\n" holds');
   });

@@ -44,7 +44,9 @@ async function served(): Promise<string> {
 }
 
 const isRefused = (): boolean =>
-  world.log.some(({ msg }) => msg === 'the new content of a URL is refused: no configuration can be had with it');
+  world.log.some(
+    ({ msg }) => msg === 'the new content of a URL was rejected: it does not produce a valid configuration',
+  );
 
 describe('a new content of a URL that others get through a publication', () => {
   it('is taken back when the check refuses what they write of it, and they are still served', async () => {

@@ -1,0 +1,19 @@
+import { describe, expect, it } from '@jest/globals';
+
+import { program } from '../../src/cli/program.js';
+
+describe('--help', () => {
+  it.each(program().commands)('shows examples that parse (command %#)', (command) => {
+    let help = '';
+    command.configureOutput({ writeOut: (text) => void (help += text) }).outputHelp();
+    const examples = help.match(/(?<=^ {2}rendergate )[^|\n]+/gm) ?? [];
+    expect(examples).not.toEqual([]);
+    for (const example of examples) {
+      const root = program();
+      const called: string[] = [];
+      for (const sub of root.commands) sub.action(() => void called.push(sub.name()));
+      root.parse(example.trim().split(' '), { from: 'user' });
+      expect(called).toEqual([command.name()]);
+    }
+  });
+});
