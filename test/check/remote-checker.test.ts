@@ -178,7 +178,7 @@ describe('whatever stands at the socket', () => {
     let asked = false;
     await shop.stranger(createServer((req) => void (asked ||= req.url === '/check')));
     const outcome = await remote(['true']).check(request([file('a', 'x'.repeat(64 * 1024 * 1024))]));
-    expect(messageOf(outcome)).toContain('takes 67108864');
+    expect(messageOf(outcome)).toContain('limit with --checker-socket is 67108864');
     expect(asked).toBe(false);
   });
 

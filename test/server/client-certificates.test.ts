@@ -194,8 +194,8 @@ describe('the file of the CAs', () => {
   it.each([
     ['nothing', () => '', /must contain only complete CERTIFICATE PEM blocks/],
     ['no PEM', () => 'canary', /must contain only complete CERTIFICATE PEM blocks/],
-    ['a block without its end', () => one.cert + two.cert.slice(0, 200), /one without an end/],
-    ['a key', () => one.cert + one.key, /or others too/],
+    ['a block without its end', () => one.cert + two.cert.slice(0, 200), /only complete CERTIFICATE PEM blocks/],
+    ['a key', () => one.cert + one.key, /only complete CERTIFICATE PEM blocks/],
     ['a certificate that is none of a CA', () => one.cert + caller.cert, /certificate 2 is not a CA certificate/],
     [
       'a block that is no certificate',

@@ -62,7 +62,7 @@ describe('pathKey()', () => {
   });
 
   it('fails with half of a surrogate pair', () => {
-    expect(() => pathKey('/\udc00')).toThrow(/unpaired Unicode surrogate/);
+    expect(() => pathKey('/\udc00')).toThrow(/half a surrogate pair/);
   });
 });
 

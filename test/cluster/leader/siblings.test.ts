@@ -168,8 +168,13 @@ describe('a sibling', () => {
 
   it.each<[string, Answer, string, RegExp]>([
     ['that says exactly "ok" has a graph', GRAPH, 'graph', /^127\.0\.0\.2:\d+ can validate$/],
-    ['that adds a note cannot validate yet', COLD, 'none', /either$/],
-    ['whose entry fails cannot validate yet', says(500, 'internal server error: no graph yet\n'), 'none', /either$/],
+    ['that adds a note cannot validate yet', COLD, 'none', /has completed a render$/],
+    [
+      'whose entry fails cannot validate yet',
+      says(500, 'internal server error: no graph yet\n'),
+      'none',
+      /has completed a render$/,
+    ],
     [
       'that says more than "ok" rules nothing out',
       says(200, 'ok\n'),

@@ -6,7 +6,7 @@ import { refusal } from '../../cluster/fake-api-server.js';
 import { type Answer, says } from '../../cluster/leader/sibling-server.js';
 
 const [WANTED, BEFORE] = ['a'.repeat(64), 'b'.repeat(64)] as const;
-const REFUSED = { digest: WANTED, problem: 'HAProxy was not reloaded: it does not take it' };
+const REFUSED = { digest: WANTED, problem: 'HAProxy was not reloaded: it rejected it' };
 
 let site: FollowerSite;
 beforeEach(async () => void (site = await FollowerSite.start()));
