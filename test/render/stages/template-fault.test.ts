@@ -38,7 +38,7 @@ describe('the reason of a fault', () => {
 
   it("shows a value of the object itself, and none that may be a Secret's", () => {
     const word = (): string => interpolate('hunter2\n', 'haproxy');
-    expect(reasonOf({ spec: { password: 'hunter2\n' } }, word)).toContain('the value "hunter2\\n" holds');
+    expect(reasonOf({ spec: { password: 'hunter2\n' } }, word)).toContain('the value "hunter2\\n" contains');
     expect(reasonOf({ spec: { auth: 'a-secret' } }, word)).toMatch(
       /^the value \(not shown\) contains a control character/,
     );
