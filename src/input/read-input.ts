@@ -117,7 +117,10 @@ class InputReader {
       this.input.warnings.push(
         `${object.file}:${object.line}: ${what} is encrypted with SOPS and is treated as unavailable`,
       );
-      const isOmitted = isWatched && object.kind !== 'Secret';
+      // Field names stay readable, and a Secret has no spec.
+      const isOmitted = object.kind.includes('ENC[')
+        ? Object.hasOwn(JSON.parse(object.text) as object, 'spec')
+        : isWatched && object.kind !== 'Secret';
       this.input.skipped.push({
         subject: object.file,
         reason: 'encrypted with SOPS',
@@ -128,12 +131,14 @@ class InputReader {
 
   #unbuilt(file: string, text: string, reason: string, command: string): void {
     const { watched, flag } = this.options;
-    const kind = mentionedKinds(text).find((mentioned) => watched.some((type) => type.kind === mentioned));
-    this.input.skipped.push({ subject: file, reason, ...(kind !== undefined && { gap: 'omitted' }) });
-    if (kind !== undefined)
-      this.input.warnings.push(
-        `${file}: ${reason} for kind ${kind} was skipped; pass the output of "${command}" to ${flag}`,
-      );
+    const kinds = mentionedKinds(text);
+    const kind = kinds.find((mentioned) => watched.some((type) => type.kind === mentioned));
+    // A template that only includes others, as with a library chart, can produce any kind.
+    const isOmitted = kind !== undefined || (reason === 'Helm template' && kinds.length === 0);
+    this.input.skipped.push({ subject: file, reason, ...(isOmitted && { gap: 'omitted' }) });
+    if (!isOmitted) return;
+    const what = kind === undefined ? reason : `${reason} for kind ${kind}`;
+    this.input.warnings.push(`${file}: ${what} was skipped; pass the output of "${command}" to ${flag}`);
   }
 
   #unreadable(file: string, problems: readonly ManifestProblem[]): void {

@@ -72,6 +72,9 @@ describe('reading', () => {
     const { objects, skipped, root } = read({
       'base/all.yaml': `${object('apps/v1', 'Deployment', 'spec: {}\nspec: {}')}---\n${INGRESS}`,
       'base/tls.yaml': SOPS_SECRET,
+      'base/tls2.yaml': SOPS_SECRET.replace('Secret', 'ENC[x]'),
+      'base/tls3.yaml': `${SOPS_SECRET.replace('Secret', 'ENC[x]')}spec: {}\n`,
+      'chart/templates/ingress2.yaml': '{{ include "common.ingress" . }}\n',
       'chart/Chart.yaml': 'apiVersion: v2\nname: web\n',
       'chart/templates/ingress.yaml': `{{- if .Values.enabled }}\n${INGRESS}{{- end }}\n`,
       'chart/values.yaml': 'kind: DaemonSet\n',
@@ -83,8 +86,11 @@ describe('reading', () => {
     expect(objects.map(({ kind }) => kind)).toEqual(['Deployment', 'Ingress', 'Cluster']);
     expect(skipped.map(({ subject, reason, gap }) => [relative(root, subject), reason, gap])).toEqual([
       ['base/tls.yaml', 'encrypted with SOPS', undefined],
+      ['base/tls2.yaml', 'encrypted with SOPS', undefined],
+      ['base/tls3.yaml', 'encrypted with SOPS', 'omitted'],
       ['chart/Chart.yaml', 'not a Kubernetes manifest', undefined],
       ['chart/templates/ingress.yaml', 'Helm template', 'omitted'],
+      ['chart/templates/ingress2.yaml', 'Helm template', 'omitted'],
       ['chart/values.yaml', 'not a Kubernetes manifest', undefined],
       ['ci/jobs.yml', 'not a Kubernetes manifest', undefined],
       ['prod/host.yaml', 'Kustomize input', 'omitted'],
