@@ -59,7 +59,7 @@ spec:
         - name: Accepted
           type: string
           jsonPath: .status.conditions[?(@.type=="Accepted")].status
-          description: Its fields and templates are right
+          description: The fields, templates and modules are valid
         - name: Programmed
           type: string
           jsonPath: .status.conditions[?(@.type=="Programmed")].status
@@ -70,7 +70,7 @@ spec:
         - name: Message
           type: string
           jsonPath: .status.message
-          description: What there is to know first
+          description: Summary of the status
       schema:
         openAPIV3Schema:
           description: Which resources are watched, and which templates turn them into which files.

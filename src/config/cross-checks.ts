@@ -82,10 +82,7 @@ function checkResources(
 function checkKeys(indexBy: readonly string[], path: FieldPath, diagnostics: Diagnostics): void {
   indexBy.forEach((key, at) => {
     if (parsePath(key)[0] === 'metadata') return;
-    diagnostics.add(
-      [...path, at],
-      `${key} is no part of the metadata, and of an object on demand nothing else is held`,
-    );
+    diagnostics.add([...path, at], `${key} is not in metadata; with store: onDemand only metadata can be indexed`);
   });
 }
 
@@ -134,7 +131,7 @@ function checkOnDemand(
 ): void {
   for (const [alias, place] of sourcePlaces(component)) {
     if (!Object.hasOwn(watchedResources, alias) || watchedResources[alias]?.store !== 'onDemand') continue;
-    const message = `${alias} is kept on demand, and a source is read whole; let another component read what it uses by resources.${alias}.find()`;
+    const message = `${alias} has store: onDemand, so it cannot be a source; read single objects with resources.${alias}.find()`;
     diagnostics.add([...path, ...place], message);
   }
 }
@@ -161,7 +158,7 @@ function checkOwners({ components }: Spec, diagnostics: Diagnostics): void {
 
 const EARLY = 'a component with the effect deriveResource runs before every other one, so it';
 const UNFIT_FOR_OWNERS = {
-  whenAnyPathExists: `${EARLY} can't be gated: paths are looked for in the item that it derives; test for the path in its template`,
+  whenAnyPathExists: `${EARLY} cannot use whenAnyPathExists, which applies to derived objects; test for the path in its template`,
   consumes: `${EARLY} can't consume a group; read the objects themselves`,
   optionalConsumes: `${EARLY} can't consume a group; read the objects themselves`,
 };
@@ -184,7 +181,7 @@ function checkAlias(alias: string, path: FieldPath, { aliases }: KnownNames, dia
   // To look for the nearest of many names takes its time.
   if (aliases.has(alias) || diagnostics.isFull) return;
   const hint = hintFor(alias, aliases);
-  diagnostics.add(path, `${shown(alias)} is no alias of spec.watchedResources${hint}`);
+  diagnostics.add(path, `${shown(alias)} is not an alias in spec.watchedResources${hint}`);
 }
 
 function checkDuplicates(values: readonly string[], path: FieldPath, diagnostics: Diagnostics): void {
@@ -230,7 +227,7 @@ function checkGroups(spec: Spec, diagnostics: Diagnostics): void {
   }
   for (const { groups, component, field, index } of groupCircles(spec.components)) {
     const path = ['spec', 'components', component, field, index];
-    diagnostics.add(path, `the groups consume each other in a circle: ${groups.join(' -> ')}`);
+    diagnostics.add(path, `the groups consume each other in a cycle: ${groups.join(' -> ')}`);
   }
 }
 
@@ -242,7 +239,7 @@ function checkOutputs(spec: Spec, names: KnownNames, diagnostics: Diagnostics): 
   for (const [name, output] of Object.entries(spec.outputs)) {
     const path = ['spec', 'outputs', name];
     if (!OUTPUT_NAME.test(name)) {
-      diagnostics.addToName(path, 'is no relative file name of letters, digits, ".", "_", "-" and "/"');
+      diagnostics.addToName(path, 'is not a relative file name of letters, digits, ".", "_", "-" and "/"');
     }
     const around = outputAround(name, outputs);
     if (around !== undefined) diagnostics.addToName(path, `lies inside the output "${around}"`);
@@ -303,7 +300,7 @@ function checkApply({ apply, outputs, check }: Spec, diagnostics: Diagnostics): 
   }
   const [first] = rendered.filter(([, { cell }]) => cell === undefined);
   if (first !== undefined && apply.kinds.length === 0) {
-    const message = 'the outputs of kind resources could make nothing; name their kinds in spec.apply.kinds';
+    const message = 'outputs of kind resources cannot create any object; list the allowed kinds in spec.apply.kinds';
     diagnostics.add(['spec', 'outputs', first[0], 'kind'], message);
   }
   const kinds = apply.kinds.map(({ apiVersion, kind }) => `${kind} of ${apiVersion}`);
@@ -317,7 +314,7 @@ export const MAIN_FILE = 'haproxy.cfg';
 function checkLimits(spec: Spec, diagnostics: Diagnostics): void {
   const { command } = spec.check;
   if (!Object.hasOwn(spec.outputs, MAIN_FILE) && (command === undefined || command.includes(MAIN_FILE))) {
-    const reader = command === undefined ? 'the usual check.command' : 'check.command';
+    const reader = command === undefined ? 'the default check.command' : 'check.command';
     diagnostics.add(['spec', 'outputs'], `${MAIN_FILE} is missing, which ${reader} reads`);
   }
   const { budget, margin } = spec.admission;

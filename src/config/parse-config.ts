@@ -157,7 +157,7 @@ function refuseProto(root: unknown, diagnostics: Diagnostics, path: FieldPath = 
   if (typeof root !== 'object' || root === null || depth > 8 || path[1] === 'extraContext') return;
   for (const [key, value] of Object.entries(root)) {
     const at = [...path, Array.isArray(root) ? Number(key) : key];
-    if (key === '__proto__') diagnostics.addToName(at, 'can be no name');
+    if (key === '__proto__') diagnostics.addToName(at, 'cannot be used as a name');
     else refuseProto(value, diagnostics, at, depth + 1);
   }
 }

@@ -10,9 +10,11 @@ const UNFIT = {
   templateFile: 'runs no template: it publishes the object as it is stored; leave this out',
   source: 'looks for one object instead of running for each; name its alias in the descriptor that bindings write',
   sources: 'looks for one object instead of running for each; name its alias in the descriptor that bindings write',
-  whenAnyPathExists: "can't be gated; write {} as its bindings where nothing is to be published",
-  consumes: "reads nothing but its object, so it can't consume a group; let who consumes this group do it",
-  optionalConsumes: "reads nothing but its object, so it can't consume a group; let who consumes this group do it",
+  whenAnyPathExists: 'cannot use whenAnyPathExists; to publish nothing, write {} as its bindings',
+  consumes:
+    "reads nothing but its object, so it can't consume a group; move this field to a component that consumes this group",
+  optionalConsumes:
+    "reads nothing but its object, so it can't consume a group; move this field to a component that consumes this group",
 } as const;
 
 const MODE = 'a component of mode resourceProjection';

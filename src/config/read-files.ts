@@ -27,7 +27,7 @@ const YAML_FILE = /^[\x20-\x7e]+\.ya?ml$/;
 /** Template files lie in the document's folder or below; links that lead out of it are not followed. */
 export function templateReader(folder: string): ReadTemplate {
   return (name) => {
-    if (!isInside(name)) return { problem: 'is no path below the folder of the configuration' };
+    if (!isInside(name)) return { problem: 'is not a path inside the configuration directory' };
     const found = readBounded(join(folder, name), folder);
     if ('text' in found || found.problem !== REASONS['ENOENT']) return found;
     return { ...found, files: filesIn(folder, /./, dirname(name)) };
@@ -54,10 +54,10 @@ function readBounded(path: string, folder?: string): { text: string } | { proble
   try {
     const real = realpathSync(path);
     if (folder !== undefined && !isInside(relative(realpathSync(folder), real))) {
-      return { problem: 'is a link that leads out of the folder of the configuration' };
+      return { problem: 'is a link that points outside the configuration directory' };
     }
     const stats = statSync(real);
-    if (!stats.isFile()) return { problem: 'is no file' };
+    if (!stats.isFile()) return { problem: 'is not a file' };
     if (stats.size > MAX_BYTES) return { problem: `is larger than ${MAX_BYTES} bytes` };
     return { text: decode(readFileSync(real)) };
   } catch (error) {
@@ -72,7 +72,7 @@ export function decode(bytes: Buffer): string {
 }
 
 const REASONS: Readonly<Record<string, string>> = {
-  ERR_ENCODING_INVALID_ENCODED_DATA: 'is no UTF-8 text',
+  ERR_ENCODING_INVALID_ENCODED_DATA: 'is not UTF-8 text',
   ENAMETOOLONG: 'has a name that is too long',
   ENOENT: 'is not there',
   EACCES: 'may not be read by this user',

@@ -20,7 +20,7 @@ function duration(least: string, most: string) {
   const transformed = z.unknown().transform((value, context) => {
     const ms = milliseconds(value);
     if (ms !== undefined && ms >= (milliseconds(least) ?? 0) && ms <= (milliseconds(most) ?? 0)) return ms;
-    context.addIssue(`${shown(value)} is no duration from ${least} to ${most}, such as 250ms, 8s or 1m`);
+    context.addIssue(`${shown(value)} is not a duration from ${least} to ${most}, such as 250ms, 8s or 1m`);
     return z.NEVER;
   });
   // For the CustomResourceDefinition, which can't see into a transformation.
@@ -34,7 +34,7 @@ function milliseconds(value: unknown): number | undefined {
 
 function whole(least: number, most: number, unit: string) {
   const error = ({ input }: { input?: unknown }): string =>
-    `${shown(input)} is no whole number from ${least} to ${most} (${unit})`;
+    `${shown(input)} is not a whole number from ${least} to ${most} (${unit})`;
   return z.int({ error }).min(least, { error }).max(most, { error });
 }
 
@@ -48,11 +48,11 @@ function defaultHeapMiB(): number {
 }
 
 function word(pattern: RegExp, what: string) {
-  const error = ({ input }: { input?: unknown }): string => `${shown(input)} is no ${what}`;
+  const error = ({ input }: { input?: unknown }): string => `${shown(input)} is not a valid ${what}`;
   return z
     .string({ error })
     .regex(pattern, { error })
-    .refine((name) => !(name in Object.prototype), { error: 'every object of JavaScript has that name; take another' });
+    .refine((name) => !(name in Object.prototype), { error: 'this name is reserved by JavaScript; choose another' });
 }
 
 /** A field that is there without a value counts as absent, as for the API server: what was in it is commented out. */
@@ -60,7 +60,7 @@ function orEmpty<T extends z.ZodType>(schema: T) {
   return z.preprocess((value) => (value === null ? undefined : value), schema);
 }
 
-const text = z.string({ error: ({ input }) => `${shown(input)} is no text; put it in quotes` });
+const text = z.string({ error: ({ input }) => `${shown(input)} is not a string; put it in quotes` });
 
 function path(allowed: 'names' | 'names and [*]') {
   return text.superRefine((value, context) => {
@@ -86,9 +86,9 @@ function selector(parse: (value: string) => unknown) {
 }
 
 /** Used as `resources.<alias>` in templates. */
-const alias = word(/^[a-z][A-Za-z0-9]{0,62}$/, 'alias: small letter first, then letters and digits');
+const alias = word(/^[a-z][A-Za-z0-9]{0,62}$/, 'alias: lowercase letter first, then letters and digits');
 const NAME = /^[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?$/;
-const NAME_HINT = 'name of small letters, digits, "-" and "." (at most 63)';
+const NAME_HINT = 'name of lowercase letters, digits, "-" and "." (at most 63)';
 const group = word(NAME, NAME_HINT);
 const names = orEmpty(z.array(group).default([]));
 
@@ -99,7 +99,7 @@ const template = { template: text.optional(), templateFile: text.optional() };
 const objectKind = {
   apiVersion: word(/^([a-z0-9.-]+\/)?v[a-z0-9]+$/, 'apiVersion such as networking.k8s.io/v1, or v1'),
   kind: word(/^[A-Z][A-Za-z0-9]{0,62}$/, 'kind such as Ingress'),
-  resource: word(/^[a-z][a-z0-9]{0,62}$/, 'plural of a REST path such as ingresses'),
+  resource: word(/^[a-z][a-z0-9]{0,62}$/, 'plural resource name such as ingresses'),
 };
 
 const controllerResource = z.strictObject({
@@ -184,7 +184,7 @@ const apply = z.strictObject({
 
 const origin = z.string().superRefine((value, context) => {
   if (/^https?:/.test(value) && URL.canParse(value) && new URL(value).origin === value) return;
-  context.addIssue(`${shown(value)} is no origin such as https://lists.example.org or http://lists.infra:8080`);
+  context.addIssue(`${shown(value)} is not an origin such as https://lists.example.org or http://lists.infra:8080`);
 });
 
 const http = z.strictObject({
@@ -206,7 +206,7 @@ const http = z.strictObject({
 const MAX_DEPTH = 64;
 
 const extraContext = z.custom<{ readonly [key: string]: Json }>().superRefine((value: unknown, context) => {
-  if (!isRecord(value)) return void context.addIssue(`${shown(value)} is no mapping of names to values`);
+  if (!isRecord(value)) return void context.addIssue(`${shown(value)} is not a mapping of names to values`);
   const problem = notJson(value, 1);
   if (problem !== undefined) context.addIssue(problem);
 });
@@ -270,7 +270,7 @@ export function isRecord(value: unknown): value is Readonly<Record<string, unkno
 
 function notJson(value: unknown, depth: number): string | undefined {
   if (depth > MAX_DEPTH) return `is nested deeper than ${MAX_DEPTH} levels`;
-  if (typeof value === 'number' && !Number.isFinite(value)) return `${String(value)} is no number of JSON`;
+  if (typeof value === 'number' && !Number.isFinite(value)) return `${String(value)} is not a valid JSON number`;
   if (typeof value !== 'object' || value === null) return undefined;
   for (const entry of Object.values(value)) {
     const problem = notJson(entry, depth + 1);

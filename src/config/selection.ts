@@ -39,7 +39,7 @@ function labelRequirement(part: string): LabelRequirement {
   const [, key, sign, values] = EQUALITY.exec(part) ?? MEMBERSHIP.exec(part) ?? [];
   if (key === undefined || values === undefined)
     throw new SelectorError(
-      `${JSON.stringify(part)} is no condition on a label, such as app=web, tier in (a, b) or !canary`,
+      `${JSON.stringify(part)} is not a label selector, such as app=web, tier in (a, b) or !canary`,
     );
   const operator = sign === '!=' || sign === 'notin' ? 'NotIn' : 'In';
   return { key, operator, values: values.split(',').map((value) => value.trim()) };
@@ -53,7 +53,7 @@ export function parseFieldSelector(text: string): readonly FieldRequirement[] {
     const [, path, sign, value] = FIELD.exec(part.trim()) ?? [];
     if (path === undefined || value === undefined)
       throw new SelectorError(
-        `${JSON.stringify(part)} is no condition on a field, such as metadata.name=web or type!=Opaque`,
+        `${JSON.stringify(part)} is not a field selector, such as metadata.name=web or type!=Opaque`,
       );
     return { path: path.split('.'), isEqual: sign !== '!=', value };
   });

@@ -112,7 +112,8 @@ export class Templates {
     // Renders mark the places of groups and the names of backends with them.
     const at = source.text.search(/[\0\u0001]/);
     const found = source.text[at] === '\0' ? 'NUL' : 'U+0001';
-    if (at !== -1) return [{ ...placeOf(source.text, at), message: `a template can hold no ${found} character` }];
+    if (at !== -1)
+      return [{ ...placeOf(source.text, at), message: `templates and modules cannot contain a ${found} character` }];
     return this.check(source, kind, modules);
   }
 }

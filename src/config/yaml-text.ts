@@ -42,7 +42,7 @@ export function parseYamlText(text: string): YamlText {
   if (document === undefined)
     return broken({ offset: 0, message: 'the file is empty; a RenderConfig document is expected' });
   if (second === undefined) return { kind: 'document', document, lines };
-  return broken({ offset: second.range[0], message: 'a second document; a RenderConfig stands alone in its file' });
+  return broken({ offset: second.range[0], message: 'a second document; the file must contain only the RenderConfig' });
 }
 
 /** Counted here, since the parser passes over some line breaks where the text is no YAML. */
@@ -87,7 +87,8 @@ function oneEachLine(errors: readonly YAMLParseError[], lines: LineCounter): rea
   const byLine = new Map<number, SyntaxMistake>();
   for (const { code, message, pos } of errors) {
     const { line } = lines.linePos(pos[0]);
-    if (!byLine.has(line)) byLine.set(line, { offset: pos[0], message: `is no valid YAML: ${HINTS[code] ?? message}` });
+    if (!byLine.has(line))
+      byLine.set(line, { offset: pos[0], message: `is not valid YAML: ${HINTS[code] ?? message}` });
   }
   return [...byLine.values()].slice(0, MAX_SYNTAX_ERRORS);
 }
@@ -95,7 +96,7 @@ function oneEachLine(errors: readonly YAMLParseError[], lines: LineCounter): rea
 /** Where the parser's own words say what its grammar calls it, and not what to do. */
 const HINTS: { readonly [Code in YAMLParseError['code']]?: string } = {
   BLOCK_AS_IMPLICIT_KEY: 'a second ": " in the line; put a value that holds one in quotes',
-  TAB_AS_INDENT: 'a tab at the beginning of the line; indent with blanks',
+  TAB_AS_INDENT: 'a tab at the beginning of the line; indent with spaces',
   MULTILINE_IMPLICIT_KEY: 'a name without ":" behind it, or a value that is not indented below its name',
   RESOURCE_EXHAUSTION: 'it nests too deeply',
 };

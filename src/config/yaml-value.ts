@@ -52,7 +52,7 @@ class ValueReader {
       return this.#refuse(
         node,
         path,
-        `has the tag ${tag}, which is none of JSON; put a value that begins with ! in quotes`,
+        `has the tag ${tag}, which is not supported; put a value that begins with ! in quotes`,
       );
     if (isScalar(node)) return this.#scalar(node.value, node, path);
     if (!isMap(node) && !isSeq(node)) return null;
@@ -86,10 +86,9 @@ class ValueReader {
       return this.#refuse(
         alias,
         path,
-        `no anchor &${alias.source} stands above; put a value that begins with * in quotes`,
+        `no anchor &${alias.source} is defined above; put a value that begins with * in quotes`,
       );
-    if (this.#open.has(target))
-      return this.#refuse(alias, path, `the alias *${alias.source} stands inside of what it repeats`);
+    if (this.#open.has(target)) return this.#refuse(alias, path, `the alias *${alias.source} refers to itself`);
     this.#aliases++;
     const value = this.read(target, path, depth);
     this.#aliases--;
@@ -98,7 +97,7 @@ class ValueReader {
 
   #scalar(value: unknown, node: Node, path: FieldPath): unknown {
     if (typeof value !== 'number' || Number.isFinite(value)) return value;
-    return this.#refuse(node, path, `${String(value)} is no number of JSON`);
+    return this.#refuse(node, path, `${String(value)} is not a valid JSON number`);
   }
 
   #mapping(map: YAMLMap, path: FieldPath, depth: number): Members {
@@ -107,7 +106,7 @@ class ValueReader {
       const name = this.#nameOf(pair, map, path);
       if (name === undefined) continue;
       if (!Object.hasOwn(members, name)) setOwn(members, name, this.read(pair.value, [...path, name], depth + 1));
-      else this.#refuse(pair.key, [...path, name], 'stands here twice; one of the two has to go', false);
+      else this.#refuse(pair.key, [...path, name], 'is a duplicate key; remove one', false);
     }
     for (const pair of map.items.filter(isMerge)) this.#merge(members, pair, path, depth);
     return members;
@@ -120,7 +119,7 @@ class ValueReader {
     }
     const what = isScalar(key)
       ? 'a name is missing before the ":"'
-      : 'a list, a mapping or an alias can be no name; quote it';
+      : 'a list, a mapping or an alias cannot be used as a name; quote it';
     this.#refuse(key ?? map, path, what, false);
     return undefined;
   }
@@ -131,7 +130,7 @@ class ValueReader {
     for (const source of Array.isArray(value) ? (value as unknown[]) : [value]) {
       if (source === undefined) continue;
       if (typeof source === 'object' && source !== null && !Array.isArray(source)) addMissing(members, source);
-      else this.#refuse(pair.key, [...path, '<<'], 'merges a mapping, or a list of mappings; this is none', false);
+      else this.#refuse(pair.key, [...path, '<<'], 'must be a mapping or a list of mappings', false);
     }
   }
 

@@ -47,11 +47,11 @@ const COLUMNS = [
     name: 'Accepted',
     type: 'string',
     jsonPath: statusOf('Accepted'),
-    description: 'Its fields and templates are right',
+    description: 'The fields, templates and modules are valid',
   },
   { name: 'Programmed', type: 'string', jsonPath: statusOf('Programmed'), description: 'It is in use' },
   { name: 'Age', type: 'date', jsonPath: '.metadata.creationTimestamp' },
-  { name: 'Message', type: 'string', jsonPath: '.status.message', description: 'What there is to know first' },
+  { name: 'Message', type: 'string', jsonPath: '.status.message', description: 'Summary of the status' },
 ];
 
 function statusOf(condition: string): string {

@@ -23,7 +23,7 @@ export const HELPERS = {
   duration: (field: string, value: unknown): number =>
     quantity(field, value, DURATION_UNITS, 'a duration such as 90s or 750ms'),
   size: (field: string, value: unknown): number =>
-    quantity(field, value, SIZE_UNITS, 'a number of bytes, with k, m or g behind it or without'),
+    quantity(field, value, SIZE_UNITS, 'a number of bytes, with an optional suffix k, m or g'),
   fail(field: string, reason: string, options?: FailOptions | null): never {
     throw new FieldFault(String(field), String(reason), options ?? {});
   },

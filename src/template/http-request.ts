@@ -31,13 +31,13 @@ function refuseUrl(settings: HttpSettings | undefined, text: string): void {
   if (url === undefined || text.length > MAX_URL) throw new TemplateFault(`${shown(text)} is no URL`, undefined, text);
   if (settings?.origins[url.origin] === undefined || url.username !== '' || url.password !== '')
     throw new TemplateFault(
-      `http.fetch may not ask ${shown(url.origin)}; spec.http.origins names who may be asked`,
+      `http.fetch is not allowed to request ${shown(url.origin)}; add the origin to spec.http.origins`,
       undefined,
       text,
     );
   if (url.href === text && url.hash === '') return;
   throw new TemplateFault(
-    `${shown(text)} is not written as a client reads it; encodeURIComponent() helps with parts of a path, and "..", blanks and # are refused`,
+    `${shown(text)} is not a normalized URL; use encodeURIComponent() for path segments, and remove "..", spaces and #`,
     undefined,
     text,
   );
@@ -55,9 +55,9 @@ function header(name: string, value: unknown): readonly [string, string] {
   const lower = name.toLowerCase();
   if (!ALLOWED_HEADERS.has(lower) && !lower.startsWith('x-'))
     throw new TemplateFault(
-      `http.fetch can't send the header ${shown(name)}; it may be accept, accept-language or one that begins with x-, and credentials stand in spec.http.origins`,
+      `http.fetch can't send the header ${shown(name)}; it may be accept, accept-language or one that begins with x-, and credentials are set in spec.http.origins`,
     );
   if (!HEADER_NAME.test(lower) || typeof value !== 'string' || !HEADER_VALUE.test(value))
-    throw new TemplateFault(`the header ${shown(name)} of http.fetch is no line of ASCII text`);
+    throw new TemplateFault(`the header ${shown(name)} of http.fetch must be one line of ASCII text`);
   return [lower, value];
 }

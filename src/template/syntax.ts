@@ -27,7 +27,7 @@ export function rejectMarks(code: string, reject: Reject): void {
   const found = MARKS.exec(code);
   if (found === null) return;
   const mark = found[0].includes('import') ? 'import(' : found[0];
-  const reason = `code can't hold "${mark}", not even in a string: part it by a blank, or join the string of two`;
+  const reason = `code cannot contain "${mark}", not even in a string: insert a space, or concatenate two strings`;
   reject(found.index + Math.max(0, found[0].indexOf('import')), reason);
 }
 

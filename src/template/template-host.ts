@@ -339,7 +339,7 @@ function fullStack(): Error {
 /** Why a template for HAProxy can't have this tag. */
 export function quotedReason({ kind, code }: TemplateTag): string {
   const tag = `<%${kind === 'word' ? '=' : '~'} ${code.trim()} %>`;
-  return `${tag} stands between quotes, but it writes a whole word with quotes of its own: take those around it away, or put the whole word together in it`;
+  return `${tag} is inside quotes, but it quotes its own value: remove the quotes, or build the whole word inside the tag`;
 }
 
 /** Else a template could keep state between calls as properties of what it calls, or of a helper's `prototype`. */

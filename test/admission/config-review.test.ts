@@ -76,7 +76,7 @@ describe('the review of a RenderConfig', () => {
     expect(lines[0]).toBe('renderconfigs gate/main has 3 mistakes');
     expect(lines[1]).toBe('spec.outputs["out.txt"].tempalte: there is no such field; did you mean "template"?');
     expect(lines[2]).toBe(
-      'spec.components.site.source: "site" is no alias of spec.watchedResources; did you mean "sites"?',
+      'spec.components.site.source: "site" is not an alias in spec.watchedResources; did you mean "sites"?',
     );
     expect(lines[3]).toMatch(/^spec\.components\.site\.template, line 2, column \d+: the template does not compile: /);
     expect(lines.slice(-2)).toEqual([
@@ -89,7 +89,7 @@ describe('the review of a RenderConfig', () => {
     const site = { source: 'sites', group: 'lines', template: 'a\n  b "<%= item.c %>"\n' };
     const { allowed, status } = await openRouter().review(changed({ components: { site } }));
     expect(allowed).toBe(false);
-    expect(status?.message).toMatch(/site\.template, line 2, .*<%= item\.c %> stands between quotes/);
+    expect(status?.message).toMatch(/site\.template, line 2, .*<%= item\.c %> is inside quotes/);
   });
 
   it('never holds up a deletion, and warns of that of the one in use', async () => {

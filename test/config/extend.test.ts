@@ -83,9 +83,9 @@ describe('spec.extends', () => {
     ['components: { host: null }', /:5:17: spec.components.host: null removes .* did you mean "hosts"\?$/],
     ['components: { hosts: { grup: a } }', /:5:26: spec.components.hosts.grup: .* did you mean "group"\?$/],
     ['components: { paths: { templateFile: templates/paths.eta } }', /:5:40: .* is not there/],
-    ['components: { __proto__: {} }', /:5:17: .* can be no name/],
+    ['components: { __proto__: {} }', /:5:17: .* cannot be used as a name/],
     ['extraContext: { trustedProxy: [] }', /:5:19: .* did you mean "trustedProxies"\?$/],
-    ['extraContext: []', /:5:17: spec.extraContext: \[\] is no mapping/],
+    ['extraContext: []', /:5:17: spec.extraContext: \[\] is not a mapping/],
   ])('places the mistake in %s', (line, message) => {
     expect(() => extend(line)).toThrow(message);
   });

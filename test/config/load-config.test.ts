@@ -58,8 +58,8 @@ describe('loadConfig', () => {
 
   it.each([
     ['a path that is not there', '/nowhere/at/all', 'the RenderConfig is not there'],
-    ['a device', '/dev/null', 'is no file'],
-    ['nothing', '', 'is no file'],
+    ['a device', '/dev/null', 'is not a file'],
+    ['nothing', '', 'is not a file'],
     ['a NUL', 'a\0b', "can't be read"],
     ['a name without end', 'x'.repeat(5_000), 'has a name that is too long'],
   ])('tells %s', (_, path, words) => {
@@ -77,23 +77,23 @@ describe('loadConfig', () => {
   it('does not wait for a pipe', () => {
     const pipe = join(scratch.folder('pipe'), 'rendergate.yaml');
     execFileSync('mkfifo', [pipe]);
-    expect(told(pipe)).toEqual([expect.stringContaining('is no file')]);
+    expect(told(pipe)).toEqual([expect.stringContaining('is not a file')]);
   });
 
   it('tells a document that is no text', () => {
     const folder = scratch.folder('binary');
     writeFileSync(join(folder, 'rendergate.yaml'), Buffer.from([0xff, 0xfe, 0x00]));
-    expect(told(folder)).toEqual([expect.stringContaining('the RenderConfig is no UTF-8 text')]);
+    expect(told(folder)).toEqual([expect.stringContaining('the RenderConfig is not UTF-8 text')]);
   });
 });
 
 describe('a template file', () => {
   it.each([
-    ['../note.eta', 'is no path below'],
-    ['a/../note.eta', 'is no path below'],
-    ['/etc/passwd', 'is no path below'],
-    ['""', 'is no path below'],
-    ['..', 'is no path below'],
+    ['../note.eta', 'is not a path inside'],
+    ['a/../note.eta', 'is not a path inside'],
+    ['/etc/passwd', 'is not a path inside'],
+    ['""', 'is not a path inside'],
+    ['..', 'is not a path inside'],
     ['nota.eta', '"nota.eta" is not there; did you mean "note.eta"?'],
     ['templates/note.eta', 'is not there'],
     ['note.eta/x', 'has a file in its path where a folder should be'],
@@ -124,30 +124,32 @@ describe('a template file', () => {
     writeFileSync(outside, 'secret');
     const byFile = templateFile('out.eta');
     symlinkSync(outside, join(byFile, 'out.eta'));
-    expect(told(byFile)).toEqual([expect.stringContaining('is a link that leads out of the folder')]);
+    expect(told(byFile)).toEqual([expect.stringContaining('is a link that points outside')]);
     const byFolder = templateFile('out/secret');
     symlinkSync(join(outside, '..'), join(byFolder, 'out'));
-    expect(told(byFolder)).toEqual([expect.stringContaining('is a link that leads out of the folder')]);
+    expect(told(byFolder)).toEqual([expect.stringContaining('is a link that points outside')]);
   });
 
   it('may not be a folder, a link to itself, or other than UTF-8', () => {
     const folder = templateFile('sub');
     mkdirSync(join(folder, 'sub'));
-    expect(told(folder)).toEqual([expect.stringContaining('is no file')]);
+    expect(told(folder)).toEqual([expect.stringContaining('is not a file')]);
     const loop = templateFile('loop');
     symlinkSync('loop', join(loop, 'loop'));
     expect(told(loop)).toEqual([expect.stringContaining('is a link that leads to itself')]);
     const latin = folderWith(GOOD);
     writeFileSync(join(latin, 'note.eta'), Buffer.from('gr\xfcn', 'latin1'));
-    expect(told(latin)).toEqual([expect.stringContaining('"note.eta" is no UTF-8 text')]);
+    expect(told(latin)).toEqual([expect.stringContaining('"note.eta" is not UTF-8 text')]);
   });
 
   it('may hold no NUL, in the document neither', () => {
     expect(told(folderWith(GOOD, 'a\nb\0c\n'))).toEqual([
-      expect.stringMatching(/^note\.eta:2:2: spec\.snippets\.note\.templateFile: a template can hold no NUL/),
+      expect.stringMatching(
+        /^note\.eta:2:2: spec\.snippets\.note\.templateFile: templates and modules cannot contain a NUL/,
+      ),
     ]);
     expect(told(folderWith(changed('template: "x"', 'template: "x\\0"')))).toEqual([
-      expect.stringContaining('spec.outputs["notes.txt"].template: a template can hold no NUL'),
+      expect.stringContaining('spec.outputs["notes.txt"].template: templates and modules cannot contain a NUL'),
     ]);
   });
 

@@ -77,7 +77,7 @@ describe('loadConfig', () => {
     expect(() => loadConfig('/nowhere/at/all.yaml')).toThrow(
       /the RenderConfig is not there; --config takes a file, or a folder/,
     );
-    expect(() => loadConfig('/dev/null')).toThrow(/is no file/);
+    expect(() => loadConfig('/dev/null')).toThrow(/is not a file/);
   });
 });
 

@@ -81,7 +81,7 @@ describe('a RenderConfig object', () => {
     expect(said).toEqual([
       'spec.components.routes.kind: "txt" is not one of haproxy, map, crtList, text, resources; did you mean "text"?',
       'spec.components.lines.consume: there is no such field; did you mean "consumes"?',
-      'spec.check.timeout: "5 parsecs" is no duration from 100ms to 60s, such as 250ms, 8s or 1m',
+      'spec.check.timeout: "5 parsecs" is not a duration from 100ms to 60s, such as 250ms, 8s or 1m',
       'spec.components.lines.optionalConsumes[0]: no component writes the group "rutes"; did you mean "routes"?',
       'spec.components.routes.template, line 1, column 4: no good',
       ">    1 | <% shared.publish('route', item.metadata.name, 1); %>",

@@ -40,7 +40,7 @@ describe('a label selector', () => {
   });
 
   it.each(['', 'app=a b', 'app>1', 'a,,b', 'app in (a', '=web', '-a', '__proto__=1'])('refuses %j', (text) => {
-    expect(() => parseLabelSelector(text)).toThrow('is no condition on a label');
+    expect(() => parseLabelSelector(text)).toThrow('is not a label selector');
   });
 
   it('meets objects without labels, or with odd ones', () => {
@@ -65,7 +65,7 @@ describe('a field selector', () => {
   });
 
   it.each(['', 'type', 'type=a\\,b', 'a..b=1', 'type in (a)'])('refuses %j', (text) => {
-    expect(() => parseFieldSelector(text)).toThrow('is no condition on a field');
+    expect(() => parseFieldSelector(text)).toThrow('is not a field selector');
   });
 
   it('that names one object says so', () => {

@@ -62,17 +62,17 @@ describe('YAML that would lose something silently', () => {
     ['a: !!set { b, c }', 'spec.extraContext.a: has the tag tag:yaml.org,2002:set'],
     ['a: !!timestamp 2001-01-01', 'spec.extraContext.a: has the tag tag:yaml.org,2002:timestamp'],
     ['a: !reference [b]', 'spec.extraContext.a: has the tag !reference'],
-    ['a: { ? [b, c] : 1 }', 'spec.extraContext.a: a list, a mapping or an alias can be no name'],
-    ['a: {{ .Values.port }}', 'spec.extraContext.a: a list, a mapping or an alias can be no name'],
+    ['a: { ? [b, c] : 1 }', 'spec.extraContext.a: a list, a mapping or an alias cannot be used as a name'],
+    ['a: {{ .Values.port }}', 'spec.extraContext.a: a list, a mapping or an alias cannot be used as a name'],
     ['a: { : 1 }', 'spec.extraContext.a: a name is missing before the ":"'],
-    ['a: { b: 1, "b": 2 }', 'spec.extraContext.a.b: stands here twice'],
-    ['a: { 1: x, "1": y }', 'spec.extraContext.a["1"]: stands here twice'],
-    ['a: .nan', 'spec.extraContext.a: NaN is no number of JSON'],
-    ['a: 1e999', 'spec.extraContext.a: Infinity is no number of JSON'],
-    ['a: *b', 'spec.extraContext.a: no anchor &b stands above'],
-    ['a: *b\n    b: &b 1', 'spec.extraContext.a: no anchor &b stands above'],
-    ['a: &a { b: [*a] }', 'spec.extraContext.a.b[0]: the alias *a stands inside of what it repeats'],
-    ['a: { <<: 1 }', 'spec.extraContext.a["<<"]: merges a mapping'],
+    ['a: { b: 1, "b": 2 }', 'spec.extraContext.a.b: is a duplicate key'],
+    ['a: { 1: x, "1": y }', 'spec.extraContext.a["1"]: is a duplicate key'],
+    ['a: .nan', 'spec.extraContext.a: NaN is not a valid JSON number'],
+    ['a: 1e999', 'spec.extraContext.a: Infinity is not a valid JSON number'],
+    ['a: *b', 'spec.extraContext.a: no anchor &b is defined above'],
+    ['a: *b\n    b: &b 1', 'spec.extraContext.a: no anchor &b is defined above'],
+    ['a: &a { b: [*a] }', 'spec.extraContext.a.b[0]: the alias *a refers to itself'],
+    ['a: { <<: 1 }', 'spec.extraContext.a["<<"]: must be a mapping'],
   ])('%j is a mistake, told once', (yaml, message) => {
     const text = withContext(yaml);
     expect(told(text)).toEqual([expect.stringContaining(message)]);
@@ -109,8 +109,8 @@ describe('text that is no YAML', () => {
       'put a value that holds one in quotes',
       'In: gress',
     ],
-    ['an open quote', changed('timeout: 5s', 'timeout: "5s'), 'is no valid YAML', undefined],
-    ['a template without quotes', changed('template: "x"', 'template: %> x'), 'is no valid YAML', '%> x'],
+    ['an open quote', changed('timeout: 5s', 'timeout: "5s'), 'is not valid YAML', undefined],
+    ['a template without quotes', changed('template: "x"', 'template: %> x'), 'is not valid YAML', '%> x'],
   ])('has the line of %s', (_, text, words, piece) => {
     const [first] = mistakesOf(text);
     expect(first?.message).toContain(words);

@@ -207,7 +207,7 @@ const withComment = (text: string) => (spec: Document['spec']) => {
     });
     expect(text).toContain('admission webhook "renderconfigs.rendergate.dev" denied the request');
     expect(text).toContain('renderconfigs rendergate/main has 3 mistakes');
-    expect(text).toContain('"service" is no alias of spec.watchedResources; did you mean "services"?');
+    expect(text).toContain('"service" is not an alias in spec.watchedResources; did you mean "services"?');
     expect(text).toContain(
       'spec.components.paths.optionalConsums: there is no such field; did you mean "optionalConsumes"?',
     );

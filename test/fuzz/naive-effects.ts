@@ -91,7 +91,7 @@ function lostBackends(object: string, after: NaiveWorld): string[] {
     const winner = plan.winner(own.name);
     if (own.owner.slice(1).join(' ') !== object || winner === undefined) return [];
     if (saysTheSame(own, winner) || sameObject(own, winner)) return [];
-    return [`${titleOf(own)}: backend ${own.name} is already declared by ${titleOf(winner)}, and otherwise`];
+    return [`${titleOf(own)}: backend ${own.name} is already declared by ${titleOf(winner)} with different settings`];
   });
 }
 

@@ -88,7 +88,10 @@ describe('rendered resources', () => {
     await shop.store(site('b', { line: 'two', as: 'NO NAME' }), site('c', { line: 'three' }));
     expect([applier.calls.at(-1), published()]).toEqual([['of-a', 'of-c'], 'one\nthree\n']);
     expect(shop.runtime.coordinator.quarantined).toEqual([
-      expect.objectContaining({ name: 'b', reason: expect.stringMatching(/"of-NO NAME" is no name .*line 5 of its/) }),
+      expect.objectContaining({
+        name: 'b',
+        reason: expect.stringMatching(/"of-NO NAME" is not a valid name .*line 5 of its/),
+      }),
     ]);
   });
 

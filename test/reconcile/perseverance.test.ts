@@ -52,6 +52,20 @@ describe('the reconcile loop', () => {
     expect(world.log.filter(({ level }) => level >= 40)).toEqual([]);
   });
 
+  it('renews stored fault identities when the line and wording of a fault have changed', async () => {
+    scratch = makeScratch();
+    const stored = { objects: [site('a', { line: 'one' })], output: join(scratch.path, 'out') };
+    const open = (template: string): ReturnType<typeof openRooted> =>
+      openRooted({ ...stored, config: renderConfig({ components: [component('site', template)] }) });
+    await (await open("<% fail('spec.line', 'old') %>")).close();
+
+    world = await open("\n<% fail('spec.line', 'new', { expected: 'two' }) %>");
+    await world.runtime.coordinator.settled();
+    expect(world.runtime.coordinator.quarantined).toMatchObject([
+      { faults: ['sites shop/a site:2 spec.line new "one"'], reason: 'spec.line: new (value: "one"; expected: two)' },
+    ]);
+  });
+
   it('gives what an earlier process put aside another try, since the configuration may have changed', async () => {
     scratch = makeScratch();
     const output = join(scratch.path, 'out');

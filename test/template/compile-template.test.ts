@@ -95,7 +95,7 @@ describe('what the compartment would refuse wherever it stands', () => {
   ])('is refused in code, with its place: %s', (mark, text) => {
     const { place, message } = errorOf(text);
     expect(place.line).toBe(2);
-    expect(message).toContain(`code can't hold "${mark}"`);
+    expect(message).toContain(`code cannot contain "${mark}"`);
   });
 
   it('is kept out of the source form of text', () => {

@@ -68,7 +68,7 @@ const FAULTS = {
   'raw lines that are not allowed': ["<%~ rawLines('spec.raw', 'lua-load /x.lua') %>", /^spec\.raw: .*lua-load/],
   'a snippet that is not there': ["<%~ snippet('entri') %>", /no snippet called "entri"/],
   'a snippet without end': ["<%~ snippet('endless') %>", /stack/i],
-  'fail()': ["<% fail('spec.line', 'is wrong'); %>", /^spec\.line: is wrong \(value: "first"\)$/],
+  'fail()': ["<% fail('spec.line', 'is wrong'); %>", /^spec\.line: is wrong$/],
   'a group of another': ["<%= shared.select('case1', 'c', 'k') %>", /case1/],
   'a resource that is not watched': ['<%= resources.pods.list().length %>', /./],
   'state on a helper': ['<% isIp.seen = 1; %>', /not extensible/],

@@ -52,7 +52,7 @@ export class PlanDeclarations {
     const { name, from } = fieldsOf('profile', record, ['name', 'from']);
     const text = sectionOf(profileHead(name), from, given);
     if (this.#profiles.some((other) => other.name === name && other.text !== text))
-      throw new TemplateFault(`the profile ${name} is declared twice, and not alike`, undefined, name);
+      throw new TemplateFault(`the profile ${name} is declared twice with different settings`, undefined, name);
     this.#profiles.push({ name, text });
   }
 
@@ -108,13 +108,13 @@ function fieldsOf<F extends string>(call: string, record: unknown, fields: reado
     throw new TemplateFault(`${call}() takes an object with ${fields.join(' and ')} first`);
   const unknown = Object.keys(record).find((key) => !fields.includes(key as F));
   if (unknown !== undefined)
-    throw new TemplateFault(`${call}() knows no ${shown(unknown)}, only ${fields.join(' and ')}`);
+    throw new TemplateFault(`${call}() has no field ${shown(unknown)}, only ${fields.join(' and ')}`);
   const named = fields.map((field, at) => {
     const value = (record as Readonly<Record<string, unknown>>)[field] ?? '';
     if (at > 0 && value === '') return [field, ''];
     if (typeof value === 'string' && SECTION_NAME.test(value)) return [field, value];
     throw new TemplateFault(
-      `${call}(): ${shown(String(value))} is no ${field} of letters, digits, ".", "_", "-" and ":"`,
+      `${call}(): ${shown(String(value))} is not a valid ${field} of letters, digits, ".", "_", "-" and ":"`,
       undefined,
       String(value),
     );

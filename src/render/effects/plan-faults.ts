@@ -36,7 +36,7 @@ export function conflictFaults(
   const standing = ways.filter(({ key }) => profiles.contenders(name, key).some(({ owner }) => !hasLost(owner, input)));
   const kept = ways.find(({ key }) => key === held) ?? earliest(standing) ?? earliest(ways);
   const others = ways.filter((way) => way !== kept).flatMap(({ key }) => profiles.contenders(name, key));
-  const reason = `declares the profile ${name} otherwise than ${labelOf(kept)}; both have to say the same, or use two names`;
+  const reason = `declares the profile ${name} differently from ${labelOf(kept)}; make the settings equal, or use different names`;
   const given = { section: profileHead(name) };
   return others.map(({ owner }) => ({ owner, input, given, reason }));
 }

@@ -16,7 +16,7 @@ export function statusText(value: unknown): string {
   const unknown = entries.find(([name]) => !(STATUS_VARIANTS as readonly string[]).includes(name));
   if (unknown !== undefined) throw new TemplateFault(`${USAGE}, not ${shown(unknown[0])}`);
   const [bare] = entries.find(([, fields]) => !isRecord(fields)) ?? [];
-  if (bare !== undefined) throw new TemplateFault(`${USAGE}; ${bare} is no object`);
+  if (bare !== undefined) throw new TemplateFault(`${USAGE}; ${bare} is not an object`);
   if (entries.length === 0) throw new TemplateFault(`${USAGE}; it got none`);
   return text;
 }

@@ -43,11 +43,11 @@ export class OutputIo extends TrackedReads implements TemplateIo {
   }
 
   publish(): never {
-    throw new TemplateFault('an output publishes nothing; shared.publish belongs into a component');
+    throw new TemplateFault('an output publishes nothing; shared.publish belongs in a component');
   }
 
   unique(): never {
-    throw new TemplateFault('an output contributes nothing; shared.unique belongs into a component');
+    throw new TemplateFault('an output contributes nothing; shared.unique belongs in a component');
   }
 
   derive(): never {
@@ -57,23 +57,19 @@ export class OutputIo extends TrackedReads implements TemplateIo {
   }
 
   event(): never {
-    throw new TemplateFault('an output records no events; event() belongs into a component');
+    throw new TemplateFault('an output records no events; event() belongs in a component');
   }
 
   status(): never {
-    throw new TemplateFault('an output has no object whose status it could patch; status() belongs into a component');
+    throw new TemplateFault('an output has no object whose status it could patch; status() belongs in a component');
   }
 
   profile(): never {
-    throw new TemplateFault(
-      'an output declares no profile; profile() belongs into a component, profiles() mounts them',
-    );
+    throw new TemplateFault('an output declares no profile; profile() belongs in a component, profiles() mounts them');
   }
 
   backend(): never {
-    throw new TemplateFault(
-      'an output declares no backend; backend() belongs into a component, backends() mounts them',
-    );
+    throw new TemplateFault('an output declares no backend; backend() belongs in a component, backends() mounts them');
   }
 
   /** Where the plan's sections of one kind go. */

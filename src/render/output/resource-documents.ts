@@ -71,7 +71,7 @@ function parsed({ text, firstLine }: Part): unknown {
   } catch (error) {
     if (error instanceof YAMLException) {
       const mark = error.mark as { readonly line: number } | undefined;
-      throw new ResourceFault(firstLine + (mark?.line ?? 0), `the document is no YAML: ${error.reason}`);
+      throw new ResourceFault(firstLine + (mark?.line ?? 0), `the document is not valid YAML: ${error.reason}`);
     }
     if (error instanceof JsonTooLarge) throw new ResourceFault(firstLine, TOO_LARGE);
     throw error;
@@ -115,7 +115,7 @@ function documentOf(part: Part, value: unknown, allowed: ApplySettings): Resourc
   const refuse = (field: string, reason: string, of?: unknown): never => {
     throw new ResourceFault(at(field), reason, typeof of === 'string' ? of : undefined);
   };
-  if (!isRecord(value)) return refuse('', 'the document is no object');
+  if (!isRecord(value)) return refuse('', 'the document is not an object');
   const { apiVersion, kind, metadata } = value;
   if (typeof apiVersion !== 'string') return refuse('apiVersion', 'the document has no apiVersion');
   if (typeof kind !== 'string') return refuse('kind', 'the document has no kind');
@@ -156,9 +156,9 @@ function refuseFields(metadata: Fields, refuse: (field: string, reason: string, 
     if (!METADATA.has(field)) refuse(field, `metadata.${shown(field)} can't be set by a template`, field);
   for (const field of ['labels', 'annotations'] as const) {
     const keys = metadata[field];
-    if (keys !== undefined && !isRecord(keys)) refuse(field, `metadata.${field} is no mapping`);
+    if (keys !== undefined && !isRecord(keys)) refuse(field, `metadata.${field} is not a mapping`);
     const own = Object.keys(keys ?? {}).find((key) => key.startsWith(OWN_KEYS));
-    if (own !== undefined) refuse(own, `the key ${shown(own)} is rendergate's own`, own);
+    if (own !== undefined) refuse(own, `the key ${shown(own)} is reserved for rendergate`, own);
   }
 }
 
@@ -166,8 +166,9 @@ const NAME = /^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$/;
 
 /** Of rendergate itself are a ConfigMap, Secrets, a Lease: a template must not write over them. */
 function refuseName(name: string, refuse: (field: string, reason: string, of?: unknown) => never): void {
-  if (!NAME.test(name)) refuse('name', `${shown(name)} is no name of small letters, digits, "-" and "."`, name);
-  if (/^rendergate(-|$)/.test(name)) refuse('name', `names such as ${shown(name)} are rendergate's own`, name);
+  if (!NAME.test(name))
+    refuse('name', `${shown(name)} is not a valid name of lowercase letters, digits, "-" and "."`, name);
+  if (/^rendergate(-|$)/.test(name)) refuse('name', `names such as ${shown(name)} are reserved for rendergate`, name);
 }
 
 function isRecord(value: unknown): value is Fields {

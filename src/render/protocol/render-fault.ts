@@ -3,9 +3,9 @@ import type { InstanceId } from './keys.js';
 /** What `fail()` tells the object's author besides the reason. Each is one printable line. */
 export interface FaultDetails {
   /** The rejected value, ready to print: shortened, and quoted if it is a string. Never taken from a Secret. */
-  readonly value?: string;
-  readonly expected?: string;
-  readonly fix?: string;
+  readonly value?: string | undefined;
+  readonly expected?: string | undefined;
+  readonly fix?: string | undefined;
 }
 
 /** Why an instance, or an output (then `instance` is undefined), could not be rendered. */
@@ -16,7 +16,7 @@ export interface RenderFault extends FaultDetails {
   /** Path in the source object, when known. */
   readonly field?: string;
   readonly place?: { readonly template: string; readonly file: string; readonly line: number; readonly column: number };
-  readonly excerpt?: string;
+  readonly excerpt?: string | undefined;
   /** The component that has derived the field: it is not so in the stored object. */
   readonly derivedBy?: string;
   /** The render's own time bound ended it, or its heap or size bound. */

@@ -194,7 +194,7 @@ export class QuarantineManager {
    */
   putLate(ref: ObjectRef, component: string): void {
     const reads = this.quarantine.wasLate(ref) ? [] : this.readsOfObject(ref);
-    const reason = `its instance of ${component} was running when the render's time was up`;
+    const reason = `its instance of ${component} was running when the render timed out`;
     this.put(ref, [lateFault(component)], reason, reads);
   }
 

@@ -75,7 +75,9 @@ function lostBackends(session: RenderSession, ownKeys: readonly string[]): reado
     const winner = backends.winner(BACKENDS, backend.key);
     if (winner === undefined || isOfOneObject(winner, backend)) return [];
     if (!backends.has(backend) || sameText(winner, backend)) return [];
-    return [`${titleOf(backend)}: backend ${backend.key} is already declared by ${titleOf(winner)}, and otherwise`];
+    return [
+      `${titleOf(backend)}: backend ${backend.key} is already declared by ${titleOf(winner)} with different settings`,
+    ];
   });
 }
 

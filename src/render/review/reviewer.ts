@@ -365,12 +365,15 @@ function isRenderEnd(error: unknown): boolean {
 }
 
 function tracedFault(session: RenderSession, fault: RenderFault): TracedFault {
-  const { instance, field, place, excerpt, reason, bound: _bound, ...details } = fault;
+  const { instance, field, place, excerpt, reason, derivedBy, value, expected, fix } = fault;
   return {
     id: faultId(fault),
     object: instance && blamedRef(session.context.plan, session, instance),
     field,
-    ...details,
+    ...(derivedBy === undefined ? {} : { derivedBy }),
+    value,
+    expected,
+    fix,
     template: place && { name: place.template, file: place.file, line: place.line, column: place.column },
     excerpt,
     rendered: undefined,

@@ -55,7 +55,7 @@ function producersOf(components: readonly ComponentSpec[]): Producers {
 function waveNumbers(producers: Producers): ReadonlyMap<string, number> {
   const waves = new Map([...producers.keys()].map((group) => [group, 0]));
   for (let moved = true, round = 0; moved; round++) {
-    if (round > waves.size) throw new Error('groups consume each other in a circle');
+    if (round > waves.size) throw new Error('groups consume each other in a cycle');
     moved = false;
     for (const [group, consumed] of producers) {
       const needed = Math.max(0, ...[...consumed].map((producer) => (waves.get(producer) ?? 0) + 1));

@@ -84,7 +84,7 @@ class BindingFault extends TemplateFault {
 
 function rowsOf(text: string, plan: RenderPlan, spec: ComponentSpec): Readonly<Record<string, unknown>> {
   const rows = parsed(text, plan.config.render.maxInstanceBytes);
-  if (!isRecord(rows)) throw new BindingFault(0, `its text is no JSON object of props by alias`);
+  if (!isRecord(rows)) throw new BindingFault(0, `its text is not a JSON object of props by alias`);
   if (isProjection(spec) && Object.keys(rows).length > 1)
     throw new BindingFault(0, 'it selects several aliases; a resource projection publishes one object');
   const aliases = sourceAliases(plan.config);
@@ -94,10 +94,10 @@ function rowsOf(text: string, plan: RenderPlan, spec: ComponentSpec): Readonly<R
       const choices = aliases.join(', ');
       throw new BindingFault(
         at,
-        `${JSON.stringify(alias.slice(0, 60))} is no alias of spec.watchedResources (${choices})`,
+        `${JSON.stringify(alias.slice(0, 60))} is not an alias in spec.watchedResources (${choices})`,
       );
     }
-    if (!isRecord(props)) throw new BindingFault(at, `the props for ${alias} are no object; write {} for none`);
+    if (!isRecord(props)) throw new BindingFault(at, `the props for ${alias} are not an object; write {} for none`);
     const mistake = isProjection(spec) ? descriptorMistake(plan, spec, alias, props) : undefined;
     if (mistake !== undefined) throw new BindingFault(at, `the descriptor for ${alias} ${mistake}`);
   }
@@ -135,7 +135,7 @@ function placeOfOffset(
 
 function refuse(): never {
   throw new TemplateFault(
-    'a bindings template sees extraContext, plan, paths and settings only; what depends on objects belongs into the component itself',
+    'a bindings template sees extraContext, plan, paths and settings only; what depends on objects belongs in the component itself',
   );
 }
 

@@ -221,6 +221,6 @@ function refuseControl(part: string): void {
 }
 
 function checkFile(key: string, value: unknown): void {
-  if (!FILE_NAME.test(key)) throw new TemplateFault(`${shown(key)} is no safe file name`, undefined, key);
+  if (!FILE_NAME.test(key)) throw new TemplateFault(`${shown(key)} is not a safe file name`, undefined, key);
   if (typeof value !== 'string') throw new TemplateFault(`the file ${shown(key)} needs a string as its content`);
 }

@@ -125,17 +125,11 @@ export class InstanceRunner {
     const isOwn = !mayBePrivate(config, this.render.ownerReads(subject.ref));
     const item = itemOf(this.render, isOwn ? instance : { ...instance, wave: DERIVE_WAVE });
     const isPrivate = !isOwn || mayBePrivate(config, this.render.graph.failedReads);
-    const { value, ...fault } = faultOf(
-      error,
-      compiled,
-      { component: spec.name, source, namespace, name },
-      item,
-      isPrivate,
-    );
+    const fault = faultOf(error, compiled, { component: spec.name, source, namespace, name }, item, isPrivate);
     const isSeen = fault.field !== undefined && instance.wave !== DERIVE_WAVE;
     const derivedBy = isSeen ? deriverOf(this.render, subject.ref, fault.field) : undefined;
     const isSecret = config.watchedResources.some(({ alias, kind }) => alias === source && kind === 'Secret');
-    const showsValue = value !== undefined && !isSecret && (isOwn || derivedBy === undefined);
-    return { ...fault, ...(showsValue ? { value } : {}), ...(derivedBy === undefined ? {} : { derivedBy }) };
+    const showsValue = !isSecret && (isOwn || derivedBy === undefined);
+    return { ...fault, value: showsValue ? fault.value : undefined, ...(derivedBy === undefined ? {} : { derivedBy }) };
   }
 }

@@ -51,13 +51,13 @@ export class OwnerIo extends InstanceIo {
 
   override derive(patch: unknown): StoredObject {
     if (typeof patch !== 'object' || patch === null || Array.isArray(patch))
-      throw new TemplateFault('derive() takes an object: a JSON Merge Patch (RFC 7386) of the own item');
+      throw new TemplateFault('derive() takes an object: a JSON Merge Patch (RFC 7386) for item');
     const before = this.#derived ?? this.#item ?? {};
     const after = mergePatch(before, this.counted(patch)) as StoredObject;
     refuseDepth(after, 0);
     for (const path of IDENTITY) {
       if (valuesAt(before, path)[0] === valuesAt(after, path)[0]) continue;
-      throw new TemplateFault(`derive() can't change ${path.join('.')}: an object stays the one that it is`);
+      throw new TemplateFault(`derive() can't change ${path.join('.')}: it identifies the object`);
     }
     // A patch may take back what another has changed.
     this.#derived = sameContent(after, this.#item) ? undefined : after;

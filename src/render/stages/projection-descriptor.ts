@@ -27,16 +27,16 @@ export function descriptorMistake(
   if (unknown !== undefined)
     return `has the field ${JSON.stringify(unknown.slice(0, 60))}; there are ${FIELDS.join(', ')}`;
   const paths = config.watchedResources.find((watched) => watched.alias === alias)?.indexBy ?? [];
-  if (paths.length === 0) return 'can name no object: give the resource an indexBy';
+  if (paths.length === 0) return 'cannot select an object: give the resource an indexBy';
   if (!Array.isArray(get) || get.length !== paths.length || !get.every(isText))
-    return `needs a text in "get" for each path of its indexBy (${paths.join(', ')})`;
-  if (!isText(cell) || !isText(key)) return 'needs the texts "cell" and "key", under which the object is published';
+    return `needs a string in "get" for each path of its indexBy (${paths.join(', ')})`;
+  if (!isText(cell) || !isText(key)) return 'needs the strings "cell" and "key", under which the object is published';
   if (rank !== undefined && (!isText(rank) || rank === ''))
-    return 'has a "rank" that is no text; leave it out for none';
+    return 'has a "rank" that is not a string; leave it out for none';
   const output = directories.get(group)?.get(cell);
   return output === undefined
     ? undefined
-    : `has a cell whose values are the files of ${output.name}; an object is none`;
+    : `has a cell whose values are the files of ${output.name}; an object cannot be published there`;
 }
 
 /** Texts of descriptors become parts of keys. */

@@ -70,7 +70,7 @@ function severalMatches(
       .filter((object) => object !== first)
       .map((object) => ({
         instance: { component: spec.name, source, ...identityOf(object) },
-        reason: `it is another object ${which}; ${first === undefined ? '' : labelOf(first)} has been there before`,
+        reason: `it is another object ${which}; ${first === undefined ? '' : labelOf(first)} already has this key`,
       })),
   );
 }

@@ -40,8 +40,8 @@ export function faultOf(
   isPrivate: boolean,
 ): RenderFault {
   if (error instanceof FieldFault) {
-    const { excerpt: _code, ...fault } = ofTemplateFault(error, compiled, instance, item, isPrivate);
-    return { ...fault, ...detailsOf(error, item, isPrivate) };
+    const fault = ofTemplateFault(error, compiled, instance, item, isPrivate);
+    return { ...fault, excerpt: undefined, ...detailsOf(error, item, isPrivate) };
   }
   if (error instanceof TemplateFault) return ofTemplateFault(error, compiled, instance, item, isPrivate);
   const reason =
@@ -78,7 +78,7 @@ function valueOfField(item: unknown, field: string): unknown {
 /** A SyntaxError of a running template quotes the text that JSON.parse, RegExp or BigInt could not read: perhaps a Secret's. */
 function withoutValue(error: Error): string {
   return error.name === 'SyntaxError'
-    ? 'a text is not the JSON, regular expression or number that it is read as'
+    ? 'invalid JSON, regular expression or number (the text is hidden because it may come from a Secret)'
     : error.message;
 }
 
@@ -170,7 +170,12 @@ export function childPath(path: string, key: string, inList: boolean): string {
 export function faultId(fault: RenderFault): string {
   const { instance, place, reason, field } = fault;
   const object = instance === undefined ? '' : objectLabel(instance.source, instance.namespace, instance.name);
-  // Such a reason does not repeat the value, and another wrong value is another fault.
-  const value = fault.value !== undefined && (fault.expected ?? fault.fix) !== undefined ? ` ${fault.value}` : '';
-  return `${object} ${place?.template ?? ''}:${place?.line ?? ''} ${field ?? ''} ${reason}${value}`;
+  const id = `${object} ${place?.template ?? ''}:${place?.line ?? ''} ${field ?? ''} ${reason}`;
+  const value = separateValue(fault);
+  return value === undefined ? id : `${id} ${value}`;
+}
+
+/** The value, if the fault is described in parts. A reason without `expected` or `fix` is complete by itself. */
+export function separateValue({ value, expected, fix }: RenderFault): string | undefined {
+  return expected === undefined && fix === undefined ? undefined : value;
 }

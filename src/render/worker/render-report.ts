@@ -4,6 +4,7 @@ import { isProjection, isStripped } from '../session/plan.js';
 import type { RenderContext } from '../session/render-context.js';
 import type { RenderSession } from '../session/render-session.js';
 import type { RenderState } from '../session/render-state.js';
+import { separateValue } from '../stages/template-fault.js';
 
 /** What is told of a finished render: to the main thread, to traces, to people. */
 
@@ -39,11 +40,11 @@ export function instancesOf(context: RenderContext, state: RenderState): number 
 }
 
 /** One line, for logs and Events. */
-export function describeFault({ field, reason, value, expected }: RenderFault): string {
-  const details = [
-    ...(value === undefined || reason.includes(value) ? [] : [`value: ${value}`]),
-    ...(expected === undefined ? [] : [`expected: ${expected}`]),
-  ];
-  const cause = details.length === 0 ? reason : `${reason} (${details.join(', ')})`;
+export function describeFault(fault: RenderFault): string {
+  const { field, reason, expected, fix } = fault;
+  const details = Object.entries({ value: separateValue(fault), expected, fix }).flatMap(([label, text]) =>
+    text === undefined ? [] : [`${label}: ${text}`],
+  );
+  const cause = details.length === 0 ? reason : `${reason} (${details.join('; ')})`;
   return field === undefined ? cause : `${field}: ${cause}`;
 }

@@ -73,6 +73,16 @@ describe('a configuration of files that changes', () => {
     expect(await server.stop('SIGTERM')).toBe(0);
   });
 
+  it('comes into use when only a module has changed', async () => {
+    const folder = configuration('config', `<% import { word } from 'words'; %><%= word %> ${GOOD}`);
+    writeFileSync(join(folder, 'rendergate.yaml'), `${DOCUMENT}  modules: { words: { file: words.js } }\n`);
+    writeFileSync(join(folder, 'words.js'), "export const word = 'old';");
+    await serve(folder);
+    expect(published()).toBe('old web\n');
+    writeFileSync(join(folder, 'words.js'), "export const word = 'new';");
+    await until(() => published() === 'new web\n');
+  });
+
   it('is followed where it is mounted, by the swap of a link', async () => {
     const mount = scratch.folder('mount');
     const swapTo = (folder: string): void => {

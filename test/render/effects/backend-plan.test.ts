@@ -102,7 +102,7 @@ describe('a backend that several objects declare', () => {
       'shop/a takes over backend x from shop/b',
     ]);
     expect(await warningsOf(site('c', { backends: [BACKEND] }))).toEqual([
-      'shop/c: backend x is already declared by shop/b, and otherwise',
+      'shop/c: backend x is already declared by shop/b with different settings',
     ]);
   });
 
@@ -145,7 +145,7 @@ describe('a profile', () => {
       {
         object: { name: 'a' },
         template: { name: 'site', line: 2 },
-        text: expect.stringMatching(/^declares the profile web otherwise than sites shop\/b;/),
+        text: expect.stringMatching(/^declares the profile web differently from sites shop\/b;/),
       },
     ]);
     expect((await rendered(other)).lines).toContain('  timeout server 9s');
@@ -202,9 +202,9 @@ describe('a component that declares backends', () => {
   });
 
   it.each([
-    ['no name', { name: '' }, '"" is no name of letters'],
-    ['a second section', { name: 'x\nbackend y' }, 'is no name of letters'],
-    ['another field', { name: 'x', profile: 'a b' }, '"a b" is no profile of letters'],
+    ['no name', { name: '' }, '"" is not a valid name of letters'],
+    ['a second section', { name: 'x\nbackend y' }, 'is not a valid name of letters'],
+    ['another field', { name: 'x', profile: 'a b' }, '"a b" is not a valid profile of letters'],
   ])('gives it %s that HAProxy would not take', async (_, fields, reason) => {
     const render = await reviewed(site('a', { backends: [{ ...BACKEND, ...fields }] }));
     expect(render.kind === 'fault' && render.faults[0]?.text).toContain(reason);

@@ -37,9 +37,9 @@ describe('the documents of a text', () => {
 
   it.each([
     ['a text that would go on in the document before', 'apiVersion: v1\n', 0, /begins without ---/],
-    ['what is no YAML', `${head()}data: [\n`, 6, /no YAML/],
+    ['what is not valid YAML', `${head()}data: [\n`, 6, /not valid YAML/],
     ['a field that is there twice', `${head()}kind: ConfigMap\n`, 5, /duplicated mapping key/],
-    ['no object', '---\n- a\n', 1, /no object/],
+    ['no object', '---\n- a\n', 1, /not an object/],
     ['no apiVersion', '---\nkind: ConfigMap\n', 1, /no apiVersion/],
     ['no kind', '---\napiVersion: v1\n', 1, /no kind/],
     ['no metadata', '---\napiVersion: v1\nkind: ConfigMap\n', 1, /no metadata/],
@@ -51,10 +51,10 @@ describe('the documents of a text', () => {
       /"Role" of "v1" is not among spec.apply.kinds \(ConfigMap/,
     ],
     ['another namespace', head('a', '  namespace: kube-system\n'), 5, /"kube-system" is not among/],
-    ['a name that is a path', head('a/b'), 4, /is no name/],
-    ['a name of our own', head('rendergate-applied'), 4, /rendergate's own/],
+    ['a name that is a path', head('a/b'), 4, /is not a valid name/],
+    ['a name of our own', head('rendergate-applied'), 4, /reserved for rendergate/],
     ['the uid of another object', head('a', '  uid: x\n'), 5, /metadata."uid" can't be set/],
-    ['our own label', head('a', '  labels: { rendergate.dev/applied-by: x }\n'), 1, /rendergate's own/],
+    ['our own label', head('a', '  labels: { rendergate.dev/applied-by: x }\n'), 1, /reserved for rendergate/],
     ['an alias that multiplies', head('a', `x: &x [${'"y",'.repeat(999)}]\nz: [${'*x,'.repeat(999)}]\n`), 0, /MiB/],
   ])('refuse %s, and say where', (_, text, line, reason) => {
     const found = fault(text);

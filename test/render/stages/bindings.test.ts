@@ -112,9 +112,9 @@ describe('a component with bindings', () => {
     const mistakes: readonly (readonly [bindings: string, reason: string, line: number])[] = [
       ['{ "sites": {}\n', 'its text needs a comma or "}" here', 5],
       ['{\n "sites": {},\n "sites": {} }', 'its text names "sites" twice in one object', 7],
-      ['{\n "site": {} }', '"site" is no alias of spec.watchedResources (sites, switches, zones)', 6],
-      ['{ "sites": 1 }', 'the props for sites are no object; write {} for none', 5],
-      ['[]', 'its text is no JSON object of props by alias', 5],
+      ['{\n "site": {} }', '"site" is not an alias in spec.watchedResources (sites, switches, zones)', 6],
+      ['{ "sites": 1 }', 'the props for sites are not an object; write {} for none', 5],
+      ['[]', 'its text is not a JSON object of props by alias', 5],
       ['\n\n<%= undefined %>', '<%= undefined %>: the value is undefined, which JSON cannot represent', 7],
       ['\n<% resources.sites.list(); %>', 'a bindings template sees extraContext, plan, paths and settings only', 6],
       ['<% throw 1; %>', 'the template threw number', 5],

@@ -183,7 +183,7 @@ describe('several objects with the key of a projection', () => {
     const second = await render(front('a'));
     expect(heldBack(second)).toEqual(['a']);
     expect(second.quarantined[0]?.reason).toBe(
-      'it is another object with the key ["shop","front"], of which component one publishes exactly one; sites shop/b has been there before',
+      'it is another object with the key ["shop","front"], of which component one publishes exactly one; sites shop/b already has this key',
     );
     expect(await render(gone('sites', 'shop', 'b'))).toMatchObject({ quarantined: [], text: '1\n' });
   });
@@ -208,15 +208,15 @@ describe('several objects with the key of a projection', () => {
 
 describe('what bindings write for a projection', () => {
   it.each([
-    ['{ "sites": { "cell": "c", "key": "k" } }', 'needs a text in "get" for each path of its indexBy'],
-    [DESCRIPTOR.replace(', "front"', ''), 'needs a text in "get" for each path of its indexBy'],
-    [DESCRIPTOR.replace('"front"', '1'), 'needs a text in "get" for each path of its indexBy'],
-    [DESCRIPTOR.replace('"front"', String.raw`"a\u0000b"`), 'needs a text in "get" for each path of its indexBy'],
-    [DESCRIPTOR.replace('"k"', 'null'), 'needs the texts "cell" and "key"'],
-    [DESCRIPTOR.replace('"k"', '"k", "rank": ""'), 'has a "rank" that is no text; leave it out for none'],
+    ['{ "sites": { "cell": "c", "key": "k" } }', 'needs a string in "get" for each path of its indexBy'],
+    [DESCRIPTOR.replace(', "front"', ''), 'needs a string in "get" for each path of its indexBy'],
+    [DESCRIPTOR.replace('"front"', '1'), 'needs a string in "get" for each path of its indexBy'],
+    [DESCRIPTOR.replace('"front"', String.raw`"a\u0000b"`), 'needs a string in "get" for each path of its indexBy'],
+    [DESCRIPTOR.replace('"k"', 'null'), 'needs the strings "cell" and "key"'],
+    [DESCRIPTOR.replace('"k"', '"k", "rank": ""'), 'has a "rank" that is not a string; leave it out for none'],
     [DESCRIPTOR.replace('"k"', '"k", "name": "x"'), 'has the field "name"; there are get, cell, key, rank'],
     [DESCRIPTOR.replace('"c"', '"files"'), 'has a cell whose values are the files of files/'],
-    [DESCRIPTOR.replace('sites', 'zones'), 'can name no object: give the resource an indexBy'],
+    [DESCRIPTOR.replace('sites', 'zones'), 'cannot select an object: give the resource an indexBy'],
     [`${DESCRIPTOR.slice(0, -1)}, ${DESCRIPTOR.slice(1).replace('sites', 'switches')}`, 'it selects several aliases'],
     ['{ "sites": {}, "sites": {} }', 'names "sites" twice'],
   ])('fails the render where it is %s', async (bindings, reason) => {

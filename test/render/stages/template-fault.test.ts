@@ -49,7 +49,7 @@ describe('the reason of a fault', () => {
     'does not quote a text that can not be read (%p)',
     (read) => {
       const reason = reasonOf({}, () => read('(hunter2'));
-      expect(reason).toMatch(/^SyntaxError: a text is not the JSON/);
+      expect(reason).toMatch(/^SyntaxError: invalid JSON/);
     },
   );
 });
