@@ -42,7 +42,7 @@ describe('the reason of a fault', () => {
     expect(reasonOf({ spec: { auth: 'a-secret' } }, word)).toMatch(
       /^the value \(not shown\) contains a control character/,
     );
-    expect(reasonOf({}, word, false)).toContain('the value "hunter2\\n" holds');
+    expect(reasonOf({}, word, false)).toContain('the value "hunter2\\n" contains');
   });
 
   it.each([(text: string) => JSON.parse(text) as unknown, (text: string) => new RegExp(text), BigInt])(
