@@ -3,14 +3,32 @@ import { availableParallelism } from 'node:os';
 /** They need minutes, and most of them a control plane: `npm run e2e` runs them alone. */
 const ON_A_CONTROL_PLANE =
   'test/e2e/(api-contract|apply|arming|callers|certificates|checker|cluster|crash|faults|follow|followers|helm|install|kubectl|leadership|promotion|readiness|reload|render-config|replicas|rolling|status|stores|upgrade)\\.test\\.ts$';
+
+/** Suites that start many processes or threads: `npm run test:integration` runs them. */
+const INTEGRATION = `test/(${[
+  'app/(follow|serve|iterations/followed-file)',
+  'cases/cases',
+  'cli/(commands|offline/.*)',
+  'deploy/(annotation-traps|classes|many-servers|monitoring|neighbours|operator-lines|tenants)',
+  'docs/examples',
+  'e2e/(odd-input|protocol|protocol-answer|secrecy|serve)',
+  'fuzz/fuzz',
+  'install/(chart|print)',
+  'render/(host/thread.property|quarantine/quarantine-restart|worker/heap|worker/run-bounded)',
+  'server/shutdown',
+  'support/left-out',
+  'util/(heap-tuning|or-close)',
+].join('|')})\\.test\\.ts$`;
+
 const isE2e = process.env.RENDERGATE_E2E === '1';
+const only = isE2e ? ON_A_CONTROL_PLANE : process.env.RENDERGATE_INTEGRATION === '1' ? INTEGRATION : undefined;
 
 /** Unit tests run here; what needs the hardened compartment goes through the real render thread (built code in dist/). */
 export default {
-  testEnvironment: 'node',
+  testEnvironment: './test/support/environment.mjs',
   roots: ['<rootDir>/test'],
-  testRegex: isE2e ? ON_A_CONTROL_PLANE : '\\.test\\.ts$',
-  testPathIgnorePatterns: ['/node_modules/', ...(isE2e ? [] : [ON_A_CONTROL_PLANE])],
+  testRegex: only ?? '\\.test\\.ts$',
+  testPathIgnorePatterns: ['/node_modules/', ...(only ? [] : [ON_A_CONTROL_PLANE, INTEGRATION])],
   extensionsToTreatAsEsm: ['.ts'],
   moduleNameMapper: { '^(\\.{1,2}/.*)\\.js$': '$1' },
   transform: {

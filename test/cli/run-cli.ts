@@ -18,6 +18,7 @@ export interface CliOptions {
   readonly input?: string;
   readonly env?: Readonly<Record<string, string>>;
   readonly cwd?: string;
+  readonly nodeFlags?: readonly string[];
 }
 
 /** Comes every few seconds, so it is there only when the machine is busy. */
@@ -27,8 +28,8 @@ const SUMMARY = /^(?:(?:Resources|Review): .*\n(?: {2}.*\n)*)+$(?!\n)/m;
 
 /** Runs the built command line program to its end. */
 export async function rendergate(args: readonly string[], options: CliOptions = {}): Promise<CliResult> {
-  const { input = '', env = {}, cwd } = options;
-  const child = spawn(process.execPath, [...SHORT_LIVED, CLI, ...args], {
+  const { input = '', env = {}, cwd, nodeFlags = SHORT_LIVED } = options;
+  const child = spawn(process.execPath, [...nodeFlags, CLI, ...args], {
     env: { ...process.env, NODE_OPTIONS: '', NO_COLOR: '1', ...env },
     ...(cwd === undefined ? {} : { cwd }),
   });

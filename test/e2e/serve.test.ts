@@ -45,7 +45,7 @@ const release = (): string => realpathSync(join(scratch.path, 'out/current'));
 
 describe('SIGTERM', () => {
   it('makes the service unready, lets it serve on and finish what is in flight, and ends it with 0', async () => {
-    const server = await serve({ args: ['--propagation', '1'] });
+    const server = await serve({ args: ['--propagation', '4'] });
     await server.published();
     shim.replace({ sleepSeconds: 1 });
     const started = shim.runs();

@@ -4,5 +4,7 @@ import { endToEndNote } from '../../dist/test/e2e/setup/assets.js';
 export default class LeftOut {
   onRunComplete() {
     process.stderr.write(`\n${endToEndNote()}\n`);
+    if (process.env.RENDERGATE_INTEGRATION !== '1')
+      process.stderr.write('`npm run test:integration` runs the suites that start many processes\n');
   }
 }

@@ -2,6 +2,9 @@ import Sequencer from '@jest/test-sequencer';
 
 /** Suites of many processes, the longest first: begun last, one would keep a single worker busy at the end. */
 const LONG = [
+  'e2e/upgrade',
+  'e2e/apply',
+  'e2e/helm',
   'cases/cases',
   'cli/offline/review',
   'fuzz/fuzz',

@@ -15,7 +15,8 @@ function verdicts(stdout: string): string[] {
 
 describe('rendergate demo', () => {
   it('shows six verdicts in order, with what kubectl shows and where the time went, and exits with 0', async () => {
-    const { code, stdout, stderr } = await rendergate(['demo']);
+    // Without the optimizer, the demo's deliberately slow first render takes ten times as long.
+    const { code, stdout, stderr } = await rendergate(['demo'], { nodeFlags: [] });
     expect([code, stderr]).toEqual([0, '']);
     expect(verdicts(stdout)).toEqual([
       '1 CREATE Ingress denied cold',

@@ -17,11 +17,12 @@ const certificate = (at: number): OccurrenceFile => {
   return { name: `certs/ä${at}.pem`, text: lines.join('\n'), sensitive: true };
 };
 const FILES = Array.from({ length: 50 }, (_, at) => certificate(at));
+const WHOLE = await cutOccurrence(FILES, '1-abc');
 const SMALL = [{ name: 'haproxy.cfg', text: 'ä secret\n', sensitive: false }];
 
 describe('an occurrence', () => {
   it('comes out as it went in, in parts that fit into Secrets', async () => {
-    const { index, parts } = await cutOccurrence(FILES, '1-abc');
+    const { index, parts } = WHOLE;
     expect(index.parts.length).toBeGreaterThan(3);
     const unpacked: Buffer[] = [];
     for (const digest of index.parts) {
@@ -33,7 +34,7 @@ describe('an occurrence', () => {
   });
 
   it('has the same parts whenever its files are the same', async () => {
-    const [one, other] = [await cutOccurrence(FILES, 'one'), await cutOccurrence(FILES, 'other')];
+    const [one, other] = [WHOLE, await cutOccurrence(FILES, 'other')];
     expect(other.index).toEqual({ ...one.index, occurrence: 'other' });
   });
 
@@ -42,7 +43,7 @@ describe('an occurrence', () => {
     ['a file goes', () => FILES.toSpliced(3, 1)],
     ['a word in it changes', () => FILES.with(3, { ...certificate(3), text: `${certificate(3).text} changed` })],
   ])('keeps most of its parts when %s', async (_, changed) => {
-    const before = await cutOccurrence(FILES, 'before');
+    const before = WHOLE;
     const after = await cutOccurrence(changed(), 'after');
     const fresh = after.index.parts.filter((digest) => !before.parts.has(digest));
     expect(fresh.length).toBeGreaterThan(0);
@@ -66,7 +67,7 @@ describe('an occurrence', () => {
 
 describe('an index', () => {
   it('is read as it was written', async () => {
-    const { index } = await cutOccurrence(FILES, '1-abc');
+    const { index } = WHOLE;
     expect(parseIndex(indexText(index))).toEqual(index);
   });
 
