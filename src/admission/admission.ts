@@ -11,7 +11,7 @@ import { type AdmissionRequest, type DecodedReview, decodeReview } from './decod
 import { ALLOWED_FAULTY, denied, type Judgement, unjudged, withoutWork } from './decision.js';
 import { Judge } from './judge.js';
 import { Ledger } from './ledger.js';
-import { unjudgedMessage, warningLine } from './messages.js';
+import { unjudgedMessage, warningLine, withBypass } from './messages.js';
 import type { ReviewRecord } from './review-record.js';
 import { rawLabel, type ReviewedChange, scopeOf } from './reviewed-change.js';
 
@@ -32,6 +32,8 @@ export interface ReviewHttpCall {
   readonly timeout: string | undefined;
   readonly receivedAt: number;
   readonly signal: AbortSignal;
+  /** The ValidatingWebhookConfiguration that sent the request. */
+  readonly registration?: string | undefined;
 }
 
 /**
@@ -77,7 +79,7 @@ export class Admission {
     }
     const { request } = decoded;
     const { judgement, label } = await this.#guarded(request, call);
-    const answered = this.#inMode(judgement);
+    const answered = withBypass(this.#inMode(judgement), call.registration);
     this.#report({ uid: request.uid, operation: request.operation, label, dryRun: request.dryRun }, call, answered);
     return { status: 200, body: answerReview(request.apiVersion, request.uid, answered) };
   }

@@ -1,6 +1,7 @@
 import type { TracedFault } from '../render/protocol/messages.js';
 import type { QuarantineEntry } from '../render/protocol/objects.js';
 import type { RenderProgress } from '../render/protocol/progress.js';
+import type { Judgement } from './decision.js';
 import type { ReviewedChange } from './reviewed-change.js';
 
 /** The API server passes warnings of this length on without cutting them (protocol line R5). */
@@ -106,12 +107,16 @@ export function coldMessage(progress: RenderProgress, coldForMs: number): string
     `not judged: the first full render ${state}`,
     'effect: changes cannot be validated yet, so this one was not admitted',
     'fix:    retry (kubectl retries automatically); if it persists, give rendergate more memory and CPU and check its log',
-    WAY_OUT,
   ]);
 }
 
-/** A 503 also says how to get out (docs/architecture.md#admission). */
-const WAY_OUT = 'emergency bypass for operators: kubectl delete validatingwebhookconfiguration rendergate';
+/** Tells operators how to unblock the cluster when a review is not judged. Each install has its own registration. */
+export function withBypass(judgement: Judgement, registration: string = 'rendergate'): Judgement {
+  const { decision } = judgement;
+  if (decision.kind !== 'unjudged') return judgement;
+  const bypass = `emergency bypass for operators: kubectl delete validatingwebhookconfiguration ${registration}`;
+  return { ...judgement, decision: { ...decision, message: `${decision.message}\n${bypass}` } };
+}
 
 /** Too little done says nothing about the rest. */
 function estimate(done: number, known: number, elapsedMs: number): string {
@@ -124,7 +129,6 @@ export function unjudgedMessage(cause: string, fix: string): string {
     `not judged: ${cause}`,
     'effect: an unchecked change is never admitted; the load balancer keeps its current configuration',
     `fix:    ${fix}`,
-    WAY_OUT,
   ]);
 }
 

@@ -4,7 +4,7 @@ import { CpuShare } from './cpu-share.js';
 import { configLabel, type ConfigReviewOptions, isConfigReview, reviewConfig } from './config-review.js';
 import { type AdmissionRequest, type DecodedReview, decodeReview } from './decode-review.js';
 import { denied, type Judgement, unjudged, withoutWork } from './decision.js';
-import { unjudgedMessage } from './messages.js';
+import { unjudgedMessage, withBypass } from './messages.js';
 import { rawLabel } from './reviewed-change.js';
 import type { ReviewRecord } from './review-record.js';
 
@@ -15,6 +15,8 @@ export interface ReviewRouterOptions extends ConfigReviewOptions {
   readonly judgeInUse: () => { review(call: ReviewHttpCall, decoded: DecodedReview): Answer } | undefined;
   /** Why there is none. */
   readonly whyNone: () => string;
+  /** The name of this install's ValidatingWebhookConfiguration. */
+  readonly registration?: string | undefined;
   /** As Admission's: called once for each review. */
   readonly onReview: (record: ReviewRecord) => void;
 }
@@ -32,7 +34,8 @@ export class ReviewRouter {
 
   constructor(private readonly options: ReviewRouterOptions) {}
 
-  async handle(call: ReviewHttpCall): Answer {
+  async handle(received: ReviewHttpCall): Answer {
+    const call = { ...received, registration: this.options.registration };
     const decoded = decodeReview(call.body);
     if (decoded.kind === 'request' && isConfigReview(decoded.request))
       return this.#answer(decoded.request, call, configLabel(decoded.request), this.#judgeConfig(decoded.request));
@@ -65,7 +68,8 @@ export class ReviewRouter {
     return this.#answer(request, call, rawLabel(request), withoutWork(unjudged('no-config', text, 503, 5)));
   }
 
-  #answer(request: AdmissionRequest, call: ReviewHttpCall, object: string, judgement: Judgement): Awaited<Answer> {
+  #answer(request: AdmissionRequest, call: ReviewHttpCall, object: string, judged: Judgement): Awaited<Answer> {
+    const judgement = withBypass(judged, call.registration);
     const { uid, operation, dryRun, apiVersion } = request;
     const totalMs = performance.now() - call.receivedAt;
     this.options.onReview(recordOf({ uid, operation, object, dryRun, totalMs }, judgement));

@@ -170,6 +170,7 @@ async function openService(
     followed: followedName(options),
     judgeInUse: () => iterations.current,
     whyNone: () => iterations.whyNone,
+    registration: options.webhookConfiguration,
     onReview,
   });
   const server = (opened.server = await startServer({

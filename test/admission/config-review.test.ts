@@ -145,3 +145,12 @@ describe('a review without a configuration', () => {
     expect(await post('{')).toMatchObject({ status: 400, response: { allowed: false } });
   });
 });
+
+it("names this install's registration as the emergency bypass", async () => {
+  const { review } = openRouter({ registration: 'rendergate-second' });
+  const { status } = await review(
+    { metadata: { name: 'web' } },
+    { kind: { group: '', version: 'v1', kind: 'Service' } },
+  );
+  expect(status?.message).toMatch(/kubectl delete validatingwebhookconfiguration rendergate-second$/);
+});

@@ -1,10 +1,12 @@
 import { describe, expect, it } from '@jest/globals';
 
+import { unjudged, withoutWork } from '../../src/admission/decision.js';
 import {
   coldMessage,
   denyMessage,
   standingWarning,
   unjudgedMessage,
+  withBypass,
   warningLine,
   warningLines,
 } from '../../src/admission/messages.js';
@@ -156,8 +158,10 @@ describe('what could not be judged', () => {
     instance: 'site of sites shop/web',
   } as const;
 
+  const answered = (text: string) => withBypass(withoutWork(unjudged('any', text))).decision.message;
+
   it('during the first render says how far it is and when it may end', () => {
-    const message = coldMessage(progress, 4_000);
+    const message = answered(coldMessage(progress, 4_000));
     expect(message).toContain('the first full render is still running (40 of 100 instances, about 6 s left)');
     expect(message).toMatch(/^effect: /m);
     expect(message).toMatch(/^fix: /m);
@@ -177,7 +181,7 @@ describe('what could not be judged', () => {
   });
 
   it('says cause, effect, fix and the way out', () => {
-    expect(unjudgedMessage('the checker is missing', 'install it').split('\n')).toEqual([
+    expect(answered(unjudgedMessage('the checker is missing', 'install it')).split('\n')).toEqual([
       'not judged: the checker is missing',
       expect.stringMatching(/^effect: /),
       'fix:    install it',
