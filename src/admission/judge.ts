@@ -98,7 +98,7 @@ export class Judge {
 
   #cold(call: JudgeCall): Judgement {
     const { host } = this.options;
-    const decision = unjudged('cold', coldMessage(host.progress, host.coldForMs));
+    const decision = unjudged('cold', coldMessage(host.progress, host.coldForMs, host.firstCheckSeconds));
     return withoutWork(decision, performance.now() - call.receivedAt);
   }
 

@@ -98,11 +98,13 @@ function fixOf(reviewed: ReviewedChange, fault: TracedFault): string {
 }
 
 /** Decision 0029, 3: what is wrong, the effect, the fix; with progress and an estimate. */
-export function coldMessage(progress: RenderProgress, coldForMs: number): string {
+export function coldMessage(progress: RenderProgress, coldForMs: number, checkSeconds?: number): string {
   const { done, known, stage } = progress;
   const share = known > 0 && done < known ? `${done} of ${known} instances${estimate(done, known, coldForMs)}` : stage;
   // Rendered, and still no root: its check has not ended, or does not pass.
-  const state = stage === 'idle' ? 'has not passed its check yet' : `is still running (${share})`;
+  const check =
+    checkSeconds === undefined ? 'has not passed its check yet' : `is being checked (${checkSeconds} s so far)`;
+  const state = stage === 'idle' ? check : `is still running (${share})`;
   return message([
     `not judged: the first full render ${state}`,
     'effect: changes cannot be validated yet, so this one was not admitted',

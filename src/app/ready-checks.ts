@@ -6,7 +6,7 @@ import type { RenderHost } from '../render/host/render-host.js';
 import type { HealthCheck, HealthResult } from '../server/contract.js';
 
 export interface ReadyParts {
-  readonly host: Pick<RenderHost, 'rooted' | 'progress'>;
+  readonly host: Pick<RenderHost, 'rooted' | 'progress' | 'firstCheckSeconds'>;
   readonly coordinator: Pick<Coordinator, 'problem' | 'quarantined'>;
   readonly cluster: Pick<Cluster, 'problems'>;
   /** Tells its problem where it runs behind a socket. */
@@ -28,7 +28,11 @@ export function readyChecks(partsInUse: () => ReadyParts | undefined): HealthChe
 
 /** Its own entry says why. */
 const NOTHING: ReadyParts = {
-  host: { rooted: false, progress: { stage: 'idle', done: 0, known: 0, heapMiB: 0, instance: '' } },
+  host: {
+    rooted: false,
+    firstCheckSeconds: undefined,
+    progress: { stage: 'idle', done: 0, known: 0, heapMiB: 0, instance: '' },
+  },
   coordinator: { problem: undefined, quarantined: [] },
   cluster: { problems: [] },
 };
@@ -64,6 +68,8 @@ function ownGraph(parts: ReadyParts): HealthResult {
 }
 
 function coldState({ host }: ReadyParts): string {
+  if (host.firstCheckSeconds !== undefined)
+    return `first render not complete (its check has been running for ${host.firstCheckSeconds} s)`;
   const { done, known, stage } = host.progress;
   return `first render not complete (${stage}, ${done} of ${known} instances)`;
 }

@@ -9,6 +9,7 @@ import { VerdictCache } from '../check/verdict-cache.js';
 import type { Cluster } from '../cluster/cluster.js';
 import type { RenderConfig } from '../config/render-config.js';
 import { Coordinator, type ReconcileReport } from '../reconcile/coordinator.js';
+import { ReconcileChecker } from '../reconcile/reconcile-checker.js';
 import type { Places } from '../reconcile/deployment.js';
 import type { OutcomeSink } from '../reconcile/outcome.js';
 import { flatFilesOf } from '../dataplane/publish/publication.js';
@@ -56,7 +57,7 @@ export interface RuntimeOptions {
   readonly checker?: Checker;
   /** True where the coordinator publishes only in terms of leadership that it is given. */
   readonly isElected?: boolean;
-  /** Whether cold renders have a time-out, too. */
+  /** Whether cold renders and their checks have a time-out, too. */
   readonly boundsCold?: boolean;
   readonly onCheck?: (lane: CheckLane, outcome: CheckOutcome) => void;
   readonly onReview?: (record: ReviewRecord) => void;
@@ -111,7 +112,10 @@ export function createRuntime(options: RuntimeOptions): Runtime {
   });
   const coordinator = new Coordinator({
     host,
-    checker: observed,
+    checker:
+      options.boundsCold === true
+        ? observed
+        : new ReconcileChecker({ checker: observed, host, timeoutMs: config.check.timeoutMs, log }),
     verdicts,
     settings: config.render,
     publisher: output === undefined ? undefined : publisherTo(output, options.publishTo ?? []),

@@ -31,7 +31,10 @@ export function outcomeOf(
 function troubleOf(end: Exclude<CheckEnd, { kind: 'exited' }>, settings: CheckSettings): Trouble {
   switch (end.kind) {
     case 'signalled':
-      return { reason: 'killed', message: `the checker was killed (${end.signal}) before it reported a result` };
+      return {
+        reason: 'killed',
+        message: `the checker was killed (${end.signal}) before it reported a result; if this repeats, raise check.memory and the container's memory limit`,
+      };
     case 'timeout':
       return {
         reason: 'timeout',

@@ -1,13 +1,14 @@
 import * as z from 'zod';
 import type { CheckEnd } from './check-runner.js';
-import type { CheckFile } from './checker.js';
+import { type CheckFile, NO_TIMEOUT } from './checker.js';
 import type { FileToWrite } from './private-directory.js';
 
 /**
  * What `serve` and `rendergate checker` say to each other: HTTP/1.1 over a Unix socket.
  *
  * - `POST /check`, Content-Length required: one line of JSON (CheckHead), then the contents of the files, UTF-8, one after
- *   the other. The answer is an EncodedAnswer. Ending the connection ends the run.
+ *   the other. The answer is an EncodedAnswer. Ending the connection ends the run. The optional header TIMEOUT_HEADER
+ *   replaces `check.timeout`.
  * - `GET /watch`: one line of JSON (Hello); then the answer stays open, without a word, as long as the checker lives.
  * - `GET /healthz`: 200 while it serves.
  *
@@ -16,27 +17,39 @@ import type { FileToWrite } from './private-directory.js';
  */
 export const PROTOCOL = 1;
 
-/** Far above any configuration that HAProxy loads in its memory limit. */
-export const MOST_BODY_BYTES = 64 * 1024 * 1024;
+export const TIMEOUT_HEADER = 'check-timeout-ms';
+
+/** What one check may send. The limits grow with `check.memory`, as does the checker container's memory. */
+export function transferLimits(memoryMiB: number): {
+  readonly bytes: number;
+  readonly files: number;
+  readonly ms: number;
+} {
+  const gibibytes = Math.ceil(memoryMiB / 1024);
+  return { bytes: gibibytes * 64 * 1024 * 1024, files: gibibytes * 50_000, ms: gibibytes * 10_000 };
+}
+
+/** The value of TIMEOUT_HEADER. Undefined if it is absent or invalid. */
+export function decodeTimeout(header: unknown): number | undefined {
+  return z.int().min(1).max(NO_TIMEOUT).safeParse(Number(header)).data;
+}
+
 /** Output is kept up to 256 KiB of each stream, and base64 adds a third. */
 export const MOST_ANSWER_BYTES = 1024 * 1024;
 export const MOST_HELLO_BYTES = 16 * 1024;
 
-const MOST_FILES = 50_000;
 const LONGEST_NAME = 1_024;
 const LINE_END = 0x0a;
 
 const head = z.strictObject({
   protocol: z.literal(PROTOCOL),
-  files: z
-    .array(
-      z.strictObject({
-        name: z.string().min(1).max(LONGEST_NAME),
-        bytes: z.int().min(0).max(MOST_BODY_BYTES),
-        sensitive: z.boolean(),
-      }),
-    )
-    .max(MOST_FILES),
+  files: z.array(
+    z.strictObject({
+      name: z.string().min(1).max(LONGEST_NAME),
+      bytes: z.int().min(0),
+      sensitive: z.boolean(),
+    }),
+  ),
 });
 
 /** The body of a check, in parts that are sent one after the other. */
@@ -51,11 +64,12 @@ export function encodeFiles(files: readonly CheckFile[]): {
 }
 
 /** The files of a body, as views of it. A string says what is wrong, without a word of the body. */
-export function decodeFiles(body: Buffer): readonly FileToWrite[] | string {
+export function decodeFiles(body: Buffer, maxFiles: number): readonly FileToWrite[] | string {
   const end = body.indexOf(LINE_END);
   if (end < 0) return 'the body has no header line';
   const parsed = head.safeParse(jsonOf(body.subarray(0, end)));
-  if (!parsed.success) return `the header line does not match protocol ${PROTOCOL}`;
+  if (!parsed.success || parsed.data.files.length > maxFiles)
+    return `the header line does not match protocol ${PROTOCOL}`;
   const { files } = parsed.data;
   const total = files.reduce((sum, { bytes }) => sum + bytes, 0);
   if (total !== body.length - end - 1) return 'the content length does not match the header line';

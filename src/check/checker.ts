@@ -13,10 +13,15 @@ export interface CheckFile {
 /** Reconcile and admission have a lane each, so that neither starves the other. */
 export type CheckLane = 'reconcile' | 'admission';
 
+/** The longest delay that a timer accepts, about 25 days. */
+export const NO_TIMEOUT = 2 ** 31 - 1;
+
 export interface CheckRequest {
   /** Asked once, when there is a place for the run: flat text is made only where it is needed (docs/architecture.md#rendering). */
   readonly files: () => Promise<readonly CheckFile[]>;
   readonly lane: CheckLane;
+  /** Replaces `check.timeout` for this run. */
+  readonly timeoutMs?: number;
   /** Ends the run (the process and its children are killed); the outcome is then `unavailable`. */
   readonly signal: AbortSignal;
 }

@@ -74,15 +74,20 @@ export class LanedChecker implements HaproxyChecker {
     try {
       const files = await request.files();
       const started = performance.now();
-      const end = await this.runner.run(files, request.signal);
-      return this.told(end, files, performance.now() - started);
+      const end = await this.runner.run(files, request.signal, request.timeoutMs);
+      return this.told(end, files, performance.now() - started, request.timeoutMs);
     } finally {
       release();
     }
   }
 
-  private told(end: CheckEnd, files: readonly CheckFile[], durationMs: number): CheckOutcome {
-    const outcome = outcomeOf(end, files, this.settings, durationMs);
+  private told(
+    end: CheckEnd,
+    files: readonly CheckFile[],
+    durationMs: number,
+    timeoutMs: number = this.settings.timeoutMs,
+  ): CheckOutcome {
+    const outcome = outcomeOf(end, files, { ...this.settings, timeoutMs }, durationMs);
     if (outcome.kind === 'unavailable' && outcome.reason !== 'aborted')
       this.log('the checker gave no verdict', { reason: outcome.reason, problem: outcome.message, durationMs });
     return outcome;

@@ -90,10 +90,14 @@ export class LocalRunner implements CheckRunner {
     return this.probe.answer;
   }
 
-  async run(files: readonly FileToWrite[], signal: AbortSignal): Promise<CheckEnd> {
+  async run(
+    files: readonly FileToWrite[],
+    signal: AbortSignal,
+    timeoutMs: number = this.settings.timeoutMs,
+  ): Promise<CheckEnd> {
     if (this.program.kind === 'missing') return this.program;
     try {
-      return await this.runInPlace(files, this.program.path, signal);
+      return await this.runInPlace(files, this.program.path, signal, timeoutMs);
     } catch (error) {
       return { kind: 'unprepared', code: errorCode(error) };
     }
@@ -105,26 +109,31 @@ export class LocalRunner implements CheckRunner {
     process.off('exit', this.onExit);
   }
 
-  private async runInPlace(files: readonly FileToWrite[], program: string, signal: AbortSignal): Promise<RunEnd> {
+  private async runInPlace(
+    files: readonly FileToWrite[],
+    program: string,
+    signal: AbortSignal,
+    timeoutMs: number,
+  ): Promise<RunEnd> {
     await this.swept;
     const directory = await makePrivateDirectory(this.workDirectory, this.runAs);
     this.directories.add(directory);
     try {
       await writeFiles(directory, files, this.runAs);
-      return await this.start(program, directory, signal);
+      return await this.start(program, directory, signal, timeoutMs);
     } finally {
       if (await removeDirectory(directory)) this.directories.delete(directory);
       else this.log('the directory of a check could not be removed', { directory });
     }
   }
 
-  private start(program: string, directory: string, signal: AbortSignal): Promise<RunEnd> {
+  private start(program: string, directory: string, signal: AbortSignal, timeoutMs: number): Promise<RunEnd> {
     return runProgram({
       program,
       args: this.argumentsFor(program, directory),
       directory,
       runAs: this.runAs,
-      timeoutMs: this.settings.timeoutMs,
+      timeoutMs,
       memoryMiB: this.settings.memoryMiB,
       signal,
       groups: this.groups,

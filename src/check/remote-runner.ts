@@ -1,9 +1,16 @@
 import { type IncomingMessage, request as httpRequest, type RequestOptions } from 'node:http';
 import type { Logger } from 'pino';
 import type { CheckSettings } from '../config/render-config.js';
-import { type Answer, decodeAnswer, encodeFiles, MOST_ANSWER_BYTES, MOST_BODY_BYTES } from './check-protocol.js';
+import {
+  type Answer,
+  decodeAnswer,
+  encodeFiles,
+  MOST_ANSWER_BYTES,
+  TIMEOUT_HEADER,
+  transferLimits,
+} from './check-protocol.js';
 import type { CheckEnd, CheckRunner, Trouble } from './check-runner.js';
-import type { CheckFile } from './checker.js';
+import { type CheckFile, NO_TIMEOUT } from './checker.js';
 import { type HaproxyChecker, LanedChecker } from './laned-checker.js';
 import { RemoteWatch } from './remote-watch.js';
 import { errorCode } from './run-program.js';
@@ -50,17 +57,20 @@ class RemoteRunner implements CheckRunner {
     return this.watch.version();
   }
 
-  async run(files: readonly CheckFile[], signal: AbortSignal): Promise<CheckEnd> {
+  async run(files: readonly CheckFile[], signal: AbortSignal, timeoutMs?: number): Promise<CheckEnd> {
     if (signal.aborted) return { kind: 'aborted' };
     const { parts, bytes } = encodeFiles(files);
-    if (bytes > MOST_BODY_BYTES) return none('failed', tooLarge(bytes));
+    const { settings, graceMs = GRACE_MS } = this.options;
+    const limits = transferLimits(settings.memoryMiB);
+    if (bytes > limits.bytes) return none('failed', tooLarge(`${bytes} bytes`, limits.bytes));
+    if (files.length > limits.files) return none('failed', tooLarge(`${files.length} files`, limits.files));
     const call = new AbortController();
     const abort = (): void => call.abort();
-    const withinMs = this.options.settings.timeoutMs + (this.options.graceMs ?? GRACE_MS);
+    const withinMs = Math.min((timeoutMs ?? settings.timeoutMs) + graceMs, NO_TIMEOUT);
     const timer = setTimeout(abort, withinMs);
     signal.addEventListener('abort', abort, { once: true });
     try {
-      return this.understood(await this.post(parts, bytes, call.signal));
+      return this.understood(await this.post(parts, bytes, call.signal, timeoutMs));
     } catch (error) {
       if (signal.aborted) return { kind: 'aborted' };
       return call.signal.aborted ? none('timeout', late(withinMs)) : this.lost(error);
@@ -76,12 +86,16 @@ class RemoteRunner implements CheckRunner {
   }
 
   /** Resolves with the answer's status and body, whose length is bounded. */
-  private post(parts: readonly Buffer[], bytes: number, signal: AbortSignal): Promise<Reply> {
+  private post(parts: readonly Buffer[], bytes: number, signal: AbortSignal, timeoutMs?: number): Promise<Reply> {
     const options: RequestOptions = {
       ...{ socketPath: this.options.socket, path: '/check', method: 'POST', signal },
       // A connection of its own for each check: ending it ends the run, and none goes stale when the checker restarts.
       agent: false,
-      headers: { 'content-length': bytes, 'content-type': 'application/octet-stream' },
+      headers: {
+        'content-length': bytes,
+        'content-type': 'application/octet-stream',
+        ...(timeoutMs !== undefined && { [TIMEOUT_HEADER]: timeoutMs }),
+      },
     };
     return new Promise((resolve, reject) => {
       const req = httpRequest(options, (res) => {
@@ -166,8 +180,8 @@ function late(ms: number): string {
   return `the checker did not answer within ${ms} ms; ${LOOK}`;
 }
 
-function tooLarge(bytes: number): string {
-  return `the files cannot be checked: they have ${bytes} bytes, and the limit with --checker-socket is ${MOST_BODY_BYTES}`;
+function tooLarge(size: string, limit: number): string {
+  return `the configuration cannot be checked: it has ${size}, and the limit with --checker-socket is ${limit}; raise check.memory`;
 }
 
 function none(reason: Trouble['reason'], message: string): CheckEnd {

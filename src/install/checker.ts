@@ -1,3 +1,4 @@
+import { transferLimits } from '../check/check-protocol.js';
 import type { RenderConfig } from '../config/render-config.js';
 import { CONFIG_FOLDER } from './config-map.js';
 import type { InstallOptions } from './manifest.js';
@@ -12,8 +13,6 @@ const PROGRAM = ['node', '/app/dist/bin/rendergate.js'];
 const SOCKET_FOLDER = '/var/run/rendergate-checker';
 export const CHECKER_SOCKET = `${SOCKET_FOLDER}/checker.sock`;
 
-/** What one check takes beside the program's own memory, MiB: its files as they come, and written to /tmp. */
-const FILES_MIB = 2 * 64;
 const NODE_MIB = 256;
 
 export const CHECKER_VOLUMES = [memoryVolume('checker-socket'), memoryVolume('checker-tmp')];
@@ -29,6 +28,8 @@ export const CHECKER_SOCKET_MOUNT = { name: 'checker-socket', mountPath: SOCKET_
 export function checkerContainer({ check }: RenderConfig, { image, values }: InstallOptions): object {
   const checker = ['checker', '--socket', CHECKER_SOCKET];
   const resources = values.server.checkerResources;
+  // A check holds its files twice: as they arrive, and in /tmp.
+  const filesMiB = (2 * transferLimits(check.memoryMiB).bytes) / 2 ** 20;
   return {
     name: 'checker',
     ...imageFields(image, values),
@@ -42,7 +43,7 @@ export function checkerContainer({ check }: RenderConfig, { image, values }: Ins
     },
     resources: {
       ...resources,
-      limits: { memory: `${check.concurrency * (check.memoryMiB + FILES_MIB) + NODE_MIB}Mi`, ...resources.limits },
+      limits: { memory: `${check.concurrency * (check.memoryMiB + filesMiB) + NODE_MIB}Mi`, ...resources.limits },
     },
     securityContext: { ...CONTAINER_SECURITY, runAsUser: CHECKER_USER, runAsGroup: CHECKER_USER },
     volumeMounts: [

@@ -1,7 +1,15 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import type { Logger } from 'pino';
-import { decodeFiles, encodeAnswer, type Hello, MOST_BODY_BYTES, PROTOCOL } from '../check/check-protocol.js';
+import {
+  decodeFiles,
+  decodeTimeout,
+  encodeAnswer,
+  type Hello,
+  PROTOCOL,
+  TIMEOUT_HEADER,
+  transferLimits,
+} from '../check/check-protocol.js';
 import { Lanes } from '../check/lanes.js';
 import type { LocalRunner } from '../check/local-runner.js';
 import type { CheckSettings } from '../config/render-config.js';
@@ -20,6 +28,7 @@ export interface CheckerServerOptions {
 
 export interface CheckerLimits {
   readonly bodyBytes: number;
+  readonly files: number;
   /** Requests that may wait for a place; one client never has more than its own lanes let through. */
   readonly waiting: number;
   /** From the moment there is a place to the last byte of the body. */
@@ -27,7 +36,10 @@ export interface CheckerLimits {
   readonly connections: number;
 }
 
-const LIMITS: CheckerLimits = { bodyBytes: MOST_BODY_BYTES, waiting: 16, bodyMs: 10_000, connections: 64 };
+function limitsOf({ settings, limits }: CheckerServerOptions): CheckerLimits {
+  const { bytes, files, ms } = transferLimits(settings.memoryMiB);
+  return { bodyBytes: bytes, files, waiting: 16, bodyMs: ms, connections: 64, ...limits };
+}
 
 /** After the time limit of a run: killing it and removing its directory. */
 const AFTER_RUN_MS = 5_000;
@@ -41,7 +53,7 @@ export interface CheckerServer {
 
 /** Serves checks on a Unix socket (check/check-protocol.ts). Rejects if somebody else serves there. */
 export async function startCheckerServer(options: CheckerServerOptions): Promise<CheckerServer> {
-  const desk = new CheckerDesk(options, { ...LIMITS, ...options.limits });
+  const desk = new CheckerDesk(options, limitsOf(options));
   const removeSocket = await listenOnSocket(desk.server, options.socket);
   let closed: Promise<void> | undefined;
   return { close: () => (closed ??= desk.close().finally(removeSocket)) };
@@ -137,9 +149,9 @@ class CheckerDesk {
     clearTimeout(timer);
     if (body.kind !== 'read') return void res.destroy();
     try {
-      const files = decodeFiles(body.bytes);
+      const files = decodeFiles(body.bytes, this.limits.files);
       if (typeof files === 'string') return refuse(req, res, 400, files);
-      const end = await runner.run(files, gone);
+      const end = await runner.run(files, gone, decodeTimeout(req.headers[TIMEOUT_HEADER]));
       if (end.kind !== 'exited' && end.kind !== 'aborted') log.warn({ end }, 'the checker gave no verdict');
       sendText(res, 200, JSON_TYPE, encodeAnswer(runner.identity, end));
     } finally {

@@ -25,7 +25,7 @@ describe('the files of a check', () => {
     const { parts, bytes } = encodeFiles(files);
     const body = Buffer.concat(parts);
     expect(body.length).toBe(bytes);
-    const decoded = decodeFiles(body);
+    const decoded = decodeFiles(body, 50_000);
     if (typeof decoded === 'string') throw new Error(decoded);
     expect(decoded.map((one) => ({ ...one, text: Buffer.from(one.text).toString() }))).toEqual(files);
   });
@@ -68,7 +68,7 @@ describe('the files of a check', () => {
       }),
     ],
   ])('are refused with %s, in words that quote nothing', (_what, body) => {
-    const decoded = decodeFiles(body);
+    const decoded = decodeFiles(body, 50_000);
     expect(typeof decoded).toBe('string');
     expect(decoded).toMatch(
       /^the (?:body has no header line|header line does not match protocol 1|content length does not match the header line)$/,

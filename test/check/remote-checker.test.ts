@@ -190,3 +190,9 @@ describe('whatever stands at the socket', () => {
     expect(existsSync(shop.socket)).toBe(true);
   });
 });
+
+it('transfers more than 64 MiB when check.memory is raised', async () => {
+  await shop.serve(['true'], { memoryMiB: 2048 });
+  const outcome = await remote(['true'], { memoryMiB: 2048 }).check(request([file('large', 'x'.repeat(65 * 2 ** 20))]));
+  expect(outcome.kind).toBe('passed');
+});

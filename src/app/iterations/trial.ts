@@ -83,6 +83,12 @@ function unlisted({ cluster: { failures } }: Iteration): string | undefined {
 function stallWatch(host: RenderHost, hinder: (problem: string | undefined) => void): () => void {
   let last = '';
   return () => {
+    if (host.firstCheckSeconds !== undefined) {
+      // The check has no timeout either, and a corrected check.command must not wait for it.
+      hinder(last === 'check' ? 'its first check is still running' : undefined);
+      last = 'check';
+      return;
+    }
     const { stage, done, instance } = host.progress;
     // Where none was running, one that has just begun may show what was there before.
     const now = stage === 'idle' ? '' : `${done} ${instance}`;

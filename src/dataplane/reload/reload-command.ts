@@ -1,7 +1,7 @@
 import { printableText } from '../../check/checker-messages.js';
 import { findProgram } from '../../check/find-program.js';
 import { runProgram, type RunEnd } from '../../check/run-program.js';
-import { ReloadError, UNKNOWN_EFFECT } from './reload-error.js';
+import { ReloadError, ReloadTimeoutError, UNKNOWN_EFFECT } from './reload-error.js';
 
 /** The end of the output says why. */
 const SHOWN_CHARACTERS = 300;
@@ -42,7 +42,7 @@ function errorOf(end: RunEnd, timeoutMs: number): ReloadError {
     case 'signalled':
       return new ReloadError(`the reload command was killed (${end.signal})`, byHand, UNKNOWN_EFFECT);
     case 'timeout':
-      return new ReloadError(`the reload command did not finish within ${timeoutMs} ms`, byHand, UNKNOWN_EFFECT);
+      return new ReloadTimeoutError(`the reload command did not finish within ${timeoutMs} ms`, byHand);
     case 'aborted':
       return new ReloadError('the reload command was canceled', byHand, UNKNOWN_EFFECT);
     case 'missing':

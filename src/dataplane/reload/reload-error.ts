@@ -16,6 +16,13 @@ export class ReloadError extends Error {
   }
 }
 
+/** HAProxy was still loading when the time was up. */
+export class ReloadTimeoutError extends ReloadError {
+  constructor(reason: string, fix: string) {
+    super(reason, fix, UNKNOWN_EFFECT);
+  }
+}
+
 /** Nobody knows what became of a reload that was asked for and never reported. */
 export const UNKNOWN_EFFECT = 'HAProxy may still run the previous configuration';
 

@@ -4,7 +4,7 @@ import { filterMessage } from '../../check/message-filter.js';
 import { systemErrorCode } from '../../util/system-error.js';
 import { askMaster, type MasterState, type MasterTarget, parseProcesses } from './master-socket.js';
 import { endOldWorkers } from './old-workers.js';
-import { ReloadError, UNKNOWN_EFFECT, unreachable } from './reload-error.js';
+import { ReloadError, ReloadTimeoutError, UNKNOWN_EFFECT, unreachable } from './reload-error.js';
 
 /** A master that loads leaves the question in its queue, so this counts only while it has gone away. */
 const POLL_MS = 50;
@@ -132,7 +132,7 @@ class MasterTalk {
     const gone = `its master disconnected and did not come back within ${timeoutMs} ms (${systemErrorCode(this.#trouble)})`;
     if (this.#trouble !== undefined)
       return new ReloadError(gone, `start it with absolute paths (-C, -f), ${SEE_LOG}`, 'HAProxy may have exited');
-    return new ReloadError(`it did not finish loading within ${timeoutMs} ms`, SEE_LOG, UNKNOWN_EFFECT);
+    return new ReloadTimeoutError(`it did not finish loading within ${timeoutMs} ms`, SEE_LOG);
   }
 }
 

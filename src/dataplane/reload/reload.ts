@@ -1,6 +1,8 @@
 import type { Logger } from 'pino';
+import { AdaptiveTimeout } from '../../util/adaptive-timeout.js';
 import type { MasterTarget } from './master-socket.js';
 import { reloadByCommand } from './reload-command.js';
+import { ReloadTimeoutError } from './reload-error.js';
 import { reloadBySocket } from './reload-socket.js';
 
 export { ReloadError } from './reload-error.js';
@@ -10,7 +12,7 @@ export type ReloadTarget = MasterTarget | { readonly command: readonly string[] 
 
 export interface ReloaderOptions {
   readonly target: ReloadTarget;
-  /** Bound of one reload, 30 s by default: HAProxy reads the whole configuration and its certificates in it. */
+  /** Minimum timeout of one reload, 30 s by default. It grows when HAProxy needs longer to load. */
   readonly timeoutMs?: number;
   readonly log: Pick<Logger, 'info'>;
   /** Told with each reload through the socket, also one that fails, which version of HAProxy serves: `2.6.12-1+deb12u4`. */
@@ -35,8 +37,11 @@ const TIMEOUT_MS = 30_000;
 class SerialReloader implements Reloader {
   #running: Promise<void> | undefined;
   #next: Promise<void> | undefined;
+  readonly #timeout: AdaptiveTimeout;
 
-  constructor(private readonly options: ReloaderOptions) {}
+  constructor(private readonly options: ReloaderOptions) {
+    this.#timeout = new AdaptiveTimeout(options.timeoutMs ?? TIMEOUT_MS);
+  }
 
   reload(signal: AbortSignal = new AbortController().signal): Promise<void> {
     if (this.#running === undefined && this.#next === undefined) return this.#start(signal);
@@ -56,13 +61,19 @@ class SerialReloader implements Reloader {
 
   async #timed(signal: AbortSignal): Promise<void> {
     const started = performance.now();
-    const version = await this.#reload(signal);
-    const seconds = Math.round(performance.now() - started) / 1000;
+    const version = await this.#reload(signal).catch((error: unknown) => {
+      if (error instanceof ReloadTimeoutError) this.#timeout.expired();
+      throw error;
+    });
+    const durationMs = performance.now() - started;
+    this.#timeout.succeeded(durationMs);
+    const seconds = Math.round(durationMs) / 1000;
     this.options.log.info({ seconds, version }, 'HAProxy reloaded');
   }
 
   async #reload(signal: AbortSignal): Promise<string | undefined> {
-    const { target, timeoutMs = TIMEOUT_MS, onRunning } = this.options;
+    const { target, onRunning } = this.options;
+    const timeoutMs = this.#timeout.ms;
     if ('socket' in target) return reloadBySocket(target, timeoutMs, signal, onRunning);
     await reloadByCommand(target.command, timeoutMs, signal);
     return undefined;

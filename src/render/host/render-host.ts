@@ -45,6 +45,7 @@ export class RenderHost {
   /** What the last lost thread was rendering: `backends of ingresses shop/web`. */
   #lastLost: string | undefined;
   #losses = 0;
+  #firstCheckSince: number | undefined;
   #coldSince = performance.now();
   /** While a new thread, or its objects, are on their way: what is asked of it meanwhile waits, or it would render without them. */
   #feeding: Promise<unknown> | undefined;
@@ -75,6 +76,17 @@ export class RenderHost {
   /** Milliseconds since this host became cold; meaningless once it is rooted. */
   get coldForMs(): number {
     return performance.now() - this.#coldSince;
+  }
+
+  /** Seconds that the check of the first render has been running. Undefined if it is not running. */
+  get firstCheckSeconds(): number | undefined {
+    const since = this.#firstCheckSince;
+    return since === undefined ? undefined : Math.round((performance.now() - since) / 1000);
+  }
+
+  trackFirstCheck<T>(check: Promise<T>): Promise<T> {
+    this.#firstCheckSince = performance.now();
+    return check.finally(() => (this.#firstCheckSince = undefined));
   }
 
   request<Name extends RequestName>(name: Name, body: ThreadApi[Name][0]): Promise<ThreadApi[Name][1]> {

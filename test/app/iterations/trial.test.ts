@@ -6,6 +6,7 @@ beforeEach(() => void jest.useFakeTimers());
 afterEach(() => void jest.useRealTimers());
 
 interface Parts {
+  readonly host: object;
   readonly progress: { stage: string; done: number; instance: string };
   readonly cluster: { problems: string[]; failures: string[] };
   readonly told: (string | undefined)[];
@@ -28,7 +29,7 @@ async function duringTrial(act: (parts: Parts) => Promise<void>): Promise<void> 
     ...{ mayBeAside: undefined, isPatient: true, signal: end.signal },
     tell: (problem) => told.push(problem),
   });
-  await act({ progress, cluster, told, sync });
+  await act({ host, progress, cluster, told, sync });
   end.abort();
   expect(await trial).toEqual({ kind: 'superseded' });
 }
@@ -47,6 +48,16 @@ it('tells of a first render that does not get on, not of one that has just begun
     progress.done = 1;
     await pass(1_000);
     expect(told.slice(1)).toStrictEqual([undefined]);
+  }));
+
+it('reports a first check that does not end', () =>
+  duringTrial(async ({ host, told, sync }) => {
+    sync();
+    Object.assign(host, { firstCheckSeconds: 1 });
+    await pass(1_000);
+    expect(told).toEqual([]);
+    await pass(1_000);
+    expect(told).toEqual(['its first check is still running']);
   }));
 
 it('tells of objects that can not be listed until they are, not of many that take their time', () =>

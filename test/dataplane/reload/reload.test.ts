@@ -72,6 +72,12 @@ describe('a reload by command', () => {
     await expect(reloaderOf(target).reload()).rejects.toThrow(reason);
   });
 
+  it('gets twice the time after a timeout', async () => {
+    const reloader = reloaderOf(node('setInterval(() => {}, 1000)'));
+    await expect(reloader.reload()).rejects.toThrow('within 400 ms');
+    await expect(reloader.reload()).rejects.toThrow('within 800 ms');
+  });
+
   it('has no control characters in its message', async () => {
     const failing = reloaderOf(node("console.error('\\u001b[31mred'); process.exit(1)")).reload();
     await expect(failing).rejects.not.toThrow(/\p{Cc}/u);

@@ -21,7 +21,7 @@ config:
       kind: text
       template: |
         <%~ group('widgets') %>
-  check: { concurrency: 3 }
+  check: { concurrency: 3, memory: 1500 }
   admission: { queueLength: 50 }
   apply:
     kinds: [{ apiVersion: policy/v1, kind: PodDisruptionBudget, resource: poddisruptionbudgets }]
