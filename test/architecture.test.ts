@@ -20,7 +20,7 @@ it('has no import cycles, counting type imports', () => {
     return importsOf(file).flatMap((imported) => cyclesFrom(imported, [...path, file]));
   };
   const files = readdirSync(SOURCE, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.ts'));
-  expect(importsOf('cli/main.ts')).toContain('cli/commands/serve.ts');
+  expect(importsOf('cli/program.ts')).toContain('cli/commands/serve.ts');
   expect(files.flatMap((file) => cyclesFrom(file, []))).toEqual([]);
 });
 

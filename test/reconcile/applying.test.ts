@@ -113,7 +113,13 @@ describe('rendered resources', () => {
     const { render } = await shop.runtime.host.request('review', body);
     expect(render).toMatchObject({
       kind: 'fault',
-      faults: [{ object: { name: 'b' }, template: { name: 'map', line: 5 }, text: expect.stringContaining('no name') }],
+      faults: [
+        {
+          object: { name: 'b' },
+          template: { name: 'map', line: 5 },
+          text: expect.stringContaining('not a valid name'),
+        },
+      ],
     });
   });
 });
