@@ -4,19 +4,24 @@ import { availableParallelism } from 'node:os';
 const ON_A_CONTROL_PLANE =
   'test/e2e/(api-contract|apply|arming|callers|certificates|checker|cluster|crash|faults|follow|followers|helm|install|kubectl|leadership|promotion|readiness|reload|render-config|replicas|rolling|status|stores|upgrade)\\.test\\.ts$';
 
-/** Suites that start many processes or threads: `npm run test:integration` runs them. */
+/** Suites that start many processes, threads or servers: `npm run test:integration` runs them. */
 const INTEGRATION = `test/(${[
-  'app/(follow|serve|iterations/followed-file)',
-  'cases/cases',
+  'admission/judge-bounds',
+  'app/(follow|serve|iterations/.*)',
+  'cases/(cases|routes)',
   'cli/(commands|offline/.*)',
+  'cluster/(certificates/.*|client/api-client|leader/.*|watch/.*)',
+  'dataplane/(follow/followers|publish/publish-directory|reload/reload-(loop|socket))',
   'deploy/(annotation-traps|classes|many-servers|monitoring|neighbours|operator-lines|tenants)',
   'docs/examples',
   'e2e/(odd-input|protocol|protocol-answer|secrecy|serve)',
   'fuzz/fuzz',
   'install/(chart|print)',
-  'render/(host/thread.property|quarantine/quarantine-restart|worker/heap|worker/run-bounded)',
-  'server/shutdown',
+  'reconcile/(applying|coordinator|leading|reconcile-checker)',
+  'render/(host/.*|quarantine/quarantine-restart|worker/heap|worker/run-bounded)',
+  'server/(https-server|shutdown)',
   'support/left-out',
+  'template/raw-lines',
   'util/(heap-tuning|or-close)',
 ].join('|')})\\.test\\.ts$`;
 
