@@ -12,6 +12,7 @@ RUN npm ci --ignore-scripts --no-audit --no-fund
 COPY scripts/ scripts/
 COPY src/ src/
 COPY web/ web/
+COPY deploy/haproxy/ deploy/haproxy/
 RUN npm run build
 
 FROM ${NODE_IMAGE}

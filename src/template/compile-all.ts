@@ -2,6 +2,7 @@ import type { RenderConfig, TemplateSource } from '../config/render-config.js';
 import { compileTemplate } from './compile-template.js';
 import type { CompiledTemplate, CompiledTemplates } from './compiled-template.js';
 import { compileModule } from './modules/compile-module.js';
+import { precompiled } from './precompiled.js';
 import { BOUND_NAMES, renderedOf } from './template-host.js';
 import type { TemplateCall } from './template-io.js';
 
@@ -13,14 +14,14 @@ const known = new WeakMap<TemplateSource, CompiledTemplate>();
 
 /** Compiles a template that is not one of bindings, or throws TemplateCompileError. */
 export function compileRendered(source: TemplateSource): CompiledTemplate {
-  const compiled = known.get(source) ?? compileTemplate(source, BOUND_NAMES);
+  const compiled = known.get(source) ?? precompiled('template', source) ?? compileTemplate(source, BOUND_NAMES);
   known.set(source, compiled);
   return compiled;
 }
 
 /** Compiles a module once, or throws TemplateCompileError. */
 export function compiledModule(source: TemplateSource): CompiledTemplate {
-  const compiled = known.get(source) ?? compileModule(source);
+  const compiled = known.get(source) ?? precompiled('module', source) ?? compileModule(source);
   known.set(source, compiled);
   return compiled;
 }
