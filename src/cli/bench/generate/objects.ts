@@ -96,7 +96,7 @@ function endpointSlice({ namespace, name }: Place, number: number): Manifest {
   };
 }
 
-function metadata(name: string, namespace: string): Manifest {
+export function metadata(name: string, namespace: string): Manifest {
   return {
     name,
     namespace,
