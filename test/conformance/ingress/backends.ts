@@ -1,14 +1,14 @@
 import { join } from 'node:path';
 import type { V1Ingress, V1IngressServiceBackend } from '@kubernetes/client-node';
-import { type Image, WEB_IMAGE } from '../e2e/setup/images.js';
-import { PROJECT_ROOT } from '../support/project.js';
+import { type Image, WEB_IMAGE } from '../../e2e/setup/images.js';
+import { PROJECT_ROOT } from '../../support/project.js';
 
 const PORT = 3000;
 
 export const ECHO_REFERENCE = 'registry.example/echo:conformance';
 export const ECHO_IMAGE: Image = {
   ...WEB_IMAGE,
-  files: [{ source: join(PROJECT_ROOT, 'dist/test/conformance/echo-server.js'), target: '/app/echo.mjs' }],
+  files: [{ source: join(PROJECT_ROOT, 'dist/test/conformance/ingress/echo-server.js'), target: '/app/echo.mjs' }],
   entrypoint: ['node', '/app/echo.mjs'],
   stopSignal: 'SIGKILL',
 };

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it } from '@jest/globals';
-import { makeScratch } from '../support/scratch.js';
+import { makeScratch } from '../../support/scratch.js';
 import { readFeatures } from './features.js';
 import type { Fixture, Response } from './fixture.js';
 import { runSteps } from './steps.js';

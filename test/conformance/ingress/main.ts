@@ -1,8 +1,8 @@
 import { resolve } from 'node:path';
-import { TestCluster, whyNoCluster } from '../e2e/setup/test-cluster.js';
+import { assertClusterCanStart, installChart, printResult, runCommand, withCluster } from '../harness.js';
+import { ECHO_IMAGE, ECHO_REFERENCE } from './backends.js';
 import { type Feature, readFeatures } from './features.js';
 import { Fixture } from './fixture.js';
-import { install } from './install.js';
 import { runSteps } from './steps.js';
 
 const USAGE = `Usage: npm run conformance:ingress -- FOLDER
@@ -15,14 +15,17 @@ The scenarios are not part of this project. To get them:
 
 The exit code is 1 if a scenario fails, and 2 if the scenarios cannot run.`;
 
-try {
-  const { passed, failed } = await run(load(process.argv[2]));
-  console.log(`${passed} passed, ${failed} failed`);
-  process.exitCode = failed === 0 ? 0 : 1;
-} catch (error) {
-  console.error((error as Error).message);
-  process.exitCode = 2;
-}
+await runCommand(() => {
+  const features = load(process.argv[2]);
+  assertClusterCanStart();
+  return withCluster(async (cluster) => {
+    cluster.pushImage(ECHO_REFERENCE, ECHO_IMAGE);
+    await installChart(cluster);
+    let passed = 0;
+    for (const feature of features) passed += await runFeature(new Fixture(cluster), feature);
+    return { passed, failed: features.flatMap(({ scenarios }) => scenarios).length - passed };
+  });
+});
 
 function load(folder: string | undefined): readonly Feature[] {
   if (folder === undefined || folder.startsWith('-')) throw new Error(USAGE);
@@ -36,30 +39,13 @@ function load(folder: string | undefined): readonly Feature[] {
   }
 }
 
-async function run(features: readonly Feature[]): Promise<{ passed: number; failed: number }> {
-  const obstacle = whyNoCluster();
-  if (obstacle !== undefined) throw new Error(`The test cluster cannot start: ${obstacle}`);
-  console.log('Starting a cluster and installing the chart');
-  const cluster = await TestCluster.start();
-  const total = features.flatMap(({ scenarios }) => scenarios).length;
-  let passed = 0;
-  try {
-    await install(cluster);
-    for (const feature of features) passed += await runFeature(new Fixture(cluster), feature);
-    return { passed, failed: total - passed };
-  } finally {
-    if (passed < total) console.error(`${cluster.containerFailures()}The cluster's logs are in ${cluster.saveLogs()}`);
-    await cluster.stop();
-  }
-}
-
 /** Returns how many scenarios passed. They do not change the background's objects, so it runs only once. */
 async function runFeature(fixture: Fixture, { background, scenarios }: Feature): Promise<number> {
   const backgroundFailure = await runSteps(fixture, background);
   let passed = 0;
   for (const { title, steps } of scenarios) {
     const failure = backgroundFailure ?? (await runSteps(fixture, steps));
-    console.log(failure === undefined ? `ok     ${title}` : `FAILED ${title}\n${failure.replace(/^/gm, '         ')}`);
+    printResult(title, failure);
     if (failure === undefined) passed++;
   }
   await fixture.deleteIngresses();

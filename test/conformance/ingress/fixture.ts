@@ -3,8 +3,8 @@ import { randomUUID } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { V1EndpointSliceList, V1Ingress, V1IngressList } from '@kubernetes/client-node';
-import { generatePair } from '../cases/tokens.js';
-import type { TestCluster } from '../e2e/setup/test-cluster.js';
+import { generatePair } from '../../cases/tokens.js';
+import type { TestCluster } from '../../e2e/setup/test-cluster.js';
 import { echoManifests, servicesOf } from './backends.js';
 
 export interface Response {

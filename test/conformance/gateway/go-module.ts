@@ -1,0 +1,29 @@
+// The Go modules that go.mod pins. The go command downloads them and verifies them against go.sum.
+import { spawnSync } from 'node:child_process';
+import { join } from 'node:path';
+import { PROJECT_ROOT } from '../../support/project.js';
+
+const API_MODULE = 'sigs.k8s.io/gateway-api';
+export const SUITE_MODULE = `${API_MODULE}/conformance`;
+
+/** Runs the go command beside go.mod, and returns its standard output. */
+export function go(args: readonly string[], env: NodeJS.ProcessEnv = {}): string {
+  const { status, stdout, stderr, error } = spawnSync('go', args, {
+    cwd: join(PROJECT_ROOT, 'test/conformance/gateway'),
+    encoding: 'utf8',
+    env: { ...process.env, GOWORK: 'off', ...env },
+  });
+  if (error !== undefined)
+    throw new Error(`The Gateway API's CRDs and tests need Go 1.26 or newer on the PATH (${error.message})`);
+  if (status !== 0) throw new Error(`go ${args.join(' ')} failed:\n${stdout}${stderr}`);
+  return stdout;
+}
+
+export function moduleDirectory(module: string): string {
+  return (JSON.parse(go(['mod', 'download', '-json', module])) as { readonly Dir: string }).Dir;
+}
+
+/** The directory of the standard channel's CRDs, for `kubectl apply --server-side -f`. */
+export function gatewayCrdDirectory(): string {
+  return join(moduleDirectory(API_MODULE), 'config/crd/standard');
+}
