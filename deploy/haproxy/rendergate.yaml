@@ -67,6 +67,51 @@ spec:
       # kubectl apply copies the data into an annotation.
       ignoreFields: ["$.metadata.annotations", "$.metadata.labels", "$.metadata.ownerReferences"]
       review: false
+    gatewayclasses:
+      apiVersion: gateway.networking.k8s.io/v1
+      kind: GatewayClass
+      resource: gatewayclasses
+      optional: true
+      review: true
+      ignoreFields: ["$.status", "$.metadata.labels"]
+    gateways:
+      apiVersion: gateway.networking.k8s.io/v1
+      kind: Gateway
+      resource: gateways
+      optional: true
+      review: true
+      ignoreFields: ["$.status"]
+    httproutes:
+      apiVersion: gateway.networking.k8s.io/v1
+      kind: HTTPRoute
+      resource: httproutes
+      optional: true
+      review: true
+      ignoreFields: ["$.status"]
+    # Older releases of the Gateway API do not serve v1 of this kind.
+    referencegrants:
+      apiVersion: gateway.networking.k8s.io/v1beta1
+      kind: ReferenceGrant
+      resource: referencegrants
+      optional: true
+      review: true
+      indexBy: ["$.metadata.namespace"]
+    # For the selectors in a listener's allowedRoutes.
+    namespaces:
+      apiVersion: v1
+      kind: Namespace
+      resource: namespaces
+      ignoreFields: ["$.metadata.annotations", "$.spec", "$.status"]
+      review: false
+    # The CA bundles that Gateways verify clients with. Only their metadata is watched.
+    referencedConfigMaps:
+      apiVersion: v1
+      kind: ConfigMap
+      resource: configmaps
+      store: onDemand
+      labelSelector: app.kubernetes.io/managed-by!=rendergate
+      ignoreFields: ["$.metadata.annotations", "$.metadata.labels", "$.metadata.ownerReferences"]
+      review: false
 
   controllerResources:
     # For publishService. Every served Ingress reads that Service, so fields that hold no address are ignored.
@@ -105,6 +150,7 @@ spec:
     directives: { file: modules/directives.js }
     fields: { file: modules/fields.js }
     foreign-annotations: { file: modules/foreign-annotations.js }
+    gateway-conditions: { file: modules/gateway-conditions.js }
     host-aliases: { file: modules/host-aliases.js }
     hostnames: { file: modules/hostnames.js }
     htpasswd: { file: modules/htpasswd.js }
@@ -154,6 +200,8 @@ spec:
     backend-rewrite-target: { templateFile: templates/backend-rewrite-target.eta }
     backend-upstream: { templateFile: templates/backend-upstream.eta }
     backend-servers: { templateFile: templates/backend-servers.eta }
+    # The bind lines of `frontend gateways`.
+    gateway-binds: { templateFile: templates/gateway-binds.eta }
 
   components:
     ingress:
@@ -218,6 +266,13 @@ spec:
       templateFile: templates/certificates.eta
       consumes: [routing]
       effects: [publishValue, recordEvent]
+    gateway:
+      sources: [gateways]
+      requires: [gatewayclasses, gateways]
+      group: gateways
+      kind: text
+      templateFile: templates/gateway.eta
+      effects: [publishValue, recordEvent]
 
   outputs:
     haproxy.cfg: { kind: haproxy, templateFile: templates/haproxy.cfg.eta }
@@ -251,6 +306,21 @@ spec:
     # Listening addresses. `*` is every IPv4 address and, in an IPv6 cluster, every IPv6 address.
     # `options` are added to each bind line, for example accept-proxy.
     bind: { http: ["*:8080"], https: ["*:8443"], options: [] }
+    gateway:
+      # The addresses, without a port, on which HAProxy listens for Gateways.
+      bindAddresses: ["*"]
+      # Each port of each Gateway gets a port of the HAProxy Pods from this range. Keep it below the ephemeral ports.
+      podPorts: { min: 20000, max: 29999 }
+      # Binds each listener's own port instead, for a standalone HAProxy or hostNetwork. Gateways then cannot share a port.
+      useListenerPorts: false
+      # The networks from which a Gateway can request an address in spec.addresses. Any Gateway can take any of them.
+      staticAddresses: [] # [203.0.113.16/28]
+      # The keys of spec.infrastructure that are copied to a Gateway's Service, besides those without a prefix.
+      # Labels and annotations instruct other controllers, such as external-dns. A key can end with "*".
+      infrastructureKeys: [] # [service.beta.kubernetes.io/*]
+      # The Service of each Gateway. Without a selector for the HAProxy Pods, none is rendered. Also accepts labels,
+      # externalTrafficPolicy, ipFamilyPolicy, loadBalancerClass and loadBalancerSourceRanges.
+      service: { type: LoadBalancer, selector: {}, annotations: {} }
     # Networks of HTTP proxies in front of HAProxy, such as a CDN or an ALB. Only their X-Forwarded-* headers are trusted.
     # Any host in these networks can claim any client address.
     trustedProxies: [] # [10.0.7.0/28, 2001:db8:7::/64]

@@ -1,7 +1,18 @@
 import type { EventOptions, FailDetails, KubernetesObject, ResourceAccessor, SharedAccessor } from 'rendergate';
 
 export type Resources = Record<
-  'ingresses' | 'ingressclasses' | 'services' | 'endpointslices' | 'secrets' | 'referencedSecrets',
+  | 'ingresses'
+  | 'ingressclasses'
+  | 'services'
+  | 'endpointslices'
+  | 'secrets'
+  | 'referencedSecrets'
+  | 'gatewayclasses'
+  | 'gateways'
+  | 'httproutes'
+  | 'referencegrants'
+  | 'namespaces'
+  | 'referencedConfigMaps',
   ResourceAccessor
 >;
 
@@ -25,6 +36,7 @@ export interface ExtraContext {
   /** Set by `rendergate migrate`: record an Event for every invalid, ignored or differing annotation. */
   migrationReport?: boolean;
   bind?: { http?: string[]; https?: string[]; options?: string[] };
+  gateway?: GatewaySettings;
   trustedProxies?: string[];
   status?: { bind?: string; page?: boolean; metrics?: boolean };
   nbthread?: number | string | null;
@@ -32,6 +44,24 @@ export interface ExtraContext {
   nameservers?: string[];
   global?: Directives;
   defaults?: Directives;
+}
+
+export interface GatewaySettings {
+  bindAddresses?: string[];
+  podPorts?: { min?: number; max?: number };
+  useListenerPorts?: boolean;
+  staticAddresses?: string[];
+  infrastructureKeys?: string[];
+  service?: {
+    type?: string;
+    selector?: Record<string, string>;
+    labels?: Record<string, string>;
+    annotations?: Record<string, string>;
+    externalTrafficPolicy?: string;
+    ipFamilyPolicy?: string;
+    loadBalancerClass?: string;
+    loadBalancerSourceRanges?: string[];
+  };
 }
 
 /** The part of a component's environment that its template passes to modules. */
