@@ -169,6 +169,7 @@ spec:
     policy-annotations: { file: modules/policy-annotations.js }
     proxy-settings: { file: modules/proxy-settings.js }
     redirects: { file: modules/redirects.js }
+    reference-grants: { file: modules/reference-grants.js }
     regex-routes: { file: modules/regex-routes.js }
     regex: { file: modules/regex.js }
     request-variables: { file: modules/request-variables.js }

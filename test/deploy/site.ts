@@ -92,7 +92,7 @@ export async function render(config: string, resources: string, output: string):
   if (code !== 0 || /^error/m.test(stderr)) throw new Error(`render ended with ${code}: ${stderr}`);
 }
 
-async function untilHealthy(haproxy: ChildProcess, port: number): Promise<void> {
+export async function untilHealthy(haproxy: ChildProcess, port: number): Promise<void> {
   let said = '';
   haproxy.stderr?.on('data', (data: Buffer) => (said += data.toString()));
   while (haproxy.exitCode === null) {

@@ -1,0 +1,45 @@
+/** A validated HTTPRoute. The component `httproute` publishes it in the cell `plan` if a programmed listener serves it. */
+export type RoutePlan = {
+  /** "CREATED NAMESPACE NAME". Among equal matches, the smallest rank wins. */
+  rank: string;
+  sites: RouteSite[];
+  /** In the order of `spec.rules`. */
+  rules: RouteRule[];
+  /** Sorted by name. */
+  backends: RouteBackend[];
+};
+
+/** `listener` is a listener's id. `hostname` is what the route and the listener have in common; `*` is any host. */
+export type RouteSite = { listener: string; hostname: string };
+
+/** Neither list is empty. */
+export type RouteRule = { matches: RouteMatch[]; targets: RouteTarget[] };
+
+export type RouteMatch = {
+  /** As `pathKey` returns it. A prefix ends in "/", so that it matches whole path elements. */
+  path: string;
+  exact: boolean;
+  method?: string;
+  /** Unique lowercase names, sorted. Values are compared exactly, and have no control character other than a tab. */
+  headers?: NameValue[];
+  /** Unique names, sorted. Values are as the route has them, not percent-encoded. */
+  query?: NameValue[];
+};
+
+export type NameValue = { name: string; value: string };
+
+/** `backend` is an index in `RoutePlan.backends`, unique in its rule. `weight` is positive. */
+export type RouteTarget = { backend: number; weight: number };
+
+export type RouteBackend = {
+  name: string;
+  /** The route may use this Service, and it exists. Without it, the backend redirects or answers 500. */
+  service?: ServiceRef;
+  /** What `readPolicy` returned. */
+  policy?: any;
+};
+
+export type ServiceRef = { namespace: string; name: string; port: number };
+
+/** Something that the status and a warning report. `reason` is that of the condition; `message` has the cause and the fix. */
+export type RouteProblem = { field: string; reason: string; message: string };
