@@ -81,6 +81,8 @@ spec:
       optional: true
       review: true
       ignoreFields: ["$.status"]
+      statusLists:
+        listeners: { keys: [name] }
     httproutes:
       apiVersion: gateway.networking.k8s.io/v1
       kind: HTTPRoute
@@ -88,6 +90,8 @@ spec:
       optional: true
       review: true
       ignoreFields: ["$.status"]
+      statusLists:
+        parents: { keys: [parentRef], owner: { field: controllerName, setting: controller } }
     # Older releases of the Gateway API do not serve v1 of this kind.
     referencegrants:
       apiVersion: gateway.networking.k8s.io/v1beta1

@@ -145,6 +145,33 @@ spec:
                       review:
                         type: boolean
                         nullable: true
+                      statusLists:
+                        type: object
+                        additionalProperties:
+                          type: object
+                          properties:
+                            keys:
+                              minItems: 1
+                              type: array
+                              items:
+                                pattern: ^[A-Za-z][A-Za-z0-9_-]{0,62}$
+                                type: string
+                            owner:
+                              type: object
+                              properties:
+                                field:
+                                  pattern: ^[A-Za-z][A-Za-z0-9_-]{0,62}$
+                                  type: string
+                                setting:
+                                  type: string
+                              required:
+                                - field
+                                - setting
+                              x-kubernetes-preserve-unknown-fields: true
+                          required:
+                            - keys
+                          x-kubernetes-preserve-unknown-fields: true
+                        nullable: true
                     x-kubernetes-preserve-unknown-fields: true
                     nullable: true
                 controllerResources:
@@ -592,6 +619,8 @@ rules:
   - apiGroups:
       - ""
     resources:
+      - configmaps
+      - namespaces
       - secrets
       - services
     verbs:
@@ -602,6 +631,17 @@ rules:
       - discovery.k8s.io
     resources:
       - endpointslices
+    verbs:
+      - get
+      - list
+      - watch
+  - apiGroups:
+      - gateway.networking.k8s.io
+    resources:
+      - gatewayclasses
+      - gateways
+      - httproutes
+      - referencegrants
     verbs:
       - get
       - list

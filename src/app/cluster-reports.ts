@@ -3,6 +3,7 @@ import type { ApiClient } from '../cluster/client/api-client.js';
 import type { ClusterSink } from '../cluster/cluster.js';
 import type { ClusterEvent, Regarding } from '../cluster/status/event-text.js';
 import type { EventWriter } from '../cluster/status/event-writer.js';
+import { StatusChangeFilter } from '../cluster/status/status-change-filter.js';
 import type { StatusWriter } from '../cluster/status/status-writer.js';
 import type { RenderConfig, WatchedResource } from '../config/render-config.js';
 import type { Acceptance, OutcomeSink } from '../reconcile/outcome.js';
@@ -16,6 +17,7 @@ import { ownName } from '../util/own-namespace.js';
  */
 export class ClusterReports implements OutcomeSink {
   readonly #resources: ReadonlyMap<string, WatchedResource>;
+  readonly #statusChanges: StatusChangeFilter;
 
   constructor(
     config: RenderConfig,
@@ -25,6 +27,7 @@ export class ClusterReports implements OutcomeSink {
     private readonly self: Regarding | undefined,
   ) {
     this.#resources = new Map(config.watchedResources.map((resource) => [resource.alias, resource]));
+    this.#statusChanges = new StatusChangeFilter(patchedResources(config));
   }
 
   lead(term: AbortSignal): void {
@@ -37,11 +40,13 @@ export class ClusterReports implements OutcomeSink {
     return {
       listed: (part, changes) => {
         this.statuses.listed(part, changes);
+        this.#statusChanges.listed(part, changes);
         listed(part, changes);
       },
       changed: (changes) => {
         this.statuses.changed(changes);
-        changed(changes);
+        const relevant = this.#statusChanges.filter(changes);
+        if (relevant.length > 0) changed(relevant);
       },
     };
   }
@@ -71,6 +76,10 @@ export class ClusterReports implements OutcomeSink {
   notDeployed(problem: string): void {
     this.statuses.notDeployed();
     this.#ofSelf('NotDeployed', problem);
+  }
+
+  notApplied(refs: readonly ObjectRef[]): void {
+    this.statuses.notApplied(refs);
   }
 
   /** Another manager had fields that a status patch sets. */
@@ -126,12 +135,9 @@ export async function openReports(options: ReportOptions): Promise<ClusterReport
   if (client === undefined) return undefined;
   const { StatusWriter } = await import('../cluster/status/status-writer.js');
   const { EventWriter } = await import('../cluster/status/event-writer.js');
-  const patched = new Set(
-    config.components.flatMap(({ effects, sources }) => (effects.includes('statusPatch') ? sources : [])),
-  );
   const statuses = new StatusWriter({
     ...{ client, log, manager: `rendergate.${namespace}` },
-    targets: config.watchedResources.filter(({ alias }) => patched.has(alias)),
+    targets: patchedResources(config),
     onResult: (result) => metrics.recordClusterWrite('status', result),
     onConflict: (ref, uid, problem) => reports.conflict(ref, uid, problem),
   });
@@ -139,6 +145,13 @@ export async function openReports(options: ReportOptions): Promise<ClusterReport
   const events = new EventWriter({ client, log, instance: ownName(), onResult });
   const reports = new ClusterReports(config, statuses, events, ownPod(namespace));
   return reports;
+}
+
+function patchedResources({ components, watchedResources }: RenderConfig): readonly WatchedResource[] {
+  const patched = new Set(
+    components.flatMap(({ effects, sources }) => (effects.includes('statusPatch') ? sources : [])),
+  );
+  return watchedResources.filter(({ alias }) => patched.has(alias));
 }
 
 function ownPod(namespace: string): Regarding | undefined {

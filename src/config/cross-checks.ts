@@ -4,6 +4,7 @@ import { type Diagnostics, type FieldPath, hintFor, nearest } from './diagnostic
 import { groupCircles } from './group-circles.js';
 import { checkProjections } from './projection-checks.js';
 import { type ConfigDocument, shown } from './schema.js';
+import { checkStatusLists } from './status-lists.js';
 import { parsePath } from '../store/json-path.js';
 
 type Spec = ConfigDocument['spec'];
@@ -45,6 +46,7 @@ function recordOf(value: unknown): Readonly<Record<string, unknown>> {
 export function crossCheck({ spec }: ConfigDocument, names: KnownNames, diagnostics: Diagnostics): void {
   checkResources(spec, 'watchedResources', diagnostics);
   checkResources(spec, 'controllerResources', diagnostics);
+  checkStatusLists(spec, diagnostics);
   checkSnippets(spec, names, diagnostics);
   checkComponents(spec, names, diagnostics);
   checkOwners(spec, diagnostics);

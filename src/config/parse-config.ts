@@ -19,6 +19,7 @@ import {
 } from './render-config.js';
 import { API_VERSION, type ConfigDocument, KIND, SHIPPED, shown } from './schema.js';
 import { ownValue, valueAt } from './schema-issues.js';
+import { resolveStatusLists } from './status-lists.js';
 import { SHIPPED_CONFIG, SHIPPED_DIRECTORY } from '../util/package-root.js';
 import { type CheckTemplate, type ReadTemplate, sourceFields, type TemplateLookup, Templates } from './templates.js';
 import { refuseUnusedGroups } from './unused-groups.js';
@@ -260,12 +261,20 @@ function httpOf(http: ConfigDocument['spec']['http']): RenderConfig['http'] {
   return { origins: Object.fromEntries(origins), timeoutMs: http.timeout, maxBytes: http.maxBytes };
 }
 
-function resourcesOf({ watchedResources, controllerResources }: ConfigDocument['spec']): readonly WatchedResource[] {
+function resourcesOf({
+  watchedResources,
+  controllerResources,
+  extraContext,
+}: ConfigDocument['spec']): readonly WatchedResource[] {
   const controller = Object.entries(controllerResources).map(
     ([name, resource]) => [controllerAlias(name), { ...resource, review: false }] as const,
   );
-  const all = sorted({ ...watchedResources, ...Object.fromEntries(controller) });
-  return all.map(([alias, resource]) => ({ alias, ...resource }));
+  const all = sorted<(typeof watchedResources)[string]>({ ...watchedResources, ...Object.fromEntries(controller) });
+  return all.map(([alias, { statusLists, ...resource }]) => ({
+    alias,
+    ...resource,
+    ...(statusLists && { statusLists: resolveStatusLists(statusLists, extraContext) }),
+  }));
 }
 
 /** The bindings template goes by the component's name, so that messages name whose it is. */

@@ -46,6 +46,17 @@ export interface WatchedResource {
   readonly labelSelector?: string | undefined;
   /** As for `kubectl get --field-selector`. */
   readonly fieldSelector?: string | undefined;
+  readonly statusLists?: StatusLists | undefined;
+}
+
+/** Lists of objects directly under `status`, by field name. */
+export type StatusLists = Readonly<Record<string, StatusList>>;
+
+export interface StatusList {
+  /** The fields that identify an entry. */
+  readonly keys: readonly string[];
+  /** Set if other controllers write to the list too. An entry is ours if it has this value in this field. */
+  readonly owner?: { readonly field: string; readonly value: string };
 }
 
 /** A template's text and where it stands, for messages. */

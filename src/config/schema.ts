@@ -113,7 +113,17 @@ const controllerResource = z.strictObject({
   fieldSelector: selector(parseFieldSelector).optional(),
 });
 
-const watchedResource = controllerResource.extend({ review: z.boolean().default(false) });
+const fieldName = word(/^[A-Za-z][A-Za-z0-9_-]{0,62}$/, 'field name such as parentRef');
+
+const statusList = z.strictObject({
+  keys: z.array(fieldName).min(1, 'is empty; name the fields that identify an entry'),
+  owner: z.strictObject({ field: fieldName, setting: text }).optional(),
+});
+
+const watchedResource = controllerResource.extend({
+  review: z.boolean().default(false),
+  statusLists: z.record(fieldName, statusList).optional(),
+});
 
 const moduleName = word(NAME, NAME_HINT).refine((name) => name !== BUILTIN_MODULE, {
   error: 'this name is reserved for the built-in helpers; choose another',

@@ -109,6 +109,33 @@ spec:
                       review:
                         type: boolean
                         nullable: true
+                      statusLists:
+                        type: object
+                        additionalProperties:
+                          type: object
+                          properties:
+                            keys:
+                              minItems: 1
+                              type: array
+                              items:
+                                pattern: ^[A-Za-z][A-Za-z0-9_-]{0,62}$
+                                type: string
+                            owner:
+                              type: object
+                              properties:
+                                field:
+                                  pattern: ^[A-Za-z][A-Za-z0-9_-]{0,62}$
+                                  type: string
+                                setting:
+                                  type: string
+                              required:
+                                - field
+                                - setting
+                              x-kubernetes-preserve-unknown-fields: true
+                          required:
+                            - keys
+                          x-kubernetes-preserve-unknown-fields: true
+                        nullable: true
                     x-kubernetes-preserve-unknown-fields: true
                     nullable: true
                 controllerResources:

@@ -57,6 +57,70 @@ spec:
         - $.metadata.labels
         - $.metadata.ownerReferences
       review: false
+    gatewayclasses:
+      apiVersion: gateway.networking.k8s.io/v1
+      kind: GatewayClass
+      resource: gatewayclasses
+      optional: true
+      review: true
+      ignoreFields:
+        - $.status
+        - $.metadata.labels
+    gateways:
+      apiVersion: gateway.networking.k8s.io/v1
+      kind: Gateway
+      resource: gateways
+      optional: true
+      review: true
+      ignoreFields:
+        - $.status
+      statusLists:
+        listeners:
+          keys:
+            - name
+    httproutes:
+      apiVersion: gateway.networking.k8s.io/v1
+      kind: HTTPRoute
+      resource: httproutes
+      optional: true
+      review: true
+      ignoreFields:
+        - $.status
+      statusLists:
+        parents:
+          keys:
+            - parentRef
+          owner:
+            field: controllerName
+            setting: controller
+    referencegrants:
+      apiVersion: gateway.networking.k8s.io/v1beta1
+      kind: ReferenceGrant
+      resource: referencegrants
+      optional: true
+      review: true
+      indexBy:
+        - $.metadata.namespace
+    namespaces:
+      apiVersion: v1
+      kind: Namespace
+      resource: namespaces
+      ignoreFields:
+        - $.metadata.annotations
+        - $.spec
+        - $.status
+      review: false
+    referencedConfigMaps:
+      apiVersion: v1
+      kind: ConfigMap
+      resource: configmaps
+      store: onDemand
+      labelSelector: app.kubernetes.io/managed-by!=rendergate
+      ignoreFields:
+        - $.metadata.annotations
+        - $.metadata.labels
+        - $.metadata.ownerReferences
+      review: false
   controllerResources:
     services:
       apiVersion: v1
@@ -110,6 +174,8 @@ spec:
       file: modules/fields.js
     foreign-annotations:
       file: modules/foreign-annotations.js
+    gateway-conditions:
+      file: modules/gateway-conditions.js
     host-aliases:
       file: modules/host-aliases.js
     hostnames:
@@ -146,6 +212,8 @@ spec:
       file: modules/proxy-settings.js
     redirects:
       file: modules/redirects.js
+    reference-grants:
+      file: modules/reference-grants.js
     regex-routes:
       file: modules/regex-routes.js
     regex:
@@ -203,6 +271,8 @@ spec:
       templateFile: templates/backend-upstream.eta
     backend-servers:
       templateFile: templates/backend-servers.eta
+    gateway-binds:
+      templateFile: templates/gateway-binds.eta
   components:
     ingress:
       sources:
@@ -291,6 +361,18 @@ spec:
       effects:
         - publishValue
         - recordEvent
+    gateway:
+      sources:
+        - gateways
+      requires:
+        - gatewayclasses
+        - gateways
+      group: gateways
+      kind: text
+      templateFile: templates/gateway.eta
+      effects:
+        - publishValue
+        - recordEvent
   outputs:
     haproxy.cfg:
       kind: haproxy
@@ -341,6 +423,19 @@ spec:
       https:
         - "*:8443"
       options: []
+    gateway:
+      bindAddresses:
+        - "*"
+      podPorts:
+        min: 20000
+        max: 29999
+      useListenerPorts: false
+      staticAddresses: []
+      infrastructureKeys: []
+      service:
+        type: LoadBalancer
+        selector: {}
+        annotations: {}
     trustedProxies: []
     status:
       bind: "*:8404"

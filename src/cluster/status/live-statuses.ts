@@ -10,13 +10,17 @@ export interface LiveStatus {
   readonly text: string;
   /** FieldsV1 of what our field manager owns of the status, as JSON; undefined: nothing. */
   readonly owned: string | undefined;
+  /** Some client has written to the status subresource. Until then, the status holds only the schema's defaults. */
+  readonly wasWritten: boolean;
   readonly version: string;
+  readonly generation: number | undefined;
 }
 
 interface ApiObject {
   readonly metadata?: {
     readonly uid?: string;
     readonly resourceVersion?: string;
+    readonly generation?: number;
     readonly managedFields?: readonly ManagedFields[];
   };
   readonly status?: unknown;
@@ -54,9 +58,12 @@ export class LiveStatuses {
    * the keys of what may have changed.
    */
   listed({ alias, namespace }: ListedPart, changes: readonly ObjectChange[]): readonly string[] {
-    for (const [key, { ref }] of this.#statuses)
-      if (ref.alias === alias && (namespace === undefined || ref.namespace === namespace)) this.#statuses.delete(key);
-    return this.changed(changes);
+    if (!this.aliases.has(alias)) return [];
+    const before = [...this.#statuses]
+      .filter(([, { ref }]) => ref.alias === alias && (namespace === undefined || ref.namespace === namespace))
+      .map(([key]) => key);
+    for (const key of before) this.#statuses.delete(key);
+    return [...before, ...this.changed(changes)];
   }
 
   changed(changes: readonly ObjectChange[]): readonly string[] {
@@ -66,19 +73,25 @@ export class LiveStatuses {
   #change({ alias, namespace, name, text }: ObjectChange): readonly string[] {
     const ref = { alias, namespace, name };
     if (text === undefined) this.#statuses.delete(refKey(ref));
-    else this.take(ref, JSON.parse(text) as unknown);
+    else this.#take(ref, JSON.parse(text) as unknown);
     return [refKey(ref)];
   }
 
+  /** The answer to a write. It must not bring back an object whose deletion the watch has reported meanwhile. */
+  answered(ref: ObjectRef, object: unknown): void {
+    if (this.#statuses.has(refKey(ref))) this.#take(ref, object);
+  }
+
   /** An object as the API server answered or told it. What was told late is passed over. */
-  take(ref: ObjectRef, object: unknown): void {
+  #take(ref: ObjectRef, object: unknown): void {
     if (!isFields(object)) return;
     const { metadata = {}, status = {} } = object as ApiObject;
-    const { uid = '', resourceVersion: version = '' } = metadata;
+    const { uid = '', resourceVersion: version = '', generation, managedFields = [] } = metadata;
     const held = this.#statuses.get(refKey(ref));
     if (held !== undefined && isOlder(version, held.version)) return;
-    const owned = this.#ownedOf(metadata.managedFields ?? []);
-    this.#statuses.set(refKey(ref), { ref, uid, text: JSON.stringify(status), owned, version });
+    const owned = this.#ownedOf(managedFields);
+    const wasWritten = managedFields.some(({ subresource }) => subresource === 'status');
+    this.#statuses.set(refKey(ref), { ref, uid, text: JSON.stringify(status), owned, wasWritten, version, generation });
   }
 
   #ownedOf(entries: readonly ManagedFields[]): string | undefined {

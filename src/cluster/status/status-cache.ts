@@ -1,26 +1,38 @@
 import { refKey } from '../../render/protocol/keys.js';
 import type { EffectNews } from '../../render/protocol/messages.js';
 import type { ObjectRef } from '../../render/protocol/objects.js';
-import type { StatusPatch, StatusVariant } from '../../render/protocol/status.js';
+import type { StatusPatch } from '../../render/protocol/status.js';
 import type { Fields } from './status-fields.js';
 
 /** `leave`: whatever stands stays. `release`: what we own of the status goes. */
 export type WantedStatus = 'leave' | 'release' | Fields;
 
+interface Patch {
+  /** Canonical JSON. */
+  readonly text: string;
+  /** The number of the acceptance that it waits for. */
+  readonly acceptance: number;
+  /** The object's `metadata.generation` at that time. */
+  readonly generation: number | undefined;
+}
+
 /**
  * What is to stand in the status of each object, by its patch and by how things stand with it. One variant counts at a time:
  * `renderFailed` while the object is in quarantine, or has changed and nothing could be accepted since; else `rendered`
  * until its revision is published and reloaded, `deployFailed` when that has failed, and then `deployed`. Where a patch has
- * no word for deployment, `rendered` is it.
+ * no word for deployment, `rendered` is it. An object that is deployed and has not changed itself never goes back to `rendered`.
  */
 export class StatusCache {
-  /** Canonical JSON by object. */
-  readonly #patches = new Map<string, string>();
-  /** Not deployed yet, as far as this process knows; each with the number of the acceptance that it waits for. */
-  readonly #waiting = new Map<string, number>();
+  /** The newest patch of each object. */
+  readonly #patches = new Map<string, Patch>();
+  /** The oldest patch that is not deployed yet. It lets a status advance even if every render changes it again. */
+  readonly #waiting = new Map<string, Patch>();
+  /** For waiting objects, the patch that was deployed last. */
+  readonly #deployed = new Map<string, Patch>();
   #acceptances = 0;
   readonly #quarantined = new Set<string>();
   readonly #suspects = new Set<string>();
+  #notApplied: ReadonlySet<string> = new Set();
   #deployFailed = false;
   /** Of what is not deployed no success may be told: its resources are not in the cluster (decision 0024). */
   #awaitsResources = false;
@@ -29,10 +41,14 @@ export class StatusCache {
   /** The term has come to its first publication: what the leader before has written stands until then. */
   #isSettled = false;
 
+  constructor(private readonly generationOf: (key: string) => number | undefined = () => undefined) {}
+
   /** Another term: whether the accepted state is deployed will show. */
   begin(): void {
     this.#isSettled = false;
-    for (const key of this.#patches.keys()) this.#waiting.set(key, this.#acceptances);
+    this.#notApplied = new Set();
+    this.#deployed.clear();
+    for (const [key, patch] of this.#patches) this.#waiting.set(key, patch);
   }
 
   /** Gives the keys of objects whose status may have to be another; so do the next three. */
@@ -55,11 +71,15 @@ export class StatusCache {
   }
 
   /** What an object in quarantine wanted before is the only word that there is of it. */
-  #put(key: string, patch: string | undefined): void {
-    if (patch !== undefined) this.#patches.set(key, patch);
-    else if (!this.#quarantined.has(key)) this.#patches.delete(key);
-    if (this.#patches.has(key)) this.#waiting.set(key, this.#acceptances);
-    else this.#waiting.delete(key);
+  #put(key: string, given: string | undefined): void {
+    const before = this.#patches.get(key);
+    if (given === undefined) for (const map of [this.#patches, this.#waiting, this.#deployed]) map.delete(key);
+    else if (before !== undefined && !this.#waiting.has(key)) this.#deployed.set(key, before);
+    const text = given ?? (this.#quarantined.has(key) ? before?.text : undefined);
+    if (text === undefined) return;
+    const patch = { text, acceptance: this.#acceptances, generation: this.generationOf(key) };
+    this.#patches.set(key, patch);
+    if (!this.#isSettled || !this.#waiting.has(key)) this.#waiting.set(key, patch);
   }
 
   refused(suspects: readonly ObjectRef[]): readonly string[] {
@@ -70,9 +90,19 @@ export class StatusCache {
 
   /** The newest `pending` acceptances are not deployed yet. */
   deployed(pending = 0): readonly string[] {
-    const keys = [...this.#waiting.keys()];
-    for (const [key, acceptance] of this.#waiting)
-      if (acceptance <= this.#acceptances - pending) this.#waiting.delete(key);
+    const reached = this.#acceptances - pending;
+    const keys: string[] = [];
+    for (const [key, oldest] of this.#waiting) {
+      if (this.#deployFailed || oldest.acceptance <= reached) keys.push(key);
+      const newest = this.#patches.get(key) ?? oldest;
+      if (newest.acceptance <= reached) {
+        this.#waiting.delete(key);
+        this.#deployed.delete(key);
+      } else if (oldest.acceptance <= reached) {
+        this.#waiting.set(key, newest);
+        this.#deployed.set(key, oldest);
+      }
+    }
     this.#deployFailed = false;
     this.#isSettled = true;
     return keys;
@@ -84,6 +114,12 @@ export class StatusCache {
     return [...this.#waiting.keys()];
   }
 
+  notApplied(refs: readonly ObjectRef[]): readonly string[] {
+    const before = this.#notApplied;
+    this.#notApplied = new Set(refs.map(refKey));
+    return [...before, ...this.#notApplied];
+  }
+
   /** Whether it says what is to stand yet. */
   get isSettled(): boolean {
     return this.#isFilled && this.#isSettled;
@@ -91,18 +127,26 @@ export class StatusCache {
 
   wanted(key: string): WantedStatus {
     if (!this.isSettled) return 'leave';
-    const text = this.#patches.get(key);
-    if (text === undefined) return this.#quarantined.has(key) ? 'leave' : 'release';
-    const patch = JSON.parse(text) as StatusPatch;
-    const variant = this.#variants(key).find((name) => patch[name] !== undefined);
-    return (variant && patch[variant]) ?? 'leave';
+    const newest = this.#patches.get(key);
+    if (newest === undefined) return this.#quarantined.has(key) ? 'leave' : 'release';
+    const patch = JSON.parse(newest.text) as StatusPatch;
+    if (this.#quarantined.has(key) || this.#suspects.has(key)) return patch.renderFailed ?? 'leave';
+    if (this.#notApplied.has(key)) return patch.deployFailed ?? 'leave';
+    if (!this.#waiting.has(key)) return patch.deployed ?? patch.rendered ?? 'leave';
+    return this.#whileWaiting(patch, this.#deployedAt(key, newest.generation)) ?? 'leave';
   }
 
-  /** The first that the patch has counts. */
-  #variants(key: string): readonly StatusVariant[] {
-    if (this.#quarantined.has(key) || this.#suspects.has(key)) return ['renderFailed'];
-    if (!this.#waiting.has(key)) return ['deployed', 'rendered'];
-    const rendered = this.#awaitsResources ? [] : (['rendered'] as const);
-    return this.#deployFailed ? ['deployFailed', ...rendered] : rendered;
+  #whileWaiting({ rendered, deployed, deployFailed }: StatusPatch, before: Fields | undefined): Fields | undefined {
+    if (this.#deployFailed && deployFailed !== undefined) return deployFailed;
+    if (this.#awaitsResources) return before;
+    return deployed === undefined ? rendered : (before ?? rendered);
+  }
+
+  /** The status that was deployed last, if it is for this generation of the object. */
+  #deployedAt(key: string, generation: number | undefined): Fields | undefined {
+    const before = this.#deployed.get(key);
+    if (generation === undefined || before?.generation !== generation) return undefined;
+    const { deployed, rendered } = JSON.parse(before.text) as StatusPatch;
+    return deployed ?? rendered;
   }
 }

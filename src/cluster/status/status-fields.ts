@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import type { StatusLists } from '../../config/render-config.js';
 
 /** Fields of a status, as a patch wants them or an object has them. */
 export type Fields = Readonly<Record<string, unknown>>;
@@ -16,10 +17,23 @@ export function holds(live: unknown, wanted: unknown): boolean {
 
 /**
  * The wanted fields with a `lastTransitionTime` for each condition that has none, since a template knows no clock: the one
- * that stands, or `now` for a condition whose status is another than what stands.
+ * that stands, or `now` for a condition whose status is another than what stands. Entries of the declared `lists` are
+ * paired with the live ones by their keys, and those of other lists by position.
  */
-export function withTransitionTimes(wanted: Fields, live: unknown, now: string): Fields {
-  return filled(wanted, live, now) as Fields;
+export function withTransitionTimes(wanted: Fields, live: Fields, now: string, lists: StatusLists = {}): Fields {
+  const paired = Object.entries(lists).map(([name, { keys, owner }]) => {
+    const own = entriesOf(live[name]).filter((entry) => owner === undefined || entry[owner.field] === owner.value);
+    return [name, entriesOf(wanted[name]).map((entry) => own.find((one) => hasSameKeys(one, entry, keys)))] as const;
+  });
+  return filled(wanted, { ...live, ...Object.fromEntries(paired) }, now) as Fields;
+}
+
+export function entriesOf(list: unknown): readonly Fields[] {
+  return Array.isArray(list) ? list.filter(isFields) : [];
+}
+
+export function hasSameKeys(left: Fields, right: Fields, keys: readonly string[]): boolean {
+  return keys.every((key) => isDeepStrictEqual(left[key], right[key]));
 }
 
 function filled(wanted: unknown, live: unknown, now: string): unknown {

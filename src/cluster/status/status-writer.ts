@@ -7,11 +7,11 @@ import type { ApiClient } from '../client/api-client.js';
 import { ApiError, hasStatus, isApplyConflict, isStaleWrite } from '../client/api-error.js';
 import { Backoff } from '../../util/backoff.js';
 import { Notifier } from '../../util/notifier.js';
-import { type LiveStatus, LiveStatuses } from './live-statuses.js';
+import { LiveStatuses } from './live-statuses.js';
 import { objectPath } from '../client/object-path.js';
 import { LogDeduplicator } from '../../util/log-deduplicator.js';
 import { StatusCache } from './status-cache.js';
-import { type Fields, holds, ownsExactly, withTransitionTimes } from './status-fields.js';
+import { StatusUpdate, type Written } from './status-update.js';
 import { messageOf } from '../../util/system-error.js';
 
 export type StatusResult = 'written' | 'forced' | 'gone' | 'failed';
@@ -19,13 +19,20 @@ export type StatusResult = 'written' | 'forced' | 'gone' | 'failed';
 export interface StatusWriterOptions {
   readonly client: Pick<ApiClient, 'json'>;
   /** Resources whose objects components patch. */
-  readonly targets: readonly Pick<WatchedResource, 'alias' | 'apiVersion' | 'kind' | 'resource'>[];
+  readonly targets: readonly Pick<WatchedResource, 'alias' | 'apiVersion' | 'kind' | 'resource' | 'statusLists'>[];
   /** Field manager: of this installation alone, since what it owns without wanting it is removed. */
   readonly manager: string;
   readonly log: Logger;
   readonly onResult?: (result: StatusResult) => void;
   /** Fields of this object had to be taken from another manager. */
   readonly onConflict?: (ref: ObjectRef, uid: string, problem: string) => void;
+}
+
+interface LastWrite extends Written {
+  /** `performance.now()`. */
+  readonly at: number;
+  /** How often in a row the same status had to be written again soon. */
+  readonly restores: number;
 }
 
 /** Written at once; API Priority and Fairness does the rest. */
@@ -35,6 +42,8 @@ const MAX_TRIES = 5;
 const REST_MS = 300_000;
 /** Whoever writes the same fields again and again is not answered faster. */
 const QUARREL_MS = 60_000;
+/** A client that keeps removing our entries from a shared list is answered at once this often, then with a backoff. */
+const IMMEDIATE_RESTORES = 3;
 /** Not after these: the next try would end alike. */
 const HOPELESS: ReadonlySet<number> = new Set([400, 405, 415, 422]);
 
@@ -43,14 +52,13 @@ const HOPELESS: ReadonlySet<number> = new Set([400, 405, 415, 422]);
  * only what does not stand there yet. It follows the objects and the coordinator at all times, and writes while it leads.
  */
 export class StatusWriter {
-  readonly #cache = new StatusCache();
+  readonly #cache = new StatusCache((key) => this.#live.get(key)?.generation);
   readonly #live: LiveStatuses;
   readonly #targets: ReadonlyMap<string, StatusWriterOptions['targets'][number]>;
   readonly #dirty = new Set<string>();
   /** Objects that have to wait. `performance.now()`. */
   readonly #waits = new Map<string, { readonly until: number; readonly tries: number; readonly backoff: Backoff }>();
-  /** What we wrote and what stood there afterwards: a server may keep it in another form than it was sent. */
-  readonly #agreed = new Map<string, { readonly wanted: string; readonly live: string }>();
+  readonly #written = new Map<string, LastWrite>();
   readonly #notifier = new Notifier();
   readonly #said = new LogDeduplicator();
   #pausedUntil = 0;
@@ -93,6 +101,11 @@ export class StatusWriter {
     this.#look(isSettled ? keys : [...this.#live.keys()]);
   }
 
+  /** Replaces the set of objects whose own rendered resources the API server refused. They get `deployFailed`. */
+  notApplied(refs: readonly ObjectRef[]): void {
+    this.#look(this.#cache.notApplied(refs));
+  }
+
   /** A follower looks at everything once it leads. */
   #look(keys: readonly string[]): void {
     if (this.#term?.aborted !== false || keys.length === 0) return;
@@ -108,22 +121,24 @@ export class StatusWriter {
     this.#term = term;
     this.#dirty.clear();
     this.#waits.clear();
+    this.#written.clear();
     while (!term.aborted) {
       const due = this.#takeDue();
-      if (due.length > 0) await Promise.all(due.map((key) => this.#settle(key, term)));
+      if (due.length > 0) await Promise.all(due.map(([key, update]) => this.#settle(key, update, term)));
       else await this.#notifier.wait(this.#untilNextMs(), term);
     }
   }
 
-  #takeDue(): readonly string[] {
+  #takeDue(): readonly [string, StatusUpdate][] {
     const now = performance.now();
-    const due: string[] = [];
+    const due: [string, StatusUpdate][] = [];
     if (now < this.#pausedUntil) return due;
     for (const key of this.#dirty) {
       if ((this.#waits.get(key)?.until ?? 0) > now) continue;
       this.#dirty.delete(key);
       // Most are as they should be: only those count that need a call.
-      if (this.#missing(key) !== undefined && due.push(key) === WIDTH) break;
+      const update = this.#missing(key);
+      if (update !== undefined && due.push([key, update]) === WIDTH) break;
     }
     return due;
   }
@@ -136,68 +151,69 @@ export class StatusWriter {
   }
 
   /** What has to be applied: undefined where nothing has. */
-  #missing(key: string): { readonly live: LiveStatus; readonly wanted: Fields | undefined } | undefined {
+  #missing(key: string): StatusUpdate | undefined {
     const live = this.#live.get(key);
     if (live === undefined) {
-      this.#agreed.delete(key);
+      this.#written.delete(key);
       this.#waits.delete(key);
       return undefined;
     }
     const wanted = this.#cache.wanted(key);
     if (wanted === 'leave') return undefined;
-    if (wanted === 'release') return live.owned === undefined ? undefined : { live, wanted: undefined };
-    const agreed = this.#agreed.get(key);
-    const isAgreed =
-      agreed === undefined
-        ? live.owned !== undefined && ownsExactly(JSON.parse(live.owned), wanted)
-        : agreed.wanted === JSON.stringify(wanted);
-    if (isAgreed && (agreed?.live === live.text || holds(JSON.parse(live.text), wanted))) return undefined;
-    return { live, wanted };
+    const lists = this.#targets.get(live.ref.alias)?.statusLists;
+    const update = new StatusUpdate(live, wanted === 'release' ? undefined : wanted, lists);
+    return update.isNeeded(this.#written.get(key)) ? update : undefined;
   }
 
-  async #settle(key: string, term: AbortSignal): Promise<void> {
-    const missing = this.#missing(key);
-    if (missing === undefined) return;
-    const { live, wanted } = missing;
+  async #settle(key: string, update: StatusUpdate, term: AbortSignal): Promise<void> {
     try {
-      const isForced = await this.#apply(live, wanted, term);
-      if (wanted === undefined) this.#agreed.delete(key);
-      else this.#agreed.set(key, { wanted: JSON.stringify(wanted), live: this.#live.get(key)?.text ?? '' });
+      const { answer, isContested } = await this.#apply(update, term);
+      const restores = this.#record(key, update.written(answer));
       this.#said.over('failure');
-      if (isForced) this.#wait(key, QUARREL_MS, 0);
+      if (isContested) this.#wait(key, QUARREL_MS, 0);
+      else if (restores >= IMMEDIATE_RESTORES) this.#backOff(key);
       else this.#waits.delete(key);
-      this.options.onResult?.(isForced ? 'forced' : 'written');
+      this.options.onResult?.(isContested ? 'forced' : 'written');
     } catch (error) {
       // After a stale write the watch brings the newer object, or its deletion.
-      if (!term.aborted && !isStaleWrite(error)) this.#failed(key, live.ref, error);
+      if (!term.aborted && !isStaleWrite(error)) this.#failed(key, update.live.ref, error);
     }
   }
 
-  /** Whether fields had to be taken from somebody. */
-  async #apply(live: LiveStatus, wanted: Fields | undefined, term: AbortSignal): Promise<boolean> {
+  /** Returns the number of restores in a row. */
+  #record(key: string, written: Written): number {
+    const [last, at] = [this.#written.get(key), performance.now()];
+    const restores = last?.wanted === written.wanted && at - last.at < QUARREL_MS ? last.restores + 1 : 0;
+    this.#written.set(key, { ...written, at, restores });
+    return restores;
+  }
+
+  #backOff(key: string): void {
+    const backoff = this.#waits.get(key)?.backoff ?? new Backoff();
+    this.#wait(key, backoff.next(), 0, backoff);
+  }
+
+  /** `isContested`: another client had set fields that should be ours alone. */
+  async #apply(update: StatusUpdate, term: AbortSignal): Promise<{ answer: unknown; isContested: boolean }> {
     try {
-      await this.#patch(live, wanted, false, term);
-      return false;
+      return { answer: await this.#patch(update, update.hasOnlySharedLists, term), isContested: false };
     } catch (error) {
       if (!isApplyConflict(error)) throw error;
-      this.options.onConflict?.(live.ref, live.uid, error.message);
-      await this.#patch(live, wanted, true, term);
-      return true;
+      const answer = await this.#patch(update, true, term);
+      const isContested = !update.expects(error);
+      if (isContested) this.options.onConflict?.(update.live.ref, update.live.uid, error.message);
+      return { answer, isContested };
     }
   }
 
   /**
    * Without fields what we own is given up. The resourceVersion keeps the status from an object that has replaced this one:
-   * the status subresource of a custom resource ignores the uid.
+   * the status subresource of a custom resource ignores the uid. It also keeps a concurrent change of a shared list.
    */
-  async #patch(
-    { ref, uid, version, text }: LiveStatus,
-    wanted: Fields | undefined,
-    isForced: boolean,
-    signal: AbortSignal,
-  ): Promise<void> {
+  async #patch({ live, status }: StatusUpdate, isForced: boolean, signal: AbortSignal): Promise<unknown> {
+    const { ref, uid, version } = live;
     const target = this.#targets.get(ref.alias);
-    if (target === undefined) return;
+    if (target === undefined) return undefined;
     const { namespace, name } = ref;
     const metadata = {
       name,
@@ -205,17 +221,17 @@ export class StatusWriter {
       ...(uid === '' ? {} : { uid }),
       ...(version === '' ? {} : { resourceVersion: version }),
     };
-    const status = wanted === undefined ? {} : { status: withTransitionTimes(wanted, JSON.parse(text), seconds()) };
     const answer = await this.options.client.json({
       method: 'PATCH',
       path: `${objectPath(target, namespace, name)}/status`,
       query: { fieldManager: this.options.manager, ...(isForced ? { force: 'true' } : {}) },
       contentType: 'application/apply-patch+yaml',
-      body: { apiVersion: target.apiVersion, kind: target.kind, metadata, ...status },
+      body: { apiVersion: target.apiVersion, kind: target.kind, metadata, status },
       signal,
     });
-    this.#live.take(ref, answer);
+    this.#live.answered(ref, answer);
     this.options.log.debug({ object: labelOf(ref) }, 'status written');
+    return answer;
   }
 
   #failed(key: string, ref: ObjectRef, error: unknown): void {
@@ -246,11 +262,6 @@ export class StatusWriter {
     const effect = `its status is unchanged; retrying in ${REST_MS / 60_000} minutes, or when it changes`;
     this.options.log.error({ object: labelOf(ref), problem, effect, ...fix }, 'status not written');
   }
-}
-
-/** The API server's time has no fractions. */
-function seconds(): string {
-  return new Date().toISOString().replace(/\.\d+Z$/, 'Z');
 }
 
 function labelOf({ alias, namespace, name }: ObjectRef): string {

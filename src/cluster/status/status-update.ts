@@ -1,0 +1,78 @@
+import { hash } from 'node:crypto';
+import type { StatusLists } from '../../config/render-config.js';
+import type { ApiError } from '../client/api-error.js';
+import type { LiveStatus } from './live-statuses.js';
+import { SharedLists } from './shared-lists.js';
+import { type Fields, holds, isFields, ownsExactly, withTransitionTimes } from './status-fields.js';
+
+/** Digests of what we wanted and of what the API server stored for it, which may differ by defaults. */
+export interface Written {
+  readonly wanted: string;
+  readonly stored: string;
+}
+
+/** Compares the wanted status of one object with its live status, and gives the fields to apply. */
+export class StatusUpdate {
+  readonly #shared: SharedLists;
+  readonly #current: Fields;
+  readonly #dated: Fields;
+
+  /** Without `wanted`, the update releases what we own. */
+  constructor(
+    readonly live: LiveStatus,
+    private readonly wanted: Fields | undefined,
+    lists: StatusLists = {},
+  ) {
+    const current: unknown = JSON.parse(live.text);
+    this.#shared = new SharedLists(lists);
+    this.#current = isFields(current) ? current : {};
+    this.#dated = withTransitionTimes(wanted ?? {}, this.#current, timestamp(), lists);
+  }
+
+  /** `last` is this term's last write to the object. Without one, managedFields tell whether old fields remain. */
+  isNeeded(last: Written | undefined): boolean {
+    const isRepeated = last !== undefined && last.wanted === this.#wantedDigest;
+    if (isRepeated && last.stored === digest(this.live.text)) return false;
+    const exclusive = this.#shared.omit(this.#dated);
+    if (!this.#shared.match(this.#dated, this.#current) || !holds(this.#current, exclusive)) return true;
+    if (last !== undefined && Object.keys(exclusive).length > 0) return !isRepeated;
+    return !ownsExactly(this.#shared.omit(JSON.parse(this.live.owned ?? '{}') as Fields, 'f:'), exclusive);
+  }
+
+  /** Undefined gives up every field. */
+  get status(): Fields | undefined {
+    const status = { ...this.#dated, ...this.#shared.merge(this.#dated, this.#current) };
+    return this.wanted === undefined && Object.keys(status).length === 0 ? undefined : status;
+  }
+
+  /** Shared lists belong to whoever wrote last, so taking them is routine. The resourceVersion protects their entries. */
+  get hasOnlySharedLists(): boolean {
+    const names = Object.keys(this.status ?? {});
+    return names.length > 0 && names.every((name) => this.#shared.has(name));
+  }
+
+  /** Whether an apply conflict is only about shared lists, or about the defaults that the object was created with. */
+  expects({ fields }: ApiError): boolean {
+    if (!this.live.wasWritten) return true;
+    return fields.length > 0 && fields.every((field) => this.#shared.has(field.replace(/^\.status\./, '')));
+  }
+
+  /** Takes the answer to the write, since the watch may already show another client's later change. */
+  written(answer: unknown): Written {
+    const status = isFields(answer) ? answer['status'] : undefined;
+    return { wanted: this.#wantedDigest, stored: digest(JSON.stringify(status ?? {})) };
+  }
+
+  get #wantedDigest(): string {
+    return digest(JSON.stringify(this.wanted ?? null));
+  }
+}
+
+function digest(text: string): string {
+  return hash('sha256', text, 'base64');
+}
+
+/** The API server's time has no fractions. */
+function timestamp(): string {
+  return new Date().toISOString().replace(/\.\d+Z$/, 'Z');
+}
