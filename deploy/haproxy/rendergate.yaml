@@ -144,6 +144,7 @@ spec:
     annotations: { file: modules/annotations.js }
     backends: { file: modules/backends.js }
     basic-auth: { file: modules/basic-auth.js }
+    buffers: { file: modules/buffers.js }
     canary: { file: modules/canary.js }
     certificate-choice: { file: modules/certificate-choice.js }
     certificates: { file: modules/certificates.js }
@@ -158,6 +159,11 @@ spec:
     host-aliases: { file: modules/host-aliases.js }
     hostnames: { file: modules/hostnames.js }
     htpasswd: { file: modules/htpasswd.js }
+    httproute-backends: { file: modules/httproute-backends.js }
+    httproute-cors: { file: modules/httproute-cors.js }
+    httproute-headers: { file: modules/httproute-headers.js }
+    httproute-policy: { file: modules/httproute-policy.js }
+    httproute-urls: { file: modules/httproute-urls.js }
     ingress-backends: { file: modules/ingress-backends.js }
     ingress-class: { file: modules/ingress-class.js }
     ingress-plan: { file: modules/ingress-plan.js }
@@ -205,6 +211,11 @@ spec:
     backend-rewrite-target: { templateFile: templates/backend-rewrite-target.eta }
     backend-upstream: { templateFile: templates/backend-upstream.eta }
     backend-servers: { templateFile: templates/backend-servers.eta }
+    # The filters of an HTTPRoute. Ingresses use cors-rules too.
+    cors-rules: { templateFile: templates/cors-rules.eta }
+    httproute-cors: { templateFile: templates/httproute-cors.eta }
+    httproute-path: { templateFile: templates/httproute-path.eta }
+    httproute-redirect: { templateFile: templates/httproute-redirect.eta }
     # The bind lines of `frontend gateways`.
     gateway-binds: { templateFile: templates/gateway-binds.eta }
 
@@ -278,6 +289,14 @@ spec:
       kind: text
       templateFile: templates/gateway.eta
       effects: [publishValue, recordEvent]
+    httproute-backends:
+      sources: [httproutes]
+      requires: [gatewayclasses, gateways, httproutes]
+      group: backends
+      kind: haproxy
+      templateFile: templates/httproute-backends.eta
+      optionalConsumes: [routes]
+      effects: [recordEvent]
 
   outputs:
     haproxy.cfg: { kind: haproxy, templateFile: templates/haproxy.cfg.eta }

@@ -1,5 +1,4 @@
 /** @import { Instance } from './types.js' */
-import { fail } from 'rendergate';
 import { readAnnotations } from './annotations.js';
 import { canariesOf, hasCanary } from './canary.js';
 import { planOf } from './claims.js';
@@ -7,10 +6,8 @@ import { clientAuthRules } from './client-auth.js';
 import { hostRedirects } from './host-aliases.js';
 import { httpsRedirects } from './redirects.js';
 import { routesTo } from './route-patterns.js';
+import { limitServers } from './servers.js';
 import { upstreamOf } from './upstream.js';
-
-// EndpointSlices are not reviewed. Without a limit, one Ingress could make every check run out of memory.
-const MAX_SERVERS = 5000;
 
 /**
  * The backends of an Ingress, each with its settings and servers.
@@ -34,12 +31,7 @@ export function backendsOf(instance) {
     const routes = needsRoutes ? routesTo(instance, plan, index) : [];
     const canaries = withCanary ? canariesOf(instance, routes, settings, upstream.servers) : [];
     for (const { servers } of [upstream, ...canaries]) total += servers.length;
-    if (total > MAX_SERVERS) {
-      fail('spec.rules', `the backends have more than ${MAX_SERVERS} servers`, {
-        expected: `at most ${MAX_SERVERS} endpoints, summed over all Service ports of the Ingress`,
-        fix: 'move some paths to another Ingress, or reduce the number of endpoints',
-      });
-    }
+    limitServers(total, 'Ingress');
     return { name, settings, ...upstream, canaries, clientAuth, routes, solver, toHttps: solver ? [] : toHttps };
   });
 }

@@ -50,9 +50,10 @@ export function parseMaxAge(value, context) {
 /**
  * The regular expression for an origin whose first label is `*`.
  * @param {string} origin
+ * @param {string} wildcard What `*` matches. The default is one label.
  */
-export function wildcardPattern(origin) {
-  return `^${origin.replace(/[.+]/g, '[$&]').replace('*', '[a-z0-9-]{1,63}')}$`;
+export function wildcardPattern(origin, wildcard = '[a-z0-9-]{1,63}') {
+  return `^${origin.replace(/[.+]/g, '[$&]').replace('*', wildcard)}$`;
 }
 
 /** @param {string} list */

@@ -1,21 +1,24 @@
 /** @import { KubernetesObject } from 'rendergate' */
 /** @import { Backend, Instance, Server } from './types.js' */
-import { isIp, sha256 } from 'rendergate';
+import { fail, isIp, sha256 } from 'rendergate';
 import { listOf } from './fields.js';
 import { warn } from './instance.js';
 import { clusterIpFamily } from './ip-family.js';
 
 const DNS_NAME = /^[A-Za-z0-9_]([A-Za-z0-9_.-]{0,251}[A-Za-z0-9_])?\.?$/;
+// EndpointSlices are not reviewed. Without a limit, one object could make every check run out of memory.
+const MAX_SERVERS = 5000;
+
+/** @typedef {Backend & { namespace?: string }} Target The namespace defaults to that of the source object. */
 
 /**
  * The servers of a backend. Warns and returns none if its Service or port cannot be used.
  * @param {Instance} instance
- * @param {Backend} backend
+ * @param {Target} backend
  * @returns {Server[]}
  */
-export function serversOf(instance, { service: name, port }) {
+export function serversOf(instance, { service: name, port, namespace = instance.renderSubject.namespace }) {
   const { resources } = instance;
-  const { namespace } = instance.renderSubject;
   /** @type {(reason: string, problem: string) => never[]} */
   const unusable = (reason, problem) => {
     warn(instance, reason, `Service ${namespace}/${name} ${problem}, requests get a 503`);
@@ -45,10 +48,10 @@ export function serversOf(instance, { service: name, port }) {
 
 /**
  * @param {Instance} instance
- * @param {Backend} backend
+ * @param {Target} backend
  */
-export function appProtocolOf({ resources, renderSubject }, { service: name, port }) {
-  const service = resources.services.find(renderSubject.namespace, name);
+export function appProtocolOf({ resources, renderSubject }, { service: name, port, namespace }) {
+  const service = resources.services.find(namespace ?? renderSubject.namespace, name);
   const appProtocol = service && findTcpPort(service, port)?.appProtocol;
   return typeof appProtocol === 'string' ? appProtocol : undefined;
 }
@@ -81,6 +84,18 @@ export function endpointServers(slices, portName) {
 }
 
 /**
+ * @param {number} total The servers in all backends of one object.
+ * @param {string} kind
+ */
+export function limitServers(total, kind) {
+  if (total <= MAX_SERVERS) return;
+  fail('spec.rules', `the backends have more than ${MAX_SERVERS} servers`, {
+    expected: `at most ${MAX_SERVERS} endpoints, summed over all Service ports of the ${kind}`,
+    fix: `move some paths to another ${kind}, or reduce the number of endpoints`,
+  });
+}
+
+/**
  * Consistent hashing places a server by its id, of which HAProxy uses 20 bits. An id derived from the address stays
  * the same when other servers are added or removed.
  * @param {Server[]} servers
@@ -101,12 +116,12 @@ export function withStableIds(servers) {
  * @param {number | string} port
  * @returns {{ name?: string, port?: unknown, targetPort?: unknown, appProtocol?: unknown } | undefined}
  */
-function findTcpPort(service, port) {
+export function findTcpPort(service, port) {
   const key = typeof port === 'number' ? 'port' : 'name';
   return listOf(service.spec?.ports).find((one) => one?.[key] === port && (one.protocol ?? 'TCP') === 'TCP');
 }
 
 /** @param {unknown} value */
-function isPort(value) {
+export function isPort(value) {
   return typeof value === 'number' && Number.isInteger(value) && value > 0 && value < 65536;
 }

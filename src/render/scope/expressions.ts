@@ -9,8 +9,9 @@ const LOCAL_FETCHES = keywords(`
   query rand req.body req.body_len req.body_param req.body_size req.cook req.cook_cnt req.cook_val req.fhdr req.fhdr_cnt
   req.hdr req.hdr_cnt req.hdr_ip req.hdr_names req.hdr_val req.hdrs req.len req.proto_http req.ssl_alpn
   req.ssl_hello_type req.ssl_sni req.ssl_ver req.ver req_ssl_hello_type req_ssl_sni res.body_size res.cook res.cook_cnt
-  res.fhdr res.fhdr_cnt res.hdr res.hdr_cnt res.hdr_ip res.hdr_val res.ver so_id so_name src src_is_local src_port srv_id
-  srv_name status stopping str thread unique-id url url_ip url_param url_port urlp urlp_val uuid var wait_end`);
+  res.fhdr res.fhdr_cnt res.hdr res.hdr_cnt res.hdr_ip res.hdr_names res.hdr_val res.ver so_id so_name src src_is_local
+  src_port srv_id srv_name status stopping str thread unique-id url url_ip url_param url_port urlp urlp_val uuid
+  var wait_end`);
 const TLS_FETCH = /^ssl_(?:fc|bc|c|f|s)(?:_|$)/;
 const ACL_SHORTHAND = /^(?:base|cook|hdr|path|shdr|url|urlp)_(?:beg|dir|dom|end|len|reg|sub)$/;
 

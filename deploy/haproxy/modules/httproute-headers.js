@@ -1,0 +1,114 @@
+// The filters RequestHeaderModifier and ResponseHeaderModifier.
+/** @import { SafeText } from 'rendergate' */
+/** @import { Fields, HeaderChange, Report } from './httproute-policy-types.js' */
+import { fail, fmt, text } from 'rendergate';
+import { hasControlCharacter } from './fields.js';
+
+const TOKEN = /^[\w!#$%&'*+.^`|~-]+$/;
+const AUTHORITY = /^([\w.-]{1,253}|\[[0-9a-f:.]{2,45}\])(:\d{1,5})?$/i;
+// These frame messages, control the connection or detect request loops.
+const PROTECTED = ['connection', 'content-length', 'transfer-encoding', 'upgrade', 'x-rendergate-hop'];
+// HAProxy stores the length of a name in one byte, in a descriptor of eight.
+const MAX_NAME = 255;
+const DESCRIPTOR_BYTES = 8;
+
+/**
+ * @param {Fields} modifier
+ * @param {string} modifierField
+ * @param {Report} report
+ */
+export function readHeaderChanges(modifier, modifierField, report) {
+  /** @type {Map<string, HeaderChange>} */
+  const changes = new Map();
+  /** @type {(change: HeaderChange, field: string) => void} */
+  const add = (change, field) => {
+    const name = change.name.toLowerCase();
+    if (PROTECTED.includes(name)) report(field, `cannot change ${change.name}`);
+    if (changes.has(name)) report(field, `is a second action for ${change.name}`);
+    if (name.length > MAX_NAME) report(field, `has a name of more than ${MAX_NAME} characters`);
+    if (name === 'host' && !(change.action === 'set' && AUTHORITY.test(change.value ?? ''))) {
+      report(field, 'can only set Host, to a host with an optional port');
+    }
+    changes.set(name, change);
+  };
+  for (const action of /** @type {const} */ (['set', 'add'])) {
+    for (const [header, field] of entriesOf(modifier[action], `${modifierField}.${action}`)) {
+      const name = readToken(header?.name, `${field}.name`);
+      add({ action, name, value: readValue(header.value, `${field}.value`) }, field);
+    }
+  }
+  for (const [name, field] of entriesOf(modifier.remove, `${modifierField}.remove`)) {
+    add({ action: 'del', name: readToken(name, field) }, field);
+  }
+  return [...changes.values()];
+}
+
+/**
+ * A header name or a method.
+ * @param {unknown} value
+ * @param {string} field
+ */
+export function readToken(value, field) {
+  if (typeof value === 'string' && TOKEN.test(value)) return value;
+  return fail(field, 'is not a valid name in HTTP', {
+    expected: "letters, digits and !#$%&'*+-.^_`|~",
+    fix: 'give one name, without spaces, commas or a colon',
+  });
+}
+
+/**
+ * @param {unknown} value
+ * @param {string} field
+ */
+function readValue(value, field) {
+  if (typeof value !== 'string') fail(field, 'is not a string', { fix: 'give the value in quotes' });
+  if (hasControlCharacter(value.replaceAll('\t', ' ')) || /\p{Surrogate}/u.test(value)) {
+    fail(field, 'contains a line break or another unprintable character', {
+      expected: 'one line of text',
+      fix: 'remove the character; in YAML, start a long value with >- instead of > or |',
+    });
+  }
+  // HTTP/1.1 ignores surrounding whitespace, and HTTP/2 forbids it.
+  return value.trim();
+}
+
+/** @param {HeaderChange[]} changes */
+export function headerBytes(changes) {
+  let bytes = 0;
+  for (const { name, value } of changes) {
+    if (value !== undefined) bytes += DESCRIPTOR_BYTES + name.length + encodeURI(value).replace(/%../g, '.').length;
+  }
+  return bytes;
+}
+
+/**
+ * The action of an HAProxy rule. Interpolation rejects tabs and percent signs, so they are written as escapes.
+ * @param {HeaderChange} change
+ */
+export function headerAction({ action, name, value }) {
+  const nameWord = join(name.split('%').map(fmt), text(['\\x25']));
+  if (value === undefined) return text`del-header ${nameWord}`;
+  // An empty word would end the line.
+  const valueWord = value === '' ? text`%[str()]` : join(value.split('\t').map(fmt), text(['\\t']));
+  return text`${action}-header ${nameWord} ${valueWord}`;
+}
+
+/**
+ * @param {SafeText[]} parts
+ * @param {SafeText} separator
+ */
+function join(parts, separator) {
+  return parts.reduce((word, part) => text`${word}${separator}${part}`);
+}
+
+/**
+ * The items of an optional list, each with its field. A filter that is not in a list must not be skipped silently.
+ * @param {unknown} list
+ * @param {string} field
+ * @returns {[any, string][]}
+ */
+export function entriesOf(list, field) {
+  if (list === undefined || list === null) return [];
+  if (!Array.isArray(list)) fail(field, 'is not a list', { fix: 'start each item with "- "' });
+  return list.map((item, index) => [item, `${field}[${index}]`]);
+}
