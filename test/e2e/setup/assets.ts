@@ -19,8 +19,13 @@ const ETCD = '3.6.4';
 const PROGRAMS = ['etcd', 'kube-apiserver', 'kubectl'] as const;
 const CONDA_PACKAGES = ['kubernetes-server=1.34', 'kubernetes-client=1.34', 'etcd', 'kubernetes-helm'];
 
+/** Where tests keep the programs that they download or build. */
+export function cacheRoot(): string {
+  return join(process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache'), 'rendergate');
+}
+
 function cacheFolder(): string {
-  return join(process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache'), 'rendergate', `kubernetes-${KUBERNETES}`);
+  return join(cacheRoot(), `kubernetes-${KUBERNETES}`);
 }
 
 /** Folder of programs that are there already: KUBEBUILDER_ASSETS, or those that were built before. */

@@ -12,14 +12,14 @@ export interface Image {
   readonly stopSignal: string;
 }
 
-const BASE: Image = { files: [], entrypoint: [], env: {}, workingDir: '/', uid: 0, gid: 0, stopSignal: 'SIGTERM' };
+export const BASE_IMAGE: Image = { files: [], entrypoint: [], env: {}, workingDir: '/', uid: 0, gid: 0, stopSignal: 'SIGTERM' };
 
 /** The official HAProxy image, whose stop signal is a soft stop. */
-export const HAPROXY_IMAGE: Image = { ...BASE, uid: 99, gid: 99, stopSignal: 'SIGUSR1' };
+export const HAPROXY_IMAGE: Image = { ...BASE_IMAGE, uid: 99, gid: 99, stopSignal: 'SIGUSR1' };
 
 /** An application that answers on port 80 with the name of its Pod. */
 export const WEB_IMAGE: Image = {
-  ...BASE,
+  ...BASE_IMAGE,
   entrypoint: [
     'node',
     '-e',
@@ -33,7 +33,7 @@ export function imageOf(checkout: string): Image {
   const lastStage = dockerfile.slice(dockerfile.lastIndexOf('\nFROM '));
   return [...lastStage.matchAll(/^([A-Z]+) +(.*)$/gm)].reduce(
     (image, [, instruction = '', value = '']) => ({ ...image, ...changeOf(instruction, value, image, checkout) }),
-    BASE,
+    BASE_IMAGE,
   );
 }
 

@@ -44,7 +44,8 @@ export class TestCluster {
   readonly #scratch = makeScratch('rg-cluster-');
   /** The working directory of commands. It is removed with the cluster. */
   readonly directory = this.#scratch.path;
-  readonly #logs = this.#scratch.folder('logs');
+  /** The directory that `saveLogs` copies. */
+  readonly logs = this.#scratch.folder('logs');
   readonly #assets = findAssets();
   readonly #commands = new Set<ChildProcessWithoutNullStreams>();
   readonly #node: ChildProcessWithoutNullStreams;
@@ -52,7 +53,7 @@ export class TestCluster {
   #endedWith: string | undefined;
 
   private constructor() {
-    writeFileSync(join(this.#logs, 'failures.log'), '');
+    writeFileSync(join(this.logs, 'failures.log'), '');
     const main = join(PROJECT_ROOT, 'dist/test/e2e/setup/node/main.js');
     const inherited = Object.entries(process.env).filter(([name]) => !/_proxy$/i.test(name));
     const env = {
@@ -102,7 +103,7 @@ export class TestCluster {
   /** Returns a list that grows with each event of a collection, once it holds the first. */
   async watch<T>(path: string): Promise<readonly { readonly type: string; readonly object: T }[]> {
     const events: { type: string; object: T }[] = [];
-    const { stdout } = this.#spawn(this.#assets?.kubectl ?? 'kubectl', [
+    const { stdout } = this.spawn(this.#assets?.kubectl ?? 'kubectl', [
       'get',
       '--raw',
       `${path}?watch=true&resourceVersion=0`,
@@ -127,13 +128,13 @@ export class TestCluster {
 
   /** One line for each container restart, failed preStop hook and unclean stop so far. */
   containerFailures(): string {
-    return readFileSync(join(this.#logs, 'failures.log'), 'utf8');
+    return readFileSync(join(this.logs, 'failures.log'), 'utf8');
   }
 
   /** Copies the logs of commands and containers to a directory that outlives the cluster. */
   saveLogs(): string {
     const target = mkdtempSync(join(tmpdir(), 'rg-cluster-logs-'));
-    cpSync(this.#logs, target, { recursive: true });
+    cpSync(this.logs, target, { recursive: true });
     return target;
   }
 
@@ -147,7 +148,8 @@ export class TestCluster {
     if (this.#endedWith !== undefined) throw new Error(`the test cluster has stopped\n${this.#endedWith}`);
   }
 
-  #spawn(program: string, args: readonly string[]): ChildProcessWithoutNullStreams {
+  /** Starts a program in the node's network, with an administrator's kubeconfig. */
+  spawn(program: string, args: readonly string[]): ChildProcessWithoutNullStreams {
     this.#assertRunning();
     const env = { PATH, HOME: this.directory, KUBECONFIG: join(this.directory, 'kubeconfig') };
     const child = spawn('nsenter', [`--target=${String(this.#node.pid)}`, '--net', program, ...args], {
@@ -160,12 +162,12 @@ export class TestCluster {
 
   /** Returns the standard output, or rejects with the standard error. */
   async #run(program: string, args: readonly string[], input = ''): Promise<string> {
-    const child = this.#spawn(program, args);
+    const child = this.spawn(program, args);
     child.stdin.on('error', () => undefined).end(input);
     const [stdout, stderr] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]);
     this.#assertRunning();
     appendFileSync(
-      join(this.#logs, 'commands.log'),
+      join(this.logs, 'commands.log'),
       `${new Date().toISOString()} ${program} ${args.join(' ')}\n${stderr}`,
     );
     if (child.exitCode !== 0) throw new Error(`${program} failed: ${stderr}`);

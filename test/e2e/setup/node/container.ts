@@ -129,8 +129,9 @@ function dropPrivileges({ pod, spec, image }: ContainerOptions): string[] {
   const { runAsUser = image.uid, runAsGroup = image.gid, fsGroup = runAsGroup, supplementalGroups = [] } = context;
   if (context.runAsNonRoot === true && runAsUser === 0)
     throw new Error(`${spec.name} has runAsNonRoot and would run as root`);
-  if (context.capabilities?.add !== undefined) unsupported(context.capabilities);
-  const capabilities = context.capabilities?.drop === undefined ? '-all,+net_bind_service' : '-all';
+  const { add = [], drop } = context.capabilities ?? {};
+  if (add.some((name) => name !== 'NET_BIND_SERVICE')) unsupported(context.capabilities);
+  const capabilities = drop === undefined || add.length > 0 ? '-all,+net_bind_service' : '-all';
   return [
     ...[
       'setpriv',

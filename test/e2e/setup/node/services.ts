@@ -1,12 +1,12 @@
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import type { ObjectCache, V1EndpointSlice, V1Service } from '@kubernetes/client-node';
+import { AddressPool } from './address-pool.js';
 import type { NodeApi } from './node-api.js';
-import { LOAD_BALANCER_PREFIX } from './network.js';
 
 /** Assigns load balancer addresses, and forwards connections from each Service address to a ready endpoint. */
 export class Services {
   readonly #listeners = new Map<string, readonly Server[]>();
-  readonly #loadBalancers = new Map<string, string>();
+  readonly #pool = new AddressPool();
 
   constructor(
     private readonly api: NodeApi,
@@ -14,13 +14,15 @@ export class Services {
   ) {}
 
   async update(service: V1Service): Promise<void> {
-    this.remove(service);
     const { uid = '' } = service.metadata ?? {};
-    const { clusterIP = 'None', ports = [], type } = service.spec ?? {};
+    this.#close(uid);
+    const { clusterIP = 'None', ports = [] } = service.spec ?? {};
     if (clusterIP === 'None') return;
-    const ip = type === 'LoadBalancer' ? this.#loadBalancer(uid) : undefined;
+    const previous = this.#pool.get(uid);
+    const ip = this.#pool.assign(service);
+    const tcpPorts = ports.filter(({ protocol }) => protocol === 'TCP');
     const listeners = (ip === undefined ? [clusterIP] : [clusterIP, ip]).flatMap((address) =>
-      ports.map(({ port, name = '' }) =>
+      tcpPorts.map(({ port, name = '' }) =>
         createServer({ allowHalfOpen: true, noDelay: true }, (client) => this.#forward(client, service, name)).listen(
           port,
           address,
@@ -28,21 +30,21 @@ export class Services {
       ),
     );
     this.#listeners.set(uid, listeners);
-    if (ip !== undefined && service.status?.loadBalancer?.ingress === undefined)
-      await this.api.patchStatus('services', service, { loadBalancer: { ingress: [{ ip }] } });
+    if (ip !== previous || (ip !== undefined && service.status?.loadBalancer?.ingress === undefined)) {
+      const ingress = ip === undefined ? null : [{ ip }];
+      await this.api.patchStatus('services', service, { loadBalancer: { ingress } });
+    }
+  }
+
+  remove({ metadata: { uid = '' } = {} }: V1Service): void {
+    this.#close(uid);
+    this.#pool.release(uid);
   }
 
   /** Established connections stay open. */
-  remove({ metadata: { uid = '' } = {} }: V1Service): void {
+  #close(uid: string): void {
     for (const listener of this.#listeners.get(uid) ?? []) listener.close();
     this.#listeners.delete(uid);
-  }
-
-  /** As in a cloud, a Service that is created again gets another address. */
-  #loadBalancer(uid: string): string {
-    const ip = this.#loadBalancers.get(uid) ?? `${LOAD_BALANCER_PREFIX}.${this.#loadBalancers.size + 1}`;
-    this.#loadBalancers.set(uid, ip);
-    return ip;
   }
 
   #forward(client: Socket, { metadata }: V1Service, portName: string): void {
