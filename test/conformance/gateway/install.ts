@@ -3,19 +3,22 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { V1ValidatingWebhookConfiguration } from '@kubernetes/client-node';
 import { BASE_IMAGE } from '../../e2e/setup/images.js';
+import { LOAD_BALANCER_PREFIX } from '../../e2e/setup/node/network.js';
 import { type TestCluster, TIMEOUT } from '../../e2e/setup/test-cluster.js';
 import { installChart } from '../harness.js';
 import { gatewayCrdDirectory, moduleDirectory, SUITE_MODULE } from './go-module.js';
 import type { Programs } from './programs.js';
 
 export const GATEWAY_CLASS = 'rendergate';
+/** The one address that a Gateway may request. */
+export const STATIC_ADDRESS = `${LOAD_BALANCER_PREFIX}.200`;
 
 /** Installs the CRDs and the chart, and waits until the GatewayClass is accepted and the webhook covers routes. */
 export async function install(cluster: TestCluster, programs: Programs, values: readonly string[]): Promise<void> {
   pushImages(cluster, programs.echo);
   await cluster.kubectl(['create', '--validate=false', '-f', gatewayCrdDirectory()]);
   await cluster.kubectl(['wait', '--for=condition=Established', 'crd', '--all', TIMEOUT]);
-  await installChart(cluster, ...values);
+  await installChart(cluster, `extraContext.gateway.staticAddresses={${STATIC_ADDRESS}/32}`, ...values);
   await cluster.kubectl(['wait', '--for=condition=Accepted', 'gatewayclass', GATEWAY_CLASS, TIMEOUT]);
   await cluster.eventually(async () => {
     const { webhooks = [] } = await cluster.get<V1ValidatingWebhookConfiguration>(

@@ -2,11 +2,10 @@ import { once } from 'node:events';
 import { appendFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { LOAD_BALANCER_PREFIX } from '../../e2e/setup/node/network.js';
 import type { TestCluster } from '../../e2e/setup/test-cluster.js';
 import { PROJECT_ROOT } from '../../support/project.js';
 import { printResult } from '../harness.js';
-import { GATEWAY_CLASS } from './install.js';
+import { GATEWAY_CLASS, STATIC_ADDRESS } from './install.js';
 import { readResults, type Result, ROOT_TEST } from './results.js';
 
 const FAILURE_LINES = 15;
@@ -52,8 +51,7 @@ function commonFlags(): string[] {
     `-gateway-class=${GATEWAY_CLASS}`,
     // The whole cluster is removed afterwards.
     '-cleanup-base-resources=false',
-    // One address inside the load balancer's pool, and one outside it.
-    `-usable-address=${LOAD_BALANCER_PREFIX}.200`,
+    `-usable-address=${STATIC_ADDRESS}`,
     '-unusable-address=192.0.2.1',
     // The suite writes no report if one of these is empty.
     ...['-organization=rendergate', '-project=rendergate', `-version=v${version}`, '-url=none', '-contact=none'],

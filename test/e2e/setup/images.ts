@@ -12,7 +12,15 @@ export interface Image {
   readonly stopSignal: string;
 }
 
-export const BASE_IMAGE: Image = { files: [], entrypoint: [], env: {}, workingDir: '/', uid: 0, gid: 0, stopSignal: 'SIGTERM' };
+export const BASE_IMAGE: Image = {
+  files: [],
+  entrypoint: [],
+  env: {},
+  workingDir: '/',
+  uid: 0,
+  gid: 0,
+  stopSignal: 'SIGTERM',
+};
 
 /** The official HAProxy image, whose stop signal is a soft stop. */
 export const HAPROXY_IMAGE: Image = { ...BASE_IMAGE, uid: 99, gid: 99, stopSignal: 'SIGUSR1' };
