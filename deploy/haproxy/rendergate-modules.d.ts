@@ -54,10 +54,13 @@ declare module 'rendergate' {
   interface Denial extends FailDetails {
     readonly field: string;
     readonly reason: string;
+    /** A change of another object that causes the Event is admitted, with the Event as a warning. */
+    readonly ownChangesOnly?: boolean;
   }
 
   /** What `fail` and the validating helpers throw. */
   interface Fault extends Error {
+    readonly field?: string;
     readonly reason: string;
     /** The details that were passed to `fail`. */
     readonly given?: string | number | boolean;

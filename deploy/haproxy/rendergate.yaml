@@ -159,10 +159,17 @@ spec:
     host-aliases: { file: modules/host-aliases.js }
     hostnames: { file: modules/hostnames.js }
     htpasswd: { file: modules/htpasswd.js }
+    httproute-backend-refs: { file: modules/httproute-backend-refs.js }
     httproute-backends: { file: modules/httproute-backends.js }
     httproute-cors: { file: modules/httproute-cors.js }
     httproute-headers: { file: modules/httproute-headers.js }
+    httproute-match-fields: { file: modules/httproute-match-fields.js }
+    httproute-parents: { file: modules/httproute-parents.js }
+    httproute-plan: { file: modules/httproute-plan.js }
     httproute-policy: { file: modules/httproute-policy.js }
+    httproute-problems: { file: modules/httproute-problems.js }
+    httproute-rules: { file: modules/httproute-rules.js }
+    httproute-status: { file: modules/httproute-status.js }
     httproute-urls: { file: modules/httproute-urls.js }
     ingress-backends: { file: modules/ingress-backends.js }
     ingress-class: { file: modules/ingress-class.js }
@@ -172,6 +179,7 @@ spec:
     ingress-tls: { file: modules/ingress-tls.js }
     instance: { file: modules/instance.js }
     ip-family: { file: modules/ip-family.js }
+    label-selector: { file: modules/label-selector.js }
     limits: { file: modules/limits.js }
     load-balance: { file: modules/load-balance.js }
     path-map: { file: modules/path-map.js }
@@ -195,6 +203,7 @@ spec:
     upstream-parsers: { file: modules/upstream-parsers.js }
     upstream-tls: { file: modules/upstream-tls.js }
     upstream: { file: modules/upstream.js }
+    url-paths: { file: modules/url-paths.js }
 
   # The parts of a backend, in the order in which templates/backends.eta writes them.
   snippets:
@@ -289,13 +298,21 @@ spec:
       kind: text
       templateFile: templates/gateway.eta
       effects: [publishValue, recordEvent]
+    httproute:
+      sources: [httproutes]
+      requires: [gatewayclasses, gateways, httproutes]
+      group: routes
+      kind: text
+      templateFile: templates/httproute.eta
+      consumes: [gateways]
+      effects: [publishValue, recordEvent, statusPatch]
     httproute-backends:
       sources: [httproutes]
       requires: [gatewayclasses, gateways, httproutes]
       group: backends
       kind: haproxy
       templateFile: templates/httproute-backends.eta
-      optionalConsumes: [routes]
+      consumes: [routes]
       effects: [recordEvent]
 
   outputs:

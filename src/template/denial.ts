@@ -8,6 +8,8 @@ export interface Denial {
   readonly value: string | undefined;
   readonly expected: string | undefined;
   readonly fix: string | undefined;
+  /** Does not deny a change of another object. */
+  readonly ownChangesOnly?: true;
 }
 
 /** A denial is kept with its instance's result, and no message shows more than this. */
@@ -15,7 +17,7 @@ const MAX_LENGTH = 400;
 
 /** Copies a template's argument into plain data. */
 export function parseDenial(argument: unknown): Denial {
-  const { field, reason, ...details } = Object(argument) as Record<string, unknown>;
+  const { field, reason, ownChangesOnly, ...details } = Object(argument) as Record<string, unknown>;
   if (typeof field !== 'string' || typeof reason !== 'string')
     throw new TemplateFault('the deny option of event() must be an object with the strings "field" and "reason"');
   const { given, expected, fix } = new FieldFault(field, reason, details);
@@ -25,6 +27,7 @@ export function parseDenial(argument: unknown): Denial {
     value: given?.toString().slice(0, MAX_LENGTH),
     expected: expected?.slice(0, MAX_LENGTH),
     fix: fix?.slice(0, MAX_LENGTH),
+    ...(ownChangesOnly === true && { ownChangesOnly }),
   };
 }
 

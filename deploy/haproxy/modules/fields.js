@@ -1,5 +1,5 @@
 // Helpers for fields of objects that no API server may have validated: any field can be missing or of the wrong type.
-import { toJson } from 'rendergate';
+import { fail, toJson } from 'rendergate';
 
 /** @param {unknown} value */
 export function listOf(value) {
@@ -26,4 +26,40 @@ export function hasControlCharacter(value) {
 export function quote(value) {
   const json = toJson(value);
   return json.length > 62 ? `${json.slice(0, 60)}..."` : json;
+}
+
+/**
+ * @param {unknown} value
+ * @returns {value is Record<string, any>}
+ */
+export function isMapping(value) {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}
+
+/**
+ * An optional mapping. Fails for another type.
+ * @param {unknown} value
+ * @param {string} field
+ */
+export function parseMapping(value, field) {
+  const mapping = value ?? {};
+  if (!isMapping(mapping)) fail(field, 'is not a mapping', { value, fix: 'write its fields as "name: value"' });
+  return mapping;
+}
+
+/**
+ * Parses each entry of an optional list. Fails for another type.
+ * @template T
+ * @param {unknown} value
+ * @param {string} field
+ * @param {number} limit
+ * @param {(entry: any, field: string) => T} parse
+ */
+export function parseList(value, field, limit, parse) {
+  const list = value ?? [];
+  if (!Array.isArray(list)) fail(field, 'is not a list', { value, fix: 'start each entry with "- "' });
+  if (list.length > limit) {
+    fail(field, `has ${list.length} entries`, { expected: `at most ${limit}`, fix: 'move some to another object' });
+  }
+  return list.map((entry, index) => parse(entry, `${field}[${index}]`));
 }

@@ -1,3 +1,7 @@
+import type { Denial } from 'rendergate';
+import type { Listener } from './gateway-types.js';
+import type { Policy } from './httproute-policy-types.js';
+
 /** A validated HTTPRoute. The component `httproute` publishes it in the cell `plan` if a programmed listener serves it. */
 export type RoutePlan = {
   /** "CREATED NAMESPACE NAME". Among equal matches, the smallest rank wins. */
@@ -36,10 +40,32 @@ export type RouteBackend = {
   /** The route may use this Service, and it exists. Without it, the backend redirects or answers 500. */
   service?: ServiceRef;
   /** What `readPolicy` returned. */
-  policy?: any;
+  policy?: Policy;
 };
 
 export type ServiceRef = { namespace: string; name: string; port: number };
 
 /** Something that the status and a warning report. `reason` is that of the condition; `message` has the cause and the fix. */
-export type RouteProblem = { field: string; reason: string; message: string };
+export type RouteProblem = { field: string; reason: string; message: string; deny?: Denial };
+
+export type RouteFindings = {
+  /** Why no parent accepts the route. */
+  rejection: RouteProblem[];
+  /** The names or fields of the invalid rules. */
+  dropped: string[];
+  /** Why they are invalid. */
+  invalid: RouteProblem[];
+  unresolved: RouteProblem[];
+};
+
+export type ParentRef = { name: string; sectionName?: unknown; port?: unknown };
+
+/** An entry of `spec.parentRefs`, with the namespace and the listeners of its Gateway. */
+export type RouteParent = { field: string; parentRef: ParentRef; namespace: string; listeners: Listener[] };
+
+/** The listeners of one parent that accept the route, or why none does. */
+export type Attachment = {
+  parentRef: ParentRef;
+  listeners: { id: string; programmed: boolean; hostnames: string[] }[];
+  refusal?: RouteProblem;
+};

@@ -1,15 +1,16 @@
 /** @import { Settings } from './annotations.js' */
 /** @import { IngressBackend } from './ingress-backends.js' */
 /** @import { Backend, Instance, Plan, Route } from './types.js' */
-import { fail, pathKey } from 'rendergate';
+import { fail } from 'rendergate';
 import { isChallengePath, separateChallenges } from './acme.js';
 import { ANNOTATIONS } from './annotation-table.js';
 import { routeKey } from './claims.js';
-import { hasControlCharacter, listOf, quote } from './fields.js';
+import { listOf, quote } from './fields.js';
 import { parseHost } from './hostnames.js';
 import { addBackend } from './ingress-backends.js';
 import { rejectAccessRule, warn } from './instance.js';
 import { groupCount, literalPrefix, REGEX_SYNTAX, regexProblem } from './regex.js';
+import { parsePath } from './url-paths.js';
 
 // HAProxy's prefix tree counts bits in a 16-bit number: two keys that share 4,096 bytes make it lose other tenants'
 // keys. It also splits a map line that exceeds its 16 kB buffer, and the second part could claim a host.
@@ -159,21 +160,4 @@ function parsePathType(value, field) {
     expected: 'Exact, Prefix or ImplementationSpecific',
     fix: 'use Prefix to match the path and everything below it',
   });
-}
-
-/**
- * @param {unknown} value
- * @param {string} field
- */
-function parsePath(value, field) {
-  if ((value ?? '') === '') return '/';
-  const expected = 'an absolute URL path, such as /api';
-  if (typeof value !== 'string' || !value.startsWith('/')) {
-    fail(field, 'does not start with "/"', { value, expected, fix: 'add a leading "/"' });
-  }
-  if (hasControlCharacter(value) || !value.isWellFormed()) {
-    const fix = 'remove or percent-encode the character';
-    fail(field, 'contains a line break, a control character or invalid Unicode', { value, expected, fix });
-  }
-  return pathKey(value);
 }

@@ -1,6 +1,7 @@
 import { type Denial, sameDenial } from '../../template/denial.js';
 import { FieldFault } from '../../template/faults.js';
-import { parseInstanceKey } from '../protocol/keys.js';
+import { parseInstanceKey, refKey } from '../protocol/keys.js';
+import type { ObjectRef } from '../protocol/objects.js';
 import type { RenderFault } from '../protocol/render-fault.js';
 import type { RenderSession } from '../session/render-session.js';
 import { deriverOf } from '../stages/derived-fields.js';
@@ -9,11 +10,12 @@ import { DERIVE_WAVE, type PlannedInstance } from '../stages/planned-instance.js
 import { faultId, faultOf } from '../stages/template-fault.js';
 
 /** The denials that the reviewed change introduces. One that an object already has does not block other edits. */
-export function denialsOf(session: RenderSession): readonly RenderFault[] {
+export function denialsOf(session: RenderSession, reviewed: ObjectRef): readonly RenderFault[] {
   const faults = new Map<string, RenderFault>();
   for (const { instance, before, after } of session.changed.values()) {
     for (const { denial } of after?.events ?? []) {
       if (denial === undefined || before?.events.some((event) => sameDenial(event.denial, denial))) continue;
+      if (denial.ownChangesOnly && refKey(instance.subject.ref) !== refKey(reviewed)) continue;
       const fault = faultOfDenial(session, instance, denial);
       faults.set(faultId(fault), fault);
     }

@@ -194,7 +194,7 @@ export class Reviewer {
     const session = review.session ?? this.#overlaid(review);
     const done = this.#finish(session, review.ground, review.base);
     // A deletion is never denied. Its author gets the Events as warnings.
-    const denials = review.body.change.text === undefined ? [] : denialsOf(session);
+    const denials = review.body.change.text === undefined ? [] : denialsOf(session, review.body.change);
     if (denials.length > 0) throw new RenderFailure(denials);
     return { ...done, raw: done.raw || review.raw };
   }

@@ -1,0 +1,135 @@
+/** @import { RouteBackend, RouteFindings, RouteMatch, RoutePlan, RouteProblem } from './httproute-types.js' */
+/** @import { Instance } from './types.js' */
+import { sortBy } from 'rendergate';
+import { listOf, parseList, parseMapping, quote } from './fields.js';
+import { parseWeight, resolveBackendRef, routeBackend } from './httproute-backend-refs.js';
+import { readMatch } from './httproute-match-fields.js';
+import { readPolicy } from './httproute-policy.js';
+import { attempt } from './httproute-problems.js';
+import { warn } from './instance.js';
+
+/** @typedef {{ backend: RouteBackend, weight: number }} Share */
+/** @typedef {{ label: string, matches: RouteMatch[], shares: Share[], problems: RouteProblem[] }} Rule */
+
+// The limits of the CRD.
+const MAX_RULES = 16;
+const MAX_MATCHES = 64;
+const MAX_BACKEND_REFS = 16;
+// Filters that may restrict access.
+const ACCESS_FILTERS = ['ExtensionRef', 'ExternalAuth'];
+
+/**
+ * Validates spec.rules. The supported matches of an invalid rule answer 500, so that their requests do not reach a
+ * backend through a broader rule that lacks its filters.
+ * @param {Instance} instance
+ * @param {RouteFindings} findings
+ * @returns {Pick<RoutePlan, 'rules' | 'backends'>}
+ */
+export function readRules(instance, findings) {
+  const given = orDefault(instance.item.spec.rules);
+  const rules = parseList(given, 'spec.rules', MAX_RULES, (rule, field) => readRule(instance, rule, field, findings));
+  warnAboutRepeatedNames(instance, listOf(given));
+  const invalid = rules.filter(({ problems }) => problems.length > 0);
+  findings.dropped = invalid.map(({ label }) => label);
+  findings.invalid = invalid.flatMap(({ problems }) => problems);
+  if (invalid.length === rules.length) findings.rejection.push(...findings.invalid);
+
+  const refused = [{ backend: routeBackend(instance.renderSubject), weight: 1 }];
+  for (const rule of findings.rejection.length > 0 ? rules : invalid) rule.shares = refused;
+  return indexBackends(rules.filter(({ matches }) => matches.length > 0));
+}
+
+/**
+ * A route without rules, like a rule without matches, has one entry with all defaults.
+ * @param {unknown} list
+ */
+function orDefault(list) {
+  return Array.isArray(list) && list.length === 0 ? [{}] : (list ?? [{}]);
+}
+
+/**
+ * @param {Instance} instance
+ * @param {unknown} given
+ * @param {string} field
+ * @param {RouteFindings} findings
+ * @returns {Rule}
+ */
+function readRule(instance, given, field, { rejection, unresolved }) {
+  const rule = parseMapping(given, field);
+  /** @type {RouteProblem[]} */
+  const problems = [];
+  const matches = parseList(orDefault(rule.matches), `${field}.matches`, MAX_MATCHES, (match, matchField) =>
+    attempt(problems, () => readMatch(match, matchField, problems)),
+  );
+  const filterTypes = [rule, ...listOf(rule.backendRefs)].flatMap((one) => listOf(one?.filters)).map((one) => one?.type);
+  if (matches.includes(undefined) && filterTypes.some((type) => ACCESS_FILTERS.includes(type))) {
+    const message = 'may restrict access but cannot be matched, so all rules answer 500; correct its matches';
+    rejection.push({ field, reason: 'UnsupportedValue', message });
+  }
+  if (filterTypes.includes('ExtensionRef')) {
+    unresolved.push({ field, reason: 'InvalidKind', message: 'no kind of extensionRef is supported; remove the filter' });
+  }
+  return {
+    label: typeof rule.name === 'string' ? quote(rule.name) : field,
+    matches: matches.filter((match) => match !== undefined),
+    shares: attempt(problems, () => readShares(instance, rule, field, problems, unresolved)) ?? [],
+    problems,
+  };
+}
+
+/**
+ * @param {Instance} instance
+ * @param {Record<string, any>} rule
+ * @param {string} ruleField
+ * @param {RouteProblem[]} problems
+ * @param {RouteProblem[]} unresolved
+ * @returns {Share[]}
+ */
+function readShares(instance, rule, ruleField, problems, unresolved) {
+  /** @param {ReturnType<typeof readPolicy>} result */
+  const supported = ({ policy, unsupported }) => {
+    if (unsupported) problems.push({ ...unsupported, message: `${unsupported.message} (HTTP 500); change or remove it` });
+    return policy;
+  };
+  const rulePolicy = supported(readPolicy(instance, rule, ruleField));
+  const shares = parseList(rule.backendRefs, `${ruleField}.backendRefs`, MAX_BACKEND_REFS, (given, field) => {
+    const ref = parseMapping(given, field);
+    const service = resolveBackendRef(instance, ref, field, unresolved);
+    const policy = 'filters' in ref ? supported(readPolicy(instance, rule, ruleField, ref, field)) : rulePolicy;
+    const weight = parseWeight(ref.weight, `${field}.weight`);
+    return { backend: routeBackend(instance.renderSubject, service, policy), weight };
+  });
+  if (shares.some(({ weight }) => weight > 0)) return shares;
+  if (!rulePolicy?.redirect && problems.length === 0) {
+    warn(instance, 'NoBackend', `${ruleField}.backendRefs: no backend (HTTP 500); add one with a weight above 0`);
+  }
+  return [...shares, { backend: routeBackend(instance.renderSubject, undefined, rulePolicy), weight: 1 }];
+}
+
+/**
+ * @param {Instance} instance
+ * @param {({ name?: unknown } | null)[]} rules
+ */
+function warnAboutRepeatedNames(instance, rules) {
+  const names = rules.map((rule) => rule?.name);
+  names.forEach((name, index) => {
+    if (!name || names.indexOf(name) === index) return;
+    warn(instance, 'RuleNameRepeated', `spec.rules[${index}].name: ${quote(name)} is not unique; rename the rule`);
+  });
+}
+
+/**
+ * Lists each backend once. One with the weight 0 stays in the list, so that raising the weight needs no reload.
+ * @param {Rule[]} rules
+ */
+function indexBackends(rules) {
+  const byName = new Map(rules.flatMap(({ shares }) => shares).map(({ backend }) => [backend.name, backend]));
+  const backends = sortBy([...byName.values()], ({ name }) => name);
+  /** @param {Share[]} shares */
+  const targetsOf = (shares) =>
+    backends.flatMap(({ name }, backend) => {
+      const weight = shares.reduce((sum, share) => sum + (share.backend.name === name ? share.weight : 0), 0);
+      return weight > 0 ? [{ backend, weight }] : [];
+    });
+  return { backends, rules: rules.map(({ matches, shares }) => ({ matches, targets: targetsOf(shares) })) };
+}

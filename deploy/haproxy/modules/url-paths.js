@@ -1,0 +1,20 @@
+import { fail, pathKey } from 'rendergate';
+import { hasControlCharacter } from './fields.js';
+
+/**
+ * Validates the path of an Ingress or a route, and returns its canonical form.
+ * @param {unknown} value
+ * @param {string} field
+ */
+export function parsePath(value, field) {
+  if ((value ?? '') === '') return '/';
+  const expected = 'an absolute URL path, such as /api';
+  if (typeof value !== 'string' || !value.startsWith('/')) {
+    fail(field, 'does not start with "/"', { value, expected, fix: 'add a leading "/"' });
+  }
+  if (hasControlCharacter(value) || !value.isWellFormed()) {
+    const fix = 'remove or percent-encode the character';
+    fail(field, 'contains a line break, a control character or invalid Unicode', { value, expected, fix });
+  }
+  return pathKey(value);
+}
