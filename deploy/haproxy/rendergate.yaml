@@ -163,8 +163,11 @@ spec:
     httproute-backends: { file: modules/httproute-backends.js }
     httproute-cors: { file: modules/httproute-cors.js }
     httproute-headers: { file: modules/httproute-headers.js }
+    httproute-map: { file: modules/httproute-map.js }
     httproute-match-fields: { file: modules/httproute-match-fields.js }
+    httproute-matches: { file: modules/httproute-matches.js }
     httproute-parents: { file: modules/httproute-parents.js }
+    httproute-pattern: { file: modules/httproute-pattern.js }
     httproute-plan: { file: modules/httproute-plan.js }
     httproute-policy: { file: modules/httproute-policy.js }
     httproute-problems: { file: modules/httproute-problems.js }
@@ -227,6 +230,12 @@ spec:
     httproute-redirect: { templateFile: templates/httproute-redirect.eta }
     # The bind lines of `frontend gateways`.
     gateway-binds: { templateFile: templates/gateway-binds.eta }
+    # Rules that both frontends have.
+    frontend-headers: { templateFile: templates/frontend-headers.eta }
+    frontend-target: { templateFile: templates/frontend-target.eta }
+    # The parts of haproxy.cfg that exist only while a Gateway is served.
+    gateway-global: { templateFile: templates/gateway-global.eta, requires: [gateways] }
+    gateway-frontend: { templateFile: templates/gateway-frontend.eta, requires: [gateways] }
 
   components:
     ingress:
@@ -314,6 +323,29 @@ spec:
       templateFile: templates/httproute-backends.eta
       consumes: [routes]
       effects: [recordEvent]
+    gateway-listener-map:
+      sources: [gateways]
+      requires: [gatewayclasses, gateways]
+      group: listener-map
+      kind: map
+      templateFile: templates/gateway-listener-map.eta
+      consumes: [gateways]
+    httproute-index:
+      sources: [httproutes]
+      requires: [gatewayclasses, gateways, httproutes]
+      group: httproute-index
+      kind: map
+      templateFile: templates/httproute-index.eta
+      consumes: [routes]
+      effects: [recordEvent]
+    httproute-patterns:
+      sources: [httproutes]
+      requires: [gatewayclasses, gateways, httproutes]
+      group: httproute-patterns
+      kind: map
+      templateFile: templates/httproute-patterns.eta
+      consumes: [routes]
+      effects: [recordEvent]
 
   outputs:
     haproxy.cfg: { kind: haproxy, templateFile: templates/haproxy.cfg.eta }
@@ -321,6 +353,8 @@ spec:
     paths.map: { kind: map, template: "<%~ group('paths') %>" }
     regex.map: { kind: map, template: "<%~ group('regex') %>" }
     canary.map: { kind: map, template: "<%~ group('canary') %>" }
+    listeners.map: { kind: map, template: "<%~ group('listener-map') %>" }
+    httproutes.map: { kind: map, templateFile: templates/httproutes.map.eta }
     crt-list.txt: { kind: crtList, templateFile: templates/crt-list.txt.eta }
     certs/: { kind: text, sensitive: true, cell: { group: certificates, name: file } }
     secrets/: { kind: text, sensitive: true, cell: { group: routing, name: secret-file } }

@@ -30,6 +30,15 @@ export function isSameAge(rank, other) {
 }
 
 /**
+ * Why a claim of this rank lost to the winner's.
+ * @param {string} winner
+ * @param {string} rank
+ */
+export function lossReason(winner, rank) {
+  return isSameAge(winner, rank) ? 'same age, first by name' : 'older';
+}
+
+/**
  * @param {Pick<Instance, 'renderSubject'>} instance
  * @param {string | undefined} rank
  */

@@ -1,6 +1,6 @@
 // Resolves the claims of an Ingress to lines of paths.map. `lostTo` names the Ingress that has the line instead.
 /** @import { Plan, PlanReader } from './types.js' */
-import { isOtherNamespace, isSameAge, ownerOf, routeKey } from './claims.js';
+import { isOtherNamespace, lossReason, ownerOf, routeKey } from './claims.js';
 import { aliasLostTo, hostRedirects } from './host-aliases.js';
 import { wildcardOf } from './hostnames.js';
 import { looksLikePattern, warnAboutLiteralPath } from './ingress-rules.js';
@@ -67,8 +67,7 @@ export function aliasEntries(instance, plan) {
  */
 function reportLoss(instance, { rank }, title, winner) {
   if (winner === rank) return undefined;
-  const why = isSameAge(winner, rank) ? 'same age, first by name' : 'older';
-  warn(instance, 'RouteTaken', `${title} is already served by ${ownerOf(winner)} (${why})`);
+  warn(instance, 'RouteTaken', `${title} is already served by ${ownerOf(winner)} (${lossReason(winner, rank)})`);
   return ownerOf(winner);
 }
 

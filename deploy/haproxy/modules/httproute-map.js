@@ -1,0 +1,106 @@
+// The entries of httproutes.map. templates/httproutes.map.eta describes their format.
+/** @import { PlanReader } from './types.js' */
+/** @import { RoutePlan } from './httproute-types.js' */
+/** @import { Candidate } from './httproute-matches.js' */
+import { fail, unique } from 'rendergate';
+import { candidatesOf, hasConditions, precedenceOf, specificityOf, titleOf, wonCandidates } from './httproute-matches.js';
+import { requestPattern } from './httproute-pattern.js';
+import { objectKey } from './instance.js';
+
+/** The frontend has a lookup for each number of labels after "*.". A longer wildcard gets a pattern. */
+export const INDEXED_WILDCARD_LABELS = 5;
+/** The CRD's limit. The frontend has a rule for each. */
+export const MAX_TARGETS = 16;
+// A line has to fit in HAProxy's buffer, both in the file and in a Runtime API command.
+const MAX_LINE_LENGTH = 15000;
+
+/**
+ * Fails if the map cannot hold a match of the route.
+ * @param {RoutePlan} plan
+ */
+export function checkMapEntries(plan) {
+  for (const candidate of candidatesOf(plan)) {
+    const { key, value } = entryOf(plan, candidate);
+    if (key.length + value.length <= MAX_LINE_LENGTH) continue;
+    fail('spec.rules', `the match for ${titleOf(candidate)} is too long for HAProxy`, {
+      expected: `a map entry of at most ${MAX_LINE_LENGTH} characters, not ${key.length + value.length}`,
+      fix: 'match fewer or shorter header and query values',
+    });
+  }
+}
+
+/**
+ * The entries for map_beg: matches without conditions, and markers for the paths that have others.
+ * @param {PlanReader} instance
+ */
+export function indexEntries(instance) {
+  const plan = planOf(instance);
+  if (!plan) return [];
+  const candidates = candidatesOf(plan);
+  const indexed = wonCandidates(instance, plan, candidates.filter(isIndexed));
+  const markers = unique(candidates.filter((candidate) => !isIndexed(candidate)).map(markerKey));
+  return [
+    ...indexed.map((candidate) => entryOf(plan, candidate)),
+    ...markers.map((key) => ({ key, value: 'patterns' })),
+  ];
+}
+
+/**
+ * The entries for map_reg, which have to be written in the order of `precedence`.
+ * @param {PlanReader} instance
+ */
+export function patternEntries(instance) {
+  const plan = planOf(instance);
+  if (!plan) return [];
+  const candidates = candidatesOf(plan).filter((candidate) => !isIndexed(candidate));
+  return wonCandidates(instance, plan, candidates).map((candidate) => ({
+    ...entryOf(plan, candidate),
+    precedence: precedenceOf(plan, candidate),
+  }));
+}
+
+/**
+ * @param {PlanReader} instance
+ * @returns {RoutePlan | undefined}
+ */
+function planOf(instance) {
+  return instance.shared.select('routes', 'plan', objectKey(instance));
+}
+
+/** @param {Candidate} candidate */
+function isIndexed({ site: { hostname }, match }) {
+  const wildcardLabels = hostname.startsWith('*') ? hostname.split('.').length - 1 : 0;
+  return !hasConditions(match) && wildcardLabels <= INDEXED_WILDCARD_LABELS;
+}
+
+/**
+ * A prefix of the frontend's req.location. That ends in "/$", so an exact path is the longest possible prefix.
+ * @param {Candidate} candidate
+ */
+function locationOf({ site, match }) {
+  return `@${site.listener}${match.path}${match.exact ? '/$' : ''}`;
+}
+
+/** @param {Candidate} candidate */
+function indexKey(candidate) {
+  const { hostname } = candidate.site;
+  return (hostname.startsWith('*') ? hostname.slice(2) : `=${hostname}`) + locationOf(candidate);
+}
+
+/** @param {Candidate} candidate */
+function markerKey(candidate) {
+  const { hostname } = candidate.site;
+  return `~${hostname.startsWith('*') ? '' : hostname}${locationOf(candidate)}`;
+}
+
+/**
+ * @param {RoutePlan} plan
+ * @param {Candidate} candidate
+ */
+function entryOf({ backends }, candidate) {
+  const { site, rule, match } = candidate;
+  const key = isIndexed(candidate) ? indexKey(candidate) : requestPattern(site.hostname, locationOf(candidate), match);
+  let total = 0;
+  const targets = rule.targets.flatMap(({ backend, weight }) => [backends[backend]?.name, (total += weight)]);
+  return { key, value: [specificityOf(candidate), match.path, ...targets].join('|') };
+}

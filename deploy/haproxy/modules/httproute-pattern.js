@@ -1,0 +1,76 @@
+// A match as a PCRE pattern for the frontend's req.summary:
+//
+//   HOST@LISTENER/PATH/$ SPECIFICITY METHOD &QUERY\n
+//   name: value\r\n ...
+//
+// No part can contain the separator that ends it. A pattern has only literals from the route, and takes linear time.
+/** @import { NameValue, RouteMatch } from './httproute-types.js' */
+
+/**
+ * @param {string} hostname
+ * @param {string} location A prefix of "@LISTENER/PATH/$".
+ * @param {RouteMatch} match
+ */
+export function requestPattern(hostname, location, { method, headers = [], query = [] }) {
+  const host = hostname.startsWith('*') ? `[^@]*${literal(hostname.slice(1))}` : literal(hostname);
+  const conditions = [...query.map(queryPattern), ...headers.map(headerPattern)].join('');
+  return `^${host}${literal(location)}\\S*\\s\\d+\\s${method ? literal(method) : '\\S+'}\\s${conditions}`;
+}
+
+/**
+ * If a header is repeated, any of its lines can match.
+ * @param {NameValue} header
+ */
+function headerPattern({ name, value }) {
+  return `(?=(?s).*?\\n${literal(`${name}: ${value}`)}\\r)`;
+}
+
+/**
+ * If a parameter is repeated, its first value counts: the atomic group does not go on to the next.
+ * @param {NameValue} parameter
+ */
+function queryPattern({ name, value }) {
+  return `(?=(?>[^\\n]*?&${anyEncoding(name)}(?=[=&\\n]))=${anyEncoding(value)}[&\\n])`;
+}
+
+/**
+ * Matches each byte with or without percent-encoding. Decoding the query first would turn "%26" into a separator.
+ * @param {string} text
+ */
+function anyEncoding(text) {
+  const patterns = bytesOf(text).map((hex) => {
+    const encoded = `%${hex.replace(/[A-F]/g, (digit) => `[${digit}${digit.toLowerCase()}]`)}`;
+    const character = characterOf(hex);
+    if (character === '&' || character < ' ') return encoded;
+    if (character === ' ') return `(?:\\+|${encoded})`;
+    if (character === '%') return `(?:%(?![0-9A-Fa-f]{2})|${encoded})`;
+    return `(?:${literalByte(hex)}|${encoded})`;
+  });
+  return patterns.join('');
+}
+
+/** @param {string} text */
+function literal(text) {
+  return text.replace(/[^\w/@:%-]+/g, (special) => bytesOf(special).map(literalByte).join(''));
+}
+
+/** @param {string} hex */
+function literalByte(hex) {
+  const character = characterOf(hex);
+  if (/\w/.test(character)) return character;
+  return /[!-~]/.test(character) ? `\\${character}` : `\\x${hex}`;
+}
+
+/** @param {string} hex */
+function characterOf(hex) {
+  return String.fromCharCode(Number.parseInt(hex, 16));
+}
+
+/**
+ * UTF-8, as pairs of uppercase hexadecimal digits.
+ * @param {string} text
+ */
+function bytesOf(text) {
+  const units = encodeURIComponent(text.replace(/\p{Surrogate}/gu, '\uFFFD')).match(/%..|./g) ?? [];
+  return units.map((unit) => (unit.length > 1 ? unit.slice(1) : unit.charCodeAt(0).toString(16).toUpperCase()));
+}
