@@ -29,6 +29,17 @@ ingressClass:
   # ingress-nginx makes the class follow the annotations and defaults of ingress-nginx. See docs/ingress-nginx.md.
   compatibility: ""
 
+gatewayAPI:
+  # Serves Gateways and HTTPRoutes once the cluster has their CRDs. false also removes their RBAC rules and Services.
+  enabled: true
+
+gatewayClass:
+  # true, false or auto. auto is true if Helm finds the GatewayClass CRD.
+  # It is false for `helm template` and `rendergate manifests`, which do not read the cluster.
+  create: auto
+  # Default: the name of the cluster-scoped objects.
+  name: ""
+
 admission:
   # enforce denies a change that breaks the configuration. warn admits it with a warning.
   mode: enforce
@@ -94,6 +105,7 @@ haproxy:
   topologySpreadConstraints: []
 
 # The Service in front of HAProxy. Its address is written to the status of each Ingress.
+# The Service of each Gateway gets the same settings, except nodePorts. extraContext.gateway.service overrides them.
 service:
   type: LoadBalancer
   annotations: {}

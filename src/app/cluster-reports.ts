@@ -1,4 +1,5 @@
 import type { Logger } from 'pino';
+import type { FailedSource } from '../cluster/apply/resource-applier.js';
 import type { ApiClient } from '../cluster/client/api-client.js';
 import type { ClusterSink } from '../cluster/cluster.js';
 import type { ClusterEvent, Regarding } from '../cluster/status/event-text.js';
@@ -17,6 +18,7 @@ import { ownName } from '../util/own-namespace.js';
  */
 export class ClusterReports implements OutcomeSink {
   readonly #resources: ReadonlyMap<string, WatchedResource>;
+  #applyProblems: ReadonlySet<string> = new Set();
   readonly #statusChanges: StatusChangeFilter;
 
   constructor(
@@ -80,6 +82,13 @@ export class ClusterReports implements OutcomeSink {
 
   notApplied(refs: readonly ObjectRef[]): void {
     this.statuses.notApplied(refs);
+  }
+
+  notApplied(failed: readonly FailedSource[]): void {
+    this.statuses.notApplied(failed);
+    const fresh = failed.filter(({ problem }) => !this.#applyProblems.has(problem));
+    this.#applyProblems = new Set(failed.map(({ problem }) => problem));
+    this.events.tell(fresh.map((source) => this.#event(source, 'Warning', 'ResourceNotApplied', source.problem)), 'occurred');
   }
 
   /** Another manager had fields that a status patch sets. */

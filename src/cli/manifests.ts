@@ -6,6 +6,8 @@ import { parseConfig } from '../config/parse-config.js';
 import { decode, readOrThrow, templateReader } from '../config/read-files.js';
 import type { RenderConfig } from '../config/render-config.js';
 import { templateFiles } from '../install/config-files.js';
+import { applySizeWarnings, configMap } from '../install/config-map.js';
+import { servesGateways } from '../install/gateway-api.js';
 import { applyValues, documentOfValues, documentText } from '../install/installed-config.js';
 import { type ConfigFile, type InstallOptions, NAME } from '../install/manifest.js';
 import { printInstallation, printRemoval } from '../install/print.js';
@@ -26,6 +28,7 @@ export interface ManifestsOptions {
   readonly renderConfig?: string;
   readonly fullname?: string;
   readonly existingNamespace?: boolean;
+  readonly gatewayClass?: boolean;
   readonly uninstall?: boolean;
 }
 
@@ -36,7 +39,8 @@ const SHARED: ReadonlySet<string> = new Set(['default', 'kube-node-lease', 'kube
 export function printManifests(flags: ManifestsOptions): void {
   const { config, options } = resolveInstall(flags);
   process.stdout.write(flags.uninstall ? printRemoval(config, options) : printInstallation(config, options));
-  for (const warning of warnings(flags, options)) process.stderr.write(`warning: ${warning}\n`);
+  const found = [...warnings(flags, options), ...(flags.uninstall ? [] : configWarnings(config, options))];
+  for (const warning of found) process.stderr.write(`warning: ${warning}\n`);
 }
 
 /** Combines flags, values files and defaults. Throws UsageError and ConfigError. */
@@ -44,6 +48,7 @@ export function resolveInstall(flags: ManifestsOptions): { config: RenderConfig;
   const { namespace } = flags;
   const parsed = parseValues((flags.values ?? []).map(readValuesFile));
   const values = { ...parsed.values, existingNamespace: flags.existingNamespace ?? parsed.values.existingNamespace };
+  if (flags.gatewayClass) values.gatewayClass = { ...values.gatewayClass, create: true };
   checkNamespace(namespace, values);
   const fullname = flags.fullname ?? (values.fullnameOverride || (namespace === NAME ? NAME : `${NAME}-${namespace}`));
   const { config, files } = installedConfig(flags.config ?? SHIPPED_CONFIG, parsed, fullname);
@@ -100,6 +105,13 @@ function warnings(flags: ManifestsOptions, { image, namespace, fullname, values 
       `cluster-scoped objects are named ${fullname}. If the namespace ${namespace} already has an install ` +
         `whose webhook is named ${NAME}, pass --fullname ${NAME} to keep its webhook and its Ingresses.`,
     );
+  return found;
+}
+
+function configWarnings(config: RenderConfig, options: InstallOptions): string[] {
+  const found = configMap(config, options).flatMap(applySizeWarnings);
+  if (options.values.gatewayClass.create === true && !servesGateways(config))
+    found.push('no GatewayClass is printed, because Gateway API is off in this configuration (see docs/configuration.md).');
   return found;
 }
 

@@ -47,7 +47,8 @@ export function crossCheck({ spec }: ConfigDocument, names: KnownNames, diagnost
   checkResources(spec, 'watchedResources', diagnostics);
   checkResources(spec, 'controllerResources', diagnostics);
   checkStatusLists(spec, diagnostics);
-  checkSnippets(spec, names, diagnostics);
+  checkRequires(spec, names, diagnostics);
+  checkRequirementCycles(spec, diagnostics);
   checkComponents(spec, names, diagnostics);
   checkOwners(spec, diagnostics);
   checkProjections(spec.components, diagnostics);
@@ -57,7 +58,7 @@ export function crossCheck({ spec }: ConfigDocument, names: KnownNames, diagnost
   checkLimits(spec, diagnostics);
 }
 
-/** A review changes one store, so a second watch of a kind must be on demand and not reviewed. */
+/** A review changes one store, so a second watch of a kind must be on demand or conditional, and not reviewed. */
 function checkResources(
   spec: Spec,
   section: 'watchedResources' | 'controllerResources',
@@ -71,8 +72,11 @@ function checkResources(
     if (resource.store === 'onDemand') checkKeys(resource.indexBy, [...path, 'indexBy'], diagnostics);
     if (namespaces.length > 0 && CLUSTER_SCOPED.has(kind))
       diagnostics.add([...path, 'namespaces'], `${kind} has no namespace; leave the field out`);
-    const isLookupOnly = resource.store === 'onDemand' && !('review' in resource && resource.review);
-    const key = `${apiVersion} ${kind} ${isLookupOnly}`;
+    if ('absentIfForbidden' in resource && !resource.optional)
+      diagnostics.add([...path, 'absentIfForbidden'], 'needs optional: true');
+    const isReviewed = 'review' in resource && resource.review === true;
+    const isLookupOnly = resource.store === 'onDemand' && !isReviewed;
+    const key = resource.requires && !isReviewed ? alias : `${apiVersion} ${kind} ${isLookupOnly}`;
     const other = first.get(key);
     if (other === undefined) first.set(key, alias);
     else diagnostics.add([...path, 'kind'], `${kind} of ${apiVersion} is watched already, as "${other}"`);
@@ -93,9 +97,21 @@ function checkKeys(indexBy: readonly string[], path: FieldPath, diagnostics: Dia
 
 const IDENTITY: ReadonlySet<string> = new Set(['', 'metadata', 'metadata.name', 'metadata.namespace']);
 
-function checkSnippets(spec: Spec, names: KnownNames, diagnostics: Diagnostics): void {
-  for (const [name, { requires }] of Object.entries(spec.snippets)) {
-    checkAliases(requires, ['spec', 'snippets', name, 'requires'], names, diagnostics);
+function checkRequires(spec: Spec, names: KnownNames, diagnostics: Diagnostics): void {
+  for (const section of ['watchedResources', 'controllerResources', 'snippets', 'outputs'] as const) {
+    for (const [name, { requires = [] }] of Object.entries<{ requires?: string[] | undefined }>(spec[section]))
+      checkAliases(requires, ['spec', section, name, 'requires'], names, diagnostics);
+  }
+  for (const [at, { requires = [] }] of spec.apply.kinds.entries())
+    checkAliases(requires, ['spec', 'apply', 'kinds', at, 'requires'], names, diagnostics);
+}
+
+function checkRequirementCycles({ watchedResources }: Spec, diagnostics: Diagnostics): void {
+  for (const [alias, { requires }] of Object.entries(watchedResources)) {
+    const required = new Set(requires);
+    for (const other of required) watchedResources[other]?.requires?.forEach((next) => required.add(next));
+    if (required.has(alias))
+      diagnostics.add(['spec', 'watchedResources', alias, 'requires'], `leads back to ${alias}; remove the cycle`);
   }
 }
 

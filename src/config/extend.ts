@@ -1,10 +1,11 @@
 import { type Diagnostics, hintFor, nearest } from './diagnostics.js';
+import { inheritedSpec, withInheritedKinds } from './inherited-spec.js';
+import { merge } from './merge.js';
 import { type RenderConfig, templatesOf } from './render-config.js';
-import { ownValue, valueAt } from './schema-issues.js';
+import { entriesOf, ownValue, valueAt } from './schema-issues.js';
 import { isRecord, MODULE_FIELDS, NAMED_SECTIONS } from './schema.js';
 
 type Mapping = Readonly<Record<string, unknown>>;
-type Merge = (inherited: unknown, override: unknown, name: string) => unknown;
 
 /** Fields of an entry that exclude each other. Setting one drops the inherited others. */
 const ALTERNATIVES: readonly (readonly string[])[] = [
@@ -20,28 +21,13 @@ export function extendDocument(base: unknown, document: unknown, diagnostics: Di
   const spec = merge(inheritedSpec(base, document), Object.fromEntries(sections), (inherited, override, section) => {
     // A null origin means "with default settings", not a removal.
     if (section === 'http') return override;
+    if (section === 'apply') return merge(inherited, withInheritedKinds(inherited, override));
     if (!NAMED_SECTIONS.includes(section)) return merge(inherited, override);
     checkRemovals(inherited, override, section, diagnostics);
     return merge(inherited, override, mergeEntry);
   });
   const metadata = ownValue(document, 'metadata') ?? ownValue(base, 'metadata');
   return { ...Object.fromEntries(entriesOf(document)), metadata, spec };
-}
-
-/** The shipped backends refer to a peers section of the shipped haproxy.cfg. A replacement may not have it. */
-function inheritedSpec(base: unknown, document: unknown): unknown {
-  const spec = withSecretNamespaces(ownValue(base, 'spec'), document);
-  const root = valueAt(document, ['spec', 'outputs', 'haproxy.cfg']);
-  const isReplaced =
-    root === null || typeof (ownValue(root, 'template') ?? ownValue(root, 'templateFile')) === 'string';
-  return isReplaced ? merge(spec, { extraContext: { keepRateLimits: false } }) : spec;
-}
-
-/** Limiting `secrets` to some namespaces limits the RBAC rules. The second watch of Secrets must not widen them again. */
-function withSecretNamespaces(spec: unknown, document: unknown): unknown {
-  const namespaces = valueAt(document, ['spec', 'watchedResources', 'secrets', 'namespaces']);
-  if (!Array.isArray(namespaces) || valueAt(spec, ['watchedResources', 'referencedSecrets']) === undefined) return spec;
-  return merge(spec, { watchedResources: { referencedSecrets: { namespaces } } });
 }
 
 /** The API server keeps nulls in named sections for `extends`. In an object that extends nothing they mean "absent". */
@@ -79,21 +65,3 @@ function mergeEntry(inherited: unknown, override: unknown): unknown {
   return merge(Object.fromEntries(kept), override);
 }
 
-/** JSON Merge Patch (RFC 7386). Unlike the stores' `mergePatch`, it keeps the order of keys, which is the order of outputs. */
-function merge(
-  inherited: unknown,
-  override: unknown,
-  mergeMember: Merge = (left, right) => merge(left, right),
-): unknown {
-  if (!isRecord(override)) return override;
-  const merged = new Map(entriesOf(inherited));
-  for (const [name, value] of Object.entries(override)) {
-    if (value === null) merged.delete(name);
-    else merged.set(name, mergeMember(merged.get(name), value, name));
-  }
-  return Object.fromEntries(merged);
-}
-
-function entriesOf(value: unknown): [string, unknown][] {
-  return isRecord(value) ? Object.entries(value) : [];
-}

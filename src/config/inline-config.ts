@@ -2,6 +2,7 @@ import { parseDocument, Scalar } from 'yaml';
 import { configFileOf } from './load-config.js';
 import { readOrThrow } from './read-files.js';
 import type { RenderConfig, TemplateSource } from './render-config.js';
+import { entriesOf, valueAt } from './schema-issues.js';
 import { MODULE_FIELDS, TEMPLATE_FIELDS } from './schema.js';
 
 /**
@@ -21,6 +22,12 @@ export function inlineDocument(path: string, config: RenderConfig): string {
     text.type = Scalar.BLOCK_LITERAL;
     document.deleteIn([...entry, file]);
     document.setIn([...entry, inline], text);
+  }
+  // What a disabled resource has removed was not read, and an object cannot name its files.
+  for (const section of ['components', 'outputs'] as const) {
+    for (const [name, entry] of entriesOf(valueAt(document.toJS(), ['spec', section]))) {
+      if (entry !== null && !config[section].some((kept) => kept.name === name)) document.deleteIn(['spec', section, name]);
+    }
   }
   return document.toString({ lineWidth: 0, flowCollectionPadding: false });
 }

@@ -3,6 +3,7 @@ import { Document, LineCounter } from 'yaml';
 import { controllerAlias } from './controller-resources.js';
 import { crossCheck, namesIn } from './cross-checks.js';
 import { Diagnostics, type FieldPath } from './diagnostics.js';
+import { withoutDisabled } from './disabled-resources.js';
 import { checkContextNames, extendDocument, withoutRemovals } from './extend.js';
 import { parseRepairing } from './parse-repairing.js';
 import { CONFIG_FILE, readOrThrow, templateReader } from './read-files.js';
@@ -86,7 +87,7 @@ function parseSource(own: Source, checkTemplate: CheckTemplate): RenderConfig {
   const { diagnostics } = own;
   if (isOtherKind(own.root)) throw otherKind(own.root, diagnostics);
   const base = baseOf(own, checkTemplate);
-  const { root, templates } = base === undefined ? own : inherit(own, base);
+  const { root, templates } = base === undefined ? { ...own, root: withoutDisabled(own.root) } : inherit(own, base);
   refuseProto(root, diagnostics);
   const config = parseRepairing(root, diagnostics);
   if (config === undefined) throw sortedError(diagnostics.list);
@@ -121,7 +122,7 @@ function baseOf({ root, diagnostics }: Source, checkTemplate: CheckTemplate): So
 
 /** Merges two documents. Each template is read, and each mistake placed, in the document that it comes from. */
 function inherit(own: Source, base: Source): { readonly root: unknown; readonly templates: TemplateLookup } {
-  const root = extendDocument(base.root, own.root, own.diagnostics);
+  const root = withoutDisabled(extendDocument(base.root, own.root, own.diagnostics));
   const isInherited = (path: FieldPath): boolean =>
     valueAt(own.root, path) === undefined && valueAt(root, path) !== undefined;
   own.diagnostics.inherit(base.diagnostics, isInherited);

@@ -36,6 +36,12 @@ export interface WatchedResource {
   readonly review: boolean;
   /** May be missing from the cluster; whatever `requires` it is stripped then. */
   readonly optional: boolean;
+  /** It is watched only while the cluster has the resources of these aliases, and counts as absent otherwise. */
+  readonly requires?: readonly string[] | undefined;
+  /** Versions with the same fields. They are accepted in files, and tried in order if the cluster lacks `apiVersion`. */
+  readonly otherVersions?: readonly string[] | undefined;
+  /** A 403 before the first list means "absent", unless applied objects match this label selector. */
+  readonly absentIfForbidden?: { readonly unlessApplied: string } | undefined;
   /** Paths (names only) dropped when an object is taken in, besides managedFields and resourceVersion. */
   readonly ignoreFields: readonly string[];
   /** `onDemand`: metadata are held, and the rest is read when a template asks for the object. Default: `full`. */
@@ -57,6 +63,12 @@ export interface StatusList {
   readonly keys: readonly string[];
   /** Set if other controllers write to the list too. An entry is ours if it has this value in this field. */
   readonly owner?: { readonly field: string; readonly value: string };
+}
+
+/** Every apiVersion of a watched resource, the preferred one first. */
+export function apiVersionsOf(resource: Pick<WatchedResource, 'apiVersion' | 'otherVersions'>): string[] {
+  const { apiVersion, otherVersions = [] } = resource;
+  return [...new Set([apiVersion, ...otherVersions.map((version) => apiVersion.replace(/[^/]+$/, version))])];
 }
 
 /** A template's text and where it stands, for messages. */
@@ -165,6 +177,10 @@ export interface AppliedKind {
   readonly kind: string;
   /** Plural of the REST path: `configmaps`. */
   readonly resource: string;
+  /** Aliases of the watched resources without which no object of this kind is rendered. */
+  readonly requires?: readonly string[] | undefined;
+  /** A failed apply affects only the status of the object that it was rendered for. */
+  readonly isolateFailures?: boolean | undefined;
 }
 
 /** What rendered resources may be (decision 0024): whoever can write a watched object has a hand in them. */

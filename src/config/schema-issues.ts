@@ -80,3 +80,12 @@ export function ownValue(value: unknown, step: PropertyKey): unknown {
 export function valueAt(root: unknown, path: FieldPath): unknown {
   return path.reduce<unknown>(ownValue, root);
 }
+
+export function entriesOf(value: unknown): [string, unknown][] {
+  return typeof value === 'object' && value !== null && !Array.isArray(value) ? Object.entries(value) : [];
+}
+
+export function listAt(value: unknown, field: string): readonly unknown[] {
+  const list = ownValue(value, field);
+  return Array.isArray(list) ? list : [];
+}

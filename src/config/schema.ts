@@ -102,10 +102,14 @@ const objectKind = {
   resource: word(/^[a-z][a-z0-9]{0,62}$/, 'plural resource name such as ingresses'),
 };
 
+const requires = z.array(text).optional();
+
 const controllerResource = z.strictObject({
   ...objectKind,
   indexBy: orEmpty(z.array(path('names and [*]')).max(8, 'has more than 8 paths').default([])),
   optional: z.boolean().default(false),
+  requires,
+  otherVersions: z.array(word(/^v[a-z0-9]+$/, 'version such as v1beta1')).optional(),
   store: z.enum(['full', 'onDemand']).optional(),
   ignoreFields: orEmpty(z.array(path('names')).default([])),
   namespaces: z.array(namespace).min(1, 'is empty, so nothing would be watched; leave it out for all').optional(),
@@ -121,6 +125,8 @@ const statusList = z.strictObject({
 });
 
 const watchedResource = controllerResource.extend({
+  enabled: z.boolean().optional(),
+  absentIfForbidden: z.strictObject({ unlessApplied: selector(parseLabelSelector) }).optional(),
   review: z.boolean().default(false),
   statusLists: z.record(fieldName, statusList).optional(),
 });
@@ -156,6 +162,7 @@ const output = z.strictObject({
   ...template,
   kind: z.enum(OUTPUT_KINDS),
   sensitive: z.boolean().default(false),
+  requires,
   cell: z.strictObject({ group: text, name: text }).optional(),
 });
 
@@ -186,8 +193,10 @@ const render = z.strictObject({
   debounce: duration('0ms', '60s').prefault('50ms'),
 });
 
+const appliedKind = z.strictObject({ ...objectKind, requires, isolateFailures: z.boolean().optional() });
+
 const apply = z.strictObject({
-  kinds: orEmpty(z.array(z.strictObject(objectKind)).max(64, 'has more than 64 kinds').default([])),
+  kinds: orEmpty(z.array(appliedKind).max(64, 'has more than 64 kinds').default([])),
   namespaces: orEmpty(z.array(namespace).default([])),
   conflicts: z.enum(['report', 'force']).default('report'),
   resync: duration('1s', '24h').prefault('10m'),

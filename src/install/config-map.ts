@@ -61,3 +61,14 @@ function requireSize(files: readonly ConfigFile[]): void {
       `shorten its largest files: ${list}`,
   );
 }
+
+/** Client-side apply copies the whole object into an annotation, and annotations are limited to 256 KiB. */
+export function applySizeWarnings(object: unknown): string[] {
+  // kubectl writes these characters as six-byte escapes.
+  const kib = Math.ceil(Buffer.byteLength(JSON.stringify(object).replaceAll(/[<>&]/g, '\\u0000')) / 1024);
+  if (kib < 256) return [];
+  return [
+    `the configuration takes ${kib} KiB, and a client-side kubectl apply fails at 256 KiB. ` +
+      'Use kubectl apply --server-side, or keep only your changes in a configuration with "extends: shipped".',
+  ];
+}

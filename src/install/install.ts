@@ -3,6 +3,7 @@ import { serverAccess } from './access.js';
 import { certificates, issuedSecrets } from './cert-manager.js';
 import { configMap } from './config-map.js';
 import { renderConfigDefinition } from './crd.js';
+import { gatewayClass, gatewayOwner } from './gateway-api.js';
 import { haproxy } from './haproxy.js';
 import { ingressClass } from './ingress-class.js';
 import {
@@ -35,6 +36,8 @@ export function installation(config: RenderConfig, options: InstallOptions): Sec
   const sections: readonly [string, Printer][] = [
     [`${published} holds only the published configuration, so the HAProxy Pods can read no other Secret.`, namespaces],
     ['The RenderConfig CRD. All installs in the cluster share it.', (): Manifest[] => [renderConfigDefinition()]],
+    // Before the permissions, so that it is removed when the server can no longer recreate the Services.
+    ['Owns the Services of all Gateways. Deleting it deletes them and releases their addresses.', gatewayOwner],
     ["The server's service account and permissions.", serverAccess],
     ['The configuration. The server picks up changes without a restart.', configMap],
     ["The webhook's certificate, issued by cert-manager.", certificates],
@@ -42,6 +45,7 @@ export function installation(config: RenderConfig, options: InstallOptions): Sec
     ['The traffic allowed to and from the server.', networkPolicy],
     ['HAProxy, with a sidecar that fetches the published configuration.', haproxy],
     ['Ingresses of this class are reviewed and served.', ingressClass],
+    ['Gateways of this class are reviewed and served.', gatewayClass],
     ['Monitoring with Prometheus and Grafana.', monitoring],
     [WEBHOOK_NOTE, webhook],
   ];

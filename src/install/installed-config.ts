@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { parse, stringify } from 'yaml';
 import { valueAt } from '../config/schema-issues.js';
 import { API_VERSION, KIND } from '../config/schema.js';
-import { HAPROXY_NAME, NAME, withoutEmpty } from './manifest.js';
+import { HAPROXY_NAME, NAME, selectorOf, withoutEmpty } from './manifest.js';
 import { overlay, type ParsedValues } from './values.js';
 
 const HEAD = { apiVersion: API_VERSION, kind: KIND, metadata: { name: 'haproxy' } };
@@ -10,7 +10,7 @@ const HEAD = { apiVersion: API_VERSION, kind: KIND, metadata: { name: 'haproxy' 
 /** The RenderConfig that the values describe. It extends the shipped one. */
 export function documentOfValues(parsed: ParsedValues, fullname: string): Record<string, unknown> {
   const { mode } = parsed.values.admission;
-  const spec = { extends: 'shipped', admission: { mode }, extraContext: installContext(fullname) };
+  const spec = { extends: 'shipped', admission: { mode }, extraContext: installContext(parsed, fullname) };
   return { ...HEAD, spec: overlay(spec, overrides(parsed), 'keep') };
 }
 
@@ -18,7 +18,7 @@ export function documentOfValues(parsed: ParsedValues, fullname: string): Record
 export function applyValues(text: string, parsed: ParsedValues, fullname: string): string {
   const own: unknown = parse(text.replaceAll(/\r\n?/g, '\n'), { merge: true });
   const isExtension = valueAt(own, ['spec', 'extends']) !== undefined;
-  const extraContext = overlay(installContext(fullname), valueAt(own, ['spec', 'extraContext']) ?? {}, 'keep');
+  const extraContext = overlay(installContext(parsed, fullname), valueAt(own, ['spec', 'extraContext']) ?? {}, 'keep');
   const wired = isExtension ? overlay(own, { spec: { extraContext } }, 'keep') : own;
   const document = overlay(wired, { spec: overrides(parsed) }, isExtension ? 'keep' : 'remove');
   return isDeepStrictEqual(document, own) ? text : documentText(document);
@@ -29,13 +29,15 @@ export function documentText(document: unknown): string {
 }
 
 /** What ties the shipped templates to one install. */
-function installContext(fullname: string): object {
-  return { controller: `rendergate.dev/${fullname === NAME ? 'haproxy' : fullname}`, publishService: HAPROXY_NAME };
+function installContext({ values }: ParsedValues, fullname: string): object {
+  const service = withoutEmpty({ ...values.service, nodePorts: undefined, selector: selectorOf('haproxy') });
+  return { controller: `rendergate.dev/${fullname === NAME ? 'haproxy' : fullname}`, publishService: HAPROXY_NAME, gateway: { service } };
 }
 
-function overrides({ values: { config, extraContext, haproxy }, given }: ParsedValues): object {
+function overrides({ values: { config, extraContext, haproxy, gatewayAPI }, given }: ParsedValues): object {
   return withoutEmpty({
     ...config,
+    ...(!gatewayAPI.enabled && { watchedResources: overlay(config.watchedResources, { gateways: { enabled: false } }, 'keep') }),
     admission: { ...config.admission, ...withoutEmpty({ mode: valueAt(given, ['admission', 'mode']) }) },
     extraContext: { ...extraContext, ...(haproxy.nbthread === 0 ? {} : { nbthread: haproxy.nbthread }) },
   });

@@ -56,6 +56,11 @@ export const valuesSchema = z.strictObject({
     default: z.literal([true, false, 'auto']),
     compatibility: z.enum(['', 'ingress-nginx']).default(''),
   }),
+  // `helm upgrade --reuse-values` passes no default for a value that the old chart lacked.
+  gatewayAPI: z.strictObject({ enabled: z.boolean().default(true) }).default({ enabled: true }),
+  gatewayClass: z
+    .strictObject({ create: z.literal([true, false, 'auto']).default('auto'), name })
+    .default({ create: 'auto', name: '' }),
   admission: z.strictObject({
     mode: z.enum(['enforce', 'warn']),
     dependencyFailurePolicy: z.enum(['Ignore', 'Fail']),

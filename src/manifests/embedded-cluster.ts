@@ -1,6 +1,6 @@
 import type { Logger } from 'pino';
 import { CLUSTER_SCOPED } from '../config/cluster-scoped.js';
-import type { WatchedResource } from '../config/render-config.js';
+import { apiVersionsOf, type WatchedResource } from '../config/render-config.js';
 import { selectionOf } from '../config/selection.js';
 import type { ObjectChange, ObjectRef } from '../render/protocol/objects.js';
 import { type ManifestWatch, watchManifests } from './manifest-directory.js';
@@ -11,10 +11,10 @@ import type { AcceptedKind, Accepts, ObjectChange as ManifestChange } from './ma
 export function acceptsOf(resources: readonly WatchedResource[]): Accepts {
   const byKind = new Map<string, AcceptedKind[]>();
   for (const resource of resources) {
-    const { alias, apiVersion, kind } = resource;
+    const { alias, kind } = resource;
     const isOnDemand = resource.store === 'onDemand';
     const accepted = { alias, namespaced: !CLUSTER_SCOPED.has(kind), selects: selectionOf(resource), isOnDemand };
-    byKind.set(`${apiVersion} ${kind}`, [...(byKind.get(`${apiVersion} ${kind}`) ?? []), accepted]);
+    for (const apiVersion of apiVersionsOf(resource)) byKind.set(`${apiVersion} ${kind}`, [...(byKind.get(`${apiVersion} ${kind}`) ?? []), accepted]);
   }
   return (apiVersion, kind) => byKind.get(`${apiVersion} ${kind}`) ?? [];
 }

@@ -334,7 +334,7 @@ export class Coordinator {
     this.#lastProblem = undefined;
     const { quarantined } = rendered;
     const { came, left } = this.#quarantine.tell(quarantined);
-    const awaitsResources = this.#deployment.hasResources;
+    const awaitsResources = this.#deployment.awaitsResources;
     this.options.outcome?.accepted({ effects, quarantined, came, left, awaitsResources, isLeader });
     saveQuarantine(stored, isLeader);
     this.#reconcileAt(effects.nextEventAt);

@@ -1,4 +1,5 @@
 import type { Logger } from 'pino';
+import type { FailedSource } from '../cluster/apply/resource-applier.js';
 import { messageOf } from '../util/system-error.js';
 import type { RenderHost } from '../render/host/render-host.js';
 import { ThreadLost } from '../render/host/render-thread.js';
@@ -86,18 +87,27 @@ export class Deployment {
     const { resyncMs = RESYNC_MS, log, onApply, onApplied } = this.options;
     const onReport = (report: ApplyReport): void => {
       onApply?.(report);
-      const problem = report.outcome === 'failed' ? this.#resources?.problem : undefined;
+      const problem = report.outcome === 'failed' && report.failedSources === undefined ? this.#resources?.problem : undefined;
       if (problem !== undefined && this.#role?.signal.aborted === false) this.options.outcome?.notDeployed(problem);
+    };
+    const onPartlyApplied = (occurrence: Occurrence, failed: readonly FailedSource[]): void => {
+      const render = this.#applying.get(occurrence);
+      if (render === undefined) return;
+      this.options.outcome?.notApplied?.(failed);
+      this.#tellDeployed(render);
     };
     const onWhole = (occurrence: Occurrence): void => {
       onApplied?.(occurrence.revision);
-      const render = this.#applying.get(occurrence);
-      if (render !== undefined) this.#tellDeployed(render);
+      onPartlyApplied(occurrence, []);
     };
-    return new ResourceLoop({ applier, resyncMs, log, again, onReport, onApplied: onWhole });
+    return new ResourceLoop({ applier, resyncMs, log, again, onReport, onApplied: onWhole, onPartlyApplied });
   }
 
   /** Whether success needs resources in the cluster as well. */
+  get awaitsResources(): boolean {
+    return this.hasResources && this.options.applier?.isUnused !== true;
+  }
+
   get hasResources(): boolean {
     return this.#resources !== undefined;
   }
@@ -122,7 +132,7 @@ export class Deployment {
     if (deployed.problem === undefined) {
       this.#pending.add({ sequence, revision, occurrence: this.#published, resources, term, isHeld: false });
       this.#advance();
-    } else this.#resources?.publish(new Occurrence(revision, resources, term, false));
+    } else if (!this.#isIdle({ resources, term })) this.#resources?.publish(new Occurrence(revision, resources, term, false));
     return deployed;
   }
 
@@ -214,7 +224,7 @@ export class Deployment {
     if (problem !== undefined) return this.#hold(problem);
     const render = this.#pending.take(this.#reloads === undefined ? this.#published : this.#reloads.running);
     if (render === undefined) return;
-    if (this.#resources === undefined) this.#tellDeployed(render);
+    if (this.#resources === undefined || this.#isIdle(render)) this.#tellDeployed(render);
     else if (render.isHeld) this.#resources.release();
     else this.#publishResources(render);
   }
@@ -226,7 +236,11 @@ export class Deployment {
     if (render.isHeld) return;
     render.isHeld = true;
     this.#applying = new WeakMap();
-    this.#publishResources(render);
+    if (!this.#isIdle(render)) this.#publishResources(render);
+  }
+
+  #isIdle({ resources, term }: Pick<PendingRender, 'resources' | 'term'>): boolean {
+    return this.options.applier?.isIdle?.(resources, term) === true;
   }
 
   /** Nobody waits for the receipt here: the next cycle does. */

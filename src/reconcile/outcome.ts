@@ -1,3 +1,4 @@
+import type { FailedSource } from '../cluster/apply/resource-applier.js';
 import type { EffectNews } from '../render/protocol/messages.js';
 import type { ObjectRef, QuarantineEntry } from '../render/protocol/objects.js';
 
@@ -29,4 +30,6 @@ export interface OutcomeSink {
    */
   deployed(pending?: number): void;
   notDeployed(problem: string): void;
+  /** Replaces the set of objects that `deployed` does not hold for, because their own resources were not applied. */
+  notApplied?(failed: readonly FailedSource[]): void;
 }

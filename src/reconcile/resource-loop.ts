@@ -1,6 +1,6 @@
 import type { Logger } from 'pino';
 import { Backoff } from '../util/backoff.js';
-import type { ApplyFailure, ApplyResult } from '../cluster/apply/resource-applier.js';
+import type { ApplyFailure, ApplyResult, FailedSource } from '../cluster/apply/resource-applier.js';
 import { LogDeduplicator } from '../util/log-deduplicator.js';
 import { messageOf } from '../util/system-error.js';
 import type { RenderedResource } from '../render/protocol/outputs.js';
@@ -11,6 +11,10 @@ import { type Occurrence, OccurrenceBoard, publishAndWait, type Receipt } from '
 export interface Applier {
   /** Rejects only when the signal aborts. */
   apply(resources: readonly RenderedResource[], signal: AbortSignal): Promise<ApplyResult>;
+  /** No resources can be rendered at present. */
+  readonly isUnused?: boolean;
+  /** Whether `apply` is known to have nothing to do. */
+  isIdle?(resources: readonly RenderedResource[], term: AbortSignal): boolean;
 }
 
 export interface ApplyReport extends ApplyResult {
@@ -30,6 +34,8 @@ export interface ResourceLoopOptions {
   readonly onReport?: ((report: ApplyReport) => void) | undefined;
   /** The occurrence was applied and pruned, whole: only now may its status say so. */
   readonly onApplied?: ((occurrence: Occurrence) => void) | undefined;
+  /** The occurrence was applied, except for the resources of these objects. */
+  readonly onPartlyApplied?: (occurrence: Occurrence, failed: readonly FailedSource[]) => void;
 }
 
 /** Failures that time alone may end; the others wait for a change, or for the next resync. */
@@ -118,6 +124,7 @@ export class ResourceLoop {
     const isWhole = result.failures.length === 0;
     if (isWhole) this.#succeeded(occurrence, result);
     else this.#failed(occurrence, result);
+    if (result.failedSources !== undefined) this.options.onPartlyApplied?.(occurrence, result.failedSources);
     this.#retryLater(result.failures);
     this.#acknowledge(occurrence, isWhole ? 'applied' : 'failed', result);
   }

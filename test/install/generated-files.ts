@@ -4,6 +4,7 @@ import { parse, stringify } from 'yaml';
 import * as z from 'zod';
 import { resolveInstall } from '../../src/cli/manifests.js';
 import { CLUSTER_SCOPED } from '../../src/config/cluster-scoped.js';
+import { NAMESPACES_FROM } from '../../src/config/inherited-spec.js';
 import { renderConfigDefinition } from '../../src/install/crd.js';
 import { printInstallation, printRemoval } from '../../src/install/print.js';
 import { valuesSchema } from '../../src/install/values-schema.js';
@@ -20,7 +21,7 @@ export function generatedFiles(): Record<string, string> {
     'deploy/chart/values.schema.json': `${JSON.stringify(schema, undefined, 2)}\n`,
     'deploy/chart/crds/renderconfigs.yaml': generated(renderConfigDefinition()),
     // A chart cannot read outside its folder, and derives RBAC rules and ports from these.
-    'deploy/chart/files/shipped.yaml': generated({ spec, clusterScopedKinds: [...CLUSTER_SCOPED] }),
+    'deploy/chart/files/shipped.yaml': generated({ spec, clusterScopedKinds: [...CLUSTER_SCOPED], namespacesFrom: NAMESPACES_FROM }),
   };
 }
 

@@ -3,23 +3,101 @@
 {{- $fullname := include "rendergate.fullname" . }}
 {{- $controller := printf "rendergate.dev/%s" (eq $fullname "rendergate" | ternary "haproxy" $fullname) }}
 {{- $context := dict "controller" $controller "publishService" "rendergate-haproxy" }}
-{{- range $key, $value := .Values.extraContext }}{{ $_ := set $context $key $value }}{{ end }}
+{{- $service := dict "selector" (include "rendergate.selectorLabels" "haproxy" | fromYaml) }}
+{{- range $key, $value := omit .Values.service "nodePorts" }}{{ if $value }}{{ $_ := set $service $key (deepCopy $value) }}{{ end }}{{ end }}
+{{- $_ := set $context "gateway" (dict "service" $service) }}
+{{- include "rendergate.overlay" (list $context .Values.extraContext) }}
 {{- with .Values.haproxy.nbthread }}{{ $_ := set $context "nbthread" . }}{{ end }}
 {{- $spec := .Values.config | default dict | toJson | fromJson }}
-{{- $_ := set $spec "extends" "shipped" }}
+{{- if eq (toString (.Values.gatewayAPI).enabled) "false" }}
+  {{- include "rendergate.overlay" (list $spec (fromYaml "watchedResources: { gateways: { enabled: false } }")) }}
+{{- end }}
+{{- $_ = set $spec "extends" "shipped" }}
 {{- $_ = set $spec "extraContext" $context }}
 {{- $_ = set $spec "admission" (set ($spec.admission | default dict) "mode" .Values.admission.mode) }}
 {{- toJson $spec }}
 {{- end }}
 
-{{/* The parts of the effective configuration that RBAC rules, ports and limits depend on, as JSON. */}}
+{{/* The parts of the effective configuration that RBAC rules, ports and limits depend on, as JSON.
+It follows src/config/inherited-spec.ts. */}}
 {{- define "rendergate.spec" -}}
-{{- $spec := (.Files.Get "files/shipped.yaml" | fromYaml).spec }}
-{{- with (((.Values.config).watchedResources).secrets).namespaces }}
-  {{- $_ := set $spec.watchedResources.referencedSecrets "namespaces" . }}
+{{- $shipped := .Files.Get "files/shipped.yaml" | fromYaml }}
+{{- $spec := $shipped.spec }}
+{{- $own := include "rendergate.overrides" . | fromJson }}
+{{- $watches := $own.watchedResources | default dict }}
+{{- range $alias, $sources := $shipped.namespacesFrom }}
+  {{- range reverse $sources }}
+    {{- with (get $watches . | default dict).namespaces }}{{ $_ := set (get $spec.watchedResources $alias) "namespaces" . }}{{ end }}
+  {{- end }}
 {{- end }}
-{{- include "rendergate.mergePatch" (list $spec (include "rendergate.overrides" . | fromJson)) }}
+{{- $main := dig "haproxy.cfg" dict ($own.outputs | default dict) }}
+{{- if or (kindIs "invalid" $main) (hasKey $main "template") }}{{ $_ := set $spec.watchedResources.gateways "enabled" false }}{{ end }}
+{{- if and (not ($watches.gateways).enabled) (include "rendergate.collidesWithGateways" (list $spec $own)) }}
+  {{- include "rendergate.removeResource" (list $spec "gateways") }}
+{{- end }}
+{{- range $alias, $watch := $watches }}
+  {{- if and ($watch).kind (dig $alias "requires" "" $spec.watchedResources) }}{{ $_ := unset $spec.watchedResources $alias }}{{ end }}
+{{- end }}
+{{- $kinds := concat (($own.apply).kinds | default list) $spec.apply.kinds }}
+{{- include "rendergate.mergePatch" (list $spec $own) }}
+{{- $_ := set $spec.apply "kinds" ($kinds | default list) }}
+{{- range $alias, $watch := deepCopy $spec.watchedResources }}
+  {{- if eq (toString $watch.enabled) "false" }}{{ include "rendergate.removeResource" (list $spec $alias) }}{{ end }}
+{{- end }}
 {{- toJson $spec }}
+{{- end }}
+
+{{/* Takes a spec and an alias. Removes that watched resource and everything that requires it. */}}
+{{- define "rendergate.removeResource" -}}
+{{- $spec := first . }}
+{{- $alias := last . }}
+{{- $_ := unset $spec.watchedResources $alias }}
+{{- range $section := list $spec.controllerResources $spec.components $spec.outputs }}
+  {{- range $name, $entry := $section }}
+    {{- if or (has $alias $entry.requires) (deepEqual $entry.sources (list $alias)) }}{{ $_ := unset $section $name }}{{ end }}
+  {{- end }}
+{{- end }}
+{{- range $spec.apply.kinds }}
+  {{- if has $alias .requires }}{{ $_ := set $spec.apply "kinds" (without $spec.apply.kinds .) }}{{ end }}
+{{- end }}
+{{- range $name, $watch := $spec.watchedResources }}
+  {{- if has $alias $watch.requires }}{{ include "rendergate.removeResource" (list $spec $name) }}{{ end }}
+{{- end }}
+{{- end }}
+
+{{/* Takes the shipped spec and the overrides. Not empty if they define something that Gateway API support defines too. */}}
+{{- define "rendergate.collidesWithGateways" -}}
+{{- $spec := first . }}
+{{- $own := last . }}
+{{- $rest := $spec | toJson | fromJson }}
+{{- include "rendergate.removeResource" (list $rest "gateways") }}
+{{- $keptGroups := list }}
+{{- range $rest.components }}{{ $keptGroups = append $keptGroups .group }}{{ end }}
+{{- range $section, $field := dict "watchedResources" "kind" "components" "group" "outputs" "kind" }}
+  {{- range $key, $entry := get $own $section | default dict }}
+    {{- $value := get ($entry | default dict) $field }}
+    {{- range $name, $shipped := get $spec $section }}
+      {{- if and $value (not (hasKey (get $rest $section) $name)) }}
+        {{- $isSame := eq $value (get $shipped $field) }}
+        {{- if and $isSame (eq $section "watchedResources") }}{{ if $shipped.review }}true{{ end }}
+        {{- else if or (eq $key $name) (and $isSame (eq $section "components") (not (has $value $keptGroups))) }}true
+        {{- end }}
+      {{- end }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+{{- end }}
+
+{{/* Like rendergate.mergePatch, but keeps nulls, which remove shipped settings later. */}}
+{{- define "rendergate.overlay" -}}
+{{- $target := first . }}
+{{- range $key, $value := last . }}
+  {{- if and (kindIs "map" $value) (kindIs "map" (get $target $key)) }}
+    {{- include "rendergate.overlay" (list (get $target $key) $value) }}
+  {{- else }}
+    {{- $_ := set $target $key $value }}
+  {{- end }}
+{{- end }}
 {{- end }}
 
 {{/* Takes a target and a JSON Merge Patch, and changes the target. */}}

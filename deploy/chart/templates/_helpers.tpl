@@ -56,3 +56,12 @@ labels:
   {{- end }}
 {{- end }}
 {{- end }}
+
+{{/* The name of the GatewayClass to create, or empty. */}}
+{{- define "rendergate.gatewayClassName" -}}
+{{- $class := .Values.gatewayClass | default dict }}
+{{- $wanted := dig "create" "auto" $class | toString }}
+{{- if or (eq $wanted "true") (and (eq $wanted "auto") (.Capabilities.APIVersions.Has "gateway.networking.k8s.io/v1/GatewayClass")) }}
+  {{- $class.name | default (include "rendergate.fullname" .) }}
+{{- end }}
+{{- end }}

@@ -13,9 +13,10 @@ export async function resourceApplier(
   options: { readonly namespace?: string },
   client: ApiClient | undefined,
   log: Logger,
+  absent: () => readonly string[],
 ): Promise<Pick<RuntimeOptions, 'applier'>> {
   if (client === undefined || apply.kinds.length === 0) return {};
   const { ResourceApplier } = await import('../../cluster/apply/resource-applier.js');
   const namespace = ownNamespace(options.namespace);
-  return { applier: new ResourceApplier({ client, namespace, conflicts: apply.conflicts, log }) };
+  return { applier: new ResourceApplier({ client, namespace, conflicts: apply.conflicts, kinds: apply.kinds, absent, log }) };
 }

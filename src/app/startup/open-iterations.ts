@@ -43,12 +43,13 @@ export async function openIterations(
   { clusterFor, client, leaderTasks, log, shared, metrics, onOpen }: IterationParts,
 ): Promise<Iterations> {
   const open = async (of: RenderConfig, ofLog: Logger): Promise<Iteration> => {
-    const applier = await resourceApplier(of, flags, client, ofLog);
+    const cluster = clusterFor(of);
+ const applier = await resourceApplier(of, flags, client, ofLog, () => cluster.absent);
     const namespace = ownNamespace(flags.namespace);
     const reports = await openReports({ config: of, client, namespace, metrics, log: ofLog });
     const iteration = await Iteration.open({
       config: of,
-      cluster: clusterFor(of),
+      cluster,
       ...shared,
       ...applier,
       log: ofLog,

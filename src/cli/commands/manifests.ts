@@ -4,7 +4,7 @@ import { objectName } from '../arguments.js';
 import { withConfig } from '../options.js';
 
 const EXAMPLES = examples(
-  ['Install', 'manifests --image example.com/rendergate:v1 | kubectl apply -f -'],
+  ['Install', 'manifests --image example.com/rendergate:v1 | kubectl apply --server-side -f -'],
   ['Uninstall', 'manifests --uninstall | kubectl delete -f -'],
 );
 
@@ -28,6 +28,7 @@ export function addManifestsCommand(root: Command): void {
     .option('--replicas <count>', 'number of webhook server replicas (default: 2)', replicas)
     .option('--haproxy-image <image>', 'HAProxy image (default: the rendergate image)', image)
     .option('--render-config <name>', 'make the server watch this RenderConfig object instead of files', objectName)
+    .option('--gateway-class', 'include the GatewayClass, which needs the Gateway API CRDs')
     .option('--uninstall', 'print the objects to pass to `kubectl delete -f -`', false)
     .addHelpText('after', EXAMPLES)
     .action(async (options) => (await import('../manifests.js')).printManifests(options));

@@ -1,4 +1,6 @@
 import type { Logger } from 'pino';
+import type { AppliedKind } from '../../config/render-config.js';
+import type { ObjectRef } from '../../render/protocol/objects.js';
 import type { RenderedResource } from '../../render/protocol/outputs.js';
 import type { ApiCall, ApiClient } from '../client/api-client.js';
 import { ApiError, hasStatus, ignoreMissing, isApplyConflict, isStaleWrite } from '../client/api-error.js';
@@ -37,10 +39,17 @@ export interface ApplyFailure {
   readonly message: string;
 }
 
+/** An object for which a resource was rendered but not applied. */
+export interface FailedSource extends ObjectRef {
+  readonly problem: string;
+}
+
 export interface ApplyResult {
   readonly applied: number;
   readonly pruned: number;
   readonly failures: readonly ApplyFailure[];
+  /** Set if there are failures and all of them are isolated: the only objects whose status they affect. */
+  readonly failedSources?: readonly FailedSource[];
 }
 
 export interface ResourceApplierOptions {
@@ -50,6 +59,9 @@ export interface ResourceApplierOptions {
   readonly conflicts: 'report' | 'force';
   readonly log: Pick<Logger, 'info' | 'warn'>;
   readonly retry?: RetryTimes;
+  readonly kinds?: readonly AppliedKind[];
+  /** The aliases of the watched resources that are absent now. */
+  readonly absent?: () => readonly string[];
 }
 
 /** Calls under way at once: the API server's fair queuing gives one client not much more. */
@@ -69,15 +81,37 @@ type Names = ReadonlyMap<string, string>;
  * changed or deleted: objects are ours when we have created them, which the owned set and a label of our field manager say.
  */
 export class ResourceApplier {
+  /** The term in which the last pass found nothing to apply and left nothing to prune. */
+  #idleTerm: AbortSignal | undefined;
+
   constructor(private readonly options: ResourceApplierOptions) {}
+
+  /** Every kind requires a resource that is absent. */
+  get isUnused(): boolean {
+    const absent = this.options.absent?.() ?? [];
+    return this.options.kinds?.every(({ requires = [] }) => requires.some((alias) => absent.includes(alias))) === true;
+  }
+
+  isIdle(resources: readonly RenderedResource[], term: AbortSignal): boolean {
+    const isConditional = this.options.kinds?.every(({ requires }) => requires !== undefined) === true;
+    return isConditional && resources.length === 0 && this.#idleTerm === term;
+  }
 
   /** Rejects only when the signal aborts; what was begun then stays as it is, and the owned set covers it. */
   async apply(resources: readonly RenderedResource[], signal: AbortSignal): Promise<ApplyResult> {
-    const pass = new ApplyPass(this.options, signal);
+    const pass = new ApplyPass(this.options, resources, signal);
+    this.#idleTerm = undefined;
     try {
-      return await pass.run(resources);
+      const result = await pass.run();
+      if (resources.length === 0 && pass.ownsNothing) this.#idleTerm = signal;
+      return result;
     } catch (error) {
       signal.throwIfAborted();
+      // An install that has no use for the record needs no permission to read it.
+      if (resources.length === 0 && this.isUnused && hasStatus(error, 403)) {
+        this.#idleTerm = signal;
+        return pass.result();
+      }
       const message = explainLineage(error);
       return pass.result({ object: 'all', from: 'rendergate', reason: 'lineage', message });
     }
@@ -101,22 +135,28 @@ class ApplyPass {
   readonly #failures: ApplyFailure[] = [];
   /** Deleted by others since the record was written; they are to be made anew. */
   readonly #vanished: Wanted[] = [];
-  #applied = 0;
+  readonly #applied = new Set<RenderedResource>();
+  readonly #problems = new Map<RenderedResource | ObjectKey, string>();
   #pruned = 0;
   /** Calls without an answer since the last that had one. */
   #trouble = 0;
 
   constructor(
     private readonly options: ResourceApplierOptions,
+    private readonly resources: readonly RenderedResource[],
     private readonly signal: AbortSignal,
   ) {
     this.#owned = new OwnedSet(options);
   }
 
-  async run(resources: readonly RenderedResource[]): Promise<ApplyResult> {
+  get ownsNothing(): boolean {
+ return this.#ours.size === 0;
+ }
+
+  async run(): Promise<ApplyResult> {
     this.#recorded = await this.#owned.read(this.signal);
     this.#ours = new Map(this.#recorded);
-    const { wanted, names } = this.#wanted(resources);
+    const { wanted, names } = this.#wanted(this.resources);
     const isSeen = ({ key }: Wanted): boolean => (this.#ours.get(keyText(key)) ?? '') !== '';
     const unseen = wanted.filter((one) => !isSeen(one));
     // Whose an object is that could not be looked at, nobody knows: it waits for the next pass.
@@ -144,7 +184,22 @@ class ApplyPass {
   }
 
   result(...more: readonly ApplyFailure[]): ApplyResult {
-    return { applied: this.#applied, pruned: this.#pruned, failures: [...this.#failures, ...more] };
+    const failures = [...this.#failures, ...more];
+    const result = { applied: this.#applied.size, pruned: this.#pruned, failures };
+    if (failures.length === 0) return result;
+    const missing = this.resources.filter((resource) => !this.#applied.has(resource));
+    const { kinds = [] } = this.options;
+    // Without the record, objects of any kind may be left unpruned.
+    const affected = [...missing, ...this.#problems.keys(), ...(more.length > 0 || this.#isBroken ? kinds : [])];
+    const isIsolated = ({ apiVersion, resource }: Pick<ObjectKey, 'apiVersion' | 'resource'>): boolean =>
+      kinds.some((kind) => kind.isolateFailures === true && kind.apiVersion === apiVersion && kind.resource === resource);
+    if (kinds.length === 0 || !affected.every(isIsolated)) return result;
+    const failedSources = missing.flatMap((resource) => {
+      const cause = this.#problems.get(resource) ?? 'see the rendergate log for the cause';
+      const problem = `${resource.kind} ${resource.name} was not applied: ${cause}`;
+      return resource.source === undefined ? [] : [{ ...resource.source, problem }];
+    });
+    return { ...result, failedSources };
   }
 
   /**
@@ -222,7 +277,7 @@ class ApplyPass {
     if (uid === '' && !this.#isMadeByUs(one, answer)) return this.#giveBack(one, answer.value);
     const { metadata } = answer.value;
     this.#ours.set(keyText(one.key), metadata.uid);
-    if (metadata.deletionTimestamp === undefined) this.#applied++;
+    if (metadata.deletionTimestamp === undefined) this.#applied.add(one.resource);
     else this.#fail(one, 'unavailable', explainDeletion(metadata.finalizers));
   }
 
@@ -360,6 +415,7 @@ class ApplyPass {
     message: string,
   ): void {
     const from = resource?.from ?? 'an earlier configuration';
+    this.#problems.set(resource ?? key, message);
     this.#failures.push({ object: titleOf(key), from, reason, message });
   }
 }
@@ -390,7 +446,8 @@ function explain(error: unknown, isSensitive: boolean): Pick<ApplyFailure, 'reas
   // What the API server has against a value, it quotes.
   if (isSensitive)
     return { reason: 'refused', message: `the API server refuses it with ${status}; its text is not shown` };
-  if (status === 403)
+  // A quota or an admission policy answers 403 too.
+  if (status === 403 && !/quota|denied/.test(message))
     return {
       reason: 'refused',
       message: `${message}; to grant access, apply the output of rendergate manifests for this configuration`,

@@ -7,14 +7,20 @@ import type { ApiClient } from '../client/api-client.js';
 import { hasStatus } from '../client/api-error.js';
 import { Backoff } from '../../util/backoff.js';
 import type { Cluster, ClusterSink } from '../cluster.js';
-import { isAbsence, listObjects, type ListTarget } from '../client/list-objects.js';
+import { listObjects, type ListTarget } from '../client/list-objects.js';
 import { objectPath } from '../client/object-path.js';
 import { inPool } from '../../util/pool.js';
+import { hasApplied } from './absence.js';
 import { Reflector, type ReflectorOptions } from './reflector.js';
 import { messageOf } from '../../util/system-error.js';
 
 /** Calls for objects of on-demand stores at once: as many as an API server answers without holding others up. */
 const READS_AT_ONCE = 16;
+
+export interface KubeClusterOptions extends Pick<ReflectorOptions, 'silenceMs' | 'absentMs'> {
+  /** The resources among which `absentIfForbidden` looks for applied objects. */
+  readonly applied?: readonly WatchedResource[];
+}
 
 /**
  * Everything that a configuration watches, from a real API server (docs/architecture.md#modes). The objects are the render thread's alone, and
@@ -29,7 +35,7 @@ export class KubeCluster implements Cluster {
   constructor(
     private readonly client: ApiClient,
     private readonly resources: readonly WatchedResource[],
-    private readonly tuning: Pick<ReflectorOptions, 'silenceMs' | 'absentMs'> = {},
+    private readonly options: KubeClusterOptions = {},
   ) {}
 
   get problems(): readonly string[] {
@@ -64,7 +70,7 @@ export class KubeCluster implements Cluster {
 
   async #read({ alias, namespace, name }: ObjectRef, signal: AbortSignal): Promise<ObjectChange> {
     const ref = { alias, namespace, name };
-    const resource = this.resources.find((one) => one.alias === alias);
+    const resource = this.#reflectorsOf([alias])[0]?.target ?? this.resources.find((one) => one.alias === alias);
     if (resource === undefined) return { ...ref, text: undefined };
     const object = await untilAnswered(signal, {
       ask: () => this.client.json<object>({ path: objectPath(resource, namespace, name), signal }),
@@ -78,14 +84,19 @@ export class KubeCluster implements Cluster {
   /** Lists again what a lost thread has had. Resources that no thread was told of yet come by their own first list. */
   async objects(): Promise<readonly ObjectChange[]> {
     const told = this.#reflectors.filter(({ isListed }) => isListed);
-    return (await Promise.all(told.map(({ target }) => this.#listed(target)))).flat();
+    return (await Promise.all(told.map((reflector) => this.#listed(reflector)))).flat();
   }
 
   watch(log: Logger, sink: ClusterSink): Promise<{ readonly synced: Promise<void> }> {
-    this.#reflectors = this.resources
-      .flatMap(targetsOf)
-      .map((resource) => new Reflector({ resource, client: this.client, sink, log, ...this.tuning }));
-    for (const reflector of this.#reflectors) reflector.start();
+    this.#reflectors = this.resources.flatMap((resource) =>
+      targetsOf(resource).map(
+        (target) => new Reflector({ resource: target, client: this.client, sink, log, ...this.options, ...this.#presenceRules(resource) }),
+      ),
+    );
+    for (const { alias, requires = [] } of this.resources) {
+      const required = Promise.all(this.#reflectorsOf(requires).map(({ synced }) => synced));
+      void required.then(() => this.#reflectorsOf([alias]).forEach((reflector) => reflector.start()));
+    }
     const synced = Promise.all(this.#reflectors.map((reflector) => reflector.synced)).then(() => undefined);
     return Promise.resolve({ synced });
   }
@@ -95,11 +106,28 @@ export class KubeCluster implements Cluster {
     await Promise.all(this.#reflectors.map((reflector) => reflector.close()));
   }
 
-  async #listed(target: ListTarget): Promise<readonly ObjectChange[]> {
+  #reflectorsOf(aliases: readonly string[]): readonly Reflector[] {
+    return this.#reflectors.filter(({ target }) => aliases.includes(target.alias));
+  }
+
+  #presenceRules({ alias, requires = [], absentIfForbidden }: WatchedResource): Pick<ReflectorOptions, 'isRequirementMet' | 'onPresenceChange' | 'mayBeForbidden'> {
+    const dependents = this.resources.filter((one) => one.requires?.includes(alias)).map((one) => one.alias);
+    const applied = (this.options.applied ?? []).flatMap(targetsOf);
+    return {
+      isRequirementMet: () => !this.#reflectorsOf(requires).some(({ isAbsent }) => isAbsent),
+      onPresenceChange: () => this.#reflectorsOf(dependents).forEach((reflector) => reflector.restart()),
+      // Applied objects show that the resource was readable before, and that something depends on it.
+      mayBeForbidden: async (signal) =>
+        absentIfForbidden !== undefined && !(await hasApplied(this.client, applied, absentIfForbidden.unlessApplied, signal)),
+    };
+  }
+
+  async #listed(reflector: Reflector): Promise<readonly ObjectChange[]> {
+    if (reflector.isAbsent) return [];
     const { signal } = this.#closing;
     const listed = await untilAnswered(signal, {
-      ask: () => listObjects(this.client, target, signal),
-      isAbsence: (error) => isAbsence(target, error),
+      ask: () => listObjects(this.client, reflector.target, signal),
+      isAbsence: () => reflector.isAbsent,
     });
     return listed?.changes ?? [];
   }

@@ -15,6 +15,7 @@ import {
   selectorQuery,
 } from '../client/list-objects.js';
 import { messageOf, systemErrorCode } from '../../util/system-error.js';
+import { servedVersion } from './absence.js';
 import { linesOf } from './watch-lines.js';
 
 export interface ReflectorSink {
@@ -34,7 +35,14 @@ export interface ReflectorOptions {
   readonly absentMs?: number;
   /** What can't be done before the resource was listed, for the log. */
   readonly untilListed?: string;
+  /** Whether the resources that this one requires are present. Call `restart` when the answer may have changed. */
+  readonly isRequirementMet?: () => boolean;
+  /** Whether a 403 may count as absence. Never asked while objects are held. */
+  readonly mayBeForbidden?: (signal: AbortSignal) => Promise<boolean>;
+  readonly onPresenceChange?: () => void;
 }
+
+type Absence = 'unserved' | 'forbidden' | 'unneeded';
 
 interface WatchEvent {
   readonly type: string;
@@ -64,7 +72,9 @@ export class Reflector {
   #problem: string | undefined;
   #fix: string | undefined;
   #listed = false;
-  #absent = false;
+  #absence: Absence | undefined;
+  #target: ListTarget;
+  #attempt = new AbortController();
   readonly #backoff = new Backoff();
   readonly #closing = new AbortController();
   #running: Promise<void> | undefined;
@@ -72,10 +82,13 @@ export class Reflector {
   /** Resolves once the resource has been listed for the first time. */
   readonly synced = new Promise<void>((resolve) => (this.#toListed = resolve));
 
-  constructor(private readonly options: ReflectorOptions) {}
+  constructor(private readonly options: ReflectorOptions) {
+ this.#target = options.resource;
+}
 
+  /** The resource, in the version that is in use. */
   get target(): ListTarget {
-    return this.options.resource;
+    return this.#target;
   }
 
   /** `services`, or `services of edge` where one namespace is followed. */
@@ -91,7 +104,7 @@ export class Reflector {
 
   /** The server does not know the resource, which is optional. */
   get isAbsent(): boolean {
-    return this.#absent;
+    return this.#absence !== undefined;
   }
 
   /** Why it does not follow the server now, and what to do where that is known; undefined while it does. */
@@ -103,23 +116,52 @@ export class Reflector {
     this.#running ??= this.#run();
   }
 
+  /** Ends the current watch or wait, and starts the next attempt. */
+  restart(): void {
+ this.#attempt.abort();
+ }
+
   async close(): Promise<void> {
     this.#closing.abort();
+ this.#attempt.abort();
     await this.#running;
   }
 
   async #run(): Promise<void> {
-    const { signal } = this.#closing;
-    while (!signal.aborted) {
+    while (!this.#closing.signal.aborted) {
+      const { signal } = (this.#attempt = new AbortController());
       try {
-        if (this.#version !== undefined && !(await this.#canResume(this.#version, signal))) this.#version = undefined;
-        if (this.#version === undefined) await this.#list(signal);
-        await this.#watch(signal);
+        await this.#follow(signal);
       } catch (error) {
-        if (signal.aborted) return;
-        await this.#failed(error, signal);
+        if (!signal.aborted) await this.#failed(error, signal);
       }
     }
+  }
+
+  async #follow(signal: AbortSignal): Promise<void> {
+    if (this.options.isRequirementMet?.() === false) return this.#awaitPresence('unneeded', signal);
+    try {
+      if (this.#version !== undefined && !(await this.#canResume(this.#version, signal))) this.#version = undefined;
+      if (this.#version === undefined) await this.#list(signal);
+      await this.#watch(signal);
+    } catch (error) {
+      if (isAbsence(this.target, error)) return this.#discover(error, signal);
+      const holdsObjects = this.#listed && !this.isAbsent;
+      if (!hasStatus(error, 403) || holdsObjects || (await this.options.mayBeForbidden?.(signal)) !== true) throw error;
+      // Authorization comes first, so a cluster without the resource answers 403 too.
+      const isServed = (await servedVersion(this.options.client, this.options.resource, signal)) !== undefined;
+      await this.#awaitPresence(isServed ? 'forbidden' : 'unserved', signal);
+    }
+  }
+
+  /** After a 404: waits if discovery confirms it, or changes to a version that is served. */
+  async #discover(error: unknown, signal: AbortSignal): Promise<void> {
+    const { client, resource } = this.options;
+    const apiVersion = await servedVersion(client, resource, signal);
+    if (apiVersion === undefined) return this.#awaitPresence('unserved', signal);
+    if (apiVersion === this.target.apiVersion) throw error;
+    this.#target = { ...resource, apiVersion };
+    this.#version = undefined;
   }
 
   /**
@@ -139,30 +181,40 @@ export class Reflector {
 
   async #list(signal: AbortSignal): Promise<void> {
     const { client, resource, sink, log } = this.options;
-    const { changes, version } = await listObjects(client, resource, signal);
+    const { changes, version } = await listObjects(client, this.target, signal);
     const { alias, namespace } = resource;
     sink.listed({ alias, namespace }, changes);
     this.#version = version;
-    this.#absent = false;
+    if (this.isAbsent) log.info({ resource: this.label }, 'resource is available now');
+    this.#setAbsence(undefined);
     log.debug({ resource: this.label, objects: changes.length }, 'listed');
     this.#isKnown();
   }
 
-  /** Its CustomResourceDefinition is not there yet, or not any more: that is no failure. */
-  async #awaitDefinition(signal: AbortSignal): Promise<void> {
-    const { resource, sink, log, absentMs = ABSENT_MS } = this.options;
+  /** Absence is not a failure: the resource counts as listed, without objects. */
+  async #awaitPresence(absence: Absence, signal: AbortSignal): Promise<void> {
+    const { resource, sink, absentMs = ABSENT_MS } = this.options;
     const { alias, namespace } = resource;
     this.#version = undefined;
-    if (!this.#absent) {
-      sink.listed({ alias, namespace, isAbsent: true }, []);
-      log.info(
-        { resource: this.label, effect: 'templates that require it are skipped' },
-        'the cluster does not have this resource',
-      );
-    }
-    this.#absent = true;
+    if (!this.isAbsent) sink.listed({ alias, namespace, isAbsent: true }, []);
+    if (absence !== this.#absence) this.#logAbsence(absence);
+    this.#setAbsence(absence);
     this.#isKnown();
     await delay(absentMs, undefined, { signal }).catch(() => undefined);
+  }
+
+  #setAbsence(absence: Absence | undefined): void {
+    const wasAbsent = this.isAbsent;
+    this.#absence = absence;
+    if (wasAbsent !== this.isAbsent) this.options.onPresenceChange?.();
+  }
+
+  #logAbsence(absence: Absence): void {
+    const { log } = this.options;
+    const fields = { resource: this.label, effect: 'templates that require it are skipped' };
+    const fix = `apply the RBAC rules of this version (helm upgrade, or rendergate manifests), or set watchedResources.${this.target.alias}.enabled to false`;
+    if (absence === 'unserved') log.info(fields, 'the cluster does not have this resource');
+    if (absence === 'forbidden') log.warn({ ...fields, fix }, 'no permission to list this optional resource');
   }
 
   #isKnown(): void {
@@ -176,7 +228,7 @@ export class Reflector {
     const seconds = WATCH_SECONDS.least + Math.floor(Math.random() * WATCH_SECONDS.more);
     const stream = await client.stream(
       {
-        path: resourcePath(resource),
+        path: resourcePath(this.target),
         ...acceptOf(resource, 'PartialObjectMetadata'),
         query: {
           ...selectorQuery(resource),
@@ -259,7 +311,6 @@ export class Reflector {
   }
 
   async #failed(error: unknown, signal: AbortSignal): Promise<void> {
-    if (isAbsence(this.target, error)) return this.#awaitDefinition(signal);
     const isGone = hasStatus(error, 410);
     if (isGone) this.#version = undefined;
     this.#failures++;
@@ -285,7 +336,7 @@ export class Reflector {
     if (!(error instanceof ApiError)) return { effect };
     const { apiVersion, resource } = this.options.resource;
     if (error.status === 403) return { effect, fix: `give the service account get, list and watch on ${resource}` };
-    if (error.status === 404)
+    if (error.status === 404 && !this.target.optional)
       return {
         effect,
         fix: `install the CustomResourceDefinition of ${resource} (${apiVersion}), or set optional: true`,

@@ -5,6 +5,8 @@ import type { Outputs } from './output-tree.js';
 import { readDocuments } from './resource-documents.js';
 import type { ResourceDocument, RenderedResource } from '../protocol/outputs.js';
 
+type Writer = Pick<RenderedResource, 'from' | 'source'>;
+
 /** Nodes are shared between renders, so only what has changed is parsed again. */
 const parsed = new WeakMap<ChunkNode, readonly ResourceDocument[]>();
 
@@ -14,11 +16,11 @@ export function renderedResources(outputs: Outputs, allowed: ApplySettings): rea
   for (const tree of outputs.values()) {
     const { kind, name, sensitive } = tree.spec;
     if (kind !== 'resources' || tree.kind !== 'file') continue;
-    const take = (documents: readonly ResourceDocument[], from: string): void => {
-      for (const one of documents) resources.push({ ...one, from, sensitive: sensitive || one.kind === 'Secret' });
+    const take = (documents: readonly ResourceDocument[], writer: Writer): void => {
+      for (const one of documents) resources.push({ ...one, ...writer, sensitive: sensitive || one.kind === 'Secret' });
     };
     for (const piece of tree.pieces) {
-      if (piece.kind === 'text') take(readDocuments(piece.text, allowed), `output ${name}`);
+      if (piece.kind === 'text') take(readDocuments(piece.text, allowed), { from: `output ${name}` });
       else eachNode(piece.tree, (node) => take(documentsOf(node, allowed), writerOf(node)));
     }
   }
@@ -40,7 +42,7 @@ function documentsOf(node: ChunkNode, allowed: ApplySettings): readonly Resource
   return documents;
 }
 
-function writerOf(node: ChunkNode): string {
+function writerOf(node: ChunkNode): Writer {
   const { component, source, namespace, name } = parseInstanceKey(node.owner);
-  return `${objectLabel(source, namespace, name)}, component ${component}`;
+  return { from: `${objectLabel(source, namespace, name)}, component ${component}`, source: { alias: source, namespace, name } };
 }

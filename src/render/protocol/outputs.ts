@@ -1,3 +1,5 @@
+import type { ObjectRef } from './objects.js';
+
 export interface FlatFile {
   readonly name: string;
   readonly text: string;
@@ -26,6 +28,8 @@ export interface ResourceDocument {
 export interface RenderedResource extends ResourceDocument {
   /** Who wrote it, for messages: `ingresses shop/web, component endpoints`, or the output. */
   readonly from: string;
+  /** The object whose instance wrote it. */
+  readonly source?: ObjectRef;
   /** Nothing of its content may be shown. */
   readonly sensitive: boolean;
 }

@@ -1,0 +1,83 @@
+import { withoutResources } from './disabled-resources.js';
+import { merge } from './merge.js';
+import { MAIN_FILE } from './render-config.js';
+import { entriesOf, listAt, ownValue, valueAt } from './schema-issues.js';
+import { isRecord } from './schema.js';
+
+// The chart derives RBAC rules from the same decisions, in templates/_config.tpl.
+
+/** Every part of the shipped Gateway API support requires this alias. */
+export const GATEWAYS = 'gateways';
+
+/** Limiting a resource to some namespaces limits the RBAC rules. Related watches must not widen them again. */
+export const NAMESPACES_FROM: Readonly<Record<string, readonly string[]>> = {
+  referencedSecrets: ['secrets'],
+  referencedConfigMaps: ['secrets', GATEWAYS, 'ingresses'],
+  gateways: ['ingresses'],
+  httproutes: ['ingresses'],
+  referencegrants: ['ingresses'],
+};
+
+/** The shipped spec, adjusted so that it works with what an extending document replaces or limits. */
+export function inheritedSpec(base: unknown, document: unknown): unknown {
+  const own = ownValue(document, 'spec');
+  let spec = withNamespaces(ownValue(base, 'spec'), own);
+  // The shipped haproxy.cfg has the peers section that backends refer to, and the frontend of the Gateways.
+  if (replacesMainFile(own))
+    spec = merge(spec, { extraContext: { keepRateLimits: false }, watchedResources: { gateways: { enabled: false } } });
+  const isWanted = valueAt(own, ['watchedResources', GATEWAYS, 'enabled']) === true;
+  if (!isWanted && collidesWithGateways(spec, own)) return withoutResources(spec, [GATEWAYS]);
+  // A watch that the document defines in full must not inherit a dependency on Gateways.
+  const redefined = entriesOf(ownValue(own, 'watchedResources'))
+    .filter(([alias, entry]) => ownValue(entry, 'kind') && valueAt(spec, ['watchedResources', alias, 'requires']))
+    .map(([alias]) => [alias, null]);
+  return merge(spec, { watchedResources: Object.fromEntries(redefined) as object });
+}
+
+/** Unlike other lists, `apply.kinds` adds to the inherited one, because inherited outputs need their kinds. */
+export function withInheritedKinds(inherited: unknown, apply: unknown): unknown {
+  if (!isRecord(apply) || !Array.isArray(apply['kinds'] ?? [])) return apply;
+  const own = listAt(apply, 'kinds');
+  const others = listAt(inherited, 'kinds').filter((kind) => !own.some((one) => typeOf(one) === typeOf(kind)));
+  return { ...apply, kinds: [...own, ...others] };
+}
+
+function replacesMainFile(own: unknown): boolean {
+  const root = valueAt(own, ['outputs', MAIN_FILE]);
+  return root === null || typeof (ownValue(root, 'template') ?? ownValue(root, 'templateFile')) === 'string';
+}
+
+function withNamespaces(spec: unknown, own: unknown): unknown {
+  const limits = Object.entries(NAMESPACES_FROM).flatMap(([alias, sources]) => {
+    const namespaces = sources.map((from) => valueAt(own, ['watchedResources', from, 'namespaces'])).find(Array.isArray);
+    return namespaces && valueAt(spec, ['watchedResources', alias]) ? [[alias, { namespaces }]] : [];
+  });
+  return merge(spec, { watchedResources: Object.fromEntries(limits) as object });
+}
+
+/** Whether the document defines a watch, component, group or output that the Gateway API support defines too. */
+function collidesWithGateways(spec: unknown, own: unknown): boolean {
+  const rest = withoutResources(spec, [GATEWAYS]);
+  const keptGroups = entriesOf(ownValue(rest, 'components')).map(([, entry]) => ownValue(entry, 'group'));
+  const collides = (
+    section: string,
+    field: string,
+    test: (isSameName: boolean, isSameValue: boolean, shipped: unknown) => boolean,
+  ): boolean => {
+    const defined = entriesOf(ownValue(own, section)).filter(([, entry]) => ownValue(entry, field));
+    return entriesOf(ownValue(spec, section)).some(
+      ([name, shipped]) =>
+        valueAt(rest, [section, name]) === undefined &&
+        defined.some(([key, entry]) => test(key === name, ownValue(entry, field) === ownValue(shipped, field), shipped)),
+    );
+  };
+  return (
+    collides('watchedResources', 'kind', (name, kind, shipped) => (kind ? ownValue(shipped, 'review') === true : name)) ||
+    collides('components', 'group', (name, group, shipped) => name || (group && !keptGroups.includes(ownValue(shipped, 'group')))) ||
+    collides('outputs', 'kind', (name) => name)
+  );
+}
+
+function typeOf(kind: unknown): string {
+  return JSON.stringify([ownValue(kind, 'apiVersion'), ownValue(kind, 'kind')]);
+}
