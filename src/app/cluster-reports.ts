@@ -80,15 +80,14 @@ export class ClusterReports implements OutcomeSink {
     this.#ofSelf('NotDeployed', problem);
   }
 
-  notApplied(refs: readonly ObjectRef[]): void {
-    this.statuses.notApplied(refs);
-  }
-
   notApplied(failed: readonly FailedSource[]): void {
     this.statuses.notApplied(failed);
     const fresh = failed.filter(({ problem }) => !this.#applyProblems.has(problem));
     this.#applyProblems = new Set(failed.map(({ problem }) => problem));
-    this.events.tell(fresh.map((source) => this.#event(source, 'Warning', 'ResourceNotApplied', source.problem)), 'occurred');
+    this.events.tell(
+      fresh.map((source) => this.#event(source, 'Warning', 'ResourceNotApplied', source.problem)),
+      'occurred',
+    );
   }
 
   /** Another manager had fields that a status patch sets. */

@@ -6,6 +6,7 @@ import { singleWebhookMatch, webhookMatches } from '../install/webhook-rules.js'
 import { SHIPPED_CONFIG } from '../util/package-root.js';
 
 const INGRESS_ALIASES = ['ingresses', 'ingressclasses'];
+const GATEWAY_ALIASES = ['gatewayclasses', 'gateways'];
 /** Any use of `resources` other than plain access to another store. A false match only turns the bypass off. */
 const MAY_READ_INGRESSES = /\bresources\b(?!\.(?!ingress)\w)/;
 
@@ -18,7 +19,8 @@ export function reviewScope(config: RenderConfig): ReviewScope {
   return {
     resources,
     controller: typeof controller === 'string' && selectsByClass(config) ? controller : undefined,
-    matches: (namespace, classes) => webhookMatches(resources, namespace, classes),
+    gateways: gatewayScope(config),
+    matches: (namespace, classes, gateways) => webhookMatches(resources, namespace, classes, gateways),
     singleMatch: singleWebhookMatch(resources),
   };
 }
@@ -35,6 +37,23 @@ function selectsByClass(config: RenderConfig): boolean {
     keepsModules(config, shipped) &&
     ingressTemplates(config).every((text) => known.has(text))
   );
+}
+
+/** The class is only known to decide while shipped code handles Gateways and routes. */
+function gatewayScope(config: RenderConfig): ReviewScope['gateways'] {
+  const { controller } = config.extraContext;
+  const resources = config.watchedResources.filter(({ alias }) => GATEWAY_ALIASES.includes(alias));
+  if (typeof controller !== 'string' || resources.length !== GATEWAY_ALIASES.length) return undefined;
+  const shipped = (shippedConfig ??= loadConfig(SHIPPED_CONFIG));
+  const modules = (config.modules ?? []).filter(({ name }) => /^(gateway|httproute)-/.test(name));
+  const isShipped = isDeepStrictEqual(gatewayTemplates(config), gatewayTemplates(shipped));
+  return isShipped && keepsModules({ ...config, modules }, shipped) ? { controller, resources } : undefined;
+}
+
+function gatewayTemplates({ components }: RenderConfig): string[] {
+  return components
+    .filter(({ sources }) => [...GATEWAY_ALIASES, 'httproutes'].some((alias) => sources.includes(alias)))
+    .map(({ template }) => template.text.trim());
 }
 
 /** Added modules do not matter: shipped code does not import them, and they see only what a custom template passes. */

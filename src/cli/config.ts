@@ -11,5 +11,6 @@ export function printConfig({ config: path, inline }: { readonly config: string;
   const text = inline ? inlineDocument(path, config) : readOrThrow(configFileOf(path));
   process.stdout.write(text);
   if (!inline) return;
-  for (const warning of applySizeWarnings(parse(text, { uniqueKeys: false }))) process.stderr.write(`warning: ${warning}\n`);
+  for (const warning of applySizeWarnings(parse(text, { uniqueKeys: false })))
+    process.stderr.write(`warning: ${warning}\n`);
 }

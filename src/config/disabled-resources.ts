@@ -49,4 +49,3 @@ function mapEntries(section: unknown, change: (entry: unknown, name: string) => 
   const entries = entriesOf(section).map(([name, entry]) => [name, change(entry, name)]);
   return Object.fromEntries(entries.filter(([, entry]) => entry !== undefined));
 }
-

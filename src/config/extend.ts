@@ -64,4 +64,3 @@ function mergeEntry(inherited: unknown, override: unknown): unknown {
   const kept = entriesOf(inherited).filter(([field]) => isSet(field) || !replaced.includes(field));
   return merge(Object.fromEntries(kept), override);
 }
-

@@ -49,7 +49,9 @@ function replacesMainFile(own: unknown): boolean {
 
 function withNamespaces(spec: unknown, own: unknown): unknown {
   const limits = Object.entries(NAMESPACES_FROM).flatMap(([alias, sources]) => {
-    const namespaces = sources.map((from) => valueAt(own, ['watchedResources', from, 'namespaces'])).find(Array.isArray);
+    const namespaces = sources
+      .map((from) => valueAt(own, ['watchedResources', from, 'namespaces']))
+      .find(Array.isArray);
     return namespaces && valueAt(spec, ['watchedResources', alias]) ? [[alias, { namespaces }]] : [];
   });
   return merge(spec, { watchedResources: Object.fromEntries(limits) as object });
@@ -68,12 +70,20 @@ function collidesWithGateways(spec: unknown, own: unknown): boolean {
     return entriesOf(ownValue(spec, section)).some(
       ([name, shipped]) =>
         valueAt(rest, [section, name]) === undefined &&
-        defined.some(([key, entry]) => test(key === name, ownValue(entry, field) === ownValue(shipped, field), shipped)),
+        defined.some(([key, entry]) =>
+          test(key === name, ownValue(entry, field) === ownValue(shipped, field), shipped),
+        ),
     );
   };
   return (
-    collides('watchedResources', 'kind', (name, kind, shipped) => (kind ? ownValue(shipped, 'review') === true : name)) ||
-    collides('components', 'group', (name, group, shipped) => name || (group && !keptGroups.includes(ownValue(shipped, 'group')))) ||
+    collides('watchedResources', 'kind', (name, kind, shipped) =>
+      kind ? ownValue(shipped, 'review') === true : name,
+    ) ||
+    collides(
+      'components',
+      'group',
+      (name, group, shipped) => name || (group && !keptGroups.includes(ownValue(shipped, 'group'))),
+    ) ||
     collides('outputs', 'kind', (name) => name)
   );
 }

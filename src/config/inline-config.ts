@@ -26,7 +26,8 @@ export function inlineDocument(path: string, config: RenderConfig): string {
   // What a disabled resource has removed was not read, and an object cannot name its files.
   for (const section of ['components', 'outputs'] as const) {
     for (const [name, entry] of entriesOf(valueAt(document.toJS(), ['spec', section]))) {
-      if (entry !== null && !config[section].some((kept) => kept.name === name)) document.deleteIn(['spec', section, name]);
+      if (entry !== null && !config[section].some((kept) => kept.name === name))
+        document.deleteIn(['spec', section, name]);
     }
   }
   return document.toString({ lineWidth: 0, flowCollectionPadding: false });

@@ -17,4 +17,3 @@ export function merge(
   }
   return Object.fromEntries(merged);
 }
-

@@ -274,6 +274,7 @@ function resourcesOf({
   return all.map(([alias, { statusLists, ...resource }]) => ({
     alias,
     ...resource,
+    optional: resource.optional || (resource.requires ?? []).length > 0,
     ...(statusLists && { statusLists: resolveStatusLists(statusLists, extraContext) }),
   }));
 }

@@ -31,13 +31,19 @@ export function documentText(document: unknown): string {
 /** What ties the shipped templates to one install. */
 function installContext({ values }: ParsedValues, fullname: string): object {
   const service = withoutEmpty({ ...values.service, nodePorts: undefined, selector: selectorOf('haproxy') });
-  return { controller: `rendergate.dev/${fullname === NAME ? 'haproxy' : fullname}`, publishService: HAPROXY_NAME, gateway: { service } };
+  return {
+    controller: `rendergate.dev/${fullname === NAME ? 'haproxy' : fullname}`,
+    publishService: HAPROXY_NAME,
+    gateway: { service },
+  };
 }
 
 function overrides({ values: { config, extraContext, haproxy, gatewayAPI }, given }: ParsedValues): object {
   return withoutEmpty({
     ...config,
-    ...(!gatewayAPI.enabled && { watchedResources: overlay(config.watchedResources, { gateways: { enabled: false } }, 'keep') }),
+    ...(!gatewayAPI.enabled && {
+      watchedResources: overlay(config.watchedResources, { gateways: { enabled: false } }, 'keep'),
+    }),
     admission: { ...config.admission, ...withoutEmpty({ mode: valueAt(given, ['admission', 'mode']) }) },
     extraContext: { ...extraContext, ...(haproxy.nbthread === 0 ? {} : { nbthread: haproxy.nbthread }) },
   });

@@ -1,6 +1,6 @@
 import type { WatchedResource } from '../config/render-config.js';
 import { groupOf, versionOf } from '../cluster/client/api-group.js';
-import { selectionCondition } from '../cluster/webhook/selection-condition.js';
+import { newOrOld, selectionCondition } from '../cluster/webhook/selection-condition.js';
 import type { ClassOwnership } from '../cluster/webhook/webhook-classes.js';
 import {
   BEST_EFFORT_WEBHOOK_NAME,
@@ -10,6 +10,8 @@ import {
   type WebhookMatch,
   type WebhookRule,
 } from '../cluster/webhook/webhook-configuration.js';
+import type { GatewayOwnership } from '../cluster/webhook/webhook-gateways.js';
+import { gatewayBypass, IS_GATEWAY_API, nonBlockingGatewayRequests } from './webhook-gateway-rules.js';
 
 const MAX_CONDITION_NAME = 63;
 const WRITES = ['CREATE', 'UPDATE'];
@@ -39,12 +41,13 @@ const NO_LEASE: MatchCondition = {
 
 /**
  * Divides the reviewed requests among the webhooks, by what should happen when no replica answers. No request matches
- * two of them. Without `classes`, every Ingress counts as served.
+ * two of them. Without `classes`, every Ingress counts as served, and without `gateways` every Gateway and route.
  */
 export function webhookMatches(
   reviewed: readonly WatchedResource[],
   namespace: string,
   classes?: ClassOwnership,
+  gateways?: GatewayOwnership,
 ): ReadonlyMap<string, WebhookMatch> {
   const match = (
     resources: readonly WatchedResource[],
@@ -54,14 +57,17 @@ export function webhookMatches(
     rules: resources.map((resource) => ruleOf(resource, operations)),
     matchConditions: [NO_LEASE, ...resources.flatMap(selected), ...conditions],
   });
-  const nonBlocking = nonBlockingRequests(classes);
+  const nonBlocking = nonBlockingRequests(classes, gateways);
   const blocking = { name: 'not-best-effort', expression: `!(${nonBlocking})` };
   // The other webhooks exclude the install's namespace, but applications may share it.
   const bestEffort = {
     name: 'best-effort',
-    expression: `has(request.namespace) && request.namespace == '${namespace}' ? ${IS_INGRESS} : (${nonBlocking})`,
+    expression: `has(request.namespace) && request.namespace == '${namespace}' ? (${IS_INGRESS} || ${IS_GATEWAY_API}) : (${nonBlocking})`,
   };
-  const bypass = classes === undefined ? [] : otherControllerBypass(classes);
+  const bypass = [
+    ...(classes === undefined ? [] : otherControllerBypass(classes)),
+    ...(gateways === undefined ? [] : gatewayBypass(gateways)),
+  ];
   const primary = reviewed.filter((resource) => !isDependency(resource));
   return new Map([
     [WEBHOOK_NAME, match(primary, WRITES, [blocking, ...bypass])],
@@ -79,7 +85,7 @@ export function singleWebhookMatch(reviewed: readonly WatchedResource[]): Readon
 }
 
 /** The requests that an outage must not block, as a CEL expression. */
-function nonBlockingRequests(classes: ClassOwnership | undefined): string {
+function nonBlockingRequests(classes: ClassOwnership | undefined, gateways: GatewayOwnership | undefined): string {
   const cases = [
     "request.operation == 'DELETE'",
     IS_FINALIZING,
@@ -89,6 +95,7 @@ function nonBlockingRequests(classes: ClassOwnership | undefined): string {
   // An unknown class cannot become ours during an outage, because creating an IngressClass of ours fails closed.
   if (classes !== undefined)
     cases.push(`${IS_INGRESS} && !${newOrOld(`${CLASS_NAME} in ${JSON.stringify(['', ...classes.own])}`)}`);
+  if (gateways !== undefined) cases.push(...nonBlockingGatewayRequests(gateways));
   return cases.map((expression) => `(${expression})`).join(' || ');
 }
 
@@ -100,10 +107,6 @@ function otherControllerBypass({ controller, foreign }: ClassOwnership): MatchCo
     { name: 'no-foreign-ingress', expression: `!${IS_INGRESS} || ${mayBeServed}` },
     { name: 'no-foreign-class', expression: `!${IS_CLASS} || ${isOwnClass}` },
   ];
-}
-
-function newOrOld(predicate: string): string {
-  return `[object, oldObject].exists(o, o != null && ${predicate})`;
 }
 
 function isDependency(watched: WatchedResource): boolean {
@@ -120,7 +123,8 @@ function selected(watched: WatchedResource): MatchCondition[] {
 function ruleOf(watched: WatchedResource, operations: readonly string[]): WebhookRule {
   const group = groupOf(watched);
   const scope = SCOPES[`${group}/${watched.resource}`] ?? '*';
-  return { apiGroups: [group], apiVersions: [versionOf(watched)], operations, resources: [watched.resource], scope };
+  const apiVersions = [...new Set([versionOf(watched), ...(watched.otherVersions ?? [])])];
+  return { apiGroups: [group], apiVersions, operations, resources: [watched.resource], scope };
 }
 
 /** Of the kinds that load balancers are configured by. Of any other the API server decides; a wrong scope would match nothing. */

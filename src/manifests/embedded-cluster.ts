@@ -14,7 +14,8 @@ export function acceptsOf(resources: readonly WatchedResource[]): Accepts {
     const { alias, kind } = resource;
     const isOnDemand = resource.store === 'onDemand';
     const accepted = { alias, namespaced: !CLUSTER_SCOPED.has(kind), selects: selectionOf(resource), isOnDemand };
-    for (const apiVersion of apiVersionsOf(resource)) byKind.set(`${apiVersion} ${kind}`, [...(byKind.get(`${apiVersion} ${kind}`) ?? []), accepted]);
+    for (const apiVersion of apiVersionsOf(resource))
+      byKind.set(`${apiVersion} ${kind}`, [...(byKind.get(`${apiVersion} ${kind}`) ?? []), accepted]);
   }
   return (apiVersion, kind) => byKind.get(`${apiVersion} ${kind}`) ?? [];
 }

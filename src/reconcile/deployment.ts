@@ -87,7 +87,8 @@ export class Deployment {
     const { resyncMs = RESYNC_MS, log, onApply, onApplied } = this.options;
     const onReport = (report: ApplyReport): void => {
       onApply?.(report);
-      const problem = report.outcome === 'failed' && report.failedSources === undefined ? this.#resources?.problem : undefined;
+      const problem =
+        report.outcome === 'failed' && report.failedSources === undefined ? this.#resources?.problem : undefined;
       if (problem !== undefined && this.#role?.signal.aborted === false) this.options.outcome?.notDeployed(problem);
     };
     const onPartlyApplied = (occurrence: Occurrence, failed: readonly FailedSource[]): void => {
@@ -132,7 +133,8 @@ export class Deployment {
     if (deployed.problem === undefined) {
       this.#pending.add({ sequence, revision, occurrence: this.#published, resources, term, isHeld: false });
       this.#advance();
-    } else if (!this.#isIdle({ resources, term })) this.#resources?.publish(new Occurrence(revision, resources, term, false));
+    } else if (!this.#isIdle({ resources, term }))
+      this.#resources?.publish(new Occurrence(revision, resources, term, false));
     return deployed;
   }
 

@@ -14,6 +14,8 @@ export class FakeApiServer {
   readonly watches: Answer[] = [];
   /** Answers to probes of the revision. By default the server is ahead of every watch. */
   probe: Answer = list(Number.MAX_SAFE_INTEGER, []);
+  /** Answers to discovery. By default no API group is served. */
+  discovery: Answer = (response) => response.end('{"groups":[]}');
   /** Lists and watches, without probes. */
   readonly calls: string[] = [];
   readonly kubeconfig: string;
@@ -49,7 +51,8 @@ export class FakeApiServer {
   }
 
   #answer(request: IncomingMessage, response: ServerResponse): void {
-    const { searchParams } = new URL(request.url ?? '', 'http://fake');
+    const { pathname, searchParams } = new URL(request.url ?? '', 'http://fake');
+    if (/^\/(api\/v1|apis(\/[^/]+\/[^/]+)?)$/.test(pathname)) return this.discovery(response, searchParams, request);
     if (searchParams.get('limit') === '1') return this.probe(response, searchParams, request);
     const answers = searchParams.has('watch') ? this.watches : this.lists;
     this.calls.push(searchParams.has('watch') ? `watch ${searchParams.get('resourceVersion') ?? ''}` : 'list');

@@ -21,7 +21,11 @@ export function generatedFiles(): Record<string, string> {
     'deploy/chart/values.schema.json': `${JSON.stringify(schema, undefined, 2)}\n`,
     'deploy/chart/crds/renderconfigs.yaml': generated(renderConfigDefinition()),
     // A chart cannot read outside its folder, and derives RBAC rules and ports from these.
-    'deploy/chart/files/shipped.yaml': generated({ spec, clusterScopedKinds: [...CLUSTER_SCOPED], namespacesFrom: NAMESPACES_FROM }),
+    'deploy/chart/files/shipped.yaml': generated({
+      spec,
+      clusterScopedKinds: [...CLUSTER_SCOPED],
+      namespacesFrom: NAMESPACES_FROM,
+    }),
   };
 }
 

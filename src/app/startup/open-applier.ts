@@ -18,5 +18,7 @@ export async function resourceApplier(
   if (client === undefined || apply.kinds.length === 0) return {};
   const { ResourceApplier } = await import('../../cluster/apply/resource-applier.js');
   const namespace = ownNamespace(options.namespace);
-  return { applier: new ResourceApplier({ client, namespace, conflicts: apply.conflicts, kinds: apply.kinds, absent, log }) };
+  return {
+    applier: new ResourceApplier({ client, namespace, conflicts: apply.conflicts, kinds: apply.kinds, absent, log }),
+  };
 }

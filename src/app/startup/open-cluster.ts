@@ -58,7 +58,9 @@ function kubeCluster(client: ApiClient, { watchedResources, components, apply }:
     patched.includes(resource.alias) ? { ...resource, otherVersions: [] } : resource,
   );
   const applied = resources.filter(
-    (resource) => isController(resource) && apply.kinds.some(({ apiVersion, kind }) => apiVersion === resource.apiVersion && kind === resource.kind),
+    (resource) =>
+      isController(resource) &&
+      apply.kinds.some(({ apiVersion, kind }) => apiVersion === resource.apiVersion && kind === resource.kind),
   );
   return new KubeCluster(client, resources, { applied });
 }

@@ -44,7 +44,7 @@ export async function openIterations(
 ): Promise<Iterations> {
   const open = async (of: RenderConfig, ofLog: Logger): Promise<Iteration> => {
     const cluster = clusterFor(of);
- const applier = await resourceApplier(of, flags, client, ofLog, () => cluster.absent);
+    const applier = await resourceApplier(of, flags, client, ofLog, () => cluster.absent);
     const namespace = ownNamespace(flags.namespace);
     const reports = await openReports({ config: of, client, namespace, metrics, log: ofLog });
     const iteration = await Iteration.open({

@@ -150,8 +150,8 @@ class ApplyPass {
   }
 
   get ownsNothing(): boolean {
- return this.#ours.size === 0;
- }
+    return this.#ours.size === 0;
+  }
 
   async run(): Promise<ApplyResult> {
     this.#recorded = await this.#owned.read(this.signal);
@@ -192,7 +192,9 @@ class ApplyPass {
     // Without the record, objects of any kind may be left unpruned.
     const affected = [...missing, ...this.#problems.keys(), ...(more.length > 0 || this.#isBroken ? kinds : [])];
     const isIsolated = ({ apiVersion, resource }: Pick<ObjectKey, 'apiVersion' | 'resource'>): boolean =>
-      kinds.some((kind) => kind.isolateFailures === true && kind.apiVersion === apiVersion && kind.resource === resource);
+      kinds.some(
+        (kind) => kind.isolateFailures === true && kind.apiVersion === apiVersion && kind.resource === resource,
+      );
     if (kinds.length === 0 || !affected.every(isIsolated)) return result;
     const failedSources = missing.flatMap((resource) => {
       const cause = this.#problems.get(resource) ?? 'see the rendergate log for the cause';

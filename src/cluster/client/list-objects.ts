@@ -17,7 +17,15 @@ export interface Listed {
 /** What is listed and watched: a resource of all namespaces, or less of it. */
 export interface ListTarget extends Pick<
   WatchedResource,
-  'alias' | 'apiVersion' | 'kind' | 'resource' | 'optional' | 'otherVersions' | 'store' | 'labelSelector' | 'fieldSelector'
+  | 'alias'
+  | 'apiVersion'
+  | 'kind'
+  | 'resource'
+  | 'optional'
+  | 'otherVersions'
+  | 'store'
+  | 'labelSelector'
+  | 'fieldSelector'
 > {
   readonly namespace?: string | undefined;
 }

@@ -16,7 +16,11 @@ interface ResourceList {
  * The first version of the target that discovery lists, or undefined. A 404 alone does not prove absence: a proxy or a
  * starting API server sends it too. Throws if discovery fails.
  */
-export async function servedVersion(client: ApiClient, target: ListTarget, signal: AbortSignal): Promise<string | undefined> {
+export async function servedVersion(
+  client: ApiClient,
+  target: ListTarget,
+  signal: AbortSignal,
+): Promise<string | undefined> {
   const { groups } = await client.json<GroupList>({ path: '/apis', signal });
   const served = groups.flatMap(({ versions }) => versions.map(({ groupVersion }) => groupVersion));
   for (const apiVersion of apiVersionsOf(target)) {
@@ -29,7 +33,12 @@ export async function servedVersion(client: ApiClient, target: ListTarget, signa
 }
 
 /** Whether an object that rendergate has applied matches the selector. Throws if that cannot be known. */
-export async function hasApplied(client: ApiClient, targets: readonly ListTarget[], selector: string, signal: AbortSignal): Promise<boolean> {
+export async function hasApplied(
+  client: ApiClient,
+  targets: readonly ListTarget[],
+  selector: string,
+  signal: AbortSignal,
+): Promise<boolean> {
   for (const target of targets) {
     const selected = { ...target, labelSelector: `${LINEAGE_LABEL},${selector}`, fieldSelector: undefined };
     const listing = listObjects(client, selected, signal);

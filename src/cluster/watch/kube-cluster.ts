@@ -90,7 +90,15 @@ export class KubeCluster implements Cluster {
   watch(log: Logger, sink: ClusterSink): Promise<{ readonly synced: Promise<void> }> {
     this.#reflectors = this.resources.flatMap((resource) =>
       targetsOf(resource).map(
-        (target) => new Reflector({ resource: target, client: this.client, sink, log, ...this.options, ...this.#presenceRules(resource) }),
+        (target) =>
+          new Reflector({
+            resource: target,
+            client: this.client,
+            sink,
+            log,
+            ...this.options,
+            ...this.#presenceRules(resource),
+          }),
       ),
     );
     for (const { alias, requires = [] } of this.resources) {
@@ -110,7 +118,11 @@ export class KubeCluster implements Cluster {
     return this.#reflectors.filter(({ target }) => aliases.includes(target.alias));
   }
 
-  #presenceRules({ alias, requires = [], absentIfForbidden }: WatchedResource): Pick<ReflectorOptions, 'isRequirementMet' | 'onPresenceChange' | 'mayBeForbidden'> {
+  #presenceRules({
+    alias,
+    requires = [],
+    absentIfForbidden,
+  }: WatchedResource): Pick<ReflectorOptions, 'isRequirementMet' | 'onPresenceChange' | 'mayBeForbidden'> {
     const dependents = this.resources.filter((one) => one.requires?.includes(alias)).map((one) => one.alias);
     const applied = (this.options.applied ?? []).flatMap(targetsOf);
     return {
@@ -118,7 +130,8 @@ export class KubeCluster implements Cluster {
       onPresenceChange: () => this.#reflectorsOf(dependents).forEach((reflector) => reflector.restart()),
       // Applied objects show that the resource was readable before, and that something depends on it.
       mayBeForbidden: async (signal) =>
-        absentIfForbidden !== undefined && !(await hasApplied(this.client, applied, absentIfForbidden.unlessApplied, signal)),
+        absentIfForbidden !== undefined &&
+        !(await hasApplied(this.client, applied, absentIfForbidden.unlessApplied, signal)),
     };
   }
 

@@ -83,8 +83,8 @@ export class Reflector {
   readonly synced = new Promise<void>((resolve) => (this.#toListed = resolve));
 
   constructor(private readonly options: ReflectorOptions) {
- this.#target = options.resource;
-}
+    this.#target = options.resource;
+  }
 
   /** The resource, in the version that is in use. */
   get target(): ListTarget {
@@ -118,12 +118,12 @@ export class Reflector {
 
   /** Ends the current watch or wait, and starts the next attempt. */
   restart(): void {
- this.#attempt.abort();
- }
+    this.#attempt.abort();
+  }
 
   async close(): Promise<void> {
     this.#closing.abort();
- this.#attempt.abort();
+    this.#attempt.abort();
     await this.#running;
   }
 

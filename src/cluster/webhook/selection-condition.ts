@@ -18,11 +18,16 @@ export function selectionCondition(watched: WatchedResource): string | undefined
   const own = [...labels, ...fields];
   const conditions = [
     ...(namespaces === undefined ? [] : [`request.namespace in ${JSON.stringify(namespaces)}`]),
-    ...(own.length === 0 ? [] : [`[object, oldObject].exists(o, o != null && ${own.join(' && ')})`]),
+    ...(own.length === 0 ? [] : [newOrOld(own.join(' && '))]),
   ];
   if (conditions.length === 0) return undefined;
   const isOther = `request.resource.group != '${groupOf(watched)}' || request.resource.resource != '${resource}'`;
   return `${isOther} || (${conditions.join(' && ')})`;
+}
+
+/** Whether the new or the old object, as `o`, meets a CEL predicate. */
+export function newOrOld(predicate: string): string {
+  return `[object, oldObject].exists(o, o != null && ${predicate})`;
 }
 
 function labelCondition({ key, operator, values }: LabelRequirement): string {

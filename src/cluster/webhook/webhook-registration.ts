@@ -22,6 +22,7 @@ import {
   type WebhookConfiguration,
   type WebhookMatch,
 } from './webhook-configuration.js';
+import { GatewayOwners, type GatewayOwnership, type GatewayScope } from './webhook-gateways.js';
 import { probeWebhook } from './webhook-probe.js';
 
 /** What the API server is to send for review. */
@@ -29,8 +30,14 @@ export interface ReviewScope {
   readonly resources: readonly WatchedResource[];
   /** Set if only Ingresses in the classes of this controller are served. */
   readonly controller?: string | undefined;
+  /** Set if only the Gateways of one controller, and their routes, are served. */
+  readonly gateways?: GatewayScope | undefined;
   /** The rules and matchConditions of each webhook, by its name. */
-  readonly matches: (namespace: string, classes?: ClassOwnership) => ReadonlyMap<string, WebhookMatch>;
+  readonly matches: (
+    namespace: string,
+    classes?: ClassOwnership,
+    gateways?: GatewayOwnership,
+  ) => ReadonlyMap<string, WebhookMatch>;
   /** The same for a registration that has one webhook for all resources. */
   readonly singleMatch: ReadonlyMap<string, WebhookMatch>;
 }
@@ -45,6 +52,11 @@ export interface WebhookRegistrationOptions {
   readonly log: Logger;
   /** Name of the ValidatingWebhookConfiguration. Default: `rendergate`. */
   readonly configuration?: string;
+}
+
+interface Owners {
+  readonly classes: IngressClasses;
+  readonly gateways: GatewayOwners;
 }
 
 /** The watch tells each change; this is for what it could not tell. */
@@ -99,22 +111,23 @@ export class WebhookRegistration {
     });
     watch.start();
     const classes = new IngressClasses(client, log, () => this.#changed.notify());
+    const gateways = new GatewayOwners(client, log, () => this.#changed.notify());
     const backoff = new Backoff();
     while (!term.aborted) {
       let waitMs = LOOK_MS;
       try {
-        waitMs = await this.#keep(classes, term);
+        waitMs = await this.#keep({ classes, gateways }, term);
         backoff.reset();
       } catch (error) {
         if (!term.aborted) waitMs = this.#failed(error, backoff);
       }
       await this.#changed.wait(waitMs, term);
     }
-    await Promise.all([watch.close(), classes.close()]);
+    await Promise.all([watch.close(), classes.close(), gateways.close()]);
   }
 
   /** Returns the time until the next attempt. */
-  async #keep(classes: IngressClasses, term: AbortSignal): Promise<number> {
+  async #keep(owners: Owners, term: AbortSignal): Promise<number> {
     if (this.#caBundle === undefined) return LOOK_MS;
     const found = await readConfiguration(this.options.client, this.#name, term);
     const missing = this.#missingPart(found);
@@ -127,7 +140,7 @@ export class WebhookRegistration {
     const installed = (found.webhooks ?? []).filter(({ name }) => OWN_WEBHOOKS.includes(name));
     const needsArming = !isArmed(installed) && this.#scope?.resources.length !== 0;
     const mustWait = needsArming && !(await this.#canAnswer(installed, term));
-    const matches = await this.#matches(installed, mustWait ? undefined : this.#scope, classes, term);
+    const matches = await this.#matches(installed, mustWait ? undefined : this.#scope, owners, term);
     const webhooks = installed.map((webhook) => this.#ownedFields(webhook, matches.get(webhook.name)));
     const isForced = await this.#apply(found, webhooks, term);
     this.#said.over('failure');
@@ -154,7 +167,7 @@ export class WebhookRegistration {
   async #matches(
     installed: readonly Webhook[],
     scope: ReviewScope | undefined,
-    classes: IngressClasses,
+    { classes, gateways }: Owners,
     term: AbortSignal,
   ): Promise<ReadonlyMap<string, WebhookMatch>> {
     const isSplit = REVIEW_WEBHOOKS.every((name) => hasWebhook(installed, name));
@@ -163,7 +176,11 @@ export class WebhookRegistration {
       return new Map(kept.map((webhook) => [webhook.name, isSplit ? webhook : { rules: webhook.rules }]));
     }
     if (!isSplit) return scope.singleMatch;
-    return scope.matches(this.options.namespace, await classes.ownership(scope.controller, term));
+    return scope.matches(
+      this.options.namespace,
+      await classes.ownership(scope.controller, term),
+      await gateways.ownership(scope.gateways, term),
+    );
   }
 
   #ownedFields(installed: Webhook, { rules, matchConditions }: WebhookMatch = {}): Webhook {

@@ -44,5 +44,8 @@ function documentsOf(node: ChunkNode, allowed: ApplySettings): readonly Resource
 
 function writerOf(node: ChunkNode): Writer {
   const { component, source, namespace, name } = parseInstanceKey(node.owner);
-  return { from: `${objectLabel(source, namespace, name)}, component ${component}`, source: { alias: source, namespace, name } };
+  return {
+    from: `${objectLabel(source, namespace, name)}, component ${component}`,
+    source: { alias: source, namespace, name },
+  };
 }
