@@ -71,14 +71,19 @@ spec:
       apiVersion: gateway.networking.k8s.io/v1
       kind: GatewayClass
       resource: gatewayclasses
-      optional: true
+      otherVersions: [v1beta1]
+      requires: [gateways]
       review: true
       ignoreFields: ["$.status", "$.metadata.labels"]
+    # All Gateway API support requires this resource, so `enabled: false` here turns it off.
     gateways:
       apiVersion: gateway.networking.k8s.io/v1
       kind: Gateway
       resource: gateways
+      otherVersions: [v1beta1]
       optional: true
+      # An install with older RBAC rules keeps serving Ingresses. Once a Gateway has a Service, a 403 is an error.
+      absentIfForbidden: { unlessApplied: rendergate.dev/gateway-namespace }
       review: true
       ignoreFields: ["$.status"]
       statusLists:
@@ -87,17 +92,18 @@ spec:
       apiVersion: gateway.networking.k8s.io/v1
       kind: HTTPRoute
       resource: httproutes
-      optional: true
+      otherVersions: [v1beta1]
+      requires: [gateways, namespaces]
       review: true
       ignoreFields: ["$.status"]
       statusLists:
         parents: { keys: [parentRef], owner: { field: controllerName, setting: controller } }
-    # Older releases of the Gateway API do not serve v1 of this kind.
     referencegrants:
-      apiVersion: gateway.networking.k8s.io/v1beta1
+      apiVersion: gateway.networking.k8s.io/v1
       kind: ReferenceGrant
       resource: referencegrants
-      optional: true
+      otherVersions: [v1beta1]
+      requires: [gateways]
       review: true
       indexBy: ["$.metadata.namespace"]
     # For the selectors in a listener's allowedRoutes.
@@ -105,6 +111,7 @@ spec:
       apiVersion: v1
       kind: Namespace
       resource: namespaces
+      requires: [gateways]
       ignoreFields: ["$.metadata.annotations", "$.spec", "$.status"]
       review: false
     # The CA bundles that Gateways verify clients with. Only their metadata is watched.
@@ -112,12 +119,21 @@ spec:
       apiVersion: v1
       kind: ConfigMap
       resource: configmaps
+      requires: [gateways]
       store: onDemand
       labelSelector: app.kubernetes.io/managed-by!=rendergate
       ignoreFields: ["$.metadata.annotations", "$.metadata.labels", "$.metadata.ownerReferences"]
       review: false
 
   controllerResources:
+    # The owner of the Gateways' Services. Uninstalling deletes it, and the garbage collector deletes them.
+    gatewayOwner:
+      apiVersion: v1
+      kind: ConfigMap
+      resource: configmaps
+      requires: [gateways]
+      fieldSelector: metadata.name=rendergate-gateways
+      ignoreFields: ["$.metadata.annotations", "$.metadata.labels"]
     # For publishService. Every served Ingress reads that Service, so fields that hold no address are ignored.
     services:
       apiVersion: v1
@@ -353,11 +369,15 @@ spec:
     paths.map: { kind: map, template: "<%~ group('paths') %>" }
     regex.map: { kind: map, template: "<%~ group('regex') %>" }
     canary.map: { kind: map, template: "<%~ group('canary') %>" }
-    listeners.map: { kind: map, template: "<%~ group('listener-map') %>" }
-    httproutes.map: { kind: map, templateFile: templates/httproutes.map.eta }
+    listeners.map: { kind: map, requires: [gateways], template: "<%~ group('listener-map') %>" }
+    httproutes.map: { kind: map, requires: [gateways], templateFile: templates/httproutes.map.eta }
     crt-list.txt: { kind: crtList, templateFile: templates/crt-list.txt.eta }
     certs/: { kind: text, sensitive: true, cell: { group: certificates, name: file } }
     secrets/: { kind: text, sensitive: true, cell: { group: routing, name: secret-file } }
+
+  apply:
+    kinds:
+      - { apiVersion: v1, kind: Service, resource: services, requires: [gateways], isolateFailures: true }
 
   check: { scope: change, timeout: 10s, memory: 1024, concurrency: 2 }
 

@@ -119,6 +119,17 @@ spec:
                       optional:
                         type: boolean
                         nullable: true
+                      requires:
+                        type: array
+                        items:
+                          type: string
+                        nullable: true
+                      otherVersions:
+                        type: array
+                        items:
+                          pattern: ^v[a-z0-9]+$
+                          type: string
+                        nullable: true
                       store:
                         enum:
                           - full
@@ -141,6 +152,17 @@ spec:
                         nullable: true
                       fieldSelector:
                         type: string
+                        nullable: true
+                      enabled:
+                        type: boolean
+                        nullable: true
+                      absentIfForbidden:
+                        type: object
+                        properties:
+                          unlessApplied:
+                            type: string
+                            nullable: true
+                        x-kubernetes-preserve-unknown-fields: true
                         nullable: true
                       review:
                         type: boolean
@@ -200,6 +222,17 @@ spec:
                           type: string
                       optional:
                         type: boolean
+                        nullable: true
+                      requires:
+                        type: array
+                        items:
+                          type: string
+                        nullable: true
+                      otherVersions:
+                        type: array
+                        items:
+                          pattern: ^v[a-z0-9]+$
+                          type: string
                         nullable: true
                       store:
                         enum:
@@ -377,6 +410,11 @@ spec:
                       sensitive:
                         type: boolean
                         nullable: true
+                      requires:
+                        type: array
+                        items:
+                          type: string
+                        nullable: true
                       cell:
                         type: object
                         properties:
@@ -491,6 +529,12 @@ spec:
                           resource:
                             pattern: ^[a-z][a-z0-9]{0,62}$
                             type: string
+                          requires:
+                            type: array
+                            items:
+                              type: string
+                          isolateFailures:
+                            type: boolean
                         required:
                           - apiVersion
                           - kind
@@ -599,6 +643,15 @@ spec:
                   x-kubernetes-list-map-keys:
                     - type
 ---
+# Owns the Services of all Gateways. Deleting it deletes them and releases their addresses.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: rendergate-gateways
+  namespace: rendergate
+  labels:
+    app.kubernetes.io/name: rendergate
+---
 # The server's service account and permissions.
 apiVersion: v1
 kind: ServiceAccount
@@ -655,6 +708,12 @@ rules:
       - get
       - list
       - watch
+  - apiGroups:
+      - gateway.networking.k8s.io
+    resources:
+      - httproutes/status
+    verbs:
+      - patch
   - apiGroups:
       - networking.k8s.io
     resources:
@@ -762,7 +821,41 @@ rules:
   - apiGroups:
       - ""
     resources:
+      - configmaps
+    verbs:
+      - create
+  - apiGroups:
+      - ""
+    resources:
+      - configmaps
+    resourceNames:
+      - rendergate-applied
+    verbs:
+      - get
+      - update
+  - apiGroups:
+      - ""
+    resources:
       - services
+    verbs:
+      - get
+      - create
+      - patch
+      - delete
+  - apiGroups:
+      - ""
+    resources:
+      - services
+    verbs:
+      - get
+      - list
+      - watch
+  - apiGroups:
+      - ""
+    resources:
+      - configmaps
+    resourceNames:
+      - rendergate-gateways
     verbs:
       - get
       - list
@@ -841,6 +934,13 @@ data:
       extraContext:
         controller: rendergate.dev/haproxy
         publishService: rendergate-haproxy
+        gateway:
+          service:
+            type: LoadBalancer
+            externalTrafficPolicy: Local
+            selector:
+              app.kubernetes.io/name: rendergate
+              app.kubernetes.io/component: haproxy
 ---
 # The server, which answers admission reviews and renders the HAProxy configuration.
 apiVersion: v1

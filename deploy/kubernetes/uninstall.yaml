@@ -134,6 +134,12 @@ metadata:
   namespace: rendergate
 ---
 apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: rendergate-gateways
+  namespace: rendergate
+---
+apiVersion: v1
 kind: Namespace
 metadata:
   name: rendergate-published

@@ -128,6 +128,8 @@ export interface OutputSpec {
   readonly kind: OutputKind;
   /** Carries Secret data: mode 0600, never in an excerpt, a diff or a page. */
   readonly sensitive: boolean;
+  /** Its template does not run, and the file is empty, while one of these watched resources is absent. */
+  readonly requires?: readonly string[];
   readonly content:
     | { readonly from: 'template'; readonly template: TemplateSource }
     /** One file for each winner of the cell: its key is the file name, its value (a string) the content. */

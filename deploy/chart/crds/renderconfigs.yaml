@@ -83,6 +83,17 @@ spec:
                       optional:
                         type: boolean
                         nullable: true
+                      requires:
+                        type: array
+                        items:
+                          type: string
+                        nullable: true
+                      otherVersions:
+                        type: array
+                        items:
+                          pattern: ^v[a-z0-9]+$
+                          type: string
+                        nullable: true
                       store:
                         enum:
                           - full
@@ -105,6 +116,17 @@ spec:
                         nullable: true
                       fieldSelector:
                         type: string
+                        nullable: true
+                      enabled:
+                        type: boolean
+                        nullable: true
+                      absentIfForbidden:
+                        type: object
+                        properties:
+                          unlessApplied:
+                            type: string
+                            nullable: true
+                        x-kubernetes-preserve-unknown-fields: true
                         nullable: true
                       review:
                         type: boolean
@@ -164,6 +186,17 @@ spec:
                           type: string
                       optional:
                         type: boolean
+                        nullable: true
+                      requires:
+                        type: array
+                        items:
+                          type: string
+                        nullable: true
+                      otherVersions:
+                        type: array
+                        items:
+                          pattern: ^v[a-z0-9]+$
+                          type: string
                         nullable: true
                       store:
                         enum:
@@ -341,6 +374,11 @@ spec:
                       sensitive:
                         type: boolean
                         nullable: true
+                      requires:
+                        type: array
+                        items:
+                          type: string
+                        nullable: true
                       cell:
                         type: object
                         properties:
@@ -455,6 +493,12 @@ spec:
                           resource:
                             pattern: ^[a-z][a-z0-9]{0,62}$
                             type: string
+                          requires:
+                            type: array
+                            items:
+                              type: string
+                          isolateFailures:
+                            type: boolean
                         required:
                           - apiVersion
                           - kind

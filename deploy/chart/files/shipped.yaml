@@ -61,7 +61,10 @@ spec:
       apiVersion: gateway.networking.k8s.io/v1
       kind: GatewayClass
       resource: gatewayclasses
-      optional: true
+      otherVersions:
+        - v1beta1
+      requires:
+        - gateways
       review: true
       ignoreFields:
         - $.status
@@ -70,7 +73,11 @@ spec:
       apiVersion: gateway.networking.k8s.io/v1
       kind: Gateway
       resource: gateways
+      otherVersions:
+        - v1beta1
       optional: true
+      absentIfForbidden:
+        unlessApplied: rendergate.dev/gateway-namespace
       review: true
       ignoreFields:
         - $.status
@@ -82,7 +89,11 @@ spec:
       apiVersion: gateway.networking.k8s.io/v1
       kind: HTTPRoute
       resource: httproutes
-      optional: true
+      otherVersions:
+        - v1beta1
+      requires:
+        - gateways
+        - namespaces
       review: true
       ignoreFields:
         - $.status
@@ -94,10 +105,13 @@ spec:
             field: controllerName
             setting: controller
     referencegrants:
-      apiVersion: gateway.networking.k8s.io/v1beta1
+      apiVersion: gateway.networking.k8s.io/v1
       kind: ReferenceGrant
       resource: referencegrants
-      optional: true
+      otherVersions:
+        - v1beta1
+      requires:
+        - gateways
       review: true
       indexBy:
         - $.metadata.namespace
@@ -105,6 +119,8 @@ spec:
       apiVersion: v1
       kind: Namespace
       resource: namespaces
+      requires:
+        - gateways
       ignoreFields:
         - $.metadata.annotations
         - $.spec
@@ -114,6 +130,8 @@ spec:
       apiVersion: v1
       kind: ConfigMap
       resource: configmaps
+      requires:
+        - gateways
       store: onDemand
       labelSelector: app.kubernetes.io/managed-by!=rendergate
       ignoreFields:
@@ -122,6 +140,16 @@ spec:
         - $.metadata.ownerReferences
       review: false
   controllerResources:
+    gatewayOwner:
+      apiVersion: v1
+      kind: ConfigMap
+      resource: configmaps
+      requires:
+        - gateways
+      fieldSelector: metadata.name=rendergate-gateways
+      ignoreFields:
+        - $.metadata.annotations
+        - $.metadata.labels
     services:
       apiVersion: v1
       kind: Service
@@ -154,6 +182,8 @@ spec:
       file: modules/backends.js
     basic-auth:
       file: modules/basic-auth.js
+    buffers:
+      file: modules/buffers.js
     canary:
       file: modules/canary.js
     certificate-choice:
@@ -182,6 +212,36 @@ spec:
       file: modules/hostnames.js
     htpasswd:
       file: modules/htpasswd.js
+    httproute-backend-refs:
+      file: modules/httproute-backend-refs.js
+    httproute-backends:
+      file: modules/httproute-backends.js
+    httproute-cors:
+      file: modules/httproute-cors.js
+    httproute-headers:
+      file: modules/httproute-headers.js
+    httproute-map:
+      file: modules/httproute-map.js
+    httproute-match-fields:
+      file: modules/httproute-match-fields.js
+    httproute-matches:
+      file: modules/httproute-matches.js
+    httproute-parents:
+      file: modules/httproute-parents.js
+    httproute-pattern:
+      file: modules/httproute-pattern.js
+    httproute-plan:
+      file: modules/httproute-plan.js
+    httproute-policy:
+      file: modules/httproute-policy.js
+    httproute-problems:
+      file: modules/httproute-problems.js
+    httproute-rules:
+      file: modules/httproute-rules.js
+    httproute-status:
+      file: modules/httproute-status.js
+    httproute-urls:
+      file: modules/httproute-urls.js
     ingress-backends:
       file: modules/ingress-backends.js
     ingress-class:
@@ -198,6 +258,8 @@ spec:
       file: modules/instance.js
     ip-family:
       file: modules/ip-family.js
+    label-selector:
+      file: modules/label-selector.js
     limits:
       file: modules/limits.js
     load-balance:
@@ -244,6 +306,8 @@ spec:
       file: modules/upstream-tls.js
     upstream:
       file: modules/upstream.js
+    url-paths:
+      file: modules/url-paths.js
   snippets:
     backend-https-redirect:
       templateFile: templates/backend-https-redirect.eta
@@ -271,8 +335,28 @@ spec:
       templateFile: templates/backend-upstream.eta
     backend-servers:
       templateFile: templates/backend-servers.eta
+    cors-rules:
+      templateFile: templates/cors-rules.eta
+    httproute-cors:
+      templateFile: templates/httproute-cors.eta
+    httproute-path:
+      templateFile: templates/httproute-path.eta
+    httproute-redirect:
+      templateFile: templates/httproute-redirect.eta
     gateway-binds:
       templateFile: templates/gateway-binds.eta
+    frontend-headers:
+      templateFile: templates/frontend-headers.eta
+    frontend-target:
+      templateFile: templates/frontend-target.eta
+    gateway-global:
+      templateFile: templates/gateway-global.eta
+      requires:
+        - gateways
+    gateway-frontend:
+      templateFile: templates/gateway-frontend.eta
+      requires:
+        - gateways
   components:
     ingress:
       sources:
@@ -373,6 +457,75 @@ spec:
       effects:
         - publishValue
         - recordEvent
+    httproute:
+      sources:
+        - httproutes
+      requires:
+        - gatewayclasses
+        - gateways
+        - httproutes
+      group: routes
+      kind: text
+      templateFile: templates/httproute.eta
+      consumes:
+        - gateways
+      effects:
+        - publishValue
+        - recordEvent
+        - statusPatch
+    httproute-backends:
+      sources:
+        - httproutes
+      requires:
+        - gatewayclasses
+        - gateways
+        - httproutes
+      group: backends
+      kind: haproxy
+      templateFile: templates/httproute-backends.eta
+      consumes:
+        - routes
+      effects:
+        - recordEvent
+    gateway-listener-map:
+      sources:
+        - gateways
+      requires:
+        - gatewayclasses
+        - gateways
+      group: listener-map
+      kind: map
+      templateFile: templates/gateway-listener-map.eta
+      consumes:
+        - gateways
+    httproute-index:
+      sources:
+        - httproutes
+      requires:
+        - gatewayclasses
+        - gateways
+        - httproutes
+      group: httproute-index
+      kind: map
+      templateFile: templates/httproute-index.eta
+      consumes:
+        - routes
+      effects:
+        - recordEvent
+    httproute-patterns:
+      sources:
+        - httproutes
+      requires:
+        - gatewayclasses
+        - gateways
+        - httproutes
+      group: httproute-patterns
+      kind: map
+      templateFile: templates/httproute-patterns.eta
+      consumes:
+        - routes
+      effects:
+        - recordEvent
   outputs:
     haproxy.cfg:
       kind: haproxy
@@ -389,6 +542,16 @@ spec:
     canary.map:
       kind: map
       template: <%~ group('canary') %>
+    listeners.map:
+      kind: map
+      requires:
+        - gateways
+      template: <%~ group('listener-map') %>
+    httproutes.map:
+      kind: map
+      requires:
+        - gateways
+      templateFile: templates/httproutes.map.eta
     crt-list.txt:
       kind: crtList
       templateFile: templates/crt-list.txt.eta
@@ -404,6 +567,14 @@ spec:
       cell:
         group: routing
         name: secret-file
+  apply:
+    kinds:
+      - apiVersion: v1
+        kind: Service
+        resource: services
+        requires:
+          - gateways
+        isolateFailures: true
   check:
     scope: change
     timeout: 10s
@@ -462,3 +633,16 @@ clusterScopedKinds:
   - RuntimeClass
   - StorageClass
   - ValidatingWebhookConfiguration
+namespacesFrom:
+  referencedSecrets:
+    - secrets
+  referencedConfigMaps:
+    - secrets
+    - gateways
+    - ingresses
+  gateways:
+    - ingresses
+  httproutes:
+    - ingresses
+  referencegrants:
+    - ingresses

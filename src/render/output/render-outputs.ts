@@ -82,11 +82,12 @@ function runTemplate(session: OutputSession, spec: OutputSpec, template: Templat
 
 /** The run, or the group that has to be brought up to date first. */
 function tryTemplate(session: OutputSession, spec: OutputSpec, template: TemplateSource): OutputRun | string {
-  const { kind } = spec;
+  const { kind, requires = [] } = spec;
   const reads = new Set<string>();
   const io = new OutputIo(session, { input: (key) => void reads.add(key) }, session.context.plan, kind);
   try {
-    const text = session.context.host.run(template, kind, {}, io);
+    const isNeeded = requires.every((alias) => io.isPresent(alias));
+    const text = isNeeded ? session.context.host.run(template, kind, {}, io) : '';
     if (io.awaited !== undefined) return io.awaited;
     const parts = partsOf(text, io.mounted);
     if (kind === 'resources') checkOwnResources(session, spec, template, parts);
