@@ -13,19 +13,31 @@ export const INDEXED_WILDCARD_LABELS = 5;
 export const MAX_TARGETS = 16;
 // A line has to fit in HAProxy's buffer, both in the file and in a Runtime API command.
 const MAX_LINE_LENGTH = 15000;
+// Keeps a route within the size limit of an instance.
+const MAX_TOTAL_LENGTH = 400000;
 
 /**
- * Fails if the map cannot hold a match of the route.
+ * Fails if the map cannot hold the matches of the route.
  * @param {RoutePlan} plan
  */
 export function checkMapEntries(plan) {
+  let total = 0;
   for (const candidate of candidatesOf(plan)) {
     const { key, value } = entryOf(plan, candidate);
-    if (key.length + value.length <= MAX_LINE_LENGTH) continue;
-    fail('spec.rules', `the match for ${titleOf(candidate)} is too long for HAProxy`, {
-      expected: `a map entry of at most ${MAX_LINE_LENGTH} characters, not ${key.length + value.length}`,
-      fix: 'match fewer or shorter header and query values',
-    });
+    const length = key.length + value.length;
+    if (length > MAX_LINE_LENGTH) {
+      fail('spec.rules', `the match for ${titleOf(candidate)} is too long for HAProxy`, {
+        expected: `a map entry of at most ${MAX_LINE_LENGTH} characters, not ${length}`,
+        fix: 'match fewer or shorter header and query values',
+      });
+    }
+    total += length;
+    if (total > MAX_TOTAL_LENGTH) {
+      fail('spec.rules', 'the matches are too large', {
+        expected: `at most ${MAX_TOTAL_LENGTH} characters of map entries, for all listeners and hostnames together`,
+        fix: 'split the route',
+      });
+    }
   }
 }
 
