@@ -46,6 +46,18 @@ const ROWS: readonly Row[] = [
   ['$.metadata.namespace', 'metadata.namespace', `${SPEC}watchedResources.ingresses.indexBy[0]`, 'begin with $'],
   ['$.metadata.namespace', '$.a[?x]', `${SPEC}watchedResources.ingresses.indexBy[0]`, 'a name or [*] at character'],
   ['$.status', '$.a[*].b', `${SPEC}watchedResources.ingresses.ignoreFields[0]`, '[*] is not possible here'],
+  [
+    'review: true',
+    'statusLists: { parents: { keys: [] } }',
+    `${SPEC}watchedResources.ingresses.statusLists.parents.keys`,
+    'identify an entry',
+  ],
+  [
+    'review: true',
+    'statusLists: { parents: { keys: [a], owner: { field: b, setting: c } } }',
+    `${SPEC}watchedResources.ingresses.statusLists.parents.owner.setting`,
+    'extraContext.c is not a string',
+  ],
   ['review: true', 'namespaces: []', `${SPEC}watchedResources.ingresses.namespaces`, 'nothing would be watched'],
   ['review: true', 'namespaces: [a, a]', `${SPEC}watchedResources.ingresses.namespaces[1]`, 'is named twice'],
   [

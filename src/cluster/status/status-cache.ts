@@ -129,11 +129,18 @@ export class StatusCache {
     if (!this.isSettled) return 'leave';
     const newest = this.#patches.get(key);
     if (newest === undefined) return this.#quarantined.has(key) ? 'leave' : 'release';
+    if (this.#quarantined.has(key) || this.#suspects.has(key)) return this.#renderFailed(key, newest) ?? 'leave';
     const patch = JSON.parse(newest.text) as StatusPatch;
-    if (this.#quarantined.has(key) || this.#suspects.has(key)) return patch.renderFailed ?? 'leave';
     if (this.#notApplied.has(key)) return patch.deployFailed ?? 'leave';
     if (!this.#waiting.has(key)) return patch.deployed ?? patch.rendered ?? 'leave';
     return this.#whileWaiting(patch, this.#deployedAt(key, newest.generation)) ?? 'leave';
+  }
+
+  /** The template ran for the last accepted revision, so it writes null for the generation that failed. */
+  #renderFailed(key: string, { text }: Patch): Fields | undefined {
+    const fill = (name: string, value: unknown): unknown =>
+      name === 'observedGeneration' && value === null ? this.generationOf(key) : value;
+    return (JSON.parse(text, fill) as StatusPatch).renderFailed;
   }
 
   #whileWaiting({ rendered, deployed, deployFailed }: StatusPatch, before: Fields | undefined): Fields | undefined {
