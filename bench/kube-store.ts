@@ -4,8 +4,11 @@ import { inPool } from '../src/util/pool.js';
 import type { Manifest } from './data.js';
 
 /** Plural of the REST path. */
-const PLURALS: Readonly<Record<string, string>> = {
+export const PLURALS: Readonly<Record<string, string>> = {
   EndpointSlice: 'endpointslices',
+  Gateway: 'gateways',
+  GatewayClass: 'gatewayclasses',
+  HTTPRoute: 'httproutes',
   Ingress: 'ingresses',
   IngressClass: 'ingressclasses',
   Namespace: 'namespaces',
@@ -35,6 +38,20 @@ export class KubeStore {
       await this.#makeNamespaces([object]);
       await this.#create(object);
     }
+  }
+
+  /** Merges the spec into the stored object. A PUT of a custom resource would need its resourceVersion. */
+  async patch(object: Manifest): Promise<void> {
+    const path = `${pathOf(object)}/${metadataOf(object).name}`;
+    const body = { spec: object['spec'] };
+    await this.client.json({ method: 'PATCH', path, contentType: 'application/merge-patch+json', body });
+  }
+
+  /** Deletes everything of these objects' kinds in their namespaces, as the deletion of a namespace does. */
+  async removeCollections(objects: readonly Manifest[], atOnce: number): Promise<void> {
+    await inPool([...new Set(objects.map(pathOf))], atOnce, (path) =>
+      this.client.json<void>({ method: 'DELETE', path }),
+    );
   }
 
   async remove(object: Manifest): Promise<void> {

@@ -1,6 +1,7 @@
 import { fork } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
+import { messageOf } from '../src/util/system-error.js';
 import { inNetworkNamespace } from './network-namespace.js';
 import { SUITES, type Suite } from './suites.js';
 import { type Row, skipped, tableOf } from './table.js';
@@ -68,9 +69,11 @@ function isWanted(name: string, suite: Suite, { only }: Options): boolean {
 }
 
 /** Rejects when the process ends without having sent its rows. */
-async function runSuite(name: string, { rows, isolated }: Suite): Promise<readonly Row[]> {
+async function runSuite(name: string, { rows, isolated, prepare }: Suite): Promise<readonly Row[]> {
   const isolation = isolated ? inNetworkNamespace() : {};
   if (isolation === undefined) return rows.map((row) => skipped(row, 'needs root, unshare and ip'));
+  const problem = await prepare?.().catch(messageOf);
+  if (typeof problem === 'string') return rows.map((row) => skipped(row, problem));
   const program = fileURLToPath(new URL('./suite-process.js', import.meta.url));
   const child = fork(program, [name], { ...isolation, stdio: ['ignore', 2, 2, 'ipc'] });
   return new Promise((resolve, reject) => {

@@ -1,10 +1,11 @@
 import type { Manifest } from './data.js';
+import { PLURALS } from './kube-store.js';
 
 export type Operation = 'CREATE' | 'UPDATE' | 'DELETE';
 
 let sent = 0;
 
-/** The text of the AdmissionReview that the API server would send about an Ingress; every call has a uid of its own. */
+/** The text of the AdmissionReview that the API server would send about an object; every call has a uid of its own. */
 export function reviewOf(
   operation: Operation,
   object: Manifest,
@@ -12,9 +13,9 @@ export function reviewOf(
   { dryRun = false }: { dryRun?: boolean } = {},
 ): string {
   const { namespace, name } = object['metadata'] as { readonly namespace: string; readonly name: string };
-  const group = 'networking.k8s.io';
-  const kind = { group, version: 'v1', kind: 'Ingress' };
-  const resource = { group, version: 'v1', resource: 'ingresses' };
+  const [version, group = ''] = String(object['apiVersion']).split('/').reverse();
+  const kind = { group, version, kind: String(object['kind']) };
+  const resource = { group, version, resource: PLURALS[kind.kind] };
   const request = {
     uid: `00000000-0000-4000-8000-${String(++sent).padStart(12, '0')}`,
     kind,

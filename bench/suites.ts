@@ -7,6 +7,8 @@ export interface Suite {
   readonly optional?: true;
   /** Sends traffic to Pod addresses, so it runs in a network namespace. */
   readonly isolated?: true;
+  /** Downloads what the suite needs, outside its network namespace. If it rejects, the suite is skipped. */
+  readonly prepare?: () => Promise<void>;
   run(): Promise<readonly Row[]>;
 }
 
@@ -32,7 +34,28 @@ const LIVE_ROWS = [
   'live-create-unjudged',
 ];
 
-const THROUGHPUT_ROWS = ['throughput-to-minimal', 'throughput-3000-to-30'];
+const ROUTES_LIVE_ROWS = [
+  'routes-with-status',
+  'routes-served',
+  'routes-create-s',
+  'routes-first-200-ms',
+  'routes-change-reloads',
+  'routes-change-failed-requests',
+  'routes-change-ms',
+  'routes-delete-s',
+  'routes-left-behind',
+  'routes-services-left',
+  'routes-in-flight',
+  'routes-unjudged',
+  'routes-resident',
+];
+
+const THROUGHPUT_ROWS = [
+  'throughput-to-minimal',
+  'throughput-3000-to-30',
+  'throughput-route-to-ingress',
+  'throughput-header-to-ingress',
+];
 
 /** Each runs in a process of its own, one after the other, so that none meets the heap or the JIT state of another. */
 export const SUITES: Readonly<Record<string, Suite>> = {
@@ -60,6 +83,21 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     rows: LIVE_ROWS,
     isolated: true,
     run: async () => (await import('./tls/live-rows.js')).liveRows(LIVE_ROWS),
+  },
+  routes: {
+    rows: [
+      ...['', '-one-host'].flatMap((suffix) =>
+        ['changed-instances', 'added-instances', 'unscoped-checks'].map((name) => `route-${name}${suffix}`),
+      ),
+      'route-review-to-ingress',
+    ],
+    run: async () => (await import('./routes/review-rows.js')).routeReviewRows(),
+  },
+  'routes-live': {
+    rows: ROUTES_LIVE_ROWS,
+    isolated: true,
+    prepare: async () => void (await import('../test/conformance/gateway/go-module.js')).gatewayCrdDirectory(),
+    run: async () => (await import('./routes/live-rows.js')).routeLiveRows(ROUTES_LIVE_ROWS),
   },
   annotations: {
     rows: ['annotated-review-3000'],

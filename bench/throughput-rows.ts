@@ -1,11 +1,13 @@
 import { execFileSync } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { findProgram } from '../src/check/find-program.js';
+import { routeCluster } from '../src/cli/bench/generate/routes.js';
 import { startHaproxyMaster } from '../test/support/haproxy-master.js';
 import { CLI } from '../test/support/project.js';
 import { withAnnotationMix } from './annotation-mix.js';
-import { cluster, placeOf } from './data.js';
+import { cluster, type Manifest, placeOf } from './data.js';
+import { answeringApplication, gatewayPort } from './routes/traffic.js';
 import { median, medianRatio } from './statistics.js';
 import { atLeast, reported, type Row, skipped } from './table.js';
 import { trafficConfig } from './tls/live-cluster.js';
@@ -15,23 +17,28 @@ import { HTTP_PORT, POD_PORT } from './tls/traffic.js';
 const ROUNDS = 5;
 const ACTIVE_HOSTS = 30;
 const DEFAULTS = 'defaults\n  mode http\n  timeout connect 5s\n  timeout client 60s\n  timeout server 60s\n';
-const PODS = `global\n  nbthread 1\n${DEFAULTS}frontend pods\n  bind :${POD_PORT}\n  http-request return status 200\n`;
+const PODS = `global\n  nbthread 1\n${DEFAULTS}frontend pods\n  bind :${POD_PORT}
+  http-request return status 200 content-type text/plain lf-string %[dst] if { path /v0/address }
+  http-request return status 200\n`;
 const MINIMAL = `${DEFAULTS}listen proxy\n  bind :${HTTP_PORT}\n  server pod 10.0.0.1:${POD_PORT}\n`;
 
+interface Load {
+  readonly output: string;
+  readonly port: number;
+  /** The numbers of the applications that get the requests. */
+  readonly applications: readonly number[];
+  /** Sends the header with which a route chooses the previous application. */
+  readonly isCanary?: true;
+}
+
 /** Requests per second through HAProxy. wrk, the proxy and the Pods share this machine. */
-export async function throughputRows(names: readonly string[]): Promise<readonly Row[]> {
+export async function throughputRows(names: readonly string[], size = 3_000): Promise<readonly Row[]> {
   if (findProgram('wrk', process.env['PATH']).kind === 'missing')
     return names.map((name) => skipped(name, 'needs wrk'));
   const podDirectory = directoryWith('haproxy.cfg', PODS);
   const pods = await startHaproxyMaster(podDirectory, join(podDirectory, 'master.sock'));
   try {
-    const outputs = { minimal: directoryWith('haproxy.cfg', MINIMAL), small: rendered(30), large: rendered(3_000) };
-    const rates: Record<keyof typeof outputs, number[]> = { minimal: [], small: [], large: [] };
-    for (let round = 0; round < ROUNDS; round++) {
-      rates.minimal.push(await requestRate(outputs.minimal, 30));
-      rates.small.push(await requestRate(outputs.small, 30));
-      rates.large.push(await requestRate(outputs.large, 3_000));
-    }
+    const rates = await interleavedRates(loads(size));
     const both = (a: number[], b: number[]): string =>
       `${Math.round(median(a))} against ${Math.round(median(b))} requests/s`;
     return [
@@ -48,26 +55,74 @@ export async function throughputRows(names: readonly string[]): Promise<readonly
         'x',
         `${both(rates.large, rates.small)}; the last ${ACTIVE_HOSTS} hosts get the requests`,
       ),
+      reported(
+        'throughput-route-to-ingress',
+        medianRatio(rates.route, rates.ingress),
+        'x',
+        `${both(rates.route, rates.ingress)}; a path match among ${size} routes, and among as many plain Ingresses`,
+      ),
+      reported(
+        'throughput-header-to-ingress',
+        medianRatio(rates.header, rates.ingress),
+        'x',
+        `${both(rates.header, rates.ingress)}; the last of the ${size / 10} header matches of these routes`,
+      ),
     ];
   } finally {
     await pods.stop();
   }
 }
 
-function rendered(size: number): string {
+function loads(size: number): Record<'minimal' | 'small' | 'large' | 'ingress' | 'route' | 'header', Load> {
+  const numbers = (length: number): number[] => Array.from({ length }, (_, number) => number);
+  const lastHosts = (output: string, hosts: number): Load => ({
+    output,
+    port: HTTP_PORT,
+    applications: numbers(hosts).slice(-ACTIVE_HOSTS),
+  });
+  const output = rendered(routeCluster(size));
+  const gateway = { output, port: gatewayPort(output) };
+  const plainRoutes = numbers(size).filter((number) => number % 2 === 0);
+  return {
+    minimal: lastHosts(directoryWith('haproxy.cfg', MINIMAL), 30),
+    small: lastHosts(rendered(cluster(30).map(withAnnotationMix)), 30),
+    large: lastHosts(rendered(cluster(size).map(withAnnotationMix)), size),
+    ingress: lastHosts(rendered(cluster(size)), size),
+    route: { ...gateway, applications: plainRoutes.slice(-ACTIVE_HOSTS) },
+    header: { ...gateway, applications: [lastHeaderMatch(output)], isCanary: true },
+  };
+}
+
+/** HAProxy tries header matches in the order of the map. */
+function lastHeaderMatch(output: string): number {
+  const lines = readFileSync(join(output, 'httproutes.map'), 'utf8').split('\n');
+  const number = /app-(\d+)/.exec(lines.findLast((line) => /canary/i.test(line)) ?? '')?.[1];
+  if (number === undefined) throw new Error('httproutes.map has no header match');
+  return Number(number);
+}
+
+async function interleavedRates<Name extends string>(named: Record<Name, Load>): Promise<Record<Name, number[]>> {
+  const rates = {} as Record<Name, number[]>;
+  for (let round = 0; round < ROUNDS; round++)
+    for (const name of Object.keys(named) as Name[]) (rates[name] ??= []).push(await requestRate(named[name]));
+  return rates;
+}
+
+function rendered(objects: readonly Manifest[]): string {
   const { path } = temporaryDirectory();
-  const [output, resources] = [join(path, 'output'), manifestDirectory(cluster(size).map(withAnnotationMix))];
+  const [output, resources] = [join(path, 'output'), manifestDirectory(objects)];
   execFileSync(process.execPath, [CLI, 'render', '--config', trafficConfig(), '--resources', resources, '-o', output], {
     stdio: 'pipe',
   });
   return output;
 }
 
-async function requestRate(output: string, size: number): Promise<number> {
-  const directory = directoryWith('requests.lua', requestScript(size));
-  const proxy = await startHaproxyMaster(output, join(directory, 'master.sock'));
+async function requestRate(load: Load): Promise<number> {
+  const directory = directoryWith('requests.lua', requestScript(load));
+  const proxy = await startHaproxyMaster(load.output, join(directory, 'master.sock'));
   try {
-    const args = ['-t1', '-c32', '-d3s', '-s', join(directory, 'requests.lua'), `http://127.0.0.1:${HTTP_PORT}`];
+    if (load.isCanary) await verifyHeaderMatch(load);
+    const args = ['-t1', '-c32', '-d3s', '-s', join(directory, 'requests.lua'), `http://127.0.0.1:${load.port}`];
     const report = execFileSync('wrk', args, { encoding: 'utf8' });
     if (/Non-2xx|Socket errors/.test(report)) throw new Error(`requests failed:\n${report}`);
     return Number(/Requests\/sec:\s+(\S+)/.exec(report)?.[1]);
@@ -76,13 +131,21 @@ async function requestRate(output: string, size: number): Promise<number> {
   }
 }
 
+/** The route's other rule answers with 200 too, so wrk would not notice a miss. */
+async function verifyHeaderMatch({ port, applications: [number = 0] }: Load): Promise<void> {
+  const address = { host: placeOf(number).host, path: '/v0/address' };
+  const answered = await answeringApplication(port, address, { 'x-canary': 'true', connection: 'close' });
+  if (answered !== number - 1) throw new Error(`the header match of ${address.host} did not choose its backend`);
+}
+
 /** The last hosts and ever new paths are the worst case for a linear lookup, which HAProxy's pattern cache would hide. */
-function requestScript(size: number): string {
-  const hosts = Array.from({ length: ACTIVE_HOSTS }, (_, at) => `"${placeOf(size - 1 - at).host}"`);
+function requestScript({ applications, isCanary }: Load): string {
+  const hosts = applications.map((number) => `"${placeOf(number).host}"`);
+  const header = isCanary ? 'X-Canary: true\\r\\n' : '';
   return `local hosts, n = {${hosts.join(',')}}, 0
 function request()
   n = n + 1
-  return "GET /v0/" .. n .. " HTTP/1.1\\r\\nHost: " .. hosts[n % #hosts + 1] .. "\\r\\n\\r\\n"
+  return "GET /v0/" .. n .. " HTTP/1.1\\r\\n${header}Host: " .. hosts[n % #hosts + 1] .. "\\r\\n\\r\\n"
 end
 `;
 }

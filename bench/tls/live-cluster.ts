@@ -14,8 +14,17 @@ export interface LiveCluster {
   readonly store: KubeStore;
   readonly server: Server;
   readonly haproxy: HaproxyMaster;
+  readonly masterSocket: string;
   /** One bare `haproxy -c` of the first output. */
   readonly fullCheckMs: number;
+}
+
+interface LiveOptions {
+  /** A directory of CustomResourceDefinitions to install first. */
+  readonly crds?: string;
+  readonly extraContext?: object;
+  /** For the server's process. */
+  readonly nodeArgs?: readonly string[];
 }
 
 /** Runs an API server with these objects, rendergate as its webhook, and HAProxy. Needs a network namespace of its own. */
@@ -23,6 +32,7 @@ export async function withLiveCluster<T>(
   assets: Assets,
   objects: readonly Manifest[],
   measure: (cluster: LiveCluster) => Promise<T>,
+  { crds, extraContext, nodeArgs = [] }: LiveOptions = {},
 ): Promise<T> {
   const plane = await startControlPlane(assets, [
     '--service-cluster-ip-range=127.96.0.0/16',
@@ -30,13 +40,18 @@ export async function withLiveCluster<T>(
   ]);
   let haproxy: HaproxyMaster | undefined;
   try {
+    if (crds !== undefined) {
+      plane.mustKubectl(['apply', '--server-side', '-f', crds]);
+      plane.mustKubectl(['wait', '--for=condition=Established', 'crd', '--all']);
+    }
     const store = new KubeStore(new ApiClient({ kubeconfig: plane.kubeconfig }));
     await store.create(objects);
     await startPods();
     const { path } = temporaryDirectory();
     const socket = join(path, 'master.sock');
     const server = await serve({
-      config: trafficConfig(),
+      config: trafficConfig(extraContext),
+      nodeArgs,
       args: ['--kubeconfig', plane.kubeconfig, '--reload-socket', socket],
     });
     const fullCheckMs = fastestFullCheckMs(server.current);
@@ -49,7 +64,7 @@ export async function withLiveCluster<T>(
       30_000,
       'a denial',
     );
-    return await measure({ store, server, haproxy, fullCheckMs });
+    return await measure({ store, server, haproxy, masterSocket: socket, fullCheckMs });
   } finally {
     await haproxy?.stop();
     await plane.stop();
@@ -57,8 +72,10 @@ export async function withLiveCluster<T>(
 }
 
 /** The shipped configuration, with the Pods' port left free. */
-export function trafficConfig(): string {
-  return configWith({ extraContext: { bind: { http: [`*:${HTTP_PORT}`], https: [`*:${HTTPS_PORT}`] } } });
+export function trafficConfig(extraContext: object = {}): string {
+  return configWith({
+    extraContext: { ...extraContext, bind: { http: [`*:${HTTP_PORT}`], https: [`*:${HTTPS_PORT}`] } },
+  });
 }
 
 function webhookFor({ port, ca }: Server): Manifest {
@@ -67,6 +84,12 @@ function webhookFor({ port, ca }: Server): Manifest {
     apiVersions: ['v1'],
     operations: ['CREATE', 'UPDATE'],
     resources: ['ingresses', 'secrets'],
+  };
+  const gatewayRule = {
+    apiGroups: ['gateway.networking.k8s.io'],
+    apiVersions: ['v1'],
+    operations: ['CREATE', 'UPDATE', 'DELETE'],
+    resources: ['gateways', 'httproutes'],
   };
   const clientConfig = { url: `https://127.0.0.1:${port}/validate`, caBundle: readFileSync(ca, 'base64') };
   return {
@@ -79,7 +102,7 @@ function webhookFor({ port, ca }: Server): Manifest {
         admissionReviewVersions: ['v1'],
         sideEffects: 'NoneOnDryRun',
         clientConfig,
-        rules: [rule],
+        rules: [rule, gatewayRule],
       },
     ],
   };

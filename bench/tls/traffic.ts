@@ -65,12 +65,13 @@ export async function servedSerialNumber(number: number): Promise<string> {
 export async function sendTraffic(
   numbers: readonly number[],
   signal: AbortSignal,
+  succeeds = async (number: number): Promise<boolean> => (await answeringPod(number)) !== undefined,
 ): Promise<{ sent: number; failed: number }> {
   const counts = { sent: 0, failed: 0 };
   const client = async (number: number): Promise<void> => {
     for (; !signal.aborted; await setTimeout(20)) {
       counts.sent++;
-      if ((await answeringPod(number)) === undefined) counts.failed++;
+      if (!(await succeeds(number))) counts.failed++;
     }
   };
   await Promise.all(numbers.map(client));

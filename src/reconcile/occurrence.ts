@@ -1,3 +1,4 @@
+import { channel } from 'node:diagnostics_channel';
 import type { RenderedResource } from '../render/protocol/outputs.js';
 
 /**
@@ -26,6 +27,10 @@ export interface Receipt {
   readonly outcome: 'applied' | 'failed' | 'held';
 }
 
+/** Diagnostics channels whose message is the occurrence. The benchmarks count those in flight with them. */
+export const PUBLISHED = channel('rendergate:occurrence:published');
+export const ACKNOWLEDGED = channel('rendergate:occurrence:acknowledged');
+
 type Taker = (occurrence: Occurrence) => void;
 type ReceiptListener = (receipt: Receipt) => void;
 
@@ -47,10 +52,12 @@ export class OccurrenceBoard {
   }
 
   publish(occurrence: Occurrence): void {
+    PUBLISHED.publish(occurrence);
     for (const take of [...this.#takers]) take(occurrence);
   }
 
   acknowledge(receipt: Receipt): void {
+    ACKNOWLEDGED.publish(receipt.occurrence);
     for (const listen of [...this.#receiptListeners]) listen(receipt);
   }
 

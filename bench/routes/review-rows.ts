@@ -1,0 +1,78 @@
+import { httpRoute, routeApplication, routeCluster, type RouteOptions } from '../../src/cli/bench/generate/routes.js';
+import type { LogLine } from '../../test/support/log-lines.js';
+import { cluster, ingress, type Manifest, placeOf } from '../data.js';
+import { reviewOf } from '../review-request.js';
+import { median, medianRatio } from '../statistics.js';
+import { allEqual, atMost, type Row } from '../table.js';
+import { interleaved, SPARE, timeReview } from '../tls/review-rows.js';
+import { manifestDirectory, serve, type Server } from '../tls/server.js';
+
+/** Ten consecutive routes have every shape that the generator makes. */
+const SHAPES = 10;
+
+/** The server's log records for the reviews of each shape. */
+type Reviews = Record<'changed' | 'added', LogLine[]>;
+
+export async function routeReviewRows(sizes = [300, 5_000], timedSize = 3_000): Promise<readonly Row[]> {
+  return [
+    ...(await workRows('', sizes, {})),
+    ...(await workRows('-one-host', sizes, { sharedHostname: true })),
+    await timeRow(timedSize),
+  ];
+}
+
+async function workRows(suffix: string, sizes: readonly number[], options: RouteOptions): Promise<readonly Row[]> {
+  const bySize: Reviews[] = [];
+  for (const size of sizes) bySize.push(await reviewShapes(size, options));
+  const instances = (['changed', 'added'] as const).map((change) => {
+    const means = bySize.map(
+      (reviews) => reviews[change].reduce((sum, line) => sum + Number(line['executed']), 0) / SHAPES,
+    );
+    const note = `${means.join(' and ')} at ${sizes.join(' and ')} routes; mean of ${SHAPES} reviews`;
+    return allEqual(`route-${change}-instances${suffix}`, means, 'instances', note);
+  });
+  const all = bySize.flatMap(({ changed, added }) => [...changed, ...added]);
+  const wide = all.filter((line) => line['checkScope'] !== 'change');
+  const note = [`of these ${all.length} reviews`, ...new Set(wide.map((line) => line['checkScopeReason']))].join('; ');
+  return [...instances, atMost(`route-unscoped-checks${suffix}`, wide.length, 0, 'checks', note)];
+}
+
+async function reviewShapes(size: number, options: RouteOptions): Promise<Reviews> {
+  const server = await serveWithSpares(routeCluster(size, options), size);
+  const reviews: Reviews = { changed: [], added: [] };
+  for (let shape = 0; shape < SHAPES; shape++) {
+    reviews.changed.push(await loggedReview(server, httpRoute(shape, 1, options), httpRoute(shape, 0, options)));
+    reviews.added.push(await loggedReview(server, httpRoute(size + shape, 0, options), null));
+  }
+  await server.stop();
+  return reviews;
+}
+
+/** Throws unless the route passes a check without a warning. A route that is not served would cost less. */
+async function loggedReview(server: Server, route: Manifest, before: Manifest | null): Promise<LogLine> {
+  const body = reviewOf(before === null ? 'CREATE' : 'UPDATE', route, before, { dryRun: true });
+  const { text } = await server.send({ path: '/validate', body });
+  const { response } = JSON.parse(text) as { response: { uid: string; warnings?: string[] } };
+  const line = await server.log.wait(({ uid }) => uid === response.uid);
+  if (line['reason'] !== 'passed' || response.warnings?.length)
+    throw new Error(`unexpected review: ${JSON.stringify(line)}`);
+  return line;
+}
+
+async function timeRow(size: number): Promise<Row> {
+  const routes = await serveWithSpares(routeCluster(size), size);
+  const ingresses = await serveWithSpares(cluster(size), size);
+  const times = await interleaved({
+    route: (round) => timeReview(routes, httpRoute(size + round)),
+    ingress: (round) => timeReview(ingresses, ingress(placeOf(size + round), 0)),
+  });
+  const both = `${median(times.route).toFixed(1)} ms against ${median(times.ingress).toFixed(1)} ms`;
+  const note = `${both}; dry-run creates over HTTPS among ${size} of the same kind, no TLS Secrets, interleaved`;
+  return atMost('route-review-to-ingress', medianRatio(times.route, times.ingress), 1.5, 'x', note);
+}
+
+/** Adds the Services and endpoints of the applications that the reviews create. */
+function serveWithSpares(objects: readonly Manifest[], size: number): Promise<Server> {
+  const spares = Array.from({ length: SPARE }, (_, at) => routeApplication(size + at).slice(1));
+  return serve({ resources: manifestDirectory([...objects, ...spares.flat()]) });
+}
