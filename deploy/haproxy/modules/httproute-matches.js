@@ -52,7 +52,7 @@ export function wonCandidates(instance, plan, candidates) {
   // A match that is lost on several listeners gets one warning.
   const warnings = new Set();
   const won = candidates.filter((candidate) => {
-    const winner = instance.shared.select('routes', 'match', candidate.id) ?? plan.rank;
+    const winner = instance.shared.select('routes', 'match', candidate.id);
     if (winner === plan.rank) return true;
     warnings.add(`${titleOf(candidate)} is already served by ${ownerOf(winner)} (${lossReason(winner, plan.rank)})`);
     return false;

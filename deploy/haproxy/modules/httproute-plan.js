@@ -4,6 +4,8 @@ import { fail, toJson } from 'rendergate';
 import { rankOf } from './claims.js';
 import { parseList } from './fields.js';
 import { parseHost } from './hostnames.js';
+import { checkMapEntries } from './httproute-map.js';
+import { claimMatches } from './httproute-matches.js';
 import { attach } from './httproute-parents.js';
 import { attempt, describeProblem, reportProblem } from './httproute-problems.js';
 import { readRules } from './httproute-rules.js';
@@ -73,5 +75,7 @@ function publishPlan(instance, plan) {
       fix: 'split the route',
     });
   }
+  checkMapEntries(plan);
+  claimMatches(instance, plan);
   instance.shared.publish('plan', objectKey(instance), plan);
 }
