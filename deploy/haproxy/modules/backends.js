@@ -1,4 +1,5 @@
 /** @import { Instance } from './types.js' */
+import { fail } from 'rendergate';
 import { readAnnotations } from './annotations.js';
 import { canariesOf, hasCanary } from './canary.js';
 import { planOf } from './claims.js';
@@ -6,7 +7,7 @@ import { clientAuthRules } from './client-auth.js';
 import { hostRedirects } from './host-aliases.js';
 import { httpsRedirects } from './redirects.js';
 import { routesTo } from './route-patterns.js';
-import { limitServers } from './servers.js';
+import { MAX_SERVERS } from './servers.js';
 import { upstreamOf } from './upstream.js';
 
 /**
@@ -31,7 +32,12 @@ export function backendsOf(instance) {
     const routes = needsRoutes ? routesTo(instance, plan, index) : [];
     const canaries = withCanary ? canariesOf(instance, routes, settings, upstream.servers) : [];
     for (const { servers } of [upstream, ...canaries]) total += servers.length;
-    limitServers(total, 'Ingress');
+    if (total > MAX_SERVERS) {
+      fail('spec.rules', `the backends have more than ${MAX_SERVERS} servers`, {
+        expected: `at most ${MAX_SERVERS} endpoints, summed over all Service ports of the Ingress`,
+        fix: 'move some paths to another Ingress, or reduce the number of endpoints',
+      });
+    }
     return { name, settings, ...upstream, canaries, clientAuth, routes, solver, toHttps: solver ? [] : toHttps };
   });
 }

@@ -1,7 +1,7 @@
-/** @import { Policy } from './httproute-policy-types.js' */
+/** @import { RouteBackend } from './httproute-types.js' */
 /** @import { Instance } from './types.js' */
-import { objectKey } from './instance.js';
-import { limitServers } from './servers.js';
+import { objectKey, warn } from './instance.js';
+import { MAX_SERVERS } from './servers.js';
 import { upstreamOf } from './upstream.js';
 
 /**
@@ -9,15 +9,20 @@ import { upstreamOf } from './upstream.js';
  * @param {Instance} instance
  */
 export function routeBackendsOf(instance) {
-  /** @type {{ name: string, service?: { namespace: string, name: string, port: number }, policy?: Policy }[]} */
-  const backends = instance.shared.select('routes', 'plan', objectKey(instance))?.backends ?? [];
-  let total = 0;
-  return backends.map(({ name, service, policy = {} }) => {
+  /** @type {RouteBackend[]} */
+  const planned = instance.shared.select('routes', 'plan', objectKey(instance))?.backends ?? [];
+  const backends = planned.map(({ name, service, policy = {} }) => {
     if (!service || policy.redirect) return { name, policy };
     const target = { name, namespace: service.namespace, service: service.name, port: service.port };
-    const upstream = upstreamOf(instance, target, {});
-    total += upstream.servers.length;
-    limitServers(total, 'HTTPRoute');
-    return { name, policy, upstream };
+    return { name, policy, upstream: upstreamOf(instance, target, {}) };
   });
+
+  // Failing here would let one route block changes to the Gateway or ReferenceGrant of another team.
+  const upstreams = backends.flatMap(({ upstream }) => upstream ?? []);
+  if (upstreams.reduce((total, { servers }) => total + servers.length, 0) > MAX_SERVERS) {
+    const share = Math.floor(MAX_SERVERS / upstreams.length);
+    for (const upstream of upstreams) upstream.servers = upstream.servers.slice(0, share);
+    warn(instance, 'TooManyEndpoints', `over ${MAX_SERVERS} endpoints, each backend uses ${share}; split the route`);
+  }
+  return backends;
 }

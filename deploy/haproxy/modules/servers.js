@@ -1,13 +1,13 @@
 /** @import { KubernetesObject } from 'rendergate' */
 /** @import { Backend, Instance, Server } from './types.js' */
-import { fail, isIp, sha256 } from 'rendergate';
+import { isIp, sha256 } from 'rendergate';
 import { listOf } from './fields.js';
 import { warn } from './instance.js';
 import { clusterIpFamily } from './ip-family.js';
 
 const DNS_NAME = /^[A-Za-z0-9_]([A-Za-z0-9_.-]{0,251}[A-Za-z0-9_])?\.?$/;
 // EndpointSlices are not reviewed. Without a limit, one object could make every check run out of memory.
-const MAX_SERVERS = 5000;
+export const MAX_SERVERS = 5000;
 
 /** @typedef {Backend & { namespace?: string }} Target The namespace defaults to that of the source object. */
 
@@ -81,18 +81,6 @@ export function endpointServers(slices, portName) {
   }
   const addresses = [...(ready.size > 0 ? ready : terminating)].sort();
   return addresses.map((address) => ({ name: address.replace(/[[\]]/g, ''), address }));
-}
-
-/**
- * @param {number} total The servers in all backends of one object.
- * @param {string} kind
- */
-export function limitServers(total, kind) {
-  if (total <= MAX_SERVERS) return;
-  fail('spec.rules', `the backends have more than ${MAX_SERVERS} servers`, {
-    expected: `at most ${MAX_SERVERS} endpoints, summed over all Service ports of the ${kind}`,
-    fix: `move some paths to another ${kind}, or reduce the number of endpoints`,
-  });
 }
 
 /**
