@@ -1,8 +1,10 @@
 // The filter CORS.
 /** @import { Cors, Fields } from './httproute-policy-types.js' */
 import { fail } from 'rendergate';
-import { entriesOf, readToken } from './httproute-headers.js';
+import { parseList } from './fields.js';
+import { readToken } from './httproute-headers.js';
 
+const MAX_ENTRIES = 64;
 const ORIGIN = /^(\*|https?:\/\/(\*|(\*\.)?[a-z0-9.-]{1,253})(:\d{1,5})?)$/i;
 
 /**
@@ -12,7 +14,7 @@ const ORIGIN = /^(\*|https?:\/\/(\*|(\*\.)?[a-z0-9.-]{1,253})(:\d{1,5})?)$/i;
  */
 export function readCors(settings, field) {
   /** @type {(key: string, read: (value: unknown, field: string) => string) => string[]} */
-  const list = (key, read) => entriesOf(settings[key], `${field}.${key}`).map((entry) => read(...entry));
+  const list = (key, read) => parseList(settings[key], `${field}.${key}`, MAX_ENTRIES, read);
   const maxAge = settings.maxAge ?? 5;
   if (!Number.isSafeInteger(maxAge) || maxAge < 0) {
     fail(`${field}.maxAge`, 'is not a whole number of seconds', { fix: 'use a number such as 3600' });

@@ -2,10 +2,11 @@
 /** @import { SafeText } from 'rendergate' */
 /** @import { Fields, HeaderChange, Report } from './httproute-policy-types.js' */
 import { fail, fmt, text } from 'rendergate';
-import { hasControlCharacter } from './fields.js';
+import { hasControlCharacter, parseList } from './fields.js';
 
 const TOKEN = /^[\w!#$%&'*+.^`|~-]+$/;
 const AUTHORITY = /^([\w.-]{1,253}|\[[0-9a-f:.]{2,45}\])(:\d{1,5})?$/i;
+const MAX_CHANGES = 16;
 // These frame messages, control the connection or detect request loops.
 const PROTECTED = ['connection', 'content-length', 'transfer-encoding', 'upgrade', 'x-rendergate-hop'];
 // HAProxy stores the length of a name in one byte, in a descriptor of eight.
@@ -32,14 +33,14 @@ export function readHeaderChanges(modifier, modifierField, report) {
     changes.set(name, change);
   };
   for (const action of /** @type {const} */ (['set', 'add'])) {
-    for (const [header, field] of entriesOf(modifier[action], `${modifierField}.${action}`)) {
+    parseList(modifier[action], `${modifierField}.${action}`, MAX_CHANGES, (header, field) => {
       const name = readToken(header?.name, `${field}.name`);
       add({ action, name, value: readValue(header.value, `${field}.value`) }, field);
-    }
+    });
   }
-  for (const [name, field] of entriesOf(modifier.remove, `${modifierField}.remove`)) {
+  parseList(modifier.remove, `${modifierField}.remove`, MAX_CHANGES, (name, field) => {
     add({ action: 'del', name: readToken(name, field) }, field);
-  }
+  });
   return [...changes.values()];
 }
 
@@ -76,7 +77,7 @@ function readValue(value, field) {
 export function headerBytes(changes) {
   let bytes = 0;
   for (const { name, value } of changes) {
-    if (value !== undefined) bytes += DESCRIPTOR_BYTES + name.length + encodeURI(value).replace(/%../g, '.').length;
+    if (value !== undefined) bytes += DESCRIPTOR_BYTES + name.length + encodeURIComponent(value).replace(/%../g, '.').length;
   }
   return bytes;
 }
@@ -99,16 +100,4 @@ export function headerAction({ action, name, value }) {
  */
 function join(parts, separator) {
   return parts.reduce((word, part) => text`${word}${separator}${part}`);
-}
-
-/**
- * The items of an optional list, each with its field. A filter that is not in a list must not be skipped silently.
- * @param {unknown} list
- * @param {string} field
- * @returns {[any, string][]}
- */
-export function entriesOf(list, field) {
-  if (list === undefined || list === null) return [];
-  if (!Array.isArray(list)) fail(field, 'is not a list', { fix: 'start each item with "- "' });
-  return list.map((item, index) => [item, `${field}[${index}]`]);
 }

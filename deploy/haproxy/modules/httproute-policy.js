@@ -3,9 +3,9 @@
 /** @import { Instance } from './types.js' */
 import { fail } from 'rendergate';
 import { filterSpace } from './buffers.js';
-import { listOf, quote } from './fields.js';
+import { isMapping, listOf, parseList, parseMapping, quote } from './fields.js';
 import { corsBytes, readCors } from './httproute-cors.js';
-import { entriesOf, headerBytes, readHeaderChanges } from './httproute-headers.js';
+import { headerBytes, readHeaderChanges } from './httproute-headers.js';
 import { readHostname, readPathChange, readRedirect } from './httproute-urls.js';
 
 /** @type {Record<string, string>} The supported filters, each with the field that has its settings. */
@@ -16,6 +16,7 @@ const FILTERS = {
   ResponseHeaderModifier: 'responseHeaderModifier',
   URLRewrite: 'urlRewrite',
 };
+const MAX_FILTERS = 16;
 /** @type {Record<string, number>} */
 const UNITS = { h: 3600000, m: 60000, s: 1000, ms: 1 };
 // HAProxy's timers hold 2^31 milliseconds, a little over 24 days.
@@ -70,14 +71,14 @@ export function readPolicy({ extraContext }, rule, ruleField, backendRef, refFie
 function filtersOf(owner, ownerField, report) {
   /** @type {{ type: string, settings: Fields, field: string }[]} */
   const filters = [];
-  for (const [filter, field] of entriesOf(owner?.filters, `${ownerField}.filters`)) {
+  parseList(owner?.filters, `${ownerField}.filters`, MAX_FILTERS, (filter, field) => {
     const type = filter?.type ?? '';
     const key = typeof type === 'string' && Object.hasOwn(FILTERS, type) ? FILTERS[type] : undefined;
     if (!key) report(field, `has the unsupported type ${quote(type)}`);
-    else if (!filter[key] || typeof filter[key] !== 'object') report(field, `has no ${key}`);
+    else if (!isMapping(filter[key])) report(field, `has no ${key}`);
     else if (filters.some((other) => other.type === type)) report(field, `repeats ${type}`, 'IncompatibleFilters');
     else filters.push({ type, settings: filter[key], field: `${field}.${key}` });
-  }
+  });
   return filters;
 }
 
@@ -117,13 +118,14 @@ function addedBytes({ cors, path, requestHeaders = [], responseHeaders = [] }) {
 
 /**
  * A request that timed out is not retried, so both timeouts cover the same attempt and the shorter one applies.
- * @param {Fields | undefined} timeouts
+ * @param {unknown} value
  * @param {string} field
  */
-function readTimeout(timeouts, field) {
+function readTimeout(value, field) {
+  const timeouts = parseMapping(value, field);
   const given = ['request', 'backendRequest']
-    .filter((name) => (timeouts?.[name] ?? null) !== null)
-    .map((name) => parseDuration(timeouts?.[name], `${field}.${name}`) || MAX_TIMEOUT);
+    .filter((name) => (timeouts[name] ?? null) !== null)
+    .map((name) => parseDuration(timeouts[name], `${field}.${name}`) || MAX_TIMEOUT);
   return given.length > 0 ? Math.min(...given, MAX_TIMEOUT) : undefined;
 }
 
