@@ -36,3 +36,23 @@ export function withInputs(command: Command, validate: ValidationMode): Command 
         .default(validate),
     );
 }
+
+function validGateway(value: string): string {
+  const [namespace = '', name, ...rest] = value.split('/');
+  if (name === undefined || rest.length > 0) throw new InvalidArgumentError('Expected NAMESPACE/NAME.');
+  return `${validName(namespace, DNS_LABEL)}/${validName(name, DNS_SUBDOMAIN)}`;
+}
+
+export function withGateways(command: Command): Command {
+  return command
+    .option(
+      '--gateway-class <name>',
+      'assume that this GatewayClass belongs to rendergate; repeatable',
+      (value, previous?: readonly string[]) => repeatable(validName(value, DNS_SUBDOMAIN), previous),
+    )
+    .option(
+      '--gateway <namespace/name>',
+      'assume that this Gateway belongs to rendergate and accepts every route; repeatable',
+      (value, previous?: readonly string[]) => repeatable(validGateway(value), previous),
+    );
+}

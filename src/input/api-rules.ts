@@ -4,7 +4,7 @@ import { DNS_LABEL, DNS_SUBDOMAIN, HOST, LABEL_VALUE, type NameFormat, QUALIFIED
 
 // Rules that the API server enforces and the generated models do not carry, for the kinds that routing depends on.
 
-function named({ pattern, requirement }: NameFormat): z.ZodString {
+export function named({ pattern, requirement }: NameFormat): z.ZodString {
   return z.string().regex(pattern, requirement);
 }
 
@@ -13,7 +13,7 @@ function optional(schema: z.ZodType): z.ZodType {
   return z.preprocess((value) => (value === '' || value === 0 ? undefined : value), schema.nullish());
 }
 
-const port = z.int().refine((value) => value >= 1 && value <= 65535, 'must be between 1 and 65535');
+export const port = z.int().refine((value) => value >= 1 && value <= 65535, 'must be between 1 and 65535');
 const protocol = optional(z.enum(['TCP', 'UDP', 'SCTP']));
 const annotationKey = z.string().toLowerCase().pipe(named(QUALIFIED_NAME));
 

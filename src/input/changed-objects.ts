@@ -1,14 +1,20 @@
 import { type Decision, denied, unjudged } from '../admission/decision.js';
 import { UsageError } from '../util/usage-error.js';
 import type { InputOptions } from './options.js';
+import { acceptsOf } from '../manifests/embedded-cluster.js';
+import { withoutSupporting } from '../manifests/gateway-kinds.js';
+import { placesOf } from '../manifests/manifest-set.js';
 import type { Mapping } from '../manifests/manifest.js';
 import { CLUSTER_SCOPED } from '../config/cluster-scoped.js';
 import type { RenderConfig } from '../config/render-config.js';
 import { ownValue, valueAt } from '../config/schema-issues.js';
 import { API_VERSION, KIND } from '../config/schema.js';
 import { selectionOf } from '../config/selection.js';
+import type { ObjectChange } from '../render/protocol/objects.js';
+import { whyReplaced } from './gateway/gateways.js';
 import { isIngressClass } from './ingress-classes.js';
-import { type InputObject, isSameKind, readInput } from './read-input.js';
+import { type InputObject, isSameKind, readInput, withDefaultNamespace } from './read-input.js';
+import { isSupportingObject } from './resources.js';
 import type { TypeMeta } from './schemas.js';
 import { type Summary, titleOf, warn } from './summary.js';
 import { fieldErrors, typeError } from './validate.js';
@@ -18,6 +24,15 @@ export interface ChangedObject extends InputObject {
   readonly rejection: Decision | undefined;
   /** Why the webhook does not look at the object's content. */
   readonly skipped: string | undefined;
+  /** Found in a directory, as opposed to a file that was named. */
+  readonly isInDirectory: boolean;
+}
+
+export interface Changes {
+  /** The objects that get a verdict. */
+  readonly objects: readonly ChangedObject[];
+  /** Namespaces and ConfigMaps, which the API server would store without a review. */
+  readonly supporting: readonly ObjectChange[];
 }
 
 export interface ChangeOptions extends InputOptions {
@@ -29,15 +44,15 @@ const RENDER_CONFIG: TypeMeta = { apiVersion: API_VERSION, kind: KIND };
 const NOT_WATCHED = 'kind is not watched';
 
 /**
- * Reads and validates the `-f` arguments. Returns the objects that get a verdict, and records the rest in the summary.
+ * Reads and validates the `-f` arguments. Records the objects that get no verdict in the summary.
  * Throws UsageError if an argument has an unreadable manifest, or if there is no manifest at all.
  */
 export function changedObjects(
   options: ChangeOptions,
   config: RenderConfig,
   summary: Summary,
-): readonly ChangedObject[] {
-  const watched = [...config.watchedResources, RENDER_CONFIG];
+): Changes {
+  const watched = [...withoutSupporting(config.watchedResources), RENDER_CONFIG];
   const inputs = options.filename.map((path) => {
     const input = readInput(path, { flag: '-f', watched, namespace: options.namespace });
     // Empty output of a failed `helm template` must not pass because another argument has objects.
@@ -52,15 +67,24 @@ export function changedObjects(
     throw noObjects(options.filename.join(', '));
   }
   for (const warning of inputs.flatMap((input) => input.warnings)) warn(warning);
-  return inputs.flatMap(({ objects, isDirectory }) =>
+  const reviewed = inputs.flatMap(({ objects, isDirectory }) =>
     objects.flatMap((object) => {
-      const changed = { ...object, rejection: validate(object, watched, options), skipped: whySkipped(object, config) };
-      const reason = whyNoVerdict(changed, isDirectory, options);
+      const changed = { ...object, rejection: validate(object, watched, options), skipped: whySkipped(object, config), isInDirectory: isDirectory };
+      const reason = whyNoVerdict(changed, options);
       if (reason === undefined) return [changed];
       summary.skip({ subject: titleOf(object), reason });
       return [];
     }),
   );
+  const applied = options.operation === 'DELETE' ? [] : inputs.flatMap(({ objects }) => objects);
+  return { objects: reviewed, supporting: supportingChanges(applied, config, options.namespace) };
+}
+
+function supportingChanges(objects: readonly InputObject[], config: RenderConfig, namespace: string | undefined): readonly ObjectChange[] {
+  const accepts = acceptsOf(config.watchedResources);
+  return objects
+    .filter((object) => isSupportingObject(object, accepts))
+    .flatMap((object) => placesOf(withDefaultNamespace(object, namespace), accepts));
 }
 
 function noObjects(path: string): UsageError {
@@ -88,18 +112,19 @@ function checkNamespace(object: InputObject, namespace: string | undefined): voi
 
 function whySkipped(object: InputObject, config: RenderConfig): string | undefined {
   if (isSameKind(object, RENDER_CONFIG)) return undefined;
-  const watches = config.watchedResources.filter((resource) => isSameKind(resource, object));
+  const watches = withoutSupporting(config.watchedResources).filter((resource) => isSameKind(resource, object));
   const reviewed = watches.find((resource) => resource.review);
   if (reviewed === undefined) return watches.length === 0 ? NOT_WATCHED : 'kind is not reviewed';
   const isSelected = selectionOf(reviewed)?.(JSON.parse(object.text) as Mapping, object.namespace || 'default');
   return isSelected === false ? 'not selected by the configuration' : undefined;
 }
 
-function whyNoVerdict(object: ChangedObject, isDirectory: boolean, options: ChangeOptions): string | undefined {
+function whyNoVerdict(object: ChangedObject, options: ChangeOptions): string | undefined {
   if (object.rejection !== undefined) return undefined;
   if (isIngressClass(object) && options.ingressClass?.includes(object.name) === true)
     return 'replaced by --ingress-class';
-  if (!isDirectory) return undefined;
+  const replaced = whyReplaced(object, options);
+  if (replaced !== undefined || !object.isInDirectory) return replaced;
   if (object.kind === KIND && namesFiles(object.text)) return 'configuration file for --config';
   return object.skipped === NOT_WATCHED ? NOT_WATCHED : undefined;
 }

@@ -43,14 +43,19 @@ export class IngressClasses {
 
   /** An error message if the objects include Ingresses but no class of this controller. */
   problem(objects: readonly ManifestObject[]): string | undefined {
-    if (this.#own === undefined || this.assumedNames.length > 0) return undefined;
+    if (this.#own === undefined || this.hasClass(objects)) return undefined;
     const ingresses = objects.filter(isIngress);
-    if (ingresses.length === 0 || objects.some((one) => isIngressClass(one) && this.#isOurs(one))) return undefined;
+    if (ingresses.length === 0) return undefined;
     const names = [...new Set(ingresses.flatMap((ingress) => classNameOf(ingress) ?? []))];
     return singleLine(
       `the manifests contain Ingresses but no IngressClass with controller ${this.#own.controller}, so none would be served; ` +
         `pass --ingress-class NAME or add the IngressClass to --resources${names.length > 0 ? ` (classes in use: ${examples(names)})` : ''}`,
     );
+  }
+
+  /** Whether the options or the objects name a class of this controller. */
+  hasClass(objects: readonly ManifestObject[]): boolean {
+    return this.assumedNames.length > 0 || objects.some((one) => isIngressClass(one) && this.#isOurs(one));
   }
 
   /** Whether the object is a class of this controller that the cluster does not have yet. */

@@ -14,9 +14,13 @@ export class OfflineCluster implements Pick<Cluster, 'objects' | 'absent' | 'rea
     return [...(this.#byAlias.get(alias)?.values() ?? [])];
   }
 
+  get(ref: ObjectRef): ObjectChange | undefined {
+    return this.#byAlias.get(ref.alias)?.get(keyOf(ref));
+  }
+
   read(refs: readonly ObjectRef[]): Promise<readonly ObjectChange[]> {
     return Promise.resolve(
-      refs.map((ref) => this.#byAlias.get(ref.alias)?.get(keyOf(ref)) ?? { ...ref, text: undefined }),
+      refs.map((ref) => this.get(ref) ?? { ...ref, text: undefined }),
     );
   }
 

@@ -1,7 +1,13 @@
 export type ValidationMode = 'strict' | 'warn' | 'ignore';
 
+export interface GatewayOptions {
+  readonly gatewayClass?: readonly string[];
+  /** As `NAMESPACE/NAME`. */
+  readonly gateway?: readonly string[];
+}
+
 /** Options that `review`, `render` and `explain` share. */
-export interface InputOptions {
+export interface InputOptions extends GatewayOptions {
   readonly config: string;
   readonly credentials?: string;
   readonly resources: readonly string[];

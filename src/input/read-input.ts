@@ -149,7 +149,7 @@ class InputReader {
   }
 }
 
-function withDefaultNamespace(object: InputObject, namespace: string | undefined): InputObject {
+export function withDefaultNamespace(object: InputObject, namespace: string | undefined): InputObject {
   if (namespace === undefined || object.namespace !== '' || CLUSTER_SCOPED.has(object.kind)) return object;
   const value = JSON.parse(object.text) as { metadata: object };
   return { ...object, namespace, text: JSON.stringify({ ...value, metadata: { ...value.metadata, namespace } }) };

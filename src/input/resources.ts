@@ -3,29 +3,58 @@ import { UsageError } from '../util/usage-error.js';
 import type { InputOptions, ValidationMode } from './options.js';
 import { ownNamespace } from '../util/own-namespace.js';
 import { acceptsOf } from '../manifests/embedded-cluster.js';
+import { withoutSupporting } from '../manifests/gateway-kinds.js';
 import { type Accepts, placesOf } from '../manifests/manifest-set.js';
 import { inNamespace } from '../config/controller-resources.js';
-import type { RenderConfig } from '../config/render-config.js';
+import type { RenderConfig, WatchedResource } from '../config/render-config.js';
 import { refKey } from '../render/protocol/keys.js';
+import { Gateways, whyReplaced } from './gateway/gateways.js';
+import { referencedBy } from './gateway/references.js';
 import { IngressClasses } from './ingress-classes.js';
+import { DNS_SUBDOMAIN } from './names.js';
 import { OfflineCluster } from './offline-cluster.js';
-import { type InputObject, readInput } from './read-input.js';
-import { type Skip, Summary, titleOf, warn } from './summary.js';
+import { type InputObject, readInput, withDefaultNamespace } from './read-input.js';
+import { examples, type Skip, Summary, titleOf, warn } from './summary.js';
 import { fieldErrors, typeError } from './validate.js';
 
 export interface Resources {
   readonly cluster: OfflineCluster;
   readonly objects: readonly InputObject[];
   readonly summary: Summary;
+  readonly gateways: Gateways;
 }
 
-/** Loads `--resources` for `render` and `explain`. Throws UsageError if the IngressClass is missing. */
+/** Loads `--resources` for `render` and `explain`. Throws UsageError if a class or Gateway that they need is missing. */
 export function loadServedResources(options: InputOptions, config: RenderConfig): Resources {
   const classes = new IngressClasses(config, options.ingressClass);
   const resources = loadResources(options, config, classes);
   const problem = classes.problem(resources.objects);
   if (problem !== undefined) throw new UsageError(problem);
+  reportMissingParents(resources, isIngressOnly(resources.objects, classes, resources.gateways));
   return resources;
+}
+
+/** With an IngressClass of this controller but no GatewayClass, Gateway API objects are taken to be another controller's. */
+export function isIngressOnly(objects: readonly InputObject[], classes: IngressClasses, gateways: Gateways): boolean {
+  return classes.hasClass(objects) && gateways.lacksClass(objects);
+}
+
+function reportMissingParents({ objects, gateways }: Resources, onlyWarns: boolean): void {
+  const byMessage = new Map<string, { readonly titles: string[]; readonly isError: boolean }>();
+  for (const object of objects) {
+    const { message, isError = false } = gateways.whyNotServed(object) ?? {};
+    if (message === undefined) continue;
+    const entry = byMessage.get(message) ?? { titles: [], isError };
+    entry.titles.push(titleOf(object));
+    byMessage.set(message, entry);
+  }
+  const errors: string[] = [];
+  for (const [message, { titles, isError }] of byMessage) {
+    const line = `cannot render ${examples(titles)}: ${message}`;
+    if (isError && !onlyWarns) errors.push(line);
+    else warn(line);
+  }
+  if (errors.length > 0) throw new UsageError(errors.join('\n'));
 }
 
 /** Loads `--resources` and prints warnings. The files of `reviewed` objects are not validated a second time. */
@@ -37,15 +66,17 @@ export function loadResources(
 ): Resources {
   const loader = new ResourceLoader(options, config, new Set(reviewed.map(({ file }) => resolve(file))));
   for (const path of new Set(options.resources)) loader.load(path);
+  loader.reportSupporting(reviewed);
   const { cluster, summary } = loader;
   const objects = [...loader.objects.values()];
-  cluster.apply(classes.assumed());
+  const gateways = new Gateways(config, cluster, options);
+  cluster.apply([...classes.assumed(), ...gateways.assumed([...reviewed, ...objects])]);
   for (const object of objects) {
-    const reason = classes.whyNotServed(object, cluster);
+    const reason = classes.whyNotServed(object, cluster) ?? whyReplaced(object, options) ?? gateways.whyNotServed(object)?.reason;
     if (reason === undefined) summary.count(object, object.kind);
     else summary.skip({ subject: titleOf(object), reason });
   }
-  return { cluster, objects, summary };
+  return { cluster, objects, summary, gateways };
 }
 
 class ResourceLoader {
@@ -53,57 +84,98 @@ class ResourceLoader {
   readonly summary = new Summary('Resources', 'loaded');
   readonly objects = new Map<string, InputObject>();
   readonly #accepts: Accepts;
+  readonly #watched: readonly WatchedResource[];
+  /** Namespaces and ConfigMaps. `first` is the definition that is used instead of a duplicate. */
+  readonly #supporting: { readonly key: string; readonly object: InputObject; readonly first: InputObject }[] = [];
 
   constructor(
     private readonly options: InputOptions,
-    private readonly config: RenderConfig,
+    config: RenderConfig,
     private readonly validated: ReadonlySet<string>,
   ) {
+    this.#watched = withoutSupporting(config.watchedResources);
     this.#accepts = acceptsOf(inNamespace(ownNamespace(undefined), config.watchedResources));
   }
 
   /** Within a path the first definition of an object wins. A later path overrides an earlier one. */
   load(path: string): void {
     const { namespace } = this.options;
-    const input = readInput(path, { flag: '--resources', watched: this.config.watchedResources, namespace });
+    const input = readInput(path, { flag: '--resources', watched: this.#watched, namespace });
     for (const error of input.errors) warn(`${error}; none of its objects is loaded`);
     for (const warning of input.warnings) warn(warning);
     for (const skip of input.skipped) this.summary.skip(skip);
-    const files = new Map<string, string>();
+    const seen = new Map<string, InputObject>();
     for (const object of input.objects) {
       const mode = this.validated.has(resolve(object.file)) ? 'ignore' : this.options.validate;
-      const skip = this.#validate(object, mode) ?? this.#store(object, files);
+      const skip = isSupportingObject(object, this.#accepts)
+        ? this.#storeSupporting(withDefaultNamespace(object, namespace), seen)
+        : (this.#validate(object, mode) ?? this.#store(object, seen));
       if (skip !== undefined) this.summary.skip({ subject: titleOf(object), ...skip });
     }
   }
 
+  /** Counts and warns about only the Namespaces and ConfigMaps that a Gateway reads. */
+  reportSupporting(reviewed: readonly InputObject[]): void {
+    const isReferenced = referencedBy([...this.objects.values(), ...reviewed]);
+    for (const { key, object, first } of this.#supporting) {
+      const subject = titleOf(object);
+      if (!isReferenced(object)) this.summary.skip({ subject, reason: 'no Gateway refers to it' });
+      else if (first === object) {
+        this.objects.set(key, object);
+        if (this.options.validate !== 'ignore') for (const error of fieldErrors(object)) warn(error);
+      } else {
+        if (first.text !== object.text) warnOfDuplicate(object, first);
+        this.summary.skip({ subject, reason: 'duplicate' });
+      }
+    }
+  }
+
+  #storeSupporting(object: InputObject, seen: Map<string, InputObject>): Omit<Skip, 'subject'> | undefined {
+    const places = placesOf(object, this.#accepts);
+    if (places[0] === undefined) return { reason: 'not selected by the configuration' };
+    const key = refKey(places[0]);
+    const first = seen.get(key) ?? object;
+    seen.set(key, first);
+    this.#supporting.push({ key, object, first });
+    if (first === object) this.cluster.apply(places);
+    return undefined;
+  }
+
   #validate(object: InputObject, mode: ValidationMode): Omit<Skip, 'subject'> | undefined {
-    const wrongType = typeError(object, this.config.watchedResources);
+    const wrongType = typeError(object, this.#watched);
     if (wrongType !== undefined) {
       if (mode !== 'ignore') warn(wrongType);
       return { reason: 'unsupported kind or apiVersion', gap: 'omitted' };
     }
-    if (this.#accepts(object.apiVersion, object.kind).length === 0) return { reason: 'kind is not watched' };
+    if (this.#accepts(object.apiVersion, object.kind).every(({ isSupporting }) => isSupporting)) return { reason: 'kind is not watched' };
     const errors = mode === 'ignore' ? [] : fieldErrors(object);
     for (const error of errors) warn(error);
     return mode === 'strict' && errors.length > 0 ? { reason: 'invalid', gap: 'omitted' } : undefined;
   }
 
-  #store(object: InputObject, files: Map<string, string>): Omit<Skip, 'subject'> | undefined {
+  #store(object: InputObject, seen: Map<string, InputObject>): Omit<Skip, 'subject'> | undefined {
     if (object.name === '') return { reason: 'name is generated' };
     const places = placesOf(object, this.#accepts);
     if (places[0] === undefined) return { reason: 'not selected by the configuration' };
     const key = refKey(places[0]);
-    const first = files.get(key);
+    const first = seen.get(key);
     if (first !== undefined) {
-      warn(
-        `${object.file}:${object.line}: ${titleOf(object)} is already defined in ${first}; the first definition is used`,
-      );
+      warnOfDuplicate(object, first);
       return { reason: 'duplicate' };
     }
-    files.set(key, object.file);
+    seen.set(key, object);
     this.objects.set(key, object);
     this.cluster.apply(places);
     return undefined;
   }
+}
+
+function warnOfDuplicate(object: InputObject, first: InputObject): void {
+  warn(`${object.file}:${object.line}: ${titleOf(object)} is already defined in ${first.file}; the first definition is used`);
+}
+
+/** A Namespace or ConfigMap that a Gateway could refer to, and that no other watch needs. */
+export function isSupportingObject({ apiVersion, kind, name }: InputObject, accepts: Accepts): boolean {
+  const watches = accepts(apiVersion, kind);
+  return watches.length > 0 && watches.every(({ isSupporting }) => isSupporting) && DNS_SUBDOMAIN.pattern.test(name);
 }

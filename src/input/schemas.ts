@@ -1,8 +1,11 @@
 import * as generated from '@kubernetes/client-node/dist/gen/models/all.js';
 import * as z from 'zod';
-import { hintFor } from '../config/diagnostics.js';
+import { equivalentVersions, type GatewayKind, gatewayKindOf } from '../manifests/gateway-kinds.js';
 import { FIELD_RULES, MODEL_RULES, REQUIRED_FIELDS } from './api-rules.js';
 import { groupOf } from '../cluster/client/api-group.js';
+import { gatewayClassSpec, gatewaySpec, referenceGrantSpec } from './gateway/gateway-schemas.js';
+import { httpRouteSpec } from './gateway/route-schema.js';
+import { knownFields } from './known-fields.js';
 
 // Builds zod schemas on demand from the models that the Kubernetes client generates from the OpenAPI specification.
 
@@ -29,6 +32,14 @@ const base64 = z
   .overwrite((text) => text.replace(/[\r\n]/g, ''))
   .pipe(z.base64('must be base64-encoded'));
 
+/** The client has no models for custom resources. */
+const GATEWAY_SPECS: Readonly<Record<GatewayKind, z.ZodType>> = {
+  GatewayClass: z.lazy(gatewayClassSpec),
+  Gateway: z.lazy(gatewaySpec),
+  HTTPRoute: z.lazy(httpRouteSpec),
+  ReferenceGrant: z.lazy(referenceGrantSpec),
+};
+
 const schemas = new Map<string, z.ZodType>();
 
 /** Custom resource groups always contain a dot, and k8s.io is reserved for the Kubernetes project. */
@@ -37,6 +48,7 @@ export function isKubernetesGroup(group: string): boolean {
 }
 
 function modelOf({ apiVersion, kind }: TypeMeta): string | undefined {
+  if (equivalentVersions({ apiVersion, kind }).length > 1) return gatewayKindOf({ apiVersion, kind });
   const group = groupOf({ apiVersion });
   if (!isKubernetesGroup(group)) return undefined;
   const capitalized = (word = ''): string => word.charAt(0).toUpperCase() + word.slice(1);
@@ -59,23 +71,24 @@ export function schemaOf(type: TypeMeta): z.ZodType {
 function modelSchema(model: string): z.ZodType {
   const cached = schemas.get(model);
   if (cached !== undefined) return cached;
-  const fields: z.ZodType<Record<string, unknown>> =
-    model === 'CustomResource' ? z.looseObject({ metadata: modelSchema('V1ObjectMeta') }) : objectSchema(model);
-  const rule = MODEL_RULES[model];
+  const isCustom = MODELS[model] === undefined;
+  const fields = isCustom ? customSchema(GATEWAY_SPECS[model as GatewayKind]) : objectSchema(model);
+  const rule = MODEL_RULES[isCustom ? 'CustomResource' : model];
   const schema = rule === undefined ? fields : fields.refine(rule[0], { ...rule[1] });
   schemas.set(model, schema);
   return schema;
 }
 
+function customSchema(spec: z.ZodType | undefined): z.ZodType<Record<string, unknown>> {
+  const metadata = modelSchema('V1ObjectMeta');
+  if (spec === undefined) return z.looseObject({ metadata });
+  return knownFields({ apiVersion: z.string(), kind: z.string(), metadata, spec, status: z.unknown().optional() });
+}
+
 function objectSchema(model: string): z.ZodType<Record<string, unknown>> {
   const attributes = MODELS[model]?.attributeTypeMap ?? [];
   const shape = Object.fromEntries(attributes.map((field) => [field.baseName, fieldSchema(model, field)]));
-  // Unlike strictObject, catchall reports each unknown field at its own path.
-  return z.object(shape).catchall(
-    z.custom(() => false, {
-      error: ({ path }) => `unknown field${hintFor(String(path?.at(-1)), Object.keys(shape))}`,
-    }),
-  );
+  return knownFields(shape);
 }
 
 function fieldSchema(model: string, { baseName, type, format }: Attribute): z.ZodType {

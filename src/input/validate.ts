@@ -1,4 +1,5 @@
 import type * as z from 'zod';
+import { equivalentVersions, GATEWAY_GROUP } from '../manifests/gateway-kinds.js';
 import type { FieldPath } from '../manifests/manifest-problem.js';
 import { formatPath } from '../manifests/manifest.js';
 import { hintFor, nearest } from '../config/diagnostics.js';
@@ -8,6 +9,9 @@ import { singleLine, titleOf } from './summary.js';
 import { groupOf } from '../cluster/client/api-group.js';
 
 const MAX_ERRORS = 20;
+
+/** Kinds of the Gateway API that resemble a misspelled HTTPRoute. */
+const OTHER_ROUTES = /^(?:GRPC|TCP|TLS|UDP)Route$/;
 
 const TYPE_NAMES: Readonly<Record<string, string>> = {
   array: 'a list',
@@ -39,7 +43,7 @@ export function describeIssue(issue: z.core.$ZodRawIssue): string | undefined {
 
 /** Reports a misspelled or removed form of a watched type, which would otherwise be skipped as not watched. */
 export function typeError(object: InputObject, watched: readonly TypeMeta[]): string | undefined {
-  if (watched.some(({ apiVersion, kind }) => apiVersion === object.apiVersion && kind === object.kind))
+  if (watched.some((type) => type.kind === object.kind && equivalentVersions(type).includes(object.apiVersion)))
     return undefined;
   const candidates = watched.filter((type) => mayMean(object, type));
   const kind = nearest(
@@ -62,6 +66,8 @@ function mayMean(object: TypeMeta, type: TypeMeta): boolean {
   // The other kinds and versions of a custom group are unknown, so only a difference in case is certainly an error.
   if (!hasSchema(type))
     return group === watchedGroup && object.kind !== type.kind && object.kind.toLowerCase() === type.kind.toLowerCase();
+  if (watchedGroup === GATEWAY_GROUP && object.kind !== type.kind)
+ return group === GATEWAY_GROUP && !hasSchema(object) && !OTHER_ROUTES.test(object.kind);
   if (object.kind === type.kind) return isKubernetesGroup(group) || nearest(group, [watchedGroup]) !== undefined;
   return (group === watchedGroup || !group.includes('.')) && !hasSchema(object);
 }

@@ -21,6 +21,8 @@ export interface AcceptedKind {
   readonly selects?: Selects | undefined;
   /** Versions tell its objects apart; one that stands in a manifest stays while the rest changes. */
   readonly isOnDemand?: boolean;
+  /** Most objects of the kind are unrelated to routing, so duplicate keys do not make their file unreadable. */
+  readonly isSupporting?: boolean;
 }
 
 /** Which kinds are wanted, and under which aliases; none for the rest. */

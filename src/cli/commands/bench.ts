@@ -1,9 +1,10 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { examples } from '../examples.js';
-import { withInputs } from '../input-options.js';
+import { withGateways, withInputs } from '../input-options.js';
 
 const EXAMPLES = examples(
   ['Size an installation for 3,000 Ingresses with certificates', 'bench --ingresses 3000 --tls'],
+  ['Measure 3,000 HTTPRoutes on one hostname', 'bench --routes 3000 --shared-hostname'],
   ['Save a baseline for your templates and objects', 'bench --config lb/ --resources apps/ --output json > old.json'],
   ['Compare with it after a change', 'bench --config lb/ --resources apps/ --compare old.json'],
 );
@@ -17,7 +18,7 @@ function countUpTo(most: number): (text: string) => number {
 }
 
 export function addBenchCommand(root: Command): void {
-  withInputs(root.command('bench'), 'warn')
+  withGateways(withInputs(root.command('bench'), 'warn'))
     .summary('Measure render time, check time and memory')
     .description(
       'Measure a configuration on your objects or generated ones, and suggest memory settings. Exit codes: 0 measured, 2 not measured or usage error.',
@@ -29,6 +30,8 @@ export function addBenchCommand(root: Command): void {
       ).argParser(countUpTo(50_000)),
     )
     .option('--tls', 'give each generated Ingress its own certificate')
+    .option('--routes <count>', 'generate a Gateway and this many HTTPRoutes, each with a Service and an EndpointSlice', countUpTo(50_000))
+    .option('--shared-hostname', 'give all generated HTTPRoutes the same hostname')
     .option('--change <alias>', 'watched resource to change (default: the reviewed one with the most instances)')
     .option('--runs <count>', 'samples of each warm measurement', countUpTo(1_000), 20)
     .option('--compare <file>', 'compare with a report that was saved with --output json')
@@ -36,7 +39,7 @@ export function addBenchCommand(root: Command): void {
     .addHelpText('after', EXAMPLES)
     .action(async (options, command: Command) => {
       const isGeneratedOnly =
-        options.ingresses !== undefined && command.getOptionValueSource('resources') === 'default';
+        (options.ingresses ?? options.routes) !== undefined && command.getOptionValueSource('resources') === 'default';
       await (await import('../bench/bench.js')).bench(isGeneratedOnly ? { ...options, resources: [] } : options);
     });
 }

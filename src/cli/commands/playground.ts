@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import { port } from '../arguments.js';
 import { examples } from '../examples.js';
-import { repeatable } from '../input-options.js';
+import { repeatable, withGateways } from '../input-options.js';
 import { withConfig } from '../options.js';
 
 const EXAMPLES = examples(
@@ -10,7 +10,7 @@ const EXAMPLES = examples(
 );
 
 export function addPlaygroundCommand(root: Command): void {
-  withConfig(root.command('playground'))
+  withGateways(withConfig(root.command('playground')))
     .summary('Try templates and changes in a browser')
     .description('Serve a local page that renders and checks templates, objects and a change as you edit them.')
     .option('--resources <path>', 'file or directory with objects, or - for stdin; repeatable', repeatable)

@@ -1,11 +1,11 @@
 import type { Command } from 'commander';
 import { examples } from '../examples.js';
-import { withInputs } from '../input-options.js';
+import { withGateways, withInputs } from '../input-options.js';
 
 const EXAMPLES = examples(['Render a directory of manifests', 'render --resources manifests/ -o out/']);
 
 export function addRenderCommand(root: Command): void {
-  withInputs(root.command('render'), 'warn')
+  withGateways(withInputs(root.command('render'), 'warn'))
     .summary('Render the configuration into a directory')
     .description(
       'Render the load balancer configuration into a directory. Exit codes: 0 complete and checked, 1 incomplete or rejected by the checker, 2 not checked or usage error.',

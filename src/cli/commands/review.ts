@@ -1,6 +1,6 @@
 import { type Command, Option } from 'commander';
 import { examples } from '../examples.js';
-import { repeatable, withInputs } from '../input-options.js';
+import { repeatable, withGateways, withInputs } from '../input-options.js';
 
 const EXAMPLES = examples(
   ['Review one file against a directory of manifests', 'review -f ingress.yaml --resources manifests/'],
@@ -10,7 +10,7 @@ const EXAMPLES = examples(
 );
 
 export function addReviewCommand(root: Command): void {
-  withInputs(root.command('review'), 'strict')
+  withGateways(withInputs(root.command('review'), 'strict'))
     .summary('Review manifests without a cluster')
     .description(
       'Review manifests as the webhook would, without a cluster. Exit codes: 0 allowed, 1 denied, 2 not judged or usage error.',

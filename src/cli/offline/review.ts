@@ -3,9 +3,10 @@ import { type Judgement, unjudged, withoutWork } from '../../admission/decision.
 import type { AdmissionRequest } from '../../admission/decode-review.js';
 import { type ReviewedChange, scopeOf } from '../../admission/reviewed-change.js';
 import type { RenderConfig } from '../../config/render-config.js';
-import { type ChangedObject, changedObjects } from '../../input/changed-objects.js';
+import { type ChangedObject, changedObjects, type Changes } from '../../input/changed-objects.js';
+import type { Gateways, NotServed } from '../../input/gateway/gateways.js';
 import { IngressClasses } from '../../input/ingress-classes.js';
-import { loadResources } from '../../input/resources.js';
+import { isIngressOnly, loadResources } from '../../input/resources.js';
 import { Summary, titleOf } from '../../input/summary.js';
 import { refKey } from '../../render/protocol/keys.js';
 import type { ObjectChange } from '../../render/protocol/objects.js';
@@ -16,6 +17,7 @@ import { loadCheckedConfig, parseCheckedObject } from '../../app/load.js';
 import { requestAbout } from './admission-request.js';
 import { offline, type Offline, problemOf } from './offline.js';
 import { findingsOf } from './review-findings.js';
+import { reviewRank, skipGatewayApi, whyNotRendered } from './review-gateways.js';
 import { formatGithub, guardStderr } from './review-github.js';
 import { formatSarif } from './review-sarif.js';
 import { printDiff, printText, type ReviewJson, toJson } from './review-output.js';
@@ -36,6 +38,7 @@ interface ReviewRun {
   readonly options: ReviewOptions;
   readonly ready: Offline;
   readonly classes: IngressClasses;
+  readonly gateways: Gateways;
   /** Set when there are Ingresses but no IngressClass of this controller. */
   readonly classProblem: string | undefined;
   readonly summary: Summary;
@@ -50,32 +53,40 @@ export async function review(options: ReviewOptions): Promise<void> {
     throw new UsageError('standard input (-) can be read only once');
   const summary = new Summary('Review', 'judged');
   const classes = new IngressClasses(config, options.ingressClass);
-  const objects = changedObjects(options, config, summary);
+  const changes = changedObjects(options, config, summary);
   const code =
-    objects.length === 0 ? printNothing(options) : await reviewAll(objects, config, { options, classes, summary });
+    changes.objects.length === 0 ? printNothing(options) : await reviewAll(changes, config, { options, classes, summary });
   summary.print();
   process.exitCode = summary.has('unreadable', 'omitted', 'link') ? 2 : code;
 }
 
 async function reviewAll(
-  objects: readonly ChangedObject[],
+  changes: Changes,
   config: RenderConfig,
   run: Pick<ReviewRun, 'options' | 'classes' | 'summary'>,
 ): Promise<number> {
   const { options, classes } = run;
-  const posted = objects.map((object) => ({ object, request: requestAbout(object, options.operation) }));
   // An invalid field in an object that is not under review must not fail the review.
   const validate = options.validate === 'ignore' ? 'ignore' : 'warn';
-  const resources = loadResources({ ...options, validate }, config, classes, objects);
+  const resources = loadResources({ ...options, validate }, config, classes, changes.objects);
+  const { cluster, gateways } = resources;
+  cluster.apply(changes.supporting);
+  const objects = isIngressOnly([...resources.objects, ...changes.objects], classes, gateways)
+    ? skipGatewayApi(changes.objects, gateways, run.summary)
+    : changes.objects;
+  if (objects.length === 0) return printNothing(options);
+  const posted = objects.map((object) => ({ object, request: requestAbout(object, options.operation) }));
   const valid = posted.filter(({ object }) => object.rejection === undefined);
   const classProblem = classes.problem([...resources.objects, ...valid.map(({ object }) => object)]);
   // An Ingress that is reviewed before its class exists would pass unchecked.
-  const newClasses = posted.filter(({ object }) => classes.isNew(object, resources.cluster));
+  const newClasses = posted.filter(({ object }) => classes.isNew(object, cluster));
+  const direction = options.operation === 'DELETE' ? -1 : 1;
+  const ordered = [...posted].sort((a, b) => direction * (reviewRank(a.object) - reviewRank(b.object)));
   const results: ReviewJson[] = [];
-  await offline({ ...options, config, cluster: resources.cluster }, async (ready) => {
+  await offline({ ...options, config, cluster }, async (ready) => {
     await takeOutFaulty(valid, ready);
-    for (const one of new Set([...newClasses, ...posted]))
-      results[posted.indexOf(one)] = await reviewOne(one, { ...run, ready, classProblem });
+    for (const one of new Set([...newClasses, ...ordered]))
+      results[posted.indexOf(one)] = await reviewOne(one, { ...run, ready, gateways, classProblem });
   });
   printReport(options, objects, results);
   const isIncomplete = resources.summary.has('unreadable');
@@ -152,24 +163,36 @@ function hasSameContent(one: ObjectChange, other: ObjectChange | undefined): boo
 
 async function reviewOne(posted: Posted, run: ReviewRun): Promise<ReviewJson> {
   const { object } = posted;
-  const { options, ready, classes, summary } = run;
-  const { judgement, reviewed } = await judge(posted, run);
+  const { options, ready, gateways, summary } = run;
+  const isJudged = object.rejection === undefined && object.skipped === undefined;
+  const notServed = isJudged ? gateways.whyNotServed(object) : undefined;
+  const { judgement, reviewed } = await judge(posted, run, notServed);
   const { kind } = judgement.decision;
-  const skipped = kind === 'allowed' ? (object.skipped ?? classes.whyNotServed(object, ready.cluster)) : undefined;
-  const result = { ...toJson(object, judgement), ...(skipped !== undefined && { skipped }) };
-  if (kind === 'unjudged') summary.skip({ subject: titleOf(object), reason: 'could not be judged' });
-  else if (skipped !== undefined) summary.skip({ subject: titleOf(object), reason: skipped });
-  else summary.count(object, kind);
+  const warnings = [...judgement.warnings];
+  if (kind === 'allowed' && notServed?.message !== undefined) warnings.push(`not checked: ${notServed.message}`);
+  const result = { ...toJson(object, judgement), warnings };
   if (options.output === 'text') printText(result);
   if (options.output === 'diff') await printDiff(result, judgement, ready);
   if (judgement.render !== undefined) ready.runtime.host.tell('release', { render: judgement.render });
-  if (judgement.decision.kind === 'allowed' && reviewed !== undefined) await store([reviewed.change], ready);
-  return result;
+  const skipped = kind === 'allowed' ? await admit(object, reviewed, run) : undefined;
+  const reason = kind === 'unjudged' ? 'could not be judged' : skipped;
+  if (reason === undefined) summary.count(object, kind);
+  else summary.skip({ subject: titleOf(object), reason });
+  return { ...result, ...(skipped !== undefined && { skipped }) };
+}
+
+/** Stores an allowed change. Returns why its content was not checked, if so. */
+async function admit(object: ChangedObject, reviewed: ReviewedChange | undefined, { ready, classes, gateways }: ReviewRun): Promise<string | undefined> {
+  const skipped = object.skipped ?? classes.whyNotServed(object, ready.cluster) ?? gateways.whyNotServed(object)?.reason;
+  if (reviewed === undefined) return skipped;
+  await store([reviewed.change], ready);
+  return skipped ?? whyNotRendered(object, reviewed.change, ready);
 }
 
 async function judge(
   { object, request }: Posted,
   { ready, classProblem }: ReviewRun,
+  notServed: NotServed | undefined,
 ): Promise<{ judgement: Judgement; reviewed?: ReviewedChange }> {
   const { config, runtime } = ready;
   if (object.rejection !== undefined) return { judgement: withoutWork(object.rejection) };
@@ -179,6 +202,7 @@ async function judge(
   if (scope.kind === 'outside') return { judgement: withoutWork({ kind: 'allowed', reason: scope.reason }) };
   if (classProblem !== undefined && object.skipped === undefined)
     return { judgement: withoutWork(unjudged('no-ingress-class', classProblem)) };
+  if (notServed?.isError === true) return { judgement: withoutWork(unjudged('no-gateway', notServed.message)) };
   const receivedAt = performance.now();
   // Without a root there is nothing to wait for: offline no other render comes.
   const deadline = receivedAt + (runtime.host.rooted ? config.admission.budgetMs : 0);

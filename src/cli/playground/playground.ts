@@ -4,7 +4,9 @@ import { loadCheckedConfig } from '../../app/load.js';
 import { createHaproxyChecker } from '../../check/haproxy-checker.js';
 import { type RenderConfig, USUAL_COMMAND } from '../../config/render-config.js';
 import { IngressClasses } from '../../input/ingress-classes.js';
-import { loadResources } from '../../input/resources.js';
+import type { GatewayOptions } from '../../input/options.js';
+import { loadResources, type Resources } from '../../input/resources.js';
+import { withoutSupporting } from '../../manifests/gateway-kinds.js';
 import { orClose } from '../../util/or-close.js';
 import { SHIPPED_CONFIG } from '../../util/package-root.js';
 import type { Example, Workspace } from './api.js';
@@ -17,7 +19,7 @@ import { withGeneratedSecrets } from './secrets.js';
 import { type PlaygroundServer, startServer } from './server.js';
 import { editableFiles } from './workspace-config.js';
 
-export interface PlaygroundOptions {
+export interface PlaygroundOptions extends GatewayOptions {
   readonly config: string;
   readonly resources?: readonly string[];
   readonly ingressClass?: readonly string[];
@@ -37,7 +39,7 @@ export async function startPlayground(options: PlaygroundOptions): Promise<Playg
   const config = loadCheckedConfig(options.config);
   const files = editableFiles(options.config, config);
   const notices: string[] = [];
-  const hasInput = options.config !== SHIPPED_CONFIG || (options.resources ?? options.ingressClass) !== undefined;
+  const hasInput = options.config !== SHIPPED_CONFIG || (options.resources ?? options.ingressClass ?? options.gatewayClass ?? options.gateway) !== undefined;
   const examples = [...(hasInput ? [await ownExample(options, config, files, notices)] : []), ...loadExamples()];
 
   // The guard understands only HAProxy's own check. Another command could run a file that a template wrote.
@@ -64,19 +66,15 @@ async function ownExample(
   notices: string[],
 ): Promise<Example> {
   const classes = new IngressClasses(config, options.ingressClass);
-  const { cluster, summary } = loadResources({ ...options, resources, validate: 'warn' }, config, classes);
-  summary.print();
-  // An object is stored once for each watch that selects it.
-  const stored = new Map<string, Manifest>();
-  for (const { namespace, name, text = '' } of cluster.objects()) {
-    const object = JSON.parse(text) as Manifest;
-    stored.set(`${object.apiVersion} ${object.kind} ${namespace}/${name}`, object);
-  }
-  const objects = await withGeneratedSecrets([...stored.values()]);
+  const loaded = loadResources({ ...options, resources, validate: 'warn' }, config, classes);
+  loaded.summary.print();
+  const objects = await withGeneratedSecrets(editorObjects(loaded, config));
   if (objects.some(({ kind }) => kind === 'Secret')) notices.push('Your Secrets are shown with generated data.');
   const sources = config.components.flatMap((component) => component.sources);
-  const reviewed = config.watchedResources.find(({ alias, review }) => review && sources.includes(alias));
-  const change = objects.filter(({ kind }) => kind === reviewed?.kind).slice(0, 1);
+  const reviewed = config.watchedResources.filter(({ alias, review }) => review && sources.includes(alias));
+  const candidates = reviewed.flatMap((resource) => objects.find(({ kind }) => kind === resource.kind) ?? []);
+  const routing = candidates.filter(({ kind }) => kind === 'Ingress' || kind === 'HTTPRoute');
+  const change = [...routing, ...candidates].slice(0, 1);
   return {
     id: 'local',
     title: 'Your files',
@@ -84,4 +82,18 @@ async function ownExample(
     openFile: Object.keys(files)[0] ?? '',
     workspace: { files, objects: toYaml(objects), change: toYaml(change), operation: 'apply' },
   };
+}
+
+/** Leaves out the ConfigMaps that no Gateway refers to, which can be large. */
+function editorObjects({ cluster, objects }: Resources, config: RenderConfig): Manifest[] {
+  const aliases = new Set(withoutSupporting(config.watchedResources).map(({ alias }) => alias));
+  const used = new Set(objects.map(({ kind, namespace, name }) => `${kind} ${namespace || 'default'}/${name}`));
+  // An object is stored once for each watch that selects it.
+  const stored = new Map<string, Manifest>();
+  for (const { alias, namespace, name, text = '' } of cluster.objects()) {
+    const object = JSON.parse(text) as Manifest;
+    const key = `${object.kind} ${namespace}/${name}`;
+    if (object.kind !== 'ConfigMap' || aliases.has(alias) || used.has(key)) stored.set(`${object.apiVersion} ${key}`, object);
+  }
+  return [...stored.values()];
 }

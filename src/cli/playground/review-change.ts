@@ -1,5 +1,6 @@
 import { type Judgement, withoutWork } from '../../admission/decision.js';
 import { scopeOf } from '../../admission/reviewed-change.js';
+import { Gateways } from '../../input/gateway/gateways.js';
 import { IngressClasses } from '../../input/ingress-classes.js';
 import { isSameKind } from '../../input/read-input.js';
 import type { ReviewWork } from '../../render/protocol/inspection.js';
@@ -27,7 +28,7 @@ export async function reviewChange(
   workspace: Workspace,
   diagnostics: Diagnostic[],
 ): Promise<Review | undefined> {
-  const { config, host, stored, cluster } = baseline;
+  const { config, host, stored } = baseline;
   const isDelete = workspace.operation === 'delete';
   const parsed = readEditor('change', workspace.change, config, isDelete ? undefined : 'error');
   diagnostics.push(...parsed.diagnostics);
@@ -38,7 +39,7 @@ export async function reviewChange(
   if (second !== undefined) return refuse(second, 'a change has one object; move this one to the objects');
   const old = stored.objects.find((candidate) => isSameObject(candidate, object));
   if (isDelete && old === undefined) return refuse(object, `${object.range.label} is not among the objects`);
-  const ignored = isDelete ? undefined : new IngressClasses(config).whyNotServed(object, cluster);
+  const ignored = isDelete ? undefined : whyNotServed(object, baseline);
   if (ignored !== undefined)
     diagnostics.push({ severity: 'warning', message: `not served: ${ignored}`, position: fieldPosition(object) });
 
@@ -76,6 +77,10 @@ async function withoutWebhook(baseline: Baseline, change: ObjectChange | undefin
   if (result.kind === 'rendered') return { ...allowed, render: result.render };
   if (result.kind === 'fault') return { ...allowed, faults: result.faults };
   throw new UsageError(`the change could not be rendered (${result.kind === 'refused' ? result.reason : result.kind})`);
+}
+
+function whyNotServed(object: EditorObject, { config, cluster }: Baseline): string | undefined {
+  return new IngressClasses(config).whyNotServed(object, cluster) ?? new Gateways(config, cluster).whyNotServed(object)?.reason;
 }
 
 function isSameObject(one: EditorObject, other: EditorObject): boolean {

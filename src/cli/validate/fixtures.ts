@@ -7,6 +7,7 @@ import { type InputObject, isSameKind, readInput } from '../../input/read-input.
 import { groupOf } from '../../cluster/client/api-group.js';
 import { titleOf } from '../../input/summary.js';
 import { fieldErrors, typeError } from '../../input/validate.js';
+import { withoutSupporting } from '../../manifests/gateway-kinds.js';
 import { type Mapping, parseManifests } from '../../manifests/manifest.js';
 import { mergePatch } from '../../store/merge-patch.js';
 import { UsageError } from '../../util/usage-error.js';
@@ -87,35 +88,36 @@ export class FixtureLoader {
     const path = resolve(dirname(location.file), name);
     this.inputs.add(path);
     if (!existsSync(path)) throw location.error(`${name} does not exist; paths are relative to the test file`);
-    const input = readInput(path, { flag: '--resources', watched: this.config.watchedResources, namespace: undefined });
+    const watched = withoutSupporting(this.config.watchedResources);
+    const input = readInput(path, { flag: '--resources', watched, namespace: undefined });
     if (input.errors.length > 0) throw new UsageError(input.errors.join('\n'));
     const skipped = input.skipped.find(({ gap }) => gap !== undefined);
     if (skipped !== undefined) throw location.error(`cannot use ${skipped.subject}: ${skipped.reason}`);
     for (const object of input.objects) {
       this.inputs.add(object.file);
-      this.#validate(object);
+      validate(object, watched);
     }
     return input.objects.filter((object) => object.name !== '');
   }
 
   #inline(value: unknown, location: SourceLocation): InputObject {
     const object = parseInline(value, location);
-    this.#validate(object);
-    if (!this.#isWatched(object))
+    validate(object, this.config.watchedResources);
+    if (!isWatched(object, this.config.watchedResources))
       throw location.error(`the configuration does not watch ${object.apiVersion} ${object.kind}`);
     return object;
   }
+}
 
-  #validate(object: InputObject): void {
-    const wrongType = typeError(object, this.config.watchedResources);
-    if (wrongType !== undefined) throw new UsageError(wrongType);
-    const errors = this.#isWatched(object) ? fieldErrors(object) : [];
-    if (errors.length > 0) throw new UsageError(errors.join('\n'));
-  }
+function validate(object: InputObject, watched: RenderConfig['watchedResources']): void {
+  const wrongType = typeError(object, watched);
+  if (wrongType !== undefined) throw new UsageError(wrongType);
+  const errors = isWatched(object, watched) ? fieldErrors(object) : [];
+  if (errors.length > 0) throw new UsageError(errors.join('\n'));
+}
 
-  #isWatched(object: InputObject): boolean {
-    return this.config.watchedResources.some((type) => isSameKind(type, object));
-  }
+function isWatched(object: InputObject, watched: RenderConfig['watchedResources']): boolean {
+  return watched.some((type) => isSameKind(type, object));
 }
 
 function parseInline(value: unknown, location: SourceLocation): InputObject {

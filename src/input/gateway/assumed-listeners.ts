@@ -1,0 +1,39 @@
+import type { ManifestObject } from '../../manifests/manifest.js';
+import { asString, parentsOf, specOf } from './references.js';
+
+interface Listener {
+  readonly name: string;
+  readonly port: number;
+  readonly hostname?: string | undefined;
+}
+
+const OPEN_HTTP = { protocol: 'HTTP', allowedRoutes: { namespaces: { from: 'All' } } };
+
+/** Listeners for the Gateway `NAMESPACE/NAME`: one for each section name and port that the routes refer to. */
+export function assumedListeners(gateway: string, routes: readonly ManifestObject[]): readonly Listener[] {
+  const parents = routes
+    .flatMap((route) => parentsOf(route).map((parent) => ({ ...parent, route })))
+    .filter(({ namespace, name }) => `${namespace}/${name}` === gateway);
+  const listeners = new Map<string, Listener>();
+  const ports = new Set<number>();
+  const add = (listener: Listener): void => {
+    if (listeners.has(listener.name)) return;
+    listeners.set(listener.name, listener);
+    ports.add(listener.port);
+  };
+  for (const { sectionName: name, port, route } of parents) {
+    if (name === undefined || port === undefined) continue;
+    // Listeners on one port conflict unless their hostnames differ.
+    add({ name, port, hostname: ports.has(port) ? asString([specOf(route)['hostnames']].flat()[0]) : undefined });
+  }
+  for (const { port } of parents) if (port !== undefined && !ports.has(port)) add({ name: `port-${port}`, port });
+  for (const { sectionName: name } of parents) if (name !== undefined) add({ name, port: freePort(ports) });
+  if (listeners.size === 0) add({ name: 'http', port: 80 });
+  return [...listeners.values()].map((listener) => ({ ...listener, ...OPEN_HTTP }));
+}
+
+function freePort(used: ReadonlySet<number>): number {
+  let port = 80;
+  while (used.has(port)) port++;
+  return port;
+}

@@ -1,0 +1,160 @@
+import type { RenderConfig } from '../../config/render-config.js';
+import { GATEWAY_GROUP, gatewayKindOf } from '../../manifests/gateway-kinds.js';
+import type { ManifestObject } from '../../manifests/manifest.js';
+import type { ObjectChange } from '../../render/protocol/objects.js';
+import { valuesAt } from '../../store/json-path.js';
+import { UsageError } from '../../util/usage-error.js';
+import type { OfflineCluster } from '../offline-cluster.js';
+import type { GatewayOptions } from '../options.js';
+import { singleLine } from '../summary.js';
+import { assumedListeners } from './assumed-listeners.js';
+import { asString, needsNamespaceLabels, type ParentRef, parentsOf, specOf } from './references.js';
+
+export type NotServed = Foreign | MissingParent;
+
+interface Foreign {
+  readonly reason: string;
+  readonly message?: never;
+  readonly isError?: never;
+}
+
+interface MissingParent {
+  readonly reason: string;
+  /** The reason and the fix. */
+  readonly message: string;
+  /** The object is likely to be ours, so a result without it would be misleading. */
+  readonly isError: boolean;
+}
+
+/** The class of the Gateways that `--gateway` names, unless `--gateway-class` is set. */
+const ASSUMED_CLASS = 'rendergate';
+
+/**
+ * Decides which Gateways and HTTPRoutes belong to this controller. Applies to configurations that watch GatewayClasses
+ * and Gateways and set `extraContext.controller`, as the shipped one does. In others, all of them count as served.
+ */
+export class Gateways {
+  readonly #aliases: ReadonlyMap<string, string>;
+  readonly #controller: string | undefined;
+  readonly #assumedClasses: readonly string[];
+  readonly #assumedGateways: readonly string[];
+
+  constructor(
+    config: RenderConfig,
+    private readonly cluster: OfflineCluster,
+    { gateway = [], gatewayClass = gateway.length > 0 ? [ASSUMED_CLASS] : [] }: GatewayOptions = {},
+  ) {
+    const watched = config.watchedResources.filter((one) => gatewayKindOf(one) !== undefined || one.kind === 'Namespace');
+    this.#aliases = new Map(watched.reverse().map(({ kind, alias }) => [kind, alias]));
+    const applies = this.#aliases.has('GatewayClass') && this.#aliases.has('Gateway');
+    this.#controller = applies ? asString(valuesAt(config.extraContext, ['controller'])[0]) : undefined;
+    this.#assumedClasses = gatewayClass;
+    this.#assumedGateways = gateway;
+    if (this.#controller === undefined && gatewayClass.length > 0)
+      throw new UsageError(
+        '--gateway and --gateway-class need a configuration that watches GatewayClasses and Gateways and sets extraContext.controller',
+      );
+  }
+
+  /** The objects that `--gateway-class` and `--gateway` name, with listeners for the routes among `objects`. */
+  assumed(objects: readonly ManifestObject[]): readonly ObjectChange[] {
+    const routes = objects.filter((object) => gatewayKindOf(object) === 'HTTPRoute');
+    const create = (kind: string, namespace: string, name: string, spec: object): ObjectChange => {
+      const metadata = { name, ...(namespace !== '' && { namespace }) };
+      const text = JSON.stringify({ apiVersion: `${GATEWAY_GROUP}/v1`, kind, metadata, spec });
+      return { alias: this.#alias(kind), namespace, name, text };
+    };
+    const [gatewayClassName] = this.#assumedClasses;
+    return [
+      ...this.#assumedClasses.map((name) => create('GatewayClass', '', name, { controllerName: this.#controller })),
+      ...this.#assumedGateways.map((gateway) => {
+        const [namespace = '', name = ''] = gateway.split('/');
+        return create('Gateway', namespace, name, { gatewayClassName, listeners: assumedListeners(gateway, routes) });
+      }),
+    ];
+  }
+
+  /** Whether neither the cluster nor `objects` have a GatewayClass of this controller. */
+  lacksClass(objects: readonly ManifestObject[] = []): boolean {
+    if (this.#controller === undefined) return false;
+    const added = objects.filter((object) => gatewayKindOf(object) === 'GatewayClass');
+    return ![...this.#all('GatewayClass'), ...added].some((one) => this.#isOurs(one));
+  }
+
+  /** Undefined if the object is served or is of another kind. */
+  whyNotServed(object: ManifestObject): NotServed | undefined {
+    if (this.#controller === undefined) return undefined;
+    switch (gatewayKindOf(object)) {
+      case 'GatewayClass':
+        return this.#isOurs(object) ? undefined : foreignClass(object.name);
+      case 'Gateway':
+        return this.#gatewayProblem(object);
+      case 'HTTPRoute':
+        return this.#routeProblem(object);
+      default:
+        return undefined;
+    }
+  }
+
+  #gatewayProblem(gateway: Pick<ObjectChange, 'text'>): NotServed | undefined {
+    const name = asString(specOf(gateway)['gatewayClassName']) ?? '';
+    const stored = this.#get('GatewayClass', '', name);
+    if (stored !== undefined) return this.#isOurs(stored) ? undefined : foreignClass(name);
+    if (!this.lacksClass()) return foreignClass(name);
+    return missing(`GatewayClass ${name}`, `or pass --gateway-class ${name} if it belongs to rendergate`, true);
+  }
+
+  #routeProblem(route: ManifestObject): NotServed | undefined {
+    const problems = parentsOf(route).map((parent) => this.#parentProblem(parent, route.namespace || 'default'));
+    if (problems.includes(undefined)) return undefined;
+    const worst = problems.find((one) => one?.isError) ?? problems.find((one) => one?.message) ?? problems[0];
+    return worst ?? { reason: 'spec.parentRefs names no Gateway' };
+  }
+
+  #parentProblem(parent: ParentRef, routeNamespace: string): NotServed | undefined {
+    const key = `${parent.namespace}/${parent.name}`;
+    const gateway = this.#get('Gateway', parent.namespace, parent.name);
+    if (gateway === undefined) {
+      const hasOwn = this.#all('Gateway').some((one) => this.#gatewayProblem(one) === undefined);
+      return missing(`Gateway ${key}`, `or pass --gateway ${key} if it belongs to rendergate`, !hasOwn);
+    }
+    const problem = this.#gatewayProblem(gateway);
+    if (problem !== undefined || !this.#aliases.has('Namespace')) return problem;
+    return this.#get('Namespace', '', routeNamespace) === undefined && needsNamespaceLabels(gateway, parent)
+      ? missing(`Namespace ${routeNamespace}`, `because Gateway ${key} selects namespaces by label`, true)
+      : undefined;
+  }
+
+  #isOurs(gatewayClass: Pick<ObjectChange, 'text'>): boolean {
+    return specOf(gatewayClass)['controllerName'] === this.#controller;
+  }
+
+  #get(kind: string, namespace: string, name: string): ObjectChange | undefined {
+    return this.cluster.get({ alias: this.#alias(kind), namespace, name });
+  }
+
+  #all(kind: string): readonly ObjectChange[] {
+    return this.cluster.objectsOf(this.#alias(kind));
+  }
+
+  #alias(kind: string): string {
+    return this.#aliases.get(kind) ?? '';
+  }
+}
+
+/** The reason to skip an object that an option replaces. */
+export function whyReplaced(object: ManifestObject, { gateway = [], gatewayClass = [] }: GatewayOptions): string | undefined {
+  const kind = gatewayKindOf(object);
+  if (kind === 'GatewayClass' && gatewayClass.includes(object.name)) return 'replaced by --gateway-class';
+  const isReplaced = kind === 'Gateway' && gateway.includes(`${object.namespace || 'default'}/${object.name}`);
+  return isReplaced ? 'replaced by --gateway' : undefined;
+}
+
+function foreignClass(name: string): NotServed {
+  return { reason: `GatewayClass "${name}" does not belong to rendergate` };
+}
+
+function missing(object: string, advice: string, isError: boolean): NotServed {
+  const reason = `${object} is missing`;
+  return { reason, message: singleLine(`${reason}; add it to --resources, ${advice}`), isError };
+}

@@ -1,0 +1,72 @@
+import { GATEWAY_GROUP, gatewayKindOf } from '../../manifests/gateway-kinds.js';
+import { isMapping, type ManifestObject, type Mapping } from '../../manifests/manifest.js';
+import type { ObjectChange } from '../../render/protocol/objects.js';
+import { valuesAt } from '../../store/json-path.js';
+
+// Reads the references between Gateway API objects, which may not have passed validation.
+
+export interface ParentRef {
+  readonly namespace: string;
+  readonly name: string;
+  readonly sectionName: string | undefined;
+  readonly port: number | undefined;
+}
+
+type ObjectText = Pick<ObjectChange, 'text'>;
+
+/** Every Namespace has this label, so a selector on it needs no Namespace object. */
+const NAME_LABEL = 'kubernetes.io/metadata.name';
+
+export function specOf({ text = '{}' }: ObjectText): Mapping {
+  return mappingsAt(JSON.parse(text), 'spec')[0] ?? {};
+}
+
+/** Follows the path through mappings and lists. */
+function mappingsAt(root: unknown, ...path: string[]): readonly Mapping[] {
+  return path.reduce((values, key) => values.flatMap((value) => valuesAt(value, [key]).flat()), [root]).filter(isMapping);
+}
+
+export function asString(value: unknown): string | undefined {
+  return typeof value === 'string' ? value : undefined;
+}
+
+/** The parents of a route that are Gateways. */
+export function parentsOf(route: ManifestObject): readonly ParentRef[] {
+  return mappingsAt(specOf(route), 'parentRefs')
+    .filter(({ group, kind }) => (group ?? GATEWAY_GROUP) === GATEWAY_GROUP && (kind ?? 'Gateway') === 'Gateway')
+    .map(({ namespace, name, sectionName, port }) => ({
+      namespace: asString(namespace) ?? (route.namespace || 'default'),
+      name: asString(name) ?? '',
+      sectionName: asString(sectionName),
+      port: typeof port === 'number' ? port : undefined,
+    }));
+}
+
+/** Whether a listener selects namespaces by their labels. With a parent, only the listeners that it refers to count. */
+export function needsNamespaceLabels(gateway: ObjectText, parent?: ParentRef): boolean {
+  return mappingsAt(specOf(gateway), 'listeners')
+    .filter(({ name, port }) => (parent?.sectionName ?? name) === name && (parent?.port ?? port) === port)
+    .flatMap((listener) => mappingsAt(listener, 'allowedRoutes', 'namespaces'))
+    .filter(({ from }) => from === 'Selector')
+    .flatMap(({ selector }) => [
+      ...mappingsAt(selector, 'matchLabels').flatMap(Object.keys),
+      ...mappingsAt(selector, 'matchExpressions').map(({ key }) => key),
+    ])
+    .some((key) => key !== NAME_LABEL);
+}
+
+/** Returns a test of whether the Gateways among the objects read a Namespace or a ConfigMap. */
+export function referencedBy(objects: readonly ManifestObject[]): (object: ManifestObject) => boolean {
+  const gateways = objects.filter((object) => gatewayKindOf(object) === 'Gateway');
+  const readsNamespaces = gateways.some((gateway) => needsNamespaceLabels(gateway));
+  const bundles = new Set(gateways.flatMap(caBundlesOf));
+  return ({ kind, namespace, name }) =>
+    kind === 'Namespace' ? readsNamespaces : bundles.has(`${kind} ${namespace || 'default'}/${name}`);
+}
+
+function caBundlesOf(gateway: ManifestObject): readonly string[] {
+  const [frontend] = mappingsAt(specOf(gateway), 'tls', 'frontend');
+  return [...mappingsAt(frontend, 'default'), ...mappingsAt(frontend, 'perPort', 'tls')]
+    .flatMap((tls) => mappingsAt(tls, 'validation', 'caCertificateRefs'))
+    .map(({ kind, namespace, name }) => `${asString(kind)} ${asString(namespace) ?? (gateway.namespace || 'default')}/${asString(name)}`);
+}
