@@ -25,6 +25,31 @@
     - { label: Repair it, replace: 90s, with: 30s }
     - { label: Inject a section, replace: 90s, with: '"90s\nlisten extra"' }
 
+- id: route
+  title: Change an HTTPRoute
+  description: A route moves from `/articles` to `/posts`. Only map entries change, so HAProxy does not reload.
+  openFile: templates/httproute-backends.eta
+  change: |
+    apiVersion: gateway.networking.k8s.io/v1
+    kind: HTTPRoute
+    metadata:
+      name: news
+      namespace: blog
+    spec:
+      parentRefs:
+        - { name: public, namespace: infra }
+      hostnames: [news.example.com]
+      rules:
+        - matches:
+            - path: { type: PathPrefix, value: /posts }
+          backendRefs:
+            - { name: web, port: 80 }
+  suggestions:
+    - { label: Use another team's Service, replace: "name: web", with: "name: front, namespace: shop" }
+    - label: Break a header match
+      replace: /posts }
+      with: "/posts }\n          headers: [{ name: X-Edition, value: \"one\\ntwo\" }]"
+
 - id: scale
   title: Scale without a reload
   description: A third Pod becomes ready. Only the templates that read this EndpointSlice run, and the Runtime API adds the server.

@@ -1,6 +1,6 @@
 import * as generated from '@kubernetes/client-node/dist/gen/models/all.js';
 import * as z from 'zod';
-import { equivalentVersions, type GatewayKind, gatewayKindOf } from '../manifests/gateway-kinds.js';
+import { GATEWAY_GROUP, type GatewayKind, gatewayKindOf } from '../manifests/gateway-kinds.js';
 import { FIELD_RULES, MODEL_RULES, REQUIRED_FIELDS } from './api-rules.js';
 import { groupOf } from '../cluster/client/api-group.js';
 import { gatewayClassSpec, gatewaySpec, referenceGrantSpec } from './gateway/gateway-schemas.js';
@@ -48,8 +48,8 @@ export function isKubernetesGroup(group: string): boolean {
 }
 
 function modelOf({ apiVersion, kind }: TypeMeta): string | undefined {
-  if (equivalentVersions({ apiVersion, kind }).length > 1) return gatewayKindOf({ apiVersion, kind });
   const group = groupOf({ apiVersion });
+  if (group === GATEWAY_GROUP) return /\/v1(?:beta1)?$/.test(apiVersion) ? gatewayKindOf({ apiVersion, kind }) : undefined;
   if (!isKubernetesGroup(group)) return undefined;
   const capitalized = (word = ''): string => word.charAt(0).toUpperCase() + word.slice(1);
   const name = capitalized(apiVersion.split('/').at(-1)) + kind;

@@ -1,8 +1,9 @@
 import type * as z from 'zod';
-import { equivalentVersions, GATEWAY_GROUP } from '../manifests/gateway-kinds.js';
+import { GATEWAY_GROUP } from '../manifests/gateway-kinds.js';
 import type { FieldPath } from '../manifests/manifest-problem.js';
 import { formatPath } from '../manifests/manifest.js';
 import { hintFor, nearest } from '../config/diagnostics.js';
+import { apiVersionsOf } from '../config/render-config.js';
 import type { InputObject } from './read-input.js';
 import { hasSchema, isKubernetesGroup, schemaOf, type TypeMeta } from './schemas.js';
 import { singleLine, titleOf } from './summary.js';
@@ -43,7 +44,7 @@ export function describeIssue(issue: z.core.$ZodRawIssue): string | undefined {
 
 /** Reports a misspelled or removed form of a watched type, which would otherwise be skipped as not watched. */
 export function typeError(object: InputObject, watched: readonly TypeMeta[]): string | undefined {
-  if (watched.some((type) => type.kind === object.kind && equivalentVersions(type).includes(object.apiVersion)))
+  if (watched.some((type) => type.kind === object.kind && apiVersionsOf(type).includes(object.apiVersion)))
     return undefined;
   const candidates = watched.filter((type) => mayMean(object, type));
   const kind = nearest(

@@ -6,19 +6,12 @@ type TypeMeta = Pick<WatchedResource, 'apiVersion' | 'kind'>;
 export const GATEWAY_GROUP = 'gateway.networking.k8s.io';
 
 const KINDS = ['GatewayClass', 'Gateway', 'HTTPRoute', 'ReferenceGrant'] as const;
-const VERSIONS: readonly string[] = [`${GATEWAY_GROUP}/v1`, `${GATEWAY_GROUP}/v1beta1`];
-const SUPPORTING_ALIASES: readonly string[] = ['namespaces', 'referencedConfigMaps'];
 
 export type GatewayKind = (typeof KINDS)[number];
 
 /** Undefined for a kind of the same name in another group, such as Istio's Gateway. */
 export function gatewayKindOf(type: TypeMeta): GatewayKind | undefined {
   return groupOf(type) === GATEWAY_GROUP ? KINDS.find((kind) => kind === type.kind) : undefined;
-}
-
-/** The versions that have the same schema as this one. An API server converts between them. */
-export function equivalentVersions(type: TypeMeta): readonly string[] {
-  return gatewayKindOf(type) !== undefined && VERSIONS.includes(type.apiVersion) ? VERSIONS : [type.apiVersion];
 }
 
 /**
@@ -28,8 +21,8 @@ export function equivalentVersions(type: TypeMeta): readonly string[] {
 export function isSupporting(resource: WatchedResource, watched: readonly WatchedResource[]): boolean {
   return (
     !resource.review &&
-    SUPPORTING_ALIASES.includes(resource.alias) &&
-    watched.some((other) => gatewayKindOf(other) === 'Gateway')
+['Namespace', 'ConfigMap'].includes(resource.kind) &&
+ watched.some((other) => gatewayKindOf(other) !== undefined && resource.requires?.includes(other.alias))
   );
 }
 

@@ -61,6 +61,16 @@ describe('with a cluster', () => {
     expect([...methods]).toEqual(['GET']);
   });
 
+  it.each([
+    [404, /gateway\.networking/, /^$/],
+    [403, /gateway\.networking|\/(?:configmaps|namespaces)\?/, /no permission to list gateway/],
+    [403, /\/(?:configmaps|namespaces)\?/, /no permission to list configmaps/],
+  ])('works if the API server answers %d for %s', async (status, paths, warning) => {
+    api.lists[0] = (response, query, request) => (paths.test(request.url ?? '') ? refusal(status) : list(1, []))(response, query, request);
+    const result = await rendergate(['migrate', '--kubeconfig', api.kubeconfig]);
+    expect(result).toMatchObject({ code: 0, stderr: expect.stringMatching(warning) });
+  });
+
   it('names the resource that it may not list', async () => {
     api.lists[0] = refusal(403);
     const result = await rendergate(['migrate', '--kubeconfig', api.kubeconfig]);

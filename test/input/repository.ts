@@ -19,6 +19,38 @@ spec:
               service: { name: web, port: { number: 80 } }
 `;
 
+export const ROUTE = `apiVersion: gateway.networking.k8s.io/v1
+kind: HTTPRoute
+metadata: { name: web, namespace: shop }
+spec:
+  parentRefs: [{ name: public, namespace: infra, sectionName: web }]
+  hostnames: [shop.example.org]
+  rules:
+    - matches: [{ path: { type: PathPrefix, value: /cart } }]
+      backendRefs: [{ name: web, port: 80 }]
+`;
+
+export const GATEWAY = `apiVersion: gateway.networking.k8s.io/v1
+kind: Gateway
+metadata: { name: public, namespace: infra }
+spec:
+  gatewayClassName: edge
+  listeners:
+    - name: web
+      port: 80
+      protocol: HTTP
+      allowedRoutes:
+        namespaces: { from: Selector, selector: { matchLabels: { exposed: public } } }
+`;
+
+export const GATEWAY_CLASS = `apiVersion: gateway.networking.k8s.io/v1
+kind: GatewayClass
+metadata: { name: edge }
+spec: { controllerName: rendergate.dev/haproxy }
+`;
+
+export const NAMESPACE = 'apiVersion: v1\nkind: Namespace\nmetadata: { name: shop, labels: { exposed: public } }\n';
+
 export const SOPS_SECRET = `apiVersion: v1
 kind: Secret
 metadata: { name: tls }

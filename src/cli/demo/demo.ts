@@ -26,6 +26,9 @@ const CHANGES = [
   },
   { file: '4-delete-needed-service.yaml', operation: 'DELETE', says: 'deleting a Service that Ingresses still use' },
   { file: '5-label-only.yaml', operation: 'UPDATE', says: 'only a label changes' },
+  { file: '7-good-route.yaml', operation: 'CREATE', says: 'a route that matches a path and a header' },
+  { file: '8-route-without-grant.yaml', operation: 'CREATE', says: "a route to another namespace's Service" },
+  { file: '9-route-with-line-break.yaml', operation: 'CREATE', says: 'a header filter with a line break' },
 ] as const;
 const EARLY = {
   file: '6-during-first-render.yaml',
@@ -91,7 +94,7 @@ async function prepareCluster(folder: string): Promise<string> {
   return manifests;
 }
 
-/** Fifteen manifests render in a blink: one component that burns a second makes the cold render long enough to be seen. */
+/** The manifests render in a blink: one component that burns a second makes the cold render long enough to be seen. */
 function withSlowStart(config: RenderConfig): RenderConfig {
   const template = {
     name: 'demo-slow-start',

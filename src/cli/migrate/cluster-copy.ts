@@ -1,8 +1,10 @@
 import type { ApiClient } from '../../cluster/client/api-client.js';
 import { hasStatus } from '../../cluster/client/api-error.js';
-import { isAbsence, listObjects, type ListTarget } from '../../cluster/client/list-objects.js';
+import { isAbsence, listObjects } from '../../cluster/client/list-objects.js';
 import { objectPath } from '../../cluster/client/object-path.js';
+import type { WatchedResource } from '../../config/render-config.js';
 import { OfflineCluster } from '../../input/offline-cluster.js';
+import { warn } from '../../input/summary.js';
 import { objectLabel } from '../../render/protocol/keys.js';
 import type { ObjectChange, ObjectRef } from '../../render/protocol/objects.js';
 import { messageOf } from '../../util/system-error.js';
@@ -16,19 +18,31 @@ export class ClusterCopy extends OfflineCluster {
 
   constructor(
     private readonly client: ApiClient,
-    private readonly resources: readonly ListTarget[],
+    private readonly resources: readonly WatchedResource[],
   ) {
     super();
   }
 
   async load(): Promise<void> {
-    for (const target of this.resources) {
-      try {
-        this.apply((await listObjects(this.client, target)).changes);
-      } catch (error) {
-        if (isAbsence(target, error)) this.absent.push(target.alias);
-        else throw new UsageError(`cannot list ${target.resource} at ${this.client.server}: ${messageOf(error)}`);
-      }
+    const independent = this.resources.filter(({ requires = [] }) => requires.length === 0);
+    for (const target of new Set([...independent, ...this.resources])) {
+      const isNeeded = !target.requires?.some((alias) => this.absent.includes(alias));
+      if (!isNeeded || !(await this.#list(target))) this.absent.push(target.alias);
+    }
+  }
+
+  /** Returns false if the resource is absent, or if it is forbidden and the configuration works without it. */
+  async #list(target: WatchedResource): Promise<boolean> {
+    try {
+      this.apply((await listObjects(this.client, target)).changes);
+      return true;
+    } catch (error) {
+      if (isAbsence(target, error)) return false;
+      const isDispensable = (target.absentIfForbidden ?? target.requires?.[0]) !== undefined;
+      if (!isDispensable || !hasStatus(error, 403))
+        throw new UsageError(`cannot list ${target.resource} at ${this.client.server}: ${messageOf(error)}`);
+      warn(`no permission to list ${target.resource}; continuing without them`);
+      return false;
     }
   }
 

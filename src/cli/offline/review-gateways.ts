@@ -29,5 +29,8 @@ export function reviewRank(object: ChangedObject): number {
 export async function whyNotRendered(object: ChangedObject, stored: ObjectChange, { runtime }: Offline): Promise<string | undefined> {
   if (gatewayKindOf(object) !== 'HTTPRoute' || stored.text === undefined) return undefined;
   const { instances } = await runtime.host.request('explain', { object: stored });
-  return instances.some(({ wrote }) => wrote.length > 0) ? undefined : 'no listener serves it';
+  if (instances.some(({ wrote }) => wrote.length > 0)) return undefined;
+  if (instances.every(({ events }) => events.length === 0))
+    warn(`${titleOf(object)} was not rendered because no listener serves it; if its Gateway needs a Secret that the manifests lack, pass --gateway NAMESPACE/NAME`);
+  return 'no listener serves it';
 }

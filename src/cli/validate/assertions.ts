@@ -6,6 +6,7 @@ import type { FieldPath } from '../../manifests/manifest-problem.js';
 import type { Mapping } from '../../manifests/manifest.js';
 import type { FlatFile } from '../../render/protocol/outputs.js';
 import type { WinningPublication } from '../../render/protocol/validation.js';
+import { conditionLines } from './conditions.js';
 import type { Executor, Rendered } from './executor.js';
 import { diffTexts, matchText, type Mismatch } from './match-text.js';
 import { describeRejection, type Failure, labelOf, originOf } from './result.js';
@@ -27,7 +28,7 @@ export class AssertionRunner {
   ) {}
 
   async run(judgement: Judgement | undefined): Promise<readonly Failure[]> {
-    const { outputs = {}, publications = [], status = {} } = this.test.assert;
+    const { outputs = {}, publications = [], status = {}, conditions = {} } = this.test.assert;
     if (judgement !== undefined) this.#verdict(judgement);
     await this.#quarantine();
     // This is not the render that the test describes. Other failures would be noise, and snapshots must not record it.
@@ -40,6 +41,7 @@ export class AssertionRunner {
     this.#events();
     publications.forEach((expected, index) => this.#publication(expected, ['publications', index]));
     for (const [object, expected] of Object.entries(status)) this.#status(object, expected);
+    for (const [object, matcher] of Object.entries(conditions)) this.#conditions(object, matcher);
     for (const [name, matcher] of Object.entries(outputs)) await this.#output(name, matcher, matcher.snapshot === true);
     await this.#checker();
     return this.#failures;
@@ -114,13 +116,30 @@ export class AssertionRunner {
     );
   }
 
+  /** Fails the assertion at `path` if there is no such object. */
+  #statusPatch(object: string, path: FieldPath): Mapping | undefined {
+    const objects = this.rendered.objects.map(labelOf);
+    if (!objects.includes(object)) {
+      this.#fail(path, { message: `there is no object ${object}${hintFor(object, objects)}` });
+      return undefined;
+    }
+    const { patch = '{}' } = this.rendered.effects.statuses.find((status) => labelOf(status) === object) ?? {};
+    return JSON.parse(patch) as Mapping;
+  }
+
+  #conditions(object: string, matcher: TextMatcher): void {
+    const patch = this.#statusPatch(object, ['conditions', object]);
+    if (patch === undefined) return;
+    const lines = [...conditionLines(patch['deployed'] ?? patch['rendered'])].sort();
+    for (const { path, problem, diff } of matchText(joinLines(lines), matcher))
+      this.#fail(['conditions', object, ...path], { message: `conditions of ${object}: ${problem}`, diff });
+  }
+
   #status(object: string, expected: Mapping | null): void {
     const path = ['status', object];
-    const objects = this.rendered.objects.map(labelOf);
-    if (!objects.includes(object))
-      return this.#fail(path, { message: `there is no object ${object}${hintFor(object, objects)}` });
-    const { patch = '{}' } = this.rendered.effects.statuses.find((status) => labelOf(status) === object) ?? {};
-    const variants = Object.entries(JSON.parse(patch) as Mapping);
+    const patch = this.#statusPatch(object, path);
+    if (patch === undefined) return;
+    const variants = Object.entries(patch);
     const actual = Object.fromEntries(variants.filter(([variant]) => expected === null || variant in expected));
     if (!isDeepStrictEqual(expected ?? {}, actual))
       this.#fail(path, { message: `the status of ${object} differs`, diff: diffValues(expected ?? {}, actual) });

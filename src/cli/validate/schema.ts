@@ -74,6 +74,7 @@ const assertions = fields({
   events: linesMatcher.optional(),
   quarantined: linesMatcher.optional(),
   status: nonEmpty(z.record(z.string(), statusVariants.nullable())).optional(),
+  conditions: nonEmpty(z.record(z.string(), linesMatcher)).optional(),
   verdict: z.enum(['allowed', 'denied']).optional(),
   message: textMatcher.optional(),
   warnings: linesMatcher.optional(),

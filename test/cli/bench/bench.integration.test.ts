@@ -38,6 +38,15 @@ function benchTemplate(template: string, timeout: string): Promise<CliResult> {
   return rendergate(['bench', '--config', config, '--resources=-', '--runs=2', '--output=json'], { input });
 }
 
+it('generates HTTPRoutes and measures their changes with scoped checks', async () => {
+  const { stdout } = await rendergate(['bench', '--routes=10', '--shared-hostname', '--runs=4', '--output=json']);
+  expect(JSON.parse(stdout)).toMatchObject({
+    workload: { objects: 32, changed: 'httproutes', quarantined: 0 },
+    timings: { scopedCheck: { samples: 4 } },
+    notes: [],
+  });
+});
+
 describe('bench on generated objects', () => {
   let report: Report;
   beforeAll(async () => {

@@ -14,7 +14,7 @@ function verdicts(stdout: string): string[] {
 }
 
 describe('rendergate demo', () => {
-  it('shows six verdicts in order, with what kubectl shows and where the time went, and exits with 0', async () => {
+  it('shows nine verdicts in order, with what kubectl shows and where the time went, and exits with 0', async () => {
     // Without the optimizer, the demo's deliberately slow first render takes ten times as long.
     const { code, stdout, stderr } = await rendergate(['demo'], { nodeFlags: [] });
     expect([code, stderr]).toEqual([0, '']);
@@ -25,13 +25,18 @@ describe('rendergate demo', () => {
       '4 CREATE Ingress denied refused',
       '5 DELETE Service allowed passed',
       '6 UPDATE Ingress allowed unchanged',
+      '7 CREATE HTTPRoute allowed passed',
+      '8 CREATE HTTPRoute allowed passed',
+      '9 CREATE HTTPRoute denied refused',
     ]);
     expect(stdout.match(/time: queue [\d.]+ ms, overlay [\d.]+ ms, render [\d.]+ ms, check [\d.]+ ms/g)).toHaveLength(
-      6,
+      9,
     );
-    expect(stdout.match(/(?:Error from server \(\w+\)|The request is invalid): admission webhook/g)).toHaveLength(3);
+    expect(stdout.match(/(?:Error from server \(\w+\)|The request is invalid): admission webhook/g)).toHaveLength(4);
     expect(stdout).toMatch(/retryAfterSeconds: 1/);
     expect(stdout).toMatch(/^ +Warning: .*shop\/api/m);
+    expect(stdout).toMatch(/^ +Warning: .*shop\/stories.*ReferenceGrant/m);
+    expect(stdout).toContain('spec.rules[0].filters[0].responseHeaderModifier.set[0].value');
     expect(stdout).toContain('no checker run, since no output changes');
     for (const part of ['effect:', 'fix:', 'first full render']) expect(stdout).toContain(part);
     const [fromReadme = 'no such line'] = /from: .*/.exec(readFileSync(join(PROJECT_ROOT, 'README.md'), 'utf8')) ?? [];

@@ -105,6 +105,13 @@ describe('evaluation', () => {
     expect(await evaluate(example('new-ingress'))).toEqual({ ...first, warm: true, milliseconds: expect.any(Number) });
   });
 
+  it('allows, warns about and denies an HTTPRoute', async () => {
+    const moved = await evaluate(example('route'));
+    expect(moved).toMatchObject({ diagnostics: [], verdict: { allowed: true, warnings: [] }, reload: { action: 'runtime' } });
+    expect((await evaluate(example('route', 0))).verdict).toMatchObject({ allowed: true, warnings: [expect.stringContaining('ReferenceGrant')] });
+    expect((await evaluate(example('route', 1))).verdict?.text).toMatch(/denied the request: .*headers\[0\]\.value/);
+  });
+
   it('says what ran again and why, and which commands replace a reload', async () => {
     const { work, reload } = await evaluate(example('scale'));
     const ran = work?.components.flatMap(({ instances }) => instances).filter(({ state }) => state !== 'reused');

@@ -46,6 +46,7 @@ describe('assertions', () => {
     ['absent', {}, { publications: [{ ...key, absent: true }] }, /unexpectedly/],
     ['an unpublished key', {}, { publications: [{ ...key, key: 'z' }] }, /is not published/],
     ['status', {}, { status: { 'apps shop/a': null } }, /\+ {2}ready: true/],
+    ['conditions', {}, { conditions: { 'apps shop/a': ['status: Ready=True'] } }, /-status: Ready=True/],
     ['an unknown object', {}, { status: { 'apps shop/z': null } }, /no object/],
     ['events', stored({ timeout: '1h' }), { events: [] }, /\+apps shop\/a: Warning Slow/],
     ['warnings', patch('1h'), { warnings: [] }, /\+.*an hour is long/],

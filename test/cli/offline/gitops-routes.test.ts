@@ -1,0 +1,45 @@
+import { afterAll, expect, it } from '@jest/globals';
+import { GATEWAY, GATEWAY_CLASS, INGRESS, NAMESPACE, ROUTE, writeTree } from '../../input/repository.js';
+import { makeScratch } from '../../support/scratch.js';
+import { type CliResult, rendergate } from '../run-cli.js';
+
+const scratch = makeScratch('rg-routes-');
+afterAll(() => scratch.remove());
+
+const CONFIG_MAP = 'apiVersion: v1\nkind: ConfigMap\nmetadata: { name: a, namespace: other }\ndata: { a: 1, a: 2 }\n';
+const route = (name: string): string => ROUTE.replace('name: web', `name: ${name}`);
+
+const cwd = writeTree(scratch.path, {
+  'app/route.yaml': ROUTE.replace('/v1', '/v1beta1'),
+  'bad.yaml': route('bad').replace('/cart }', '/cart }, headers: [{ name: a, value: "b\\nc" }]'),
+  'detached.yaml': route('detached').replace('sectionName: web', 'sectionName: none'),
+  'infra.yaml': [GATEWAY, GATEWAY_CLASS, NAMESPACE].join('---\n'),
+  'ingress/web.yaml': INGRESS,
+  'ingress/route.yaml': ROUTE,
+  'ingress/unrelated.yaml': [CONFIG_MAP, CONFIG_MAP, NAMESPACE, NAMESPACE].join('---\n'),
+  'ingress/kustomization.yaml': 'patches: [{ target: { kind: ConfigMap } }]\n',
+});
+
+const run = (line: string): Promise<CliResult> => rendergate(line.split(' '), { cwd });
+
+it.each([
+  ['review -f app', 2, 'pass --gateway infra/public'],
+  ['render -o none', 2, 'cannot render HTTPRoute shop/web: Gateway infra/public is missing'],
+  ['explain httproute/shop/web --gateway infra/public', 0, 'haproxy.cfg lines'],
+])('%s exits with %d in a repository without the Gateway', async (line, expected, message) => {
+  const { code, stdout, stderr } = await run(`${line} --resources app`);
+  expect([code, stdout + stderr]).toEqual([expected, expect.stringContaining(message)]);
+});
+
+it('reviews routes after their parents, and does not count a route that is not rendered', async () => {
+  const { code, stdout } = await run('review --resources app -f bad.yaml -f detached.yaml -f app -f infra.yaml --output json');
+  const results = JSON.parse(stdout) as { verdict: string; skipped?: string }[];
+  expect(results.map(({ verdict, skipped }) => skipped ?? verdict)).toEqual(['denied', 'no listener serves it', 'allowed', 'allowed', 'allowed', 'kind is not watched']);
+  expect(code).toBe(1);
+});
+
+it('gives no verdict on routes, Namespaces and ConfigMaps if rendergate serves only Ingresses', async () => {
+  const { code, stdout, stderr } = await run('review --resources ingress -f ingress --ingress-class edge -n shop --output json');
+  expect([code, JSON.parse(stdout)]).toMatchObject([0, { verdict: 'allowed', object: { kind: 'Ingress' } }]);
+  expect(stderr.match(/^warning: .*/gm)).toEqual([expect.stringContaining('HTTPRoutes were not checked')]);
+});
