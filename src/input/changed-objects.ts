@@ -47,11 +47,7 @@ const NOT_WATCHED = 'kind is not watched';
  * Reads and validates the `-f` arguments. Records the objects that get no verdict in the summary.
  * Throws UsageError if an argument has an unreadable manifest, or if there is no manifest at all.
  */
-export function changedObjects(
-  options: ChangeOptions,
-  config: RenderConfig,
-  summary: Summary,
-): Changes {
+export function changedObjects(options: ChangeOptions, config: RenderConfig, summary: Summary): Changes {
   const watched = [...withoutSupporting(config.watchedResources), RENDER_CONFIG];
   const inputs = options.filename.map((path) => {
     const input = readInput(path, { flag: '-f', watched, namespace: options.namespace });
@@ -69,7 +65,12 @@ export function changedObjects(
   for (const warning of inputs.flatMap((input) => input.warnings)) warn(warning);
   const reviewed = inputs.flatMap(({ objects, isDirectory }) =>
     objects.flatMap((object) => {
-      const changed = { ...object, rejection: validate(object, watched, options), skipped: whySkipped(object, config), isInDirectory: isDirectory };
+      const changed = {
+        ...object,
+        rejection: validate(object, watched, options),
+        skipped: whySkipped(object, config),
+        isInDirectory: isDirectory,
+      };
       const reason = whyNoVerdict(changed, options);
       if (reason === undefined) return [changed];
       summary.skip({ subject: titleOf(object), reason });
@@ -80,7 +81,11 @@ export function changedObjects(
   return { objects: reviewed, supporting: supportingChanges(applied, config, options.namespace) };
 }
 
-function supportingChanges(objects: readonly InputObject[], config: RenderConfig, namespace: string | undefined): readonly ObjectChange[] {
+function supportingChanges(
+  objects: readonly InputObject[],
+  config: RenderConfig,
+  namespace: string | undefined,
+): readonly ObjectChange[] {
   const accepts = acceptsOf(config.watchedResources);
   return objects
     .filter((object) => isSupportingObject(object, accepts))

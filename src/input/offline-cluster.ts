@@ -19,9 +19,7 @@ export class OfflineCluster implements Pick<Cluster, 'objects' | 'absent' | 'rea
   }
 
   read(refs: readonly ObjectRef[]): Promise<readonly ObjectChange[]> {
-    return Promise.resolve(
-      refs.map((ref) => this.get(ref) ?? { ...ref, text: undefined }),
-    );
+    return Promise.resolve(refs.map((ref) => this.get(ref) ?? { ...ref, text: undefined }));
   }
 
   apply(changes: readonly ObjectChange[]): void {

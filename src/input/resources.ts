@@ -72,7 +72,8 @@ export function loadResources(
   const gateways = new Gateways(config, cluster, options);
   cluster.apply([...classes.assumed(), ...gateways.assumed([...reviewed, ...objects])]);
   for (const object of objects) {
-    const reason = classes.whyNotServed(object, cluster) ?? whyReplaced(object, options) ?? gateways.whyNotServed(object)?.reason;
+    const reason =
+      classes.whyNotServed(object, cluster) ?? whyReplaced(object, options) ?? gateways.whyNotServed(object)?.reason;
     if (reason === undefined) summary.count(object, object.kind);
     else summary.skip({ subject: titleOf(object), reason });
   }
@@ -147,7 +148,8 @@ class ResourceLoader {
       if (mode !== 'ignore') warn(wrongType);
       return { reason: 'unsupported kind or apiVersion', gap: 'omitted' };
     }
-    if (this.#accepts(object.apiVersion, object.kind).every(({ isSupporting }) => isSupporting)) return { reason: 'kind is not watched' };
+    if (this.#accepts(object.apiVersion, object.kind).every(({ isSupporting }) => isSupporting))
+      return { reason: 'kind is not watched' };
     const errors = mode === 'ignore' ? [] : fieldErrors(object);
     for (const error of errors) warn(error);
     return mode === 'strict' && errors.length > 0 ? { reason: 'invalid', gap: 'omitted' } : undefined;
@@ -171,7 +173,9 @@ class ResourceLoader {
 }
 
 function warnOfDuplicate(object: InputObject, first: InputObject): void {
-  warn(`${object.file}:${object.line}: ${titleOf(object)} is already defined in ${first.file}; the first definition is used`);
+  warn(
+    `${object.file}:${object.line}: ${titleOf(object)} is already defined in ${first.file}; the first definition is used`,
+  );
 }
 
 /** A Namespace or ConfigMap that a Gateway could refer to, and that no other watch needs. */

@@ -49,7 +49,8 @@ export function isKubernetesGroup(group: string): boolean {
 
 function modelOf({ apiVersion, kind }: TypeMeta): string | undefined {
   const group = groupOf({ apiVersion });
-  if (group === GATEWAY_GROUP) return /\/v1(?:beta1)?$/.test(apiVersion) ? gatewayKindOf({ apiVersion, kind }) : undefined;
+  if (group === GATEWAY_GROUP)
+    return /\/v1(?:beta1)?$/.test(apiVersion) ? gatewayKindOf({ apiVersion, kind }) : undefined;
   if (!isKubernetesGroup(group)) return undefined;
   const capitalized = (word = ''): string => word.charAt(0).toUpperCase() + word.slice(1);
   const name = capitalized(apiVersion.split('/').at(-1)) + kind;

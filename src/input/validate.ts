@@ -68,7 +68,7 @@ function mayMean(object: TypeMeta, type: TypeMeta): boolean {
   if (!hasSchema(type))
     return group === watchedGroup && object.kind !== type.kind && object.kind.toLowerCase() === type.kind.toLowerCase();
   if (watchedGroup === GATEWAY_GROUP && object.kind !== type.kind)
- return group === GATEWAY_GROUP && !hasSchema(object) && !OTHER_ROUTES.test(object.kind);
+    return group === GATEWAY_GROUP && !hasSchema(object) && !OTHER_ROUTES.test(object.kind);
   if (object.kind === type.kind) return isKubernetesGroup(group) || nearest(group, [watchedGroup]) !== undefined;
   return (group === watchedGroup || !group.includes('.')) && !hasSchema(object);
 }

@@ -3,6 +3,7 @@ import { CLUSTER_SCOPED } from '../config/cluster-scoped.js';
 import { apiVersionsOf, type WatchedResource } from '../config/render-config.js';
 import { selectionOf } from '../config/selection.js';
 import type { ObjectChange, ObjectRef } from '../render/protocol/objects.js';
+import { isSupporting } from './gateway-kinds.js';
 import { type ManifestWatch, watchManifests } from './manifest-directory.js';
 import type { Cluster, ClusterSink } from '../cluster/cluster.js';
 import type { AcceptedKind, Accepts, ObjectChange as ManifestChange } from './manifest-set.js';
@@ -13,7 +14,13 @@ export function acceptsOf(resources: readonly WatchedResource[]): Accepts {
   for (const resource of resources) {
     const { alias, kind } = resource;
     const isOnDemand = resource.store === 'onDemand';
-    const accepted = { alias, namespaced: !CLUSTER_SCOPED.has(kind), selects: selectionOf(resource), isOnDemand };
+    const accepted = {
+      alias,
+      namespaced: !CLUSTER_SCOPED.has(kind),
+      selects: selectionOf(resource),
+      isOnDemand,
+      isSupporting: isSupporting(resource, resources),
+    };
     for (const apiVersion of apiVersionsOf(resource))
       byKind.set(`${apiVersion} ${kind}`, [...(byKind.get(`${apiVersion} ${kind}`) ?? []), accepted]);
   }

@@ -21,8 +21,8 @@ export function gatewayKindOf(type: TypeMeta): GatewayKind | undefined {
 export function isSupporting(resource: WatchedResource, watched: readonly WatchedResource[]): boolean {
   return (
     !resource.review &&
-['Namespace', 'ConfigMap'].includes(resource.kind) &&
- watched.some((other) => gatewayKindOf(other) !== undefined && resource.requires?.includes(other.alias))
+    ['Namespace', 'ConfigMap'].includes(resource.kind) &&
+    watched.some((other) => gatewayKindOf(other) !== undefined && resource.requires?.includes(other.alias))
   );
 }
 

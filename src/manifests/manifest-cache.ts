@@ -79,7 +79,9 @@ export class ManifestCache {
   #parse(path: string, text: string): ManifestResult {
     // `some-command > shop.yaml` empties the file long before it writes it.
     if (this.#set.size(path) > 0 && text.trim() === '') return refused('is empty: assumed to be partly written');
-    return parseManifests(text, path, { isWatched: (apiVersion, kind) => this.accepts(apiVersion, kind).some(({ isSupporting }) => !isSupporting) });
+    return parseManifests(text, path, {
+      isWatched: (apiVersion, kind) => this.accepts(apiVersion, kind).some(({ isSupporting }) => !isSupporting),
+    });
   }
 
   #keep(path: string, problems: readonly ManifestProblem[]): void {

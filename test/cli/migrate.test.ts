@@ -66,7 +66,8 @@ describe('with a cluster', () => {
     [403, /gateway\.networking|\/(?:configmaps|namespaces)\?/, /no permission to list gateway/],
     [403, /\/(?:configmaps|namespaces)\?/, /no permission to list configmaps/],
   ])('works if the API server answers %d for %s', async (status, paths, warning) => {
-    api.lists[0] = (response, query, request) => (paths.test(request.url ?? '') ? refusal(status) : list(1, []))(response, query, request);
+    api.lists[0] = (response, query, request) =>
+      (paths.test(request.url ?? '') ? refusal(status) : list(1, []))(response, query, request);
     const result = await rendergate(['migrate', '--kubeconfig', api.kubeconfig]);
     expect(result).toMatchObject({ code: 0, stderr: expect.stringMatching(warning) });
   });

@@ -28,7 +28,10 @@ const withFilter = (filter: string): string => `${ROUTE}      filters: [${filter
 
 describe('validation', () => {
   it.each([
-    ['a.yaml:6: HTTPRoute shop/web: spec.hostname: unknown field; did you mean "hostnames"?', ROUTE.replace('hostnames', 'hostname')],
+    [
+      'a.yaml:6: HTTPRoute shop/web: spec.hostname: unknown field; did you mean "hostnames"?',
+      ROUTE.replace('hostnames', 'hostname'),
+    ],
     ['port: must be a number, not a string', ROUTE.replace('80', '"80"').replace('/v1', '/v1beta1')],
     ['port: is required for a Service', ROUTE.replace(', port: 80', '')],
     ['path.type: unsupported value', ROUTE.replace('PathPrefix', 'Prefix')],
@@ -50,7 +53,9 @@ describe('validation', () => {
       ...routeCluster(10).map((object) => JSON.stringify(object)),
       `${ROUTE}      retry: { attempts: 2 }\n      timeouts:\nstatus: { parents: [] }`,
       ...['GRPCRoute', 'TCPRoute', 'TLSRoute', 'UDPRoute'].map((kind) => ROUTE.replace('HTTPRoute', kind)),
-      ...['networking.istio.io', 'gateway.solo.io'].map((group) => `{ apiVersion: ${group}/v1, kind: Gateway, metadata: { name: a }, spec: { servers: [] } }`),
+      ...['networking.istio.io', 'gateway.solo.io'].map(
+        (group) => `{ apiVersion: ${group}/v1, kind: Gateway, metadata: { name: a }, spec: { servers: [] } }`,
+      ),
     ];
     expect(texts.map(errorsOf).filter(Boolean)).toEqual([]);
   });

@@ -17,7 +17,10 @@ export interface WorkloadOptions extends InputOptions, RouteOptions {
 }
 
 /** The field in which a class names its controller. */
-const CONTROLLER_FIELDS: ReadonlyMap<unknown, string> = new Map([['IngressClass', 'controller'], ['GatewayClass', 'controllerName']]);
+const CONTROLLER_FIELDS: ReadonlyMap<unknown, string> = new Map([
+  ['IngressClass', 'controller'],
+  ['GatewayClass', 'controllerName'],
+]);
 
 const INGRESSES = { flag: '--ingresses', kind: 'Ingress', plural: 'Ingresses' };
 const ROUTES = { flag: '--routes', kind: 'HTTPRoute', plural: 'HTTPRoutes' };
@@ -25,8 +28,10 @@ const ROUTES = { flag: '--routes', kind: 'HTTPRoute', plural: 'HTTPRoutes' };
 /** The objects of `--resources`, plus the generated ones. */
 export async function loadWorkload(options: WorkloadOptions, config: RenderConfig): Promise<OfflineCluster> {
   const { ingresses, routes, tls = false } = options;
-  if (tls && ingresses === undefined) throw new UsageError('--tls applies to generated Ingresses; add --ingresses COUNT');
-  if (options.sharedHostname === true && routes === undefined) throw new UsageError('--shared-hostname applies to generated HTTPRoutes; add --routes COUNT');
+  if (tls && ingresses === undefined)
+    throw new UsageError('--tls applies to generated Ingresses; add --ingresses COUNT');
+  if (options.sharedHostname === true && routes === undefined)
+    throw new UsageError('--shared-hostname applies to generated HTTPRoutes; add --routes COUNT');
   const { cluster, summary, objects } = loadServedResources(options, config);
   if (options.resources.length > 0) summary.print();
   if (summary.has('unreadable')) throw new UsageError('--resources has unreadable manifests; repair or remove them');
@@ -50,14 +55,19 @@ async function generate(cluster: OfflineCluster, config: RenderConfig, options: 
   }
 }
 
-function add(cluster: OfflineCluster, config: RenderConfig, manifests: readonly Manifest[], { flag, kind, plural }: typeof ROUTES): void {
+function add(
+  cluster: OfflineCluster,
+  config: RenderConfig,
+  manifests: readonly Manifest[],
+  { flag, kind, plural }: typeof ROUTES,
+): void {
   if (!config.watchedResources.some((resource) => resource.kind === kind))
     throw new UsageError(`${flag} needs a configuration that watches ${plural}; pass your objects with --resources`);
   const accepts = acceptsOf(config.watchedResources);
   const [controller] = valuesAt(config.extraContext, ['controller']);
   for (const manifest of manifests) {
     const field = CONTROLLER_FIELDS.get(manifest['kind']);
-const isClass = field !== undefined && controller !== undefined;
+    const isClass = field !== undefined && controller !== undefined;
     const text = JSON.stringify(isClass ? { ...manifest, spec: { [field]: controller } } : manifest);
     const places = parseManifests(text, 'generated.json').objects.flatMap((object) => placesOf(object, accepts));
     if (manifest['kind'] === kind && places.length === 0)

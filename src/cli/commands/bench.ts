@@ -30,7 +30,11 @@ export function addBenchCommand(root: Command): void {
       ).argParser(countUpTo(50_000)),
     )
     .option('--tls', 'give each generated Ingress its own certificate')
-    .option('--routes <count>', 'generate a Gateway and this many HTTPRoutes, each with a Service and an EndpointSlice', countUpTo(50_000))
+    .option(
+      '--routes <count>',
+      'generate a Gateway and this many HTTPRoutes, each with a Service and an EndpointSlice',
+      countUpTo(50_000),
+    )
     .option('--shared-hostname', 'give all generated HTTPRoutes the same hostname')
     .option('--change <alias>', 'watched resource to change (default: the reviewed one with the most instances)')
     .option('--runs <count>', 'samples of each warm measurement', countUpTo(1_000), 20)

@@ -2,10 +2,10 @@ import { type Command, Option } from 'commander';
 import { examples } from '../examples.js';
 import { withGateways, withInputs } from '../input-options.js';
 
-const EXAMPLES = examples([
-  'Explain the Ingress "web" in the namespace "shop"',
-  'explain ingresses/shop/web --resources manifests/',
-], ['Explain an HTTPRoute whose Gateway is not in the manifests', 'explain httproutes/shop/web --gateway infra/public']);
+const EXAMPLES = examples(
+  ['Explain the Ingress "web" in the namespace "shop"', 'explain ingresses/shop/web --resources manifests/'],
+  ['Explain an HTTPRoute whose Gateway is not in the manifests', 'explain httproutes/shop/web --gateway infra/public'],
+);
 
 export function addExplainCommand(root: Command): void {
   withGateways(withInputs(root.command('explain'), 'warn'))

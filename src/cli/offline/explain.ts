@@ -41,7 +41,9 @@ export async function explain(object: string, options: ExplainOptions): Promise<
 /** `ALIAS/NAMESPACE/NAME`, or `ALIAS/NAME` for a cluster-scoped object or one in the default namespace. Throws UsageError. */
 function parseObject(text: string, watched: readonly WatchedResource[], defaultNamespace = 'default'): ObjectRef {
   const [type = '', ...rest] = text.split('/');
-  const resource = watched.find((candidate) => candidate.alias === type) ?? watched.find(({ kind }) => kind.toLowerCase() === type.toLowerCase());
+  const resource =
+    watched.find((candidate) => candidate.alias === type) ??
+    watched.find(({ kind }) => kind.toLowerCase() === type.toLowerCase());
   if (resource === undefined)
     throw new UsageError(
       `"${type}" is not a watched resource; use one of ${watched.map((one) => one.alias).join(', ')}`,

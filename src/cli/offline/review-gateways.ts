@@ -8,7 +8,11 @@ import type { Offline } from './offline.js';
 const NOT_IN_USE = 'rendergate has no GatewayClass';
 
 /** For an installation that serves only Ingresses: Gateway API objects are treated like kinds that are not watched. */
-export function skipGatewayApi(objects: readonly ChangedObject[], gateways: Gateways, summary: Summary): readonly ChangedObject[] {
+export function skipGatewayApi(
+  objects: readonly ChangedObject[],
+  gateways: Gateways,
+  summary: Summary,
+): readonly ChangedObject[] {
   for (const message of new Set(objects.flatMap((object) => gateways.whyNotServed(object)?.message ?? [])))
     warn(`Gateways and HTTPRoutes were not checked: ${message}`);
   return objects.flatMap((object) => {
@@ -26,11 +30,17 @@ export function reviewRank(object: ChangedObject): number {
 }
 
 /** HAProxy has not seen a stored route that is in no output, such as one that no listener accepts. */
-export async function whyNotRendered(object: ChangedObject, stored: ObjectChange, { runtime }: Offline): Promise<string | undefined> {
+export async function whyNotRendered(
+  object: ChangedObject,
+  stored: ObjectChange,
+  { runtime }: Offline,
+): Promise<string | undefined> {
   if (gatewayKindOf(object) !== 'HTTPRoute' || stored.text === undefined) return undefined;
   const { instances } = await runtime.host.request('explain', { object: stored });
   if (instances.some(({ wrote }) => wrote.length > 0)) return undefined;
   if (instances.every(({ events }) => events.length === 0))
-    warn(`${titleOf(object)} was not rendered because no listener serves it; if its Gateway needs a Secret that the manifests lack, pass --gateway NAMESPACE/NAME`);
+    warn(
+      `${titleOf(object)} was not rendered because no listener serves it; if its Gateway needs a Secret that the manifests lack, pass --gateway NAMESPACE/NAME`,
+    );
   return 'no listener serves it';
 }

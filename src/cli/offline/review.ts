@@ -55,7 +55,9 @@ export async function review(options: ReviewOptions): Promise<void> {
   const classes = new IngressClasses(config, options.ingressClass);
   const changes = changedObjects(options, config, summary);
   const code =
-    changes.objects.length === 0 ? printNothing(options) : await reviewAll(changes, config, { options, classes, summary });
+    changes.objects.length === 0
+      ? printNothing(options)
+      : await reviewAll(changes, config, { options, classes, summary });
   summary.print();
   process.exitCode = summary.has('unreadable', 'omitted', 'link') ? 2 : code;
 }
@@ -182,8 +184,13 @@ async function reviewOne(posted: Posted, run: ReviewRun): Promise<ReviewJson> {
 }
 
 /** Stores an allowed change. Returns why its content was not checked, if so. */
-async function admit(object: ChangedObject, reviewed: ReviewedChange | undefined, { ready, classes, gateways }: ReviewRun): Promise<string | undefined> {
-  const skipped = object.skipped ?? classes.whyNotServed(object, ready.cluster) ?? gateways.whyNotServed(object)?.reason;
+async function admit(
+  object: ChangedObject,
+  reviewed: ReviewedChange | undefined,
+  { ready, classes, gateways }: ReviewRun,
+): Promise<string | undefined> {
+  const skipped =
+    object.skipped ?? classes.whyNotServed(object, ready.cluster) ?? gateways.whyNotServed(object)?.reason;
   if (reviewed === undefined) return skipped;
   await store([reviewed.change], ready);
   return skipped ?? whyNotRendered(object, reviewed.change, ready);

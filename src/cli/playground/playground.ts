@@ -39,7 +39,9 @@ export async function startPlayground(options: PlaygroundOptions): Promise<Playg
   const config = loadCheckedConfig(options.config);
   const files = editableFiles(options.config, config);
   const notices: string[] = [];
-  const hasInput = options.config !== SHIPPED_CONFIG || (options.resources ?? options.ingressClass ?? options.gatewayClass ?? options.gateway) !== undefined;
+  const hasInput =
+    options.config !== SHIPPED_CONFIG ||
+    (options.resources ?? options.ingressClass ?? options.gatewayClass ?? options.gateway) !== undefined;
   const examples = [...(hasInput ? [await ownExample(options, config, files, notices)] : []), ...loadExamples()];
 
   // The guard understands only HAProxy's own check. Another command could run a file that a template wrote.
@@ -93,7 +95,8 @@ function editorObjects({ cluster, objects }: Resources, config: RenderConfig): M
   for (const { alias, namespace, name, text = '' } of cluster.objects()) {
     const object = JSON.parse(text) as Manifest;
     const key = `${object.kind} ${namespace}/${name}`;
-    if (object.kind !== 'ConfigMap' || aliases.has(alias) || used.has(key)) stored.set(`${object.apiVersion} ${key}`, object);
+    if (object.kind !== 'ConfigMap' || aliases.has(alias) || used.has(key))
+      stored.set(`${object.apiVersion} ${key}`, object);
   }
   return [...stored.values()];
 }

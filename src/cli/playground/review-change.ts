@@ -80,7 +80,10 @@ async function withoutWebhook(baseline: Baseline, change: ObjectChange | undefin
 }
 
 function whyNotServed(object: EditorObject, { config, cluster }: Baseline): string | undefined {
-  return new IngressClasses(config).whyNotServed(object, cluster) ?? new Gateways(config, cluster).whyNotServed(object)?.reason;
+  return (
+    new IngressClasses(config).whyNotServed(object, cluster) ??
+    new Gateways(config, cluster).whyNotServed(object)?.reason
+  );
 }
 
 function isSameObject(one: EditorObject, other: EditorObject): boolean {

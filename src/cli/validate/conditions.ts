@@ -5,7 +5,8 @@ import { formatPath, isMapping } from '../../manifests/manifest.js';
 export function conditionLines(value: unknown, path: FieldPath = []): readonly string[] {
   if (Array.isArray(value)) return value.flatMap((item, index) => conditionLines(item, [...path, index]));
   if (!isMapping(value)) return [];
-  if (path.at(-2) !== 'conditions') return Object.entries(value).flatMap(([key, item]) => conditionLines(item, [...path, key]));
+  if (path.at(-2) !== 'conditions')
+    return Object.entries(value).flatMap(([key, item]) => conditionLines(item, [...path, key]));
   const { type, status, reason = '' } = value;
   const owner = formatPath(path.slice(0, -2)) || 'status';
   return [`${owner}: ${String(type)}=${String(status)} ${String(reason)}`.trimEnd()];

@@ -32,7 +32,11 @@ export function isUnique(values: readonly unknown[]): boolean {
   return new Set(values).size === values.length;
 }
 
-export function namedList<Item extends z.ZodType<{ name: string }>>(item: Item, max: number, min = 0): z.ZodArray<Item> {
+export function namedList<Item extends z.ZodType<{ name: string }>>(
+  item: Item,
+  max: number,
+  min = 0,
+): z.ZodArray<Item> {
   return list(item, max, min).refine((items) => isUnique(items.map((one) => one.name)), 'must not repeat a name');
 }
 
@@ -46,4 +50,7 @@ export const hostname = named(HOST).min(1, 'must not be empty');
 export const kind = text(63).regex(/^[a-z][-a-z\d]*$/i, 'must be a kind, such as Service');
 export const group = z
   .string()
-  .refine((value) => value === '' || DNS_SUBDOMAIN.pattern.test(value), 'must be an API group without a version, or ""');
+  .refine(
+    (value) => value === '' || DNS_SUBDOMAIN.pattern.test(value),
+    'must be an API group without a version, or ""',
+  );

@@ -1,7 +1,20 @@
 import * as z from 'zod';
 import { named, port } from '../api-rules.js';
 import { LABEL_VALUE, QUALIFIED_NAME } from '../names.js';
-import { experimental, fields, group, hostname, isUnique, kind, list, name, namedList, namespace, subdomain, text } from './common-schemas.js';
+import {
+  experimental,
+  fields,
+  group,
+  hostname,
+  isUnique,
+  kind,
+  list,
+  name,
+  namedList,
+  namespace,
+  subdomain,
+  text,
+} from './common-schemas.js';
 
 export function gatewayClassSpec(): z.ZodType {
   const controllerName = name.regex(/^[-a-z\d.]+\/\S+$/, 'must be a domain and a path, such as example.com/controller');

@@ -44,7 +44,9 @@ export class Gateways {
     private readonly cluster: OfflineCluster,
     { gateway = [], gatewayClass = gateway.length > 0 ? [ASSUMED_CLASS] : [] }: GatewayOptions = {},
   ) {
-    const watched = config.watchedResources.filter((one) => gatewayKindOf(one) !== undefined || one.kind === 'Namespace');
+    const watched = config.watchedResources.filter(
+      (one) => gatewayKindOf(one) !== undefined || one.kind === 'Namespace',
+    );
     this.#aliases = new Map(watched.reverse().map(({ kind, alias }) => [kind, alias]));
     const applies = this.#aliases.has('GatewayClass') && this.#aliases.has('Gateway');
     this.#controller = applies ? asString(valuesAt(config.extraContext, ['controller'])[0]) : undefined;
@@ -143,7 +145,10 @@ export class Gateways {
 }
 
 /** The reason to skip an object that an option replaces. */
-export function whyReplaced(object: ManifestObject, { gateway = [], gatewayClass = [] }: GatewayOptions): string | undefined {
+export function whyReplaced(
+  object: ManifestObject,
+  { gateway = [], gatewayClass = [] }: GatewayOptions,
+): string | undefined {
   const kind = gatewayKindOf(object);
   if (kind === 'GatewayClass' && gatewayClass.includes(object.name)) return 'replaced by --gateway-class';
   const isReplaced = kind === 'Gateway' && gateway.includes(`${object.namespace || 'default'}/${object.name}`);

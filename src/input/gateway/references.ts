@@ -23,7 +23,9 @@ export function specOf({ text = '{}' }: ObjectText): Mapping {
 
 /** Follows the path through mappings and lists. */
 function mappingsAt(root: unknown, ...path: string[]): readonly Mapping[] {
-  return path.reduce((values, key) => values.flatMap((value) => valuesAt(value, [key]).flat()), [root]).filter(isMapping);
+  return path
+    .reduce((values, key) => values.flatMap((value) => valuesAt(value, [key]).flat()), [root])
+    .filter(isMapping);
 }
 
 export function asString(value: unknown): string | undefined {
@@ -68,5 +70,8 @@ function caBundlesOf(gateway: ManifestObject): readonly string[] {
   const [frontend] = mappingsAt(specOf(gateway), 'tls', 'frontend');
   return [...mappingsAt(frontend, 'default'), ...mappingsAt(frontend, 'perPort', 'tls')]
     .flatMap((tls) => mappingsAt(tls, 'validation', 'caCertificateRefs'))
-    .map(({ kind, namespace, name }) => `${asString(kind)} ${asString(namespace) ?? (gateway.namespace || 'default')}/${asString(name)}`);
+    .map(
+      ({ kind, namespace, name }) =>
+        `${asString(kind)} ${asString(namespace) ?? (gateway.namespace || 'default')}/${asString(name)}`,
+    );
 }

@@ -2,14 +2,31 @@ import * as z from 'zod';
 import type { Mapping } from '../../manifests/manifest.js';
 import { valuesAt } from '../../store/json-path.js';
 import { port } from '../api-rules.js';
-import { experimental, fields, group, hostname, integer, isUnique, kind, list, name, namedList, namespace, subdomain, text } from './common-schemas.js';
+import {
+  experimental,
+  fields,
+  group,
+  hostname,
+  integer,
+  isUnique,
+  kind,
+  list,
+  name,
+  namedList,
+  namespace,
+  subdomain,
+  text,
+} from './common-schemas.js';
 
 const METHODS = ['GET', 'HEAD', 'POST', 'PUT', 'DELETE', 'CONNECT', 'OPTIONS', 'TRACE', 'PATCH'];
 const REPEATABLE_FILTERS: readonly unknown[] = ['RequestMirror', 'ExtensionRef', 'ExternalAuth'];
 const PATH = /^\/(?:[-\w/.~!$&'()*+,;=:@]|%[\da-f]{2})*$/i;
 const AMBIGUOUS_PATH = /\/\/|\/\.\.?(?:\/|$)|%2f/i;
 
-const token = text(256).regex(/^[-\w!#$%&'*+.^`|~]*$/, 'must be a name without spaces or separators, such as X-Version');
+const token = text(256).regex(
+  /^[-\w!#$%&'*+.^`|~]*$/,
+  'must be a name without spaces or separators, such as X-Version',
+);
 
 export function httpRouteSpec(): z.ZodType {
   const parentRefs = list(fields({ name }, { group, kind, namespace, sectionName: subdomain, port }), 32);
@@ -19,7 +36,9 @@ export function httpRouteSpec(): z.ZodType {
 
 function rule(): z.ZodType {
   const filters = filterList();
-  const duration = z.string('must be a duration, such as 30s').regex(/^(?:\d{1,5}(?:h|m|s|ms)){1,4}$/, 'must be a duration, such as 30s or 1m30s');
+  const duration = z
+    .string('must be a duration, such as 30s')
+    .regex(/^(?:\d{1,5}(?:h|m|s|ms)){1,4}$/, 'must be a duration, such as 30s or 1m30s');
   return fields(
     {},
     {
@@ -113,7 +132,10 @@ function cors(): z.ZodType {
     'must be "*" or an origin without a path, such as https://*.example.com',
   );
   const allowList = (item: z.ZodType, max: number): z.ZodType =>
-    list(item, max).refine((items) => items.length === 1 || !items.includes('*'), 'cannot combine "*" with other items');
+    list(item, max).refine(
+      (items) => items.length === 1 || !items.includes('*'),
+      'cannot combine "*" with other items',
+    );
   return fields(
     {},
     {
@@ -128,13 +150,22 @@ function cors(): z.ZodType {
 }
 
 /** A mapping whose `type` decides which one of the other fields is set. */
-function taggedUnion(variants: Readonly<Record<string, readonly [field: string, schema: z.ZodType]>>): z.ZodType<Mapping> {
-  const schema: z.ZodType<Mapping> = fields({ type: z.enum(Object.keys(variants)) }, Object.fromEntries(Object.values(variants)));
+function taggedUnion(
+  variants: Readonly<Record<string, readonly [field: string, schema: z.ZodType]>>,
+): z.ZodType<Mapping> {
+  const schema: z.ZodType<Mapping> = fields(
+    { type: z.enum(Object.keys(variants)) },
+    Object.fromEntries(Object.values(variants)),
+  );
   return schema.superRefine((value, context) => {
     for (const [type, [field]] of Object.entries(variants)) {
       const isSet = value[field] !== undefined && value[field] !== null;
       if (isSet === (value['type'] === type)) continue;
-      context.addIssue({ code: 'custom', path: [field], message: `${isSet ? 'needs' : 'is required for'} type ${type}` });
+      context.addIssue({
+        code: 'custom',
+        path: [field],
+        message: `${isSet ? 'needs' : 'is required for'} type ${type}`,
+      });
     }
   });
 }

@@ -32,14 +32,25 @@ it.each([
 });
 
 it('reviews routes after their parents, and does not count a route that is not rendered', async () => {
-  const { code, stdout } = await run('review --resources app -f bad.yaml -f detached.yaml -f app -f infra.yaml --output json');
+  const { code, stdout } = await run(
+    'review --resources app -f bad.yaml -f detached.yaml -f app -f infra.yaml --output json',
+  );
   const results = JSON.parse(stdout) as { verdict: string; skipped?: string }[];
-  expect(results.map(({ verdict, skipped }) => skipped ?? verdict)).toEqual(['denied', 'no listener serves it', 'allowed', 'allowed', 'allowed', 'kind is not watched']);
+  expect(results.map(({ verdict, skipped }) => skipped ?? verdict)).toEqual([
+    'denied',
+    'no listener serves it',
+    'allowed',
+    'allowed',
+    'allowed',
+    'kind is not watched',
+  ]);
   expect(code).toBe(1);
 });
 
 it('gives no verdict on routes, Namespaces and ConfigMaps if rendergate serves only Ingresses', async () => {
-  const { code, stdout, stderr } = await run('review --resources ingress -f ingress --ingress-class edge -n shop --output json');
+  const { code, stdout, stderr } = await run(
+    'review --resources ingress -f ingress --ingress-class edge -n shop --output json',
+  );
   expect([code, JSON.parse(stdout)]).toMatchObject([0, { verdict: 'allowed', object: { kind: 'Ingress' } }]);
   expect(stderr.match(/^warning: .*/gm)).toEqual([expect.stringContaining('HTTPRoutes were not checked')]);
 });

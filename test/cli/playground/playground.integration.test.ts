@@ -107,8 +107,15 @@ describe('evaluation', () => {
 
   it('allows, warns about and denies an HTTPRoute', async () => {
     const moved = await evaluate(example('route'));
-    expect(moved).toMatchObject({ diagnostics: [], verdict: { allowed: true, warnings: [] }, reload: { action: 'runtime' } });
-    expect((await evaluate(example('route', 0))).verdict).toMatchObject({ allowed: true, warnings: [expect.stringContaining('ReferenceGrant')] });
+    expect(moved).toMatchObject({
+      diagnostics: [],
+      verdict: { allowed: true, warnings: [] },
+      reload: { action: 'runtime' },
+    });
+    expect((await evaluate(example('route', 0))).verdict).toMatchObject({
+      allowed: true,
+      warnings: [expect.stringContaining('ReferenceGrant')],
+    });
     expect((await evaluate(example('route', 1))).verdict?.text).toMatch(/denied the request: .*headers\[0\]\.value/);
   });
 
