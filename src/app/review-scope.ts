@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { ReviewScope } from '../cluster/webhook/webhook-registration.js';
+import { appliedResources } from '../config/controller-resources.js';
 import { loadConfig } from '../config/load-config.js';
 import type { RenderConfig, WatchedResource } from '../config/render-config.js';
 import { singleWebhookMatch, webhookMatches } from '../install/webhook-rules.js';
@@ -47,7 +48,7 @@ function gatewayScope(config: RenderConfig): ReviewScope['gateways'] {
   const shipped = (shippedConfig ??= loadConfig(SHIPPED_CONFIG));
   const modules = (config.modules ?? []).filter(({ name }) => /^(gateway|httproute)-/.test(name));
   const isShipped = isDeepStrictEqual(gatewayTemplates(config), gatewayTemplates(shipped));
-  return isShipped && keepsModules({ ...config, modules }, shipped) ? { controller, resources } : undefined;
+  return isShipped && keepsModules({ ...config, modules }, shipped) ? { controller, resources, applied: appliedResources(config) } : undefined;
 }
 
 function gatewayTemplates({ components }: RenderConfig): string[] {

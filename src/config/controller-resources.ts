@@ -1,5 +1,5 @@
 import { CLUSTER_SCOPED } from './cluster-scoped.js';
-import type { WatchedResource } from './render-config.js';
+import type { RenderConfig, WatchedResource } from './render-config.js';
 
 const PREFIX = 'controller.';
 
@@ -24,4 +24,11 @@ export function inNamespace(own: string, resources: readonly WatchedResource[]):
     const isOwn = isController(resource) && resource.namespaces === undefined && !CLUSTER_SCOPED.has(resource.kind);
     return isOwn ? { ...resource, namespaces: [own] } : resource;
   });
+}
+
+/** The controller resources whose kinds rendergate also applies. */
+export function appliedResources({ watchedResources, apply }: RenderConfig): readonly WatchedResource[] {
+  return watchedResources.filter(
+    (resource) => isController(resource) && apply.kinds.some(({ apiVersion, kind }) => apiVersion === resource.apiVersion && kind === resource.kind),
+  );
 }

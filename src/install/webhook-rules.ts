@@ -1,3 +1,4 @@
+import { GATEWAYS } from '../config/inherited-spec.js';
 import type { WatchedResource } from '../config/render-config.js';
 import { groupOf, versionOf } from '../cluster/client/api-group.js';
 import { newOrOld, selectionCondition } from '../cluster/webhook/selection-condition.js';
@@ -49,6 +50,8 @@ export function webhookMatches(
   classes?: ClassOwnership,
   gateways?: GatewayOwnership,
 ): ReadonlyMap<string, WebhookMatch> {
+  if (gateways?.isAbsent === true)
+    return webhookMatches(reviewed.filter(({ alias, requires = [] }) => ![alias, ...requires].includes(GATEWAYS)), namespace, classes);
   const match = (
     resources: readonly WatchedResource[],
     operations: readonly string[],

@@ -3,6 +3,8 @@ import { expect } from '@jest/globals';
 import type { V1Ingress, V1Service } from '@kubernetes/client-node';
 import { PROJECT_ROOT } from '../support/project.js';
 import { imageOf, WEB_IMAGE } from './setup/images.js';
+import { gateway } from '../deploy/gateway-objects.js';
+import { gatewayCrd } from './gateway-crds.js';
 import { scenario } from './setup/scenario.js';
 import { type TestCluster, TIMEOUT, whyNoCluster } from './setup/test-cluster.js';
 import { DENIED, watchWebhooks } from './setup/webhook-events.js';
@@ -83,6 +85,8 @@ scenario('helm install with only the image set', whyNoCluster(), (step) => {
   });
 
   step('applies a changed value and stays armed during its own upgrade', async (cluster) => {
+    for (const kind of ['GatewayClass', 'Gateway']) await cluster.apply(gatewayCrd(kind));
+    await cluster.kubectl(['wait', '--for=condition=Established', 'crds', '--all', TIMEOUT]);
     const disarmedRevisions = await watchWebhooks(cluster);
     await cluster.helm([
       'upgrade',
@@ -100,6 +104,11 @@ scenario('helm install with only the image set', whyNoCluster(), (step) => {
     await expect(cluster.apply(BAD_INGRESS, '--dry-run=server')).rejects.toThrow(DENIED);
   });
 
+  step('serves a Gateway of the class that the upgrade has created', async (cluster) => {
+    await cluster.apply(gateway('shop', 'edge', undefined, { gatewayClassName: 'rendergate' }));
+    await cluster.kubectl(['wait', '--for=condition=Programmed', 'gateway/edge', '-n', 'shop', TIMEOUT]);
+  });
+
   step('stops cleanly on uninstall and leaves only its namespace and the CRD', async (cluster) => {
     await cluster.helm(['uninstall', 'rendergate', '-n', 'rendergate', TIMEOUT]);
     await cluster.kubectl(['delete', 'namespace', 'shop', TIMEOUT]);
@@ -109,6 +118,8 @@ scenario('helm install with only the image set', whyNoCluster(), (step) => {
     await cluster.eventually(async () => {
       expect((await inventory(cluster)).filter((name) => !beforeInstall.includes(name)).sort()).toEqual([
         'configmap/kube-root-ca.crt',
+'customresourcedefinition.apiextensions.k8s.io/gatewayclasses.gateway.networking.k8s.io',
+'customresourcedefinition.apiextensions.k8s.io/gateways.gateway.networking.k8s.io',
         'customresourcedefinition.apiextensions.k8s.io/renderconfigs.rendergate.dev',
         'namespace/rendergate',
         'serviceaccount/default',

@@ -50,6 +50,10 @@ function permissions(rules: readonly Rule[]): string[] {
     ['edge', ['production']],
     ['rendergate', ['operators']],
     ['edge', ['overrides']],
+    ['edge', ['gateways']],
+['edge', ['gateways', 'no-gateways']],
+['edge', ['own-main-file']],
+['edge', ['own-routes']],
     ['kube-system', ['production', 'operators', 'reduced']],
   ])('agrees with `manifests` in the namespace %s with the values %j', (namespace, names) => {
     const values = names.map((name) => join(PROJECT_ROOT, 'test/install/values', `${name}.yaml`));
@@ -66,6 +70,11 @@ function permissions(rules: readonly Rule[]): string[] {
     const printed = installation(config, options).flatMap(({ objects }) => objects);
     expect(comparable(charted.filter((object) => !isHook(object)))).toEqual(comparable(printed));
     expect(charted.filter(isHook).map(idOf).sort()).toEqual(runtimeObjects(options).map(idOf).sort());
+  });
+
+  it('creates the GatewayClass if the cluster has its CRD', () => {
+    const { stdout } = helm('template', '--api-versions', 'gateway.networking.k8s.io/v1/GatewayClass');
+    expect(stdout).toContain('\nkind: GatewayClass\n');
   });
 
   it('passes helm lint', () => {

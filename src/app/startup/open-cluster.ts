@@ -3,7 +3,7 @@ import type { Cluster } from '../../cluster/cluster.js';
 import { acceptsOf, EmbeddedCluster } from '../../manifests/embedded-cluster.js';
 import { KubeCluster } from '../../cluster/watch/kube-cluster.js';
 import { messageOf } from '../../util/system-error.js';
-import { inNamespace, isController } from '../../config/controller-resources.js';
+import { appliedResources, inNamespace } from '../../config/controller-resources.js';
 import type { RenderConfig } from '../../config/render-config.js';
 import { UsageError } from '../../util/usage-error.js';
 import { ownNamespace } from '../../util/own-namespace.js';
@@ -51,17 +51,13 @@ export async function openCluster(options: ClusterOptions): Promise<OpenedCluste
   };
 }
 
-function kubeCluster(client: ApiClient, { watchedResources, components, apply }: RenderConfig, own: string): Cluster {
-  const patched = components.flatMap(({ effects, sources }) => (effects.includes('statusPatch') ? sources : []));
+function kubeCluster(client: ApiClient, config: RenderConfig, own: string): Cluster {
+  const patched = config.components.flatMap(({ effects, sources }) => (effects.includes('statusPatch') ? sources : []));
   // Status is written to `apiVersion`, so the cluster must serve that version.
-  const resources = inNamespace(own, watchedResources).map((resource) =>
+  const resources = inNamespace(own, config.watchedResources).map((resource) =>
     patched.includes(resource.alias) ? { ...resource, otherVersions: [] } : resource,
   );
-  const applied = resources.filter(
-    (resource) =>
-      isController(resource) &&
-      apply.kinds.some(({ apiVersion, kind }) => apiVersion === resource.apiVersion && kind === resource.kind),
-  );
+  const applied = inNamespace(own, appliedResources(config));
   return new KubeCluster(client, resources, { applied });
 }
 

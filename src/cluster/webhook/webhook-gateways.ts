@@ -1,4 +1,5 @@
 import type { Logger } from 'pino';
+import { inNamespace } from '../../config/controller-resources.js';
 import type { WatchedResource } from '../../config/render-config.js';
 import type { ListedPart, ObjectChange } from '../../render/protocol/objects.js';
 import { refKey } from '../../render/protocol/keys.js';
@@ -11,9 +12,13 @@ import type { ClassOwnership } from './webhook-classes.js';
 export interface GatewayScope {
   readonly controller: string;
   readonly resources: readonly WatchedResource[];
+  /** See KubeClusterOptions. */
+  readonly applied: readonly WatchedResource[];
 }
 
 export interface GatewayOwnership {
+  /** The CRDs or the permission to read them are missing, so no Gateway is served. */
+  readonly isAbsent: boolean;
   readonly classes: ClassOwnership;
   /** As `namespace/name`. A Gateway whose class does not exist is in neither list. */
   readonly gateways: Pick<ClassOwnership, 'own' | 'foreign'>;
@@ -35,6 +40,7 @@ export class GatewayOwners {
 
   constructor(
     private readonly client: ApiClient,
+    private readonly namespace: string,
     private readonly log: Logger,
     private readonly onChange: () => void,
   ) {}
@@ -52,7 +58,7 @@ export class GatewayOwners {
     const own = names(true, (owner) => owner === controller);
     const foreign = names(true, (owner) => owner !== controller);
     const gatewaysOf = (classes: readonly string[]): string[] => names(false, (owner) => classes.includes(owner));
-    return { classes: { controller, own, foreign }, gateways: { own: gatewaysOf(own), foreign: gatewaysOf(foreign) } };
+    return { isAbsent: this.#cluster?.absent.length !== 0, classes: { controller, own, foreign }, gateways: { own: gatewaysOf(own), foreign: gatewaysOf(foreign) } };
   }
 
   async close(): Promise<void> {
@@ -65,7 +71,7 @@ export class GatewayOwners {
     await this.close();
     this.#scope = scope;
     if (scope === undefined) return;
-    this.#cluster = new KubeCluster(this.client, scope.resources);
+    this.#cluster = new KubeCluster(this.client, scope.resources, { applied: inNamespace(this.namespace, scope.applied) });
     // The watches of the stores report the same problems.
     const { synced } = await this.#cluster.watch(this.log.child({}, { level: 'silent' }), {
       listed: (part, changes) => this.#listed(part, changes),
@@ -86,6 +92,7 @@ export class GatewayOwners {
         this.#take({ ...entry, text: undefined });
     }
     for (const change of changes) this.#take(change);
+ this.onChange();
   }
 
   #take({ text, ...ref }: ObjectChange): void {

@@ -111,7 +111,7 @@ export class WebhookRegistration {
     });
     watch.start();
     const classes = new IngressClasses(client, log, () => this.#changed.notify());
-    const gateways = new GatewayOwners(client, log, () => this.#changed.notify());
+    const gateways = new GatewayOwners(client, this.options.namespace, log, () => this.#changed.notify());
     const backoff = new Backoff();
     while (!term.aborted) {
       let waitMs = LOOK_MS;

@@ -363,3 +363,39 @@ describe('an object with finalizers', () => {
     expect(recorded()).toEqual({ a: uidOf('a') });
   });
 });
+
+describe('a kind that requires an optional resource', () => {
+  function applierOf(isolateFailures: boolean, absent: string[] = []): ResourceApplier {
+    const kinds = [{ apiVersion: 'v1', kind: 'ConfigMap', resource: 'configmaps', requires: ['sites'], isolateFailures }];
+    return new ResourceApplier({ client: api, namespace: 'own', conflicts: 'report', log: pino({ enabled: false }), kinds, absent: () => absent });
+  }
+
+  it('is idle only after pruning, and only in that term', async () => {
+    await apply('a');
+    const applier = applierOf(true, ['sites']);
+    expect(applier.isIdle([], closing.signal)).toBe(false);
+    expect(await applier.apply([], closing.signal)).toMatchObject({ pruned: 1 });
+    expect(applier.isIdle([], closing.signal)).toBe(true);
+    expect(applier.isIdle([resource('a')], closing.signal)).toBe(false);
+    expect(applier.isIdle([], new AbortController().signal)).toBe(false);
+  });
+
+  it('needs no permission while that resource is absent', async () => {
+    api.before = () => {
+      throw new ApiError(403, 'forbidden');
+    };
+    expect(reasons(await applierOf(true, ['sites']).apply([], closing.signal))).toEqual([]);
+    expect(reasons(await applierOf(true).apply([], closing.signal))).toEqual(['all lineage']);
+  });
+
+  it('limits a refusal to its source only with isolateFailures', async () => {
+    api.before = (_call, title) => {
+      if (title === 'PATCH configmaps/a') throw new ApiError(403, 'exceeded quota');
+    };
+    const resources = ['a', 'b'].map((name) => resource(name, { source: { alias: 'sites', namespace: 'shop', name } }));
+    expect((await applierOf(true).apply(resources, closing.signal)).failedSources).toEqual([
+      { alias: 'sites', namespace: 'shop', name: 'a', problem: 'ConfigMap a was not applied: exceeded quota' },
+    ]);
+    expect((await applierOf(false).apply(resources, closing.signal)).failedSources).toBeUndefined();
+  });
+});

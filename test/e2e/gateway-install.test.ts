@@ -1,0 +1,125 @@
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { findHaproxy } from '../cases/checker-shim.js';
+import { gateway, GATEWAY_GROUP, gatewayClass, httpRoute, namespaceObject, prefixRule, referenceGrant } from '../deploy/gateway-objects.js';
+import { freePorts } from '../support/free-ports.js';
+import { makeScratch } from '../support/scratch.js';
+import type { ServeProcess } from '../support/server.js';
+import { until } from '../support/until.js';
+import { gatewayCrd } from './gateway-crds.js';
+import { findAssets } from './setup/assets.js';
+import { type ControlPlane, startControlPlane } from './setup/control-plane.js';
+import { WebhookInstall } from './setup/webhook-install.js';
+import { ingress } from './shop.js';
+
+const assets = findAssets();
+const canRun = assets !== undefined && findHaproxy() !== undefined;
+const WAIT_MS = 40_000;
+const TEST_MS = 120_000;
+const FOREIGN_CLASS = { ...gatewayClass, metadata: { name: 'other' }, spec: { controllerName: 'example.com/other' } };
+const GRANT = {
+  ...referenceGrant('default', 'shop', { kind: 'HTTPRoute', namespace: 'shop' }, { kind: 'Service' }),
+  apiVersion: `${GATEWAY_GROUP}/v1beta1`,
+};
+
+const routeOf = (...parentRefs: object[]): object => httpRoute('shop', 'new', { parentRefs });
+
+/** The tests run in order, against one server that is never restarted. */
+(canRun ? describe : describe.skip)('adding Gateway API to a running install', () => {
+  const scratch = makeScratch('rg-gateway-');
+  let plane: ControlPlane;
+  let install: WebhookInstall;
+  let server: ServeProcess;
+
+  const apply = (...items: object[]): string =>
+    plane.mustKubectl(['apply', '-f', '-'], JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
+  const dryRun = async (object: object): Promise<string> =>
+    (await plane.kubectlAside(['apply', '--dry-run=server', '-f', '-'], JSON.stringify(object))).text;
+  const get = async (...args: string[]): Promise<string> => (await plane.kubectlAside(['get', ...args, '-o', 'yaml'])).text;
+  const shows = (text: string, ...args: string[]): Promise<void> =>
+    until(async () => (await get(...args)).includes(text), WAIT_MS, `${text} in ${args.join(' ')}`);
+
+  async function servesIngress(name: string): Promise<void> {
+    apply(ingress(name));
+    await shows('192.0.2.1', 'ingress', name, '-n', 'shop');
+  }
+
+  beforeAll(async () => {
+    if (assets !== undefined) plane = await startControlPlane(assets);
+    const [port = 0] = await freePorts(1);
+    install = new WebhookInstall(plane, scratch.path, 'rendergate', port);
+    apply(
+      JSON.parse(await install.prepare({ gatewayAPI: { enabled: false } })) as object,
+      namespaceObject('shop'),
+      { apiVersion: 'networking.k8s.io/v1', kind: 'IngressClass', metadata: { name: 'haproxy' }, spec: { controller: gatewayClass.spec.controllerName } },
+      ...['shop', 'default'].map((namespace) => ({ apiVersion: 'v1', kind: 'Service', metadata: { namespace, name: 'web' }, spec: { ports: [{ port: 80 }] } })),
+    );
+    const service = { type: 'ClusterIP', selector: { app: 'haproxy' } };
+    install.configure({ extraContext: { publishedAddresses: [{ ip: '192.0.2.1' }], gateway: { service } } });
+    server = await install.start();
+  }, TEST_MS);
+
+  afterAll(async () => {
+    await install?.stop();
+    await plane?.stop();
+    scratch.remove();
+  });
+
+  it('serves Ingresses without the CRDs and their RBAC rules', async () => {
+    await servesIngress('first');
+    await shows('ingresses', 'validatingwebhookconfigurations');
+    expect(await get('validatingwebhookconfigurations')).not.toContain('- httproutes');
+    expect(await get('configmaps', '-n', 'rendergate')).not.toContain('rendergate-applied');
+  }, TEST_MS);
+
+  it('serves routes once the CRDs and RBAC rules are there', async () => {
+    apply(...['GatewayClass', 'Gateway', 'HTTPRoute'].map((kind) => gatewayCrd(kind)), gatewayCrd('ReferenceGrant', 'v1beta1'));
+    await install.prepare();
+    apply(
+      gatewayClass,
+      FOREIGN_CLASS,
+      gateway('shop', 'edge'),
+      gateway('shop', 'theirs', undefined, { gatewayClassName: 'other' }),
+      httpRoute('shop', 'web', { rules: [{ backendRefs: [{ namespace: 'default', name: 'web', port: 80 }] }] }),
+    );
+    await shows('reason: RefNotPermitted', 'httproutes', '-n', 'shop');
+    apply(GRANT);
+    await shows('reason: ResolvedRefs', 'httproutes', '-n', 'shop');
+    await shows('type: IPAddress', 'gateway', 'edge', '-n', 'shop');
+  }, TEST_MS);
+
+  it('warns of a missing backend and denies a broken route', async () => {
+    const missing = httpRoute('shop', 'new', { rules: [prefixRule('/', 'missing')] });
+    await until(async () => /Warning: .*missing/.test(await dryRun(missing)), WAIT_MS, 'a warning');
+    const filters = [{ type: 'RequestHeaderModifier', requestHeaderModifier: { set: [{ name: 'x', value: 'a\nb' }] } }];
+    const broken = httpRoute('shop', 'new', { rules: [prefixRule('/', 'web', { filters })] });
+    expect(await dryRun(broken)).toMatch(/denied.*spec\.rules\[0\]\.filters\[0\]/s);
+  }, TEST_MS);
+
+  it('reports a refused Service on its Gateway only', async () => {
+    plane.mustKubectl(['create', 'quota', 'full', '-n', 'rendergate', '--hard=services=1']);
+    apply(gateway('shop', 'refused'));
+    await shows('ResourceNotApplied', 'events', '-n', 'shop', '--field-selector=involvedObject.name=refused');
+    expect((await server.log.wait(({ msg }) => msg === 'resource not applied'))['problem']).toContain('quota');
+    apply(httpRoute('shop', 'later', { rules: [prefixRule('/later', 'web')] }));
+    await shows('reason: Accepted', 'httproute', 'later', '-n', 'shop');
+    await servesIngress('second');
+    expect(await get('gateway', 'edge', '-n', 'shop')).not.toMatch(/"False"\s+type: Programmed/);
+    expect(await get('gateway', 'refused', '-n', 'shop')).toMatch(/"False"\s+type: Programmed/);
+  }, TEST_MS);
+
+  it('blocks only our Gateways and their routes during an outage', async () => {
+    await install.stop();
+    for (const object of [gateway('shop', 'new'), routeOf({ name: 'theirs' }, { name: 'edge', namespace: 'shop' })])
+      expect(await dryRun(object)).toContain('failed calling webhook');
+    const items = [
+      gateway('shop', 'new', undefined, { gatewayClassName: 'other' }),
+      routeOf({ name: 'theirs' }),
+      routeOf({ name: 'edge', namespace: 'default' }),
+      routeOf({ name: 'edge', group: '', kind: 'Service' }),
+      routeOf(),
+      { ...GRANT, metadata: { namespace: 'shop', name: 'new' } },
+      { ...gatewayClass, metadata: { name: 'new' } },
+    ];
+    expect((await dryRun({ apiVersion: 'v1', kind: 'List', items })).match(/ created /g)).toHaveLength(items.length);
+  }, TEST_MS);
+});

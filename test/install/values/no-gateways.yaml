@@ -1,0 +1,1 @@
+gatewayAPI: { enabled: false }

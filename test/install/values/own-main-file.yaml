@@ -1,0 +1,3 @@
+config:
+  outputs:
+    haproxy.cfg: { template: "<%~ group('backends') %>" }

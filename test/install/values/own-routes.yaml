@@ -1,0 +1,3 @@
+config:
+  components:
+    own: { source: services, group: routes, template: "", effects: [recordEvent] }
