@@ -94,6 +94,8 @@ declare module 'rendergate' {
     readonly isCa: boolean;
     readonly notBefore: number;
     readonly notAfter: number;
+    /** Whether the private key in the text belongs to the certificate. Absent if the text has no key. */
+    readonly keyMatches?: boolean;
   }
   /** The first certificate in a PEM text, or undefined if it is not valid X.509. */
   function parseCertificate(pem: string): CertificateInfo | undefined;

@@ -83,7 +83,7 @@ spec:
       otherVersions: [v1beta1]
       optional: true
       # An install with older RBAC rules keeps serving Ingresses. Once a Gateway has a Service, a 403 is an error.
-      absentIfForbidden: { unlessApplied: rendergate.dev/gateway-namespace }
+      absentIfForbidden: { unlessApplied: gateway.rendergate.dev/namespace }
       review: true
       ignoreFields: ["$.status"]
       statusLists:
@@ -126,6 +126,15 @@ spec:
       review: false
 
   controllerResources:
+    # The rendered Services, with the address and the Pod ports of each Gateway.
+    gatewayServices:
+      apiVersion: v1
+      kind: Service
+      resource: services
+      requires: [gateways]
+      labelSelector: gateway.rendergate.dev/namespace
+      indexBy: ["$.metadata.name"]
+      ignoreFields: ["$.metadata.annotations", "$.metadata.finalizers", "$.status.conditions"]
     # The owner of the Gateways' Services. Uninstalling deletes it, and the garbage collector deletes them.
     gatewayOwner:
       apiVersion: v1
@@ -171,7 +180,18 @@ spec:
     directives: { file: modules/directives.js }
     fields: { file: modules/fields.js }
     foreign-annotations: { file: modules/foreign-annotations.js }
+    gateway-addresses: { file: modules/gateway-addresses.js }
+    gateway-class: { file: modules/gateway-class.js }
     gateway-conditions: { file: modules/gateway-conditions.js }
+    gateway-crt-list: { file: modules/gateway-crt-list.js }
+    gateway-listeners: { file: modules/gateway-listeners.js }
+    gateway-plan: { file: modules/gateway-plan.js }
+    gateway-ports: { file: modules/gateway-ports.js }
+    gateway-service: { file: modules/gateway-service.js }
+    gateway-settings: { file: modules/gateway-settings.js }
+    gateway-spec: { file: modules/gateway-spec.js }
+    gateway-status: { file: modules/gateway-status.js }
+    gateway-tls: { file: modules/gateway-tls.js }
     host-aliases: { file: modules/host-aliases.js }
     hostnames: { file: modules/hostnames.js }
     htpasswd: { file: modules/htpasswd.js }
@@ -197,6 +217,7 @@ spec:
     ingress-status: { file: modules/ingress-status.js }
     ingress-tls: { file: modules/ingress-tls.js }
     instance: { file: modules/instance.js }
+    ip-address: { file: modules/ip-address.js }
     ip-family: { file: modules/ip-family.js }
     label-selector: { file: modules/label-selector.js }
     limits: { file: modules/limits.js }
@@ -244,8 +265,8 @@ spec:
     httproute-cors: { templateFile: templates/httproute-cors.eta }
     httproute-path: { templateFile: templates/httproute-path.eta }
     httproute-redirect: { templateFile: templates/httproute-redirect.eta }
-    # The bind lines of `frontend gateways`.
-    gateway-binds: { templateFile: templates/gateway-binds.eta }
+    # The bind lines of `frontend gateways`, and its rules for client certificates.
+    gateway-binds: { templateFile: templates/gateway-binds.eta, requires: [gateways] }
     # Rules that both frontends have.
     frontend-headers: { templateFile: templates/frontend-headers.eta }
     frontend-target: { templateFile: templates/frontend-target.eta }
@@ -316,13 +337,52 @@ spec:
       templateFile: templates/certificates.eta
       consumes: [routing]
       effects: [publishValue, recordEvent]
+    gateway-class:
+      sources: [gatewayclasses]
+      requires: [gatewayclasses, gateways]
+      group: gateway-class
+      kind: text
+      templateFile: templates/gateway-class.eta
+      effects: [recordEvent, statusPatch]
+    # In the group of Ingresses, with which it shares certs/ and secrets/.
     gateway:
       sources: [gateways]
       requires: [gatewayclasses, gateways]
-      group: gateways
+      group: routing
       kind: text
       templateFile: templates/gateway.eta
       effects: [publishValue, recordEvent]
+    gateway-plan:
+      sources: [gateways]
+      requires: [gatewayclasses, gateways]
+      group: gateways
+      kind: crtList
+      templateFile: templates/gateway-plan.eta
+      consumes: [routing]
+      effects: [publishValue, recordEvent]
+    gateway-sockets:
+      sources: [gateways]
+      requires: [gatewayclasses, gateways]
+      group: gateway-sockets
+      kind: haproxy
+      templateFile: templates/gateway-sockets.eta
+      consumes: [gateways]
+    gateway-service:
+      sources: [gateways]
+      requires: [gatewayclasses, gateways]
+      group: gateway-services
+      kind: resources
+      templateFile: templates/gateway-service.eta
+      consumes: [gateways]
+    gateway-status:
+      sources: [gateways]
+      requires: [gatewayclasses, gateways]
+      group: gateway-status
+      kind: text
+      templateFile: templates/gateway-status.eta
+      consumes: [gateways]
+      optionalConsumes: [routes]
+      effects: [statusPatch]
     httproute:
       sources: [httproutes]
       requires: [gatewayclasses, gateways, httproutes]
@@ -372,6 +432,8 @@ spec:
     listeners.map: { kind: map, requires: [gateways], template: "<%~ group('listener-map') %>" }
     httproutes.map: { kind: map, requires: [gateways], templateFile: templates/httproutes.map.eta }
     crt-list.txt: { kind: crtList, templateFile: templates/crt-list.txt.eta }
+    crt-lists/: { kind: crtList, requires: [gateways], cell: { group: gateways, name: crt-list } }
+    gateway-services.yaml: { kind: resources, requires: [gateways], template: "<%~ group('gateway-services') %>" }
     certs/: { kind: text, sensitive: true, cell: { group: certificates, name: file } }
     secrets/: { kind: text, sensitive: true, cell: { group: routing, name: secret-file } }
 

@@ -1,4 +1,4 @@
-import { createHash, X509Certificate } from 'node:crypto';
+import { createHash, createPrivateKey, X509Certificate } from 'node:crypto';
 
 export interface CertificateInfo {
   /** The DNS names among the subject alternative names, in lower case. Without any, the common names. */
@@ -11,6 +11,8 @@ export interface CertificateInfo {
   /** Milliseconds since 1970. */
   readonly notBefore: number;
   readonly notAfter: number;
+  /** Whether the private key in the text belongs to the certificate. Absent if the text has no key. */
+  readonly keyMatches?: boolean;
 }
 
 /** Limits the cache by the length of the parsed texts. It holds about 30,000 typical certificates. */
@@ -38,23 +40,25 @@ export function parseCertificate(pem: string): CertificateInfo | undefined {
 
 function parse(pem: string): CertificateInfo | undefined {
   try {
-    const {
-      subject = '',
-      issuer = '',
-      subjectAltName = '',
-      publicKey,
-      ca,
-      validFrom,
-      validTo,
-    } = new X509Certificate(pem);
+    const certificate = new X509Certificate(pem);
+    const { subject = '', issuer = '', subjectAltName = '', publicKey, ca, validFrom, validTo } = certificate;
     const [notBefore, notAfter] = [Date.parse(validFrom), Date.parse(validTo)];
     if (Number.isNaN(notBefore + notAfter)) return undefined;
     // Node escapes the commas inside a name.
     const found = subjectAltName.match(/(?<=(?:^|, )DNS:)[^,]+/g) ?? subject.match(/(?<=^CN=).+/gm) ?? [];
     const names = Object.freeze(found.map((name) => name.toLowerCase()));
     const keyType = publicKey.asymmetricKeyType ?? 'unknown';
-    return Object.freeze({ names, keyType, subject, issuer, isCa: ca, notBefore, notAfter });
+    const info = { names, keyType, subject, issuer, isCa: ca, notBefore, notAfter };
+    return Object.freeze(pem.includes('PRIVATE KEY-----') ? { ...info, keyMatches: hasKey(certificate, pem) } : info);
   } catch {
     return undefined;
+  }
+}
+
+function hasKey(certificate: X509Certificate, pem: string): boolean {
+  try {
+    return certificate.checkPrivateKey(createPrivateKey(pem));
+  } catch {
+    return false;
   }
 }

@@ -57,11 +57,12 @@ export interface GatewayCluster {
   close(): Promise<void>;
 }
 
-/** Without a checker, every output passes. */
+/** Without a checker, every output passes. Rendered resources appear only in the `output` directory. */
 export async function openCluster(
   objects: readonly object[],
   extraContext: object = {},
   checker: Checker = new ScriptedChecker(() => PASSED),
+  output?: string,
 ): Promise<GatewayCluster> {
   const statuses = new Map<string, string | undefined>();
   const texts = new Map<string, string | undefined>();
@@ -75,6 +76,7 @@ export async function openCluster(
     config: shippedWith(extraContext),
     objects: objects.map(remember),
     checker,
+    ...(output === undefined ? {} : { output }),
     outcome: {
       accepted: ({ effects }) => effects.statuses.forEach((news) => statuses.set(refKey(news), news.patch)),
       refused: ignore,

@@ -4,7 +4,7 @@ import type { Pem, Scenario, Variant } from './scenarios.js';
 import { changeOf, configOf, type KeyPairs, type Workload } from './workload.js';
 
 type Part = readonly [name: string, variants: readonly Variant[]];
-type Place = Exclude<keyof Variant, 'files'>;
+type Place = Exclude<keyof Variant, 'files' | 'ownList'>;
 
 /**
  * A configuration that validates nothing: each object selects one variant, which the templates hold as literal text.
@@ -30,7 +30,8 @@ export function permissiveWorkload(random: Random, [one, two]: KeyPairs, scenari
     if (chosen === undefined) return changeOf('parts', name);
     const files = Object.entries(chosen.files ?? {}).map(([file, pem]) => [file, pems[pem]]);
     const metadata = { namespace: 'test', name };
-    return changeOf('parts', name, { apiVersion: 'example.org/v1', kind: 'Part', metadata, spec: { variant, files } });
+    const spec = { variant, files, list: chosen.ownList?.map((line) => `${line}\n`).join('') };
+    return changeOf('parts', name, { apiVersion: 'example.org/v1', kind: 'Part', metadata, spec });
   };
   return {
     name: 'permissive',
@@ -91,13 +92,15 @@ ${shared('last')}
         group: 'files',
         kind: 'text',
         effects: ['publishValue'],
-        template: "<% for (const [name, pem] of item.spec.files) shared.publish('file', name, pem); %>",
+        template: `<% for (const [name, pem] of item.spec.files) shared.publish('file', name, pem);
+          if (item.spec.list) shared.publish('list', 'own.txt', item.spec.list); %>`,
       },
     },
     outputs: {
       'haproxy.cfg': { kind: 'haproxy', template: main },
       'test.map': { kind: 'map', template: "<%~ group('map') %>" },
       'crt-list.txt': { kind: 'crtList', template: "<%~ group('list') %>" },
+      'lists/': { kind: 'crtList', cell: { group: 'files', name: 'list' } },
       'certs/': { kind: 'text', sensitive: true, cell: { group: 'files', name: 'file' } },
     },
   };

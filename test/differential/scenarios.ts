@@ -14,6 +14,8 @@ export interface Variant {
   readonly sections?: Lines;
   readonly map?: Lines;
   readonly list?: Lines;
+  /** The whole of lists/own.txt. */
+  readonly ownList?: Lines;
   /** Files in certs/. */
   readonly files?: Readonly<Record<string, Pem>>;
 }
@@ -25,6 +27,7 @@ const SERVER = 'server s 127.0.0.1:80';
 const EXTRA_SERVER = 'server extra 127.0.0.1:82';
 const TABLE = 'stick-table type ip size 1k store http_req_rate(1s)';
 const BIND = 'bind 127.0.0.1:8443 ssl';
+const OWN_BIND = `${BIND} crt-list lists/own.txt`;
 const STRICT_BIND = `${BIND} crt-list crt-list.txt strict-sni`;
 
 const section = (header: string, ...lines: Lines): Variant => ({
@@ -249,6 +252,17 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
       { list: ['certs/b.crt b.test'], files: { 'b.crt': 'certificate', 'b.crt.key': 'key' } },
       { list: ['certs/b.pem b.test'], files: { 'b.pem': 'mismatched' } },
     ],
+  },
+  'crt-list-directory': {
+    bind: each('rules', ...[' ca-file certs/ca.pem', '', ' strict-sni'].map((options) => OWN_BIND + options)),
+    list: [
+      ['certs/a.pem a.test', 'certs/b.pem [verify required] b.test'],
+      ['# comment', '', 'certs/a.pem a.test', 'certs/b.pem b.test'],
+      ['certs/a.pem a.test', 'certs/missing.pem b.test'],
+      ['# none'],
+    ].map((ownList) => ({ ownList, files: { 'a.pem': 'valid', 'ca.pem': 'ca' } })),
+    pem: file('b.pem', 'valid', 'renewed', 'mismatched'),
+    other: backends('a', SERVER, EXTRA_SERVER),
   },
   continuations: {
     one: [backend('a'), backend('a', EXTRA_SERVER), section('userlist u')],

@@ -23,3 +23,36 @@ export type Listener = {
 
 /** The cell `plan` of the group `gateways`, by "namespace/name". */
 export type GatewayPlan = { listeners: Listener[] };
+
+/** Why a condition does not have its normal value. `message` is also a warning. */
+export type Problem = { reason: string; message: string };
+
+/** A validated listener. */
+export type ListenerSpec = Omit<Listener, 'programmed'> & {
+  /** Sets Accepted to False. */
+  rejected?: Problem;
+  /** Sets ResolvedRefs to False. */
+  unresolved: Problem[];
+  lacksCertificate?: true;
+};
+
+export type CrtListEntry = { file: string; host: string; excluded: string[] };
+export type ClientValidation = { caFile: string; isOptional: boolean };
+export type SocketTls = { entries: CrtListEntry[]; strictSni: boolean; validation?: ClientValidation };
+
+/** One port of a Gateway. */
+export type SocketSpec = { name: string; port: number; tls?: SocketTls };
+export type Socket = SocketSpec & { podPort: number };
+
+export type GatewayAddress = { type: string; value: string };
+export type ServiceMetadata = Record<'labels' | 'annotations', Record<string, string>>;
+
+/** A validated Gateway, before its claims to ports and addresses are decided. The cell `gateway` of the group `routing`. */
+export type GatewaySpec = {
+  listeners: ListenerSpec[];
+  sockets: SocketSpec[];
+  /** An empty value asks for any address of the type. */
+  addresses: GatewayAddress[];
+  metadata: ServiceMetadata;
+  rejected?: Problem;
+};

@@ -2,13 +2,18 @@ import { fail } from 'rendergate';
 
 const HOST = /^(\*\.)?[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$/;
 
+/** @param {string} name In lower case. */
+export function isHost(name) {
+  return name.length <= 253 && HOST.test(name);
+}
+
 /**
  * @param {unknown} value
  * @param {string} field
  */
 export function parseHost(value, field) {
   const host = typeof value === 'string' ? value.toLowerCase() : '';
-  if (host.length > 253 || !HOST.test(host)) {
+  if (!isHost(host)) {
     fail(field, 'is not a valid DNS name', {
       value,
       expected: 'at most 253 letters, digits, "-" and ".", optionally starting with "*."',

@@ -20,7 +20,7 @@ export function statusAddresses({ publishedAddresses, publishService }, controll
  * @param {KubernetesObject} service
  * @returns {Address[]}
  */
-function serviceAddresses(service) {
+export function serviceAddresses(service) {
   const { type, externalName, externalIPs, clusterIP, clusterIPs = [clusterIP] } = service.spec ?? {};
   if (type === 'ExternalName') return [{ hostname: externalName?.replace(/\.$/, '') }];
   const external = ipAddresses(externalIPs);

@@ -9,25 +9,25 @@ export function proxySettings(extraContext) {
   const { keepRateLimits = false, nbthread = null, publishService } = extraContext;
   const status = { bind: '*:8404', page: false, metrics: true, ...extraContext.status };
   if (nbthread !== null && !/^[1-9]\d*$/.test(String(nbthread))) {
-    throw invalid('nbthread', nbthread, 'set a whole number of at least 1, or leave it out');
+    throw invalidSetting('nbthread', nbthread, 'set a whole number of at least 1, or leave it out');
   }
   if (publishService && (typeof publishService !== 'string' || !/^[a-z0-9-]+$/.test(publishService))) {
-    throw invalid('publishService', publishService, "give only the name of a Service in rendergate's namespace");
+    throw invalidSetting('publishService', publishService, "give only the name of a Service in rendergate's namespace");
   }
-  if (typeof status.metrics !== 'boolean') throw invalid('status.metrics', status.metrics, 'set true or false');
-  if (typeof keepRateLimits !== 'boolean') throw invalid('keepRateLimits', keepRateLimits, 'set true or false');
+  if (typeof status.metrics !== 'boolean') throw invalidSetting('status.metrics', status.metrics, 'set true or false');
+  if (typeof keepRateLimits !== 'boolean') throw invalidSetting('keepRateLimits', keepRateLimits, 'set true or false');
   if (!['deny', 'warn'].includes(extraContext.unsupportedAccessRules ?? 'deny')) {
-    throw invalid('unsupportedAccessRules', extraContext.unsupportedAccessRules, 'set deny or warn');
+    throw invalidSetting('unsupportedAccessRules', extraContext.unsupportedAccessRules, 'set deny or warn');
   }
   const { defaultCertificate, deferClientCertificateErrors = false } = extraContext;
   if (
     defaultCertificate &&
     (typeof defaultCertificate !== 'string' || !/^[a-z0-9-]+\/[a-z0-9.-]+$/.test(defaultCertificate))
   ) {
-    throw invalid('defaultCertificate', defaultCertificate, 'give a TLS Secret as NAMESPACE/NAME');
+    throw invalidSetting('defaultCertificate', defaultCertificate, 'give a TLS Secret as NAMESPACE/NAME');
   }
   if (typeof deferClientCertificateErrors !== 'boolean') {
-    throw invalid('deferClientCertificateErrors', deferClientCertificateErrors, 'set true or false');
+    throw invalidSetting('deferClientCertificateErrors', deferClientCertificateErrors, 'set true or false');
   }
   const global = Object.keys(extraContext.global ?? {});
   return {
@@ -45,6 +45,6 @@ export function proxySettings(extraContext) {
  * @param {unknown} value
  * @param {string} fix
  */
-function invalid(key, value, fix) {
+export function invalidSetting(key, value, fix) {
   return new Error(`extraContext.${key} is ${toJson(value)}; ${fix}`);
 }

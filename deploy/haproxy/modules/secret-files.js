@@ -1,7 +1,7 @@
-// secrets/: the CA bundles and client certificates that annotations name. Messages must never include Secret data.
+// secrets/: the CA bundles and client certificates that objects refer to. Messages must never include Secret data.
 /** @import { Fault } from 'rendergate' */
-/** @import { Instance } from './types.js' */
-import { base64Decode, identifier, sha256 } from 'rendergate';
+/** @import { Instance, Resources } from './types.js' */
+import { base64Decode, identifier, parseCertificate, sha256 } from 'rendergate';
 import { pemBundle } from './tls-secret.js';
 
 /** @typedef {'ca' | 'crl' | 'client'} FileKind `ca` is ca.crt; `crl` is ca.crl; `client` is tls.crt with tls.key. */
@@ -17,12 +17,50 @@ import { pemBundle } from './tls-secret.js';
 export function publishCaFile(instance, name) {
   const secret = findSecret(instance, name);
   if (!secret) return { problem: 'is missing' };
-  const encoded = secret.data?.['ca.crt'];
-  if (typeof encoded !== 'string' || encoded === '') return { problem: 'has no ca.crt' };
-  const pem = /^[A-Za-z0-9+/=\s]*$/.test(encoded) ? base64Decode(encoded) : '';
+  const { blocks, problem } = caCertificates(secret.data?.['ca.crt'], true);
+  return blocks ? publish(instance, name, 'ca', `${blocks.join('\n')}\n`) : { problem };
+}
+
+/**
+ * Reads ca.crt of a ConfigMap or Secret in any namespace. The caller checks that the reference is allowed.
+ * @param {Resources} resources
+ * @param {{ kind: string, namespace: string, name: string }} reference
+ * @returns {{ pem?: string, problem?: string }}
+ */
+export function readCaBundle(resources, { kind, namespace, name }) {
+  const isSecret = kind === 'Secret';
+  const found = isSecret
+    ? findSecret({ resources, renderSubject: { namespace } }, name)
+    : resources.referencedConfigMaps.find(namespace, name);
+  if (!found) return { problem: 'is missing' };
+  const { blocks, problem } = caCertificates(found.data?.['ca.crt'], isSecret);
+  if (!blocks) return { problem };
+  if (!blocks.every((block) => parseCertificate(block))) return { problem: 'has an invalid certificate in ca.crt' };
+  return { pem: `${blocks.join('\n')}\n` };
+}
+
+/**
+ * Publishes CA certificates under the hash of their text, and returns the path.
+ * @param {Instance} instance
+ * @param {string} pem
+ */
+export function publishCaBundle({ shared }, pem) {
+  const file = `${sha256(pem)}.ca.pem`;
+  shared.publish('secret-file', file, pem);
+  return `secrets/${file}`;
+}
+
+/**
+ * @param {unknown} value
+ * @param {boolean} isBase64
+ * @returns {{ blocks: string[], problem?: never } | { blocks?: never, problem: string }}
+ */
+function caCertificates(value, isBase64) {
+  if (typeof value !== 'string' || value === '') return { problem: 'has no ca.crt' };
+  let pem = value;
+  if (isBase64) pem = /^[A-Za-z0-9+/=\s]*$/.test(value) ? base64Decode(value) : '';
   const blocks = pem.match(/-----BEGIN CERTIFICATE-----[A-Za-z0-9+/= \t\r\n]+-----END CERTIFICATE-----/g);
-  if (!blocks) return { problem: 'has no PEM certificate in ca.crt' };
-  return publish(instance, name, 'ca', `${blocks.join('\n')}\n`);
+  return blocks ? { blocks } : { problem: 'has no PEM certificate in ca.crt' };
 }
 
 /**
@@ -60,7 +98,7 @@ export function publishClientFile(instance, name) {
 
 /**
  * TLS Secrets are in memory; the others are fetched on demand.
- * @param {Instance} instance
+ * @param {{ resources: Resources, renderSubject: { namespace: string } }} instance
  * @param {string} name
  */
 function findSecret({ resources, renderSubject: { namespace } }, name) {

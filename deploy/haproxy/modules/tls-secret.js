@@ -1,4 +1,5 @@
 // Validates the PEM in a TLS Secret. Messages must never include its data. HAProxy checks that the key matches.
+/** @import { Fault } from 'rendergate' */
 import { base64Decode, fail, parseCertificate } from 'rendergate';
 
 /** @typedef {Record<string, unknown> | undefined} Data */
@@ -69,6 +70,22 @@ export function pemBundle(data) {
   // HAProxy would prompt for the passphrase.
   if (key.includes('ENCRYPTED')) reject(field, 'is encrypted', 'remove the passphrase: openssl pkey -in FILE');
   return certificates.join('') + key;
+}
+
+/**
+ * Why the Secret cannot be served, as the end of "Secret NAME ...". For callers that report this instead of failing.
+ * @param {Data} data
+ */
+export function secretProblem(data) {
+  if (isPlaceholder(data)) return 'has no certificate yet';
+  let pem;
+  try {
+    pem = pemBundle(data);
+  } catch (fault) {
+    return `has an unusable tls.crt or tls.key: it ${/** @type {Fault} */ (fault).reason}`;
+  }
+  if (!certificatesOf(data).every((one) => parseCertificate(one))) return 'has a certificate that is not valid X.509';
+  return parseCertificate(pem)?.keyMatches ? undefined : 'has a key that does not match its certificate';
 }
 
 /** @param {string[]} certificates */

@@ -74,6 +74,10 @@ export interface Instance {
   event(type: 'Normal' | 'Warning', reason: string, message: string, options?: EventOptions): void;
 }
 
+export interface GatewayInstance extends Instance {
+  controller: { gatewayServices: ResourceAccessor };
+}
+
 /** Enough of an instance to read publications and record warnings. */
 export type PlanReader = Pick<Instance, 'renderSubject' | 'shared' | 'event'>;
 

@@ -31,7 +31,7 @@ export function layoutOf(index: ScopeIndex): Layout {
     needsFull: whyFull(index, facts),
     // Some warnings depend on all sections together, and `zero-warning` makes them errors.
     needsText: globals.has('zero-warning') ? 'unknown-directive' : isSeparable(index, shared) ? undefined : 'layout',
-    tlsSettings: tlsSettingsOf(shared, facts),
+    tlsSettings: tlsSettingsOf(index, shared, facts),
     spareDescriptors: limit - 2 * (globals.get('maxconn') || 0),
   };
 }
@@ -39,7 +39,7 @@ export function layoutOf(index: ScopeIndex): Layout {
 function whyFull({ units }: ScopeIndex, shared: readonly UnitFacts[]): ScopeReason | undefined {
   if (shared.some(({ isIndirect }) => isIndirect)) return 'unknown-directive';
   if (units.segments.some(({ syntax, spec }) => syntax !== 'data' && units.hasSplitLine(spec.name))) return 'layout';
-  const isIndexed = (path: string): boolean => units.outputs.get(path)?.spec.kind === 'crtList';
+  const isIndexed = (path: string): boolean => units.outputs.get(path)?.spec.kind === 'crtList' || units.crtListDirectoryOf(path) !== undefined;
   const uses = shared.flatMap(({ files }) => files);
   return uses.some(({ role, path }) => role === 'crt-list' && !isIndexed(path)) ? 'unknown-file' : undefined;
 }
@@ -63,8 +63,12 @@ function isSeparable(index: ScopeIndex, shared: readonly Unit[]): boolean {
   return true;
 }
 
-function tlsSettingsOf(shared: readonly Unit[], facts: readonly UnitFacts[]): string {
-  const lines = facts.flatMap(({ tlsSettings }) => tlsSettings);
+function tlsSettingsOf({ units }: ScopeIndex, shared: readonly Unit[], facts: readonly UnitFacts[]): string {
+  // A changed `bind` line leads to scope `text`, which has the crt-lists of directories in full.
+  const lines = facts
+    .flatMap(({ tlsSettings }) => tlsSettings)
+    .filter(({ crtLists }) => crtLists.length === 0 || !crtLists.every((path) => units.crtListDirectoryOf(path)))
+    .map(({ line }) => line);
   // A disabled proxy skips part of the TLS setup, and any change of the shared text can enable it.
   const hasDisabled = lines.some((line) => /^\W*disabled/.test(line));
   return (hasDisabled ? shared.map(({ text }) => text) : lines).join('\n');

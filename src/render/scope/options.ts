@@ -43,7 +43,8 @@ export function readBind(words: readonly string[], into: References): void {
   for (let at = 2; at < words.length; at++) {
     const option = words[at] ?? '';
     const role = FILES.get(option);
-    if (role === undefined) into.mention([option]);
+    if (option === 'name') at++;
+    else if (role === undefined) into.mention([option]);
     else into.file(words[++at], role);
   }
 }

@@ -19,7 +19,11 @@ export class Selection {
   ) {}
 
   add(units: Iterable<Unit>): void {
-    for (const unit of units) this.units.set(unit.id, unit);
+    for (const unit of units) {
+      // A whole crt-list replaces its first entry, and moves to the end so that `addDependencies` visits it.
+      if (this.units.get(unit.id)?.text.length !== unit.text.length) this.units.delete(unit.id);
+      this.units.set(unit.id, unit);
+    }
   }
 
   /** Adds the changed units and, transitively, the units that depend on their old or new content. */
@@ -57,7 +61,7 @@ export class Selection {
   addDependencies(): void {
     const { index } = this;
     for (const unit of this.units.values()) {
-      if (!this.#isFirstVisit(`unit ${unit.id}`)) continue;
+      if (!this.#isFirstVisit(`unit ${unit.text.length} ${unit.id}`)) continue;
       const { isShared, isUnderstood, defines, names, mentions, files } = index.factsOf(unit);
       this.reachesUnknown ||= !isShared && !isUnderstood;
       for (const name of [...defines, ...names, ...mentions]) {
@@ -87,6 +91,11 @@ export class Selection {
 
   /** The first entry is the default certificate. It also keeps the list from being empty unless the real one is. */
   #addDefaultCertificate(crtList: string): void {
+    const directory = this.index.units.crtListDirectoryOf(crtList);
+    if (directory !== undefined) {
+      const [unit] = unitsOf(directory, crtList.slice(directory.spec.name.length));
+      if (unit !== undefined && !this.units.has(unit.id)) this.add([upToFirstEntry(unit)]);
+    }
     for (const segment of this.index.units.segmentsOf(crtList)) {
       for (const unit of unitsOf(segment)) if (factsOf(unit).files.length > 0) return this.add([unit]);
     }
@@ -108,6 +117,11 @@ export class Selection {
   #isFirstVisit(key: string): boolean {
     return this.#followed.size < this.#followed.add(key).size;
   }
+}
+
+function upToFirstEntry(crtList: Unit): Unit {
+  const entry = /(?:^|\n)[ \t]*[^#\s][^\n]*\n/.exec(crtList.text);
+  return entry === null ? crtList : { ...crtList, text: crtList.text.slice(0, entry.index + entry[0].length) };
 }
 
 /** Given a path, HAProxy may read that file, the files of that directory, or companions such as `PATH.key`. */

@@ -32,7 +32,7 @@ export class UnitFacts extends References {
   lastSection: string | undefined;
   readonly userlists: string[] = [];
   /** The lines that can affect whether a crt-list entry loads. */
-  readonly tlsSettings: string[] = [];
+  readonly tlsSettings: { readonly line: string; readonly crtLists: readonly string[] }[] = [];
   /** Lines of `global`, split into words. */
   readonly globals: (readonly string[])[] = [];
 
@@ -87,13 +87,16 @@ function configFacts(text: string): UnitFacts {
       if (keyword === '.if') depth++;
       facts.hasOpenConditional ||= depth <= 0;
       if (keyword === '.endif') depth--;
-      facts.tlsSettings.push(line.trim());
+      facts.tlsSettings.push({ line: line.trim(), crtLists: [] });
       continue;
     }
     const references = readLine(words, facts.lastSection);
     facts.add(references, depth > 0);
     if (facts.lastSection === 'global') facts.globals.push(words);
-    if (affectsTls(words, facts.lastSection, references)) facts.tlsSettings.push(line.trim());
+    if (affectsTls(words, facts.lastSection, references)) {
+      const crtLists = references.files.filter(({ role }) => role === 'crt-list').map(({ path }) => path);
+      facts.tlsSettings.push({ line: line.trim(), crtLists });
+    }
   }
   facts.hasOpenConditional ||= depth !== 0;
   facts.isShared ||= facts.isContinuation || facts.hasOpenConditional;

@@ -51,6 +51,13 @@ export class OutputUnits {
     return this.segments.filter(({ spec }) => spec.name === output);
   }
 
+  /** The directory of kind `crtList` that a path is in. Each of its files is a whole crt-list. */
+  crtListDirectoryOf(path: string): Segment | undefined {
+    return this.segments.find(
+      ({ kind, syntax, spec }) => kind === 'directory' && syntax === 'crt-list' && path.startsWith(spec.name),
+    );
+  }
+
   /** Whether a line of the file starts in one unit and ends in another. A group's chunks always end with a newline. */
   hasSplitLine(output: string): boolean {
     return this.segmentsOf(output)
@@ -103,9 +110,8 @@ function unitOf(segment: Segment, { key, text }: ChunkNode): Unit {
 function segmentsOf(output: OutputTree, position: number): readonly Segment[] {
   const { spec } = output;
   if (spec.kind === 'resources') return [];
-  if (output.kind === 'directory')
-    return [{ id: `${position}`, spec, kind: 'directory', syntax: 'data', tree: output.files }];
   const syntax = spec.name === MAIN_FILE ? 'config' : spec.kind === 'crtList' ? 'crt-list' : 'data';
+  if (output.kind === 'directory') return [{ id: `${position}`, spec, kind: 'directory', syntax, tree: output.files }];
   // An empty group has no piece. Counting groups from the last text keeps the other ids stable when one fills.
   let texts = 0;
   let groups = 0;

@@ -1,0 +1,60 @@
+/** @import { KubernetesObject } from 'rendergate' */
+/** @import { Instance } from './types.js' */
+import { isName } from './fields.js';
+import { condition } from './gateway-conditions.js';
+
+// In ascending order, as the standard requires. GatewayInfrastructure would need the Service in the Gateway's namespace.
+const SUPPORTED_FEATURES = [
+  'Gateway',
+  'GatewayAddressEmpty',
+  'GatewayFrontendClientCertificateValidation',
+  'GatewayFrontendClientCertificateValidationInsecureFallback',
+  'GatewayHTTPListenerIsolation',
+  'GatewayHTTPSListenerDetectMisdirectedRequests',
+  'GatewayPort8080',
+  'GatewayStaticAddresses',
+  'HTTPRoute',
+  'HTTPRoute303RedirectStatusCode',
+  'HTTPRoute307RedirectStatusCode',
+  'HTTPRoute308RedirectStatusCode',
+  'HTTPRouteBackendProtocolH2C',
+  'HTTPRouteBackendProtocolWebSocket',
+  'HTTPRouteBackendRequestHeaderModification',
+  'HTTPRouteBackendTimeout',
+  'HTTPRouteCORS',
+  'HTTPRouteDestinationPortMatching',
+  'HTTPRouteHostRewrite',
+  'HTTPRouteMethodMatching',
+  'HTTPRouteNamedRouteRule',
+  'HTTPRouteParentRefPort',
+  'HTTPRoutePathRedirect',
+  'HTTPRoutePathRewrite',
+  'HTTPRoutePortRedirect',
+  'HTTPRouteQueryParamMatching',
+  'HTTPRouteRequestTimeout',
+  'HTTPRouteResponseHeaderModification',
+  'HTTPRouteSchemeRedirect',
+  'ReferenceGrant',
+];
+
+/**
+ * The class of a Gateway, or undefined if this controller does not serve it.
+ * @param {Instance} instance
+ * @returns {KubernetesObject | undefined}
+ */
+export function servedGatewayClass({ item, resources, extraContext }) {
+  const name = item.spec?.gatewayClassName;
+  const found = isName(name) ? resources.gatewayclasses.find('', name) : undefined;
+  return found?.spec?.controllerName === extraContext.controller ? found : undefined;
+}
+
+/** @param {Pick<Instance, 'item' | 'event'>} instance */
+export function gatewayClassStatus({ item, event }) {
+  const supportedFeatures = SUPPORTED_FEATURES.map((name) => ({ name }));
+  if (!item.spec.parametersRef) {
+    return { conditions: [condition(item, 'Accepted', true, 'Accepted', 'The class is served')], supportedFeatures };
+  }
+  const message = 'spec.parametersRef is not supported; remove it, and use extraContext.gateway';
+  event('Warning', 'InvalidParameters', `${item.metadata.name}: ${message}`);
+  return { conditions: [condition(item, 'Accepted', false, 'InvalidParameters', message)], supportedFeatures };
+}

@@ -1,0 +1,117 @@
+/** @import { ListenerSpec } from './gateway-types.js' */
+/** @import { Instance } from './types.js' */
+import { fail, identifier, sha256 } from 'rendergate';
+import { isName, listOf, quote } from './fields.js';
+import { GATEWAY_GROUP } from './gateway-conditions.js';
+import { isPort } from './gateway-settings.js';
+import { parseHost } from './hostnames.js';
+import { warn } from './instance.js';
+
+const MAX_LISTENERS = 64;
+const MAX_ID_LENGTH = 120;
+
+/** @param {{ protocol: string }} listener */
+export function isHttp({ protocol }) {
+  return protocol === 'HTTP' || protocol === 'HTTPS';
+}
+
+/** @param {ListenerSpec} listener */
+export function isValid({ rejected, lacksCertificate }) {
+  return !rejected && !lacksCertificate;
+}
+
+/**
+ * Whether a listener's hostname includes a name, which can be a wildcard too.
+ * @param {ListenerSpec} listener
+ * @param {string} name
+ */
+export function matchesName({ hostname = '*' }, name) {
+  return hostname.startsWith('*') ? name.endsWith(hostname.slice(1)) : name === hostname;
+}
+
+/**
+ * Validates spec.listeners, except for TLS. It fails only for what the API server would refuse as well.
+ * @param {Instance} instance
+ */
+export function readListeners(instance) {
+  const given = listOf(instance.item.spec.listeners);
+  if (given.length === 0 || given.length > MAX_LISTENERS) {
+    fail('spec.listeners', `has ${given.length} listeners`, {
+      expected: `a list of 1 to ${MAX_LISTENERS} listeners`,
+      fix: given.length === 0 ? 'add { name: http, port: 80, protocol: HTTP }' : 'move some to another Gateway',
+    });
+  }
+  const listeners = given.map((listener, i) => readListener(instance, listener ?? {}, `spec.listeners[${i}]`));
+  for (const [i, listener] of listeners.entries()) {
+    if (listeners.find(({ name }) => name === listener.name) !== listener) {
+      fail(`spec.listeners[${i}].name`, 'is the name of another listener', { fix: 'rename one of them' });
+    }
+    const conflict = isHttp(listener) && conflictOf(listener, listeners);
+    if (conflict) listener.rejected = conflict;
+  }
+  return listeners;
+}
+
+/**
+ * @param {Instance} instance
+ * @param {Record<string, any>} given
+ * @param {string} field
+ */
+function readListener(instance, { name, port, protocol, hostname, allowedRoutes, tls }, field) {
+  if (!isName(name)) fail(`${field}.name`, 'is not a valid name', { fix: 'use a DNS name, such as http' });
+  if (!isPort(port)) fail(`${field}.port`, 'is not a port', { fix: 'use a number from 1 to 65535' });
+  if (typeof protocol !== 'string') fail(`${field}.protocol`, 'is not a protocol', { fix: 'use HTTP or HTTPS' });
+  if (protocol === 'HTTP' && tls) fail(`${field}.tls`, 'is not allowed for HTTP', { fix: 'set protocol: HTTPS' });
+  const kinds = listOf(allowedRoutes?.kinds);
+  const unsupported = kinds.filter((one) => one?.kind !== 'HTTPRoute' || (one.group ?? GATEWAY_GROUP) !== GATEWAY_GROUP);
+  const from = allowedRoutes?.namespaces?.from ?? 'Same';
+  const selector = allowedRoutes?.namespaces?.selector;
+  if (from === 'Selector' && !selector) {
+    warn(instance, 'NoRoutesAllowed', `listener ${name}: allowedRoutes.namespaces has no selector, so no route can attach`);
+  }
+  /** @type {ListenerSpec} */
+  const listener = {
+    name,
+    id: idOf(instance, name),
+    socket: idOf(instance, port),
+    port,
+    protocol,
+    acceptsRoutes: isHttp({ protocol }) && (kinds.length === 0 || unsupported.length < kinds.length),
+    namespaces: from === 'Selector' && selector ? { from, selector } : { from },
+    unresolved: unsupported.map((one) => ({
+      reason: 'InvalidRouteKinds',
+      message: `route kind ${quote(one?.kind ?? null)} is not supported; use HTTPRoute of ${GATEWAY_GROUP}`,
+    })),
+  };
+  if ((hostname ?? '') !== '') listener.hostname = parseHost(hostname, `${field}.hostname`);
+  if (!isHttp(listener)) {
+    const message = `protocol ${quote(protocol)} is not supported; use HTTP or HTTPS`;
+    listener.rejected = { reason: 'UnsupportedProtocol', message };
+  }
+  return listener;
+}
+
+/**
+ * The standard allows no winner among conflicting listeners. Unsupported protocols conflict with nothing.
+ * @param {ListenerSpec} listener
+ * @param {ListenerSpec[]} listeners
+ */
+function conflictOf(listener, listeners) {
+  const others = listeners.filter((other) => other !== listener && other.port === listener.port && isHttp(other));
+  const mixed = others.find(({ protocol }) => protocol !== listener.protocol);
+  if (mixed) {
+    return { reason: 'ProtocolConflict', message: `listener ${mixed.name} uses the same port for ${mixed.protocol}` };
+  }
+  const same = others.find(({ hostname }) => hostname === listener.hostname);
+  return same && { reason: 'HostnameConflict', message: `listener ${same.name} has the same port and hostname` };
+}
+
+/**
+ * Short enough for a file name. A shortened id is longer than any other, so the two forms cannot collide.
+ * @param {Instance} instance
+ * @param {string | number} part
+ */
+function idOf({ renderSubject }, part) {
+  const full = identifier(renderSubject.namespace, renderSubject.name, part);
+  return full.length <= MAX_ID_LENGTH ? full : `${full.slice(0, MAX_ID_LENGTH - 32)}-${sha256(full).slice(0, 32)}`;
+}

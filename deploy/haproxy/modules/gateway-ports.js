@@ -1,0 +1,97 @@
+// Gives each port of each Gateway a port of the HAProxy Pods. The targetPort of the Gateway's Service records the choice.
+/** @import { KubernetesObject } from 'rendergate' */
+/** @import { Problem, SocketSpec } from './gateway-types.js' */
+/** @import { ExtraContext, GatewayInstance } from './types.js' */
+import { sha256, sortBy } from 'rendergate';
+import { rankOf } from './claims.js';
+import { listOf } from './fields.js';
+import { serviceOf } from './gateway-service.js';
+import { gatewaySettings } from './gateway-settings.js';
+import { objectKey } from './instance.js';
+import { proxySettings } from './proxy-settings.js';
+
+/** @typedef {{ name: string, rank: string, current: number | null, hash: number }} PortRequest */
+
+/**
+ * @param {GatewayInstance} instance
+ * @param {SocketSpec} socket
+ */
+export function claimPort(instance, { name, port }) {
+  const { shared, extraContext } = instance;
+  const { useListenerPorts, podPorts } = gatewaySettings(extraContext);
+  const target = portsOf(serviceOf(instance)).find((one) => one.port === port)?.targetPort;
+  const isAllowed = useListenerPorts ? target === port : target >= podPorts.min && target <= podPorts.max;
+  const current = isAllowed && !reservedPorts(extraContext).has(target) ? target : null;
+  const rank = `${current ? 0 : 1} ${rankOf(instance)} ${port}`;
+  const wanted = useListenerPorts ? port : current;
+  if (wanted) shared.publish('gateway-port', String(wanted), { name, gateway: objectKey(instance) }, { rank });
+  shared.publish('gateway-port-request', name, { name, rank, current, hash: parseInt(sha256(name).slice(0, 8), 16) });
+}
+
+/**
+ * @param {GatewayInstance} instance
+ * @param {SocketSpec} socket
+ * @returns {number | Problem}
+ */
+export function podPortOf(instance, { name, port }) {
+  const { shared, extraContext } = instance;
+  const reason = 'PortUnavailable';
+  if (gatewaySettings(extraContext).useListenerPorts) {
+    if (reservedPorts(extraContext).has(port)) {
+      return { reason, message: `HAProxy uses port ${port} for Ingresses or its status; choose another` };
+    }
+    const winner = shared.select('routing', 'gateway-port', String(port));
+    return winner.name === name ? port : { reason, message: `Gateway ${winner.gateway} already uses port ${port}` };
+  }
+  const { current } = shared.select('routing', 'gateway-port-request', name);
+  if (current && shared.select('routing', 'gateway-port', String(current)).name === name) return current;
+  return allocate(instance, name) ?? { reason, message: 'no Pod port is free; widen extraContext.gateway.podPorts' };
+}
+
+/**
+ * Linear probing from the hash of each name, oldest Gateway first. Only Gateways whose Service lacks a port read all
+ * requests. A port stays taken while any Service targets it, because that Service still sends traffic there.
+ * @param {GatewayInstance} instance
+ * @param {string} socket
+ */
+function allocate({ shared, controller, extraContext }, socket) {
+  const { min, max } = gatewaySettings(extraContext).podPorts;
+  const size = max - min + 1;
+  const taken = reservedPorts(extraContext);
+  for (const { targetPort } of controller.gatewayServices.list().flatMap(portsOf)) taken.add(targetPort);
+  const kept = new Set();
+  /** @type {readonly PortRequest[]} */
+  const requests = shared.selectValues('routing', 'gateway-port-request');
+  for (const { name, current, hash } of sortBy(requests, ({ rank }) => rank)) {
+    if (current && !kept.has(current)) {
+      kept.add(current);
+      continue;
+    }
+    let port = min + (hash % size);
+    for (let tried = 0; tried < size && taken.has(port); tried++) port = port === max ? min : port + 1;
+    if (taken.has(port)) break;
+    if (name === socket) return port;
+    taken.add(port);
+  }
+  return undefined;
+}
+
+/** @param {KubernetesObject | undefined} service */
+function portsOf(service) {
+  return listOf(service?.spec?.ports).filter((port) => Number.isInteger(port?.targetPort));
+}
+
+/**
+ * HAProxy accepts two bind lines for one port, and the kernel then splits the connections between them.
+ * @param {ExtraContext} extraContext
+ * @returns {Set<number>}
+ */
+function reservedPorts(extraContext) {
+  const { bind, status } = proxySettings(extraContext);
+  const addresses = [...bind.http, ...bind.https, status.bind].join(',');
+  const ports = new Set();
+  for (const [, first, last = first] of addresses.matchAll(/:(\d{1,5})(?:-(\d{1,5}))?(?=,|$)/g)) {
+    for (let port = Number(first); port <= Number(last); port++) ports.add(port);
+  }
+  return ports;
+}

@@ -1,0 +1,161 @@
+/** @import { KubernetesObject } from 'rendergate' */
+/** @import { GatewayAddress, GatewaySpec, ListenerSpec, Problem } from './gateway-types.js' */
+/** @import { GatewayInstance } from './types.js' */
+import { assignedAddresses, isAssigned } from './gateway-addresses.js';
+import { condition, GATEWAY_GROUP } from './gateway-conditions.js';
+import { isValid, matchesName } from './gateway-listeners.js';
+import { serviceName } from './gateway-service.js';
+import { gatewaySettings } from './gateway-settings.js';
+
+/** @typedef {ReturnType<typeof condition>} Condition */
+
+const MESSAGES = {
+  Accepted: 'The configuration is valid',
+  Programmed: 'The configuration is deployed',
+  ResolvedRefs: 'All references are resolved',
+};
+const NOT_RENDERED = {
+  status: 'False',
+  reason: 'Invalid',
+  message: 'this revision cannot be rendered; see the Events',
+  observedGeneration: null,
+};
+const MAX_MESSAGE_LENGTH = 4096;
+
+/**
+ * The status once the configuration is deployed, without attachedRoutes.
+ * @param {GatewayInstance} instance
+ * @param {GatewaySpec} spec
+ * @param {Problem[]} unusable The problems of spec.addresses.
+ * @param {boolean} isServed
+ */
+export function gatewayStatus(instance, spec, unusable, isServed) {
+  const { item } = instance;
+  const { listeners, sockets, rejected } = spec;
+  const addresses = isServed ? assignedAddresses(instance) : [];
+  const invalid = rejected?.message ?? (listeners.some(isValid) ? undefined : 'no listener is valid');
+  const unresolved = namesOf(listeners.filter((listener) => listener.unresolved.length > 0));
+  const conditions = [
+    acceptedCondition(item, spec),
+    summarize(item, 'Programmed', [
+      invalid ? { reason: 'Invalid', message: invalid } : (unusable[0] ?? missingAddress(instance, spec, addresses)),
+    ]),
+    summarize(
+      item,
+      'ResolvedRefs',
+      unresolved ? [{ reason: 'ListenersNotResolved', message: `listeners with invalid references: ${unresolved}` }] : [],
+    ),
+  ];
+  if (sockets.some(({ tls }) => tls?.validation?.isOptional)) {
+    const message = 'Clients without a valid certificate are accepted';
+    conditions.push(condition(item, 'InsecureFrontendValidationMode', true, 'ConfigurationChanged', message));
+  }
+  return { addresses, conditions, listeners: listeners.map((one) => listenerStatus(item, one, listeners, isServed)) };
+}
+
+/**
+ * Adds attachedRoutes. There is no variant `rendered`, which would reset Programmed whenever a route attaches.
+ * @param {ReturnType<typeof gatewayStatus>} status
+ * @param {(listenerId: string) => number} countRoutes
+ */
+export function statusVariants(status, countRoutes) {
+  const listeners = status.listeners.map(({ id, ...listener }) => ({ ...listener, attachedRoutes: countRoutes(id) }));
+  return {
+    deployed: { ...status, listeners },
+    deployFailed: { ...notDeployed(status), listeners: listeners.map(notDeployed) },
+    renderFailed: {
+      ...status,
+      conditions: status.conditions.map((one) => (one.type === 'Programmed' ? { ...one, ...NOT_RENDERED } : one)),
+      listeners,
+    },
+  };
+}
+
+/**
+ * @template {{ conditions: Condition[] }} T
+ * @param {T} status
+ */
+function notDeployed(status) {
+  const pending = { status: 'False', reason: 'Pending', message: "the deployment failed; see the Events and rendergate's log" };
+  const conditions = status.conditions.map((one) => (one.reason === 'Programmed' ? { ...one, ...pending } : one));
+  return { ...status, conditions };
+}
+
+/**
+ * @param {KubernetesObject} item
+ * @param {GatewaySpec} spec
+ */
+function acceptedCondition(item, { listeners, rejected }) {
+  if (rejected || listeners.every(isValid)) return summarize(item, 'Accepted', [rejected]);
+  const invalid = namesOf(listeners.filter((listener) => !isValid(listener)));
+  const message = `invalid listeners: ${invalid}; valid listeners: ${namesOf(listeners.filter(isValid)) || 'none'}`;
+  const isAccepted = listeners.some((listener) => !listener.rejected);
+  return condition(item, 'Accepted', isAccepted, 'ListenersNotValid', message);
+}
+
+/**
+ * @param {GatewayInstance} instance
+ * @param {GatewaySpec} spec
+ * @param {GatewayAddress[]} assigned
+ */
+function missingAddress(instance, spec, assigned) {
+  const missing = spec.addresses.find((address) => !isAssigned(address, assigned));
+  if (assigned.length > 0 && !missing) return undefined;
+  const wanted = missing ? missing.value || `an address of type ${missing.type}` : 'an address';
+  const message = gatewaySettings(instance.extraContext).hasServices
+    ? `waiting for Service ${serviceName(instance)} in rendergate's namespace to get ${wanted}`
+    : `to get ${wanted}, set extraContext.gateway.service.selector, or useListenerPorts and publishedAddresses`;
+  return { reason: 'AddressNotAssigned', message };
+}
+
+/**
+ * @param {KubernetesObject} item
+ * @param {ListenerSpec} listener
+ * @param {ListenerSpec[]} listeners
+ * @param {boolean} isServed
+ */
+function listenerStatus(item, listener, listeners, isServed) {
+  const { id, name, rejected, unresolved, lacksCertificate, acceptsRoutes } = listener;
+  const message = rejected?.message ?? (lacksCertificate ? 'no certificate is usable' : 'the Gateway is not served');
+  const conditions = [
+    summarize(item, 'Accepted', [rejected]),
+    summarize(item, 'Programmed', isServed && isValid(listener) ? [] : [{ reason: 'Invalid', message }]),
+    summarize(item, 'ResolvedRefs', unresolved),
+    rejected?.reason.endsWith('Conflict')
+      ? condition(item, 'Conflicted', true, rejected.reason, rejected.message)
+      : condition(item, 'Conflicted', false, 'NoConflicts', 'The listener is distinct'),
+  ];
+  const overlapping = listeners.find((other) => other !== listener && overlaps(listener, other));
+  if (overlapping) {
+    const overlap = `the hostname overlaps that of listener ${overlapping.name}`;
+    conditions.push(condition(item, 'OverlappingTLSConfig', true, 'OverlappingHostnames', overlap));
+  }
+  return { id, name, supportedKinds: acceptsRoutes ? [{ group: GATEWAY_GROUP, kind: 'HTTPRoute' }] : [], conditions };
+}
+
+/**
+ * @param {ListenerSpec} a
+ * @param {ListenerSpec} b
+ */
+function overlaps(a, b) {
+  if (a.port !== b.port || a.protocol !== 'HTTPS' || b.protocol !== 'HTTPS') return false;
+  return matchesName(a, b.hostname ?? '*') || matchesName(b, a.hostname ?? '*');
+}
+
+/**
+ * A condition that is True without problems. Otherwise it has the reason of the first, and all messages.
+ * @param {KubernetesObject} item
+ * @param {keyof typeof MESSAGES} type
+ * @param {(Problem | undefined)[]} given
+ */
+function summarize(item, type, given) {
+  const problems = given.filter((problem) => problem !== undefined);
+  if (!problems[0]) return condition(item, type, true, type, MESSAGES[type]);
+  const message = problems.map((problem) => problem.message).join('; ');
+  return condition(item, type, false, problems[0].reason, message.slice(0, MAX_MESSAGE_LENGTH));
+}
+
+/** @param {ListenerSpec[]} listeners */
+function namesOf(listeners) {
+  return listeners.map(({ name }) => name).join(', ');
+}

@@ -1,0 +1,146 @@
+// The certificates of HTTPS listeners, and the CAs that verify their clients. Messages must never include Secret data.
+/** @import { Candidate } from './certificate-choice.js' */
+/** @import { ClientValidation, ListenerSpec, Problem, SocketTls } from './gateway-types.js' */
+/** @import { Instance } from './types.js' */
+import { unique } from 'rendergate';
+import { covers } from './certificate-choice.js';
+import { certificateFile, warnOutsideValidity } from './certificates.js';
+import { isName, listOf, quote } from './fields.js';
+import { GATEWAY_GROUP } from './gateway-conditions.js';
+import { crtListOf } from './gateway-crt-list.js';
+import { isValid, matchesName } from './gateway-listeners.js';
+import { warn } from './instance.js';
+import { isGranted } from './reference-grants.js';
+import { publishCaBundle, readCaBundle } from './secret-files.js';
+import { leafOf, secretProblem } from './tls-secret.js';
+
+/**
+ * Publishes the files for the HTTPS listeners of one port, and adds their problems to them.
+ * @param {Instance} instance
+ * @param {number} port
+ * @param {ListenerSpec[]} listeners
+ * @returns {SocketTls}
+ */
+export function readSocketTls(instance, port, listeners) {
+  const resolved = listeners.map((listener) => ({ listener, candidates: readCertificates(instance, listener) }));
+  const validation = readValidation(instance, port, listeners);
+  const served = resolved.filter(({ listener }) => isValid(listener));
+  const tls = crtListOf(served);
+  for (const secret of unique(served.flatMap(({ candidates }) => candidates.map((one) => one.secret)))) {
+    const file = certificateFile(secret);
+    if (tls.entries.some((entry) => entry.file === file)) instance.shared.publish('secret', secret, file);
+    else warn(instance, 'CertificateUnused', `Secret ${secret} is not used on port ${port}: another takes precedence`);
+  }
+  return validation ? { ...tls, validation } : tls;
+}
+
+/**
+ * @param {Instance} instance
+ * @param {ListenerSpec} listener
+ */
+function readCertificates(instance, listener) {
+  const { name, hostname, unresolved } = listener;
+  const { tls } = listOf(instance.item.spec.listeners).find((given) => given.name === name);
+  if ((tls?.mode || 'Terminate') !== 'Terminate') {
+    listener.rejected ??= { reason: 'UnsupportedValue', message: 'tls.mode must be Terminate' };
+  }
+  if (Object.keys(tls?.options ?? {}).length > 0) {
+    warn(instance, 'FieldIgnored', `listener ${name}: tls.options is not supported and has no effect`);
+  }
+  const results = listOf(tls?.certificateRefs).map((ref) => readCertificate(instance, ref));
+  if (results.length === 0) unresolved.push({ reason: 'InvalidCertificateRef', message: 'tls.certificateRefs is empty' });
+  unresolved.push(...results.filter((result) => 'reason' in result));
+  const candidates = results.filter((result) => 'secret' in result);
+  if (candidates.length === 0) {
+    listener.lacksCertificate = true;
+  } else if (hostname) {
+    /** @param {Candidate} one */
+    const fits = (one) => covers(one, hostname) || [...one.names].some((other) => matchesName(listener, other));
+    if (!candidates.some(fits)) {
+      warn(instance, 'CertificateNameMismatch', `listener ${name}: no certificate covers ${hostname}`);
+    }
+  }
+  return candidates;
+}
+
+/**
+ * @param {Instance} instance
+ * @param {Record<string, any> | null} ref
+ * @returns {Candidate | Problem}
+ */
+function readCertificate(instance, ref) {
+  const reason = 'InvalidCertificateRef';
+  const target = resolve(instance, { ...ref, kind: ref?.kind ?? 'Secret' }, ['Secret'], reason);
+  if ('reason' in target) return target;
+  const secret = `${target.namespace}/${target.name}`;
+  const found = instance.resources.secrets.find(target.namespace, target.name);
+  const problem = found ? secretProblem(found.data) : 'of type kubernetes.io/tls is missing';
+  const leaf = leafOf(found?.data);
+  if (problem || !leaf) return { reason, message: `Secret ${secret} ${problem}` };
+  warnOutsideValidity(instance, `the certificate in Secret ${secret}`, leaf);
+  return { secret, isExplicit: true, names: new Set(leaf.names), keyType: leaf.keyType };
+}
+
+/**
+ * Without a usable CA, the listeners are rejected. An unknown mode counts as AllowValidOnly.
+ * @param {Instance} instance
+ * @param {number} port
+ * @param {ListenerSpec[]} listeners
+ * @returns {ClientValidation | undefined}
+ */
+function readValidation(instance, port, listeners) {
+  const frontend = instance.item.spec.tls?.frontend;
+  const override = listOf(frontend?.perPort).find((entry) => entry?.port === port);
+  const validation = (override?.tls ?? frontend?.default)?.validation;
+  if (!validation) return undefined;
+  const results = listOf(validation.caCertificateRefs).map((ref) => readCa(instance, ref));
+  const pem = results.filter((result) => typeof result === 'string').join('');
+  for (const listener of listeners) {
+    listener.unresolved.push(...results.filter((result) => typeof result !== 'string'));
+    if (pem) continue;
+    listener.rejected ??= { reason: 'NoValidCACertificate', message: 'no CA can verify clients, so the port is closed' };
+  }
+  if (!pem) return undefined;
+  const isOptional = validation.mode === 'AllowInsecureFallback';
+  if (isOptional) {
+    warn(instance, 'InsecureFrontendValidationMode', `port ${port} accepts clients without a valid certificate`);
+  }
+  return { caFile: publishCaBundle(instance, pem), isOptional };
+}
+
+/**
+ * @param {Instance} instance
+ * @param {Record<string, any> | null} ref
+ * @returns {string | Problem}
+ */
+function readCa(instance, ref) {
+  const target = resolve(instance, ref ?? {}, ['ConfigMap', 'Secret'], 'InvalidCACertificateKind');
+  if ('reason' in target) return target;
+  const { kind, namespace, name } = target;
+  const { pem, problem } = readCaBundle(instance.resources, target);
+  return pem ?? { reason: 'InvalidCACertificateRef', message: `${kind} ${namespace}/${name} ${problem}` };
+}
+
+/**
+ * Checks the grant before anything is read, so that a message does not reveal what exists in another namespace.
+ * @param {Instance} instance
+ * @param {Record<string, any>} ref
+ * @param {string[]} kinds The supported kinds, all of the core group.
+ * @param {string} reason For any other reference.
+ * @returns {{ kind: string, namespace: string, name: string } | Problem}
+ */
+function resolve({ resources, renderSubject }, ref, kinds, reason) {
+  const { kind, name } = ref;
+  const [group, namespace] = [ref.group ?? '', ref.namespace ?? renderSubject.namespace];
+  if (!isName(kind) || !isName(namespace) || !isName(name)) {
+    return { reason, message: `the reference to ${quote(name ?? null)} needs a valid kind, namespace and name` };
+  }
+  const from = { group: GATEWAY_GROUP, kind: 'Gateway', namespace: renderSubject.namespace };
+  if (namespace !== from.namespace && !isGranted(resources, from, { group, kind, namespace, name })) {
+    return { reason: 'RefNotPermitted', message: `no ReferenceGrant allows ${kind} ${namespace}/${name}` };
+  }
+  if (group !== '' || !kinds.includes(kind)) {
+    return { reason, message: `${kind} of group ${quote(group)} is not supported; refer to a ${kinds.join(' or ')}` };
+  }
+  return { kind, namespace, name };
+}
