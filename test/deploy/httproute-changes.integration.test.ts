@@ -33,7 +33,12 @@ function routeWith(name: string, matches: object[], metadata: object = {}): obje
   return httpRoute('shop', name, { hostnames: ['b.test'], rules: [prefixRule('/', 'blue', { matches })] }, metadata);
 }
 
-const checker = new ScriptedChecker(() => PASSED);
+let lastCheck: object;
+const checker = new ScriptedChecker(async ({ lane, plan, files }) => {
+  const lines = (await files()).map(({ text }) => text.split('\n').length);
+  if (lane === 'admission') lastCheck = { scope: plan?.scope, lines };
+  return PASSED;
+});
 let origin: Origin;
 let cluster: GatewayCluster;
 
@@ -98,9 +103,7 @@ test('a review costs the same however many routes share its hostname and path', 
   const costAmong = async (routes: number): Promise<object> => {
     await cluster.store(...Array.from({ length: routes }, (_, at) => tenant(`t${at}`)));
     const { allowed, executed } = await cluster.review(tenant(`new${routes}`));
-    const check = checker.seen.findLast(({ lane }) => lane === 'admission');
-    const lines = (await check?.files())?.map(({ text }) => text.split('\n').length);
-    return { allowed, executed, scope: check?.plan?.scope, lines };
+    return { allowed, executed, ...lastCheck };
   };
   const few = await costAmong(3);
   expect(few).toMatchObject({ allowed: true, executed: 4, scope: 'change' });
