@@ -7,6 +7,7 @@ import { json } from 'node:stream/consumers';
 
 import { planBetween } from '../../src/dataplane/runtime/plan-update.js';
 import { makeCa } from '../support/client-pairs.js';
+import { PASSED, ScriptedChecker } from '../support/scripted-checker.js';
 import { backendRef, gateway, type GatewayCluster, gatewayClass, type GatewaySite, HTTP_LISTENER, httpRoute, openCluster, openGatewaySite, prefixRule, referenceGrant } from './gateway-support.js';
 import { cors, fullPath, pairs, prefixPath, redirect, requestHeaders, responseHeaders, rewrite } from './httproute-filters.js';
 import { service } from './objects.js';
@@ -22,7 +23,7 @@ const LITERALS = {
 const LARGE = { 'x-a': 'a'.repeat(4096), 'x-b': 'b'.repeat(2000) };
 const CHANGES = { set: pairs({ 'X-Set': 'new' }), add: pairs({ 'X-Add': 'new' }), remove: ['X-Remove', 'Server'] };
 const OLD = { 'x-set': 'old', 'x-add': 'old', 'x-remove': 'old', server: 'old' };
-const DEEP = '/d'.repeat(100);
+const DEEP = '/d'.repeat(512);
 const ANY = { allowOrigins: ['*'], allowMethods: ['*'], allowHeaders: ['*'], exposeHeaders: ['*'] };
 
 const both = (changes: object): object[] => [requestHeaders(changes), responseHeaders(changes)];
@@ -160,13 +161,16 @@ describe('traffic', () => {
     ['/a/b/c%2Fd%20e+%3F//f;g?h=%26/a/b', '/new/c%2Fd%20e+%3F//f;g?h=%26/a/b'],
     ['//%61;x/;y\\%62%3Bz/%63', '/new/%63'],
     ['/a%2fb%5Cc', '/new/c'],
-    [`${DEEP}/d`, '/deep/d'],
     ['/strip?q', '/?q'],
     ['/strip/', '/'],
     ['/strip//b.test', '/b.test'],
     ['/full/x?q', "/a%20b%20%25%5Bsrc%5D'$x%5C1%3F%C3%A9?q"],
   ])('rewrites %s to %s', async (path, rewritten) => {
     expect(seen(await ask(path)).path).toBe(rewritten);
+  });
+
+  test('rewrites the longest prefix', async () => {
+    expect(seen(await ask(`${DEEP}/d`)).path).toBe('/deep/d');
   });
 
   test('a path cannot leave the new prefix', async () => {
@@ -243,16 +247,17 @@ describe('traffic', () => {
 
 describe('changes', () => {
   const route = (path: string): object => httpRoute('shop', 'web', { rules: [filtered(path, rewrite(prefixPath('/new')))] });
+  const checker = new ScriptedChecker(() => PASSED);
   let cluster: GatewayCluster;
   beforeAll(async () => {
-    cluster = await openCluster([gatewayClass, gateway('shop', 'edge'), ...service('shop', 'web', 8001), route('/old')]);
+    cluster = await openCluster([gatewayClass, gateway('shop', 'edge'), ...service('shop', 'web', 8001), route('/old')], {}, checker);
   }, 60_000);
   afterAll(() => cluster.close());
 
   test('every filter gets a scoped check', async () => {
     for (const object of routesOf(FILTER_RULES)) {
       expect(await cluster.review(object)).toMatchObject({ allowed: true, warnings: [] });
-      expect(cluster.world.log.findLast((line) => 'checkScope' in line)).toMatchObject({ name: (object as { metadata: { name: string } }).metadata.name, checkScope: 'change' });
+      expect(checker.seen.splice(0).at(-1)?.plan).toMatchObject({ scope: 'change' });
     }
   });
 
