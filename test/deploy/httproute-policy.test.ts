@@ -1,6 +1,15 @@
 import type * as Buffers from '../../deploy/haproxy/modules/buffers.js';
 import type * as Policies from '../../deploy/haproxy/modules/httproute-policy.js';
-import { cors, fullPath, pairs, prefixPath, redirect, requestHeaders, responseHeaders, rewrite } from './httproute-filters.js';
+import {
+  cors,
+  fullPath,
+  pairs,
+  prefixPath,
+  redirect,
+  requestHeaders,
+  responseHeaders,
+  rewrite,
+} from './httproute-filters.js';
 import { loadModule } from './load-module.js';
 
 const { readPolicy } = loadModule<typeof Policies>('httproute-policy');
@@ -45,7 +54,11 @@ test.each<[string, object | null]>([
   ['"Regex"', rewrite({ path: { type: 'Regex' } })],
 ])('reports an unsupported filter: %s', (message, filter) => {
   expect(read({}, { filters: [filter] })).toEqual({
-    unsupported: { field: expect.stringContaining('ref.filters[0]'), reason: 'UnsupportedValue', message: expect.stringContaining(message) },
+    unsupported: {
+      field: expect.stringContaining('ref.filters[0]'),
+      reason: 'UnsupportedValue',
+      message: expect.stringContaining(message),
+    },
   });
 });
 
@@ -56,6 +69,8 @@ test('reports unsupported fields and combinations', () => {
   expect(read({ filters: [rewrite({})] }, { filters: [redirect({})] }).unsupported?.reason).toBe('IncompatibleFilters');
   const exact = { matches: [{ path: { type: 'Exact', value: '/' } }], filters: [rewrite(prefixPath('/'))] };
   expect(read(exact).unsupported?.message).toContain('PathPrefix');
+  const deep = { ...exact, matches: [{ path: { value: '/d'.repeat(101) } }] };
+  expect(read(deep).unsupported?.message).toContain('100 elements');
 });
 
 test('the shorter timeout applies, and 0s is the longest', () => {

@@ -77,7 +77,8 @@ function readValue(value, field) {
 export function headerBytes(changes) {
   let bytes = 0;
   for (const { name, value } of changes) {
-    if (value !== undefined) bytes += DESCRIPTOR_BYTES + name.length + encodeURIComponent(value).replace(/%../g, '.').length;
+    if (value !== undefined)
+      bytes += DESCRIPTOR_BYTES + name.length + encodeURIComponent(value).replace(/%../g, '.').length;
   }
   return bytes;
 }

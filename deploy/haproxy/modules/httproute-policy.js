@@ -6,7 +6,7 @@ import { filterSpace } from './buffers.js';
 import { isMapping, listOf, parseList, parseMapping, quote } from './fields.js';
 import { corsBytes, readCors } from './httproute-cors.js';
 import { headerBytes, readHeaderChanges } from './httproute-headers.js';
-import { readHostname, readPathChange, readRedirect } from './httproute-urls.js';
+import { checkPrefixMatches, readHostname, readPathChange, readRedirect } from './httproute-urls.js';
 
 /** @type {Record<string, string>} The supported filters, each with the field that has its settings. */
 const FILTERS = {
@@ -46,9 +46,7 @@ export function readPolicy({ extraContext }, rule, ruleField, backendRef, refFie
     if (type === 'URLRewrite' && filters.some((other) => other.type === 'RequestRedirect')) {
       report(field, 'cannot be combined with a RequestRedirect', 'IncompatibleFilters');
     }
-    if (policy.path?.isPrefix && listOf(rule?.matches).some((match) => match?.path?.type === 'Exact')) {
-      report(`${field}.path`, 'needs a PathPrefix match');
-    }
+    if (policy.path?.isPrefix) checkPrefixMatches(listOf(rule?.matches), `${field}.path`, report);
     const [bytes, limit] = [addedBytes(policy), filterSpace(extraContext)];
     if (bytes > limit) report(field, `adds ${bytes} bytes to a message, the limit is ${limit}`);
   }

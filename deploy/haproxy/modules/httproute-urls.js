@@ -15,6 +15,8 @@ const OTHER = '(?:[^/\\x5c%]++|%(?!2f|5c))';
 const ELEMENT = `(?:${SLASH}(?:(?:;|%3b)${OTHER}*+)?)++${OTHER}++`;
 /** In "//?/a/b/c", matches "//?/a/b": the recursion takes one element after the "?" for each slash before it. */
 export const COUNTED_ELEMENTS = `^([?]|/(?1)${ELEMENT})`;
+// The stack of PCRE's JIT compiler limits the recursion.
+const MAX_ELEMENTS = 100;
 export const LEADING_SLASHES = `^!${SLASH}++`;
 
 /**
@@ -60,6 +62,22 @@ export function readPathChange(modifier, field, report) {
   }
   report(field, `has the unsupported type ${quote(modifier.type ?? '')}`);
   return { isPrefix: false, value: '/' };
+}
+
+/**
+ * Reports matches whose prefix cannot be replaced.
+ * @param {(Fields | null)[]} matches
+ * @param {string} field
+ * @param {Report} report
+ */
+export function checkPrefixMatches(matches, field, report) {
+  for (const match of matches) {
+    const { type, value } = match?.path ?? {};
+    if (type === 'Exact') report(field, 'needs a PathPrefix match');
+    if (typeof value === 'string' && value.split(/\/|%2f|%5c/i).filter(Boolean).length > MAX_ELEMENTS) {
+      report(field, `cannot replace a prefix of more than ${MAX_ELEMENTS} elements`);
+    }
+  }
 }
 
 /**
