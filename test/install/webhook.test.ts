@@ -40,9 +40,9 @@ describe('the rules that the leader writes', () => {
   it('name only reviewed resources', () => {
     const matches = [...webhookMatches(reviewScope(shipped).resources, 'gate').values()];
     expect(matches.map(({ rules }) => rules?.flatMap(({ resources }) => resources))).toEqual([
-      ['ingressclasses', 'ingresses'],
+['gatewayclasses', 'gateways', 'httproutes', 'ingressclasses', 'ingresses', 'referencegrants'],
       ['secrets', 'services'],
-      ['ingressclasses', 'ingresses', 'secrets', 'services'],
+['gatewayclasses', 'gateways', 'httproutes', 'ingressclasses', 'ingresses', 'referencegrants', 'secrets', 'services'],
     ]);
   });
 
