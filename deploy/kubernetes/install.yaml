@@ -711,6 +711,8 @@ rules:
   - apiGroups:
       - gateway.networking.k8s.io
     resources:
+      - gatewayclasses/status
+      - gateways/status
       - httproutes/status
     verbs:
       - patch

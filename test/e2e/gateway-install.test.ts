@@ -1,7 +1,9 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { loadConfig } from '../../src/config/load-config.js';
 import { findHaproxy } from '../cases/checker-shim.js';
 import { gateway, GATEWAY_GROUP, gatewayClass, httpRoute, namespaceObject, prefixRule, referenceGrant } from '../deploy/gateway-objects.js';
 import { freePorts } from '../support/free-ports.js';
+import { SHIPPED_CONFIG } from '../support/project.js';
 import { makeScratch } from '../support/scratch.js';
 import type { ServeProcess } from '../support/server.js';
 import { until } from '../support/until.js';
@@ -85,6 +87,8 @@ const routeOf = (...parentRefs: object[]): object => httpRoute('shop', 'new', { 
     apply(GRANT);
     await shows('reason: ResolvedRefs', 'httproutes', '-n', 'shop');
     await shows('type: IPAddress', 'gateway', 'edge', '-n', 'shop');
+    const [marker] = loadConfig(SHIPPED_CONFIG).watchedResources.flatMap((one) => one.absentIfForbidden ?? []);
+    expect(await get('services', '-n', 'rendergate', '-l', marker?.unlessApplied ?? 'none')).toContain('kind: Service');
   }, TEST_MS);
 
   it('warns of a missing backend and denies a broken route', async () => {

@@ -77,7 +77,7 @@ spec:
         - v1beta1
       optional: true
       absentIfForbidden:
-        unlessApplied: rendergate.dev/gateway-namespace
+        unlessApplied: gateway.rendergate.dev/namespace
       review: true
       ignoreFields:
         - $.status
@@ -140,6 +140,19 @@ spec:
         - $.metadata.ownerReferences
       review: false
   controllerResources:
+    gatewayServices:
+      apiVersion: v1
+      kind: Service
+      resource: services
+      requires:
+        - gateways
+      labelSelector: gateway.rendergate.dev/namespace
+      indexBy:
+        - $.metadata.name
+      ignoreFields:
+        - $.metadata.annotations
+        - $.metadata.finalizers
+        - $.status.conditions
     gatewayOwner:
       apiVersion: v1
       kind: ConfigMap
@@ -204,8 +217,30 @@ spec:
       file: modules/fields.js
     foreign-annotations:
       file: modules/foreign-annotations.js
+    gateway-addresses:
+      file: modules/gateway-addresses.js
+    gateway-class:
+      file: modules/gateway-class.js
     gateway-conditions:
       file: modules/gateway-conditions.js
+    gateway-crt-list:
+      file: modules/gateway-crt-list.js
+    gateway-listeners:
+      file: modules/gateway-listeners.js
+    gateway-plan:
+      file: modules/gateway-plan.js
+    gateway-ports:
+      file: modules/gateway-ports.js
+    gateway-service:
+      file: modules/gateway-service.js
+    gateway-settings:
+      file: modules/gateway-settings.js
+    gateway-spec:
+      file: modules/gateway-spec.js
+    gateway-status:
+      file: modules/gateway-status.js
+    gateway-tls:
+      file: modules/gateway-tls.js
     host-aliases:
       file: modules/host-aliases.js
     hostnames:
@@ -256,6 +291,8 @@ spec:
       file: modules/ingress-tls.js
     instance:
       file: modules/instance.js
+    ip-address:
+      file: modules/ip-address.js
     ip-family:
       file: modules/ip-family.js
     label-selector:
@@ -345,6 +382,8 @@ spec:
       templateFile: templates/httproute-redirect.eta
     gateway-binds:
       templateFile: templates/gateway-binds.eta
+      requires:
+        - gateways
     frontend-headers:
       templateFile: templates/frontend-headers.eta
     frontend-target:
@@ -445,18 +484,81 @@ spec:
       effects:
         - publishValue
         - recordEvent
+    gateway-class:
+      sources:
+        - gatewayclasses
+      requires:
+        - gatewayclasses
+        - gateways
+      group: gateway-class
+      kind: text
+      templateFile: templates/gateway-class.eta
+      effects:
+        - recordEvent
+        - statusPatch
     gateway:
       sources:
         - gateways
       requires:
         - gatewayclasses
         - gateways
-      group: gateways
+      group: routing
       kind: text
       templateFile: templates/gateway.eta
       effects:
         - publishValue
         - recordEvent
+    gateway-plan:
+      sources:
+        - gateways
+      requires:
+        - gatewayclasses
+        - gateways
+      group: gateways
+      kind: crtList
+      templateFile: templates/gateway-plan.eta
+      consumes:
+        - routing
+      effects:
+        - publishValue
+        - recordEvent
+    gateway-sockets:
+      sources:
+        - gateways
+      requires:
+        - gatewayclasses
+        - gateways
+      group: gateway-sockets
+      kind: haproxy
+      templateFile: templates/gateway-sockets.eta
+      consumes:
+        - gateways
+    gateway-service:
+      sources:
+        - gateways
+      requires:
+        - gatewayclasses
+        - gateways
+      group: gateway-services
+      kind: resources
+      templateFile: templates/gateway-service.eta
+      consumes:
+        - gateways
+    gateway-status:
+      sources:
+        - gateways
+      requires:
+        - gatewayclasses
+        - gateways
+      group: gateway-status
+      kind: text
+      templateFile: templates/gateway-status.eta
+      consumes:
+        - gateways
+      optionalConsumes:
+        - routes
+      effects:
+        - statusPatch
     httproute:
       sources:
         - httproutes
@@ -555,6 +657,18 @@ spec:
     crt-list.txt:
       kind: crtList
       templateFile: templates/crt-list.txt.eta
+    crt-lists/:
+      kind: crtList
+      requires:
+        - gateways
+      cell:
+        group: gateways
+        name: crt-list
+    gateway-services.yaml:
+      kind: resources
+      requires:
+        - gateways
+      template: <%~ group('gateway-services') %>
     certs/:
       kind: text
       sensitive: true
