@@ -1,5 +1,6 @@
 // What the Ingress and Gateway API runners share.
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { join } from 'node:path';
 import { imageOf } from '../e2e/setup/images.js';
 import { TestCluster, TIMEOUT, whyNoCluster } from '../e2e/setup/test-cluster.js';
@@ -34,13 +35,18 @@ export async function withCluster(run: (cluster: TestCluster) => Promise<Totals>
   const cluster = await TestCluster.start();
   let totals: Totals | undefined;
   try {
-    totals = await run(cluster);
+    totals = await Promise.race([run(cluster), interruption()]);
     return totals;
   } finally {
     if (totals?.failed !== 0)
       console.error(`${cluster.containerFailures()}The cluster's logs are in ${cluster.saveLogs()}`);
     await cluster.stop();
   }
+}
+
+async function interruption(): Promise<never> {
+  await Promise.race([once(process, 'SIGINT'), once(process, 'SIGTERM')]);
+  throw new Error('The run was interrupted');
 }
 
 /** Installs the chart with the image and the given values set, and waits until the webhook denies an invalid Ingress. */
