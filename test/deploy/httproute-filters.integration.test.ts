@@ -6,7 +6,7 @@ import type { AddressInfo, Server, Socket } from 'node:net';
 import { json } from 'node:stream/consumers';
 
 import { planBetween } from '../../src/dataplane/runtime/plan-update.js';
-import { makeCa } from '../support/client-pairs.js';
+import { makeCa, sign } from '../support/client-pairs.js';
 import { PASSED, ScriptedChecker } from '../support/scripted-checker.js';
 import {
   backendRef,
@@ -116,8 +116,9 @@ describe('traffic', () => {
   }
 
   beforeAll(async () => {
-    const pair = await makeCa('a.test');
-    ca = pair.cert;
+    const issuer = await makeCa('issuer');
+    const pair = await sign(issuer, { names: ['a.test'], usage: 'serverAuth' });
+    ca = issuer.cert;
     const web = await listen(
       createServer(echo).on('upgrade', (_, socket) => {
         const accept = 'Sec-WebSocket-Accept: s3pPLMBiTxaQ9kYGzzhZRbK+xOo=';
