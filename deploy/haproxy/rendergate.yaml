@@ -433,7 +433,7 @@ spec:
     httproutes.map: { kind: map, requires: [gateways], templateFile: templates/httproutes.map.eta }
     crt-list.txt: { kind: crtList, templateFile: templates/crt-list.txt.eta }
     crt-lists/: { kind: crtList, requires: [gateways], cell: { group: gateways, name: crt-list } }
-    gateway-services.yaml: { kind: resources, requires: [gateways], template: "<%~ group('gateway-services') %>" }
+    gateway-services.yaml: { kind: resources, requires: [gateways], templateFile: templates/gateway-services.yaml.eta }
     certs/: { kind: text, sensitive: true, cell: { group: certificates, name: file } }
     secrets/: { kind: text, sensitive: true, cell: { group: routing, name: secret-file } }
 

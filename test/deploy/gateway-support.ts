@@ -115,7 +115,10 @@ export async function openCluster(
 }
 
 /** The output files for these objects. Throws if one of them is quarantined. */
-export async function renderCluster(objects: readonly object[], extraContext: object = {}): Promise<Map<string, string>> {
+export async function renderCluster(
+  objects: readonly object[],
+  extraContext: object = {},
+): Promise<Map<string, string>> {
   const cluster = await openCluster(objects, extraContext);
   try {
     const { quarantined } = cluster.world.runtime.coordinator;

@@ -7,7 +7,16 @@ import { makeCa, sign } from '../support/client-pairs.js';
 import { freePorts } from '../support/free-ports.js';
 import { PASSED, ScriptedChecker } from '../support/scripted-checker.js';
 import { problemsOf } from './gateway-status.js';
-import { deleted, gateway, gatewayClass, type GatewayCluster, httpRoute, openCluster, prefixRule, referenceGrant } from './gateway-support.js';
+import {
+  deleted,
+  gateway,
+  gatewayClass,
+  type GatewayCluster,
+  httpRoute,
+  openCluster,
+  prefixRule,
+  referenceGrant,
+} from './gateway-support.js';
 import { ingressClass, service } from './objects.js';
 import { issue, tlsIngress, tlsSecret } from './tls-objects.js';
 
@@ -70,7 +79,10 @@ beforeAll(async () => {
     gatewayClass,
     ingressClass,
     ...service('shop', 'web', (origin.address() as AddressInfo).port),
-    ...['a', 'b'].flatMap((name) => [tlsIngress(`shop/${name}`, [`${name}.test`], [name]), tlsSecret(`shop/${name}`, pair)]),
+    ...['a', 'b'].flatMap((name) => [
+      tlsIngress(`shop/${name}`, [`${name}.test`], [name]),
+      tlsSecret(`shop/${name}`, pair),
+    ]),
     tlsSecret('shop/any', pair),
     tlsSecret('blog/any', pair),
     tlsSecret('shop/junk', { cert: 'junk', key: 'junk' }),
@@ -139,7 +151,8 @@ test.each([
 });
 
 test('each port verifies clients with its own CA and mode', async () => {
-  const bodies = (port: number) => Promise.all([client, otherClient, {}].map(async (one) => (await visit(port, one)).body));
+  const bodies = (port: number) =>
+    Promise.all([client, otherClient, {}].map(async (one) => (await visit(port, one)).body));
   expect(await bodies(STRICT)).toEqual(['SUCCESS', '', '']);
   expect(await bodies(OTHER_CA)).toEqual(['', 'SUCCESS', '']);
   expect(await bodies(FALLBACK)).toEqual(['SUCCESS', expect.stringMatching(/^FAILED:/), 'NONE']);

@@ -2,7 +2,18 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parseAllDocuments } from 'yaml';
 import { makeScratch } from '../support/scratch.js';
-import { deleted, gateway, gatewayClass, type GatewayCluster, HTTP_LISTENER, httpRoute, openCluster, prefixRule, stored } from './gateway-support.js';
+import {
+  deleted,
+  gateway,
+  gatewayClass,
+  type GatewayCluster,
+  HTTP_LISTENER,
+  httpRoute,
+  openCluster,
+  prefixRule,
+  renderCluster,
+  stored,
+} from './gateway-support.js';
 import { problemsOf } from './gateway-status.js';
 import { service } from './objects.js';
 
@@ -16,7 +27,11 @@ const SETTINGS = {
   podPorts: { min: 8403, max: 8405 },
   staticAddresses: ['203.0.113.16/28', '2001:db8::/64'],
   infrastructureKeys: ['example.com/*'],
-  service: { selector: { app: 'haproxy' }, annotations: { 'example.com/scheme': 'internal' }, loadBalancerSourceRanges: ['10.0.0.0/8'] },
+  service: {
+    selector: { app: 'haproxy' },
+    annotations: { 'example.com/scheme': 'internal' },
+    loadBalancerSourceRanges: ['10.0.0.0/8'],
+  },
 };
 
 const scratch = makeScratch();
@@ -30,7 +45,12 @@ describe('Gateways with Services', () => {
   let cluster: GatewayCluster;
   const created: object[] = [];
   beforeAll(async () => {
-    cluster = await openCluster([gatewayClass, ...service('shop', 'web', 8000)], { gateway: SETTINGS }, undefined, scratch.folder('cluster'));
+    cluster = await openCluster(
+      [gatewayClass, ...service('shop', 'web', 8000)],
+      { gateway: SETTINGS },
+      undefined,
+      scratch.folder('cluster'),
+    );
   });
   afterEach(() => cluster.store(...created.splice(0).map(deleted)));
   afterAll(() => cluster.close());
@@ -59,7 +79,9 @@ describe('Gateways with Services', () => {
   const podPortOf = async (name: string) => (await serviceOf(name))?.spec.ports[0]?.targetPort;
 
   test('a class lists its features in order, and parameters reject it with its Gateways', async () => {
-    const features = (cluster.status(gatewayClass)?.rendered?.['supportedFeatures'] as { name: string }[]).map(({ name }) => name);
+    const features = (cluster.status(gatewayClass)?.rendered?.['supportedFeatures'] as { name: string }[]).map(
+      ({ name }) => name,
+    );
     expect(features).toContain('HTTPRoute');
     expect(features).toEqual(features.toSorted());
     const tuned = { ...gatewayClass, metadata: { name: 'tuned' }, spec: { ...gatewayClass.spec, parametersRef: {} } };
@@ -81,7 +103,12 @@ describe('Gateways with Services', () => {
     await store(gateway('shop', 'edge', undefined, { addresses: [{ type: 'IPAddress' }] }, { generation: 7 }));
     expect(problemsOf(cluster, edge())).toEqual(['Programmed=False AddressNotAssigned']);
     expect(await serviceOf('edge')).toMatchObject({
-      spec: { type: 'LoadBalancer', selector: { app: 'haproxy' }, ports: [{ port: 80 }], loadBalancerSourceRanges: ['10.0.0.0/8'] },
+      spec: {
+        type: 'LoadBalancer',
+        selector: { app: 'haproxy' },
+        ports: [{ port: 80 }],
+        loadBalancerSourceRanges: ['10.0.0.0/8'],
+      },
     });
     await provision('edge', '203.0.113.1');
     expect(problemsOf(cluster, edge())).toEqual([]);
@@ -121,10 +148,16 @@ describe('Gateways with Services', () => {
     expect(problems.includes('Accepted=False ListenersNotValid')).toBe(problem.startsWith('Conflicted'));
   });
 
-  test.each([{ port: '80' }, { name: 'a b' }, { hostname: 'a\nb' }, { tls: {} }])('a listener with %j is denied', async (fields) => {
-    const { allowed, message } = await cluster.review(edge({}, [{ ...HTTP_LISTENER, ...fields }]));
-    expect([allowed, message]).toEqual([false, expect.stringContaining(`spec.listeners[0].${Object.keys(fields)[0]}`)]);
-  });
+  test.each([{ port: '80' }, { name: 'a b' }, { hostname: 'a\nb' }, { tls: {} }])(
+    'a listener with %j is denied',
+    async (fields) => {
+      const { allowed, message } = await cluster.review(edge({}, [{ ...HTTP_LISTENER, ...fields }]));
+      expect([allowed, message]).toEqual([
+        false,
+        expect.stringContaining(`spec.listeners[0].${Object.keys(fields)[0]}`),
+      ]);
+    },
+  );
 
   test('a route is counted, and its author gets no warning about the Gateway', async () => {
     await store(edge({}, [HTTP_LISTENER, { name: 'tcp', port: 22, protocol: 'TCP' }]));
@@ -192,4 +225,8 @@ test('with useListenerPorts, the oldest Gateway gets a port that Ingresses do no
   expect(await servicesIn('standalone')).toBe('');
   expect(problemsOf(cluster, older)).toEqual([]);
   expect(problemsOf(cluster, newer).filter((problem) => problem.endsWith('PortUnavailable'))).toHaveLength(2);
+});
+
+test('an invalid setting fails the configuration before any Gateway exists', async () => {
+  await expect(renderCluster([], { gateway: { podPorts: { min: 0 } } })).rejects.toThrow('gateway.podPorts');
 });

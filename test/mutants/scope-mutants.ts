@@ -92,6 +92,13 @@ export const SCOPE_MUTANTS: readonly ScopeMutant[] = [
     scenario: 'default-certificate',
   },
   {
+    what: 'scope: an unchanged crt-list of a directory is left out',
+    file: 'render/scope/selection.js',
+    find: 'this.add([upToFirstEntry(unit)]);',
+    replace: ';',
+    scenario: 'crt-list-directory',
+  },
+  {
     what: 'scope: the companion files of a certificate are left out',
     file: 'render/scope/selection.js',
     find: ' || file.startsWith(`${path}.`)',

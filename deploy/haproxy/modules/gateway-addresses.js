@@ -95,5 +95,7 @@ function addressesOf(instance) {
   if (hasServices || !useListenerPorts) return [];
   const published = listOf(instance.extraContext.publishedAddresses);
   // "*", 0.0.0.0 and :: are not addresses that a client can use.
-  return published.length > 0 ? published : bindAddresses.filter((ip) => bitsOf(ip).includes('1')).map((ip) => ({ ip }));
+  return published.length > 0
+    ? published
+    : bindAddresses.filter((ip) => bitsOf(ip).includes('1')).map((ip) => ({ ip }));
 }

@@ -19,7 +19,9 @@ const MAX_EXCLUDED = 200;
  * @returns {SocketTls}
  */
 export function crtListOf(listeners) {
-  const specificFirst = sortBy(listeners, ({ listener }) => (isExact(listener) ? -256 : -(listener.hostname?.length ?? 0)));
+  const specificFirst = sortBy(listeners, ({ listener }) =>
+    isExact(listener) ? -256 : -(listener.hostname?.length ?? 0),
+  );
   const fallback = specificFirst.findLast(({ listener }) => !isExact(listener))?.candidates[0];
   const chosen = [...certificatesByName(specificFirst, fallback)];
   const withoutEcdsa = chosen.filter(([, all]) => !all.some(({ keyType }) => keyType === 'ec')).map(([name]) => name);

@@ -63,11 +63,17 @@ function readListener(instance, { name, port, protocol, hostname, allowedRoutes,
   if (typeof protocol !== 'string') fail(`${field}.protocol`, 'is not a protocol', { fix: 'use HTTP or HTTPS' });
   if (protocol === 'HTTP' && tls) fail(`${field}.tls`, 'is not allowed for HTTP', { fix: 'set protocol: HTTPS' });
   const kinds = listOf(allowedRoutes?.kinds);
-  const unsupported = kinds.filter((one) => one?.kind !== 'HTTPRoute' || (one.group ?? GATEWAY_GROUP) !== GATEWAY_GROUP);
+  const unsupported = kinds.filter(
+    (one) => one?.kind !== 'HTTPRoute' || (one.group ?? GATEWAY_GROUP) !== GATEWAY_GROUP,
+  );
   const from = allowedRoutes?.namespaces?.from ?? 'Same';
   const selector = allowedRoutes?.namespaces?.selector;
   if (from === 'Selector' && !selector) {
-    warn(instance, 'NoRoutesAllowed', `listener ${name}: allowedRoutes.namespaces has no selector, so no route can attach`);
+    warn(
+      instance,
+      'NoRoutesAllowed',
+      `listener ${name}: allowedRoutes.namespaces has no selector, so no route can attach`,
+    );
   }
   /** @type {ListenerSpec} */
   const listener = {

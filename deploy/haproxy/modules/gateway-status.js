@@ -43,7 +43,9 @@ export function gatewayStatus(instance, spec, unusable, isServed) {
     summarize(
       item,
       'ResolvedRefs',
-      unresolved ? [{ reason: 'ListenersNotResolved', message: `listeners with invalid references: ${unresolved}` }] : [],
+      unresolved
+        ? [{ reason: 'ListenersNotResolved', message: `listeners with invalid references: ${unresolved}` }]
+        : [],
     ),
   ];
   if (sockets.some(({ tls }) => tls?.validation?.isOptional)) {
@@ -76,7 +78,11 @@ export function statusVariants(status, countRoutes) {
  * @param {T} status
  */
 function notDeployed(status) {
-  const pending = { status: 'False', reason: 'Pending', message: "the deployment failed; see the Events and rendergate's log" };
+  const pending = {
+    status: 'False',
+    reason: 'Pending',
+    message: "the deployment failed; see the Events and rendergate's log",
+  };
   const conditions = status.conditions.map((one) => (one.reason === 'Programmed' ? { ...one, ...pending } : one));
   return { ...status, conditions };
 }

@@ -48,7 +48,8 @@ function readCertificates(instance, listener) {
     warn(instance, 'FieldIgnored', `listener ${name}: tls.options is not supported and has no effect`);
   }
   const results = listOf(tls?.certificateRefs).map((ref) => readCertificate(instance, ref));
-  if (results.length === 0) unresolved.push({ reason: 'InvalidCertificateRef', message: 'tls.certificateRefs is empty' });
+  if (results.length === 0)
+    unresolved.push({ reason: 'InvalidCertificateRef', message: 'tls.certificateRefs is empty' });
   unresolved.push(...results.filter((result) => 'reason' in result));
   const candidates = results.filter((result) => 'secret' in result);
   if (candidates.length === 0) {
@@ -98,7 +99,10 @@ function readValidation(instance, port, listeners) {
   for (const listener of listeners) {
     listener.unresolved.push(...results.filter((result) => typeof result !== 'string'));
     if (pem) continue;
-    listener.rejected ??= { reason: 'NoValidCACertificate', message: 'no CA can verify clients, so the port is closed' };
+    listener.rejected ??= {
+      reason: 'NoValidCACertificate',
+      message: 'no CA can verify clients, so the port is closed',
+    };
   }
   if (!pem) return undefined;
   const isOptional = validation.mode === 'AllowInsecureFallback';

@@ -39,7 +39,8 @@ export function layoutOf(index: ScopeIndex): Layout {
 function whyFull({ units }: ScopeIndex, shared: readonly UnitFacts[]): ScopeReason | undefined {
   if (shared.some(({ isIndirect }) => isIndirect)) return 'unknown-directive';
   if (units.segments.some(({ syntax, spec }) => syntax !== 'data' && units.hasSplitLine(spec.name))) return 'layout';
-  const isIndexed = (path: string): boolean => units.outputs.get(path)?.spec.kind === 'crtList' || units.crtListDirectoryOf(path) !== undefined;
+  const isIndexed = (path: string): boolean =>
+    units.outputs.get(path)?.spec.kind === 'crtList' || units.crtListDirectoryOf(path) !== undefined;
   const uses = shared.flatMap(({ files }) => files);
   return uses.some(({ role, path }) => role === 'crt-list' && !isIndexed(path)) ? 'unknown-file' : undefined;
 }
