@@ -3,7 +3,16 @@ import { Agent } from 'node:http';
 import { planBetween } from '../../src/dataplane/runtime/plan-update.js';
 import { type Files, RunningProxy } from '../dataplane/runtime/running-proxy.js';
 import { PASSED, ScriptedChecker } from '../support/scripted-checker.js';
-import { backendRef, deleted, gateway, gatewayClass, type GatewayCluster, httpRoute, openCluster, prefixRule } from './gateway-support.js';
+import {
+  backendRef,
+  deleted,
+  gateway,
+  gatewayClass,
+  type GatewayCluster,
+  httpRoute,
+  openCluster,
+  prefixRule,
+} from './gateway-support.js';
 import { service } from './objects.js';
 import { type Origin, startOrigin } from './origin.js';
 
@@ -132,7 +141,9 @@ test('matches that do not fit in the map are denied', async () => {
   const queryParams = ['a', 'b'].map((name) => ({ name, value: 'x'.repeat(1024) }));
   const long = await cluster.review(routeWith('long', [{ queryParams }]));
   expect(long).toMatchObject({ allowed: false, message: expect.stringContaining('b.test/ with a, b is too long') });
-  const matches = Array.from({ length: 64 }, (_, at) => ({ queryParams: [{ name: `q${at}`, value: 'x'.repeat(1024) }] }));
+  const matches = Array.from({ length: 64 }, (_, at) => ({
+    queryParams: [{ name: `q${at}`, value: 'x'.repeat(1024) }],
+  }));
   const many = await cluster.review(routeWith('many', matches));
   expect(many).toMatchObject({ allowed: false, message: expect.stringContaining('split the route') });
 });

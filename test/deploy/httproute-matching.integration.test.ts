@@ -3,7 +3,16 @@ import type { IncomingMessage } from 'node:http';
 import { get } from 'node:https';
 import fc from 'fast-check';
 
-import { backendRef, gateway, gatewayClass, type GatewaySite, HTTP_LISTENER, httpRoute, openGatewaySite, prefixRule } from './gateway-support.js';
+import {
+  backendRef,
+  gateway,
+  gatewayClass,
+  type GatewaySite,
+  HTTP_LISTENER,
+  httpRoute,
+  openGatewaySite,
+  prefixRule,
+} from './gateway-support.js';
 import { service } from './objects.js';
 import { type Origin, type Seen, startOrigin } from './origin.js';
 import { chooseRule, type Match, type Request, type Route } from './reference-matcher.js';
@@ -107,10 +116,20 @@ beforeAll(async () => {
         labelled('query', { queryParams: [{ name: 'role', value: 'a' }] }),
         labelled('method', { method: 'DELETE' }),
         labelled('proto', { headers: [{ name: 'x-forwarded-proto', value: 'ftp' }] }),
-        labelled('text', { headers: [{ name: 'p', value: PUNCTUATION }], queryParams: [{ name: 'p', value: `é${PUNCTUATION}` }] }),
-        labelled('long', { headers: [{ name: 'l', value: LONG_HEADER }] }, { queryParams: [{ name: 'l', value: LONG_QUERY }] }),
+        labelled('text', {
+          headers: [{ name: 'p', value: PUNCTUATION }],
+          queryParams: [{ name: 'p', value: `é${PUNCTUATION}` }],
+        }),
+        labelled(
+          'long',
+          { headers: [{ name: 'l', value: LONG_HEADER }] },
+          { queryParams: [{ name: 'l', value: LONG_QUERY }] },
+        ),
         weighted('/split', [750_000, 0, 250_000]),
-        weighted('/even', WEIGHTED.map(() => 1)),
+        weighted(
+          '/even',
+          WEIGHTED.map(() => 1),
+        ),
       ],
     }),
   ]);
@@ -170,7 +189,9 @@ test('a request that outgrows a small buffer is refused instead of missing its m
   const conditions = { headers: [{ name: 'role', value: 'a' }], queryParams: [{ name: 'role', value: 'a' }] };
   // The conditional rule has no backend, so it answers 500.
   const route = httpRoute('shop', 'web', { rules: [{ matches: [conditions] }] });
-  const small = await openGatewaySite([gatewayClass, gateway('shop', 'edge'), route], { global: { 'tune.bufsize': 16384 } });
+  const small = await openGatewaySite([gatewayClass, gateway('shop', 'edge'), route], {
+    global: { 'tune.bufsize': 16384 },
+  });
   try {
     const statusOf = async (inQuery: number, inHeader: number): Promise<number> => {
       const path = `/${'!'.repeat(2000)}?${'x'.repeat(inQuery)}&role=a`;

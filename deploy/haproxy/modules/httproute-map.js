@@ -3,7 +3,14 @@
 /** @import { RoutePlan } from './httproute-types.js' */
 /** @import { Candidate } from './httproute-matches.js' */
 import { fail, unique } from 'rendergate';
-import { candidatesOf, hasConditions, precedenceOf, specificityOf, titleOf, wonCandidates } from './httproute-matches.js';
+import {
+  candidatesOf,
+  hasConditions,
+  precedenceOf,
+  specificityOf,
+  titleOf,
+  wonCandidates,
+} from './httproute-matches.js';
 import { requestPattern } from './httproute-pattern.js';
 import { objectKey } from './instance.js';
 
