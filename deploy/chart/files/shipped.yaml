@@ -668,7 +668,7 @@ spec:
       kind: resources
       requires:
         - gateways
-      template: <%~ group('gateway-services') %>
+      templateFile: templates/gateway-services.yaml.eta
     certs/:
       kind: text
       sensitive: true
