@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { ConcurrentReviews } from '../../src/admission/concurrent-reviews.js';
 import { loadConfig } from '../../src/config/load-config.js';
+import { gateway, gatewayClass, httpRoute, openCluster, prefixRule } from '../deploy/gateway-support.js';
 import { ingress, ingressClass, rule, service } from '../deploy/objects.js';
 import { SHIPPED_CONFIG } from '../support/project.js';
 import { component, renderConfig } from '../support/render-config.js';
@@ -67,6 +68,23 @@ describe('concurrent creates of Ingresses', () => {
     expect(warnings.flat()).toEqual([]);
     expect(review).toHaveBeenCalledTimes(20);
   });
+});
+
+it('renders concurrent routes of one Gateway once each and shares their checks, although its status counts them', async () => {
+  const check = jest.fn(() => PASSED);
+  const objects = [gatewayClass, gateway('shop', 'edge'), ...service('shop', 'web')];
+  const { world } = await openCluster(objects, {}, new ScriptedChecker(check));
+  const review = jest.spyOn(world.runtime.host, 'review');
+  const kind = { group: 'gateway.networking.k8s.io', version: 'v1', kind: 'HTTPRoute' };
+  const create = (name: string): Promise<Posted> => {
+    const object = httpRoute('shop', name, { hostnames: ['shop.test'], rules: [prefixRule(`/${name}`, 'web')] });
+    return postRequest(world, { kind, namespace: 'shop', name, operation: 'CREATE', object });
+  };
+  await create('first');
+  const replies = await Promise.all(Array.from({ length: 20 }, (_, at) => create(`web-${at}`))).finally(() => world.close());
+  expect(replies.filter(({ reason }) => reason !== 'passed')).toEqual([]);
+  expect(review).toHaveBeenCalledTimes(21);
+  expect(check.mock.calls.length).toBeLessThan(20);
 });
 
 it('admits only one of two concurrent changes that a template rejects together', async () => {

@@ -1,7 +1,8 @@
 import { backendsOf, profilesOf, type InstanceResult } from '../stages/instance-result.js';
-import { backendKey, profileKey, rankingKey, selectKey } from '../protocol/keys.js';
+import { backendKey, parseInputKey, profileKey, rankingKey, selectKey } from '../protocol/keys.js';
 import type { InputAccess } from '../protocol/messages.js';
 import type { RenderSession } from '../session/render-session.js';
+import type { ChangedInstance } from '../stages/planned-instance.js';
 
 /** A change with a larger footprint is checked alone: comparing would cost more than it saves. */
 const MAX_FOOTPRINT = 2_000;
@@ -13,12 +14,25 @@ const MAX_FOOTPRINT = 2_000;
 export function footprintOf(session: RenderSession): ReadonlySet<string> | undefined {
   if (session.backendPlan.hasOtherProfiles) return undefined;
   const footprint = new Set(session.executedKeys);
-  for (const { instance, before, after } of session.changed.values()) {
-    footprint.add(instance.key);
+  for (const change of session.changed.values()) {
+    const { instance, before, after } = change;
+    if (onlySetsStatus(change)) footprint.delete(instance.key);
+    else footprint.add(instance.key);
     for (const result of [before, after]) addCells(footprint, instance.spec.group, result);
     if (footprint.size > MAX_FOOTPRINT) return undefined;
   }
   return footprint;
+}
+
+/**
+ * Such an instance adds nothing that the checker sees. If its counts tied reviews together, all changes that it counts would
+ * be rendered three times and checked one by one.
+ */
+function onlySetsStatus({ instance, before, after }: ChangedInstance): boolean {
+  return (
+    instance.spec.effects.every((effect) => effect === 'statusPatch') &&
+    [before, after].every((result) => result?.text === '' && result.uniques.length === 0)
+  );
 }
 
 function addCells(footprint: Set<string>, group: string, result: InstanceResult | undefined): void {
@@ -30,7 +44,12 @@ function addCells(footprint: Set<string>, group: string, result: InstanceResult 
 
 /** Every input that its executed instances have read, and those that its publications and declarations compete for. */
 export function readsOfReview(session: RenderSession): readonly string[] {
-  return [...session.executedKeys.flatMap((key) => session.graph.frameOf(key)), ...contestedInputs(session)];
+  return [...session.executedKeys.flatMap((key) => readsOfInstance(session, key)), ...contestedInputs(session)];
+}
+
+function readsOfInstance(session: RenderSession, key: string): readonly string[] {
+  const [reads, change] = [session.graph.frameOf(key), session.changed.get(key)];
+  return change !== undefined && onlySetsStatus(change) ? reads.filter((input) => parseInputKey(input)[0] !== 'count') : reads;
 }
 
 /** Undefined if the inputs are too many to send to the main thread. */
