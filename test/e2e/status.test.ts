@@ -1,7 +1,18 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { ApiClient } from '../../src/cluster/client/api-client.js';
+import { isStaleWrite } from '../../src/cluster/client/api-error.js';
 import { findHaproxy } from '../cases/checker-shim.js';
 import { copyConfig } from '../cases/config-copy.js';
+import { gatewayCrdDirectory } from '../conformance/gateway/go-module.js';
+import {
+  CONTROLLER,
+  gateway,
+  GATEWAY_GROUP,
+  gatewayClass,
+  HTTP_LISTENER,
+  httpRoute,
+} from '../deploy/gateway-objects.js';
 import { makeScratch } from '../support/scratch.js';
 import { type ServeProcess, startServe } from '../support/server.js';
 import { until } from './defined-answer.js';
@@ -28,6 +39,33 @@ interface EventSeen {
   readonly regarding: { readonly name: string; readonly uid: string };
 }
 
+interface ParentStatus {
+  readonly controllerName: string;
+  readonly parentRef: { readonly sectionName?: string };
+  readonly conditions: readonly object[];
+}
+
+interface GatewayObject {
+  readonly metadata: { readonly resourceVersion: string };
+  readonly status?: {
+    readonly parents?: readonly ParentStatus[];
+    readonly listeners?: readonly { readonly name: string; readonly attachedRoutes: number }[];
+  };
+}
+
+/** The entry of another controller. A YAML parser would change or reject its message. */
+function foreignParent(name: string): ParentStatus {
+  const condition = {
+    type: 'Accepted',
+    status: 'True',
+    reason: 'Accepted',
+    lastTransitionTime: '2020-01-01T00:00:00Z',
+  };
+  const conditions = [{ ...condition, message: 'a \u0085 b \u2028 \u007f <\u{1f600}>' }];
+  const parentRef = { group: GATEWAY_GROUP, kind: 'Gateway', name, sectionName: 'http' };
+  return { controllerName: 'example.com/other', parentRef, conditions };
+}
+
 /** No webhook is registered: whatever is applied is stored. */
 (canRun ? describe : describe.skip)('statuses and Events on a real kube-apiserver', () => {
   const scratch = makeScratch('rg-status-');
@@ -40,6 +78,7 @@ interface EventSeen {
   beforeAll(async () => {
     if (assets === undefined) return;
     plane = await startControlPlane(assets);
+    plane.mustKubectl(['apply', '--server-side', '-f', gatewayCrdDirectory()]);
     plane.mustKubectl(['create', 'namespace', 'shop']);
     for (const object of shopObjects())
       apply(JSON.parse(JSON.stringify(object).replace('"clusterIP":"203.0.113.200",', '')) as object);
@@ -90,13 +129,15 @@ interface EventSeen {
     expect(await writes('status', 'written')).toBe(1);
   });
 
-  it('run no instance for what they have written', async () => {
+  it('start no render for what they have written', async () => {
     const from = leader.revision();
     apply(ingress('fresh'));
     await until(() => address('fresh') === ADDRESS);
     const published = await leader.reconciledAfter(from);
-    const echo = await leader.reconciledAfter(Number(published['revision']));
-    expect([published['executed'], echo['executed'], echo['msg']]).toEqual([expect.any(Number), 0, 'reconciled']);
+    // The watch delivers this change after the status write, so every change that reached the stores is counted.
+    apply(ingress('fresh', { annotations: { 'rendergate.dev/timeout-server': '6s' } }));
+    const next = await leader.reconciledAfter(Number(published['revision']));
+    expect(next).toMatchObject({ msg: 'published', revision: Number(published['revision']) + 1 });
     expect(Number(published['executed'])).toBeGreaterThan(0);
   });
 
@@ -197,5 +238,100 @@ interface EventSeen {
     const { text } = await leader.get('/metrics');
     expect(text).toContain('rendergate_cluster_writes_total{what="event",result="written"}');
     expect(text).not.toMatch(/unseen|shop/);
+  });
+
+  describe('of Gateway API objects', () => {
+    const ROOT = `/apis/${GATEWAY_GROUP}/v1/namespaces/shop`;
+    const SECOND = { ...HTTP_LISTENER, name: 'second', port: 81 };
+    let client: ApiClient;
+
+    const read = (path: string): Promise<GatewayObject> => client.json({ path: `${ROOT}/${path}` });
+    const parents = async (name: string) => (await read(`httproutes/${name}`)).status?.parents ?? [];
+    const listeners = async () => (await read('gateways/edge')).status?.listeners ?? [];
+    const isOurs = ({ controllerName }: ParentStatus): boolean => controllerName === CONTROLLER;
+    const attach = (name: string, ...sections: string[]): void => {
+      const parentRefs = [{ name: 'theirs' }, ...sections.map((sectionName) => ({ name: 'edge', sectionName }))];
+      apply(httpRoute('shop', name, { parentRefs }));
+    };
+    const reported = (name: string, ...sections: string[]): Promise<void> =>
+      until(async () => {
+        const own = (await parents(name)).filter(isOurs);
+        return own.map(({ parentRef }) => parentRef.sectionName).join() === sections.join();
+      }, 20_000);
+    const counted = (...counts: number[]): Promise<void> =>
+      until(async () => (await listeners()).map((one) => one.attachedRoutes).join() === counts.join(), 20_000);
+
+    /** Reads, changes and updates the list, as a controller built on client-go does. */
+    async function update(name: string, change: (list: readonly ParentStatus[]) => ParentStatus[]): Promise<void> {
+      const route = await read(`httproutes/${name}`);
+      const body = { ...route, status: { parents: change(route.status?.parents ?? []) } };
+      const path = `${ROOT}/httproutes/${name}/status`;
+      try {
+        await client.json({ method: 'PUT', path, query: { fieldManager: 'other' }, body });
+      } catch (error) {
+        if (!isStaleWrite(error)) throw error;
+        await update(name, change);
+      }
+    }
+
+    beforeAll(() => void (client = new ApiClient({ kubeconfig: plane.kubeconfig })));
+    afterAll(() => client.close());
+
+    it("replace the CRDs' default conditions without a conflict", async () => {
+      plane.mustKubectl(['create', '-f', '-'], JSON.stringify(gatewayClass));
+      apply(gateway('shop', 'edge', [HTTP_LISTENER, SECOND]));
+      await counted(0, 0);
+      plane.mustKubectl(['wait', '--for=condition=Accepted', 'gatewayclass/haproxy']);
+      expect(await writes('status', 'forced')).toBe(0);
+    });
+
+    it('keep the entries that another controller adds at the same time', async () => {
+      const theirs = Array.from({ length: 20 }, (_, at) => foreignParent(`gateway-${at}`));
+      attach('shared', 'http');
+      for (const entry of theirs) await update('shared', (list) => [...list, entry]);
+      attach('shared', 'http', 'second');
+      await reported('shared', 'http', 'second');
+      expect((await parents('shared')).filter((entry) => !isOurs(entry))).toEqual(theirs);
+    });
+
+    it('restore entries that another controller drops, without a conflict', async () => {
+      await update('shared', () => [foreignParent('theirs')]);
+      await reported('shared', 'http', 'second');
+      expect([await writes('status', 'forced'), events('shared', 'StatusConflict')]).toEqual([0, []]);
+    });
+
+    it('write only what became stale during a restart', async () => {
+      attach('foreign');
+      attach('leaving', 'missing');
+      await reported('leaving', 'missing');
+      await counted(1, 1);
+      await update('shared', (list) => list.toReversed());
+      await update('leaving', (list) => [foreignParent('theirs'), ...list]);
+      const untouched = () => Promise.all(['gateways/edge', 'httproutes/shared', 'httproutes/foreign'].map(read));
+      const before = await untouched();
+      await leader.stop('SIGTERM');
+      attach('leaving');
+      leader = await serve('fourth');
+      await reported('leaving');
+      apply(ingress('last'));
+      await until(() => address('last') === ADDRESS);
+      expect(await parents('leaving')).toEqual([foreignParent('theirs')]);
+      expect([await untouched(), await writes('status', 'written')]).toEqual([before, 2]);
+      expect(before[2]).not.toHaveProperty('status');
+    });
+
+    it('leave an empty list when the last entry goes', async () => {
+      await update('shared', (list) => list.filter(isOurs));
+      attach('shared');
+      await reported('shared');
+      await counted(0, 0);
+      expect((await read('httproutes/shared')).status).toEqual({ parents: [] });
+    });
+
+    it('release a Gateway that moves to another class', async () => {
+      apply(gateway('shop', 'edge', [HTTP_LISTENER], { gatewayClassName: 'other' }));
+      await counted();
+      expect(await writes('status', 'failed')).toBe(0);
+    });
   });
 });
