@@ -3,6 +3,7 @@
 import { sortBy } from 'rendergate';
 import { listOf, parseList, parseMapping, quote } from './fields.js';
 import { parseWeight, resolveBackendRef, routeBackend } from './httproute-backend-refs.js';
+import { MAX_TARGETS } from './httproute-map.js';
 import { readMatch } from './httproute-match-fields.js';
 import { readPolicy } from './httproute-policy.js';
 import { attempt } from './httproute-problems.js';
@@ -14,7 +15,6 @@ import { warn } from './instance.js';
 // The limits of the CRD.
 const MAX_RULES = 16;
 const MAX_MATCHES = 64;
-const MAX_BACKEND_REFS = 16;
 // Filters that may restrict access.
 const ACCESS_FILTERS = ['ExtensionRef', 'ExternalAuth'];
 
@@ -92,7 +92,7 @@ function readShares(instance, rule, ruleField, problems, unresolved) {
     return policy;
   };
   const rulePolicy = supported(readPolicy(instance, rule, ruleField));
-  const shares = parseList(rule.backendRefs, `${ruleField}.backendRefs`, MAX_BACKEND_REFS, (given, field) => {
+  const shares = parseList(rule.backendRefs, `${ruleField}.backendRefs`, MAX_TARGETS, (given, field) => {
     const ref = parseMapping(given, field);
     const service = resolveBackendRef(instance, ref, field, unresolved);
     const policy = 'filters' in ref ? supported(readPolicy(instance, rule, ruleField, ref, field)) : rulePolicy;

@@ -17,22 +17,24 @@ const FALL_BACK = 'Fall Back: the last valid generation is served; see the Event
  */
 export function routeStatus({ item, extraContext }, attachments, { rejection, dropped, invalid, unresolved }) {
   const resolvedRefs = conditionFor(item, 'ResolvedRefs', unresolved, 'All references are resolved');
-  /** @type {(message: string, partial: string | undefined) => object} */
+  /** @type {(message: string, partial: object | undefined) => object} */
   const variant = (message, partial) => ({
     parents: attachments.map(({ parentRef, refusal }) => {
       const causes = refusal ? [refusal] : rejection;
+      /** @type {object[]} */
       const conditions = [conditionFor(item, 'Accepted', causes, message), resolvedRefs];
-      if (partial && causes.length === 0) {
-        conditions.push(condition(item, 'PartiallyInvalid', true, 'UnsupportedValue', partial));
-      }
+      if (partial && causes.length === 0) conditions.push(partial);
       return { parentRef, controllerName: extraContext.controller, conditions };
     }),
   });
-  const partial = dropped.length > 0 ? `Dropped Rule ${dropped.join(', ')}: ${summarize(invalid)}` : undefined;
+  /** @param {string} message */
+  const partiallyInvalid = (message) => condition(item, 'PartiallyInvalid', true, 'UnsupportedValue', message);
+  const partial = dropped.length > 0 ? partiallyInvalid(`Dropped Rule ${dropped.join(', ')}: ${summarize(invalid)}`) : undefined;
   return {
     deployed: variant('The route is accepted', partial),
     deployFailed: variant('The route is accepted, but its deployment failed; see the log of rendergate', partial),
-    renderFailed: variant('The route is accepted', FALL_BACK),
+    // null stands for the quarantined generation. The other conditions keep the one that is served.
+    renderFailed: variant('The route is accepted', { ...partiallyInvalid(FALL_BACK), observedGeneration: null }),
   };
 }
 
