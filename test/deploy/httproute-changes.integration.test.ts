@@ -115,7 +115,8 @@ test('a review costs the same however many routes share its hostname and path', 
     return { allowed, executed, ...lastCheck };
   };
   const few = await costAmong(3);
-  expect(few).toMatchObject({ allowed: true, executed: 4, scope: 'change' });
+  // The route's four instances, and the Gateway's status, which counts attached routes.
+  expect(few).toMatchObject({ allowed: true, executed: 5, scope: 'change' });
   expect(await costAmong(100)).toEqual(few);
 });
 
