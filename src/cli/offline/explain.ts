@@ -40,19 +40,17 @@ export async function explain(object: string, options: ExplainOptions): Promise<
 
 /** `ALIAS/NAMESPACE/NAME`, or `ALIAS/NAME` for a cluster-scoped object or one in the default namespace. Throws UsageError. */
 function parseObject(text: string, watched: readonly WatchedResource[], defaultNamespace = 'default'): ObjectRef {
-  const [type = '', ...rest] = text.split('/');
-  const resource =
-    watched.find((candidate) => candidate.alias === type) ??
-    watched.find(({ kind }) => kind.toLowerCase() === type.toLowerCase());
+  const [alias = '', ...rest] = text.split('/');
+  const resource = watched.find((candidate) => candidate.alias === alias);
   if (resource === undefined)
     throw new UsageError(
-      `"${type}" is not a watched resource; use one of ${watched.map((one) => one.alias).join(', ')}`,
+      `"${alias}" is not a watched resource; use one of ${watched.map((one) => one.alias).join(', ')}`,
     );
   const implied = CLUSTER_SCOPED.has(resource.kind) ? '' : defaultNamespace;
   const [namespace, name] = rest.length === 1 ? [implied, rest[0]] : rest;
   if (namespace === undefined || name === undefined || name === '' || rest.length > 2)
     throw new UsageError(`"${text}" is not an object reference; use ALIAS/NAMESPACE/NAME or ALIAS/NAME`);
-  return { alias: resource.alias, namespace, name };
+  return { alias, namespace, name };
 }
 
 function describe({ object, stored, quarantine, derived, readers, instances }: Explanation): string[] {

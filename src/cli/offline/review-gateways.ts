@@ -37,10 +37,5 @@ export async function whyNotRendered(
 ): Promise<string | undefined> {
   if (gatewayKindOf(object) !== 'HTTPRoute' || stored.text === undefined) return undefined;
   const { instances } = await runtime.host.request('explain', { object: stored });
-  if (instances.some(({ wrote }) => wrote.length > 0)) return undefined;
-  if (instances.every(({ events }) => events.length === 0))
-    warn(
-      `${titleOf(object)} was not rendered because no listener serves it; if its Gateway needs a Secret that the manifests lack, pass --gateway NAMESPACE/NAME`,
-    );
-  return 'no listener serves it';
+  return instances.some(({ wrote }) => wrote.length > 0) ? undefined : 'no listener serves it';
 }

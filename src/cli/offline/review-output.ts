@@ -2,8 +2,9 @@ import { hash } from 'node:crypto';
 import { createTwoFilesPatch } from 'diff';
 import type { Judgement } from '../../admission/decision.js';
 import { type ScopeFields, scopeFields } from '../../check/scope-policy.js';
+import { gatewayKindOf } from '../../manifests/gateway-kinds.js';
 import type { ManifestObject } from '../../manifests/manifest.js';
-import { titleOf } from '../../input/summary.js';
+import { singleLine, titleOf } from '../../input/summary.js';
 import type { FlatFile } from '../../render/protocol/outputs.js';
 import type { Offline } from './offline.js';
 import { redactUsers } from '../../util/userlist-passwords.js';
@@ -46,7 +47,9 @@ export function toJson(object: ManifestObject, judgement: Judgement): ReviewJson
 export function printText(result: ReviewJson): void {
   for (const warning of result.warnings) process.stderr.write(`Warning: ${warning}\n`);
   const work = `${result.executed} instances rendered, ${result.checkerRuns === 0 ? 'no checker run' : `${result.checkerRuns} checker ${result.checkerRuns === 1 ? 'run' : 'runs'}`}`;
-  process.stdout.write(`${titleOf(result.object)}: ${result.verdict} (${work})\n`);
+  const isUnchecked = result.skipped !== undefined && gatewayKindOf(result.object) !== undefined;
+  const detail = isUnchecked ? singleLine(`not checked: ${result.skipped}`) : work;
+  process.stdout.write(`${titleOf(result.object)}: ${result.verdict} (${detail})\n`);
   if (result.message !== '') process.stdout.write(`${result.message}\n`);
 }
 

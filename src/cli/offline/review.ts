@@ -173,14 +173,15 @@ async function reviewOne(posted: Posted, run: ReviewRun): Promise<ReviewJson> {
   const warnings = [...judgement.warnings];
   if (kind === 'allowed' && notServed?.message !== undefined) warnings.push(`not checked: ${notServed.message}`);
   const result = { ...toJson(object, judgement), warnings };
-  if (options.output === 'text') printText(result);
   if (options.output === 'diff') await printDiff(result, judgement, ready);
   if (judgement.render !== undefined) ready.runtime.host.tell('release', { render: judgement.render });
   const skipped = kind === 'allowed' ? await admit(object, reviewed, run) : undefined;
   const reason = kind === 'unjudged' ? 'could not be judged' : skipped;
   if (reason === undefined) summary.count(object, kind);
   else summary.skip({ subject: titleOf(object), reason });
-  return { ...result, ...(skipped !== undefined && { skipped }) };
+  const reported = { ...result, ...(skipped !== undefined && { skipped }) };
+  if (options.output === 'text') printText(reported);
+  return reported;
 }
 
 /** Stores an allowed change. Returns why its content was not checked, if so. */

@@ -24,8 +24,9 @@ const run = (line: string): Promise<CliResult> => rendergate(line.split(' '), { 
 
 it.each([
   ['review -f app', 2, 'pass --gateway infra/public'],
+  ['review -f app --gateway infra/other', 0, 'allowed (not checked: Gateway infra/public is missing)'],
   ['render -o none', 2, 'cannot render HTTPRoute shop/web: Gateway infra/public is missing'],
-  ['explain httproute/shop/web --gateway infra/public', 0, 'haproxy.cfg lines'],
+  ['explain httproutes/shop/web --gateway infra/public', 0, 'haproxy.cfg lines'],
 ])('%s exits with %d in a repository without the Gateway', async (line, expected, message) => {
   const { code, stdout, stderr } = await run(`${line} --resources app`);
   expect([code, stdout + stderr]).toEqual([expected, expect.stringContaining(message)]);

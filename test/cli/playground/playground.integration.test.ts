@@ -40,6 +40,31 @@ spec:
       http: { paths: [{ path: /, pathType: Prefix, backend: { service: { name: front, port: { number: 80 } } } }] }
 `;
 
+const HTTPS_GATEWAY = `
+apiVersion: gateway.networking.k8s.io/v1
+kind: Gateway
+metadata: { name: secure, namespace: shop }
+spec:
+  gatewayClassName: haproxy
+  listeners: [{ name: https, port: 443, protocol: HTTPS, tls: { certificateRefs: [{ name: tls }] } }]
+`;
+const FULL_ROUTE = `
+apiVersion: gateway.networking.k8s.io/v1
+kind: HTTPRoute
+metadata: { name: full, namespace: shop }
+spec:
+  parentRefs: [{ name: secure }]
+  rules:
+    - matches: [{ method: GET, headers: [{ name: a, value: $b }], queryParams: [{ name: c, value: d }] }]
+      filters: [{ type: RequestRedirect, requestRedirect: { path: { type: ReplaceFullPath, replaceFullPath: /new } } }]
+    - timeouts: { request: 2s }
+      backendRefs: [{ name: front, port: 80 }]
+      filters:
+        - { type: URLRewrite, urlRewrite: { path: { type: ReplacePrefixMatch, replacePrefixMatch: /v2 } } }
+        - { type: RequestHeaderModifier, requestHeaderModifier: { set: [{ name: a, value: $b }], remove: [c] } }
+        - { type: CORS, cors: { allowOrigins: ["https://*.example.com"], allowHeaders: ["*"], allowMethods: ["*"] } }
+`;
+
 const directory = mkdtempSync(join(tmpdir(), 'rendergate-playground-'));
 const [config, resources] = [join(directory, 'config'), join(directory, 'resources.yaml')];
 let child: ChildProcessWithoutNullStreams;
@@ -117,6 +142,20 @@ describe('evaluation', () => {
       warnings: [expect.stringContaining('ReferenceGrant')],
     });
     expect((await evaluate(example('route', 1))).verdict?.text).toMatch(/denied the request: .*headers\[0\]\.value/);
+  });
+
+  it('accepts the directives of route filters, matches and HTTPS listeners', async () => {
+    const workspace = example('local');
+    const result = await evaluate({
+      ...workspace,
+      objects: `${workspace.objects}---${HTTPS_GATEWAY}`,
+      change: FULL_ROUTE,
+    });
+    expect(result).toMatchObject({
+      diagnostics: [],
+      verdict: { allowed: true, warnings: [] },
+      reload: { action: 'reload' },
+    });
   });
 
   it('says what ran again and why, and which commands replace a reload', async () => {
