@@ -101,6 +101,9 @@ const routeOf = (...parentRefs: object[]): object => httpRoute('shop', 'new', { 
 
   it('reports a refused Service on its Gateway only', async () => {
     plane.mustKubectl(['create', 'quota', 'full', '-n', 'rendergate', '--hard=services=1']);
+    // No controller manager runs here, and a quota takes effect through its status.
+    const status = JSON.stringify({ status: { hard: { services: '1' }, used: { services: '1' } } });
+    plane.mustKubectl(['patch', 'quota', 'full', '-n', 'rendergate', '--subresource=status', '--type=merge', '-p', status]);
     apply(gateway('shop', 'refused'));
     await shows('ResourceNotApplied', 'events', '-n', 'shop', '--field-selector=involvedObject.name=refused');
     expect((await server.log.wait(({ msg }) => msg === 'resource not applied'))['problem']).toContain('quota');

@@ -66,7 +66,7 @@ const VERSIONS = 'jsonpath={range .items[*]}{.kind} {.metadata.name} {.metadata.
   it('brings the files of the configuration through YAML as they were', () => {
     const get = ['get', 'configmap', 'rendergate-config', '-n', 'rendergate', '-o', 'json'];
     const { data } = JSON.parse(plane.mustKubectl(get)) as { data: object };
-    expect(data).toEqual((objects.find(({ kind }) => kind === 'ConfigMap') as unknown as { data: object }).data);
+    expect(data).toEqual((objects.find(({ metadata }) => metadata.name === 'rendergate-config') as unknown as { data: object }).data);
   });
 
   describe.each([

@@ -29,7 +29,7 @@ describe('what is printed to install', () => {
     const printed = printInstallation(shipped, { ...options, files });
     const [map] = parseAllDocuments(printed, { version: '1.1' })
       .map((document) => document.toJS() as Manifest)
-      .filter(({ kind }) => kind === 'ConfigMap');
+      .filter(({ metadata }) => metadata.name === 'rendergate-config');
     expect(map?.['data']).toEqual({ 'rendergate.yaml': 'on', 'a.eta': '  x \n\n\ttab: 0777 # no\n' });
   });
 
