@@ -10,7 +10,8 @@ function route(host: string, index: number, backend = 'web'): object {
 }
 
 /** Two routes for each number: one on its own hostname, and one on the hostname that all share. */
-const pair = (index: number, backend?: string): object[] => [`own${index}`, 'shared'].map((host) => route(host, index, backend));
+const pair = (index: number, backend?: string): object[] =>
+  [`own${index}`, 'shared'].map((host) => route(host, index, backend));
 const pairs = (count: number): object[] => Array.from({ length: count }, (_, index) => pair(index)).flat();
 
 it('executes as many instances with 200 routes as with 6, and keeps the check scoped', async () => {

@@ -1,8 +1,20 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 
+import { byLine, ScriptedChecker } from '../support/scripted-checker.js';
 import {
-  backendRef, CONTROLLER, deleted, gateway, GATEWAY_GROUP, gatewayClass, type GatewayCluster, HTTP_LISTENER, httpRoute,
-  namespaceObject, openCluster, prefixRule, referenceGrant,
+  backendRef,
+  CONTROLLER,
+  deleted,
+  gateway,
+  GATEWAY_GROUP,
+  gatewayClass,
+  type GatewayCluster,
+  HTTP_LISTENER,
+  httpRoute,
+  namespaceObject,
+  openCluster,
+  prefixRule,
+  referenceGrant,
 } from './gateway-support.js';
 import { loadModule } from './load-module.js';
 import { service } from './objects.js';
@@ -12,7 +24,11 @@ interface Parent {
 }
 
 const listener = (name: string, port: number, namespaces: object, more: object = {}): object => ({
-  ...HTTP_LISTENER, name, port, allowedRoutes: { namespaces }, ...more,
+  ...HTTP_LISTENER,
+  name,
+  port,
+  allowedRoutes: { namespaces },
+  ...more,
 });
 const ALL = { from: 'All' };
 const selecting = (operator: string): object => ({
@@ -37,9 +53,11 @@ const grantFor = (name: string): object =>
 const GOOD = prefixRule('/', 'web');
 const REGEX = { path: { type: 'RegularExpression', value: '^/a.*' } };
 const EXTENSION = { type: 'ExtensionRef', extensionRef: { group: 'example.com', kind: 'Login', name: 'sso' } };
-const route = (spec: object, metadata: object = {}): object => httpRoute('a', 'r', { rules: [GOOD], ...spec }, metadata);
+const route = (spec: object, metadata: object = {}): object =>
+  httpRoute('a', 'r', { rules: [GOOD], ...spec }, metadata);
 const on = (ref: object, ...hostnames: string[]): object => ({
-  parentRefs: [{ namespace: 'infra', name: 'shared', ...ref }], hostnames,
+  parentRefs: [{ namespace: 'infra', name: 'shared', ...ref }],
+  hostnames,
 });
 const to = (name: string, more: object = {}): object => ({ rules: [{ backendRefs: [backendRef(name, more)] }] });
 const matching = (match: object): object => ({ rules: [{ ...GOOD, matches: [match] }] });
@@ -47,15 +65,21 @@ const matching = (match: object): object => ({ rules: [{ ...GOOD, matches: [matc
 let cluster: GatewayCluster;
 
 beforeAll(async () => {
-  cluster = await openCluster([
+  const objects = [
     gatewayClass,
     { ...gatewayClass, metadata: { name: 'other' }, spec: { controllerName: 'example.com/other' } },
     gateway('a', 'foreign', undefined, { gatewayClassName: 'other' }),
-    edge, shared, labelled, grantFor('api'),
-    ...service('a', 'web', 8001), ...service('b', 'api', 8002), ...service('b', 'private', 8003),
+    edge,
+    shared,
+    labelled,
+    grantFor('api'),
+    ...service('a', 'web', 8001),
+    ...service('b', 'api', 8002),
+    ...service('b', 'private', 8003),
     { ...service('a', 'alias')[0], spec: { type: 'ExternalName', externalName: 'private.b.svc' } },
     { ...service('a', 'db')[0], spec: { ports: [{ port: 80, appProtocol: 'mysql' }] } },
-  ]);
+  ];
+  cluster = await openCluster(objects, {}, new ScriptedChecker(byLine));
 }, 60_000);
 afterAll(() => cluster.close());
 
@@ -79,7 +103,15 @@ describe('an HTTPRoute', () => {
     ['a wildcard above the listener', on({ port: 82 }, '*.example.com', 'other.test')],
     ['a selected namespace', on({ sectionName: 'team' })],
     ['a granted Service', to('api', { namespace: 'b' })],
-    ['a repeated header name', matching({ headers: [{ name: 'A', value: '1' }, { name: 'a', value: '.', type: 'RegularExpression' }] })],
+    [
+      'a repeated header name',
+      matching({
+        headers: [
+          { name: 'A', value: '1' },
+          { name: 'a', value: '.', type: 'RegularExpression' },
+        ],
+      }),
+    ],
     ['an unknown section', on({ sectionName: 'x' }), 'has no listener "x"', 'Accepted/NoMatchingParent'],
     ['a section on another port', on({ sectionName: 'wild', port: 82 }), 'on port 82', 'Accepted/NoMatchingParent'],
     ['a listener for its own namespace', on({ port: 80 }), 'allowedRoutes', 'Accepted/NotAllowedByListeners'],
@@ -98,7 +130,12 @@ describe('an HTTPRoute', () => {
     ['no rules', { rules: null }, 'no backend (HTTP 500)'],
     ['a repeated rule name', { rules: [1, 2].map((n) => prefixRule(`/${n}`, 'web', { name: 'x' })) }, 'not unique'],
     ['a regular expression', matching(REGEX), 'use PathPrefix or Exact', 'Accepted/UnsupportedValue'],
-    ['an unsupported filter', { rules: [GOOD, prefixRule('/m', 'web', { filters: [{ type: 'RequestMirror' }] })] }, 'spec.rules[1].filters[0]', 'PartiallyInvalid/UnsupportedValue'],
+    [
+      'an unsupported filter',
+      { rules: [GOOD, prefixRule('/m', 'web', { filters: [{ type: 'RequestMirror' }] })] },
+      'spec.rules[1].filters[0]',
+      'PartiallyInvalid/UnsupportedValue',
+    ],
   ])('with %s is admitted, and its warnings agree with its status', async (_name, spec, ...[warning, problem]) => {
     const object = route(spec);
     const { message, warnings } = await cluster.review(object);
@@ -118,17 +155,24 @@ describe('an HTTPRoute', () => {
     ['queryParams[0].name: is not a valid name', matching({ queryParams: [{ name: 'a b', value: 'c' }] })],
     ['backendRefs[0].weight: is not a valid weight', to('web', { weight: -1 })],
     ['timeouts.request: is not a duration', { rules: [{ ...GOOD, timeouts: { request: 'soon' } }] }],
-    ['spec: has 2048 combinations', {
-      ...on({}, ...Array.from({ length: 16 }, (_, n) => `h${n}.example.com`)),
-      rules: [{ ...GOOD, matches: Array.from({ length: 64 }, (_, n) => ({ path: { value: `/${n}` } })) }],
-    }],
+    [
+      'spec: has 2048 combinations',
+      {
+        ...on({}, ...Array.from({ length: 16 }, (_, n) => `h${n}.example.com`)),
+        rules: [{ ...GOOD, matches: Array.from({ length: 64 }, (_, n) => ({ path: { value: `/${n}` } })) }],
+      },
+    ],
   ])('is denied, and not accepted if stored: %s', async (cause, spec) => {
     const object = route(spec, { generation: 7 });
     const { message } = await cluster.review(object);
     expect(message).toContain(cause);
     expect(message).toMatch(/^fix: /m);
     await cluster.store(object);
-    expect(conditionsOf(object)[0]).toMatchObject({ status: 'False', reason: 'UnsupportedValue', observedGeneration: 7 });
+    expect(conditionsOf(object)[0]).toMatchObject({
+      status: 'False',
+      reason: 'UnsupportedValue',
+      observedGeneration: 7,
+    });
     expect(await file('haproxy.cfg')).not.toContain(':8001');
   });
 
@@ -140,13 +184,22 @@ describe('an HTTPRoute', () => {
       ours.map((ref, index) => ({
         parentRef: { group: GATEWAY_GROUP, kind: 'Gateway', ...ref },
         controllerName: CONTROLLER,
-        conditions: [{ type: 'Accepted', status: ['True', 'False'][index] }, { type: 'ResolvedRefs', status: 'True' }],
+        conditions: [
+          { type: 'Accepted', status: ['True', 'False'][index] },
+          { type: 'ResolvedRefs', status: 'True' },
+        ],
       })),
     );
-    const fallBack = { type: 'PartiallyInvalid', observedGeneration: null, message: expect.stringMatching(/^Fall Back/) };
+    const fallBack = {
+      type: 'PartiallyInvalid',
+      observedGeneration: null,
+      message: expect.stringMatching(/^Fall Back/),
+    };
     expect(cluster.status(object)).toMatchObject({
       renderFailed: { parents: [{ conditions: [{ status: 'True' }, {}, fallBack] }, { conditions: [{}, {}] }] },
-      deployFailed: { parents: [{ conditions: [{ status: 'True', message: expect.stringContaining('failed') }, {}] }, {}] },
+      deployFailed: {
+        parents: [{ conditions: [{ status: 'True', message: expect.stringContaining('failed') }, {}] }, {}],
+      },
     });
   });
 
@@ -207,6 +260,15 @@ describe('a change of another object', () => {
     expect(await file('haproxy.cfg')).not.toContain(':8002');
   });
 
+  it('revokes a grant for the last accepted revision of a quarantined route', async () => {
+    await cluster.store(route(granted), grantFor('api'));
+    await cluster.store(route({ rules: [prefixRule('/refused', 'web')] }));
+    expect(await file('haproxy.cfg')).toContain(':8002');
+    await cluster.store(deleted(grantFor('api')));
+    expect(cluster.world.runtime.coordinator.quarantined).toMatchObject([{ name: 'r', servedOld: true }]);
+    expect(await file('haproxy.cfg')).not.toContain(':8002');
+  });
+
   it('does not satisfy NotIn while the Namespace is unknown', async () => {
     const object = route(on({ sectionName: 'others' }));
     await cluster.store(object, deleted(labelled));
@@ -217,10 +279,15 @@ describe('a change of another object', () => {
 
   it.each<[string, object]>([
     ['a bad path', matching({ path: { value: 'bad' } })],
-    ['more map entries than an instance can write', {
-      hostnames: Array.from({ length: 16 }, (_, n) => `h${n}.test`),
-      rules: [{ ...GOOD, matches: Array.from({ length: 64 }, (_, n) => ({ path: { value: `/${n}`.padEnd(1000, 'x') } })) }],
-    }],
+    [
+      'more map entries than an instance can write',
+      {
+        hostnames: Array.from({ length: 16 }, (_, n) => `h${n}.test`),
+        rules: [
+          { ...GOOD, matches: Array.from({ length: 64 }, (_, n) => ({ path: { value: `/${n}`.padEnd(1000, 'x') } })) },
+        ],
+      },
+    ],
   ])('is admitted if it attaches a stored route with %s', async (_name, spec) => {
     await cluster.store(route({ parentRefs: [{ name: 'new' }], ...spec }));
     const warnings = expect.arrayContaining([expect.stringMatching(/^a\/r: spec/)]);
@@ -229,8 +296,12 @@ describe('a change of another object', () => {
 });
 
 describe('a label selector', () => {
-  const { matchesSelector } = loadModule<{ matchesSelector(selector: unknown, labels: object): boolean }>('label-selector');
-  const expression = (key: string, operator: string, values?: unknown): object => ({ matchExpressions: [{ key, operator, values }] });
+  const { matchesSelector } = loadModule<{ matchesSelector(selector: unknown, labels: object): boolean }>(
+    'label-selector',
+  );
+  const expression = (key: string, operator: string, values?: unknown): object => ({
+    matchExpressions: [{ key, operator, values }],
+  });
 
   it.each<[unknown, boolean]>([
     [{}, true],

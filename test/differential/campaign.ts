@@ -1,6 +1,7 @@
 import { createHaproxyChecker } from '../../src/check/haproxy-checker.js';
 import { Random } from '../fuzz/random.js';
 import { Difference } from './comparison.js';
+import { gatewayWorkload } from './gateway-workload.js';
 import { History } from './history.js';
 import { permissiveWorkload } from './permissive-workload.js';
 import { randomGraph, SCENARIOS } from './scenarios.js';
@@ -8,10 +9,13 @@ import { shippedWorkload } from './shipped-workload.js';
 import { Tally } from './tally.js';
 import { configOf, issueKeyPairs, type KeyPairs, type Workload } from './workload.js';
 
-export const SCENARIO_NAMES: readonly string[] = ['shipped', 'graph', ...Object.keys(SCENARIOS)];
+const PERMISSIVE = ['graph', ...Object.keys(SCENARIOS)];
+export const SCENARIO_NAMES: readonly string[] = ['shipped', 'gateway', ...PERMISSIVE];
 
 /** Consecutive seeds go through this list. About a quarter of the histories use the shipped configuration. */
-const ROTATION = SCENARIO_NAMES.slice(1).flatMap((name, index) => (index % 3 === 0 ? ['shipped', name] : [name]));
+const ROTATION = PERMISSIVE.flatMap((name, index) =>
+  index % 3 === 0 ? [index % 2 === 0 ? 'shipped' : 'gateway', name] : [name],
+);
 
 export interface CampaignOptions {
   /** Changes to compare. Those that get a full check anyway do not count. */
@@ -71,6 +75,7 @@ export async function runCampaign(options: CampaignOptions): Promise<CampaignRes
 
 function workloadOf(name: string, random: Random, pairs: KeyPairs): Workload {
   if (name === 'shipped') return shippedWorkload(random, pairs);
+  if (name === 'gateway') return gatewayWorkload(random, pairs);
   const scenario = SCENARIOS[name];
   return permissiveWorkload(random, pairs, [...(scenario ? [scenario] : []), randomGraph(random)]);
 }

@@ -3,8 +3,8 @@ import { ingress, ingressClass, rule, service, to } from '../deploy/objects.js';
 import type { Random } from '../fuzz/random.js';
 import { changeOf, configOf, type KeyPairs, type Workload } from './workload.js';
 
-const NAMES = ['a', 'b', 'c', 'd'];
-const HOSTS = ['a.example.test', 'b.example.test', 'c.example.test', '*.example.test'];
+export const NAMES = ['a', 'b', 'c', 'd'];
+export const HOSTS = ['a.example.test', 'b.example.test', 'c.example.test', '*.example.test'];
 
 type Annotation = readonly [name: string, value: string];
 

@@ -23,6 +23,18 @@ describe('the fuzzer', () => {
     );
   }, 600_000); // twelve seconds of work, however little of the processor there is for it
 
+  it('finds no difference and no JavaScript error in the shipped configuration', async () => {
+    const { stdout } = await run(process.execPath, [
+      join(PROJECT_ROOT, 'dist/test/fuzz/shipped.js'),
+      '--histories',
+      '4',
+    ]);
+    const tally = JSON.parse(stdout) as Record<string, number>;
+    expect(tally).toMatchObject({ compared: 24, failures: 0 });
+    expect(tally['damaged']).toBeGreaterThan(60);
+    expect(tally['withRoutes']).toBeGreaterThan(8);
+  }, 120_000);
+
   it('makes the same histories again from the same seed', async () => {
     const run = async (): Promise<readonly string[]> =>
       (await fuzz('--histories', '5', '--seed', '90')).filter((line) => !line.endsWith('histories a second'));

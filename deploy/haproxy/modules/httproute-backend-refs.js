@@ -20,7 +20,8 @@ const READABLE_NAME_LENGTH = 100;
  */
 export function resolveBackendRef({ resources, renderSubject }, ref, field, unresolved) {
   /** @type {(reason: string, cause: string, fix: string) => undefined} */
-  const invalid = (reason, cause, fix) => void unresolved.push({ field, reason, message: `${cause} (HTTP 500); ${fix}` });
+  const invalid = (reason, cause, fix) =>
+    void unresolved.push({ field, reason, message: `${cause} (HTTP 500); ${fix}` });
   const { name, port } = ref;
   const group = ref.group ?? '';
   const kind = ref.kind ?? 'Service';

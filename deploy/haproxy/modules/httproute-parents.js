@@ -62,7 +62,8 @@ export function attach(instance, { field, parentRef, namespace, listeners }, hos
 
   const selected = listeners.filter((one) => one.name === (sectionName ?? one.name) && one.port === (port ?? one.port));
   if (selected.length === 0) {
-    const wanted = (sectionName === null ? '' : ` ${quote(sectionName)}`) + (port === null ? '' : ` on port ${quote(port)}`);
+    const wanted =
+      (sectionName === null ? '' : ` ${quote(sectionName)}`) + (port === null ? '' : ` on port ${quote(port)}`);
     return refuse('NoMatchingParent', `${gateway} has no listener${wanted}; check sectionName and port`);
   }
   const forKind = selected.filter((one) => one.acceptsRoutes);

@@ -61,13 +61,19 @@ function readRule(instance, given, field, { rejection, unresolved }) {
   const matches = parseList(orDefault(rule.matches), `${field}.matches`, MAX_MATCHES, (match, matchField) =>
     attempt(problems, () => readMatch(match, matchField, problems)),
   );
-  const filterTypes = [rule, ...listOf(rule.backendRefs)].flatMap((one) => listOf(one?.filters)).map((one) => one?.type);
+  const filterTypes = [rule, ...listOf(rule.backendRefs)]
+    .flatMap((one) => listOf(one?.filters))
+    .map((one) => one?.type);
   if (matches.includes(undefined) && filterTypes.some((type) => ACCESS_FILTERS.includes(type))) {
     const message = 'may restrict access but cannot be matched, so all rules answer 500; correct its matches';
     rejection.push({ field, reason: 'UnsupportedValue', message });
   }
   if (filterTypes.includes('ExtensionRef')) {
-    unresolved.push({ field, reason: 'InvalidKind', message: 'no kind of extensionRef is supported; remove the filter' });
+    unresolved.push({
+      field,
+      reason: 'InvalidKind',
+      message: 'no kind of extensionRef is supported; remove the filter',
+    });
   }
   return {
     label: typeof rule.name === 'string' ? quote(rule.name) : field,
@@ -88,7 +94,8 @@ function readRule(instance, given, field, { rejection, unresolved }) {
 function readShares(instance, rule, ruleField, problems, unresolved) {
   /** @param {ReturnType<typeof readPolicy>} result */
   const supported = ({ policy, unsupported }) => {
-    if (unsupported) problems.push({ ...unsupported, message: `${unsupported.message} (HTTP 500); change or remove it` });
+    if (unsupported)
+      problems.push({ ...unsupported, message: `${unsupported.message} (HTTP 500); change or remove it` });
     return policy;
   };
   const rulePolicy = supported(readPolicy(instance, rule, ruleField));

@@ -29,7 +29,8 @@ export function routeStatus({ item, extraContext }, attachments, { rejection, dr
   });
   /** @param {string} message */
   const partiallyInvalid = (message) => condition(item, 'PartiallyInvalid', true, 'UnsupportedValue', message);
-  const partial = dropped.length > 0 ? partiallyInvalid(`Dropped Rule ${dropped.join(', ')}: ${summarize(invalid)}`) : undefined;
+  const partial =
+    dropped.length > 0 ? partiallyInvalid(`Dropped Rule ${dropped.join(', ')}: ${summarize(invalid)}`) : undefined;
   return {
     deployed: variant('The route is accepted', partial),
     deployFailed: variant('The route is accepted, but its deployment failed; see the log of rendergate', partial),
