@@ -1,6 +1,7 @@
 import { scopeFields } from '../check/scope-policy.js';
 import type { ReviewRecord } from './review-record.js';
 import type { Judgement } from './decision.js';
+import { wrapWarnings } from './wrap-warnings.js';
 
 /** `metav1.Status` reasons by code, as the API server writes them. */
 const REASONS: Readonly<Record<number, string>> = {
@@ -21,7 +22,7 @@ export function answerReview(
     uid,
     allowed: decision.kind === 'allowed',
     ...(decision.kind === 'allowed' ? {} : { status: statusOf(decision) }),
-    ...(warnings.length === 0 ? {} : { warnings }),
+    ...(warnings.length === 0 ? {} : { warnings: wrapWarnings(warnings) }),
     auditAnnotations: { verdict: decision.reason },
   };
   return JSON.stringify({ apiVersion, kind: 'AdmissionReview', response });

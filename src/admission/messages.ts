@@ -4,17 +4,16 @@ import type { RenderProgress } from '../render/protocol/progress.js';
 import type { Judgement } from './decision.js';
 import type { ReviewedChange } from './reviewed-change.js';
 
-/** The API server passes warnings of this length on without cutting them (protocol line R5). */
-const MAX_WARNING = 120;
+/** Room for an object, a field, a cause and a fix. */
+const MAX_WARNING = 360;
 /** 4,096 characters of warnings a request are shown in all. */
 const MAX_WARNINGS = 20;
 /** One screen of a terminal. */
 const MAX_MESSAGE = 1_800;
 
-/** One line, printable, at most 120 characters. */
+/** One printable line of limited length. */
 export function warningLine(text: string): string {
-  const line = clean(text).replace(/\s+/g, ' ').trim();
-  return line.length > MAX_WARNING ? `${line.slice(0, MAX_WARNING - 1).replace(/[\ud800-\udbff]$/, '')}…` : line;
+  return truncate(clean(text).replace(/\s+/g, ' ').trim(), MAX_WARNING);
 }
 
 export function warningLines(texts: readonly string[]): readonly string[] {
@@ -31,7 +30,11 @@ function clean(text: string): string {
 /** Lines as they go into an answer: printable, and no more of them than a screen holds. */
 export function message(lines: readonly (string | undefined)[]): string {
   const text = clean(lines.filter((line) => line !== undefined && line !== '').join('\n'));
-  return text.length > MAX_MESSAGE ? `${text.slice(0, MAX_MESSAGE - 1).replace(/[\ud800-\udbff]$/, '')}…` : text;
+  return truncate(text, MAX_MESSAGE);
+}
+
+export function truncate(text: string, length: number): string {
+  return text.length > length ? `${text.slice(0, length - 1).replace(/[\ud800-\udbff]$/, '')}…` : text;
 }
 
 const EFFECT = 'effect: the change was not admitted; the load balancer keeps its current configuration';

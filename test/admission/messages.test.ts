@@ -10,6 +10,7 @@ import {
   warningLine,
   warningLines,
 } from '../../src/admission/messages.js';
+import { wrapWarnings } from '../../src/admission/wrap-warnings.js';
 import type { ReviewedChange } from '../../src/admission/reviewed-change.js';
 import type { TracedFault } from '../../src/render/protocol/messages.js';
 import { site } from '../support/render-config.js';
@@ -51,16 +52,25 @@ describe('a warning', () => {
   });
 
   it('has at most 120 characters and no half of a pair at its end', () => {
-    expect(warningLine('x'.repeat(120))).toBe('x'.repeat(120));
-    expect(warningLine('x'.repeat(121))).toBe(`${'x'.repeat(119)}…`);
-    const line = warningLine(`${'x'.repeat(118)}😀${'y'.repeat(9)}`);
-    expect(line.length).toBeLessThanOrEqual(120);
-    expect(line.isWellFormed()).toBe(true);
+    expect(wrapWarnings(['x'.repeat(120)])).toEqual(['x'.repeat(120)]);
+    expect(wrapWarnings([`${'x'.repeat(118)}😀yyy`])).toEqual(['x'.repeat(118), '… 😀yyy']);
+    expect(warningLine(`${'x'.repeat(358)}😀yyy`)).toBe(`${'x'.repeat(358)}…`);
+  });
+
+  it('continues on another line, at the fix or else at a space', () => {
+    const cause = `${'word '.repeat(20)}is missing`;
+    expect(wrapWarnings([`${cause}; create the Service`, `${cause} from the cluster`])).toEqual([
+      `${cause};`,
+      '… create the Service',
+      `${cause} from`,
+      '… the cluster',
+    ]);
   });
 
   it('is given once, and all of them stay below what the API server drops', () => {
     expect(warningLines(['a', 'a ', '', 'b'])).toEqual(['a', 'b']);
-    const many = warningLines(Array.from({ length: 500 }, (_, at) => `${at} ${'w'.repeat(200)}`));
+    const many = wrapWarnings(warningLines(Array.from({ length: 500 }, (_, at) => `${at} ${'w'.repeat(400)}`)));
+    expect(many.filter((line) => line.length > 120)).toEqual([]);
     expect(many.join('').length).toBeLessThanOrEqual(4_096);
     expect(many.at(-1)).toBe('and 481 more warnings of this kind');
   });

@@ -6,7 +6,8 @@ import { lossReason, ownerOf } from './claims.js';
 import { warn } from './instance.js';
 
 /**
- * `id` is the same for identical matches. `position` counts the candidates of one route, in rule order.
+ * `id` is the same for identical matches, and is shown when a route loses one.
+ * `position` counts the candidates of one route, in rule order.
  * @typedef {{ id: string, position: number, site: RouteSite, rule: RouteRule, match: RouteMatch }} Candidate
  */
 
@@ -32,9 +33,11 @@ export function candidatesOf({ rules, sites }) {
   for (const rule of rules) {
     for (const match of rule.matches) {
       const { path, exact, method, headers = [], query = [] } = match;
-      const conditions = hasConditions(match) ? ` ${sha256(JSON.stringify([method, headers, query]))}` : '';
+      const conditions = hasConditions(match)
+        ? ` with conditions ${sha256(JSON.stringify([method, headers, query])).slice(0, 24)}`
+        : '';
       for (const site of sites) {
-        const id = `${site.listener} ${exact ? '=' : ''}${site.hostname}${path}${conditions}`;
+        const id = `${exact ? '=' : ''}${site.hostname}${path} on listener ${site.listener}${conditions}`;
         if (!candidates.has(id)) candidates.set(id, { id, position: candidates.size, site, rule, match });
       }
     }

@@ -10,7 +10,7 @@ export function objectKey({ renderSubject }) {
 }
 
 /**
- * Records a Warning Event. kubectl shows its first 120 characters, so keep the message short.
+ * Records a Warning Event. kubectl shows it too, in lines of 120 characters, so keep the message short.
  * @param {Pick<Instance, 'renderSubject' | 'event'>} instance
  * @param {string} reason
  * @param {string} message
