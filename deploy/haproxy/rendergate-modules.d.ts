@@ -56,6 +56,8 @@ declare module 'rendergate' {
     readonly reason: string;
     /** A change of another object that causes the Event is admitted, with the Event as a warning. */
     readonly ownChangesOnly?: boolean;
+    /** The change that creates the instance is admitted, with the Event as a warning. */
+    readonly updatesOnly?: boolean;
   }
 
   /** What `fail` and the validating helpers throw. */

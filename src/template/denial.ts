@@ -10,6 +10,8 @@ export interface Denial {
   readonly fix: string | undefined;
   /** Does not deny a change of another object. */
   readonly ownChangesOnly?: true;
+  /** Does not deny the creation of the object. */
+  readonly updatesOnly?: true;
 }
 
 /** A denial is kept with its instance's result, and no message shows more than this. */
@@ -17,7 +19,7 @@ const MAX_LENGTH = 400;
 
 /** Copies a template's argument into plain data. */
 export function parseDenial(argument: unknown): Denial {
-  const { field, reason, ownChangesOnly, ...details } = Object(argument) as Record<string, unknown>;
+  const { field, reason, ownChangesOnly, updatesOnly, ...details } = Object(argument) as Record<string, unknown>;
   if (typeof field !== 'string' || typeof reason !== 'string')
     throw new TemplateFault('the deny option of event() must be an object with the strings "field" and "reason"');
   const { given, expected, fix } = new FieldFault(field, reason, details);
@@ -28,6 +30,7 @@ export function parseDenial(argument: unknown): Denial {
     expected: expected?.slice(0, MAX_LENGTH),
     fix: fix?.slice(0, MAX_LENGTH),
     ...(ownChangesOnly === true && { ownChangesOnly }),
+    ...(updatesOnly === true && { updatesOnly }),
   };
 }
 

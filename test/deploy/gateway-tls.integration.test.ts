@@ -195,6 +195,18 @@ test.each<[string, string, object]>([
   await cluster.store(deleted(object));
 });
 
+test.each([
+  ['no PEM certificate', { cert: 'junk', key: 'junk' }],
+  ['does not match', { ...pair, key: ca.key }],
+])('an unusable Secret (%s) is denied as a renewal, and admitted when it is new', async (cause, data) => {
+  const renewal = await cluster.review(tlsSecret('shop/exact', data));
+  expect(renewal).toMatchObject({ allowed: false, message: expect.stringContaining(cause) });
+  await cluster.store(spare('late'));
+  const { allowed, warnings } = await cluster.review(tlsSecret('shop/late', data));
+  expect([allowed, warnings.join()]).toEqual([true, expect.stringContaining(cause)]);
+  await cluster.store(deleted(spare('late')));
+});
+
 test('a certificate of another namespace is served only while a grant allows it', async () => {
   const grant = referenceGrant('blog', 'shop', { kind: 'Gateway', namespace: 'shop' }, { kind: 'Secret' });
   await cluster.store(grant, spare({ name: 'any', namespace: 'blog' }));

@@ -2,13 +2,13 @@
 /** @import { Instance } from './types.js' */
 import { identifier, isoTime, sha256 } from 'rendergate';
 import { objectKey, warn } from './instance.js';
-import { hasUnorderedIntermediates, isPlaceholder, leafOf, pemBundle } from './tls-secret.js';
+import { hasUnorderedIntermediates, isPlaceholder, leafOf, pemBundle, RECREATE } from './tls-secret.js';
 
 // A certificate that was just issued must not cause a warning if the issuer's clock is ahead.
 const CLOCK_SKEW_MS = 60_000;
 
 /**
- * Publishes the file of a Secret that an Ingress uses or that is the default certificate.
+ * Publishes the file of a Secret that an Ingress or Gateway uses, or that is the default certificate.
  * @param {Omit<Instance, 'resources'>} instance
  */
 export function publishCertificate(instance) {
@@ -16,7 +16,8 @@ export function publishCertificate(instance) {
   const secret = objectKey(instance);
   const isDefault = secret === extraContext.defaultCertificate;
   const file = isDefault ? certificateFile(secret) : shared.select('routing', 'secret', secret);
-  if (!file || isPlaceholder(item.data)) return;
+  if (isPlaceholder(item.data)) return;
+  if (!file) return denyBadRenewal(instance);
   shared.publish('file', file, pemBundle(item.data));
   if (isDefault) shared.publish('default', secret, file);
   if (hasUnorderedIntermediates(item.data)) {
@@ -24,6 +25,18 @@ export function publishCertificate(instance) {
   }
   const leaf = leafOf(item.data);
   if (leaf) warnOutsideValidity(instance, 'the certificate', leaf, { metric: true });
+}
+
+/**
+ * Gateway API reports a new unusable Secret in the listener's status. An update would take a working listener down.
+ * @param {Omit<Instance, 'resources'>} instance
+ */
+function denyBadRenewal(instance) {
+  const secret = objectKey(instance);
+  const reason = instance.shared.select('routing', 'unusable-secret', secret);
+  if (!reason) return;
+  const deny = { field: 'data', reason, fix: RECREATE, ownChangesOnly: true, updatesOnly: true };
+  instance.event('Warning', 'CertificateUnusable', `${secret}: a Gateway cannot use it; ${RECREATE}`, { deny });
 }
 
 /**

@@ -77,6 +77,7 @@ function readCertificate(instance, ref) {
   const found = instance.resources.secrets.find(target.namespace, target.name);
   const problem = found ? secretProblem(found.data) : 'of type kubernetes.io/tls is missing';
   const leaf = leafOf(found?.data);
+  if (found && problem) instance.shared.publish('unusable-secret', secret, problem);
   if (problem || !leaf) return { reason, message: `Secret ${secret} ${problem}` };
   warnOutsideValidity(instance, `the certificate in Secret ${secret}`, leaf);
   return { secret, isExplicit: true, names: new Set(leaf.names), keyType: leaf.keyType };

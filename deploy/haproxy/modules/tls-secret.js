@@ -8,7 +8,7 @@ const EXPECTED = {
   'tls.crt': 'a PEM certificate, followed by its intermediate certificates',
   'tls.key': 'an unencrypted PEM private key, such as ECDSA or RSA of up to 4096 bits',
 };
-const RECREATE = 'create the Secret from PEM files: kubectl create secret tls NAME --cert=FILE --key=FILE';
+export const RECREATE = 'create the Secret from PEM files: kubectl create secret tls NAME --cert=FILE --key=FILE';
 // A larger key makes every handshake slow.
 const MAX_KEY_LENGTH = 5000;
 const MAX_PARSED_CHAIN = 10;

@@ -16,6 +16,7 @@ export function denialsOf(session: RenderSession, reviewed: ObjectRef): readonly
     for (const { denial } of after?.events ?? []) {
       if (denial === undefined || before?.events.some((event) => sameDenial(event.denial, denial))) continue;
       if (denial.ownChangesOnly && refKey(instance.subject.ref) !== refKey(reviewed)) continue;
+      if (denial.updatesOnly && before === undefined) continue;
       const fault = faultOfDenial(session, instance, denial);
       faults.set(faultId(fault), fault);
     }
