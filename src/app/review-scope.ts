@@ -22,7 +22,7 @@ export function reviewScope(config: RenderConfig): ReviewScope {
     controller: typeof controller === 'string' && selectsByClass(config) ? controller : undefined,
     gateways: gatewayScope(config),
     matches: (namespace, classes, gateways) => webhookMatches(resources, namespace, classes, gateways),
-    singleMatch: singleWebhookMatch(resources),
+    singleMatch: (gateways) => singleWebhookMatch(resources, gateways),
   };
 }
 
@@ -48,7 +48,9 @@ function gatewayScope(config: RenderConfig): ReviewScope['gateways'] {
   const shipped = (shippedConfig ??= loadConfig(SHIPPED_CONFIG));
   const modules = (config.modules ?? []).filter(({ name }) => /^(gateway|httproute)-/.test(name));
   const isShipped = isDeepStrictEqual(gatewayTemplates(config), gatewayTemplates(shipped));
-  return isShipped && keepsModules({ ...config, modules }, shipped) ? { controller, resources, applied: appliedResources(config) } : undefined;
+  return isShipped && keepsModules({ ...config, modules }, shipped)
+    ? { controller, resources, applied: appliedResources(config) }
+    : undefined;
 }
 
 function gatewayTemplates({ components }: RenderConfig): string[] {

@@ -29,6 +29,8 @@ export function inNamespace(own: string, resources: readonly WatchedResource[]):
 /** The controller resources whose kinds rendergate also applies. */
 export function appliedResources({ watchedResources, apply }: RenderConfig): readonly WatchedResource[] {
   return watchedResources.filter(
-    (resource) => isController(resource) && apply.kinds.some(({ apiVersion, kind }) => apiVersion === resource.apiVersion && kind === resource.kind),
+    (resource) =>
+      isController(resource) &&
+      apply.kinds.some(({ apiVersion, kind }) => apiVersion === resource.apiVersion && kind === resource.kind),
   );
 }

@@ -50,8 +50,7 @@ export function webhookMatches(
   classes?: ClassOwnership,
   gateways?: GatewayOwnership,
 ): ReadonlyMap<string, WebhookMatch> {
-  if (gateways?.isAbsent === true)
-    return webhookMatches(reviewed.filter(({ alias, requires = [] }) => ![alias, ...requires].includes(GATEWAYS)), namespace, classes);
+  if (gateways?.isAbsent === true) return webhookMatches(withoutGatewayApi(reviewed), namespace, classes);
   const match = (
     resources: readonly WatchedResource[],
     operations: readonly string[],
@@ -83,8 +82,16 @@ export function webhookMatches(
 }
 
 /** For a registration with one webhook for all resources. Its matchConditions belong to whoever installed it. */
-export function singleWebhookMatch(reviewed: readonly WatchedResource[]): ReadonlyMap<string, WebhookMatch> {
+export function singleWebhookMatch(
+  reviewed: readonly WatchedResource[],
+  gateways?: GatewayOwnership,
+): ReadonlyMap<string, WebhookMatch> {
+  if (gateways?.isAbsent === true) return singleWebhookMatch(withoutGatewayApi(reviewed));
   return new Map([[WEBHOOK_NAME, { rules: reviewed.map((resource) => ruleOf(resource, ALL_OPERATIONS)) }]]);
+}
+
+function withoutGatewayApi(reviewed: readonly WatchedResource[]): readonly WatchedResource[] {
+  return reviewed.filter(({ alias, requires = [] }) => alias !== GATEWAYS && !requires.includes(GATEWAYS));
 }
 
 /** The requests that an outage must not block, as a CEL expression. */

@@ -7,7 +7,10 @@ export function gatewayCrd(kind: string, version = 'v1'): object {
   return {
     apiVersion: 'apiextensions.k8s.io/v1',
     kind: 'CustomResourceDefinition',
-    metadata: { name: `${plural}.${GATEWAY_GROUP}`, annotations: { 'api-approved.kubernetes.io': 'unapproved, for tests' } },
+    metadata: {
+      name: `${plural}.${GATEWAY_GROUP}`,
+      annotations: { 'api-approved.kubernetes.io': 'unapproved, for tests' },
+    },
     spec: {
       group: GATEWAY_GROUP,
       scope: kind === 'GatewayClass' ? 'Cluster' : 'Namespaced',

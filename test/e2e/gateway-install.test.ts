@@ -1,7 +1,15 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { loadConfig } from '../../src/config/load-config.js';
 import { findHaproxy } from '../cases/checker-shim.js';
-import { gateway, GATEWAY_GROUP, gatewayClass, httpRoute, namespaceObject, prefixRule, referenceGrant } from '../deploy/gateway-objects.js';
+import {
+  gateway,
+  GATEWAY_GROUP,
+  gatewayClass,
+  httpRoute,
+  namespaceObject,
+  prefixRule,
+  referenceGrant,
+} from '../deploy/gateway-objects.js';
 import { freePorts } from '../support/free-ports.js';
 import { SHIPPED_CONFIG } from '../support/project.js';
 import { makeScratch } from '../support/scratch.js';
@@ -36,7 +44,8 @@ const routeOf = (...parentRefs: object[]): object => httpRoute('shop', 'new', { 
     plane.mustKubectl(['apply', '-f', '-'], JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
   const dryRun = async (object: object): Promise<string> =>
     (await plane.kubectlAside(['apply', '--dry-run=server', '-f', '-'], JSON.stringify(object))).text;
-  const get = async (...args: string[]): Promise<string> => (await plane.kubectlAside(['get', ...args, '-o', 'yaml'])).text;
+  const get = async (...args: string[]): Promise<string> =>
+    (await plane.kubectlAside(['get', ...args, '-o', 'yaml'])).text;
   const shows = (text: string, ...args: string[]): Promise<void> =>
     until(async () => (await get(...args)).includes(text), WAIT_MS, `${text} in ${args.join(' ')}`);
 
@@ -52,8 +61,18 @@ const routeOf = (...parentRefs: object[]): object => httpRoute('shop', 'new', { 
     apply(
       JSON.parse(await install.prepare({ gatewayAPI: { enabled: false } })) as object,
       namespaceObject('shop'),
-      { apiVersion: 'networking.k8s.io/v1', kind: 'IngressClass', metadata: { name: 'haproxy' }, spec: { controller: gatewayClass.spec.controllerName } },
-      ...['shop', 'default'].map((namespace) => ({ apiVersion: 'v1', kind: 'Service', metadata: { namespace, name: 'web' }, spec: { ports: [{ port: 80 }] } })),
+      {
+        apiVersion: 'networking.k8s.io/v1',
+        kind: 'IngressClass',
+        metadata: { name: 'haproxy' },
+        spec: { controller: gatewayClass.spec.controllerName },
+      },
+      ...['shop', 'default'].map((namespace) => ({
+        apiVersion: 'v1',
+        kind: 'Service',
+        metadata: { namespace, name: 'web' },
+        spec: { ports: [{ port: 80 }] },
+      })),
     );
     const service = { type: 'ClusterIP', selector: { app: 'haproxy' } };
     install.configure({ extraContext: { publishedAddresses: [{ ip: '192.0.2.1' }], gateway: { service } } });
@@ -66,67 +85,104 @@ const routeOf = (...parentRefs: object[]): object => httpRoute('shop', 'new', { 
     scratch.remove();
   });
 
-  it('serves Ingresses without the CRDs and their RBAC rules', async () => {
-    await servesIngress('first');
-    await shows('ingresses', 'validatingwebhookconfigurations');
-    expect(await get('validatingwebhookconfigurations')).not.toContain('- httproutes');
-    expect(await get('configmaps', '-n', 'rendergate')).not.toContain('rendergate-applied');
-  }, TEST_MS);
+  it(
+    'serves Ingresses without the CRDs and their RBAC rules',
+    async () => {
+      await servesIngress('first');
+      await shows('ingresses', 'validatingwebhookconfigurations');
+      expect(await get('validatingwebhookconfigurations')).not.toContain('- httproutes');
+      expect(await get('configmaps', '-n', 'rendergate')).not.toContain('rendergate-applied');
+    },
+    TEST_MS,
+  );
 
-  it('serves routes once the CRDs and RBAC rules are there', async () => {
-    apply(...['GatewayClass', 'Gateway', 'HTTPRoute'].map((kind) => gatewayCrd(kind)), gatewayCrd('ReferenceGrant', 'v1beta1'));
-    await install.prepare();
-    apply(
-      gatewayClass,
-      FOREIGN_CLASS,
-      gateway('shop', 'edge'),
-      gateway('shop', 'theirs', undefined, { gatewayClassName: 'other' }),
-      httpRoute('shop', 'web', { rules: [{ backendRefs: [{ namespace: 'default', name: 'web', port: 80 }] }] }),
-    );
-    await shows('reason: RefNotPermitted', 'httproutes', '-n', 'shop');
-    apply(GRANT);
-    await shows('reason: ResolvedRefs', 'httproutes', '-n', 'shop');
-    await shows('type: IPAddress', 'gateway', 'edge', '-n', 'shop');
-    const [marker] = loadConfig(SHIPPED_CONFIG).watchedResources.flatMap((one) => one.absentIfForbidden ?? []);
-    expect(await get('services', '-n', 'rendergate', '-l', marker?.unlessApplied ?? 'none')).toContain('kind: Service');
-  }, TEST_MS);
+  it(
+    'serves routes once the CRDs and RBAC rules are there',
+    async () => {
+      apply(
+        ...['GatewayClass', 'Gateway', 'HTTPRoute'].map((kind) => gatewayCrd(kind)),
+        gatewayCrd('ReferenceGrant', 'v1beta1'),
+      );
+      await install.prepare();
+      apply(
+        gatewayClass,
+        FOREIGN_CLASS,
+        gateway('shop', 'edge'),
+        gateway('shop', 'theirs', undefined, { gatewayClassName: 'other' }),
+        httpRoute('shop', 'web', { rules: [{ backendRefs: [{ namespace: 'default', name: 'web', port: 80 }] }] }),
+      );
+      await shows('reason: RefNotPermitted', 'httproutes', '-n', 'shop');
+      apply(GRANT);
+      await shows('reason: ResolvedRefs', 'httproutes', '-n', 'shop');
+      await shows('type: IPAddress', 'gateway', 'edge', '-n', 'shop');
+      const [marker] = loadConfig(SHIPPED_CONFIG).watchedResources.flatMap((one) => one.absentIfForbidden ?? []);
+      expect(await get('services', '-n', 'rendergate', '-l', marker?.unlessApplied ?? 'none')).toContain(
+        'kind: Service',
+      );
+    },
+    TEST_MS,
+  );
 
-  it('warns of a missing backend and denies a broken route', async () => {
-    const missing = httpRoute('shop', 'new', { rules: [prefixRule('/', 'missing')] });
-    await until(async () => /Warning: .*missing/.test(await dryRun(missing)), WAIT_MS, 'a warning');
-    const filters = [{ type: 'RequestHeaderModifier', requestHeaderModifier: { set: [{ name: 'x', value: 'a\nb' }] } }];
-    const broken = httpRoute('shop', 'new', { rules: [prefixRule('/', 'web', { filters })] });
-    expect(await dryRun(broken)).toMatch(/denied.*spec\.rules\[0\]\.filters\[0\]/s);
-  }, TEST_MS);
+  it(
+    'warns of a missing backend and denies a broken route',
+    async () => {
+      const missing = httpRoute('shop', 'new', { rules: [prefixRule('/', 'missing')] });
+      await until(async () => /Warning: .*missing/.test(await dryRun(missing)), WAIT_MS, 'a warning');
+      const filters = [
+        { type: 'RequestHeaderModifier', requestHeaderModifier: { set: [{ name: 'x', value: 'a\nb' }] } },
+      ];
+      const broken = httpRoute('shop', 'new', { rules: [prefixRule('/', 'web', { filters })] });
+      expect(await dryRun(broken)).toMatch(/denied.*spec\.rules\[0\]\.filters\[0\]/s);
+    },
+    TEST_MS,
+  );
 
-  it('reports a refused Service on its Gateway only', async () => {
-    plane.mustKubectl(['create', 'quota', 'full', '-n', 'rendergate', '--hard=services=1']);
-    // No controller manager runs here, and a quota takes effect through its status.
-    const status = JSON.stringify({ status: { hard: { services: '1' }, used: { services: '1' } } });
-    plane.mustKubectl(['patch', 'quota', 'full', '-n', 'rendergate', '--subresource=status', '--type=merge', '-p', status]);
-    apply(gateway('shop', 'refused'));
-    await shows('ResourceNotApplied', 'events', '-n', 'shop', '--field-selector=involvedObject.name=refused');
-    expect((await server.log.wait(({ msg }) => msg === 'resource not applied'))['problem']).toContain('quota');
-    apply(httpRoute('shop', 'later', { rules: [prefixRule('/later', 'web')] }));
-    await shows('reason: Accepted', 'httproute', 'later', '-n', 'shop');
-    await servesIngress('second');
-    expect(await get('gateway', 'edge', '-n', 'shop')).not.toMatch(/"False"\s+type: Programmed/);
-    expect(await get('gateway', 'refused', '-n', 'shop')).toMatch(/"False"\s+type: Programmed/);
-  }, TEST_MS);
+  it(
+    'reports a refused Service on its Gateway only',
+    async () => {
+      plane.mustKubectl(['create', 'quota', 'full', '-n', 'rendergate', '--hard=services=1']);
+      // No controller manager runs here, and a quota takes effect through its status.
+      const status = JSON.stringify({ status: { hard: { services: '1' }, used: { services: '1' } } });
+      plane.mustKubectl([
+        'patch',
+        'quota',
+        'full',
+        '-n',
+        'rendergate',
+        '--subresource=status',
+        '--type=merge',
+        '-p',
+        status,
+      ]);
+      apply(gateway('shop', 'refused'));
+      await shows('ResourceNotApplied', 'events', '-n', 'shop', '--field-selector=involvedObject.name=refused');
+      expect((await server.log.wait(({ msg }) => msg === 'resource not applied'))['problem']).toContain('quota');
+      apply(httpRoute('shop', 'later', { rules: [prefixRule('/later', 'web')] }));
+      await shows('reason: Accepted', 'httproute', 'later', '-n', 'shop');
+      await servesIngress('second');
+      expect(await get('gateway', 'edge', '-n', 'shop')).not.toMatch(/"False"\s+type: Programmed/);
+      expect(await get('gateway', 'refused', '-n', 'shop')).toMatch(/"False"\s+type: Programmed/);
+    },
+    TEST_MS,
+  );
 
-  it('blocks only our Gateways and their routes during an outage', async () => {
-    await install.stop();
-    for (const object of [gateway('shop', 'new'), routeOf({ name: 'theirs' }, { name: 'edge', namespace: 'shop' })])
-      expect(await dryRun(object)).toContain('failed calling webhook');
-    const items = [
-      gateway('shop', 'new', undefined, { gatewayClassName: 'other' }),
-      routeOf({ name: 'theirs' }),
-      routeOf({ name: 'edge', namespace: 'default' }),
-      routeOf({ name: 'edge', group: '', kind: 'Service' }),
-      routeOf(),
-      { ...GRANT, metadata: { namespace: 'shop', name: 'new' } },
-      { ...gatewayClass, metadata: { name: 'new' } },
-    ];
-    expect((await dryRun({ apiVersion: 'v1', kind: 'List', items })).match(/ created /g)).toHaveLength(items.length);
-  }, TEST_MS);
+  it(
+    'blocks only our Gateways and their routes during an outage',
+    async () => {
+      await install.stop();
+      for (const object of [gateway('shop', 'new'), routeOf({ name: 'theirs' }, { name: 'edge', namespace: 'shop' })])
+        expect(await dryRun(object)).toContain('failed calling webhook');
+      const items = [
+        gateway('shop', 'new', undefined, { gatewayClassName: 'other' }),
+        routeOf({ name: 'theirs' }),
+        routeOf({ name: 'edge', namespace: 'default' }),
+        routeOf({ name: 'edge', group: '', kind: 'Service' }),
+        routeOf(),
+        { ...GRANT, metadata: { namespace: 'shop', name: 'new' } },
+        { ...gatewayClass, metadata: { name: 'new' } },
+      ];
+      expect((await dryRun({ apiVersion: 'v1', kind: 'List', items })).match(/ created /g)).toHaveLength(items.length);
+    },
+    TEST_MS,
+  );
 });

@@ -118,8 +118,8 @@ scenario('helm install with only the image set', whyNoCluster(), (step) => {
     await cluster.eventually(async () => {
       expect((await inventory(cluster)).filter((name) => !beforeInstall.includes(name)).sort()).toEqual([
         'configmap/kube-root-ca.crt',
-'customresourcedefinition.apiextensions.k8s.io/gatewayclasses.gateway.networking.k8s.io',
-'customresourcedefinition.apiextensions.k8s.io/gateways.gateway.networking.k8s.io',
+        'customresourcedefinition.apiextensions.k8s.io/gatewayclasses.gateway.networking.k8s.io',
+        'customresourcedefinition.apiextensions.k8s.io/gateways.gateway.networking.k8s.io',
         'customresourcedefinition.apiextensions.k8s.io/renderconfigs.rendergate.dev',
         'namespace/rendergate',
         'serviceaccount/default',

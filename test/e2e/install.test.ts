@@ -66,7 +66,9 @@ const VERSIONS = 'jsonpath={range .items[*]}{.kind} {.metadata.name} {.metadata.
   it('brings the files of the configuration through YAML as they were', () => {
     const get = ['get', 'configmap', 'rendergate-config', '-n', 'rendergate', '-o', 'json'];
     const { data } = JSON.parse(plane.mustKubectl(get)) as { data: object };
-    expect(data).toEqual((objects.find(({ metadata }) => metadata.name === 'rendergate-config') as unknown as { data: object }).data);
+    expect(data).toEqual(
+      (objects.find(({ metadata }) => metadata.name === 'rendergate-config') as unknown as { data: object }).data,
+    );
   });
 
   describe.each([
@@ -92,7 +94,8 @@ const VERSIONS = 'jsonpath={range .items[*]}{.kind} {.metadata.name} {.metadata.
     ['rendergate', 'no', ['create', 'validatingwebhookconfigurations.admissionregistration.k8s.io', '-A']],
     ['rendergate', 'no', ['patch', 'validatingwebhookconfigurations.admissionregistration.k8s.io/other', '-A']],
     ['rendergate', 'no', ['list', 'pods', '-n', 'rendergate']],
-    ['rendergate', 'no', ['get', 'configmaps', '-n', 'rendergate']],
+    ['rendergate', 'no', ['update', 'configmaps/rendergate-config', '-n', 'rendergate']],
+    ['rendergate', 'no', ['create', 'services', '-n', 'shop']],
     ['rendergate-haproxy', 'yes', ['watch', 'secrets', '-n', 'rendergate-published']],
     ['rendergate-haproxy', 'no', ['update', 'secrets', '-n', 'rendergate-published']],
     ['rendergate-haproxy', 'no', ['get', 'secrets/rendergate-tls', '-n', 'rendergate']],

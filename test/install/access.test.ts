@@ -31,10 +31,16 @@ describe('access rights', () => {
   it('read over the cluster what the configuration watches, and nothing else', () => {
     const rules = rulesOf('ClusterRole', 'rendergate');
     const watched = [
-'/configmaps','/namespaces',      '/secrets',
+      '/configmaps',
+      '/namespaces',
+      '/secrets',
       '/services',
       'discovery.k8s.io/endpointslices',
-'gateway.networking.k8s.io/gatewayclasses','gateway.networking.k8s.io/gateways','gateway.networking.k8s.io/httproutes','gateway.networking.k8s.io/referencegrants',      'networking.k8s.io/ingressclasses',
+      'gateway.networking.k8s.io/gatewayclasses',
+      'gateway.networking.k8s.io/gateways',
+      'gateway.networking.k8s.io/httproutes',
+      'gateway.networking.k8s.io/referencegrants',
+      'networking.k8s.io/ingressclasses',
       'networking.k8s.io/ingresses',
     ];
     for (const verb of ['get', 'list', 'watch']) expect(allowed(rules, verb)).toEqual(watched);
@@ -84,7 +90,13 @@ describe('access rights', () => {
   it('write over the cluster only Events, statuses that components patch, and the own registration, which cannot be made anew', () => {
     const rules = rulesOf('ClusterRole', 'rendergate');
     expect(allowed(rules, 'create')).toEqual(['events.k8s.io/events']);
-    expect(allowed(rules, 'patch')).toEqual(['events.k8s.io/events', 'gateway.networking.k8s.io/gatewayclasses/status','gateway.networking.k8s.io/gateways/status','gateway.networking.k8s.io/httproutes/status','networking.k8s.io/ingresses/status']);
+    expect(allowed(rules, 'patch')).toEqual([
+      'events.k8s.io/events',
+      'gateway.networking.k8s.io/gatewayclasses/status',
+      'gateway.networking.k8s.io/gateways/status',
+      'gateway.networking.k8s.io/httproutes/status',
+      'networking.k8s.io/ingresses/status',
+    ]);
     for (const verb of ['update', 'delete', 'deletecollection']) expect(allowed(rules, verb)).toEqual([]);
     expect(rules.filter(({ resourceNames }) => resourceNames !== undefined)).toEqual([
       {
@@ -100,7 +112,7 @@ describe('access rights', () => {
     const rules = inNamespace('Role', 'gate')?.rules ?? [];
     expect(allowed(rules, 'create')).toEqual(['/configmaps', '/secrets', '/services', 'coordination.k8s.io/leases']);
     expect(allowed(rules, 'update')).toEqual([]);
-expect(allowed(rules, 'delete')).toEqual(['/services']);
+    expect(allowed(rules, 'delete')).toEqual(['/services']);
     expect(allowed(rules, 'patch')).toEqual(['/services', 'rendergate.dev/renderconfigs/status']);
     expect(rules.filter(({ resourceNames }) => resourceNames !== undefined)).toMatchObject([
       { resources: ['leases'], resourceNames: ['rendergate'], verbs: ['get', 'update', 'patch'] },
@@ -109,8 +121,8 @@ expect(allowed(rules, 'delete')).toEqual(['/services']);
         resourceNames: ['rendergate-tls', 'rendergate-quarantine'],
         verbs: ['get', 'list', 'watch', 'patch'],
       },
-{ resources: ['configmaps'], resourceNames: ['rendergate-applied'], verbs: ['get', 'update'] },
-{ resources: ['configmaps'], resourceNames: ['rendergate-gateways'], verbs: ['get', 'list', 'watch'] },
+      { resources: ['configmaps'], resourceNames: ['rendergate-applied'], verbs: ['get', 'update'] },
+      { resources: ['configmaps'], resourceNames: ['rendergate-gateways'], verbs: ['get', 'list', 'watch'] },
     ]);
   });
 

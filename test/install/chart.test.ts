@@ -51,9 +51,9 @@ function permissions(rules: readonly Rule[]): string[] {
     ['rendergate', ['operators']],
     ['edge', ['overrides']],
     ['edge', ['gateways']],
-['edge', ['gateways', 'no-gateways']],
-['edge', ['own-main-file']],
-['edge', ['own-routes']],
+    ['edge', ['gateways', 'no-gateways']],
+    ['edge', ['own-main-file']],
+    ['edge', ['own-routes']],
     ['kube-system', ['production', 'operators', 'reduced']],
   ])('agrees with `manifests` in the namespace %s with the values %j', (namespace, names) => {
     const values = names.map((name) => join(PROJECT_ROOT, 'test/install/values', `${name}.yaml`));

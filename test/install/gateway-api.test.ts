@@ -24,8 +24,18 @@ describe('Gateway API in an extension of the shipped configuration', () => {
     ['the switch', OFF],
     ['a replaced haproxy.cfg', MAIN],
     ['another kind under its alias', { watchedResources: { gateways: NAMESPACE } }],
-    ['a watch of its kind', { watchedResources: { own: { apiVersion: 'gateway.networking.k8s.io/v1', kind: 'HTTPRoute', resource: 'httproutes' } } }],
-    ['a group of the same name', { components: { own: { source: 'services', group: 'routes', template: '', effects: ['recordEvent'] } } }],
+    [
+      'a watch of its kind',
+      {
+        watchedResources: {
+          own: { apiVersion: 'gateway.networking.k8s.io/v1', kind: 'HTTPRoute', resource: 'httproutes' },
+        },
+      },
+    ],
+    [
+      'a group of the same name',
+      { components: { own: { source: 'services', group: 'routes', template: '', effects: ['recordEvent'] } } },
+    ],
   ])('is turned off by %s', (_, spec) => {
     const config = extend(spec);
     expect([servesGateways(config), config.apply.kinds, reviewScope(config).gateways]).toEqual([false, [], undefined]);
@@ -33,11 +43,27 @@ describe('Gateway API in an extension of the shipped configuration', () => {
 
   it('leaves no RBAC rule or output when it is off', async () => {
     expect(JSON.stringify(accessOf(OFF))).not.toMatch(/gateway|configmaps|"namespaces"/);
-    const secret = { apiVersion: 'v1', kind: 'Secret', type: 'kubernetes.io/tls', metadata: { namespace: 'shop', name: 'tls' } };
-    const world = await openRooted({ config: extend(OFF), objects: [stored(secret)], checker: new ScriptedChecker(() => PASSED) });
+    const secret = {
+      apiVersion: 'v1',
+      kind: 'Secret',
+      type: 'kubernetes.io/tls',
+      metadata: { namespace: 'shop', name: 'tls' },
+    };
+    const world = await openRooted({
+      config: extend(OFF),
+      objects: [stored(secret)],
+      checker: new ScriptedChecker(() => PASSED),
+    });
     try {
       const files = await world.runtime.host.request('acceptedFiles', null);
-      expect(files.map(({ name }) => name)).toEqual(['haproxy.cfg', 'hosts.map', 'paths.map', 'regex.map', 'canary.map', 'crt-list.txt']);
+      expect(files.map(({ name }) => name)).toEqual([
+        'haproxy.cfg',
+        'hosts.map',
+        'paths.map',
+        'regex.map',
+        'canary.map',
+        'crt-list.txt',
+      ]);
       expect(world.runtime.coordinator.quarantined).toEqual([]);
     } finally {
       await world.close();
@@ -50,7 +76,10 @@ describe('Gateway API in an extension of the shipped configuration', () => {
 
   it.each(['namespaces', 'tenants'])('leaves a watch of Namespaces as %s unchanged', (alias) => {
     const config = extend({ watchedResources: { [alias]: NAMESPACE } });
-    expect(config.watchedResources.find((one) => one.alias === alias)).toMatchObject({ optional: false, ignoreFields: [] });
+    expect(config.watchedResources.find((one) => one.alias === alias)).toMatchObject({
+      optional: false,
+      ignoreFields: [],
+    });
     expect(servesGateways(config)).toBe(true);
   });
 
@@ -61,8 +90,12 @@ describe('Gateway API in an extension of the shipped configuration', () => {
 
   it('stays within the namespaces of the Ingresses', () => {
     const access = accessOf({ watchedResources: { ingresses: { namespaces: ['shop'] } } });
-    expect(JSON.stringify(access.filter(({ kind }) => kind === 'ClusterRole'))).not.toMatch(/gateways|httproutes|referencegrants|configmaps/);
-    expect(JSON.stringify(access.filter(({ metadata }) => metadata.namespace === 'shop'))).toContain('httproutes/status');
+    expect(JSON.stringify(access.filter(({ kind }) => kind === 'ClusterRole'))).not.toMatch(
+      /gateways|httproutes|referencegrants|configmaps/,
+    );
+    expect(JSON.stringify(access.filter(({ metadata }) => metadata.namespace === 'shop'))).toContain(
+      'httproutes/status',
+    );
   });
 
   it.each([
@@ -75,7 +108,9 @@ describe('Gateway API in an extension of the shipped configuration', () => {
 
 it('prints a GatewayClass with the controller of the install on request', () => {
   const { config, options } = resolveInstall({ namespace: 'edge', gatewayClass: true });
-  expect(gatewayClass(config, options)).toMatchObject([{ metadata: { name: 'rendergate-edge' }, spec: { controllerName: 'rendergate.dev/rendergate-edge' } }]);
+  expect(gatewayClass(config, options)).toMatchObject([
+    { metadata: { name: 'rendergate-edge' }, spec: { controllerName: 'rendergate.dev/rendergate-edge' } },
+  ]);
 });
 
 it('warns of a configuration that client-side apply cannot store', () => {

@@ -40,9 +40,18 @@ describe('the rules that the leader writes', () => {
   it('name only reviewed resources', () => {
     const matches = [...webhookMatches(reviewScope(shipped).resources, 'gate').values()];
     expect(matches.map(({ rules }) => rules?.flatMap(({ resources }) => resources))).toEqual([
-['gatewayclasses', 'gateways', 'httproutes', 'ingressclasses', 'ingresses', 'referencegrants'],
+      ['gatewayclasses', 'gateways', 'httproutes', 'ingressclasses', 'ingresses', 'referencegrants'],
       ['secrets', 'services'],
-['gatewayclasses', 'gateways', 'httproutes', 'ingressclasses', 'ingresses', 'referencegrants', 'secrets', 'services'],
+      [
+        'gatewayclasses',
+        'gateways',
+        'httproutes',
+        'ingressclasses',
+        'ingresses',
+        'referencegrants',
+        'secrets',
+        'services',
+      ],
     ]);
   });
 

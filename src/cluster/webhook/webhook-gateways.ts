@@ -58,7 +58,11 @@ export class GatewayOwners {
     const own = names(true, (owner) => owner === controller);
     const foreign = names(true, (owner) => owner !== controller);
     const gatewaysOf = (classes: readonly string[]): string[] => names(false, (owner) => classes.includes(owner));
-    return { isAbsent: this.#cluster?.absent.length !== 0, classes: { controller, own, foreign }, gateways: { own: gatewaysOf(own), foreign: gatewaysOf(foreign) } };
+    return {
+      isAbsent: this.#cluster?.absent.length !== 0,
+      classes: { controller, own, foreign },
+      gateways: { own: gatewaysOf(own), foreign: gatewaysOf(foreign) },
+    };
   }
 
   async close(): Promise<void> {
@@ -71,7 +75,9 @@ export class GatewayOwners {
     await this.close();
     this.#scope = scope;
     if (scope === undefined) return;
-    this.#cluster = new KubeCluster(this.client, scope.resources, { applied: inNamespace(this.namespace, scope.applied) });
+    this.#cluster = new KubeCluster(this.client, scope.resources, {
+      applied: inNamespace(this.namespace, scope.applied),
+    });
     // The watches of the stores report the same problems.
     const { synced } = await this.#cluster.watch(this.log.child({}, { level: 'silent' }), {
       listed: (part, changes) => this.#listed(part, changes),
@@ -92,7 +98,7 @@ export class GatewayOwners {
         this.#take({ ...entry, text: undefined });
     }
     for (const change of changes) this.#take(change);
- this.onChange();
+    this.onChange();
   }
 
   #take({ text, ...ref }: ObjectChange): void {

@@ -39,7 +39,7 @@ export interface ReviewScope {
     gateways?: GatewayOwnership,
   ) => ReadonlyMap<string, WebhookMatch>;
   /** The same for a registration that has one webhook for all resources. */
-  readonly singleMatch: ReadonlyMap<string, WebhookMatch>;
+  readonly singleMatch: (gateways?: GatewayOwnership) => ReadonlyMap<string, WebhookMatch>;
 }
 
 export interface WebhookRegistrationOptions {
@@ -175,12 +175,9 @@ export class WebhookRegistration {
       const kept = installed.filter(({ name }) => REVIEW_WEBHOOKS.includes(name));
       return new Map(kept.map((webhook) => [webhook.name, isSplit ? webhook : { rules: webhook.rules }]));
     }
-    if (!isSplit) return scope.singleMatch;
-    return scope.matches(
-      this.options.namespace,
-      await classes.ownership(scope.controller, term),
-      await gateways.ownership(scope.gateways, term),
-    );
+    const ownership = await gateways.ownership(scope.gateways, term);
+    if (!isSplit) return scope.singleMatch(ownership);
+    return scope.matches(this.options.namespace, await classes.ownership(scope.controller, term), ownership);
   }
 
   #ownedFields(installed: Webhook, { rules, matchConditions }: WebhookMatch = {}): Webhook {

@@ -366,8 +366,17 @@ describe('an object with finalizers', () => {
 
 describe('a kind that requires an optional resource', () => {
   function applierOf(isolateFailures: boolean, absent: string[] = []): ResourceApplier {
-    const kinds = [{ apiVersion: 'v1', kind: 'ConfigMap', resource: 'configmaps', requires: ['sites'], isolateFailures }];
-    return new ResourceApplier({ client: api, namespace: 'own', conflicts: 'report', log: pino({ enabled: false }), kinds, absent: () => absent });
+    const kinds = [
+      { apiVersion: 'v1', kind: 'ConfigMap', resource: 'configmaps', requires: ['sites'], isolateFailures },
+    ];
+    return new ResourceApplier({
+      client: api,
+      namespace: 'own',
+      conflicts: 'report',
+      log: pino({ enabled: false }),
+      kinds,
+      absent: () => absent,
+    });
   }
 
   it('is idle only after pruning, and only in that term', async () => {

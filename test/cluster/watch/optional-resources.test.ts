@@ -58,7 +58,9 @@ function start(): Promise<{ readonly synced: Promise<void> }> {
 
 it('follows CRDs that come and go one by one, in the version that is served', async () => {
   served.clear();
-  await (await start()).synced;
+  await (
+    await start()
+  ).synced;
   expect([cluster.absent, asked.includes('v1/pages')]).toEqual([['sites', 'pages'], false]);
   served.set('v1/sites', list(1, []));
   await until(() => asked.includes('v1/pages') && expireSites !== undefined);
@@ -74,7 +76,9 @@ it('follows CRDs that come and go one by one, in the version that is served', as
 
 it('starts without a forbidden resource, warns once, and uses it when it is granted', async () => {
   served.set('v1/sites', refusal(403));
-  await (await start()).synced;
+  await (
+    await start()
+  ).synced;
   await until(() => asked.length > 4);
   expect([cluster.absent, cluster.problems]).toEqual([['sites', 'pages'], []]);
   expect(log).toEqual([expect.stringMatching(/helm upgrade.*no permission to list/)]);
