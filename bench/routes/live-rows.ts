@@ -16,6 +16,8 @@ import { answeringApplication, gatewayPort } from './traffic.js';
 const CLIENTS = 8;
 /** Routes that are created one at a time after the others. */
 const SINGLES = 5;
+/** Longer than the default --reload-interval, which would otherwise be what is measured. */
+const QUIET_MS = 4_000;
 const SETTLE_LIMIT_MS = 300_000;
 
 /** The life of many HTTPRoutes on a real API server, with the webhook on and a real HAProxy. */
@@ -35,7 +37,8 @@ async function lifecycleRows(cluster: LiveCluster, size: number): Promise<readon
   await cluster.store.create([gateway()]);
   const isReady = async (): Promise<boolean> =>
     (await attachedRoutes(cluster)) === 0 && (await serviceCount(cluster)) === services + 1;
-  if (!(await settled(isReady, Boolean))) throw new Error('the Gateway got no status or no Service');
+  if (!(await settled(isReady, Boolean)))
+    throw new Error(cluster.server.log.describe('the Gateway got no status or no Service'));
   const empty = await settled(
     () => footprint(cluster),
     (counts) => counts['ledger entries'] === 0 && !Object.values(counts).includes(Number.NaN),
@@ -79,9 +82,10 @@ async function firstResponseRow({ store, server }: LiveCluster, size: number): P
   for (let number = size; number < size + SINGLES; number++) {
     const isServed = async (): Promise<boolean> =>
       (await answeringApplication(port, routeAddress(number))) !== undefined;
+    await setTimeout(QUIET_MS);
     times.push(await timeUntil(() => store.create([httpRoute(number)]), isServed));
   }
-  const note = `from the create to the first 200 beside ${size} routes, with a reload; median of ${times.map(Math.round).join(', ')} in a row`;
+  const note = `from the create to the first 200 beside ${size} routes, with a reload; median of ${times.map(Math.round).join(', ')}, each after a pause`;
   return reported('routes-first-200-ms', median(times), 'ms', note);
 }
 

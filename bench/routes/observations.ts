@@ -69,10 +69,9 @@ function outputTexts(directory: string): string[] {
 async function runningEntries({ masterSocket }: LiveCluster): Promise<number> {
   const ask = (command: string): Promise<string> =>
     askMaster(masterSocket, `@1 ${command}`, AbortSignal.timeout(60_000)).then(String, () => '');
-  const [backends, maps] = [await ask('show backend'), await ask('show map')];
-  if (!backends.startsWith('#') || !maps.startsWith('#')) return Number.NaN;
-  const entries = [...maps.matchAll(/entry_cnt=(\d+)/g)].reduce((sum, [, count]) => sum + Number(count), 0);
-  return applicationLines([backends]) + entries;
+  // The entry_cnt of `show map` includes replaced versions, so the entries are listed.
+  const [backends, entries] = [await ask('show backend'), await ask('show map httproutes.map')];
+  return backends.startsWith('#') && entries.startsWith('0x') ? applicationLines([backends, entries]) : Number.NaN;
 }
 
 function applicationLines(texts: readonly string[]): number {

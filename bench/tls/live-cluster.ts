@@ -44,6 +44,7 @@ export async function withLiveCluster<T>(
       plane.mustKubectl(['apply', '--server-side', '-f', crds]);
       plane.mustKubectl(['wait', '--for=condition=Established', 'crd', '--all']);
     }
+    plane.mustKubectl(['create', 'namespace', 'rendergate']);
     const store = new KubeStore(new ApiClient({ kubeconfig: plane.kubeconfig }));
     await store.create(objects);
     await startPods();
