@@ -85,7 +85,9 @@ export class ClusterReports implements OutcomeSink {
     const fresh = failed.filter(({ problem }) => !this.#applyProblems.has(problem));
     this.#applyProblems = new Set(failed.map(({ problem }) => problem));
     this.events.tell(
-      fresh.map((source) => this.#event(source, 'Warning', 'ResourceNotApplied', source.problem)),
+      fresh.map((source) =>
+        this.#event({ ...source, uid: this.statuses.uidOf(source) }, 'Warning', 'ResourceNotApplied', source.problem),
+      ),
       'occurred',
     );
   }
@@ -112,7 +114,7 @@ export class ClusterReports implements OutcomeSink {
   }
 
   #event(
-    { alias, namespace, name, uid }: ObjectRef & { readonly uid?: string },
+    { alias, namespace, name, uid }: ObjectRef & { readonly uid?: string | undefined },
     type: ClusterEvent['type'],
     reason: string,
     note: string,

@@ -81,7 +81,9 @@ it('renders concurrent routes of one Gateway once each and shares their checks, 
     return postRequest(world, { kind, namespace: 'shop', name, operation: 'CREATE', object });
   };
   await create('first');
-  const replies = await Promise.all(Array.from({ length: 20 }, (_, at) => create(`web-${at}`))).finally(() => world.close());
+  const replies = await Promise.all(Array.from({ length: 20 }, (_, at) => create(`web-${at}`))).finally(() =>
+    world.close(),
+  );
   expect(replies.filter(({ reason }) => reason !== 'passed')).toEqual([]);
   expect(review).toHaveBeenCalledTimes(21);
   expect(check.mock.calls.length).toBeLessThan(20);

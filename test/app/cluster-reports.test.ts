@@ -16,7 +16,14 @@ beforeEach(() => {
   told = [];
   const events = { tell: (list: readonly ClusterEvent[], how: string) => void told.push({ events: list, how }) };
   const nothing = (): void => undefined;
-  const statuses = { accepted: nothing, refused: nothing, deployed: nothing, notDeployed: nothing };
+  const statuses = {
+    accepted: nothing,
+    refused: nothing,
+    deployed: nothing,
+    notDeployed: nothing,
+    notApplied: nothing,
+    uidOf: () => 'stored',
+  };
   const config = renderConfig();
   const secrets = { ...SECRETS, review: true, optional: false, ignoreFields: [] };
   reports = new ClusterReports(
@@ -61,6 +68,13 @@ describe('Events', () => {
           { regarding: { ...site, name: 'b' }, type: 'Normal', reason: 'LeftQuarantine', note: expect.any(String) },
         ],
       },
+    ]);
+  });
+
+  it('of a refused resource have the uid of its source, which kubectl describe selects by', () => {
+    reports.notApplied([{ alias: 'sites', namespace: 'shop', name: 'a', problem: 'over quota' }]);
+    expect(told).toMatchObject([
+      { events: [{ reason: 'ResourceNotApplied', regarding: { name: 'a', uid: 'stored' } }] },
     ]);
   });
 

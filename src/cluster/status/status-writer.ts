@@ -1,6 +1,6 @@
 import type { Logger } from 'pino';
 import type { WatchedResource } from '../../config/render-config.js';
-import { objectLabel } from '../../render/protocol/keys.js';
+import { objectLabel, refKey } from '../../render/protocol/keys.js';
 import type { EffectNews } from '../../render/protocol/messages.js';
 import type { ListedPart, ObjectChange, ObjectRef } from '../../render/protocol/objects.js';
 import type { ApiClient } from '../client/api-client.js';
@@ -78,6 +78,11 @@ export class StatusWriter {
 
   changed(changes: readonly ObjectChange[]): void {
     this.#look(this.#live.changed(changes));
+  }
+
+  /** Known only for the resources whose status is written. */
+  uidOf(ref: ObjectRef): string | undefined {
+    return this.#live.get(refKey(ref))?.uid;
   }
 
   /** `awaitsResources`: no success is told before `deployed`. */

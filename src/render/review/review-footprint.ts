@@ -49,7 +49,9 @@ export function readsOfReview(session: RenderSession): readonly string[] {
 
 function readsOfInstance(session: RenderSession, key: string): readonly string[] {
   const [reads, change] = [session.graph.frameOf(key), session.changed.get(key)];
-  return change !== undefined && onlySetsStatus(change) ? reads.filter((input) => parseInputKey(input)[0] !== 'count') : reads;
+  return change !== undefined && onlySetsStatus(change)
+    ? reads.filter((input) => parseInputKey(input)[0] !== 'count')
+    : reads;
 }
 
 /** Undefined if the inputs are too many to send to the main thread. */
