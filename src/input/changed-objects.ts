@@ -2,7 +2,7 @@ import { type Decision, denied, unjudged } from '../admission/decision.js';
 import { UsageError } from '../util/usage-error.js';
 import type { InputOptions } from './options.js';
 import { acceptsOf } from '../manifests/embedded-cluster.js';
-import { withoutSupporting } from '../manifests/gateway-kinds.js';
+import { gatewayKindOf, withoutSupporting } from '../manifests/gateway-kinds.js';
 import { placesOf } from '../manifests/manifest-set.js';
 import type { Mapping } from '../manifests/manifest.js';
 import { CLUSTER_SCOPED } from '../config/cluster-scoped.js';
@@ -24,8 +24,6 @@ export interface ChangedObject extends InputObject {
   readonly rejection: Decision | undefined;
   /** Why the webhook does not look at the object's content. */
   readonly skipped: string | undefined;
-  /** Found in a directory, as opposed to a file that was named. */
-  readonly isInDirectory: boolean;
 }
 
 export interface Changes {
@@ -33,6 +31,8 @@ export interface Changes {
   readonly objects: readonly ChangedObject[];
   /** Namespaces and ConfigMaps, which the API server would store without a review. */
   readonly supporting: readonly ObjectChange[];
+  /** Includes those that get no verdict. */
+  readonly gatewayObjects: readonly InputObject[];
 }
 
 export interface ChangeOptions extends InputOptions {
@@ -69,16 +69,19 @@ export function changedObjects(options: ChangeOptions, config: RenderConfig, sum
         ...object,
         rejection: validate(object, watched, options),
         skipped: whySkipped(object, config),
-        isInDirectory: isDirectory,
       };
-      const reason = whyNoVerdict(changed, options);
+      const reason = whyNoVerdict(changed, isDirectory, options);
       if (reason === undefined) return [changed];
       summary.skip({ subject: titleOf(object), reason });
       return [];
     }),
   );
-  const applied = options.operation === 'DELETE' ? [] : inputs.flatMap(({ objects }) => objects);
-  return { objects: reviewed, supporting: supportingChanges(applied, config, options.namespace) };
+  const all = inputs.flatMap(({ objects }) => objects);
+  return {
+    objects: reviewed,
+    supporting: options.operation === 'DELETE' ? [] : supportingChanges(all, config, options.namespace),
+    gatewayObjects: all.filter((object) => gatewayKindOf(object) !== undefined),
+  };
 }
 
 function supportingChanges(
@@ -124,12 +127,12 @@ function whySkipped(object: InputObject, config: RenderConfig): string | undefin
   return isSelected === false ? 'not selected by the configuration' : undefined;
 }
 
-function whyNoVerdict(object: ChangedObject, options: ChangeOptions): string | undefined {
+function whyNoVerdict(object: ChangedObject, isInDirectory: boolean, options: ChangeOptions): string | undefined {
   if (object.rejection !== undefined) return undefined;
   if (isIngressClass(object) && options.ingressClass?.includes(object.name) === true)
     return 'replaced by --ingress-class';
   const replaced = whyReplaced(object, options);
-  if (replaced !== undefined || !object.isInDirectory) return replaced;
+  if (replaced !== undefined || !isInDirectory) return replaced;
   if (object.kind === KIND && namesFiles(object.text)) return 'configuration file for --config';
   return object.skipped === NOT_WATCHED ? NOT_WATCHED : undefined;
 }

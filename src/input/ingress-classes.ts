@@ -43,7 +43,7 @@ export class IngressClasses {
 
   /** An error message if the objects include Ingresses but no class of this controller. */
   problem(objects: readonly ManifestObject[]): string | undefined {
-    if (this.#own === undefined || this.hasClass(objects)) return undefined;
+    if (this.#own === undefined || this.#hasClass(objects)) return undefined;
     const ingresses = objects.filter(isIngress);
     if (ingresses.length === 0) return undefined;
     const names = [...new Set(ingresses.flatMap((ingress) => classNameOf(ingress) ?? []))];
@@ -54,7 +54,7 @@ export class IngressClasses {
   }
 
   /** Whether the options or the objects name a class of this controller. */
-  hasClass(objects: readonly ManifestObject[]): boolean {
+  #hasClass(objects: readonly ManifestObject[]): boolean {
     return this.assumedNames.length > 0 || objects.some((one) => isIngressClass(one) && this.#isOurs(one));
   }
 

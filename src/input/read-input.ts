@@ -1,5 +1,6 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
+import { GATEWAY_GROUP } from '../manifests/gateway-kinds.js';
 import { ManifestPathError } from '../manifests/manifest-directory.js';
 import { comparePaths, decode, type FileReading, readManifestFile, walk } from '../manifests/manifest-files.js';
 import { type ManifestObject, parseManifests } from '../manifests/manifest.js';
@@ -36,7 +37,12 @@ export interface ReadOptions {
   readonly watched: readonly TypeMeta[];
   /** For objects that do not set one. */
   readonly namespace: string | undefined;
+  /** Ignores files without this text, which is much cheaper than parsing them. */
+  readonly containing?: string;
 }
+
+/** The content of stdin and of pipes, which can be read only once. */
+const streams = new Map<string, FileReading>();
 
 export function isSameKind(one: TypeMeta, other: TypeMeta): boolean {
   return one.kind === other.kind && groupOf(one) === groupOf(other);
@@ -53,8 +59,11 @@ export function readInput(path: string, options: ReadOptions): Input {
 
 function open(path: string, flag: string): FileReading | 'directory' {
   try {
-    if (path === '-') return decode(readFileSync(0));
-    return statSync(path).isDirectory() ? 'directory' : decode(readFileSync(path));
+    const stats = path === '-' ? undefined : statSync(path);
+    if (stats?.isDirectory() === true) return 'directory';
+    const reading = streams.get(path) ?? decode(readFileSync(path === '-' ? 0 : path));
+    if (stats?.isFile() !== true) streams.set(path, reading);
+    return reading;
   } catch (error) {
     const code = systemErrorCode(error);
     const problem = code === 'ENOENT' ? 'does not exist' : `cannot be read (${code})`;
@@ -95,6 +104,7 @@ class InputReader {
     if (reading.kind === 'gone') return;
     if (reading.kind === 'unreadable') return this.#unreadable(file, [reading]);
     const { text } = reading;
+    if (!text.includes(this.options.containing ?? '')) return;
     if (file !== '-' && isHelmTemplate(file, text)) return this.#unbuilt(file, text, 'Helm template', 'helm template');
     if (patches.has(resolve(file)) || KUSTOMIZATION_NAMES.includes(basename(file)))
       return this.#unbuilt(file, text, 'Kustomize input', 'kubectl kustomize');
@@ -137,7 +147,7 @@ class InputReader {
     // A template that only includes others, as with a library chart, can produce any kind.
     const isOmitted = kind !== undefined || (reason === 'Helm template' && kinds.length === 0);
     this.input.skipped.push({ subject: file, reason, ...(isOmitted && { gap: 'omitted' }) });
-    if (!isOmitted) return;
+    if (!isOmitted && !text.includes(`${GATEWAY_GROUP}/`)) return;
     const what = kind === undefined ? reason : `${reason} for kind ${kind}`;
     this.input.warnings.push(`${file}: ${what} was skipped; pass the output of "${command}" to ${flag}`);
   }

@@ -3,12 +3,13 @@ import { UsageError } from '../util/usage-error.js';
 import type { InputOptions, ValidationMode } from './options.js';
 import { ownNamespace } from '../util/own-namespace.js';
 import { acceptsOf } from '../manifests/embedded-cluster.js';
-import { withoutSupporting } from '../manifests/gateway-kinds.js';
+import { gatewayKindOf, withoutSupporting } from '../manifests/gateway-kinds.js';
 import { type Accepts, placesOf } from '../manifests/manifest-set.js';
 import { inNamespace } from '../config/controller-resources.js';
 import type { RenderConfig, WatchedResource } from '../config/render-config.js';
 import { refKey } from '../render/protocol/keys.js';
 import { Gateways, whyReplaced } from './gateway/gateways.js';
+import { configForInput, warnNotChecked } from './gateway/opt-in.js';
 import { referencedBy } from './gateway/references.js';
 import { IngressClasses } from './ingress-classes.js';
 import { DNS_SUBDOMAIN } from './names.js';
@@ -22,24 +23,23 @@ export interface Resources {
   readonly objects: readonly InputObject[];
   readonly summary: Summary;
   readonly gateways: Gateways;
+  /** Includes those that were skipped. */
+  readonly gatewayObjects: readonly InputObject[];
 }
 
 /** Loads `--resources` for `render` and `explain`. Throws UsageError if a class or Gateway that they need is missing. */
 export function loadServedResources(options: InputOptions, config: RenderConfig): Resources {
   const classes = new IngressClasses(config, options.ingressClass);
-  const resources = loadResources(options, config, classes);
+  const inputConfig = configForInput(options, config);
+  const resources = loadResources(options, inputConfig, classes);
   const problem = classes.problem(resources.objects);
   if (problem !== undefined) throw new UsageError(problem);
-  reportMissingParents(resources, isIngressOnly(resources.objects, classes, resources.gateways));
+  if (inputConfig === config) reportMissingParents(resources);
+  else warnNotChecked(resources.gatewayObjects);
   return resources;
 }
 
-/** With an IngressClass of this controller but no GatewayClass, Gateway API objects are taken to be another controller's. */
-export function isIngressOnly(objects: readonly InputObject[], classes: IngressClasses, gateways: Gateways): boolean {
-  return classes.hasClass(objects) && gateways.lacksClass(objects);
-}
-
-function reportMissingParents({ objects, gateways }: Resources, onlyWarns: boolean): void {
+function reportMissingParents({ objects, gateways }: Resources): void {
   const byMessage = new Map<string, { readonly titles: string[]; readonly isError: boolean }>();
   for (const object of objects) {
     const { message, isError = false } = gateways.whyNotServed(object) ?? {};
@@ -51,7 +51,7 @@ function reportMissingParents({ objects, gateways }: Resources, onlyWarns: boole
   const errors: string[] = [];
   for (const [message, { titles, isError }] of byMessage) {
     const line = `cannot render ${examples(titles)}: ${message}`;
-    if (isError && !onlyWarns) errors.push(line);
+    if (isError) errors.push(line);
     else warn(line);
   }
   if (errors.length > 0) throw new UsageError(errors.join('\n'));
@@ -77,13 +77,14 @@ export function loadResources(
     if (reason === undefined) summary.count(object, object.kind);
     else summary.skip({ subject: titleOf(object), reason });
   }
-  return { cluster, objects, summary, gateways };
+  return { cluster, objects, summary, gateways, gatewayObjects: loader.gatewayObjects };
 }
 
 class ResourceLoader {
   readonly cluster = new OfflineCluster();
   readonly summary = new Summary('Resources', 'loaded');
   readonly objects = new Map<string, InputObject>();
+  readonly gatewayObjects: InputObject[] = [];
   readonly #accepts: Accepts;
   readonly #watched: readonly WatchedResource[];
   /** Namespaces and ConfigMaps. `first` is the definition that is used instead of a duplicate. */
@@ -107,6 +108,7 @@ class ResourceLoader {
     for (const skip of input.skipped) this.summary.skip(skip);
     const seen = new Map<string, InputObject>();
     for (const object of input.objects) {
+      if (gatewayKindOf(object) !== undefined) this.gatewayObjects.push(object);
       const mode = this.validated.has(resolve(object.file)) ? 'ignore' : this.options.validate;
       const skip = isSupportingObject(object, this.#accepts)
         ? this.#storeSupporting(withDefaultNamespace(object, namespace), seen)

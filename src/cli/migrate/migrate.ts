@@ -4,6 +4,7 @@ import { inNamespace } from '../../config/controller-resources.js';
 import type { RenderConfig } from '../../config/render-config.js';
 import { IngressClasses } from '../../input/ingress-classes.js';
 import type { InputOptions } from '../../input/options.js';
+import { configForInput } from '../../input/gateway/opt-in.js';
 import { loadResources } from '../../input/resources.js';
 import { warn } from '../../input/summary.js';
 import { ownNamespace } from '../../util/own-namespace.js';
@@ -37,7 +38,7 @@ async function fromManifests(
 ): Promise<Assessment> {
   // Ingresses of other classes are the subject here, so the summary must not list them as skipped.
   const everyClass = { assumed: () => classes.assumed(), whyNotServed: () => undefined };
-  const { cluster, summary } = loadResources(options, config, everyClass);
+  const { cluster, summary } = loadResources(options, configForInput(options, config), everyClass);
   const reports = await assess({ ...options, config, cluster }, classes);
   summary.print();
   return { reports, isComplete: !summary.has('unreadable', 'omitted', 'link') };

@@ -5,9 +5,11 @@ import { type ReviewedChange, scopeOf } from '../../admission/reviewed-change.js
 import type { RenderConfig } from '../../config/render-config.js';
 import { type ChangedObject, changedObjects, type Changes } from '../../input/changed-objects.js';
 import type { Gateways, NotServed } from '../../input/gateway/gateways.js';
+import { configForInput, NO_GATEWAY_CLASS, warnNotChecked } from '../../input/gateway/opt-in.js';
 import { IngressClasses } from '../../input/ingress-classes.js';
-import { isIngressOnly, loadResources } from '../../input/resources.js';
+import { loadResources } from '../../input/resources.js';
 import { Summary, titleOf } from '../../input/summary.js';
+import { gatewayKindOf } from '../../manifests/gateway-kinds.js';
 import { refKey } from '../../render/protocol/keys.js';
 import type { ObjectChange } from '../../render/protocol/objects.js';
 import { compileDropped, ingest } from '../../store/canonical.js';
@@ -17,7 +19,7 @@ import { loadCheckedConfig, parseCheckedObject } from '../../app/load.js';
 import { requestAbout } from './admission-request.js';
 import { offline, type Offline, problemOf } from './offline.js';
 import { findingsOf } from './review-findings.js';
-import { reviewRank, skipGatewayApi, whyNotRendered } from './review-gateways.js';
+import { reviewRank, whyNotRendered } from './review-gateways.js';
 import { formatGithub, guardStderr } from './review-github.js';
 import { formatSarif } from './review-sarif.js';
 import { printDiff, printText, type ReviewJson, toJson } from './review-output.js';
@@ -37,6 +39,9 @@ interface Posted {
 interface ReviewRun {
   readonly options: ReviewOptions;
   readonly ready: Offline;
+  /** The result of `configForInput`. */
+  readonly inputConfig: RenderConfig;
+  readonly skipsGatewayApi: boolean;
   readonly classes: IngressClasses;
   readonly gateways: Gateways;
   /** Set when there are Ingresses but no IngressClass of this controller. */
@@ -53,30 +58,29 @@ export async function review(options: ReviewOptions): Promise<void> {
     throw new UsageError('standard input (-) can be read only once');
   const summary = new Summary('Review', 'judged');
   const classes = new IngressClasses(config, options.ingressClass);
-  const changes = changedObjects(options, config, summary);
+  const inputConfig = configForInput(options, config);
+  const skipsGatewayApi = inputConfig !== config;
+  const changes = changedObjects(options, inputConfig, summary);
+  if (skipsGatewayApi) warnNotChecked(changes.gatewayObjects);
   const code =
     changes.objects.length === 0
       ? printNothing(options)
-      : await reviewAll(changes, config, { options, classes, summary });
+      : await reviewAll(changes, config, { options, inputConfig, skipsGatewayApi, classes, summary });
   summary.print();
   process.exitCode = summary.has('unreadable', 'omitted', 'link') ? 2 : code;
 }
 
 async function reviewAll(
-  changes: Changes,
+  { objects, supporting }: Changes,
   config: RenderConfig,
-  run: Pick<ReviewRun, 'options' | 'classes' | 'summary'>,
+  run: Omit<ReviewRun, 'ready' | 'gateways' | 'classProblem'>,
 ): Promise<number> {
   const { options, classes } = run;
   // An invalid field in an object that is not under review must not fail the review.
   const validate = options.validate === 'ignore' ? 'ignore' : 'warn';
-  const resources = loadResources({ ...options, validate }, config, classes, changes.objects);
+  const resources = loadResources({ ...options, validate }, run.inputConfig, classes, objects);
   const { cluster, gateways } = resources;
-  cluster.apply(changes.supporting);
-  const objects = isIngressOnly([...resources.objects, ...changes.objects], classes, gateways)
-    ? skipGatewayApi(changes.objects, gateways, run.summary)
-    : changes.objects;
-  if (objects.length === 0) return printNothing(options);
+  cluster.apply(supporting);
   const posted = objects.map((object) => ({ object, request: requestAbout(object, options.operation) }));
   const valid = posted.filter(({ object }) => object.rejection === undefined);
   const classProblem = classes.problem([...resources.objects, ...valid.map(({ object }) => object)]);
@@ -171,7 +175,8 @@ async function reviewOne(posted: Posted, run: ReviewRun): Promise<ReviewJson> {
   const { judgement, reviewed } = await judge(posted, run, notServed);
   const { kind } = judgement.decision;
   const warnings = [...judgement.warnings];
-  if (kind === 'allowed' && notServed?.message !== undefined) warnings.push(`not checked: ${notServed.message}`);
+  const unchecked = run.skipsGatewayApi && gatewayKindOf(object) !== undefined ? NO_GATEWAY_CLASS : notServed?.message;
+  if (kind === 'allowed' && unchecked !== undefined) warnings.push(`not checked: ${unchecked}`);
   const result = { ...toJson(object, judgement), warnings };
   if (options.output === 'diff') await printDiff(result, judgement, ready);
   if (judgement.render !== undefined) ready.runtime.host.tell('release', { render: judgement.render });
@@ -199,13 +204,13 @@ async function admit(
 
 async function judge(
   { object, request }: Posted,
-  { ready, classProblem }: ReviewRun,
+  { ready, inputConfig, classProblem }: ReviewRun,
   notServed: NotServed | undefined,
 ): Promise<{ judgement: Judgement; reviewed?: ReviewedChange }> {
   const { config, runtime } = ready;
   if (object.rejection !== undefined) return { judgement: withoutWork(object.rejection) };
   if (isConfigReview(request)) return { judgement: judgeConfig(request) };
-  const scope = scopeOf(request, config);
+  const scope = scopeOf(request, inputConfig);
   if (scope.kind === 'refused') throw new UsageError(scope.message);
   if (scope.kind === 'outside') return { judgement: withoutWork({ kind: 'allowed', reason: scope.reason }) };
   if (classProblem !== undefined && object.skipped === undefined)

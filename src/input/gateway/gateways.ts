@@ -30,9 +30,18 @@ interface MissingParent {
 const ASSUMED_CLASS = 'rendergate';
 
 /**
- * Decides which Gateways and HTTPRoutes belong to this controller. Applies to configurations that watch GatewayClasses
- * and Gateways and set `extraContext.controller`, as the shipped one does. In others, all of them count as served.
+ * The controllerName of a configuration that serves Gateway API as the shipped one does. Undefined for others, whose
+ * templates may choose their routes in any way.
  */
+export function gatewayController({ watchedResources, extraContext }: RenderConfig): string | undefined {
+  const [classes, gateways] = ['GatewayClass', 'Gateway'].map((kind) =>
+    watchedResources.find((one) => gatewayKindOf(one) === kind),
+  );
+  const applies = gateways !== undefined && classes?.requires?.includes(gateways.alias) === true;
+  return applies ? asString(valuesAt(extraContext, ['controller'])[0]) : undefined;
+}
+
+/** Decides which Gateways and HTTPRoutes belong to this controller. Without a `gatewayController`, all do. */
 export class Gateways {
   readonly #aliases: ReadonlyMap<string, string>;
   readonly #controller: string | undefined;
@@ -48,13 +57,12 @@ export class Gateways {
       (one) => gatewayKindOf(one) !== undefined || one.kind === 'Namespace',
     );
     this.#aliases = new Map(watched.reverse().map(({ kind, alias }) => [kind, alias]));
-    const applies = this.#aliases.has('GatewayClass') && this.#aliases.has('Gateway');
-    this.#controller = applies ? asString(valuesAt(config.extraContext, ['controller'])[0]) : undefined;
+    this.#controller = gatewayController(config);
     this.#assumedClasses = gatewayClass;
     this.#assumedGateways = gateway;
     if (this.#controller === undefined && gatewayClass.length > 0)
       throw new UsageError(
-        '--gateway and --gateway-class need a configuration that watches GatewayClasses and Gateways and sets extraContext.controller',
+        '--gateway and --gateway-class need a configuration with the shipped Gateway API support turned on',
       );
   }
 
@@ -76,13 +84,6 @@ export class Gateways {
     ];
   }
 
-  /** Whether neither the cluster nor `objects` have a GatewayClass of this controller. */
-  lacksClass(objects: readonly ManifestObject[] = []): boolean {
-    if (this.#controller === undefined) return false;
-    const added = objects.filter((object) => gatewayKindOf(object) === 'GatewayClass');
-    return ![...this.#all('GatewayClass'), ...added].some((one) => this.#isOurs(one));
-  }
-
   /** Undefined if the object is served or is of another kind. */
   whyNotServed(object: ManifestObject): NotServed | undefined {
     if (this.#controller === undefined) return undefined;
@@ -102,7 +103,7 @@ export class Gateways {
     const name = asString(specOf(gateway)['gatewayClassName']) ?? '';
     const stored = this.#get('GatewayClass', '', name);
     if (stored !== undefined) return this.#isOurs(stored) ? undefined : foreignClass(name);
-    if (!this.lacksClass()) return foreignClass(name);
+    if (this.#all('GatewayClass').some((one) => this.#isOurs(one))) return foreignClass(name);
     return missing(`GatewayClass ${name}`, `or pass --gateway-class ${name} if it belongs to rendergate`, true);
   }
 

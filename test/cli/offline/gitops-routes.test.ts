@@ -14,6 +14,12 @@ const cwd = writeTree(scratch.path, {
   'bad.yaml': route('bad').replace('/cart }', '/cart }, headers: [{ name: a, value: "b\\nc" }]'),
   'detached.yaml': route('detached').replace('sectionName: web', 'sectionName: none'),
   'infra.yaml': [GATEWAY, GATEWAY_CLASS, NAMESPACE].join('---\n'),
+  'foreign/infra.yaml': [GATEWAY, GATEWAY_CLASS.replace('rendergate.dev', 'example.com')].join('---\n'),
+  'foreign/invalid.yaml': [route('a').replace('hostnames', 'hosts'), route('b').replace('/v1', '/v1alpha2')].join(
+    '---\n',
+  ),
+  'foreign/kustomization.yaml': 'patches: [{ path: patch.yaml }]\n',
+  'foreign/patch.yaml': ROUTE,
   'ingress/web.yaml': INGRESS,
   'ingress/route.yaml': ROUTE,
   'ingress/unrelated.yaml': [CONFIG_MAP, CONFIG_MAP, NAMESPACE, NAMESPACE].join('---\n'),
@@ -23,13 +29,23 @@ const cwd = writeTree(scratch.path, {
 const run = (line: string): Promise<CliResult> => rendergate(line.split(' '), { cwd });
 
 it.each([
-  ['review -f app', 2, 'pass --gateway infra/public'],
+  ['review -f app/route.yaml', 0, 'not checked: the input has no GatewayClass of rendergate'],
+  ['review -f app --gateway-class edge', 2, 'pass --gateway infra/public'],
   ['review -f app --gateway infra/other', 0, 'allowed (not checked: Gateway infra/public is missing)'],
-  ['render -o none', 2, 'cannot render HTTPRoute shop/web: Gateway infra/public is missing'],
+  ['render -o none --gateway-class edge', 2, 'cannot render HTTPRoute shop/web: Gateway infra/public is missing'],
   ['explain httproutes/shop/web --gateway infra/public', 0, 'haproxy.cfg lines'],
 ])('%s exits with %d in a repository without the Gateway', async (line, expected, message) => {
   const { code, stdout, stderr } = await run(`${line} --resources app`);
   expect([code, stdout + stderr]).toEqual([expected, expect.stringContaining(message)]);
+});
+
+it.each([
+  ['review -f foreign -f foreign/invalid.yaml -n other', 'were not checked'],
+  ['review -f foreign/patch.yaml', 'Kustomize input was skipped'],
+  ['render -o out --validate strict', 'were not checked'],
+])("%s only warns about another controller's objects", async (line, message) => {
+  const { code, stderr } = await run(`${line} --resources foreign`);
+  expect([code, stderr]).toEqual([0, expect.stringContaining(message)]);
 });
 
 it('reviews routes after their parents, and does not count a route that is not rendered', async () => {
@@ -53,5 +69,5 @@ it('gives no verdict on routes, Namespaces and ConfigMaps if rendergate serves o
     'review --resources ingress -f ingress --ingress-class edge -n shop --output json',
   );
   expect([code, JSON.parse(stdout)]).toMatchObject([0, { verdict: 'allowed', object: { kind: 'Ingress' } }]);
-  expect(stderr.match(/^warning: .*/gm)).toEqual([expect.stringContaining('HTTPRoutes were not checked')]);
+  expect(stderr.match(/^warning: .*/gm)).toEqual([expect.stringContaining('were not checked (HTTPRoute shop/web)')]);
 });

@@ -1,0 +1,38 @@
+import type { RenderConfig } from '../../config/render-config.js';
+import { gatewayKindOf, withoutSupporting } from '../../manifests/gateway-kinds.js';
+import type { ManifestObject } from '../../manifests/manifest.js';
+import type { InputOptions } from '../options.js';
+import { readInput, type ReadOptions } from '../read-input.js';
+import { examples, titleOf, warn } from '../summary.js';
+import { gatewayController } from './gateways.js';
+import { specOf } from './references.js';
+
+export const NO_GATEWAY_CLASS =
+  'the input has no GatewayClass of rendergate; if rendergate serves Gateway API, pass --gateway NAMESPACE/NAME or --gateway-class NAME';
+
+/**
+ * The configuration to read manifests with. The Gateway API objects of a repository may be another controller's, and
+ * then must not fail a command. So their kinds are watched only if an option or a GatewayClass names this controller.
+ */
+export function configForInput(
+  options: InputOptions & { readonly filename?: readonly string[] },
+  config: RenderConfig,
+): RenderConfig {
+  const controller = gatewayController(config);
+  if (controller === undefined || (options.gateway ?? options.gatewayClass) !== undefined) return config;
+  const hasClass = (flag: ReadOptions['flag'], paths: readonly string[] = []): boolean =>
+    paths
+      .flatMap(
+        (path) => readInput(path, { flag, watched: [], namespace: undefined, containing: 'GatewayClass' }).objects,
+      )
+      .some((object) => gatewayKindOf(object) === 'GatewayClass' && specOf(object)['controllerName'] === controller);
+  if (hasClass('-f', options.filename) || hasClass('--resources', options.resources)) return config;
+  const watchedResources = withoutSupporting(config.watchedResources).filter((one) => gatewayKindOf(one) === undefined);
+  return { ...config, watchedResources };
+}
+
+/** Names the Gateway API objects that `configForInput` has excluded. */
+export function warnNotChecked(objects: readonly ManifestObject[]): void {
+  if (objects.length > 0)
+    warn(`Gateway API objects were not checked (${examples(objects.map(titleOf))}): ${NO_GATEWAY_CLASS}`);
+}
