@@ -1,5 +1,5 @@
-# The shipped configuration: Ingress v1 for HAProxy 2.6 and newer. To change it, extend it: see docs/configuration.md.
-# docs/routing.md and docs/annotations.md describe its behaviour.
+# The shipped configuration: Ingress v1 and Gateway API for HAProxy 2.6 and newer. To change it, extend it: see
+# docs/configuration.md. docs/routing.md, docs/annotations.md and docs/gateway-api.md describe its behaviour.
 #
 #   ingress       validates an Ingress, and publishes its plan and its claims to hosts, routes and certificates
 #   hosts         writes hosts.map: the hosts that rules name
@@ -10,7 +10,19 @@
 #   crt-list      writes crt-list.txt: the certificate for each host
 #   certificates  writes certs/: one PEM file for each Secret in use
 #
-# If several Ingresses claim the same route or certificate, the oldest wins.
+#   gateway-class         sets the status of a GatewayClass
+#   gateway               validates a Gateway, and publishes its claims to ports, addresses and certificates
+#   gateway-plan          resolves the claims, publishes the listeners and writes crt-lists/
+#   gateway-sockets       writes the bind lines
+#   gateway-listener-map  writes listeners.map: the listener for each socket and host
+#   gateway-service       writes the Service that gives a Gateway its address
+#   gateway-status        sets the status of a Gateway
+#   httproute             validates an HTTPRoute, sets its status, and publishes its plan and its claims to matches
+#   httproute-index       writes the matches by host and path to httproutes.map
+#   httproute-patterns    writes the matches by method, header and query to httproutes.map
+#   httproute-backends    writes one backend for each Service port and set of filters
+#
+# If several objects make the same claim, the oldest wins.
 apiVersion: rendergate.dev/v1alpha1
 kind: RenderConfig
 metadata:

@@ -178,7 +178,10 @@ describe('Gateways with Services', () => {
     ['Accepted=False InvalidParameters', { infrastructure: { annotations: { 'example.org/private': 'true' } } }],
     ['Accepted=False InvalidParameters', { infrastructure: { parametersRef: { name: 'any' } } }],
   ])('%s for %j: nothing is exposed', async (problem, spec) => {
-    expect(await cluster.review(edge(spec))).toMatchObject({ allowed: true, warnings: [expect.any(String)] });
+    const { allowed, warnings = [] } = await cluster.review(edge(spec));
+    expect(allowed).toBe(true);
+    // A long warning continues on further lines.
+    expect(warnings.filter((line) => !line.startsWith('…'))).toEqual([expect.stringContaining('spec.')]);
     await store(edge(spec));
     expect(problemsOf(cluster, edge())).toContain(problem);
     expect(await serviceOf('edge')).toBeUndefined();

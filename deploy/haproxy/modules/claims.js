@@ -1,4 +1,4 @@
-// Several Ingresses can claim one host, route or certificate. Each publishes its claim with the rank
+// Several objects can claim one host, route or certificate. Each publishes its claim with the rank
 // "CREATED NAMESPACE NAME". The smallest rank wins, so the result does not depend on the order of events.
 /** @import { Instance, Plan, Route } from './types.js' */
 import { objectKey } from './instance.js';
@@ -14,19 +14,11 @@ export function rankOf({ item, renderSubject }) {
 }
 
 /**
- * "namespace/name" of the Ingress that has this rank.
+ * "namespace/name" of the object that has this rank.
  * @param {string} rank
  */
 export function ownerOf(rank) {
   return rank.split(' ').slice(1).join('/');
-}
-
-/**
- * @param {string} rank
- * @param {string} other
- */
-export function isSameAge(rank, other) {
-  return rank.split(' ')[0] === other.split(' ')[0];
 }
 
 /**
@@ -35,7 +27,7 @@ export function isSameAge(rank, other) {
  * @param {string} rank
  */
 export function lossReason(winner, rank) {
-  return isSameAge(winner, rank) ? 'same age, first by name' : 'older';
+  return winner.split(' ')[0] === rank.split(' ')[0] ? 'same age, first by name' : 'older';
 }
 
 /**

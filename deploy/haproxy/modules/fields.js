@@ -63,3 +63,11 @@ export function parseList(value, field, limit, parse) {
   }
   return list.map((entry, index) => parse(entry, `${field}[${index}]`));
 }
+
+/**
+ * @param {unknown} value
+ * @returns {value is number}
+ */
+export function isPort(value) {
+  return typeof value === 'number' && Number.isInteger(value) && value >= 1 && value <= 65535;
+}

@@ -58,7 +58,11 @@ export function grantAddresses(instance, requested) {
   const unusable = [];
   for (const address of requested.filter(({ value }) => value !== '')) {
     const cause = objection(address);
-    if (cause) unusable.push({ reason: 'AddressNotUsable', message: `address ${quote(address.value)} ${cause}` });
+    if (cause)
+      unusable.push({
+        reason: 'AddressNotUsable',
+        message: `spec.addresses: ${quote(address.value)} ${cause}; change or remove it`,
+      });
     else granted.push(address.value);
   }
   return { granted, unusable };

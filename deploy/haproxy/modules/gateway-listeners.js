@@ -1,10 +1,9 @@
 /** @import { ListenerSpec } from './gateway-types.js' */
 /** @import { Instance } from './types.js' */
 import { fail, identifier, sha256 } from 'rendergate';
-import { isName, listOf, quote } from './fields.js';
+import { isName, isPort, listOf, quote } from './fields.js';
 import { GATEWAY_GROUP } from './gateway-conditions.js';
-import { isPort } from './gateway-settings.js';
-import { parseHost } from './hostnames.js';
+import { includesHost, parseHost } from './hostnames.js';
 import { warn } from './instance.js';
 
 const MAX_LISTENERS = 64;
@@ -26,7 +25,7 @@ export function isValid({ rejected, lacksCertificate }) {
  * @param {string} name
  */
 export function matchesName({ hostname = '*' }, name) {
-  return hostname.startsWith('*') ? name.endsWith(hostname.slice(1)) : name === hostname;
+  return includesHost(hostname, name);
 }
 
 /**
@@ -72,7 +71,7 @@ function readListener(instance, { name, port, protocol, hostname, allowedRoutes,
     warn(
       instance,
       'NoRoutesAllowed',
-      `listener ${name}: allowedRoutes.namespaces has no selector, so no route can attach`,
+      `listener ${name}: allowedRoutes.namespaces has no selector, so no route can attach; add one`,
     );
   }
   /** @type {ListenerSpec} */
@@ -106,10 +105,15 @@ function conflictOf(listener, listeners) {
   const others = listeners.filter((other) => other !== listener && other.port === listener.port && isHttp(other));
   const mixed = others.find(({ protocol }) => protocol !== listener.protocol);
   if (mixed) {
-    return { reason: 'ProtocolConflict', message: `listener ${mixed.name} uses the same port for ${mixed.protocol}` };
+    return {
+      reason: 'ProtocolConflict',
+      message: `listener ${mixed.name} uses the same port for ${mixed.protocol}; change one port`,
+    };
   }
   const same = others.find(({ hostname }) => hostname === listener.hostname);
-  return same && { reason: 'HostnameConflict', message: `listener ${same.name} has the same port and hostname` };
+  return (
+    same && { reason: 'HostnameConflict', message: `listener ${same.name} has the same port and hostname; change one` }
+  );
 }
 
 /**

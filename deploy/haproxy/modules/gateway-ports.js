@@ -41,7 +41,9 @@ export function podPortOf(instance, { name, port }) {
       return { reason, message: `HAProxy uses port ${port} for Ingresses or its status; choose another` };
     }
     const winner = shared.select('routing', 'gateway-port', String(port));
-    return winner.name === name ? port : { reason, message: `Gateway ${winner.gateway} already uses port ${port}` };
+    return winner.name === name
+      ? port
+      : { reason, message: `Gateway ${winner.gateway} already uses port ${port}; choose another` };
   }
   const { current } = shared.select('routing', 'gateway-port-request', name);
   if (current && shared.select('routing', 'gateway-port', String(current)).name === name) return current;

@@ -60,11 +60,13 @@ function merge({ item, extraContext }, field) {
     if (merged.get(key) === value) continue;
     const subject = `spec.infrastructure.${field}: ${quote(key)}`;
     if (!KEY.test(key) || typeof value !== 'string' || (field === 'labels' && !LABEL_VALUE.test(value))) {
-      refused.push(`${subject} has an invalid key or value`);
+      refused.push(`${subject} has an invalid key or value; correct it`);
     } else if (merged.has(key) || RESERVED_KEY.test(key)) {
       refused.push(`${subject} is reserved for the operator; remove it`);
     } else if (key.includes('/') && !infrastructureKeys.some((pattern) => matchesKey(pattern, key))) {
-      refused.push(`${subject} is not in extraContext.gateway.infrastructureKeys`);
+      refused.push(
+        `${subject} is not in extraContext.gateway.infrastructureKeys; remove it, or ask the operator to add it`,
+      );
     } else {
       merged.set(key, value);
     }

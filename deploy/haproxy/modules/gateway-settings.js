@@ -1,14 +1,7 @@
 /** @import { ExtraContext } from './types.js' */
 import { isCidr, isIp } from 'rendergate';
+import { isPort } from './fields.js';
 import { invalidSetting } from './proxy-settings.js';
-
-/**
- * @param {unknown} value
- * @returns {value is number}
- */
-export function isPort(value) {
-  return typeof value === 'number' && Number.isInteger(value) && value >= 1 && value <= 65535;
-}
 
 /**
  * Validates extraContext.gateway and fills in defaults.

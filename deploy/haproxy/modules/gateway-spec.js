@@ -23,7 +23,10 @@ export function publishGatewaySpec(instance) {
   warnAboutIgnoredFields(instance);
 
   const rejected = gatewayClass.spec.parametersRef
-    ? { reason: 'InvalidParameters', message: `GatewayClass ${gatewayClass.metadata.name} is not accepted` }
+    ? {
+        reason: 'InvalidParameters',
+        message: `GatewayClass ${gatewayClass.metadata.name} is not accepted; remove its spec.parametersRef`,
+      }
     : (infrastructureProblem ?? addressProblem);
   /** @type {GatewaySpec} */
   const spec = { listeners, sockets, addresses, metadata, ...(rejected && { rejected }) };

@@ -49,7 +49,7 @@ function readCertificates(instance, listener) {
   }
   const results = listOf(tls?.certificateRefs).map((ref) => readCertificate(instance, ref));
   if (results.length === 0)
-    unresolved.push({ reason: 'InvalidCertificateRef', message: 'tls.certificateRefs is empty' });
+    unresolved.push({ reason: 'InvalidCertificateRef', message: 'tls.certificateRefs is empty; name a TLS Secret' });
   unresolved.push(...results.filter((result) => 'reason' in result));
   const candidates = results.filter((result) => 'secret' in result);
   if (candidates.length === 0) {
@@ -58,7 +58,11 @@ function readCertificates(instance, listener) {
     /** @param {Candidate} one */
     const fits = (one) => covers(one, hostname) || [...one.names].some((other) => matchesName(listener, other));
     if (!candidates.some(fits)) {
-      warn(instance, 'CertificateNameMismatch', `listener ${name}: no certificate covers ${hostname}`);
+      warn(
+        instance,
+        'CertificateNameMismatch',
+        `listener ${name}: no certificate covers ${hostname}; check tls.certificateRefs`,
+      );
     }
   }
   return candidates;
@@ -75,7 +79,9 @@ function readCertificate(instance, ref) {
   if ('reason' in target) return target;
   const secret = `${target.namespace}/${target.name}`;
   const found = instance.resources.secrets.find(target.namespace, target.name);
-  const problem = found ? secretProblem(found.data) : 'of type kubernetes.io/tls is missing';
+  const problem = found
+    ? secretProblem(found.data)
+    : 'of type kubernetes.io/tls is missing; create it or correct tls.certificateRefs';
   const leaf = leafOf(found?.data);
   if (found && problem) instance.shared.publish('unusable-secret', secret, problem);
   if (problem || !leaf) return { reason, message: `Secret ${secret} ${problem}` };
@@ -102,7 +108,7 @@ function readValidation(instance, port, listeners) {
     if (pem) continue;
     listener.rejected ??= {
       reason: 'NoValidCACertificate',
-      message: 'no CA can verify clients, so the port is closed',
+      message: 'no CA can verify clients, so the port is closed; check spec.tls.frontend',
     };
   }
   if (!pem) return undefined;
@@ -141,8 +147,11 @@ function resolve({ resources, renderSubject }, ref, kinds, reason) {
     return { reason, message: `the reference to ${quote(name ?? null)} needs a valid kind, namespace and name` };
   }
   const from = { group: GATEWAY_GROUP, kind: 'Gateway', namespace: renderSubject.namespace };
-  if (namespace !== from.namespace && !isGranted(resources, from, { group, kind, namespace, name })) {
-    return { reason: 'RefNotPermitted', message: `no ReferenceGrant allows ${kind} ${namespace}/${name}` };
+  if (!isGranted(resources, from, { group, kind, namespace, name })) {
+    return {
+      reason: 'RefNotPermitted',
+      message: `no ReferenceGrant allows ${kind} ${namespace}/${name}; add one in ${namespace}`,
+    };
   }
   if (group !== '' || !kinds.includes(kind)) {
     return { reason, message: `${kind} of group ${quote(group)} is not supported; refer to a ${kinds.join(' or ')}` };

@@ -30,3 +30,12 @@ export function parseHost(value, field) {
 export function wildcardOf(host) {
   return host.replace(/^[^.]+/, '*');
 }
+
+/**
+ * Whether a Gateway API hostname includes a name or another wildcard. Unlike in an Ingress, "*" is any number of labels.
+ * @param {string} pattern
+ * @param {string} hostname
+ */
+export function includesHost(pattern, hostname) {
+  return pattern.startsWith('*') ? hostname.endsWith(pattern.slice(1)) : pattern === hostname;
+}

@@ -1,10 +1,10 @@
 /** @import { RouteBackend, RouteProblem, ServiceRef } from './httproute-types.js' */
 /** @import { Instance } from './types.js' */
 import { fail, identifier, sha256, toJson } from 'rendergate';
-import { isName, quote } from './fields.js';
+import { isName, isPort, quote } from './fields.js';
 import { GATEWAY_GROUP } from './gateway-conditions.js';
 import { isGranted } from './reference-grants.js';
-import { findTcpPort, isPort } from './servers.js';
+import { findTcpPort } from './servers.js';
 import { protocolFor } from './upstream.js';
 
 const MAX_WEIGHT = 1000000;
@@ -30,7 +30,7 @@ export function resolveBackendRef({ resources, renderSubject }, ref, field, unre
     const inGroup = group === '' ? '' : ` of ${quote(group)}`;
     return invalid('InvalidKind', `kind ${quote(kind)}${inGroup} is not supported`, 'use a Service');
   }
-  if (!isName(namespace) || !isName(name) || typeof port !== 'number' || !isPort(port)) {
+  if (!isName(namespace) || !isName(name) || !isPort(port)) {
     return invalid('BackendNotFound', 'names no Service port', 'give a valid name and a port number');
   }
 

@@ -63,7 +63,7 @@ export function readToken(value, field) {
  */
 function readValue(value, field) {
   if (typeof value !== 'string') fail(field, 'is not a string', { fix: 'give the value in quotes' });
-  if (hasControlCharacter(value.replaceAll('\t', ' ')) || /\p{Surrogate}/u.test(value)) {
+  if (!isHeaderValue(value)) {
     fail(field, 'contains a line break or another unprintable character', {
       expected: 'one line of text',
       fix: 'remove the character; in YAML, start a long value with >- instead of > or |',
@@ -71,6 +71,11 @@ function readValue(value, field) {
   }
   // HTTP/1.1 ignores surrounding whitespace, and HTTP/2 forbids it.
   return value.trim();
+}
+
+/** @param {string} value */
+export function isHeaderValue(value) {
+  return value.isWellFormed() && !hasControlCharacter(value.replaceAll('\t', ' '));
 }
 
 /** @param {HeaderChange[]} changes */

@@ -2,7 +2,7 @@
 /** @import { PlanReader } from './types.js' */
 /** @import { RoutePlan } from './httproute-types.js' */
 /** @import { Candidate } from './httproute-matches.js' */
-import { fail, unique } from 'rendergate';
+import { fail, sha256, unique } from 'rendergate';
 import {
   candidatesOf,
   hasConditions,
@@ -13,6 +13,7 @@ import {
 } from './httproute-matches.js';
 import { requestPattern } from './httproute-pattern.js';
 import { objectKey } from './instance.js';
+import { MAX_KEY_LENGTH } from './url-paths.js';
 
 /** The frontend has a lookup for each number of labels after "*.". A longer wildcard gets a pattern. */
 export const INDEXED_WILDCARD_LABELS = 5;
@@ -20,6 +21,8 @@ export const INDEXED_WILDCARD_LABELS = 5;
 export const MAX_TARGETS = 16;
 // A line has to fit in HAProxy's buffer, both in the file and in a Runtime API command.
 const MAX_LINE_LENGTH = 15000;
+// The prefix tree stores the length of a key modulo this.
+const KEY_LENGTH_MODULUS = 8192;
 // Keeps a route within the size limit of an instance.
 const MAX_TOTAL_LENGTH = 400000;
 
@@ -87,9 +90,11 @@ function planOf(instance) {
 }
 
 /** @param {Candidate} candidate */
-function isIndexed({ site: { hostname }, match }) {
+function isIndexed(candidate) {
+  const { hostname } = candidate.site;
   const wildcardLabels = hostname.startsWith('*') ? hostname.split('.').length - 1 : 0;
-  return !hasConditions(match) && wildcardLabels <= INDEXED_WILDCARD_LABELS;
+  if (hasConditions(candidate.match) || wildcardLabels > INDEXED_WILDCARD_LABELS) return false;
+  return indexKey(candidate).length <= MAX_KEY_LENGTH;
 }
 
 /**
@@ -109,7 +114,20 @@ function indexKey(candidate) {
 /** @param {Candidate} candidate */
 function markerKey(candidate) {
   const { hostname } = candidate.site;
-  return `~${hostname.startsWith('*') ? '' : hostname}${locationOf(candidate)}`;
+  return `~${hostname.startsWith('*') ? '' : hostname}${locationOf(candidate)}`.slice(0, MAX_KEY_LENGTH);
+}
+
+/**
+ * HAProxy puts the patterns into the prefix tree too. A long one starts with a comment that sets it apart from all
+ * others and keeps its stored length away from 0, with which it would match the requests of every Gateway.
+ * @param {Candidate} candidate
+ */
+function patternKey(candidate) {
+  const pattern = requestPattern(candidate.site.hostname, locationOf(candidate), candidate.match);
+  if (pattern.length < MAX_KEY_LENGTH) return `^${pattern}`;
+  const comment = `(?#${sha256(pattern)})`;
+  const key = `^${comment}${pattern}`;
+  return key.length % KEY_LENGTH_MODULUS < comment.length ? key + comment : key;
 }
 
 /**
@@ -117,8 +135,8 @@ function markerKey(candidate) {
  * @param {Candidate} candidate
  */
 function entryOf({ backends }, candidate) {
-  const { site, rule, match } = candidate;
-  const key = isIndexed(candidate) ? indexKey(candidate) : requestPattern(site.hostname, locationOf(candidate), match);
+  const { rule, match } = candidate;
+  const key = isIndexed(candidate) ? indexKey(candidate) : patternKey(candidate);
   let total = 0;
   const targets = rule.targets.flatMap(({ backend, weight }) => [backends[backend]?.name, (total += weight)]);
   return { key, value: [specificityOf(candidate), match.path, ...targets].join('|') };

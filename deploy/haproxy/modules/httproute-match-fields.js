@@ -1,11 +1,13 @@
 /** @import { NameValue, RouteMatch, RouteProblem } from './httproute-types.js' */
 import { fail, sortBy } from 'rendergate';
-import { hasControlCharacter, parseList, parseMapping, quote } from './fields.js';
+import { parseList, parseMapping, quote } from './fields.js';
+import { isHeaderValue, readToken } from './httproute-headers.js';
 import { parsePath } from './url-paths.js';
 
 const METHODS = ['GET', 'HEAD', 'POST', 'PUT', 'DELETE', 'CONNECT', 'OPTIONS', 'TRACE', 'PATCH'];
-const TOKEN = /^[A-Za-z0-9!#$%&'*+.^_`|~-]{1,256}$/;
 const MAX_PATH_LENGTH = 1024;
+// The frontend compares only the start of a long path. Every path that the CRD allows is within this limit.
+const MAX_ENCODED_LENGTH = 3 * MAX_PATH_LENGTH;
 const MAX_CONDITIONS = 16;
 
 /**
@@ -27,8 +29,8 @@ export function readMatch(given, field, problems) {
 
   const exact = type === 'Exact';
   const path = parsePath(value, `${field}.path.value`);
-  if (value?.length > MAX_PATH_LENGTH) {
-    const expected = `at most ${MAX_PATH_LENGTH} characters`;
+  if (value?.length > MAX_PATH_LENGTH || path.length > MAX_ENCODED_LENGTH) {
+    const expected = `at most ${MAX_PATH_LENGTH} characters, and ${MAX_ENCODED_LENGTH} when percent-encoded`;
     fail(`${field}.path.value`, 'is too long', { value, expected, fix: 'use a shorter PathPrefix' });
   }
   return {
@@ -64,11 +66,8 @@ function readConditions(list, listField, isHeader, problems) {
   const conditions = new Map();
   parseList(list, listField, MAX_CONDITIONS, (entry, field) => {
     const { type, name: given, value } = parseMapping(entry, field);
-    if (typeof given !== 'string' || !TOKEN.test(given)) {
-      const expected = 'an HTTP token, such as x-version';
-      fail(`${field}.name`, 'is not a valid name', { value: given, expected, fix: 'use letters, digits and "-"' });
-    }
-    const name = isHeader ? given.toLowerCase() : given;
+    const token = readToken(given, `${field}.name`);
+    const name = isHeader ? token.toLowerCase() : token;
     if (conditions.has(name)) return;
     requireOneOf(type, ['Exact'], `${field}.type`, problems);
     conditions.set(name, { name, value: parseValue(value, `${field}.value`, isHeader) });
@@ -85,8 +84,9 @@ function parseValue(value, field, isHeader) {
   if (typeof value !== 'string' || value === '') {
     fail(field, 'is empty or not a string', { value, fix: 'give the value in quotes' });
   }
-  if (!value.isWellFormed() || (isHeader && hasControlCharacter(value.replaceAll('\t', ' ')))) {
+  if (isHeader ? !isHeaderValue(value) : !value.isWellFormed()) {
     fail(field, 'contains a line break, a control character or invalid Unicode', { value, fix: 'remove it' });
   }
-  return value;
+  // HTTP removes the whitespace around a header value, so with it nothing would match.
+  return isHeader ? value.replace(/^[ \t]+|(?<![ \t])[ \t]+$/g, '') : value;
 }

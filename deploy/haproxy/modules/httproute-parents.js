@@ -4,6 +4,7 @@
 import { toJson, unique } from 'rendergate';
 import { isName, listOf, quote } from './fields.js';
 import { GATEWAY_GROUP } from './gateway-conditions.js';
+import { includesHost } from './hostnames.js';
 import { warn } from './instance.js';
 import { matchesSelector } from './label-selector.js';
 
@@ -107,15 +108,6 @@ function allowsNamespace({ resources, renderSubject: { namespace } }, { namespac
  * @param {string[]} hostnames
  */
 function intersect(listener, hostnames) {
-  const overlapping = hostnames.filter((one) => covers(listener, one) || covers(one, listener));
-  return unique(overlapping.map((one) => (covers(listener, one) ? one : listener)));
-}
-
-/**
- * Unlike in an Ingress, a wildcard stands for any number of labels.
- * @param {string} pattern
- * @param {string} hostname
- */
-function covers(pattern, hostname) {
-  return pattern.startsWith('*') ? hostname.endsWith(pattern.slice(1)) : pattern === hostname;
+  const overlapping = hostnames.filter((one) => includesHost(listener, one) || includesHost(one, listener));
+  return unique(overlapping.map((one) => (includesHost(listener, one) ? one : listener)));
 }

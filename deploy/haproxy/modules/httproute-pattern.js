@@ -7,6 +7,7 @@
 /** @import { NameValue, RouteMatch } from './httproute-types.js' */
 
 /**
+ * The caller anchors it at the start.
  * @param {string} hostname
  * @param {string} location A prefix of "@LISTENER/PATH/$".
  * @param {RouteMatch} match
@@ -14,7 +15,7 @@
 export function requestPattern(hostname, location, { method, headers = [], query = [] }) {
   const host = hostname.startsWith('*') ? `[^@]*${literal(hostname.slice(1))}` : literal(hostname);
   const conditions = [...query.map(queryPattern), ...headers.map(headerPattern)].join('');
-  return `^${host}${literal(location)}\\S*\\s\\d+\\s${method ? literal(method) : '\\S+'}\\s${conditions}`;
+  return `${host}${literal(location)}\\S*\\s\\d+\\s${method ? literal(method) : '\\S+'}\\s${conditions}`;
 }
 
 /**

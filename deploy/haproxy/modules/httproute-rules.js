@@ -61,6 +61,7 @@ function readRule(instance, given, field, { rejection, unresolved }) {
   const matches = parseList(orDefault(rule.matches), `${field}.matches`, MAX_MATCHES, (match, matchField) =>
     attempt(problems, () => readMatch(match, matchField, problems)),
   );
+  warnAboutPathParameters(instance, listOf(rule.matches), field);
   const filterTypes = [rule, ...listOf(rule.backendRefs)]
     .flatMap((one) => listOf(one?.filters))
     .map((one) => one?.type);
@@ -123,6 +124,19 @@ function warnAboutRepeatedNames(instance, rules) {
     if (!name || names.indexOf(name) === index) return;
     warn(instance, 'RuleNameRepeated', `spec.rules[${index}].name: ${quote(name)} is not unique; rename the rule`);
   });
+}
+
+/**
+ * Paths are compared without their parameters, so such a match is broader than it looks.
+ * @param {Instance} instance
+ * @param {({ path?: { value?: unknown } } | null)[]} matches
+ * @param {string} ruleField
+ */
+function warnAboutPathParameters(instance, matches, ruleField) {
+  const index = matches.findIndex((match) => typeof match?.path?.value === 'string' && /;|%3b/i.test(match.path.value));
+  if (index === -1) return;
+  const field = `${ruleField}.matches[${index}].path.value`;
+  warn(instance, 'PathParameterIgnored', `${field}: the text from ";" to the next "/" is ignored; remove it`);
 }
 
 /**

@@ -1,9 +1,8 @@
 // The filters RequestRedirect and URLRewrite.
 /** @import { Fields, PathChange, Redirect, Report } from './httproute-policy-types.js' */
 import { fail } from 'rendergate';
-import { hasControlCharacter, quote } from './fields.js';
+import { hasControlCharacter, isPort, quote } from './fields.js';
 import { parseHost } from './hostnames.js';
-import { isPort } from './servers.js';
 
 export const DEFAULT_PORTS = { http: 80, https: 443 };
 const REDIRECT_CODES = [301, 302, 303, 307, 308];
@@ -86,7 +85,7 @@ export function checkPrefixMatches(matches, field, report) {
  * @param {string} field
  */
 function readPath(value, field) {
-  if (typeof value !== 'string' || hasControlCharacter(value) || /\p{Surrogate}/u.test(value)) {
+  if (typeof value !== 'string' || hasControlCharacter(value) || !value.isWellFormed()) {
     fail(field, 'is not a path', { expected: 'one line of text', fix: 'use a path such as /v2' });
   }
   const path = value.replace(/%(?![0-9A-Fa-f]{2})|[^\w%/.~!$&'()*+,;=:@-]+/g, (part) => encodeURIComponent(part));

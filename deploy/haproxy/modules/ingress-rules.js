@@ -10,11 +10,7 @@ import { parseHost } from './hostnames.js';
 import { addBackend } from './ingress-backends.js';
 import { rejectAccessRule, warn } from './instance.js';
 import { groupCount, literalPrefix, REGEX_SYNTAX, regexProblem } from './regex.js';
-import { parsePath } from './url-paths.js';
-
-// HAProxy's prefix tree counts bits in a 16-bit number: two keys that share 4,096 bytes make it lose other tenants'
-// keys. It also splits a map line that exceeds its 16 kB buffer, and the second part could claim a host.
-const MAX_KEY_LENGTH = 2000;
+import { MAX_KEY_LENGTH, parsePath } from './url-paths.js';
 
 /**
  * Validates spec.rules and spec.defaultBackend.

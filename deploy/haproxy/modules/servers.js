@@ -1,7 +1,7 @@
 /** @import { KubernetesObject } from 'rendergate' */
 /** @import { Backend, Instance, Server } from './types.js' */
 import { isIp, sha256 } from 'rendergate';
-import { listOf } from './fields.js';
+import { isPort, listOf } from './fields.js';
 import { warn } from './instance.js';
 import { clusterIpFamily } from './ip-family.js';
 
@@ -107,9 +107,4 @@ export function withStableIds(servers) {
 export function findTcpPort(service, port) {
   const key = typeof port === 'number' ? 'port' : 'name';
   return listOf(service.spec?.ports).find((one) => one?.[key] === port && (one.protocol ?? 'TCP') === 'TCP');
-}
-
-/** @param {unknown} value */
-export function isPort(value) {
-  return typeof value === 'number' && Number.isInteger(value) && value > 0 && value < 65536;
 }

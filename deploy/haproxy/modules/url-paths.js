@@ -1,6 +1,10 @@
 import { fail, pathKey } from 'rendergate';
 import { hasControlCharacter } from './fields.js';
 
+// HAProxy's prefix tree counts half bits in a signed 16-bit number. Keys that share 2,048 bytes make it return wrong
+// entries, also for other tenants' requests.
+export const MAX_KEY_LENGTH = 2000;
+
 /**
  * Validates the path of an Ingress or a route, and returns its canonical form.
  * @param {unknown} value
