@@ -18,6 +18,8 @@ const CLIENTS = 8;
 const SINGLES = 5;
 /** Longer than the default --reload-interval, which would otherwise be what is measured. */
 const QUIET_MS = 4_000;
+/** The server samples its gauges periodically, and the baseline has to include the Gateway. */
+const GAUGE_LAG_MS = 15_000;
 const SETTLE_LIMIT_MS = 300_000;
 
 /** The life of many HTTPRoutes on a real API server, with the webhook on and a real HAProxy. */
@@ -39,6 +41,7 @@ async function lifecycleRows(cluster: LiveCluster, size: number): Promise<readon
     (await attachedRoutes(cluster)) === 0 && (await serviceCount(cluster)) === services + 1;
   if (!(await settled(isReady, Boolean)))
     throw new Error(cluster.server.log.describe('the Gateway got no status or no Service'));
+  await setTimeout(GAUGE_LAG_MS);
   const empty = await settled(
     () => footprint(cluster),
     (counts) => counts['ledger entries'] === 0 && !Object.values(counts).includes(Number.NaN),
