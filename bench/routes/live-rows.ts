@@ -18,8 +18,8 @@ const CLIENTS = 8;
 const SINGLES = 5;
 /** Longer than the default --reload-interval, which would otherwise be what is measured. */
 const QUIET_MS = 4_000;
-/** The server samples its gauges periodically, and the baseline has to include the Gateway. */
-const GAUGE_LAG_MS = 15_000;
+/** The server samples its gauges every 15 seconds, and the baseline has to include the Gateway. */
+const GAUGE_LAG_MS = 20_000;
 const SETTLE_LIMIT_MS = 300_000;
 
 /** The life of many HTTPRoutes on a real API server, with the webhook on and a real HAProxy. */
