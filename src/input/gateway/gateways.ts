@@ -45,6 +45,7 @@ export function gatewayController({ watchedResources, extraContext }: RenderConf
 export class Gateways {
   readonly #aliases: ReadonlyMap<string, string>;
   readonly #controller: string | undefined;
+  readonly #watchedNamespaces: readonly string[] | undefined;
   readonly #assumedClasses: readonly string[];
   readonly #assumedGateways: readonly string[];
 
@@ -58,6 +59,7 @@ export class Gateways {
     );
     this.#aliases = new Map(watched.reverse().map(({ kind, alias }) => [kind, alias]));
     this.#controller = gatewayController(config);
+    this.#watchedNamespaces = watched.find(({ kind }) => kind === 'Gateway')?.namespaces;
     this.#assumedClasses = gatewayClass;
     this.#assumedGateways = gateway;
     if (this.#controller === undefined && gatewayClass.length > 0)
@@ -116,6 +118,11 @@ export class Gateways {
 
   #parentProblem(parent: ParentRef, routeNamespace: string): NotServed | undefined {
     const key = `${parent.namespace}/${parent.name}`;
+    if (this.#watchedNamespaces?.includes(parent.namespace) === false) {
+      const reason = `Gateway ${key} is in a namespace that is not watched`;
+      const fix = `add ${parent.namespace} to watchedResources.${this.#alias('Gateway')}.namespaces`;
+      return { reason, message: singleLine(`${reason}; ${fix}`), isError: false };
+    }
     const gateway = this.#get('Gateway', parent.namespace, parent.name);
     if (gateway === undefined) {
       const hasOwn = this.#all('Gateway').some((one) => this.#gatewayProblem(one) === undefined);

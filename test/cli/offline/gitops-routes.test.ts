@@ -20,6 +20,11 @@ const cwd = writeTree(scratch.path, {
   ),
   'foreign/kustomization.yaml': 'patches: [{ path: patch.yaml }]\n',
   'foreign/patch.yaml': ROUTE,
+  'shop-only.yaml': JSON.stringify({
+    apiVersion: 'rendergate.dev/v1alpha1',
+    kind: 'RenderConfig',
+    spec: { extends: 'shipped', watchedResources: { gateways: { namespaces: ['shop'] } } },
+  }),
   'ingress/web.yaml': INGRESS,
   'ingress/route.yaml': ROUTE,
   'ingress/unrelated.yaml': [CONFIG_MAP, CONFIG_MAP, NAMESPACE, NAMESPACE].join('---\n'),
@@ -33,6 +38,11 @@ it.each([
   ['review -f app --gateway-class edge', 2, 'pass --gateway infra/public'],
   ['review -f app --gateway infra/other', 0, 'allowed (not checked: Gateway infra/public is missing)'],
   ['render -o none --gateway-class edge', 2, 'cannot render HTTPRoute shop/web: Gateway infra/public is missing'],
+  [
+    'review -f app --gateway-class edge --config shop-only.yaml',
+    0,
+    'add infra to watchedResources.gateways.namespaces',
+  ],
   ['explain httproutes/shop/web --gateway infra/public', 0, 'haproxy.cfg lines'],
 ])('%s exits with %d in a repository without the Gateway', async (line, expected, message) => {
   const { code, stdout, stderr } = await run(`${line} --resources app`);
