@@ -1,21 +1,21 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Document, isCollection, isScalar, isSeq, type Pair, parseDocument, visit } from 'yaml';
 
 import { parseConfig } from '../../src/config/parse-config.js';
+import { templateReader } from '../../src/config/read-files.js';
 import { ConfigError } from '../../src/config/render-config.js';
 import { SHIPPED_CONFIG } from '../support/project.js';
 
 const SHIPPED = readFileSync(join(SHIPPED_CONFIG, 'rendergate.yaml'), 'utf8');
+const readTemplate = templateReader(SHIPPED_CONFIG);
 
 /** Loads, or tells mistakes that have a place in the text; anything else that is thrown fails the test. */
 function loadsOrTells(text: string): void {
   try {
-    parseConfig(text, 'rendergate.yaml', (name) =>
-      existsSync(join(SHIPPED_CONFIG, name)) ? { text: 'x' } : { problem: 'is not there', files: ['templates/x.eta'] },
-    );
+    parseConfig(text, 'rendergate.yaml', readTemplate);
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error;
     expect(error.diagnostics.length).toBeGreaterThan(0);
@@ -61,7 +61,7 @@ function damaged(text: string, at: number, damage: Damage): string {
 
 describe('the shipped document', () => {
   it('loads', () => {
-    expect(parseConfig(SHIPPED, 'rendergate.yaml', () => ({ text: 'x' })).components).toHaveLength(19);
+    expect(parseConfig(SHIPPED, 'rendergate.yaml', readTemplate).components).toHaveLength(19);
   });
 
   it('with one to three fields damaged loads, or each mistake has a place in it', () => {

@@ -49,7 +49,10 @@ describe('the ConfigMap', () => {
     const folder = scratch.folder('renamed');
     const text = readFileSync(join(SHIPPED_CONFIG, 'rendergate.yaml'), 'utf8');
     const inline = text
-      .replaceAll(/templateFile: \S+?(?=[,\s])/g, 'template: "x"')
+      .replaceAll(
+        /templateFile: (\S+?)(?=[,\s])/g,
+        (_, file) => `template: ${JSON.stringify(readFileSync(join(SHIPPED_CONFIG, file), 'utf8'))}`,
+      )
       .replaceAll(/file: modules\S+/g, 'code: "// x"');
     writeFileSync(join(folder, 'edge.yaml'), inline);
     const path = join(folder, 'edge.yaml');
