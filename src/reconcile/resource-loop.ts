@@ -1,6 +1,7 @@
 import type { Logger } from 'pino';
 import { Backoff } from '../util/backoff.js';
-import type { ApplyFailure, ApplyResult, FailedSource } from '../cluster/apply/resource-applier.js';
+import type { ApplyFailure } from '../cluster/apply/apply-failure.js';
+import type { ApplyResult, FailedSource } from '../cluster/apply/resource-applier.js';
 import { LogDeduplicator } from '../util/log-deduplicator.js';
 import { messageOf } from '../util/system-error.js';
 import type { RenderedResource } from '../render/protocol/outputs.js';

@@ -1,4 +1,5 @@
-import type { ApplyFailure, ApplyResult } from '../../src/cluster/apply/resource-applier.js';
+import type { ApplyFailure } from '../../src/cluster/apply/apply-failure.js';
+import type { ApplyResult } from '../../src/cluster/apply/resource-applier.js';
 import type { Applier } from '../../src/reconcile/resource-loop.js';
 import type { RenderedResource } from '../../src/render/protocol/outputs.js';
 
