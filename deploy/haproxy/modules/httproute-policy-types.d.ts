@@ -1,3 +1,5 @@
+import type { KubernetesObject } from 'rendergate';
+
 /** The filters and timeouts of one backend: those of the rule, then those of the backendRef. */
 export type Policy = {
   cors?: Cors;
@@ -33,4 +35,4 @@ export type Unsupported = { field: string; reason: string; message: string };
 export type Report = (field: string, message: string, reason?: string) => void;
 
 /** A part of an object that no API server may have validated. */
-export type Fields = Readonly<Record<string, any>>;
+export type Fields = Omit<KubernetesObject, 'metadata'>;
