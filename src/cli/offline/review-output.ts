@@ -1,6 +1,7 @@
 import { hash } from 'node:crypto';
 import { createTwoFilesPatch } from 'diff';
 import type { Judgement } from '../../admission/decision.js';
+import { wrapWarnings } from '../../admission/wrap-warnings.js';
 import { type ScopeFields, scopeFields } from '../../check/scope-policy.js';
 import { gatewayKindOf } from '../../manifests/gateway-kinds.js';
 import type { ManifestObject } from '../../manifests/manifest.js';
@@ -42,6 +43,12 @@ export function toJson(object: ManifestObject, judgement: Judgement): ReviewJson
     phasesMs,
     object: { apiVersion, kind, namespace, name },
   };
+}
+
+/** The warnings are those of an AdmissionReview, with the same length limit. */
+export function formatJson(results: readonly ReviewJson[]): string {
+  const wrapped = results.map((result) => ({ ...result, warnings: wrapWarnings(result.warnings) }));
+  return `${JSON.stringify(wrapped.length === 1 ? wrapped[0] : wrapped, null, 2)}\n`;
 }
 
 export function printText(result: ReviewJson): void {

@@ -22,7 +22,7 @@ import { findingsOf } from './review-findings.js';
 import { reviewRank, whyNotRendered } from './review-gateways.js';
 import { formatGithub, guardStderr } from './review-github.js';
 import { formatSarif } from './review-sarif.js';
-import { printDiff, printText, type ReviewJson, toJson } from './review-output.js';
+import { formatJson, printDiff, printText, type ReviewJson, toJson } from './review-output.js';
 
 export interface ReviewOptions extends InputOptions {
   readonly filename: readonly string[];
@@ -108,8 +108,7 @@ function printReport(
   objects: readonly ChangedObject[],
   results: readonly ReviewJson[],
 ): void {
-  if (output === 'json')
-    process.stdout.write(`${JSON.stringify(results.length === 1 ? results[0] : results, null, 2)}\n`);
+  if (output === 'json') process.stdout.write(formatJson(results));
   if (output !== 'sarif' && output !== 'github') return;
   const findings = objects.flatMap((object, at) => (results[at] === undefined ? [] : findingsOf(object, results[at])));
   process.stdout.write(output === 'sarif' ? formatSarif(findings) : formatGithub(findings));
