@@ -13,8 +13,8 @@ export interface ConfigReviewOptions {
   readonly followed: { readonly namespace: string; readonly name: string } | undefined;
 }
 
-/** Of what is compiled while others wait; several times the shipped configuration. */
-const MAX_CHARACTERS = 256 * 1024;
+/** Other reviews wait while a configuration is compiled. A full copy of the shipped one has to fit. */
+const MAX_CHARACTERS = 512 * 1024;
 const TOO_LARGE = 'too large to compile during admission: check its status for errors';
 
 const [GROUP] = API_VERSION.split('/');

@@ -1,7 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
+import { load } from 'js-yaml';
 import type { ReviewRecord } from '../../src/admission/review-record.js';
 import { ReviewRouter, type ReviewRouterOptions } from '../../src/admission/review-router.js';
-import { parseCheckedObject } from '../../src/app/load.js';
+import { loadCheckedConfig, parseCheckedObject } from '../../src/app/load.js';
+import { inlineDocument } from '../../src/config/inline-config.js';
+import { SHIPPED_CONFIG } from '../support/project.js';
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -105,10 +108,16 @@ describe('the review of a RenderConfig', () => {
     expect(await review(dying)).toMatchObject({ allowed: true });
   });
 
+  it('compiles a full copy of the shipped configuration', async () => {
+    const { review, records } = openRouter();
+    await review(load(inlineDocument(SHIPPED_CONFIG, loadCheckedConfig(SHIPPED_CONFIG))) as Fields);
+    expect(records).toMatchObject([{ verdict: 'allowed', reason: 'config' }]);
+  });
+
   it('never takes the main thread for itself, however many are sent and however large', async () => {
     const { review } = openRouter();
     const site = { source: 'sites', group: 'lines', kind: 'text', template: '<%= a %>'.repeat(30_000) };
-    const large = await review(changed({ components: { site: { ...site, template: 'x'.repeat(300_000) } } }));
+    const large = await review(changed({ components: { site: { ...site, template: 'x'.repeat(600_000) } } }));
     expect(large).toMatchObject({ allowed: true, warnings: [expect.stringContaining('check its status for errors')] });
     const codes: (number | undefined)[] = [];
     while (codes.at(-1) !== 503) codes.push((await review(changed({ components: { site } }))).status?.code);
