@@ -259,7 +259,8 @@ const base64 = (bytes: number): string => Buffer.alloc(bytes, 'x').toString('bas
         const [resources, output] = [scratch.folder(`held-${count}`), scratch.folder(`cold-${count}`)];
         const args = ['--config', config, '--resources', manifests(resources, objects), '-o', output];
         expect(await rendergate(['render', ...args])).toMatchObject({ code: 0 });
-        const { 'maps.yaml': documents = '', ...files } = filesIn(output);
+        const { 'maps.yaml': documents = '', 'gateway-services.yaml': services, ...files } = filesIn(output);
+        expect(services).toBe('');
         expect(documents.match(/^---$/gm) ?? []).toHaveLength(count);
         // The EndpointSlices of the last batch may come after its Ingresses.
         await until(() => isDeepStrictEqual(filesIn(running.current), files));

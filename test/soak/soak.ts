@@ -149,9 +149,14 @@ class SoakRun {
 
 /** Whether the published files become those, before it is given up. */
 async function comesToRest(current: string, cold: string): Promise<boolean> {
-  const wanted = JSON.stringify(filesIn(cold));
+  // A server with a cluster applies resources instead of publishing them. This one has no Gateway.
+  const textOf = (folder: string): string => {
+    const { 'gateway-services.yaml': services = '', ...files } = filesIn(folder);
+    return JSON.stringify([services, files]);
+  };
+  const wanted = textOf(cold);
   try {
-    await until(() => JSON.stringify(filesIn(current)) === wanted, REST_MS);
+    await until(() => textOf(current) === wanted, REST_MS);
     return true;
   } catch {
     return false;
