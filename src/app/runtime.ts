@@ -86,7 +86,7 @@ export function createRuntime(options: RuntimeOptions): Runtime {
   // What may fail comes first, while nothing is open that would have to be closed.
   const isBeside = options.quarantine === undefined && output !== undefined;
   const state = isBeside ? quarantineBeside(output, log) : quarantineInMemory(options.quarantine);
-  const inputs = openInputs(options, { host: () => host, onChange: () => coordinator.inputsChanged() });
+  const inputs = openInputs(options, () => coordinator);
   const host = new RenderHost({
     config,
     onContents: (verdicts) => inputs?.settled(verdicts),
@@ -155,20 +155,13 @@ export function createRuntime(options: RuntimeOptions): Runtime {
 /** Whoever reads URLs for templates; undefined where the configuration names none that may be read. */
 function openInputs(
   { config: { http: settings }, credentials = '', log, onFetch, urlBounds: bounds }: RuntimeOptions,
-  { host, onChange }: { readonly host: () => RenderHost; readonly onChange: () => void },
+  coordinator: () => Coordinator,
 ): HttpInputs | undefined {
   if (settings === undefined) return undefined;
   return new HttpInputs({
     ...{ settings, credentials, log, onFetch, bounds },
-    onChange: (answers) => {
-      host().tell('supply', { answers });
-      onChange();
-    },
-    // A thread that is lost has read nothing; its successor will.
-    holds: (key) =>
-      host()
-        .request('holdsContent', { key })
-        .catch(() => true),
+    onChange: (answers) => coordinator().supply(answers),
+    holds: (key) => coordinator().holdsContent(key),
   });
 }
 

@@ -4,6 +4,7 @@ import type { VerdictCache } from '../check/verdict-cache.js';
 import { messageOf } from '../util/system-error.js';
 import type { RenderSettings } from '../config/render-config.js';
 import type { ReconcileReply, ThreadApi } from '../render/protocol/messages.js';
+import type { HttpAnswer } from '../render/protocol/need.js';
 import type {
   ListedPart,
   ObjectChange,
@@ -16,6 +17,7 @@ import { ThreadLost } from '../render/host/render-thread.js';
 import type { Audit } from './audit.js';
 import { ColdWatch } from './cold-watch.js';
 import { Deployment, type DeploymentOptions } from './deployment.js';
+import { InputBuffer } from './input-buffer.js';
 import { QuarantineReport } from './quarantine-report.js';
 import { type Role, Roles } from './role.js';
 import { type Rendered, settle, type Settled } from './settle.js';
@@ -63,6 +65,10 @@ export class Coordinator {
   readonly #trigger: Trigger;
   readonly #coldWatch: ColdWatch;
   readonly #deployment: Deployment;
+  readonly #inputs = new InputBuffer({
+    store: (request) => void this.#store(request),
+    supply: (answers) => this.options.host.tell('supply', { answers }),
+  });
   #revision = 0;
   #retryMs: number = RETRY_MS.first;
   #retry: NodeJS.Timeout | undefined;
@@ -112,24 +118,33 @@ export class Coordinator {
 
   /** Hands stored changes to the render thread and asks for a cycle. Returns the revision at which they are in. */
   change(changes: readonly ObjectChange[]): number {
-    return this.#take({ changes });
+    this.#inputs.change(changes);
+    this.inputsChanged();
+    return ++this.#revision;
   }
 
   /** As `change`, with all objects that there are of this part. */
   relist(part: ListedPart, changes: readonly ObjectChange[]): number {
-    return this.#take({ changes, relist: part });
+    this.#inputs.relist(part, changes);
+    this.inputsChanged();
+    return ++this.#revision;
   }
 
-  /** Something that renders read has changed, and the render thread knows of it. */
+  /** As `change`, for the contents of URLs. */
+  supply(answers: readonly HttpAnswer[]): void {
+    this.#inputs.supply(answers);
+    this.inputsChanged();
+  }
+
+  /** Whether the render thread has the content or is about to get it. Its URL must be refreshed for that long. */
+  async holdsContent(key: string): Promise<boolean> {
+    // A thread that is lost has read nothing; its successor will.
+    return this.#inputs.hasContent(key) || this.options.host.request('holdsContent', { key }).catch(() => true);
+  }
+
+  /** Something that renders read has changed. */
   inputsChanged(): void {
     if (this.#started) this.#trigger.fire();
-  }
-
-  #take(body: ThreadApi['store'][0]): number {
-    const revision = ++this.#revision;
-    void this.#store(body);
-    if (this.#started) this.#trigger.fire();
-    return revision;
   }
 
   async #store(body: ThreadApi['store'][0]): Promise<void> {
@@ -200,6 +215,7 @@ export class Coordinator {
     this.#acting = this.#roles.current;
     clearTimeout(this.#retry);
     const started = performance.now();
+    this.#inputs.pause();
     try {
       const report = await this.#cycle();
       const result = this.#isCut && report.result !== 'published' ? 'cancelled' : report.result;
@@ -207,6 +223,8 @@ export class Coordinator {
     } catch (error) {
       if (error instanceof ThreadLost) this.#trigger.fire();
       else this.#fail(internalError(error));
+    } finally {
+      this.#inputs.resume();
     }
     await this.#deployment.handled();
   }
@@ -322,6 +340,8 @@ export class Coordinator {
     revision: number,
   ): Promise<ReconcileReport['result']> {
     const { host, log, onAccepted, saveQuarantine } = this.options;
+    // The render thread accepts new URL contents only if their readers' inputs have not changed since the render.
+    this.#inputs.resume();
     const effects = await host.request('effects', { render: rendered.render });
     const stored = await host.accept(rendered.render);
     if (stored === undefined) {

@@ -8,7 +8,7 @@ import { post } from '../admission/posting.js';
 import { component, type ConfigParts, gone, output, renderConfig, site } from '../support/render-config.js';
 import { openRooted, type World, type WorldOptions } from '../support/runtime-world.js';
 import { makeScratch, type Scratch } from '../support/scratch.js';
-import { ScriptedChecker } from '../support/scripted-checker.js';
+import { Held, ScriptedChecker } from '../support/scripted-checker.js';
 import { until } from '../support/until.js';
 import { TextServer } from './text-server.js';
 
@@ -96,6 +96,20 @@ describe('the content of a URL', () => {
     expect(checker.runs).toBe(runs + 1);
     server.answers.set('/x', 'three');
     await comes('plain\nthree\nbecause\n');
+  });
+
+  it('is served if it arrives while the checker refuses the previous one', async () => {
+    server.answers.set('/x', 'one');
+    const checker = await open([site('b', { list: 'x' })]);
+    const check = new Held();
+    checker.verdict = check.verdict;
+    server.answers.set('/x', 'refused');
+    await check.started;
+    server.answers.set('/x', 'fixed');
+    await until(() => server.headers.some((headers) => headers['if-none-match'] === '"fixed"'));
+    check.end();
+    await world.runtime.coordinator.settled();
+    expect(await served()).toBe('fixed\n');
   });
 
   it('is not asked for any more when nobody reads it', async () => {

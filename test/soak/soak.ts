@@ -31,6 +31,8 @@ export interface Finding {
 interface Sample {
   readonly heapMiB: number;
   readonly residentMiB: number;
+  /** Since the start. */
+  readonly published: number;
 }
 
 /** Runs a serving process under changes and reviews for so many minutes, and tells what came of it. */
@@ -59,6 +61,7 @@ export async function soak(
     return [
       finding(code === 0 && isSame, `outputs equal those of a cold process ${code === 0 ? '' : stderr}`),
       ...run.findings(minutes * 60),
+      progress(samples),
       ...memory(samples),
     ];
   } finally {
@@ -107,7 +110,9 @@ class SoakRun {
     const { allowed, denied, wrong } = this.#reviews;
     const { done } = this.changes;
     const lost = this.server.log.lines.filter(({ msg }) => msg === 'render thread lost');
+    const failed = this.server.log.lines.filter(({ problem }) => /^the checker (still )?refuses/.test(String(problem)));
     return [
+      finding(failed.length === 0, `${failed.length} cycles did not isolate the faulty objects`),
       finding(this.#failures.length === 0, `no call of the soak itself failed ${this.#failures[0] ?? ''}`),
       finding(done >= 0.9 * CHANGES_A_SECOND * seconds, `${done} changes in ${seconds} s`),
       finding(
@@ -140,9 +145,12 @@ class SoakRun {
     const sample = {
       heapMiB: Number(bytes) / MIB,
       residentMiB: Number(/VmRSS:\s+(\d+)/.exec(status)?.[1] ?? Number.NaN) / 1024,
+      published: log.lines.filter(({ msg }) => msg === 'published').length,
     };
-    const { heapMiB, residentMiB } = sample;
-    this.say(`${this.changes.done} changes, heap ${heapMiB.toFixed(1)} MiB, resident ${residentMiB.toFixed(0)} MiB`);
+    const { heapMiB, residentMiB, published } = sample;
+    this.say(
+      `${this.changes.done} changes, ${published} publications, heap ${heapMiB.toFixed(1)} MiB, resident ${residentMiB.toFixed(0)} MiB`,
+    );
     return sample;
   }
 }
@@ -161,6 +169,13 @@ async function comesToRest(current: string, cold: string): Promise<boolean> {
   } catch {
     return false;
   }
+}
+
+/** The final comparison cannot show a stall, because the server catches up once the changes stop. */
+function progress(samples: readonly Sample[]): Finding {
+  const counts = samples.map(({ published }) => published);
+  const stalled = counts.some((count, at) => count === counts[at - QUARTER]);
+  return finding(!stalled, `${counts.at(-1)} publications, ${stalled ? 'none in one' : 'some in every'} quarter`);
 }
 
 function memory(samples: readonly Sample[]): readonly Finding[] {

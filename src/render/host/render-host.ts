@@ -5,6 +5,7 @@ import type { Answer, ContentVerdicts, Need } from '../protocol/need.js';
 import type { RenderProgress } from '../protocol/progress.js';
 import type { NewsName, ReconcileReply, RequestName, ReviewReply, ThreadApi } from '../protocol/messages.js';
 import type { ObjectChange, StoredQuarantine } from '../protocol/objects.js';
+import { portions } from './portions.js';
 import { RenderThread } from './render-thread.js';
 
 export interface RenderHostOptions {
@@ -276,22 +277,4 @@ export class RenderHost {
       .catch(() => (this.#feeding = undefined)); // only when the host was closed
     this.#feeding = starting;
   }
-}
-
-/** Characters of one message: where the thread's heap has no room, one that is larger than the heap ends the whole process. */
-const PORTION = 4 * 1024 * 1024;
-
-function portions(changes: readonly ObjectChange[]): readonly (readonly ObjectChange[])[] {
-  const all: ObjectChange[][] = [];
-  let left = 0;
-  for (const change of changes) {
-    const length = change.text?.length ?? 0;
-    if (all.length === 0 || left < length) {
-      all.push([]);
-      left = PORTION;
-    }
-    all.at(-1)?.push(change);
-    left -= length;
-  }
-  return all;
 }
