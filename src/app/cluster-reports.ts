@@ -6,6 +6,7 @@ import type { ClusterEvent, Regarding } from '../cluster/status/event-text.js';
 import type { EventWriter } from '../cluster/status/event-writer.js';
 import { StatusChangeFilter } from '../cluster/status/status-change-filter.js';
 import type { StatusWriter } from '../cluster/status/status-writer.js';
+import { patchedResources } from '../config/patched-resources.js';
 import type { RenderConfig, WatchedResource } from '../config/render-config.js';
 import type { Acceptance, OutcomeSink } from '../reconcile/outcome.js';
 import type { ObjectEvent } from '../render/protocol/messages.js';
@@ -155,13 +156,6 @@ export async function openReports(options: ReportOptions): Promise<ClusterReport
   const events = new EventWriter({ client, log, instance: ownName(), onResult });
   const reports = new ClusterReports(config, statuses, events, ownPod(namespace));
   return reports;
-}
-
-function patchedResources({ components, watchedResources }: RenderConfig): readonly WatchedResource[] {
-  const patched = new Set(
-    components.flatMap(({ effects, sources }) => (effects.includes('statusPatch') ? sources : [])),
-  );
-  return watchedResources.filter(({ alias }) => patched.has(alias));
 }
 
 function ownPod(namespace: string): Regarding | undefined {

@@ -1,4 +1,5 @@
 import { inNamespace } from '../config/controller-resources.js';
+import { patchedResources } from '../config/patched-resources.js';
 import type { RenderConfig, WatchedResource } from '../config/render-config.js';
 import { onlyName } from '../config/selection.js';
 import { groupOf } from '../cluster/client/api-group.js';
@@ -162,19 +163,12 @@ function accessElsewhere(config: RenderConfig, own: string, fullname: string): M
  * To read what is watched in this namespace only, or with undefined over the cluster, and to patch the statuses that
  * components may: nothing else of these objects. Optional resources are included: their CRD may come later.
  */
-function watchedRules({ watchedResources, components }: RenderConfig, namespace: string | undefined): Rule[] {
-  const watched = watchedResources.filter(({ namespaces }) =>
-    namespace === undefined ? namespaces === undefined : namespaces?.includes(namespace),
-  );
-  const patching = components.filter(({ effects }) => effects.includes('statusPatch'));
-  const aliases = new Set(patching.flatMap(({ sources }) => sources));
+function watchedRules(config: RenderConfig, namespace: string | undefined): Rule[] {
+  const isInScope = ({ namespaces }: WatchedResource): boolean =>
+    namespace === undefined ? namespaces === undefined : namespaces?.includes(namespace) === true;
   return [
-    ...rulesOf(watched, '', READ),
-    ...rulesOf(
-      watched.filter(({ alias }) => aliases.has(alias)),
-      '/status',
-      ['patch'],
-    ),
+    ...rulesOf(config.watchedResources.filter(isInScope), '', READ),
+    ...rulesOf(patchedResources(config).filter(isInScope), '/status', ['patch']),
   ];
 }
 

@@ -4,6 +4,7 @@ import { acceptsOf, EmbeddedCluster } from '../../manifests/embedded-cluster.js'
 import { KubeCluster } from '../../cluster/watch/kube-cluster.js';
 import { messageOf } from '../../util/system-error.js';
 import { appliedResources, inNamespace } from '../../config/controller-resources.js';
+import { patchedResources } from '../../config/patched-resources.js';
 import type { RenderConfig } from '../../config/render-config.js';
 import { UsageError } from '../../util/usage-error.js';
 import { ownNamespace } from '../../util/own-namespace.js';
@@ -52,7 +53,7 @@ export async function openCluster(options: ClusterOptions): Promise<OpenedCluste
 }
 
 function kubeCluster(client: ApiClient, config: RenderConfig, own: string): Cluster {
-  const patched = config.components.flatMap(({ effects, sources }) => (effects.includes('statusPatch') ? sources : []));
+  const patched = patchedResources(config).map(({ alias }) => alias);
   // Status is written to `apiVersion`, so the cluster must serve that version.
   const resources = inNamespace(own, config.watchedResources).map((resource) =>
     patched.includes(resource.alias) ? { ...resource, otherVersions: [] } : resource,
