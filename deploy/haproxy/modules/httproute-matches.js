@@ -57,7 +57,8 @@ export function wonCandidates(instance, plan, candidates) {
   const won = candidates.filter((candidate) => {
     const winner = instance.shared.select('routes', 'match', candidate.id);
     if (winner === plan.rank) return true;
-    warnings.add(`${titleOf(candidate)} is already served by ${ownerOf(winner)} (${lossReason(winner, plan.rank)})`);
+    const cause = `${titleOf(candidate)} is already served by ${ownerOf(winner)} (${lossReason(winner, plan.rank)})`;
+    warnings.add(`${candidate.rule.field}: ${cause}; change one of the matches`);
     return false;
   });
   for (const message of warnings) warn(instance, 'RouteTaken', message);

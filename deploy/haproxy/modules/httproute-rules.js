@@ -10,7 +10,7 @@ import { attempt } from './httproute-problems.js';
 import { warn } from './instance.js';
 
 /** @typedef {{ backend: RouteBackend, weight: number }} Share */
-/** @typedef {{ label: string, matches: RouteMatch[], shares: Share[], problems: RouteProblem[] }} Rule */
+/** @typedef {{ field: string, label: string, matches: RouteMatch[], shares: Share[], problems: RouteProblem[] }} Rule */
 
 // The limits of the CRD.
 const MAX_RULES = 16;
@@ -77,6 +77,7 @@ function readRule(instance, given, field, { rejection, unresolved }) {
     });
   }
   return {
+    field,
     label: typeof rule.name === 'string' ? quote(rule.name) : field,
     matches: matches.filter((match) => match !== undefined),
     shares: attempt(problems, () => readShares(instance, rule, field, problems, unresolved)) ?? [],
@@ -152,5 +153,8 @@ function indexBackends(rules) {
       const weight = shares.reduce((sum, share) => sum + (share.backend.name === name ? share.weight : 0), 0);
       return weight > 0 ? [{ backend, weight }] : [];
     });
-  return { backends, rules: rules.map(({ matches, shares }) => ({ matches, targets: targetsOf(shares) })) };
+  return {
+    backends,
+    rules: rules.map(({ field, matches, shares }) => ({ field, matches, targets: targetsOf(shares) })),
+  };
 }

@@ -16,8 +16,8 @@ export type RoutePlan = {
 /** `listener` is a listener's id. `hostname` is what the route and the listener have in common; `*` is any host. */
 export type RouteSite = { listener: string; hostname: string };
 
-/** Neither list is empty. */
-export type RouteRule = { matches: RouteMatch[]; targets: RouteTarget[] };
+/** `field` is the rule's place in the route. Neither list is empty. */
+export type RouteRule = { field: string; matches: RouteMatch[]; targets: RouteTarget[] };
 
 export type RouteMatch = {
   /** As `pathKey` returns it. A prefix ends in "/", so that it matches whole path elements. */
