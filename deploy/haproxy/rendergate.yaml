@@ -174,6 +174,7 @@ spec:
         - $.status.conditions
 
   modules:
+    access-annotations: { file: modules/access-annotations.js }
     acme: { file: modules/acme.js }
     affinity-annotations: { file: modules/affinity-annotations.js }
     annotation-parsers: { file: modules/annotation-parsers.js }
@@ -193,6 +194,7 @@ spec:
     fields: { file: modules/fields.js }
     foreign-annotations: { file: modules/foreign-annotations.js }
     gateway-addresses: { file: modules/gateway-addresses.js }
+    gateway-annotations: { file: modules/gateway-annotations.js }
     gateway-class: { file: modules/gateway-class.js }
     gateway-conditions: { file: modules/gateway-conditions.js }
     gateway-crt-list: { file: modules/gateway-crt-list.js }
@@ -464,8 +466,8 @@ spec:
     controller: rendergate.dev/haproxy
     # Enables the annotation config-backend, which adds raw directives from an allow-list.
     configBackend: false
-    # For an Ingress with another controller's access rule that is not enforced here, such as auth-url or a snippet.
-    # deny: the Ingress is denied, and answers 403 if it is already stored. warn: it is served without the rule.
+    # For an object with another controller's access rule that is not enforced here, such as auth-url or a snippet.
+    # deny: the object is denied, and answers 403 if it is already stored. warn: it is served without the rule.
     unsupportedAccessRules: deny
     # The TLS Secret (namespace/name) for hosts without a certificate and for clients without SNI. See docs/tls.md.
     defaultCertificate: ""

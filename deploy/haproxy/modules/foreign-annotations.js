@@ -110,23 +110,36 @@ function warnIgnored(instance, keys) {
  * @param {Record<string, unknown>} annotations
  */
 function isRedundant(key, annotations) {
+  if (isNeutral(key, annotations[key])) return true;
+  const row = equivalentOf(key);
+  return row !== undefined && annotations[PREFIX + row.name] === annotations[key];
+}
+
+/**
+ * Whether this value turns the annotation off.
+ * @param {string} key
+ * @param {unknown} given
+ */
+export function isNeutral(key, given) {
   const name = nameOf(key);
-  const value = String(annotations[key] ?? '').trim();
+  const value = String(given ?? '').trim();
   if (value === '' || (SWITCH.test(name) && /^(false|off)$/i.test(value))) return true;
   // cert-manager sets this on its solver Ingresses.
   const ranges = ALLOW_LISTS.includes(name) ? value.split(/[\s,]+/) : [];
-  if (ranges.includes('0.0.0.0/0') && ranges.includes('::/0')) return true;
-  const row = equivalentOf(key);
-  return row !== undefined && annotations[PREFIX + row.name] === annotations[key];
+  return ranges.includes('0.0.0.0/0') && ranges.includes('::/0');
 }
 
 /**
  * The kind of access rule, or undefined if the annotation is not one.
  * @param {string} key
  */
-function featureOf(key) {
-  const name = nameOf(key);
-  if (!hasKnownAccessRules(key) || OPTION.test(name)) return undefined;
+export function featureOf(key) {
+  return hasKnownAccessRules(key) ? featureOfName(nameOf(key)) : undefined;
+}
+
+/** @param {string} name An annotation's key without its prefix. */
+export function featureOfName(name) {
+  if (OPTION.test(name)) return undefined;
   return Object.entries(ACCESS_RULES).find(([, patterns]) => patterns.some((one) => matches(one, name)))?.[0];
 }
 

@@ -1,6 +1,7 @@
 /** @import { GatewaySpec, ListenerSpec, SocketSpec } from './gateway-types.js' */
 /** @import { GatewayInstance } from './types.js' */
 import { claimAddresses } from './gateway-addresses.js';
+import { checkAnnotations } from './gateway-annotations.js';
 import { servedGatewayClass } from './gateway-class.js';
 import { isHttp, readListeners } from './gateway-listeners.js';
 import { claimPort } from './gateway-ports.js';
@@ -21,13 +22,15 @@ export function publishGatewaySpec(instance) {
   const { addresses, problem: addressProblem } = claimAddresses(instance);
   const { metadata, problem: infrastructureProblem } = readInfrastructure(instance);
   warnAboutIgnoredFields(instance);
+  const restriction = checkAnnotations(instance, 'Gateway', 'its ports are closed');
+  const accessProblem = restriction && { reason: 'Invalid', message: `${restriction.field}: ${restriction.message}` };
 
   const rejected = gatewayClass.spec.parametersRef
     ? {
         reason: 'InvalidParameters',
         message: `GatewayClass ${gatewayClass.metadata.name} is not accepted; remove its spec.parametersRef`,
       }
-    : (infrastructureProblem ?? addressProblem);
+    : (accessProblem ?? infrastructureProblem ?? addressProblem);
   /** @type {GatewaySpec} */
   const spec = { listeners, sockets, addresses, metadata, ...(rejected && { rejected }) };
   instance.shared.publish('gateway', objectKey(instance), spec);

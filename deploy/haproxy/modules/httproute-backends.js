@@ -5,7 +5,7 @@ import { MAX_SERVERS } from './servers.js';
 import { upstreamOf } from './upstream.js';
 
 /**
- * The backends of an HTTPRoute. One without `upstream` redirects or answers 500.
+ * The backends of an HTTPRoute. One without `upstream` redirects, or answers 403 or 500.
  * @param {Instance} instance
  */
 export function routeBackendsOf(instance) {

@@ -3,6 +3,7 @@
 import { fail, toJson } from 'rendergate';
 import { rankOf } from './claims.js';
 import { parseList } from './fields.js';
+import { checkAnnotations } from './gateway-annotations.js';
 import { parseHost } from './hostnames.js';
 import { checkMapEntries } from './httproute-map.js';
 import { claimMatches } from './httproute-matches.js';
@@ -24,14 +25,15 @@ const MAX_PLAN_LENGTH = 200000;
 export function publishRoute(instance, parents) {
   /** @type {RouteFindings} */
   const findings = { rejection: [], dropped: [], invalid: [], unresolved: [] };
+  const restriction = checkAnnotations(instance, 'HTTPRoute', 'requests get a 403');
   const hostnames = attempt(findings.rejection, () => readHostnames(instance.item.spec.hostnames));
   const attachments = parents.map((parent) => attach(instance, parent, hostnames ?? ['*']));
   const listeners = new Map(attachments.flatMap((one) => one.listeners).map((one) => [one.id, one]));
   const sites = hostnames ? sitesOf([...listeners.values()]) : [];
   attempt(findings.rejection, () => {
-    publishPlan(instance, { rank: rankOf(instance), sites, ...readRules(instance, findings) });
+    publishPlan(instance, { rank: rankOf(instance), sites, ...readRules(instance, findings, Boolean(restriction)) });
   });
-  if (findings.rejection.length === 0) {
+  if (findings.rejection.length === 0 && !restriction) {
     for (const id of listeners.keys()) instance.shared.publish(`attached ${id}`, objectKey(instance), true);
   }
 
@@ -40,6 +42,8 @@ export function publishRoute(instance, parents) {
   for (const problem of new Map(problems.map((one) => [describeProblem(one), one])).values()) {
     reportProblem(instance, problem);
   }
+  // checkAnnotations has recorded its own Events.
+  if (restriction) findings.rejection.unshift({ ...restriction, reason: 'UnsupportedValue' });
   return { attachments, findings };
 }
 

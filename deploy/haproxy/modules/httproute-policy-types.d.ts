@@ -2,6 +2,8 @@ import type { KubernetesObject } from 'rendergate';
 
 /** The filters and timeouts of one backend: those of the rule, then those of the backendRef. */
 export type Policy = {
+  /** The route has an access rule that cannot be enforced, so the backend answers 403. */
+  blocked?: true;
   cors?: Cors;
   /** Applies to the forwarded request, or to the Location of a redirect. */
   path?: PathChange;

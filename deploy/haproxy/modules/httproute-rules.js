@@ -23,9 +23,10 @@ const ACCESS_FILTERS = ['ExtensionRef', 'ExternalAuth'];
  * backend through a broader rule that lacks its filters.
  * @param {Instance} instance
  * @param {RouteFindings} findings
+ * @param {boolean} blocked Whether all matches answer 403.
  * @returns {Pick<RoutePlan, 'rules' | 'backends'>}
  */
-export function readRules(instance, findings) {
+export function readRules(instance, findings, blocked = false) {
   const given = orDefault(instance.item.spec.rules);
   const rules = parseList(given, 'spec.rules', MAX_RULES, (rule, field) => readRule(instance, rule, field, findings));
   warnAboutRepeatedNames(instance, listOf(given));
@@ -34,8 +35,10 @@ export function readRules(instance, findings) {
   findings.invalid = invalid.flatMap(({ problems }) => problems);
   if (invalid.length === rules.length) findings.rejection.push(...findings.invalid);
 
-  const refused = [{ backend: routeBackend(instance.renderSubject), weight: 1 }];
-  for (const rule of findings.rejection.length > 0 ? rules : invalid) rule.shares = refused;
+  const refused = [
+    { backend: routeBackend(instance.renderSubject, undefined, blocked ? { blocked } : undefined), weight: 1 },
+  ];
+  for (const rule of blocked || findings.rejection.length > 0 ? rules : invalid) rule.shares = refused;
   return indexBackends(rules.filter(({ matches }) => matches.length > 0));
 }
 

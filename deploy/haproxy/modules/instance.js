@@ -25,11 +25,12 @@ export function warn(instance, reason, message) {
  * @param {Pick<Instance, 'renderSubject' | 'event'>} instance
  * @param {string} field
  * @param {string} reason
- * @param {FailDetails} [details]
+ * @param {FailDetails & { ownChangesOnly?: boolean }} [details]
+ * @param {string} [consequence]
  */
-export function rejectAccessRule(instance, field, reason, details) {
+export function rejectAccessRule(instance, field, reason, details, consequence = 'requests get a 403') {
   const subject = field.replace(/^metadata\.annotations\["(.*)"\]$/, '$1');
-  const message = `${objectKey(instance)}: requests get a 403: ${subject}: ${reason}`;
+  const message = `${objectKey(instance)}: ${consequence}: ${subject}: ${reason}`;
   const fix = details?.fix ? `; ${details.fix}` : '';
   instance.event('Warning', 'AccessRuleNotEnforced', message + fix, { deny: { field, reason, ...details } });
 }
