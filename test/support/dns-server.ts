@@ -8,6 +8,8 @@ export interface DnsServer {
   readonly port: number;
   /** The IPv4 address of every name. While it is undefined, queries get no answer. */
   address: string | undefined;
+  /** How long each answer takes. */
+  delayMs: number;
   close(): void;
 }
 
@@ -15,9 +17,16 @@ export interface DnsServer {
 export async function startDnsServer(records = 1): Promise<DnsServer> {
   const socket = createSocket('udp4').bind(0, '127.0.0.1');
   await once(socket, 'listening');
-  const server: DnsServer = { port: socket.address().port, address: '127.0.0.1', close: () => void socket.close() };
+  let isOpen = true;
+  const close = (): void => {
+    isOpen = false;
+    socket.close();
+  };
+  const server: DnsServer = { port: socket.address().port, address: '127.0.0.1', delayMs: 0, close };
   socket.on('message', (query, from) => {
-    if (server.address !== undefined) socket.send(answer(query, server.address, records), from.port, from.address);
+    if (server.address === undefined) return;
+    const reply = answer(query, server.address, records);
+    setTimeout(() => isOpen && socket.send(reply, from.port, from.address), server.delayMs);
   });
   return server;
 }
