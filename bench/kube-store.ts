@@ -12,6 +12,7 @@ export const PLURALS: Readonly<Record<string, string>> = {
   Ingress: 'ingresses',
   IngressClass: 'ingressclasses',
   Namespace: 'namespaces',
+  ReferenceGrant: 'referencegrants',
   Secret: 'secrets',
   Service: 'services',
 };

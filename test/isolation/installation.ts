@@ -1,0 +1,184 @@
+import { type ChildProcess, spawn } from 'node:child_process';
+import { existsSync, readFileSync, realpathSync, renameSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { loadAll } from 'js-yaml';
+import { type Operation, reviewOf, type Verdict, verdictOf } from '../../bench/review-request.js';
+import { killGroup } from '../../src/check/run-program.js';
+import { findHaproxy } from '../cases/checker-shim.js';
+import { makeScratch } from '../support/scratch.js';
+import { type ServeProcess, startServe } from '../support/server.js';
+import { GATEWAY_PORTS, type Network, PORTS } from './network.js';
+import { type Manifest, SHARED_GATEWAY } from './objects.js';
+import { Store } from './store.js';
+import { Violation } from './violation.js';
+
+/** Only ends a run in which nothing happens any more. The bounds of the properties count checks. */
+export const STALL_MS = 90_000;
+
+export interface Counters {
+  /** Checker runs, without those of reviews and audits. */
+  readonly checks: number;
+  readonly reloads: number;
+  readonly quarantined: number;
+  readonly isReloadPending: boolean;
+  readonly isConfigRejected: boolean;
+}
+
+interface RenderedService {
+  readonly metadata: Manifest['metadata'];
+  readonly spec: { readonly ports: readonly { readonly port: number; readonly targetPort: number }[] };
+}
+
+/** `rendergate serve` with the shipped configuration on a manifest directory, and an HAProxy started as in the chart. */
+export class Installation {
+  readonly store: Store;
+  readonly #scratch = makeScratch('rg-iso-');
+  readonly #output = this.#scratch.folder('out');
+  readonly #socket = join(this.#scratch.path, 'master.sock');
+  readonly #config = join(this.#scratch.folder('config'), 'rendergate.yaml');
+  readonly #onExit = (): void => this.close();
+  #server: ServeProcess | undefined;
+  #haproxy: ChildProcess | undefined;
+  #haproxyLog = '';
+
+  /** `root` is the built project to run. */
+  constructor(
+    private readonly root: string,
+    private readonly network: Network,
+    private readonly reloadIntervalSeconds: number,
+  ) {
+    this.store = new Store(this.#scratch.folder('manifests'));
+    this.configure({});
+    process.once('exit', this.#onExit);
+  }
+
+  get server(): ServeProcess {
+    if (this.#server === undefined) throw new Error('the server has not been started');
+    return this.#server;
+  }
+
+  /** Writes the RenderConfig. Besides `settings`, it only moves HAProxy into this run's network and gives it one thread. */
+  configure(settings: object): void {
+    const { proxy, dns } = this.network;
+    const extraContext = {
+      bind: { http: [`${proxy}:${PORTS.http}`], https: [`${proxy}:${PORTS.https}`] },
+      status: { bind: `${proxy}:${PORTS.status}` },
+      gateway: { bindAddresses: [proxy], podPorts: GATEWAY_PORTS, service: { selector: { app: 'haproxy' } } },
+      nameservers: [`127.0.0.1:${dns.port}`],
+      nbthread: 1,
+      ...settings,
+    };
+    const spec = { extends: 'shipped', extraContext };
+    const config = { apiVersion: 'rendergate.dev/v1alpha1', kind: 'RenderConfig', metadata: { name: 'haproxy' }, spec };
+    writeFileSync(`${this.#config}.new`, JSON.stringify(config));
+    renameSync(`${this.#config}.new`, this.#config);
+  }
+
+  async start(): Promise<void> {
+    this.store.flush();
+    await this.#serve();
+    await this.until('the first publication', () => existsSync(this.server.current));
+    const script = join(this.root, 'deploy/chart/files/start-haproxy.sh');
+    this.#haproxy = spawn('sh', [script, this.#output, this.#socket, findHaproxy() ?? 'haproxy'], {
+      stdio: ['ignore', 'ignore', 'pipe'],
+      detached: true,
+    });
+    this.#haproxy.stderr?.on('data', (data) => (this.#haproxyLog = (this.#haproxyLog + data).slice(-2_000)));
+    await this.settled();
+  }
+
+  /** Replaces the server. HAProxy keeps running. */
+  async restart(signal: NodeJS.Signals): Promise<void> {
+    await this.server.stop(signal);
+    await this.#serve();
+  }
+
+  /** Polls `condition`, and also whenever the server logs something. */
+  async until(what: string, condition: () => boolean | Promise<boolean>): Promise<void> {
+    const deadline = performance.now() + STALL_MS;
+    for (;;) {
+      const { lines } = this.server.log;
+      const seen = lines.length;
+      if (await condition()) return;
+      if (performance.now() > deadline) throw new Violation('publishing', `${what} never came`);
+      for (let waited = 0; waited < 200 && lines.length === seen; waited += 5) await delay(5);
+    }
+  }
+
+  /** Waits until HAProxy runs all of the newest release, and returns the counters of that moment. */
+  async settled(): Promise<Counters> {
+    let counters: Counters | undefined;
+    await this.until('the reload', async () => {
+      const { lines } = this.server.log;
+      // This line follows the Runtime API update, which decides whether a reload is pending.
+      const published = lines.findLast(({ msg }) => msg === 'published')?.['path'];
+      if (basename(String(published)) !== basename(realpathSync(this.server.current))) return false;
+      counters = await this.counters();
+      return counters.reloads > 0 && !counters.isReloadPending;
+    });
+    return counters as Counters;
+  }
+
+  async counters(): Promise<Counters> {
+    const { text } = await this.server.get('/metrics');
+    const sum = (series: string): number =>
+      [...text.matchAll(new RegExp(`^rendergate_${series} (\\S+)$`, 'gm'))].reduce((all, [, n]) => all + Number(n), 0);
+    return {
+      checks: sum('checker_runs_total\\{(?!.*lane="(?:admission|audit)").*'),
+      reloads: sum('reloads_total\\{.*result="succeeded".*'),
+      quarantined: sum('quarantined_objects'),
+      isReloadPending: sum('reload_pending') > 0,
+      isConfigRejected: sum('config_rejected') > 0,
+    };
+  }
+
+  /** Sends the review that the API server would. Like client-go, it repeats a request that was not judged. */
+  async review(object: object, action: 'write' | 'delete' = 'write', attempts = 10): Promise<Verdict> {
+    const old = this.store.get(object);
+    const operation: Operation = action === 'delete' ? 'DELETE' : old === undefined ? 'CREATE' : 'UPDATE';
+    const body = reviewOf(operation, { ...this.store.stamp(object) }, old === undefined ? null : { ...old });
+    const verdict = verdictOf((await this.server.send({ path: '/validate?timeout=30s', body })).text);
+    if (verdict.code < 500 || attempts === 1) return verdict;
+    await delay(1_000);
+    return this.review(object, action, attempts - 1);
+  }
+
+  published(file: string): string {
+    return readFileSync(join(this.server.current, file), 'utf8');
+  }
+
+  /** The Pod port for each port of the shared Gateway's rendered Service. */
+  gatewayPorts(): Map<number, number> {
+    const source = `${SHARED_GATEWAY.namespace}/${SHARED_GATEWAY.name}`;
+    const services = loadAll(this.published('gateway-services.yaml')) as (RenderedService | null)[];
+    const own = services.find((one) => one?.metadata.annotations?.['gateway.rendergate.dev/source'] === source);
+    return new Map(own?.spec.ports.map(({ port, targetPort }) => [port, targetPort]));
+  }
+
+  /** The end of both logs. */
+  logs(): string {
+    const lines = this.#server?.log.lines.filter(({ msg }) => msg !== 'event').slice(-12) ?? [];
+    const server = lines.map((line) => JSON.stringify({ ...line, pid: undefined, hostname: undefined }).slice(0, 500));
+    return [...server, ...this.#haproxyLog.trim().split('\n').slice(-4)].join('\n');
+  }
+
+  close(): void {
+    process.off('exit', this.#onExit);
+    this.#server?.kill();
+    killGroup(this.#haproxy?.pid);
+    this.#scratch.remove();
+  }
+
+  async #serve(): Promise<void> {
+    const reload = ['--reload-socket', this.#socket, '--reload-interval', String(this.reloadIntervalSeconds)];
+    this.#server = await startServe({
+      cli: join(this.root, 'dist/bin/rendergate.js'),
+      config: this.#config,
+      resources: this.store.directory,
+      output: this.#output,
+      tmp: this.#scratch.folder('tmp'),
+      args: ['--host', '127.0.0.1', ...reload],
+    });
+  }
+}

@@ -1,0 +1,218 @@
+// The innocent tenants: the objects that they store, and what their clients must get. Nothing here asks rendergate.
+import { backendRef, gateway, gatewayClass, namespaceObject, referenceGrant } from '../deploy/gateway-objects.js';
+import { ingressClass } from '../deploy/objects.js';
+import { secret, tlsSecret } from '../deploy/tls-objects.js';
+import { type Keys, UPSTREAM_NAME } from './keys.js';
+import { type Pod, PORTS } from './network.js';
+import { endpointSlice, HOSTILE, route, service, SHARED_GATEWAY, site, times } from './objects.js';
+
+/** Services with Pods. `marker` gets a new Pod with every change, which shows when the change is published. */
+export const SERVICES = ['shop/web', 'shop/next', 'shop/api', 'blog/v1', 'blog/v2', 'marker/web'] as const;
+export type ServiceName = (typeof SERVICES)[number];
+
+/** The shared Gateway has a listener for each of these Secrets of the hostile tenant. */
+export const HOSTILE_LISTENERS = ['evil-0', 'evil-1', 'evil-2'] as const;
+export const CREDENTIALS = { authorization: `Basic ${btoa('staff:password')}` };
+const PASSWORD_FILE = 'staff:$1$abcdefgh$G//4keteveJp0qb8z2DxG/';
+
+/** What the innocent tenants change, besides their Pods. */
+export interface Choices {
+  /** The percentage of blog.test's requests for blog/v2. */
+  readonly weight: number;
+  readonly canaryWeight: number;
+  readonly certificate: 0 | 1 | 2;
+  /** Whether news.shop.test has an allow list. */
+  readonly isNewsRestricted: boolean;
+  readonly movingHost: string;
+  /** Names the host of a listener that has no routes. */
+  readonly gatewayRevision: number;
+  /** Whether blog has one more Service, Secret, Ingress and HTTPRoute. */
+  readonly hasPreview: boolean;
+}
+
+export const INITIAL_CHOICES: Choices = {
+  weight: 0,
+  canaryWeight: 0,
+  certificate: 0,
+  isNewsRestricted: false,
+  movingHost: 'old.shop.test',
+  gatewayRevision: 0,
+  hasPreview: false,
+};
+
+export interface State extends Choices {
+  readonly pods: Readonly<Record<ServiceName, readonly Pod[]>>;
+}
+
+/** What does not change during a run. */
+export interface Fixtures {
+  readonly keys: Keys;
+  readonly listeners: number;
+  readonly allowedClient: string;
+  /** The Pod that every DNS name leads to. */
+  readonly external: Pod;
+}
+
+export interface Site {
+  readonly host: string;
+  /** A port of the shared Gateway. Without one, an Ingress serves the site. */
+  readonly gatewayPort?: number;
+  /** For HTTPS: the indexes in `Keys.site` of the certificates that it may present. */
+  readonly certificates?: readonly number[];
+  /** The Pods that may answer. */
+  readonly pods: readonly Pod[];
+  /** Only the allowed client may get an answer. It has an allowed address, a password and a certificate. */
+  readonly isRestricted?: boolean;
+}
+
+export function sitesOf(state: State, { external }: Fixtures): Site[] {
+  const { pods } = state;
+  const [web, certificates] = [pods['shop/web'], [state.certificate]];
+  const split = (first: readonly Pod[], second: readonly Pod[], weight: number): Pod[] => [
+    ...(weight < 100 ? first : []),
+    ...(weight > 0 ? second : []),
+  ];
+  const preview = { host: 'preview.blog.test', pods: pods['blog/v2'] };
+  return [
+    { host: 'www.shop.test', pods: web },
+    { host: 'www.shop.test', pods: web, certificates },
+    { host: 'admin.shop.test', pods: web, isRestricted: true },
+    { host: 'staff.shop.test', pods: web, isRestricted: true },
+    { host: 'news.shop.test', pods: web, isRestricted: state.isNewsRestricted },
+    { host: state.movingHost, pods: web, certificates },
+    { host: 'api.shop.test', pods: pods['shop/api'] },
+    { host: 'canary.shop.test', pods: pods['shop/next'] },
+    { host: 'split.shop.test', pods: split(web, pods['shop/next'], state.canaryWeight) },
+    { host: 'external.shop.test', pods: [external] },
+    { host: 'gw.shop.test', gatewayPort: 443, pods: web, certificates },
+    { host: 'partners.shop.test', gatewayPort: 8443, pods: web, certificates, isRestricted: true },
+    { host: 'blog.test', gatewayPort: 80, pods: split(pods['blog/v1'], pods['blog/v2'], state.weight) },
+    { host: 'archive.blog.test', gatewayPort: 80, pods: pods['blog/v1'] },
+    ...(state.hasPreview ? [preview, { ...preview, gatewayPort: 80 }] : []),
+  ];
+}
+
+/** What holds while one state replaces another: either may answer. A site that only one of them has is left out. */
+export function sitesBetween(before: readonly Site[], after: readonly Site[]): Site[] {
+  return after.flatMap((next) => {
+    const old = before.find((one) => urlOf(one) === urlOf(next));
+    if (old === undefined) return [];
+    return {
+      ...next,
+      pods: [...new Set([...old.pods, ...next.pods])],
+      isRestricted: old.isRestricted === true && next.isRestricted === true,
+      ...(next.certificates && { certificates: [...(old.certificates ?? []), ...next.certificates] }),
+    };
+  });
+}
+
+/** The sites that keep-alive clients use. Their Services never change, so only a stale endpoint can explain an answer. */
+export function isKeptAlive({ host, certificates }: Site): boolean {
+  return certificates === undefined && ['www.shop.test', 'canary.shop.test', 'archive.blog.test'].includes(host);
+}
+
+export function urlOf({
+  host,
+  certificates,
+  gatewayPort,
+}: Pick<Site, 'host' | 'certificates' | 'gatewayPort'>): string {
+  return `${certificates ? 'https' : 'http'}://${host}${gatewayPort === undefined ? '' : ` (Gateway port ${gatewayPort})`}`;
+}
+
+/** The marker's EndpointSlice is last. */
+export function objectsOf(state: State, fixtures: Fixtures): object[] {
+  const addresses = (name: ServiceName): string[] => state.pods[name].map(({ address }) => address);
+  return [
+    ingressClass,
+    gatewayClass,
+    ...['edge', 'shop', 'blog', 'marker', HOSTILE].map((name) =>
+      namespaceObject(name, { 'kubernetes.io/metadata.name': name }),
+    ),
+    ...SERVICES.map((name) => service(name)),
+    ...edge(state, fixtures),
+    ...shop(state, fixtures),
+    ...blog(state, fixtures),
+    site('marker/web', 'marker.test', 'web'),
+    ...SERVICES.map((name) => endpointSlice(name, addresses(name), name === 'shop/api' ? PORTS.tlsPod : PORTS.pod)),
+  ];
+}
+
+function edge({ gatewayRevision }: State, { keys, listeners }: Fixtures): object[] {
+  const only = (namespace: string): object => ({
+    namespaces: { from: 'Selector', selector: { matchLabels: { 'kubernetes.io/metadata.name': namespace } } },
+  });
+  const https = (name: string, hostname: string, namespace: string, secretName: string, port = 443): object => ({
+    ...{ name, hostname, port, protocol: 'HTTPS', allowedRoutes: only(namespace) },
+    tls: { certificateRefs: [{ namespace, name: secretName }] },
+  });
+  const http = (name: string, hostname: string, namespace: string): object => ({
+    ...{ name, hostname, port: 80, protocol: 'HTTP', allowedRoutes: only(namespace) },
+  });
+  const used = [
+    { name: 'http', port: 80, protocol: 'HTTP', allowedRoutes: { namespaces: { from: 'All' } } },
+    http('spare', `spare-${gatewayRevision}.test`, 'edge'),
+    https('shop', 'gw.shop.test', 'shop', 'tls'),
+    https('partners', 'partners.shop.test', 'shop', 'tls', 8443),
+    ...HOSTILE_LISTENERS.map((name) => https(name, `${name}.evil.test`, HOSTILE, name)),
+  ];
+  const others = times(listeners - used.length, (index) =>
+    index % 8 === 0
+      ? https(`tenant-${index}`, `tenant-${index}.test`, 'edge', 'tls')
+      : http(`tenant-${index}`, `tenant-${index}.test`, 'edge'),
+  );
+  const validation = { caCertificateRefs: [{ group: '', kind: 'ConfigMap', name: 'clients' }] };
+  const tls = { frontend: { default: {}, perPort: [{ port: 8443, tls: { validation } }] } };
+  const metadata = { namespace: 'edge', name: 'clients' };
+  return [
+    { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { 'ca.crt': keys.ca.cert } },
+    tlsSecret('edge/tls', keys.upstream),
+    gateway(SHARED_GATEWAY.namespace, SHARED_GATEWAY.name, [...used, ...others], { tls }),
+  ];
+}
+
+function shop(state: State, { keys, allowedClient }: Fixtures): object[] {
+  const allowList = { 'allow-source-range': allowedClient };
+  const canary = (weight: number): Record<string, string> => ({ canary: 'true', 'canary-weight': String(weight) });
+  return [
+    tlsSecret('shop/tls', keys.site[state.certificate]),
+    secret('shop/staff', { auth: PASSWORD_FILE }),
+    secret('shop/upstream-ca', { 'ca.crt': keys.upstream.cert }),
+    referenceGrant('shop', 'edge', { kind: 'Gateway', namespace: 'edge' }, { kind: 'Secret' }),
+    service('shop/scaled-to-zero'),
+    service('shop/external', { type: 'ExternalName', externalName: 'external.test' }),
+    site('shop/www', 'www.shop.test', 'web', {}, 'tls'),
+    site('shop/admin', 'admin.shop.test', 'web', allowList),
+    site('shop/staff', 'staff.shop.test', 'web', { 'auth-secret': 'staff' }),
+    site('shop/news', 'news.shop.test', 'web', state.isNewsRestricted ? allowList : {}),
+    site('shop/moving', state.movingHost, 'web', {}, 'tls'),
+    site('shop/api', 'api.shop.test', 'api', {
+      'backend-protocol': 'https',
+      'proxy-ssl-secret': 'upstream-ca',
+      'proxy-ssl-verify': 'on',
+      'proxy-ssl-name': UPSTREAM_NAME,
+    }),
+    site('shop/stable', 'canary.shop.test', 'scaled-to-zero'),
+    site('shop/stable-canary', 'canary.shop.test', 'next', canary(100)),
+    site('shop/split', 'split.shop.test', 'web'),
+    site('shop/split-canary', 'split.shop.test', 'next', canary(state.canaryWeight)),
+    site('shop/external', 'external.shop.test', 'web'),
+    site('shop/external-canary', 'external.shop.test', 'external', canary(100)),
+    route('shop/gw', 'shop', 'gw.shop.test', 'web'),
+    route('shop/partners', 'partners', 'partners.shop.test', 'web'),
+  ];
+}
+
+function blog({ weight, hasPreview }: State, { keys }: Fixtures): object[] {
+  const backendRefs = [backendRef('v1', { weight: 100 - weight }), backendRef('v2', { weight })];
+  const preview = [
+    service('blog/unused'),
+    tlsSecret('blog/unused', keys.upstream),
+    site('blog/preview', 'preview.blog.test', 'v2'),
+    route('blog/preview', 'http', 'preview.blog.test', 'v2'),
+  ];
+  return [
+    route('blog/www', 'http', 'blog.test', [{ backendRefs }]),
+    route('blog/archive', 'http', 'archive.blog.test', 'v1'),
+    ...(hasPreview ? preview : []),
+  ];
+}

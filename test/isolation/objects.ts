@@ -1,0 +1,75 @@
+import { backendRef, httpRoute } from '../deploy/gateway-objects.js';
+import { ingress, rule } from '../deploy/objects.js';
+import { PORTS } from './network.js';
+
+export interface Manifest {
+  readonly apiVersion: string;
+  readonly kind: string;
+  readonly metadata: {
+    readonly name: string;
+    readonly namespace?: string;
+    readonly annotations?: Readonly<Record<string, string>>;
+  };
+}
+
+export type Annotations = Readonly<Record<string, string>>;
+
+/** Every probe requests this path. Innocent Ingresses match it exactly, because any Ingress may add paths to a host. */
+export const PATH = '/app';
+export const HOSTILE = 'evil';
+export const SHARED_GATEWAY = { namespace: 'edge', name: 'shared' } as const;
+
+export function keyOf(object: object): string {
+  const { kind, metadata } = object as Manifest;
+  return `${kind} ${metadata.namespace ?? ''}/${metadata.name}`;
+}
+
+/** Adds annotations by their full names. */
+export function annotated(object: object, annotations: Annotations): object {
+  const { metadata } = object as Manifest;
+  return { ...object, metadata: { ...metadata, annotations: { ...metadata.annotations, ...annotations } } };
+}
+
+/** `title` is `namespace/name`. */
+export function metadataOf(title: string): { namespace: string; name: string } {
+  const [namespace = '', name = ''] = title.split('/');
+  return { namespace, name };
+}
+
+export function service(title: string, spec: object = {}): object {
+  const ports = [{ name: 'http', port: 80, targetPort: PORTS.pod }];
+  return { apiVersion: 'v1', kind: 'Service', metadata: metadataOf(title), spec: { ports, ...spec } };
+}
+
+export function endpointSlice(title: string, addresses: readonly string[], port: number = PORTS.pod, part = 0): object {
+  const { namespace, name } = metadataOf(title);
+  return {
+    apiVersion: 'discovery.k8s.io/v1',
+    kind: 'EndpointSlice',
+    metadata: { namespace, name: `${name}-${part}`, labels: { 'kubernetes.io/service-name': name } },
+    addressType: 'IPv4',
+    ports: [{ name: 'http', port }],
+    endpoints: addresses.map((address) => ({ addresses: [address], conditions: { ready: true } })),
+  };
+}
+
+/** An Ingress that sends `PATH` of one host to a Service. The annotations have no prefix. */
+export function site(title: string, host: string, to: string, annotations: Annotations = {}, secretName = ''): object {
+  const { namespace, name } = metadataOf(title);
+  const tls = secretName === '' ? {} : { tls: [{ hosts: [host], secretName }] };
+  return ingress(namespace, name, { rules: [rule(host, ['Exact', PATH, to])], ...tls }, annotations);
+}
+
+/** An HTTPRoute on one listener of the shared Gateway. A string stands for a rule that sends everything to that Service. */
+export function route(title: string, listener: string, host: string, rules: string | readonly object[]): object {
+  const { namespace, name } = metadataOf(title);
+  return httpRoute(namespace, name, {
+    parentRefs: [{ ...SHARED_GATEWAY, sectionName: listener }],
+    hostnames: [host],
+    rules: typeof rules === 'string' ? [{ backendRefs: [backendRef(rules)] }] : rules,
+  });
+}
+
+export function times<T>(count: number, make: (index: number) => T): T[] {
+  return Array.from({ length: count }, (_, index) => make(index));
+}

@@ -1,0 +1,256 @@
+import { backendRef } from '../deploy/gateway-objects.js';
+import { tlsSecret } from '../deploy/tls-objects.js';
+import type { Random } from '../fuzz/random.js';
+import { application, FAULT_KINDS, type FaultKind } from './faulty-objects.js';
+import type { HostileObjects } from './hostile-objects.js';
+import { REFUSED_BY_HAPROXY } from './hostile-values.js';
+import { unusablePairs } from './keys.js';
+import { largeObjects, manySourceRanges } from './large-objects.js';
+import { HOSTILE_LISTENERS, SERVICES } from './model.js';
+import { annotated, type Annotations, HOSTILE, route, service, site, times } from './objects.js';
+import { Violation } from './violation.js';
+import type { Change, World } from './world.js';
+
+export interface Context {
+  readonly world: World;
+  readonly random: Random;
+  readonly hostile: HostileObjects;
+  /** Returns a name that this history has not used. */
+  newName(): string;
+}
+
+interface Step {
+  /** The expensive steps are rare. */
+  readonly weight: number;
+  run(context: Context): Promise<void>;
+}
+
+const REFUSED_SETTINGS = [
+  { defaults: { 'timeout server': '5 parsecs' } },
+  { global: { 'no-such-keyword': true } },
+  { trustedProxies: ['not a network'] },
+];
+
+const ROUTE_ACCESS_RULES: readonly Annotations[] = [
+  { 'rendergate.dev/allow-source-range': '192.0.2.0/24' },
+  { 'rendergate.dev/deny-source-range': '127.0.0.0/8' },
+  { 'rendergate.dev/auth-secret': 'missing' },
+  { 'nginx.ingress.kubernetes.io/whitelist-source-range': '192.0.2.0/24' },
+  { 'nginx.ingress.kubernetes.io/auth-url': 'http://auth.test/' },
+  { 'haproxy.org/allow-list': '192.0.2.0/24' },
+];
+const ACCESS_RULES = [...ROUTE_ACCESS_RULES, { 'rendergate.dev/allow-source-range': '192.0.2.0/24, not-an-address' }];
+
+export const STEPS = {
+  store: { weight: 300, run: store },
+  delete: { weight: 30, run: remove },
+  'listener-secret': { weight: 50, run: breakListenerSecret },
+  'restrict-ingress': { weight: 40, run: restrictIngress },
+  'restrict-route': { weight: 20, run: restrictRoute },
+  'expose-secret': { weight: 20, run: exposeSecret },
+  bulk: { weight: 12, run: bulk },
+  'size-limit': { weight: 6, run: storeLargeObjects },
+  'size-denial': { weight: 1, run: denyForSize },
+  roll: { weight: 100, run: ({ world, random }) => world.publish({ roll: someServices(random), needsNoReload: true }) },
+  churn: { weight: 50, run: churn },
+  weights: { weight: 50, run: changeWeights },
+  renew: { weight: 30, run: renew },
+  edit: { weight: 70, run: edit },
+  'pending-reload': { weight: 20, run: rollDuringPendingReload },
+  'idle-clients': { weight: 20, run: rollAfterReload },
+  restart: { weight: 4, run: restart },
+  'refused-setting': { weight: 2, run: refuseSetting },
+} as const satisfies Record<string, Step>;
+
+export type StepName = keyof typeof STEPS;
+export const STEP_NAMES = Object.keys(STEPS) as StepName[];
+
+// The hostile tenant
+
+async function store({ world, random, hostile }: Context): Promise<void> {
+  await world.store(
+    times(1 + random.int(5), () => hostile.any()),
+    anyPath(random),
+  );
+  await world.publish({ roll: someServices(random) });
+}
+
+/** It keeps the Service `vault`, so that an open route to it answers 200. */
+async function remove({ world, random }: Context): Promise<void> {
+  const stored = world.installation.store.list(HOSTILE).filter(({ metadata }) => !metadata.name.startsWith('vault'));
+  world.remove(random.some(stored, 30));
+  await world.publish({ roll: someServices(random) });
+}
+
+async function breakListenerSecret({ world, random, hostile }: Context): Promise<void> {
+  const secret = hostile.tlsSecret(random.pick(HOSTILE_LISTENERS));
+  if (random.chance(25)) world.remove([secret]);
+  else await world.store([secret], anyPath(random));
+  await world.publish();
+}
+
+/** An open Ingress gets an access rule together with a fault, or after one. Its open revision must leave service. */
+async function restrictIngress({ world, random, newName }: Context): Promise<void> {
+  const name = newName();
+  const host = `${name}.vault.test`;
+  const revision = (annotations: Annotations): object => site(`${HOSTILE}/${name}`, host, 'vault', annotations);
+  const fault = random.pick([...REFUSED_BY_HAPROXY, { 'body-size-max': 'much' }, {}]);
+  for (const annotations of random.chance(50) ? [{}] : [{}, fault]) {
+    await world.store([revision(annotations)]);
+    await world.publish();
+  }
+  const denials = await world.store([annotated(revision(fault), random.pick(ACCESS_RULES))], anyPath(random));
+  if (denials.length === 0) world.guarded.push({ host });
+  await world.publish();
+}
+
+async function restrictRoute({ world, random, newName }: Context): Promise<void> {
+  const name = newName();
+  const host = `${name}.vault.test`;
+  const open = route(`${HOSTILE}/${name}`, 'http', host, 'vault');
+  if (random.chance(50)) {
+    await world.store([open]);
+    await world.publish();
+  }
+  const denials = await world.store([annotated(open, random.pick(ACCESS_RULES))], anyPath(random));
+  if (denials.length === 0) world.guarded.push({ host, gatewayPort: 80 });
+  await world.publish();
+}
+
+/** A claim with a bad Secret loses to an innocent Ingress, which then gives up the host. */
+async function exposeSecret({ world, random, newName }: Context): Promise<void> {
+  const name = newName();
+  const title = `${HOSTILE}/${name}`;
+  const secret = tlsSecret(title, random.pick(unusablePairs(world.keys)));
+  await world.store([secret, site(title, world.choices.movingHost, 'app', {}, name)], anyPath(random));
+  await world.publish();
+  await world.publish({ choices: { movingHost: `${name}.shop.test` } });
+}
+
+async function bulk(context: Context): Promise<void> {
+  const { random } = context;
+  const kinds = random.chance(40) ? FAULT_KINDS : [random.pick(FAULT_KINDS)];
+  await storeFaults(context, kinds, random.pick([18, 18, 18, 48]));
+  await churn(context);
+}
+
+/** Damaged CAs and certificates must be recognized without a check for each. */
+async function storeFaults({ world, random }: Context, kinds: readonly FaultKind[], count: number): Promise<void> {
+  const kindOf = (index: number): FaultKind => kinds[index % kinds.length] as FaultKind;
+  if (random.chance(50)) {
+    await world.store(times(count, (index) => application(world.keys, kindOf(index), index)).flat());
+    await world.publish({ knownFaults: count });
+  }
+  const variant = random.chance(50) ? random.int(100) : undefined;
+  world.trace.push(`  ${count} applications with faults in: ${kinds.join(', ')} (variant ${variant ?? 'mixed'})`);
+  await world.store(
+    times(count, (index) => application(world.keys, kindOf(index), index, variant ?? random.int(100))).flat(),
+  );
+  await world.publish({ knownFaults: times(count, kindOf).filter((kind) => kind !== 'value').length });
+}
+
+async function storeLargeObjects({ world, random }: Context): Promise<void> {
+  const [name, make] = random.pick(Object.entries(largeObjects(world.keys, world.network)));
+  world.trace.push(`  at the limit: ${name}`);
+  await world.store(make(), anyPath(random));
+  await world.publish({ roll: someServices(random) });
+}
+
+async function denyForSize({ world }: Context): Promise<void> {
+  const [denial] = await world.store([manySourceRanges()], 'webhook');
+  // A review that was not judged says nothing about the object.
+  if (denial !== undefined && !/allow-source-range|not judged/.test(denial))
+    throw new Violation('reporting', `a denial for size does not name the field: ${denial}`);
+  await world.publish();
+}
+
+/** Only endpoints change, so no faulty object has a reason to be checked again. */
+async function churn({ world, random, hostile }: Context): Promise<void> {
+  await world.store([hostile.slice('app')]);
+  await world.publish({ roll: someServices(random) });
+}
+
+// The innocent tenants
+
+async function changeWeights({ world, random, newName }: Context): Promise<void> {
+  if (random.chance(25)) {
+    // A long line in the map that holds every tenant's weights.
+    const matches = [{ queryParams: [{ name: 'token', value: 'aB3x'.repeat(250) }] }];
+    const rules = [{ matches, backendRefs: [backendRef('app')] }];
+    await world.store([route(`${HOSTILE}/${newName()}`, 'http', 'a.evil.test', rules)]);
+    await world.publish();
+  }
+  const weight = (): number => random.pick([0, 10, 50, 100]);
+  await world.publish({ choices: { weight: weight(), canaryWeight: weight() }, needsNoReload: true });
+}
+
+async function renew({ world, random }: Context): Promise<void> {
+  const certificate = random.pick(([0, 1, 2] as const).filter((index) => index !== world.choices.certificate));
+  await world.publish({ choices: { certificate }, needsNoReload: true });
+}
+
+async function edit({ world, random }: Context): Promise<void> {
+  const { isNewsRestricted, hasPreview, gatewayRevision } = world.choices;
+  const choices = random.pick([
+    { isNewsRestricted: !isNewsRestricted },
+    { hasPreview: !hasPreview },
+    { gatewayRevision: gatewayRevision + 1 },
+  ]);
+  await world.publish({ choices });
+}
+
+/** The first reload starts the interval for which the second one waits. */
+async function rollDuringPendingReload(context: Context): Promise<void> {
+  const focus = ['canary.shop.test', 'external.shop.test'];
+  await causeReload(context, { focus });
+  await causeReload(context, { focus, roll: { 'shop/next': 1 + context.random.int(2), 'blog/v1': 1 } });
+}
+
+async function rollAfterReload(context: Context): Promise<void> {
+  await context.world.withIdleClients(async () => {
+    await causeReload(context, {});
+    await context.world.publish({ roll: { 'shop/web': 1, 'shop/next': 1, 'blog/v1': 1 }, needsNoReload: true });
+  });
+}
+
+async function causeReload({ world, newName }: Context, change: Change): Promise<void> {
+  const name = newName();
+  await world.store([site(`${HOSTILE}/${name}`, `${name}.evil.test`, 'app')]);
+  await world.publish(change);
+}
+
+// The operator
+
+async function restart(context: Context): Promise<void> {
+  const { world, random } = context;
+  await storeFaults(context, FAULT_KINDS, 18);
+  await world.publish();
+  await world.restart(random.pick(['SIGTERM', 'SIGKILL']));
+  await churn(context);
+}
+
+async function refuseSetting({ world, random }: Context): Promise<void> {
+  const { installation } = world;
+  const setting = random.pick(REFUSED_SETTINGS);
+  const reported = (): Promise<void> =>
+    installation.until('rendergate_config_rejected', async () => (await installation.counters()).isConfigRejected);
+  await world.configure(setting, reported);
+  await world.publish({ roll: someServices(random), needsNoReload: true });
+  await world.restart(random.pick(['SIGTERM', 'SIGKILL']));
+  await world.operate(reported);
+  await world.publish({ choices: { hasPreview: !world.choices.hasPreview } });
+  const timeout = `${61_000 + random.int(1_000_000)}ms`;
+  await world.configure({ defaults: { 'timeout server': timeout } }, () =>
+    installation.until('the corrected setting', () => installation.published('haproxy.cfg').includes(timeout)),
+  );
+  await world.store([service(`${HOSTILE}/other`)]);
+  await world.publish();
+}
+
+function someServices(random: Random): NonNullable<Change['roll']> {
+  return Object.fromEntries(random.some(SERVICES, 35).map((name) => [name, 1 + random.int(2)]));
+}
+
+function anyPath(random: Random): 'webhook' | 'direct' {
+  return random.chance(40) ? 'webhook' : 'direct';
+}

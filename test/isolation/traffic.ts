@@ -1,0 +1,110 @@
+import { Agent } from 'node:http';
+import { setTimeout as delay } from 'node:timers/promises';
+import { createSecureContext, type SecureContext } from 'node:tls';
+import { type Answer, send } from './client.js';
+import type { Installation } from './installation.js';
+import { fingerprintOf, type Keys } from './keys.js';
+import { CREDENTIALS, isKeptAlive, type Site, urlOf } from './model.js';
+import { type Network, PORTS } from './network.js';
+import { SHARED_GATEWAY } from './objects.js';
+import { Violation } from './violation.js';
+
+type Target = Pick<Site, 'host' | 'certificates' | 'gatewayPort'>;
+
+const PAUSE_MS = 15;
+
+/** Sends requests through HAProxy and compares the answers with the model. */
+export class Traffic {
+  requests = 0;
+  readonly #keepAlive = new Agent({ keepAlive: true });
+  readonly #contexts: Readonly<Record<'allowed' | 'excluded', SecureContext>>;
+  readonly #fingerprints: readonly string[];
+  #gatewayPorts: ReadonlyMap<number, number> | undefined;
+  #turn = 0;
+
+  constructor(
+    private readonly network: Network,
+    keys: Keys,
+  ) {
+    this.#contexts = {
+      allowed: createSecureContext({ ...keys.client, ca: [] }),
+      excluded: createSecureContext({ ca: [] }),
+    };
+    this.#fingerprints = keys.site.map(fingerprintOf);
+  }
+
+  /** The shared Gateway's Service must be rendered, and must keep its Pod ports. */
+  checkGatewayService(installation: Installation): void {
+    const ports = installation.gatewayPorts();
+    this.#gatewayPorts ??= ports;
+    for (const port of [80, 443, 8443]) {
+      if (ports.has(port) && ports.get(port) === this.#gatewayPorts.get(port)) continue;
+      const problem = ports.has(port) ? 'has another Pod port for' : 'is not rendered with';
+      throw new Violation('gateway-service', `the Service of Gateway ${SHARED_GATEWAY.name} ${problem} port ${port}`);
+    }
+  }
+
+  get(target: Target, client: 'allowed' | 'excluded' = 'allowed', agent?: Agent): Promise<Answer> {
+    const { host, certificates, gatewayPort } = target;
+    const { proxy, allowedClient, excludedClient } = this.network;
+    const ingressPort = certificates ? PORTS.https : PORTS.http;
+    this.requests++;
+    return send({
+      address: proxy,
+      port: gatewayPort === undefined ? ingressPort : (this.#gatewayPorts?.get(gatewayPort) ?? ingressPort),
+      host,
+      secureContext: certificates && this.#contexts[client],
+      agent,
+      ...(client === 'allowed' ? { from: allowedClient, headers: CREDENTIALS } : { from: excludedClient }),
+    });
+  }
+
+  /** Requests a site on new connections. */
+  async check(site: Site): Promise<void> {
+    const answer = await this.get(site);
+    expectPod(site, answer, []);
+    if (site.certificates && !site.certificates.some((index) => this.#fingerprints[index] === answer.certificate))
+      throw new Violation('routing', `${urlOf(site)} presented a certificate that is not its current one`);
+    if (site.isRestricted !== true) return;
+    const { status, body } = await this.get(site, 'excluded');
+    if (status === 200) throw new Violation('access', `an excluded client got 200 from ${body} at ${urlOf(site)}`);
+  }
+
+  /** Requests a plain HTTP site on a kept connection, which may still reach draining Pods. */
+  async checkKept(site: Site, agent = this.#keepAlive, how = ' on a keep-alive connection'): Promise<void> {
+    const draining = site.pods.flatMap(({ name }) => this.network.draining(name.replace(/#.*/, '')));
+    expectPod(site, await this.get(site, 'allowed', agent), draining, how);
+  }
+
+  /** Requests the sites in turn until `work` ends. The sites with a host in `focus` are requested in every turn. */
+  async during<T>(sites: readonly Site[], focus: readonly string[], work: () => Promise<T>): Promise<T> {
+    const focused = sites.filter(({ host }) => focus.includes(host));
+    const kept = sites.filter(isKeptAlive);
+    let isDone = false;
+    const requests = async (): Promise<void> => {
+      while (!isDone) {
+        const turn = this.#turn++;
+        for (const site of [...focused, ...nth(sites, turn)]) await this.check(site);
+        if (turn % 3 === 0) for (const site of nth(kept, turn / 3)) await this.checkKept(site);
+        await delay(PAUSE_MS);
+      }
+    };
+    const [result] = await Promise.all([work().finally(() => (isDone = true)), requests()]);
+    return result;
+  }
+
+  close(): void {
+    this.#keepAlive.destroy();
+  }
+}
+
+function nth<T>(list: readonly T[], turn: number): T[] {
+  return list.slice(turn % list.length).slice(0, 1);
+}
+
+function expectPod(site: Site, { status, body }: Answer, draining: readonly string[], how = ''): void {
+  const names = site.pods.map(({ name }) => name);
+  if (status === 200 && [...names, ...draining].includes(body)) return;
+  const got = status === 200 ? `reached ${body}` : `got ${status || body}`;
+  throw new Violation('routing', `${urlOf(site)}${how} ${got} instead of ${names.join(' or ')}`);
+}

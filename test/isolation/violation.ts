@@ -1,0 +1,11 @@
+export type Property = 'routing' | 'access' | 'admission' | 'publishing' | 'reloads' | 'gateway-service' | 'reporting';
+
+/** rendergate broke a property. Any other error is a failure of the test itself. */
+export class Violation extends Error {
+  constructor(
+    readonly property: Property,
+    message: string,
+  ) {
+    super(message);
+  }
+}

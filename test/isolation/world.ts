@@ -1,0 +1,321 @@
+import { Agent } from 'node:http';
+import { setTimeout as delay } from 'node:timers/promises';
+import { referenceGrant } from '../deploy/gateway-objects.js';
+import { tlsSecret } from '../deploy/tls-objects.js';
+import { type Counters, Installation } from './installation.js';
+import type { Keys } from './keys.js';
+import * as model from './model.js';
+import type { Choices, Fixtures, ServiceName, Site, State } from './model.js';
+import { DRAIN_MS, Network, type Pod } from './network.js';
+import { endpointSlice, HOSTILE, keyOf, type Manifest, service } from './objects.js';
+import type { Tally } from './tally.js';
+import { Traffic } from './traffic.js';
+import { Violation } from './violation.js';
+
+/** Long enough for a change to arrive while a reload is pending. */
+const RELOAD_INTERVAL_SECONDS = 0.25;
+/** An answer slower than a reload shows whether the new worker kept the address. */
+const DNS_DELAY_MS = 300;
+
+/** The checks that may pass before an innocent change is published, however many faulty objects are stored. */
+const QUIET_CHECKS = 3;
+/** While the hostile tenant's objects change, HAProxy may have to find a fault in each of them. */
+const BASE_CHECKS = 6;
+const CHECKS_PER_SUSPECT = 2;
+
+const REVIEWED = /^(Ingress|Service|Gateway|HTTPRoute|ReferenceGrant)$/;
+const RENDERED = /^(Ingress|Gateway|HTTPRoute)$/;
+
+export interface WorldOptions {
+  readonly root: string;
+  readonly listeners: number;
+  readonly keys: Keys;
+  readonly tally: Tally;
+}
+
+export interface Change {
+  readonly choices?: Partial<Choices>;
+  /** The new number of Pods of these Services. All of their Pods are replaced. */
+  readonly roll?: Partial<Record<ServiceName, number>>;
+  /** The Runtime API can make the whole change. */
+  readonly needsNoReload?: boolean;
+  /** The number of hostile objects whose faults must be known without a check of their own. */
+  readonly knownFaults?: number;
+  /** Hosts to request more often. */
+  readonly focus?: readonly string[];
+}
+
+/** A hostile route to the Service `vault` whose stored object excludes the excluded client. */
+export type Guarded = Pick<Site, 'host' | 'gatewayPort'>;
+
+interface IdleClient {
+  readonly agent: Agent;
+  readonly url: string;
+  readonly origin: string;
+  readonly due: number;
+}
+
+/** One installation with its tenants. Every change goes through `publish`, which checks the properties. */
+export class World {
+  /** What has happened in this history, for the report. */
+  trace: string[] = [];
+  /** Names this history in reports. */
+  origin = 'the start';
+  readonly guarded: Guarded[] = [];
+  readonly keys: Keys;
+  readonly installation: Installation;
+  readonly traffic: Traffic;
+  #state!: State;
+  #fixtures!: Fixtures;
+  #vault!: Pod;
+  #counters!: Counters;
+  #idleClients: IdleClient[] = [];
+  #hasNewSuspects = false;
+
+  private constructor(
+    readonly network: Network,
+    private readonly options: WorldOptions,
+  ) {
+    this.keys = options.keys;
+    this.installation = new Installation(options.root, network, RELOAD_INTERVAL_SECONDS);
+    this.traffic = new Traffic(network, options.keys);
+  }
+
+  static async open(options: WorldOptions): Promise<World> {
+    return new World(await Network.open(), options);
+  }
+
+  get choices(): Choices {
+    return this.#state;
+  }
+
+  async start(): Promise<void> {
+    const { network, installation, traffic, keys } = this;
+    const external = await network.startPod('shop/external');
+    Object.assign(network.dns, { address: external.address, delayMs: DNS_DELAY_MS });
+    this.#vault = await network.startPod(`${HOSTILE}/vault`);
+    this.#fixtures = { keys, listeners: this.options.listeners, allowedClient: network.allowedClient, external };
+    const pods = await this.#startPods(Object.fromEntries(model.SERVICES.map((name) => [name, 1])));
+    this.#state = { ...model.INITIAL_CHOICES, pods: pods as State['pods'] };
+    installation.store.put(...model.objectsOf(this.#state, this.#fixtures), ...this.#initialHostileObjects());
+    await installation.start();
+    traffic.checkGatewayService(installation);
+    const isResolved = async (): Promise<boolean> =>
+      (await traffic.get({ host: 'external.shop.test' })).body === external.name;
+    await installation.until('the first DNS answer', isResolved);
+    this.#counters = await installation.settled();
+    await this.#checkAll();
+  }
+
+  /** Returns both tenants' objects to their initial state, so that a history does not depend on earlier ones, and adds `hostile`. */
+  async reset(hostile: readonly object[]): Promise<void> {
+    const { store } = this.installation;
+    const initial = this.#initialHostileObjects();
+    const kept = new Set(initial.map(keyOf));
+    store.remove(...store.list(HOSTILE).filter((object) => !kept.has(keyOf(object))));
+    store.put(...initial);
+    await this.store(hostile);
+    this.guarded.length = 0;
+    this.#hasNewSuspects = true;
+    await this.publish({ choices: model.INITIAL_CHOICES });
+  }
+
+  /** The hostile tenant writes objects. With the webhook, only those that it admits are stored. */
+  async store(objects: readonly object[], path: 'webhook' | 'direct' = 'direct'): Promise<string[]> {
+    const denials: string[] = [];
+    for (const object of objects) {
+      const isJudged = path === 'webhook' && isReviewed(object);
+      const verdict = isJudged ? await this.installation.review(object, 'write', 1) : undefined;
+      const outcome = verdict === undefined ? 'stored unreviewed' : verdict.allowed ? 'admitted' : 'denied';
+      this.options.tally.add(`hostile objects ${outcome}`);
+      if (objects.length < 10) this.trace.push(`  ${outcome}: ${JSON.stringify(object).slice(0, 1_500)}`);
+      if (verdict?.allowed === false) denials.push(verdict.message);
+      else this.installation.store.put(object);
+      this.#hasNewSuspects ||= (object as Manifest).kind !== 'EndpointSlice';
+    }
+    return denials;
+  }
+
+  /** The hostile tenant deletes objects. */
+  remove(objects: readonly object[]): void {
+    this.trace.push(`  deleted: ${objects.map(keyOf).join(', ').slice(0, 500)}`);
+    this.installation.store.remove(...objects);
+    this.#hasNewSuspects = true;
+  }
+
+  /** Makes an innocent change, writes it with the hostile tenant's, and checks every property until both are published. */
+  async publish(change: Change = {}): Promise<void> {
+    const { installation, traffic } = this;
+    const [before, start] = [this.#state, this.#counters];
+    const pods = { ...before.pods, ...(await this.#startPods({ ...change.roll, 'marker/web': 1 })) };
+    const after = { ...before, ...change.choices, pods };
+    const bound = this.#boundOf(change);
+    const logged = installation.server.log.lines.length;
+    this.trace.push(`  publish ${JSON.stringify(change)}`);
+    const sites = model.sitesBetween(this.#sites(), model.sitesOf(after, this.#fixtures));
+    this.#counters = await traffic.during(sites, change.focus ?? [], async () => {
+      await this.#write(before, after);
+      await this.#markerServed(after, start.checks, bound);
+      return installation.settled();
+    });
+    this.#state = after;
+    this.#hasNewSuspects = false;
+    for (const name of model.SERVICES)
+      if (after.pods[name] !== before.pods[name]) before.pods[name].forEach((pod) => this.network.retire(pod));
+    if (change.needsNoReload === true && this.#counters.reloads > start.reloads) {
+      const reload = installation.server.log.lines.slice(logged).find(({ msg }) => msg === 'reloading HAProxy');
+      throw new Violation('reloads', `a change that needs no reload caused one: ${String(reload?.['reason'])}`);
+    }
+    this.options.tally.add('publications');
+    if (this.#counters.quarantined > 0) this.options.tally.add('publications with objects in quarantine');
+    await this.#checkAll();
+  }
+
+  /** Runs an operator's action under traffic. */
+  operate(action: () => Promise<unknown>): Promise<unknown> {
+    return this.traffic.during(this.#sites(), [], action);
+  }
+
+  /** Changes the operator's settings. The checks that try them do not count against the next change. */
+  async configure(settings: object, tried: () => Promise<void>): Promise<void> {
+    this.trace.push(`  configure ${JSON.stringify(settings)}`);
+    this.installation.configure(settings);
+    await this.operate(async () => {
+      await tried();
+      this.#counters = await this.installation.settled();
+    });
+  }
+
+  /** The new server must publish an innocent change within the bound, whatever is in quarantine. */
+  async restart(signal: NodeJS.Signals): Promise<void> {
+    this.trace.push(`  restart after ${signal}`);
+    await this.operate(() => this.installation.restart(signal));
+    // The first render gets a check of its own.
+    this.#counters = { ...this.#counters, checks: 1, reloads: 0 };
+    await this.publish({ roll: { 'shop/web': 1 } });
+  }
+
+  /** Opens connections that stay idle during `action` and the draining of Pods. Their next request is checked then. */
+  async withIdleClients(action: () => Promise<void>): Promise<void> {
+    const sites = this.#sites().filter(model.isKeptAlive);
+    const clients = sites.map((site) => ({ site, agent: new Agent({ keepAlive: true }) }));
+    for (const { site, agent } of clients) await this.traffic.checkKept(site, agent);
+    await action();
+    const [origin, due] = [this.origin, performance.now() + DRAIN_MS];
+    this.#idleClients.push(...clients.map(({ site, agent }) => ({ agent, url: model.urlOf(site), origin, due })));
+  }
+
+  /** Waits for the idle clients whose connections are still open. */
+  async finish(): Promise<void> {
+    while (this.#idleClients.length > 0) {
+      await delay(100);
+      await this.#checkIdleClients();
+    }
+  }
+
+  close(): void {
+    this.options.tally.add('requests', this.traffic.requests);
+    for (const { agent } of this.#idleClients) agent.destroy();
+    this.traffic.close();
+    this.installation.close();
+    this.network.close();
+  }
+
+  #sites(): Site[] {
+    return model.sitesOf(this.#state, this.#fixtures);
+  }
+
+  #initialHostileObjects(): object[] {
+    return [
+      service(`${HOSTILE}/app`),
+      service(`${HOSTILE}/vault`),
+      endpointSlice(`${HOSTILE}/app`, [this.network.unusedAddress(0)]),
+      endpointSlice(`${HOSTILE}/vault`, [this.#vault.address]),
+      referenceGrant(HOSTILE, 'edge', { kind: 'Gateway', namespace: 'edge' }, { kind: 'Secret' }),
+      ...[...model.HOSTILE_LISTENERS, 'tls'].map((name) => tlsSecret(`${HOSTILE}/${name}`, this.keys.hostile)),
+    ];
+  }
+
+  async #startPods(counts: NonNullable<Change['roll']>): Promise<Partial<State['pods']>> {
+    const pods: Record<string, Pod[]> = {};
+    for (const [name, count] of Object.entries(counts)) {
+      const tls = name === 'shop/api' ? this.keys.upstream : undefined;
+      const started: Pod[] = (pods[name] = []);
+      while (started.length < count) started.push(await this.network.startPod(name, tls));
+    }
+    return pods;
+  }
+
+  #boundOf({ knownFaults = 0 }: Change): number {
+    if (!this.#hasNewSuspects) return QUIET_CHECKS;
+    const suspects = this.installation.store.list(HOSTILE).filter(({ kind }) => RENDERED.test(kind));
+    return BASE_CHECKS + CHECKS_PER_SUSPECT * Math.max(0, suspects.length - knownFaults);
+  }
+
+  /** Takes the innocent tenants' changes through the webhook. */
+  async #write(before: State, after: State): Promise<void> {
+    const { store } = this.installation;
+    const objects = model.objectsOf(after, this.#fixtures);
+    const kept = new Set(objects.map(keyOf));
+    for (const object of model.objectsOf(before, this.#fixtures).filter((one) => !kept.has(keyOf(one)))) {
+      await this.#admit(object, 'delete');
+      store.remove(object);
+    }
+    for (const object of objects.filter((one) => !store.isCurrent(one))) {
+      await this.#admit(object, 'write');
+      store.put(object);
+    }
+    store.flush();
+  }
+
+  async #admit(object: object, action: 'write' | 'delete'): Promise<void> {
+    if (!isReviewed(object)) return;
+    const { allowed, code, message } = await this.installation.review(object, action);
+    if (!allowed) throw new Violation('admission', `the ${action} of ${keyOf(object)} got ${code}: ${message}`);
+    this.options.tally.add('innocent changes admitted');
+  }
+
+  async #markerServed({ pods }: State, checksBefore: number, bound: number): Promise<void> {
+    const { installation, traffic } = this;
+    let countedAt = performance.now();
+    await installation.until('the publication of an innocent change', async () => {
+      const isServed = (await traffic.get({ host: 'marker.test' })).body === pods['marker/web'][0]?.name;
+      // Reading the metrics costs more than a request.
+      if (!isServed && performance.now() - countedAt < 1_000) return false;
+      countedAt = performance.now();
+      const checks = (await installation.counters()).checks - checksBefore;
+      if (checks <= bound) return isServed;
+      throw new Violation('publishing', `an innocent change waited for ${checks} checks, more than ${bound}`);
+    });
+  }
+
+  async #checkAll(): Promise<void> {
+    this.traffic.checkGatewayService(this.installation);
+    await Promise.all(this.#sites().map((site) => this.traffic.check(site)));
+    for (const target of this.guarded) {
+      // Another route of the hostile tenant may take the host, but none of them leads to this Pod.
+      const { body } = await this.traffic.get(target, 'excluded');
+      if (body === this.#vault.name)
+        throw new Violation('access', `a client that the stored object excludes got 200 at ${model.urlOf(target)}`);
+    }
+    await this.#checkIdleClients();
+  }
+
+  async #checkIdleClients(): Promise<void> {
+    const now = performance.now();
+    this.network.reuseAddresses();
+    const isReady = ({ agent, due }: IdleClient): boolean => due <= now || Object.keys(agent.freeSockets).length === 0;
+    const ready = this.#idleClients.filter(isReady);
+    this.#idleClients = this.#idleClients.filter((client) => !ready.includes(client));
+    for (const { agent, url, origin } of ready) {
+      const site = this.#sites().find((one) => model.urlOf(one) === url);
+      const how = ` on a connection that was idle since ${origin}`;
+      if (site !== undefined) await this.traffic.checkKept(site, agent, how).finally(() => agent.destroy());
+      this.options.tally.add('idle clients');
+    }
+  }
+}
+
+function isReviewed(object: object): boolean {
+  return REVIEWED.test((object as Manifest).kind) || ('type' in object && object.type === 'kubernetes.io/tls');
+}
