@@ -99,6 +99,10 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     prepare: async () => void (await import('../test/conformance/gateway/go-module.js')).gatewayCrdDirectory(),
     run: async () => (await import('./routes/live-rows.js')).routeLiveRows(ROUTES_LIVE_ROWS),
   },
+  quarantine: {
+    rows: ['quarantine-endpoints-200', 'quarantine-edits-200', 'quarantine-restart-checks'],
+    run: async () => (await import('./quarantine-rows.js')).quarantineRows(),
+  },
   annotations: {
     rows: ['annotated-review-3000'],
     run: async () => (await import('./annotation-rows.js')).annotationRows(),
