@@ -40,13 +40,13 @@ class Subject {
     this.#churn('endpoints');
   }
 
-  /** Waits until the server has stopped checking. */
-  async quiet(): Promise<Counters> {
+  /** Waits until the server has stopped checking. `checks` includes the retries. */
+  async quiet(): Promise<Pick<Counters, 'checks' | 'quarantined'>> {
     for (let last = -1; ;) {
       await delay(QUIET_MS);
-      const counters = await this.installation.settled();
-      if (counters.checks === last) return counters;
-      last = counters.checks;
+      const { checks, retries, quarantined } = await this.installation.settled();
+      if (checks + retries === last) return { checks: last, quarantined };
+      last = checks + retries;
     }
   }
 

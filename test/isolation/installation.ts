@@ -17,8 +17,10 @@ import { Violation } from './violation.js';
 export const STALL_MS = 90_000;
 
 export interface Counters {
-  /** Checker runs, without those of reviews and audits. */
+  /** The checks that publishing waits for. */
   readonly checks: number;
+  /** Checks of quarantined objects in the background. */
+  readonly retries: number;
   readonly reloads: number;
   readonly quarantined: number;
   readonly isReloadPending: boolean;
@@ -125,7 +127,8 @@ export class Installation {
     const sum = (series: string): number =>
       [...text.matchAll(new RegExp(`^rendergate_${series} (\\S+)$`, 'gm'))].reduce((all, [, n]) => all + Number(n), 0);
     return {
-      checks: sum('checker_runs_total\\{(?!.*lane="(?:admission|audit)").*'),
+      checks: sum('checker_runs_total\\{.*lane="reconcile".*'),
+      retries: sum('checker_runs_total\\{.*lane="retry".*'),
       reloads: sum('reloads_total\\{.*result="succeeded".*'),
       quarantined: sum('quarantined_objects'),
       isReloadPending: sum('reload_pending') > 0,

@@ -106,7 +106,7 @@ export function sitesBetween(before: readonly Site[], after: readonly Site[]): S
   });
 }
 
-/** The sites that keep-alive clients use. Their Services never change, so only a stale endpoint can explain an answer. */
+/** The sites of busy keep-alive clients. Their Services never change, so only a stale endpoint can explain an answer. */
 export function isKeptAlive({ host, certificates }: Site): boolean {
   return certificates === undefined && ['www.shop.test', 'canary.shop.test', 'archive.blog.test'].includes(host);
 }

@@ -209,7 +209,7 @@ async function rollDuringPendingReload(context: Context): Promise<void> {
 async function rollAfterReload(context: Context): Promise<void> {
   await context.world.withIdleClients(async () => {
     await causeReload(context, {});
-    await context.world.publish({ roll: { 'shop/web': 1, 'shop/next': 1, 'blog/v1': 1 }, needsNoReload: true });
+    await context.world.publish({ roll: Object.fromEntries(SERVICES.map((name) => [name, 1])), needsNoReload: true });
   });
 }
 

@@ -11,6 +11,14 @@ import { Violation } from './violation.js';
 
 type Target = Pick<Site, 'host' | 'certificates' | 'gatewayPort'>;
 
+/** Connections that two clients keep open. */
+export interface Connections {
+  readonly allowed: Agent;
+  readonly excluded: Agent;
+  /** Describes them in a report. */
+  readonly how: string;
+}
+
 const PAUSE_MS = 15;
 
 /** Sends requests through HAProxy and compares the answers with the model. */
@@ -59,21 +67,17 @@ export class Traffic {
     });
   }
 
-  /** Requests a site on new connections. */
-  async check(site: Site): Promise<void> {
-    const answer = await this.get(site);
-    expectPod(site, answer, []);
-    if (site.certificates && !site.certificates.some((index) => this.#fingerprints[index] === answer.certificate))
-      throw new Violation('routing', `${urlOf(site)} presented a certificate that is not its current one`);
+  /** Requests a site, by default on new connections. */
+  async check(site: Site, connections?: Connections): Promise<void> {
+    const where = urlOf(site) + (connections?.how ?? '');
+    const answer = await this.get(site, 'allowed', connections?.allowed);
+    expectPod(where, site, answer, []);
+    const isCurrent = site.certificates?.some((index) => this.#fingerprints[index] === answer.certificate);
+    if (isCurrent === false && connections === undefined)
+      throw new Violation('routing', `${where} presented a certificate that is not its current one`);
     if (site.isRestricted !== true) return;
-    const { status, body } = await this.get(site, 'excluded');
-    if (status === 200) throw new Violation('access', `an excluded client got 200 from ${body} at ${urlOf(site)}`);
-  }
-
-  /** Requests a plain HTTP site on a kept connection, which may still reach draining Pods. */
-  async checkKept(site: Site, agent = this.#keepAlive, how = ' on a keep-alive connection'): Promise<void> {
-    const draining = site.pods.flatMap(({ name }) => this.network.draining(name.replace(/#.*/, '')));
-    expectPod(site, await this.get(site, 'allowed', agent), draining, how);
+    const { status, body } = await this.get(site, 'excluded', connections?.excluded);
+    if (status === 200) throw new Violation('access', `an excluded client got 200 from ${body} at ${where}`);
   }
 
   /** Requests the sites in turn until `work` ends. The sites with a host in `focus` are requested in every turn. */
@@ -85,7 +89,7 @@ export class Traffic {
       while (!isDone) {
         const turn = this.#turn++;
         for (const site of [...focused, ...nth(sites, turn)]) await this.check(site);
-        if (turn % 3 === 0) for (const site of nth(kept, turn / 3)) await this.checkKept(site);
+        if (turn % 3 === 0) for (const site of nth(kept, turn / 3)) await this.#checkBusyConnection(site);
         await delay(PAUSE_MS);
       }
     };
@@ -96,15 +100,22 @@ export class Traffic {
   close(): void {
     this.#keepAlive.destroy();
   }
+
+  /** A connection that is in use may still reach draining Pods. */
+  async #checkBusyConnection(site: Site): Promise<void> {
+    const draining = site.pods.flatMap(({ name }) => this.network.draining(name.replace(/#.*/, '')));
+    const answer = await this.get(site, 'allowed', this.#keepAlive);
+    expectPod(`${urlOf(site)} on a keep-alive connection`, site, answer, draining);
+  }
 }
 
 function nth<T>(list: readonly T[], turn: number): T[] {
   return list.slice(turn % list.length).slice(0, 1);
 }
 
-function expectPod(site: Site, { status, body }: Answer, draining: readonly string[], how = ''): void {
+function expectPod(where: string, site: Site, { status, body }: Answer, draining: readonly string[]): void {
   const names = site.pods.map(({ name }) => name);
   if (status === 200 && [...names, ...draining].includes(body)) return;
   const got = status === 200 ? `reached ${body}` : `got ${status || body}`;
-  throw new Violation('routing', `${urlOf(site)}${how} ${got} instead of ${names.join(' or ')}`);
+  throw new Violation('routing', `${where} ${got} instead of ${names.join(' or ')}`);
 }

@@ -1,12 +1,12 @@
-import { Agent } from 'node:http';
 import { setTimeout as delay } from 'node:timers/promises';
 import { referenceGrant } from '../deploy/gateway-objects.js';
 import { tlsSecret } from '../deploy/tls-objects.js';
+import { IdleClients } from './idle-clients.js';
 import { type Counters, Installation } from './installation.js';
 import type { Keys } from './keys.js';
 import * as model from './model.js';
 import type { Choices, Fixtures, ServiceName, Site, State } from './model.js';
-import { DRAIN_MS, Network, type Pod } from './network.js';
+import { Network, type Pod } from './network.js';
 import { endpointSlice, HOSTILE, keyOf, type Manifest, service } from './objects.js';
 import type { Tally } from './tally.js';
 import { Traffic } from './traffic.js';
@@ -48,13 +48,6 @@ export interface Change {
 /** A hostile route to the Service `vault` whose stored object excludes the excluded client. */
 export type Guarded = Pick<Site, 'host' | 'gatewayPort'>;
 
-interface IdleClient {
-  readonly agent: Agent;
-  readonly url: string;
-  readonly origin: string;
-  readonly due: number;
-}
-
 /** One installation with its tenants. Every change goes through `publish`, which checks the properties. */
 export class World {
   /** What has happened in this history, for the report. */
@@ -69,7 +62,9 @@ export class World {
   #fixtures!: Fixtures;
   #vault!: Pod;
   #counters!: Counters;
-  #idleClients: IdleClient[] = [];
+  readonly #idleClients: IdleClients;
+  /** The length of the log when the previous change was written. */
+  #previousLogLength = 0;
   #hasNewSuspects = false;
 
   private constructor(
@@ -79,6 +74,7 @@ export class World {
     this.keys = options.keys;
     this.installation = new Installation(options.root, network, RELOAD_INTERVAL_SECONDS);
     this.traffic = new Traffic(network, options.keys);
+    this.#idleClients = new IdleClients(this.traffic);
   }
 
   static async open(options: WorldOptions): Promise<World> {
@@ -162,10 +158,8 @@ export class World {
     this.#hasNewSuspects = false;
     for (const name of model.SERVICES)
       if (after.pods[name] !== before.pods[name]) before.pods[name].forEach((pod) => this.network.retire(pod));
-    if (change.needsNoReload === true && this.#counters.reloads > start.reloads) {
-      const reload = installation.server.log.lines.slice(logged).find(({ msg }) => msg === 'reloading HAProxy');
-      throw new Violation('reloads', `a change that needs no reload caused one: ${String(reload?.['reason'])}`);
-    }
+    if (change.needsNoReload === true) this.#checkNoReload(this.#counters.reloads - start.reloads);
+    this.#previousLogLength = logged;
     this.options.tally.add('publications');
     if (this.#counters.quarantined > 0) this.options.tally.add('publications with objects in quarantine');
     await this.#checkAll();
@@ -195,19 +189,14 @@ export class World {
     await this.publish({ roll: { 'shop/web': 1 } });
   }
 
-  /** Opens connections that stay idle during `action` and the draining of Pods. Their next request is checked then. */
-  async withIdleClients(action: () => Promise<void>): Promise<void> {
-    const sites = this.#sites().filter(model.isKeptAlive);
-    const clients = sites.map((site) => ({ site, agent: new Agent({ keepAlive: true }) }));
-    for (const { site, agent } of clients) await this.traffic.checkKept(site, agent);
-    await action();
-    const [origin, due] = [this.origin, performance.now() + DRAIN_MS];
-    this.#idleClients.push(...clients.map(({ site, agent }) => ({ agent, url: model.urlOf(site), origin, due })));
+  /** Opens connections that stay idle during `action`, which must cause a reload. */
+  withIdleClients(action: () => Promise<void>): Promise<void> {
+    return this.#idleClients.add(this.#sites(), this.origin, action);
   }
 
   /** Waits for the idle clients whose connections are still open. */
   async finish(): Promise<void> {
-    while (this.#idleClients.length > 0) {
+    while (this.#idleClients.size > 0) {
       await delay(100);
       await this.#checkIdleClients();
     }
@@ -215,7 +204,7 @@ export class World {
 
   close(): void {
     this.options.tally.add('requests', this.traffic.requests);
-    for (const { agent } of this.#idleClients) agent.destroy();
+    this.#idleClients.close();
     this.traffic.close();
     this.installation.close();
     this.network.close();
@@ -289,6 +278,16 @@ export class World {
     });
   }
 
+  #checkNoReload(reloads: number): void {
+    const lines = this.installation.server.log.lines.slice(this.#previousLogLength);
+    // A hostile object that was corrected earlier returns in the background, and may need a reload.
+    if (lines.some(({ msg }) => msg === 'object left quarantine')) return;
+    this.options.tally.add('publications that must not reload');
+    if (reloads === 0) return;
+    const reason = lines.findLast(({ msg }) => msg === 'reloading HAProxy')?.['reason'];
+    throw new Violation('reloads', `a change that needs no reload caused one: ${String(reason)}`);
+  }
+
   async #checkAll(): Promise<void> {
     this.traffic.checkGatewayService(this.installation);
     await Promise.all(this.#sites().map((site) => this.traffic.check(site)));
@@ -302,17 +301,8 @@ export class World {
   }
 
   async #checkIdleClients(): Promise<void> {
-    const now = performance.now();
     this.network.reuseAddresses();
-    const isReady = ({ agent, due }: IdleClient): boolean => due <= now || Object.keys(agent.freeSockets).length === 0;
-    const ready = this.#idleClients.filter(isReady);
-    this.#idleClients = this.#idleClients.filter((client) => !ready.includes(client));
-    for (const { agent, url, origin } of ready) {
-      const site = this.#sites().find((one) => model.urlOf(one) === url);
-      const how = ` on a connection that was idle since ${origin}`;
-      if (site !== undefined) await this.traffic.checkKept(site, agent, how).finally(() => agent.destroy());
-      this.options.tally.add('idle clients');
-    }
+    this.options.tally.add('idle clients', await this.#idleClients.check(this.#sites()));
   }
 }
 
