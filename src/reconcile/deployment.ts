@@ -130,11 +130,20 @@ export class Deployment {
     const deployed = stands ? {} : await this.#publish(rendered, publisher, term);
     const resources = this.hasResources ? await host.request('resources', { render: rendered.render }) : [];
     if (term.aborted) return deployed;
+    const { quarantined } = rendered;
     if (deployed.problem === undefined) {
-      this.#pending.add({ sequence, revision, occurrence: this.#published, resources, term, isHeld: false });
+      this.#pending.add({
+        sequence,
+        revision,
+        occurrence: this.#published,
+        resources,
+        quarantined,
+        term,
+        isHeld: false,
+      });
       this.#advance();
     } else if (!this.#isIdle({ resources, term }))
-      this.#resources?.publish(new Occurrence(revision, resources, term, false));
+      this.#resources?.publish(new Occurrence(revision, resources, term, false, quarantined));
     return deployed;
   }
 
@@ -247,7 +256,13 @@ export class Deployment {
 
   /** Nobody waits for the receipt here: the next cycle does. */
   #publishResources(render: PendingRender): void {
-    const occurrence = new Occurrence(render.revision, render.resources, render.term, !render.isHeld);
+    const occurrence = new Occurrence(
+      render.revision,
+      render.resources,
+      render.term,
+      !render.isHeld,
+      render.quarantined,
+    );
     this.#applying.set(occurrence, render);
     this.#resources?.publish(occurrence);
     if (render.isHeld) return;

@@ -1,4 +1,5 @@
 import { channel } from 'node:diagnostics_channel';
+import type { ObjectRef } from '../render/protocol/objects.js';
 import type { RenderedResource } from '../render/protocol/outputs.js';
 
 /**
@@ -16,6 +17,8 @@ export class Occurrence {
     readonly term: AbortSignal,
     /** HAProxy runs the output of the same render; else the apply gate holds the resources. */
     readonly isInUse: boolean,
+    /** The objects that were in quarantine for this render. Their resources are not pruned. */
+    readonly quarantined: readonly ObjectRef[] = [],
   ) {
     Object.freeze(this);
   }

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import type { ObjectRef } from '../render/protocol/objects.js';
 import type { RenderedResource } from '../render/protocol/outputs.js';
 
 /** An accepted render whose status and resources wait for HAProxy. */
@@ -9,6 +10,7 @@ export interface PendingRender {
   /** The published occurrence that has its files. Renders with equal files share one. */
   readonly occurrence: string | undefined;
   readonly resources: readonly RenderedResource[];
+  readonly quarantined?: readonly ObjectRef[];
   readonly term: AbortSignal;
   /** HAProxy failed to load it, and its resources are in the apply gate. */
   isHeld: boolean;

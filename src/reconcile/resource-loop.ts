@@ -4,14 +4,19 @@ import type { ApplyFailure } from '../cluster/apply/apply-failure.js';
 import type { ApplyResult, FailedSource } from '../cluster/apply/resource-applier.js';
 import { LogDeduplicator } from '../util/log-deduplicator.js';
 import { messageOf } from '../util/system-error.js';
+import type { ObjectRef } from '../render/protocol/objects.js';
 import type { RenderedResource } from '../render/protocol/outputs.js';
 import { ApplyGate } from './apply-gate.js';
 import { type Occurrence, OccurrenceBoard, publishAndWait, type Receipt } from './occurrence.js';
 
 /** What brings resources into the cluster and prunes what it has made before and is wanted no more. */
 export interface Applier {
-  /** Rejects only when the signal aborts. */
-  apply(resources: readonly RenderedResource[], signal: AbortSignal): Promise<ApplyResult>;
+  /** Rejects only when the signal aborts. The resources of `quarantined` objects are not pruned. */
+  apply(
+    resources: readonly RenderedResource[],
+    signal: AbortSignal,
+    quarantined: readonly ObjectRef[],
+  ): Promise<ApplyResult>;
   /** No resources can be rendered at present. */
   readonly isUnused?: boolean;
   /** Whether `apply` is known to have nothing to do. */
@@ -120,7 +125,9 @@ export class ResourceLoop {
     const { term } = occurrence;
     // Its wait has ended with the term; the next leader applies all.
     if (term.aborted) return;
-    const result = await this.options.applier.apply(occurrence.resources, term).catch(failedWhole);
+    const result = await this.options.applier
+      .apply(occurrence.resources, term, occurrence.quarantined)
+      .catch(failedWhole);
     if (term.aborted) return;
     const isWhole = result.failures.length === 0;
     if (isWhole) this.#succeeded(occurrence, result);

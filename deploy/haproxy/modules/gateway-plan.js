@@ -1,9 +1,10 @@
 /** @import { GatewaySpec, Listener, ListenerSpec, Problem, Socket } from './gateway-types.js' */
 /** @import { GatewayInstance } from './types.js' */
+import { isName } from './fields.js';
 import { grantAddresses } from './gateway-addresses.js';
 import { isValid } from './gateway-listeners.js';
 import { podPortOf } from './gateway-ports.js';
-import { serviceName, serviceOf } from './gateway-service.js';
+import { keepService, readInfrastructure, serviceName, serviceOf, withoutTakenAddresses } from './gateway-service.js';
 import { gatewaySettings } from './gateway-settings.js';
 import { gatewayStatus } from './gateway-status.js';
 import { objectKey, warn } from './instance.js';
@@ -17,9 +18,12 @@ export function publishGatewayPlan(instance) {
   const key = objectKey(instance);
   /** @type {GatewaySpec | undefined} */
   const spec = shared.select('routing', 'gateway', key);
-  if (!spec) return;
+  if (!spec) {
+    if (serviceOf(instance) && lacksClass(instance)) keepService(instance, readInfrastructure(instance).metadata);
+    return;
+  }
   const { listeners, sockets } = assignPorts(instance, spec);
-  const { granted, unusable } = grantAddresses(instance, spec.addresses);
+  const { granted, unusable } = withoutTakenAddresses(instance, grantAddresses(instance, spec.addresses));
   // A Gateway that gets none of its addresses must not be exposed at another one.
   const isServed = !spec.rejected && (unusable.length === 0 || unusable.length < spec.addresses.length);
   const planned = listeners.map((listener) => planListener(listener, isServed));
@@ -32,6 +36,8 @@ export function publishGatewayPlan(instance) {
   if (gatewaySettings(extraContext).hasServices && sockets.length > 0 && (isServed || serviceOf(instance))) {
     const ports = sockets.map(({ port, podPort }) => ({ port, podPort }));
     shared.publish('service', key, { name: serviceName(instance), ...spec.metadata, ports, addresses: granted });
+  } else {
+    keepService(instance, spec.metadata);
   }
 
   warnAbout(instance, 'not accepted: ', [spec.rejected]);
@@ -39,6 +45,15 @@ export function publishGatewayPlan(instance) {
   for (const { name, unresolved, rejected } of listeners) {
     warnAbout(instance, `listener ${name}: `, [...unresolved, rejected]);
   }
+}
+
+/**
+ * The class may be quarantined, misspelled or about to be recreated. A class of another controller ends the Service.
+ * @param {GatewayInstance} instance
+ */
+function lacksClass({ item, resources }) {
+  const name = item.spec?.gatewayClassName;
+  return !isName(name) || !resources.gatewayclasses.find('', name);
 }
 
 /**

@@ -41,9 +41,13 @@ export function podPortOf(instance, { name, port }) {
       return { reason, message: `HAProxy uses port ${port} for Ingresses or its status; choose another` };
     }
     const winner = shared.select('routing', 'gateway-port', String(port));
-    return winner.name === name
+    if (winner.name !== name) {
+      return { reason, message: `Gateway ${winner.gateway} already uses port ${port}; choose another` };
+    }
+    // A quarantined Gateway makes no claims, but its Service still sends traffic to its ports.
+    return shared.select('routing', 'gateway-port-request', name).current || !targetedPorts(instance).includes(port)
       ? port
-      : { reason, message: `Gateway ${winner.gateway} already uses port ${port}; choose another` };
+      : { reason, message: `the Service of another Gateway still uses port ${port}; choose another` };
   }
   const { current } = shared.select('routing', 'gateway-port-request', name);
   if (current && shared.select('routing', 'gateway-port', String(current)).name === name) return current;
@@ -56,11 +60,12 @@ export function podPortOf(instance, { name, port }) {
  * @param {GatewayInstance} instance
  * @param {string} socket
  */
-function allocate({ shared, controller, extraContext }, socket) {
+function allocate(instance, socket) {
+  const { shared, extraContext } = instance;
   const { min, max } = gatewaySettings(extraContext).podPorts;
   const size = max - min + 1;
   const taken = reservedPorts(extraContext);
-  for (const { targetPort } of controller.gatewayServices.list().flatMap(portsOf)) taken.add(targetPort);
+  for (const port of targetedPorts(instance)) taken.add(port);
   const kept = new Set();
   /** @type {readonly PortRequest[]} */
   const requests = shared.selectValues('routing', 'gateway-port-request');
@@ -76,6 +81,18 @@ function allocate({ shared, controller, extraContext }, socket) {
     taken.add(port);
   }
   return undefined;
+}
+
+/**
+ * The Pod ports to which any Gateway's Service sends traffic.
+ * @param {GatewayInstance} instance
+ * @returns {number[]}
+ */
+function targetedPorts({ controller }) {
+  return controller.gatewayServices
+    .list()
+    .flatMap(portsOf)
+    .map(({ targetPort }) => targetPort);
 }
 
 /** @param {KubernetesObject | undefined} service */

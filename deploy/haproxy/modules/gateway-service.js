@@ -1,11 +1,15 @@
+/** @import { KubernetesObject } from 'rendergate' */
 /** @import { Problem, ServiceMetadata } from './gateway-types.js' */
 /** @import { GatewayInstance } from './types.js' */
-import { sha256 } from 'rendergate';
-import { quote } from './fields.js';
+import { sha256, unique } from 'rendergate';
+import { isPort, listOf, quote } from './fields.js';
 import { GATEWAY_GROUP } from './gateway-conditions.js';
 import { gatewaySettings } from './gateway-settings.js';
 import { objectKey, warn } from './instance.js';
+import { bitsOf } from './ip-address.js';
 
+/** A targetPort that names no port of the HAProxy Pods, so the Service has no endpoints. */
+const NO_POD_PORT = 'unserved';
 const KEY = /^([a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?\/)?[A-Za-z0-9]([\w.-]{0,61}[A-Za-z0-9])?$/;
 const LABEL_VALUE = /^([A-Za-z0-9]([\w.-]{0,61}[A-Za-z0-9])?)?$/;
 const RESERVED_KEY = /^((gateway\.)?rendergate\.dev\/|gateway\.networking\.k8s\.io\/|app\.kubernetes\.io\/managed-by$)/;
@@ -28,6 +32,59 @@ export function serviceOf(instance) {
 }
 
 /**
+ * Renders the existing Service of a Gateway that has no Pod port. It keeps its address and sends traffic nowhere, because
+ * its former Pod ports can go to other Gateways.
+ * @param {GatewayInstance} instance
+ * @param {ServiceMetadata} metadata
+ */
+export function keepService(instance, metadata) {
+  const service = serviceOf(instance);
+  if (!service || !gatewaySettings(instance.extraContext).hasServices) return;
+  const numbers = unique(listOf(service.spec?.ports).map((one) => one?.port)).filter(isPort);
+  if (numbers.length === 0) return;
+  const ports = numbers.map((port) => ({ port, podPort: NO_POD_PORT }));
+  const addresses = requestedAddresses(service);
+  instance.shared.publish('service', objectKey(instance), {
+    name: serviceName(instance),
+    ...metadata,
+    ports,
+    addresses,
+  });
+}
+
+/**
+ * A quarantined Gateway makes no claims, but its Service still has its addresses. Only a Gateway whose own Service lacks
+ * an address reads the other Services.
+ * @param {GatewayInstance} instance
+ * @param {{ granted: string[], unusable: Problem[] }} addresses
+ */
+export function withoutTakenAddresses(instance, { granted, unusable }) {
+  const own = serviceOf(instance);
+  /** @type {(service: KubernetesObject | undefined, address: string) => boolean} */
+  const has = (service, address) =>
+    [...requestedAddresses(service), ...listOf(service?.status?.loadBalancer?.ingress).map((one) => one?.ip)].some(
+      (other) => typeof other === 'string' && bitsOf(other) === bitsOf(address),
+    );
+  const taken = granted.filter(
+    (address) => !has(own, address) && instance.controller.gatewayServices.list().some((one) => has(one, address)),
+  );
+  const problems = taken.map((address) => ({
+    reason: 'AddressNotUsable',
+    message: `spec.addresses: ${quote(address)} belongs to the Service of another Gateway; change or remove it`,
+  }));
+  return { granted: granted.filter((address) => !taken.includes(address)), unusable: [...unusable, ...problems] };
+}
+
+/**
+ * @param {KubernetesObject | undefined} service
+ * @returns {string[]}
+ */
+function requestedAddresses(service) {
+  const { loadBalancerIP, externalIPs } = service?.spec ?? {};
+  return loadBalancerIP ? [loadBalancerIP] : [...listOf(externalIPs)];
+}
+
+/**
  * The labels and annotations of the Service. A label that cannot be copied from spec.infrastructure is left out. An
  * annotation rejects the Gateway instead, because it may be the one that keeps the load balancer private.
  * @param {GatewayInstance} instance
@@ -39,7 +96,7 @@ export function readInfrastructure(instance) {
   for (const message of labels.refused) warn(instance, 'LabelIgnored', message);
   labels.merged['gateway.rendergate.dev/namespace'] = namespace;
   labels.merged[`${GATEWAY_GROUP}/gateway-name`] = LABEL_VALUE.test(name) ? name : serviceName(instance);
-  const message = instance.item.spec.infrastructure?.parametersRef
+  const message = instance.item.spec?.infrastructure?.parametersRef
     ? 'spec.infrastructure.parametersRef is not supported; remove it'
     : annotations.refused[0];
   return {
@@ -56,7 +113,7 @@ function merge({ item, extraContext }, field) {
   const { service, infrastructureKeys } = gatewaySettings(extraContext);
   const merged = new Map(Object.entries(service[field]).map(([key, value]) => [key, String(value)]));
   const refused = [];
-  for (const [key, value] of Object.entries(item.spec.infrastructure?.[field] ?? {})) {
+  for (const [key, value] of Object.entries(item.spec?.infrastructure?.[field] ?? {})) {
     if (merged.get(key) === value) continue;
     const subject = `spec.infrastructure.${field}: ${quote(key)}`;
     if (!KEY.test(key) || typeof value !== 'string' || (field === 'labels' && !LABEL_VALUE.test(value))) {

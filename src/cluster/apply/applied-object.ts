@@ -14,6 +14,7 @@ export interface LiveObject {
     readonly uid: string;
     readonly resourceVersion?: string;
     readonly labels?: Readonly<Record<string, string>>;
+    readonly annotations?: Readonly<Record<string, string>>;
     /** It is being deleted, and there until its finalizers have run. */
     readonly deletionTimestamp?: string;
     readonly finalizers?: readonly string[];

@@ -12,6 +12,14 @@ const unzip = promisify(gunzip);
 /** By key (`keyText`): the uid of each object that is ours, '' for one that may have been made and was not seen since. */
 export type OwnedObjects = ReadonlyMap<string, string>;
 
+/** By key: the `refKey` of the object that each one is rendered for, '' for none. Older records have no sources. */
+export type OwnedSources = ReadonlyMap<string, string>;
+
+export interface OwnedRecord {
+  readonly objects: OwnedObjects;
+  readonly sources: OwnedSources;
+}
+
 export interface OwnedSetOptions {
   readonly client: Pick<ApiClient, 'answer'>;
   readonly namespace: string;
@@ -46,18 +54,20 @@ export class OwnedSet {
   }
 
   /** Throws when it can't be read: without it nothing may be applied. */
-  async read(signal: AbortSignal): Promise<OwnedObjects> {
+  async read(signal: AbortSignal): Promise<OwnedRecord> {
     const held = await this.#held(signal);
     this.#resourceVersion = held?.metadata.resourceVersion;
     const packed = held?.binaryData?.[FIELD];
     this.#stored = packed === undefined ? '' : (await unzip(Buffer.from(packed, 'base64'))).toString('utf8');
-    return this.#stored === '' ? new Map() : parsed(this.#stored);
+    return this.#stored === '' ? { objects: new Map(), sources: new Map() } : parsed(this.#stored);
   }
 
   /** Writes it if it has changed since it was read or written. */
-  async write(objects: OwnedObjects, signal: AbortSignal): Promise<void> {
+  async write({ objects, sources }: OwnedRecord, signal: AbortSignal): Promise<void> {
     const entries = [...objects].sort(([a], [b]) => (a < b ? -1 : 1));
-    const text = JSON.stringify({ format: FORMAT, objects: Object.fromEntries(entries) });
+    // In the order of the objects: repeating their keys would double the size.
+    const known = entries.map(([key]) => sources.get(key) ?? null);
+    const text = JSON.stringify({ format: FORMAT, objects: Object.fromEntries(entries), sources: known });
     if (text === this.#stored || (objects.size === 0 && this.#stored === '')) return;
     const packed = (await zip(text)).toString('base64');
     if (packed.length > MAX_BYTES)
@@ -105,9 +115,19 @@ export class OwnedSet {
   }
 }
 
-function parsed(text: string): OwnedObjects {
-  const { format, objects } = JSON.parse(text) as { readonly format?: string; readonly objects?: object };
+interface StoredRecord {
+  readonly format?: string;
+  readonly objects?: Readonly<Record<string, string>>;
+  readonly sources?: readonly (string | null)[];
+}
+
+function parsed(text: string): OwnedRecord {
+  const { format, objects, sources = [] } = JSON.parse(text) as StoredRecord;
   if (format !== FORMAT || typeof objects !== 'object')
     throw new Error(`the record of applied objects has the format ${String(format)}, which this version can't read`);
-  return new Map(Object.entries(objects as Readonly<Record<string, string>>));
+  const known = Object.keys(objects).flatMap((key, at) => {
+    const source = sources[at];
+    return typeof source === 'string' ? [[key, source] as const] : [];
+  });
+  return { objects: new Map(Object.entries(objects)), sources: new Map(known) };
 }

@@ -22,6 +22,7 @@ import {
 } from './applied-object.js';
 import { type ApplyFailure, explain, explainDeletion, explainLineage } from './apply-failure.js';
 import { type OwnedObjects, OwnedSet } from './owned-set.js';
+import { ResourceSources } from './resource-sources.js';
 import { isPassing, type RetriedAnswer, retriedCall, type RetryTimes } from '../client/retried-call.js';
 import { inPool } from '../../util/pool.js';
 
@@ -83,12 +84,19 @@ export class ResourceApplier {
     return isConditional && resources.length === 0 && this.#idleTerm === term;
   }
 
-  /** Rejects only when the signal aborts; what was begun then stays as it is, and the owned set covers it. */
-  async apply(resources: readonly RenderedResource[], signal: AbortSignal): Promise<ApplyResult> {
+  /**
+   * Rejects only when the signal aborts; what was begun then stays as it is, and the owned set covers it. The resources of
+   * `quarantined` objects are not pruned.
+   */
+  async apply(
+    resources: readonly RenderedResource[],
+    signal: AbortSignal,
+    quarantined: readonly ObjectRef[] = [],
+  ): Promise<ApplyResult> {
     const pass = new ApplyPass(this.options, resources, signal);
     this.#idleTerm = undefined;
     try {
-      const result = await pass.run();
+      const result = await pass.run(quarantined);
       if (resources.length === 0 && pass.ownsNothing) this.#idleTerm = signal;
       return result;
     } catch (error) {
@@ -132,10 +140,14 @@ class ApplyPass {
     return this.#ours.size === 0;
   }
 
-  async run(): Promise<ApplyResult> {
-    this.#recorded = await this.#owned.read(this.signal);
+  async run(quarantined: readonly ObjectRef[]): Promise<ApplyResult> {
+    const recorded = await this.#owned.read(this.signal);
+    this.#recorded = recorded.objects;
     this.#ours = new Map(this.#recorded);
     const { wanted, names } = this.#wanted(this.resources);
+    const sources = new ResourceSources(recorded.sources, quarantined);
+    for (const { key, resource } of wanted) sources.set(keyText(key), resource.source);
+    const record = { objects: this.#ours, sources: sources.byKey };
     const isSeen = ({ key }: Wanted): boolean => (this.#ours.get(keyText(key)) ?? '') !== '';
     const unseen = wanted.filter((one) => !isSeen(one));
     // Whose an object is that could not be looked at, nobody knows: it waits for the next pass.
@@ -145,15 +157,15 @@ class ApplyPass {
     });
     if (this.#isBroken) return this.result();
     // Before anything is made: from here on a crash loses nothing.
-    await this.#owned.write(this.#ours, this.signal);
+    await this.#owned.write(record, this.signal);
     await this.#each(free, (one) => this.#applyOne(one));
     if (this.#vanished.length > 0) {
-      await this.#owned.write(this.#ours, this.signal);
+      await this.#owned.write(record, this.signal);
       await this.#each(this.#vanished, (one) => this.#send(one));
     }
     // What blocks one object must not keep all others; what blocks the API server may have kept a successor from coming.
-    if (!this.#isBroken) await this.#prune(names);
-    await this.#owned.write(this.#ours, this.signal);
+    if (!this.#isBroken) await this.#prune(names, sources);
+    await this.#owned.write(record, this.signal);
     return this.result();
   }
 
@@ -298,14 +310,14 @@ class ApplyPass {
 
   // --- Prune
 
-  async #prune(names: Names): Promise<void> {
+  async #prune(names: Names, sources: ResourceSources): Promise<void> {
     this.#forgetOldVersions(names);
-    const gone = [...this.#ours.keys()].filter((id) => !names.has(identityOf(keyOf(id))));
+    const gone = [...this.#ours.keys()].filter((id) => !names.has(identityOf(keyOf(id))) && !sources.isQuarantined(id));
     await inPool(gone, AT_ONCE, async (id) => {
       if (this.#isBroken) return;
       const key = keyOf(id);
       try {
-        if (await this.#pruneOne(key, id)) this.#ours.delete(id);
+        if (await this.#pruneOne(key, id, sources)) this.#ours.delete(id);
       } catch (error) {
         this.signal.throwIfAborted();
         this.#failBy({ key, resource: undefined }, error);
@@ -322,7 +334,7 @@ class ApplyPass {
   }
 
   /** Whether it is gone, or no longer ours. */
-  async #pruneOne(key: ObjectKey, id: string): Promise<boolean> {
+  async #pruneOne(key: ObjectKey, id: string, sources: ResourceSources): Promise<boolean> {
     const live = await this.#liveAdopted(key);
     if (live === undefined) return true;
     if (!isOurs(live, this.options.namespace)) {
@@ -334,7 +346,7 @@ class ApplyPass {
       );
       return true;
     }
-    return this.#delete(key, live.metadata.uid);
+    return !sources.mayBeQuarantined(id, live) && this.#delete(key, live.metadata.uid);
   }
 
   async #delete(key: ObjectKey, uid: string): Promise<boolean> {

@@ -1,8 +1,9 @@
-import { gunzipSync } from 'node:zlib';
+import { gunzipSync, gzipSync } from 'node:zlib';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import pino from 'pino';
 import { ApiError } from '../../../src/cluster/client/api-error.js';
 import { type ApplyResult, ResourceApplier } from '../../../src/cluster/apply/resource-applier.js';
+import type { ObjectRef } from '../../../src/render/protocol/objects.js';
 import type { RenderedResource } from '../../../src/render/protocol/outputs.js';
 import { AppliedObjectsApi } from './applied-objects-api.js';
 
@@ -12,10 +13,12 @@ const RECORD = `${MAPS}/rendergate-applied`;
 let api: AppliedObjectsApi;
 let closing: AbortController;
 let log: Record<string, unknown>[];
+let quarantined: ObjectRef[];
 beforeEach(() => {
   api = new AppliedObjectsApi();
   closing = new AbortController();
   log = [];
+  quarantined = [];
 });
 afterEach(() => closing.abort());
 
@@ -31,7 +34,7 @@ function apply(...names: (string | RenderedResource)[]): Promise<ApplyResult> {
   const retry = { tries: 3, firstMs: 0, mostMs: 1 };
   const applier = new ResourceApplier({ client: api, namespace: 'own', conflicts: 'report', log: logger, retry });
   const resources = names.map((one) => (typeof one === 'string' ? resource(one) : one));
-  return applier.apply(resources, closing.signal);
+  return applier.apply(resources, closing.signal, quarantined);
 }
 
 /** Names and uids of the record. */
@@ -406,5 +409,42 @@ describe('a kind that requires an optional resource', () => {
       { alias: 'sites', namespace: 'shop', name: 'a', problem: 'ConfigMap a was not applied: exceeded quota' },
     ]);
     expect((await applierOf(false).apply(resources, closing.signal)).failedSources).toBeUndefined();
+  });
+});
+
+describe('the resources of a quarantined object', () => {
+  const site = (name: string): ObjectRef => ({ alias: 'sites', namespace: 'shop', name });
+
+  it('stay until it is deleted, and keep their uid if it is repaired', async () => {
+    const [a, b] = [resource('a', { source: site('a') }), resource('b', { source: site('b') })];
+    await apply(a, b, 'of-output');
+    const uid = uidOf('a');
+    quarantined = [site('a'), { ...site('b'), alias: 'others' }];
+    expect(await apply()).toEqual({ applied: 0, pruned: 2, failures: [] });
+    await apply();
+    expect(recorded()).toEqual({ a: uid });
+    quarantined = [];
+    await apply(a);
+    expect(uidOf('a')).toBe(uid);
+    await apply();
+    expect(held()).toEqual([]);
+  });
+
+  it('are known by an annotation if the record is from a release that stored no sources', async () => {
+    const annotated = (name: string) => {
+      const metadata = { name, annotations: { 'gateway.rendergate.dev/source': `shop/${name}` } };
+      return resource(name, { text: JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata }) });
+    };
+    await apply(annotated('a'), annotated('b'));
+    const objects = { 'v1 configmaps own a': uidOf('a'), 'v1 configmaps own b': uidOf('b') };
+    const packed = gzipSync(JSON.stringify({ format: 'rendergate.dev/owned/v1', objects })).toString('base64');
+    Object.assign(api.objects.get(RECORD) ?? {}, { binaryData: { 'owned.json.gz': packed } });
+    quarantined = [site('a')];
+    await apply();
+    await apply();
+    expect(held()).toEqual(['a']);
+    quarantined = [];
+    await apply();
+    expect(held()).toEqual([]);
   });
 });
