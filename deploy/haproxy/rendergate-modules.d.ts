@@ -58,6 +58,8 @@ declare module 'rendergate' {
     readonly ownChangesOnly?: boolean;
     /** The change that creates the instance is admitted, with the Event as a warning. */
     readonly updatesOnly?: boolean;
+    /** An update that is stored anyway is quarantined, so the object's previous revision stays in service. */
+    readonly keepPrevious?: boolean;
   }
 
   /** What `fail` and the validating helpers throw. */
@@ -101,6 +103,18 @@ declare module 'rendergate' {
   }
   /** The first certificate in a PEM text, or undefined if it is not valid X.509. */
   function parseCertificate(pem: string): CertificateInfo | undefined;
+  /** Strengths are bits of security, as OpenSSL counts them. They are undefined for an unknown algorithm. */
+  interface PemReport {
+    /** `unreadable` is damage to the PEM encoding, and `invalid` to its content. OpenSSL skips an `ignored` block. */
+    readonly status: 'valid' | 'invalid' | 'unreadable' | 'ignored';
+    /** 0 for a damaged key. */
+    readonly keyStrength?: number;
+    /** Undefined for a self-signed certificate. */
+    readonly signatureStrength?: number;
+    readonly key?: 'matches' | 'differs' | 'invalid';
+  }
+  /** Examines one PEM certificate or revocation list, and compares a certificate with the private key, if one is given. */
+  function inspectPem(block: string, key?: string): PemReport;
   /** Milliseconds since 1970 as an RFC 3339 time in UTC. */
   function isoTime(ms: number): string;
   /** When an Event applies, in milliseconds since 1970. `metric` exports `from`. */

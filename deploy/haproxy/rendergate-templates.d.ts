@@ -46,6 +46,7 @@ declare const fmt: typeof import('rendergate').fmt;
 declare const rawLines: typeof import('rendergate').rawLines;
 declare const text: typeof import('rendergate').text;
 declare const lines: typeof import('rendergate').lines;
+declare const inspectPem: typeof import('rendergate').inspectPem;
 declare const parseCertificate: typeof import('rendergate').parseCertificate;
 declare const isoTime: typeof import('rendergate').isoTime;
 declare const base64Decode: typeof import('rendergate').base64Decode;

@@ -1,4 +1,5 @@
-import { createHash, createPrivateKey, X509Certificate } from 'node:crypto';
+import { createPrivateKey, X509Certificate } from 'node:crypto';
+import { cachedByText } from './text-cache.js';
 
 export interface CertificateInfo {
   /** The DNS names among the subject alternative names, in lower case. Without any, the common names. */
@@ -15,28 +16,8 @@ export interface CertificateInfo {
   readonly keyMatches?: boolean;
 }
 
-/** Limits the cache by the length of the parsed texts. It holds about 30,000 typical certificates. */
-const MAX_CACHED_LENGTH = 64 * 1024 * 1024;
-const MIN_ENTRY_LENGTH = 2048;
-
-const cache = new Map<string, { readonly info: CertificateInfo | undefined; readonly length: number }>();
-let cachedLength = 0;
-
 /** Describes the first certificate in a PEM text. Results are cached, because OpenSSL is slow to decode public keys. */
-export function parseCertificate(pem: string): CertificateInfo | undefined {
-  const digest = createHash('sha256').update(pem).digest('base64');
-  const known = cache.get(digest);
-  if (known !== undefined) return known.info;
-  const entry = { info: parse(pem), length: Math.max(pem.length, MIN_ENTRY_LENGTH) };
-  cache.set(digest, entry);
-  cachedLength += entry.length;
-  for (const [oldest, { length }] of cache) {
-    if (cachedLength <= MAX_CACHED_LENGTH) break;
-    cache.delete(oldest);
-    cachedLength -= length;
-  }
-  return entry.info;
-}
+export const parseCertificate: (pem: string) => CertificateInfo | undefined = cachedByText(parse);
 
 function parse(pem: string): CertificateInfo | undefined {
   try {
