@@ -249,6 +249,7 @@ spec:
     route-patterns: { file: modules/route-patterns.js }
     routing-annotations: { file: modules/routing-annotations.js }
     secret-files: { file: modules/secret-files.js }
+    security-level: { file: modules/security-level.js }
     servers: { file: modules/servers.js }
     session-cookie: { file: modules/session-cookie.js }
     tls-annotations: { file: modules/tls-annotations.js }
@@ -471,6 +472,9 @@ spec:
     unsupportedAccessRules: deny
     # The TLS Secret (namespace/name) for hosts without a certificate and for clients without SNI. See docs/tls.md.
     defaultCertificate: ""
+    # The default security level (0 to 5) of HAProxy's OpenSSL build. Certificates that are too weak for it are refused.
+    # It does not configure HAProxy; `ssl-security-level` in `global` does, and takes precedence.
+    opensslSecurityLevel: 2
     # Lets an untrusted client certificate pass the handshake, so that auth-tls-* can answer over HTTP.
     # This also disables the verification of any `verify` option that you add to a bind line or crt-list.
     deferClientCertificateErrors: false

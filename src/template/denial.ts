@@ -12,6 +12,8 @@ export interface Denial {
   readonly ownChangesOnly?: true;
   /** Does not deny the creation of the object. */
   readonly updatesOnly?: true;
+  /** An update that is stored anyway is quarantined, so the object's previous revision stays in service. */
+  readonly keepPrevious?: true;
 }
 
 /** A denial is kept with its instance's result, and no message shows more than this. */
@@ -19,7 +21,10 @@ const MAX_LENGTH = 400;
 
 /** Copies a template's argument into plain data. */
 export function parseDenial(argument: unknown): Denial {
-  const { field, reason, ownChangesOnly, updatesOnly, ...details } = Object(argument) as Record<string, unknown>;
+  const { field, reason, ownChangesOnly, updatesOnly, keepPrevious, ...details } = Object(argument) as Record<
+    string,
+    unknown
+  >;
   if (typeof field !== 'string' || typeof reason !== 'string')
     throw new TemplateFault('the deny option of event() must be an object with the strings "field" and "reason"');
   const { given, expected, fix } = new FieldFault(field, reason, details);
@@ -31,6 +36,7 @@ export function parseDenial(argument: unknown): Denial {
     fix: fix?.slice(0, MAX_LENGTH),
     ...(ownChangesOnly === true && { ownChangesOnly }),
     ...(updatesOnly === true && { updatesOnly }),
+    ...(keepPrevious === true && { keepPrevious }),
   };
 }
 

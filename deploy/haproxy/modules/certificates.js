@@ -2,7 +2,16 @@
 /** @import { Instance } from './types.js' */
 import { identifier, isoTime, sha256 } from 'rendergate';
 import { objectKey, warn } from './instance.js';
-import { hasUnorderedIntermediates, isPlaceholder, leafOf, pemBundle, RECREATE } from './tls-secret.js';
+import { securityLevel } from './security-level.js';
+import {
+  bundleFault,
+  chainDefect,
+  hasUnorderedIntermediates,
+  isPlaceholder,
+  leafOf,
+  pemBundle,
+  RECREATE,
+} from './tls-secret.js';
 
 // A certificate that was just issued must not cause a warning if the issuer's clock is ahead.
 const CLOCK_SKEW_MS = 60_000;
@@ -18,7 +27,14 @@ export function publishCertificate(instance) {
   const file = isDefault ? certificateFile(secret) : shared.select('routing', 'secret', secret);
   if (isPlaceholder(item.data)) return;
   if (!file) return denyBadRenewal(instance);
-  shared.publish('file', file, pemBundle(item.data));
+  const level = securityLevel(extraContext);
+  shared.publish('file', file, pemBundle(item.data, level));
+  // A stored Secret is left to the checker, because it may be in service.
+  const defect = chainDefect(item.data, level);
+  if (defect) {
+    const deny = { ...defect, ownChangesOnly: true };
+    instance.event('Warning', 'CertificateChainDefect', `${secret}: ${defect.reason}; ${defect.fix}`, { deny });
+  }
   if (isDefault) shared.publish('default', secret, file);
   if (hasUnorderedIntermediates(item.data)) {
     warn(instance, 'CertificateChainOrder', 'the chain is in the wrong order; follow each certificate with its issuer');
@@ -28,15 +44,28 @@ export function publishCertificate(instance) {
 }
 
 /**
- * Gateway API reports a new unusable Secret in the listener's status. An update would take a working listener down.
+ * A listener or backend reports an unusable Secret itself and is not served. An update would take a working one down, so
+ * the previous revision is kept. Gateway API expects a malformed Secret to be created, but a weak one is denied.
  * @param {Omit<Instance, 'resources'>} instance
  */
 function denyBadRenewal(instance) {
   const secret = objectKey(instance);
-  const reason = instance.shared.select('routing', 'unusable-secret', secret);
-  if (!reason) return;
-  const deny = { field: 'data', reason, fix: RECREATE, ownChangesOnly: true, updatesOnly: true };
-  instance.event('Warning', 'CertificateUnusable', `${secret}: a Gateway cannot use it; ${RECREATE}`, { deny });
+  const problem = instance.shared.select('routing', 'unusable-secret', secret);
+  if (!problem) return;
+  const { data } = instance.item;
+  const fault = bundleFault(data, securityLevel(instance.extraContext));
+  const { field = 'data', reason = problem, expected, fix = RECREATE } = fault ?? {};
+  const updatesOnly = !fault || bundleFault(data, 0) !== undefined;
+  const deny = {
+    field,
+    reason,
+    ...(expected && { expected }),
+    fix,
+    ownChangesOnly: true,
+    updatesOnly,
+    keepPrevious: true,
+  };
+  instance.event('Warning', 'CertificateUnusable', `${secret}: ${problem}; ${fix}`, { deny });
 }
 
 /**

@@ -8,7 +8,7 @@ import { isOtherNamespace, ownerOf, planOf } from './claims.js';
 import { hasCertificate } from './crt-list.js';
 import { wildcardOf } from './hostnames.js';
 import { rejectAccessRule, warn } from './instance.js';
-import { publishCaFile, publishCrlFile } from './secret-files.js';
+import { denyDamagedFile, publishCaFile, publishCrlFile } from './secret-files.js';
 
 /** @typedef {ReturnType<typeof policyOf>} Policy */
 /** @typedef {{ aliases: string[], ca: string | null, crl: string | null, policy: Policy, rank: string }} ClientAuthClaim */
@@ -76,6 +76,7 @@ function publishFiles(instance, settings, secret) {
     const problem = ca.problem ?? crl.problem;
     if (!problem) return { ca: ca.path, crl: crl.path ?? null };
     warn(instance, 'ClientCaUnusable', `Secret ${secret} ${problem}; requests get 403`);
+    denyDamagedFile(instance, annotationField(instance, 'authTlsSecret'), name, ca.problem ? ca : crl);
   }
   return undefined;
 }

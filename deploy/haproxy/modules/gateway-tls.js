@@ -1,6 +1,7 @@
 // The certificates of HTTPS listeners, and the CAs that verify their clients. Messages must never include Secret data.
 /** @import { Candidate } from './certificate-choice.js' */
 /** @import { ClientValidation, ListenerSpec, Problem, SocketTls } from './gateway-types.js' */
+/** @import { Source } from './secret-files.js' */
 /** @import { Instance } from './types.js' */
 import { unique } from 'rendergate';
 import { covers } from './certificate-choice.js';
@@ -12,6 +13,7 @@ import { isValid, matchesName } from './gateway-listeners.js';
 import { warn } from './instance.js';
 import { isGranted } from './reference-grants.js';
 import { publishCaBundle, readCaBundle } from './secret-files.js';
+import { securityLevel } from './security-level.js';
 import { leafOf, secretProblem } from './tls-secret.js';
 
 /**
@@ -80,7 +82,7 @@ function readCertificate(instance, ref) {
   const secret = `${target.namespace}/${target.name}`;
   const found = instance.resources.secrets.find(target.namespace, target.name);
   const problem = found
-    ? secretProblem(found.data)
+    ? secretProblem(found.data, securityLevel(instance.extraContext))
     : 'of type kubernetes.io/tls is missing; create it or correct tls.certificateRefs';
   const leaf = leafOf(found?.data);
   if (found && problem) instance.shared.publish('unusable-secret', secret, problem);
@@ -102,9 +104,10 @@ function readValidation(instance, port, listeners) {
   const validation = (override?.tls ?? frontend?.default)?.validation;
   if (!validation) return undefined;
   const results = listOf(validation.caCertificateRefs).map((ref) => readCa(instance, ref));
-  const pem = results.filter((result) => typeof result === 'string').join('');
+  const bundles = results.filter((result) => 'pem' in result);
+  const pem = bundles.map((bundle) => bundle.pem).join('');
   for (const listener of listeners) {
-    listener.unresolved.push(...results.filter((result) => typeof result !== 'string'));
+    listener.unresolved.push(...results.filter((result) => 'reason' in result));
     if (pem) continue;
     listener.rejected ??= {
       reason: 'NoValidCACertificate',
@@ -116,20 +119,25 @@ function readValidation(instance, port, listeners) {
   if (isOptional) {
     warn(instance, 'InsecureFrontendValidationMode', `port ${port} accepts clients without a valid certificate`);
   }
-  return { caFile: publishCaBundle(instance, pem), isOptional };
+  // HAProxy does not say which part of the file it refuses. The Gateway's own namespace takes the blame first.
+  const suspect =
+    bundles.findLast(({ source }) => source?.namespace === instance.renderSubject.namespace) ?? bundles.at(-1);
+  return { caFile: publishCaBundle(instance, pem, suspect?.source), isOptional };
 }
 
 /**
  * @param {Instance} instance
  * @param {Record<string, any> | null} ref
- * @returns {string | Problem}
+ * @returns {{ pem: string, source: Source | undefined } | Problem}
  */
 function readCa(instance, ref) {
   const target = resolve(instance, ref ?? {}, ['ConfigMap', 'Secret'], 'InvalidCACertificateKind');
   if ('reason' in target) return target;
   const { kind, namespace, name } = target;
-  const { pem, problem } = readCaBundle(instance.resources, target);
-  return pem ?? { reason: 'InvalidCACertificateRef', message: `${kind} ${namespace}/${name} ${problem}` };
+  const { pem, source, problem } = readCaBundle(instance.resources, target);
+  return pem
+    ? { pem, source }
+    : { reason: 'InvalidCACertificateRef', message: `${kind} ${namespace}/${name} ${problem}` };
 }
 
 /**

@@ -10,6 +10,7 @@ import { publishTls } from './ingress-tls.js';
 import { objectKey } from './instance.js';
 import { defaultHosts } from './route-patterns.js';
 import { warnAboutUnusedRouting } from './routing-annotations.js';
+import { denyDamagedUpstreamSecret } from './secret-files.js';
 import { publishUpstreamTls } from './upstream-tls.js';
 
 /**
@@ -28,6 +29,7 @@ export function publishPlan(instance) {
   const namedHosts = hosts.map(({ host }) => host).filter((host) => host !== '*');
   const aliases = readAliases(instance, settings, namedHosts);
   publishUpstreamTls(instance, settings);
+  denyDamagedUpstreamSecret(instance, settings);
   const aliasNames = aliases.map(({ name }) => name);
   const certificates = publishTls(instance, namedHosts, rank, aliasNames);
   publishClientAuth(instance, settings, { hosts: namedHosts, aliases: aliasNames, rank });

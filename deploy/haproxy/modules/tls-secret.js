@@ -1,6 +1,7 @@
-// Validates the PEM in a TLS Secret. Messages must never include its data. HAProxy checks that the key matches.
+// Validates the PEM in a TLS Secret. Messages must never include its data.
 /** @import { Fault } from 'rendergate' */
-import { base64Decode, fail, parseCertificate } from 'rendergate';
+import { base64Decode, fail, inspectPem, parseCertificate } from 'rendergate';
+import { weakKey, weakSignature } from './security-level.js';
 
 /** @typedef {Record<string, unknown> | undefined} Data */
 
@@ -22,7 +23,7 @@ export function isPlaceholder(data) {
 }
 
 /**
- * The server certificate, or undefined if it is invalid. pemBundle or HAProxy then reports the fault on the Secret.
+ * The server certificate, or undefined if it is invalid. pemBundle then reports the fault on the Secret.
  * @param {Data} data
  */
 export function leafOf(data) {
@@ -45,8 +46,9 @@ export function hasUnorderedIntermediates(data) {
 /**
  * The certificate chain and the key in one file, as HAProxy loads them. Text outside the PEM blocks is left out.
  * @param {Data} data
+ * @param {number} level The security level of OpenSSL that the certificates must meet.
  */
-export function pemBundle(data) {
+export function pemBundle(data, level = 0) {
   const [inCrt, inKey] = [validBlocks(data, 'tls.crt'), validBlocks(data, 'tls.key')];
   const certificates = certificatesOf(data);
   if (certificates.length === 0) {
@@ -69,23 +71,90 @@ export function pemBundle(data) {
   }
   // HAProxy would prompt for the passphrase.
   if (key.includes('ENCRYPTED')) reject(field, 'is encrypted', 'remove the passphrase: openssl pkey -in FILE');
+  checkChain(certificates, data?.['tls.crt'] ? 'tls.crt' : 'tls.key', { pem: key, field }, level);
   return certificates.join('') + key;
 }
 
 /**
- * Why the Secret cannot be served, as the end of "Secret NAME ...". For callers that report this instead of failing.
+ * The fault that pemBundle would throw. For callers that report it instead of failing.
  * @param {Data} data
+ * @param {number} level
+ * @returns {Fault | undefined}
  */
-export function secretProblem(data) {
-  if (isPlaceholder(data)) return 'has no certificate yet';
-  let pem;
+export function bundleFault(data, level) {
   try {
-    pem = pemBundle(data);
+    pemBundle(data, level);
+    return undefined;
   } catch (fault) {
-    return `has an unusable tls.crt or tls.key: it ${/** @type {Fault} */ (fault).reason}`;
+    return /** @type {Fault} */ (fault);
   }
-  if (!certificatesOf(data).every((one) => parseCertificate(one))) return 'has a certificate that is not valid X.509';
-  return parseCertificate(pem)?.keyMatches ? undefined : 'has a key that does not match its certificate';
+}
+
+/**
+ * Why the Secret cannot be served, as the end of "Secret NAME ...".
+ * @param {Data} data
+ * @param {number} level
+ */
+export function secretProblem(data, level = 0) {
+  if (isPlaceholder(data)) return 'has no certificate yet';
+  const fault = bundleFault(data, level);
+  if (fault) return problemOf(fault);
+  return leafOf(data) ? undefined : 'has a certificate that is not valid X.509';
+}
+
+/** @param {Fault} fault */
+export function problemOf({ field = '', reason }) {
+  return `has an unusable ${field.includes('tls.key') ? 'tls.key' : 'tls.crt'}: it ${reason}`;
+}
+
+/**
+ * A defect that only some builds of HAProxy refuse: a weak signature, or an issuer that cannot be decoded and is not sent.
+ * @param {Data} data
+ * @param {number} level
+ */
+export function chainDefect(data, level) {
+  const field = `data["${data?.['tls.crt'] ? 'tls.crt' : 'tls.key'}"]`;
+  for (const [i, pem] of certificatesOf(data).entries()) {
+    const report = inspectPem(pem);
+    if (report.status === 'unreadable')
+      return { field, reason: `has ${titleOf(i)} that is not valid PEM`, fix: RECREATE };
+    const weakness = weakSignature(report, level);
+    if (weakness) return { field, reason: `has ${titleOf(i)} with ${weakness.cause}`, fix: weakness.fix };
+  }
+  return undefined;
+}
+
+/** @param {number} index The position in the chain. */
+function titleOf(index) {
+  return index === 0 ? 'a certificate' : `an issuer certificate (number ${index + 1})`;
+}
+
+/**
+ * Rejects what every build of HAProxy would refuse to load.
+ * @param {string[]} certificates
+ * @param {keyof typeof EXPECTED} field
+ * @param {{ pem: string, field: keyof typeof EXPECTED }} key
+ * @param {number} level
+ */
+function checkChain(certificates, field, key, level) {
+  let hasLeaf = false;
+  for (const [i, pem] of certificates.entries()) {
+    if (hasLeaf && pem.startsWith('-----BEGIN TRUSTED ')) continue;
+    const report = inspectPem(pem, hasLeaf ? undefined : key.pem);
+    if (report.status === 'ignored') continue;
+    // HAProxy may end the chain here. See chainDefect.
+    if (report.status === 'unreadable' && hasLeaf) return;
+    const which = titleOf(hasLeaf ? i : 0);
+    if (report.status !== 'valid') reject(field, `has ${which} that is not valid X.509`);
+    const weakness = weakKey(report, level);
+    if (weakness) reject(field, `has ${which} with ${weakness.cause}`, weakness.fix);
+    if (report.key === 'invalid') reject(key.field, 'has a damaged private key');
+    if (report.key === 'differs') {
+      reject(key.field, 'does not match the certificate', 'store the key that the certificate was issued for');
+    }
+    hasLeaf = true;
+  }
+  if (!hasLeaf) reject(field, 'contains no PEM certificate: each BEGIN line must end with a line break');
 }
 
 /** @param {string[]} certificates */

@@ -29,6 +29,7 @@ export interface ExtraContext {
   controller?: string;
   publishService?: string;
   publishedAddresses?: Address[];
+  opensslSecurityLevel?: number;
   defaultCertificate?: string;
   deferClientCertificateErrors?: boolean;
   configBackend?: boolean;

@@ -10,6 +10,7 @@ import type { PlannedRender } from '../effects/backend-plan.js';
 import { backendHead, profileHead } from '../effects/declared-plan.js';
 import { deriverOf } from '../stages/derived-fields.js';
 import { instanceCall } from '../stages/instance-call.js';
+import { fileSource } from './file-source.js';
 import { OutputIo, splitAtMarks } from './output-io.js';
 import type { ReadableRender } from '../session/tracked-reads.js';
 import type { InstanceResult } from '../stages/instance-result.js';
@@ -38,7 +39,9 @@ const NO_READER = { input: () => undefined };
  */
 export function traceFinding(context: RenderContext, render: TraceableRender, finding: CheckFinding): TracedFault {
   const { file: blamed, line } = finding;
-  for (const file of blamed === undefined ? finding.mentions : [...finding.mentions, blamed]) {
+  // HAProxy names a crt-list before the certificate in it that it could not load.
+  const mentions = finding.mentions.toReversed();
+  for (const file of blamed === undefined ? mentions : [...mentions, blamed]) {
     const owner = fileOwner(render.outputs, file);
     if (owner !== undefined) return ofFile(context, render, finding, owner, file);
   }
@@ -96,8 +99,9 @@ function ofFile(
   const ref = parseInstanceKey(owner);
   const instance = plannedInstance(context.plan, ref, owner);
   const { template } = instance.spec;
-  const object = blamedRef(context.plan, render, ref);
-  const label = objectLabel(ref.source, ref.namespace, ref.name);
+  const source = fileSource(context.plan, render, instance.spec.group, file);
+  const object = blamedRef(context.plan, render, source ? { ...ref, ...source, source: source.alias } : ref);
+  const label = objectLabel(object.alias, object.namespace, object.name);
   const id = `${label} ${file} ${normalized(finding.text)}`;
   const given = unlessSuspended(() => publishedAs(context, render, instance, file));
   const at = finding.file === file && finding.line !== undefined ? finding.line - 1 : -1;
