@@ -173,7 +173,7 @@ describe('the data of a Secret', () => {
   it.each(['text', 'json', 'diff'])('appears in nothing that the offline review prints as %s', (format) => {
     const { config, resources } = shop.places;
     const args = ['review', '--config', config, '--resources', resources, '-f', '-', '--operation', 'UPDATE'];
-    const objects = [...broken().map(([, object]) => object), secret(other)];
+    const objects = [secret(other), ...broken().map(([, object]) => object), secret(other)];
     const { stdout, stderr, status } = spawnSync(process.execPath, [CLI, ...args, '--output', format], {
       input: objects.map((object) => `---\n${JSON.stringify(object)}\n`).join(''),
       encoding: 'utf8',

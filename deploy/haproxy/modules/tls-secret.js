@@ -46,9 +46,9 @@ export function hasUnorderedIntermediates(data) {
 /**
  * The certificate chain and the key in one file, as HAProxy loads them. Text outside the PEM blocks is left out.
  * @param {Data} data
- * @param {number} level The security level of OpenSSL that the certificates must meet.
+ * @param {number} [level] The security level of OpenSSL. Without it, the content of the blocks is left to HAProxy.
  */
-export function pemBundle(data, level = 0) {
+export function pemBundle(data, level) {
   const [inCrt, inKey] = [validBlocks(data, 'tls.crt'), validBlocks(data, 'tls.key')];
   const certificates = certificatesOf(data);
   if (certificates.length === 0) {
@@ -71,7 +71,8 @@ export function pemBundle(data, level = 0) {
   }
   // HAProxy would prompt for the passphrase.
   if (key.includes('ENCRYPTED')) reject(field, 'is encrypted', 'remove the passphrase: openssl pkey -in FILE');
-  checkChain(certificates, data?.['tls.crt'] ? 'tls.crt' : 'tls.key', { pem: key, field }, level);
+  if (level !== undefined)
+    checkChain(certificates, data?.['tls.crt'] ? 'tls.crt' : 'tls.key', { pem: key, field }, level);
   return certificates.join('') + key;
 }
 
