@@ -29,7 +29,7 @@ async function sections(
   const args = ['render', '--config', config.path, '--resources', scratch.folder('resources'), '-o', output];
   expect(await rendergate(args)).toMatchObject({ code: 0, stderr: '' });
   const text = readFileSync(join(output, 'haproxy.cfg'), 'utf8');
-  const [, ownGlobal = '', ownDefaults = ''] = text.split(/^global$|^defaults$/m);
+  const [, ownGlobal = '', ownDefaults = ''] = text.split(/^global$|^defaults common$/m);
   return [ownGlobal, ownDefaults];
 }
 

@@ -3,6 +3,7 @@ import { printableText, splitMessages } from '../../check/checker-messages.js';
 import { filterMessage } from '../../check/message-filter.js';
 import { systemErrorCode } from '../../util/system-error.js';
 import { finishReload, prepareReload } from '../handover/prepare-reload.js';
+import { startHandover } from '../handover/request-handover.js';
 import { askMaster, type MasterState, type MasterTarget, parseProcesses } from './master-socket.js';
 import { type CutConnections, endOldWorkers } from './old-workers.js';
 import { ReloadError, ReloadTimeoutError, UNKNOWN_EFFECT, unreachable } from './reload-error.js';
@@ -88,6 +89,8 @@ class MasterTalk {
         const after = await this.#outcome(before);
         if (hasRestarted(before, after)) continue;
         const { oldWorkers, version } = after;
+        const warning = await startHandover(this.#path, after, this.signal);
+        if (warning !== undefined) this.listeners.onWarning?.(warning);
         await this.listeners.onReplaced?.(before.workers.filter((worker) => oldWorkers.includes(worker)));
         for (const cut of await endOldWorkers(this.target, oldWorkers, this.signal)) this.listeners.onCut?.(cut);
         return version;

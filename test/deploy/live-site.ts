@@ -1,0 +1,97 @@
+import { join } from 'node:path';
+import pino from 'pino';
+import { Registry } from 'prom-client';
+import { openReloader } from '../../src/app/startup/open-reloader.js';
+import { publicationOf } from '../../src/dataplane/publish/publication.js';
+import { createPublisher } from '../../src/dataplane/publish/publish-directory.js';
+import { askMaster } from '../../src/dataplane/reload/master-socket.js';
+import type { ProxyUpdater } from '../../src/dataplane/reload/proxy-updater.js';
+import { copyConfig } from '../cases/config-copy.js';
+import { manifests } from '../cli/run-cli.js';
+import { filesIn } from '../support/files-in.js';
+import { freePorts } from '../support/free-ports.js';
+import { type HaproxyMaster, startHaproxyMaster } from '../support/haproxy-master.js';
+import { makeScratch } from '../support/scratch.js';
+import { render } from './site.js';
+
+export type Output = Readonly<Record<string, string>>;
+
+const { signal } = new AbortController();
+
+/** A real HAProxy with the shipped configuration, updated as `serve` and `follow` do with `--reload-socket`. */
+export class LiveSite {
+  readonly warnings: string[] = [];
+  readonly #scratch = makeScratch();
+  readonly #output = this.#scratch.folder('output');
+  readonly #socket = join(this.#scratch.path, 'master.sock');
+  readonly #publisher = createPublisher({ directory: this.#output, durable: false });
+  #updater: ProxyUpdater | undefined;
+  #master: HaproxyMaster | undefined;
+  #count = 0;
+
+  private constructor(
+    readonly ports: Readonly<Record<'http' | 'https' | 'status' | 'gateway', number>>,
+    private readonly bindOptions: readonly string[],
+  ) {}
+
+  static async create(bindOptions: readonly string[] = []): Promise<LiveSite> {
+    const [http = 0, https = 0, status = 0, gateway = 0] = await freePorts(4);
+    return new LiveSite({ http, https, status, gateway }, bindOptions);
+  }
+
+  async render(objects: readonly object[], extraContext: object = {}): Promise<Output> {
+    const folder = (name: string): string => this.#scratch.folder(`${name}-${this.#count++}`);
+    const { http, https, status } = this.ports;
+    const settings = {
+      bind: { http: [`127.0.0.1:${http}`], https: [`127.0.0.1:${https}`], options: this.bindOptions },
+      status: { bind: `127.0.0.1:${status}` },
+      gateway: { bindAddresses: ['127.0.0.1'], useListenerPorts: true },
+      nbthread: 1,
+      ...extraContext,
+    };
+    const values = Object.entries(settings).map(([key, value]) => [['extraContext', key], value] as const);
+    const rendered = folder('rendered');
+    await render(copyConfig(folder('config'), { values }).path, manifests(folder('input'), objects), rendered);
+    return filesIn(rendered);
+  }
+
+  async start(output: Output): Promise<void> {
+    await this.#write(output);
+    this.#master = await startHaproxyMaster(join(this.#output, 'current'), this.#socket);
+    const log = pino({ level: 'warn' }, { write: (line) => void this.warnings.push(line) });
+    const flags = { output: this.#output, reloadSocket: this.#socket, reloadInterval: 0 };
+    this.#updater = openReloader(flags, log, { registry: new Registry(), onRunning: () => undefined });
+    await this.deploy(output);
+  }
+
+  /** Sends what needs no reload, and tells whether a reload is pending. */
+  async publish(output: Output): Promise<boolean | undefined> {
+    await this.#updater?.publish(String(this.#count++), () => this.#write(output), signal);
+    return this.#updater?.needsReload(signal);
+  }
+
+  async deploy(output: Output): Promise<void> {
+    await this.publish(output);
+    await this.#updater?.reload(signal);
+  }
+
+  async ask(command: string): Promise<string> {
+    return String(await askMaster(this.#socket, command, signal));
+  }
+
+  get master(): HaproxyMaster {
+    if (this.#master === undefined) throw new Error('HAProxy has not started');
+    return this.#master;
+  }
+
+  async stop(): Promise<void> {
+    this.#updater?.close();
+    await this.#master?.stop();
+    this.#scratch.remove();
+  }
+
+  #write(output: Output) {
+    const files = Object.entries(output).map(([name, text]) => ({ name, text, sensitive: false }));
+    return this.#publisher.publish(publicationOf(files), String(this.#count++));
+  }
+}
