@@ -34,15 +34,15 @@ const saying =
   (text) =>
     text.replace("'no route'", word);
 
-const ingress = (name: string, annotations: string): string => `---
+const ingress = (name: string, annotations: string, host = name, service = 'app'): string => `---
 apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata: { name: ${name}, namespace: shop, annotations: { ${annotations} } }
 spec:
   ingressClassName: haproxy
   rules:
-    - host: ${name}.test
-      http: { paths: [{ path: /, pathType: Prefix, backend: { service: { name: app, port: { name: http } } } }] }
+    - host: ${host}.test
+      http: { paths: [{ path: /, pathType: Prefix, backend: { service: { name: ${service}, port: { name: http } } } }] }
 `;
 const objects = (port: number): string => `
 apiVersion: networking.k8s.io/v1
@@ -54,7 +54,9 @@ apiVersion: v1
 kind: Service
 metadata: { name: app, namespace: shop }
 spec: { type: ExternalName, externalName: origin.test, ports: [{ name: http, port: ${port} }] }
-${ingress('open', '')}${ingress('limited', 'rendergate.dev/rate-limit-rps: "2"')}`;
+${ingress('open', '')}${ingress('limited', 'rendergate.dev/rate-limit-rps: "2"')}
+${ingress('split', '', 'split', 'missing')}
+${ingress('canary', 'rendergate.dev/canary: "true", rendergate.dev/canary-weight: "100"', 'split')}`;
 
 (haproxy === undefined ? describe.skip : describe)('a proxy started by start-haproxy.sh', () => {
   const scratch = makeScratch();
@@ -145,16 +147,18 @@ ${ingress('open', '')}${ingress('limited', 'rendergate.dev/rate-limit-rps: "2"')
   it('keeps ExternalName addresses across reloads while DNS is silent, and follows DNS afterwards', async () => {
     const proxy = await startProxy();
     await proxy.serves('open', 'first');
+    await proxy.serves('split', 'first');
     dns.address = undefined;
     const statuses = new Set<number>();
     let reloading = true;
     const traffic = (async () => {
-      while (reloading) statuses.add((await proxy.get('open')).status);
+      while (reloading) for (const name of ['open', 'split']) statuses.add((await proxy.get(name)).status);
     })();
     for (let count = 0; count < 10; count++) await proxy.reload();
     reloading = false;
     await traffic;
     expect([...statuses]).toEqual([200]);
+    expect(await proxy.ask('@1 show stat -1 4 -1 typed')).toMatch(/\.weight\.1:\w+:u32:0$/m);
     expect(readFileSync(`${proxy.socket}.servers`, 'utf8')).toBe('1\n');
     dns.address = '127.0.0.2';
     await proxy.serves('open', 'other address');

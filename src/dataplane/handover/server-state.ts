@@ -18,8 +18,9 @@ export async function resolvedServerState(masterSocket: string, signal: AbortSig
 
 /**
  * Reduces the output of `show servers state` to what cannot contradict a newer configuration. HAProxy matches state by
- * server name and lets it override the configured port, so only servers named HOST:PORT are kept: a change of either
- * makes a different server. Weights, maintenance flags and check results are replaced by neutral values.
+ * server name and lets it override the configured port, so only servers named HOST:PORT or PREFIX_HOST:PORT are
+ * kept: a change of either makes a different server. Weights, maintenance flags and check results are replaced by
+ * neutral values.
  */
 export function onlyResolvedAddresses(dump: string): string {
   if (!dump.startsWith(EMPTY_STATE)) throw new Error('unexpected answer to "show servers state"');
@@ -28,7 +29,7 @@ export function onlyResolvedAddresses(dump: string): string {
     const fields = line.split(' ');
     const [backendId, backend, serverId, server, address = '', operationalState] = fields;
     const [host, port] = fields.slice(17);
-    if (server !== `${host}:${port}` || isIP(address) === 0 || operationalState !== RUNNING) continue;
+    if (!`_${server}`.endsWith(`_${host}:${port}`) || isIP(address) === 0 || operationalState !== RUNNING) continue;
     state += `${backendId} ${backend} ${serverId} ${server} ${address} ${RUNNING} ${NEUTRAL} ${host} ${port} -\n`;
   }
   return state;
