@@ -28,6 +28,8 @@ export class ReloadRequired extends Error {
 const MAX_WORDS = 56;
 /** Room for the worker prefix and the map version. */
 const PREFIX_BYTES = 32;
+/** The master passes on one line at a time. Its buffers have the default size, whatever the configuration says. */
+const MAX_LINE_BYTES = 15_360 - PREFIX_BYTES;
 
 /** The master and the worker each parse a command line, with different rules. Words that need escaping are not sent. */
 export function isPlainWord(word: string): boolean {
@@ -48,13 +50,19 @@ export function commandBytes(command: Command): number {
   return PREFIX_BYTES + Buffer.byteLength(formatCommand(command));
 }
 
+export function fitsBuffers(command: Command, maxBytes: number): boolean {
+  const bytes = commandBytes(command);
+  const lines = bytes > MAX_LINE_BYTES ? formatCommand(command).split('\n') : [];
+  return bytes <= maxBytes && lines.every((line) => Buffer.byteLength(line) <= MAX_LINE_BYTES);
+}
+
 /** Throws unless HAProxy reads each command as exactly one command with the same arguments. */
 export function assertSendable(commands: readonly Command[], maxBytes: number, kind: ReloadCause): void {
   for (const command of commands) {
     const { subject, words = [], payload = [] } = command;
     if (![subject, ...words].every(isPlainWord) || !payload.every(isPayloadLine))
       throw new ReloadRequired(kind, `${subject} has characters that the Runtime API does not accept`);
-    if (words.length > MAX_WORDS || commandBytes(command) > maxBytes)
+    if (words.length > MAX_WORDS || !fitsBuffers(command, maxBytes))
       throw new ReloadRequired(kind, `the change to ${subject} is too large for a Runtime API command`);
   }
 }

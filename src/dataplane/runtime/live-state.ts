@@ -18,6 +18,8 @@ export interface LiveState {
   readonly backends: PersistentMap<Section, Section>;
   /** Servers in maintenance that are not deleted yet, by backend name. */
   readonly draining: PersistentMap<string, ReadonlyMap<string, Server>>;
+  /** Servers, as `backend/name`, that count as disabled but stay enabled because a running rule still selects them. */
+  readonly retained: ReadonlySet<string>;
   /** The text of each map, in the order of first use in the configuration. */
   readonly maps: ReadonlyMap<string, string>;
   readonly crtLists: ReadonlyMap<string, CrtList>;
@@ -56,6 +58,7 @@ export function initialState(read: ReadFile, majorVersion = 3): LiveState {
     config,
     backends: PersistentMap(),
     draining: PersistentMap(),
+    retained: new Set(),
     maps,
     crtLists,
     tlsStore: PersistentSet(tlsFiles.map(storeKey)),

@@ -17,22 +17,29 @@ export interface LoadedConfig {
   readonly inherited: ReadonlyMap<Section, readonly Line[]>;
   /** By file name, in order of first use. */
   readonly uses: ReadonlyMap<string, ReadonlySet<FileUse['kind']>>;
+  /** The sections that use each file. */
+  readonly users: ReadonlyMap<string, ReadonlySet<Section>>;
+  /** The backends that have a `use-server` rule, by name. */
+  readonly selecting: ReadonlyMap<string, Section>;
   readonly binds: readonly TlsBind[];
   /** A directive that makes HAProxy's names for TLS files differ from their names in the output. */
   readonly pathDirective: string | undefined;
+  /** A worker collects a command and its payload in one buffer. `tune.maxrewrite` does not apply to it. */
   readonly maxCommandBytes: number;
 }
 
 /** Most backends name no file, and need no parsing. */
 const MAY_USE_FILES = /map\w*\(|crt|file\s|-f\s/;
+const USE_SERVER = /\n[ \t]*use-server[ \t]/;
 const PATH_DIRECTIVES = ['crt-base', 'ca-base', 'default-path', 'crt-store'];
-/** The master has buffers of the default size, whatever the configuration says. */
 const DEFAULT_BUFSIZE = 16_384;
-const DEFAULT_MAXREWRITE = 1024;
+/** HAProxy 3.4 limits payloads separately, to 128 kB by default, whatever the size of its buffers. */
+const MAX_COMMAND_BYTES = 65_536;
 
 export function loadConfig(text: string): LoadedConfig {
   const sections = splitSections(text);
   const uses = new Map<string, Set<FileUse['kind']>>();
+  const users = new Map<string, Set<Section>>();
   const binds: TlsBind[] = [];
   const globals = new Map<string | undefined, string | undefined>();
   for (const section of sections) {
@@ -42,21 +49,29 @@ export function loadConfig(text: string): LoadedConfig {
       if (isGlobal) globals.set(words[0], words[1]);
       const found = fileUses(words);
       for (const { name, kind } of found) uses.set(name, (uses.get(name) ?? new Set<FileUse['kind']>()).add(kind));
+      for (const { name } of found) users.set(name, (users.get(name) ?? new Set<Section>()).add(section));
       const sources = found.filter(({ kind }) => kind === 'cert' || kind === 'crt-list');
       if (words[0] === 'bind' && sources.length > 0) binds.push({ sources, strictSni: words.includes('strict-sni') });
     }
   }
-  const bufsize = Math.min(DEFAULT_BUFSIZE, Number(globals.get('tune.bufsize')) || DEFAULT_BUFSIZE);
-  const reserved = Math.max(DEFAULT_MAXREWRITE, Number(globals.get('tune.maxrewrite')) || 0);
+  const bufsize = bytesOf(globals.get('tune.bufsize')) ?? DEFAULT_BUFSIZE;
+  const payloadSize = bytesOf(globals.get('tune.cli.max-payload-size')) ?? Infinity;
   return {
     sections,
     byTitle: byTitle(sections),
     inherited: resolveDefaults(sections),
     uses,
+    users,
+    selecting: new Map(sections.filter(({ text }) => USE_SERVER.test(text)).map((section) => [section.name, section])),
     binds,
     pathDirective: PATH_DIRECTIVES.find((directive) => globals.has(directive)),
-    maxCommandBytes: bufsize - Math.min(reserved, bufsize / 2),
+    maxCommandBytes: Math.min(bufsize, payloadSize, MAX_COMMAND_BYTES),
   };
+}
+
+function bytesOf(size = ''): number | undefined {
+  const [, amount, unit = ''] = /^(\d+)([km]?)$/.exec(size.toLowerCase()) ?? [];
+  return amount === undefined ? undefined : Number(amount) * 1024 ** ['', 'k', 'm'].indexOf(unit);
 }
 
 function resolveDefaults(sections: Sections): Map<Section, readonly Line[]> {

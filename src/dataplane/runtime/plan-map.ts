@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
-import { type Command, commandBytes, isPlainWord, ReloadRequired } from './command.js';
+import { type Command, commandBytes, fitsBuffers, isPlainWord, ReloadRequired } from './command.js';
 
-type Entry = readonly [key: string, value: string];
+export type Entry = readonly [key: string, value: string];
 
 export interface MapChange {
   readonly name: string;
@@ -29,12 +29,21 @@ export function planMap(change: MapChange): MapPlan {
   if (change.ordered ? isDeepStrictEqual(before, after) : keys.length === 0) return { additions: [], removals: [] };
   const [key = ''] = keys;
   const single = !change.ordered && keys.length === 1 ? edit(change.name, key, old.get(key), now.get(key)) : undefined;
-  const commands = single ? [single] : replace(change, after);
+  let commands = single ? [single] : replace(change, after);
+  if (!commands.every((command) => fitsBuffers(command, change.maxCommandBytes))) {
+    // An entry that is too long to send again must not make changes to the values of other entries reload.
+    const edits = keys.map((key) => edit(change.name, key, old.get(key), now.get(key)));
+    const hasSameKeys = isDeepStrictEqual(
+      before.map(([key]) => key),
+      after.map(([key]) => key),
+    );
+    if (hasSameKeys && edits.every((command) => command !== undefined)) commands = edits;
+  }
   return written.length > 0 ? { additions: commands, removals: [] } : { additions: [], removals: commands };
 }
 
 /** Map files have no quoting, and only a `#` in the first column starts a comment. */
-function parseMap(text: string): Entry[] {
+export function parseMap(text: string): Entry[] {
   const entries: Entry[] = [];
   for (const line of text.split('\n')) {
     const [, key, value = ''] = /^(?!#)[ \t]*([^ \t\r]+)[ \t]*([^\r]*[^ \t\r])?/.exec(line) ?? [];

@@ -9,6 +9,7 @@ import { CONFIG_FILE } from './loaded-config.js';
 import { planMap } from './plan-map.js';
 import { planServers } from './plan-servers.js';
 import { hasServers, type Section, splitSections, structuralChange } from './sections.js';
+import { mapsBeforeReload, retainSelected } from './server-selection.js';
 import { assertSniOrder, renewalConflicts } from './sni-order.js';
 import { createTlsFile, deleteCertificate, isCompanionFile, replaceTlsFile, storeKey, TLS_KINDS } from './tls-store.js';
 
@@ -73,10 +74,17 @@ class Planner {
     if (this.#reload === undefined) {
       this.#attempt(() => {
         this.#planCrtLists();
-        this.#planMaps();
+        this.#planMaps((name) => this.state.pending.get(name));
+        this.state = { ...this.state, pending: this.state.pending.deleteAll(this.state.maps.keys()) };
       });
     }
-    return { commands: [...this.#commands, ...this.#removals], reload: this.#reload, state: this.state };
+    const isReloadPending = this.#reload !== undefined;
+    if (isReloadPending) {
+      const early = mapsBeforeReload(this.state);
+      this.#attempt(() => this.#planMaps((name) => early.get(name)));
+    }
+    const { commands, retained } = retainSelected(this.state, [...this.#commands, ...this.#removals], isReloadPending);
+    return { commands, reload: this.#reload, state: { ...this.state, retained } };
   }
 
   /** Plans a step completely or not at all, and tells which. */
@@ -188,11 +196,11 @@ class Planner {
   }
 
   /** One lookup often leads to the next (host, then path), so later maps gain entries first and lose them last. */
-  #planMaps(): void {
-    const { config, pending } = this.state;
+  #planMaps(textOf: ReadFile): void {
+    const { config } = this.state;
     const maps = new Map(this.state.maps);
     const plans = [...maps].flatMap(([name, before]) => {
-      const after = pending.get(name);
+      const after = textOf(name);
       if (after === undefined) return [];
       maps.set(name, after);
       const ordered = config.uses.get(name)?.has('ordered-map') ?? false;
@@ -200,6 +208,6 @@ class Planner {
     });
     for (const { additions } of plans.toReversed()) this.#emit('map', additions);
     for (const { removals } of plans) this.#emit('map', removals);
-    this.state = { ...this.state, maps, pending: pending.deleteAll(maps.keys()) };
+    this.state = { ...this.state, maps };
   }
 }

@@ -100,11 +100,14 @@ export class RuntimeUpdater {
   #scheduleSweep(): void {
     const session = this.#session;
     if (session instanceof ReloadRequired || this.#sweepTimer !== undefined || this.#closed.signal.aborted) return;
-    const { draining } = session.state;
+    const { draining, retained } = session.state;
     if (draining.isEmpty()) return;
     const sweep = async (): Promise<void> => {
       // One job for each backend, so that an update does not wait for the whole sweep.
-      for (const [backend, due] of draining) await this.#queue.add(() => this.#deleteDrained(session, backend, due));
+      for (const [backend, servers] of draining) {
+        const due = new Map([...servers].filter(([name]) => !retained.has(`${backend}/${name}`)));
+        await this.#queue.add(() => this.#deleteDrained(session, backend, due));
+      }
       this.#sweepTimer = undefined;
       this.#scheduleSweep();
     };

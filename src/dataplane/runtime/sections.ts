@@ -109,7 +109,7 @@ export function structuralChange(before: Sections, after: Sections): string | un
 
 const settings = new WeakMap<Section, string>();
 
-function settingsOf(section: Section): string {
+export function settingsOf(section: Section): string {
   const text =
     settings.get(section) ??
     JSON.stringify(linesOf(section).filter((line) => !(hasServers(section) && isServerLine(line))));
