@@ -56,10 +56,15 @@ export function tlsFilesOf(instance, { proxySslSecret: secret, proxySslVerify: v
 
 /**
  * The options of a TLS server. With `caFile`, its certificate must be valid for `name`.
- * @param {TlsFiles & { name: string, sni: boolean }} options
+ * @param {TlsFiles & { name: string, sni: boolean, inheritsSni?: boolean }} options
+ *   `inheritsSni`: a `default-server` line chooses the SNI name. That applies only without `sni` and `caFile`.
  */
-export function tlsOptions({ caFile, clientFile, name, sni }) {
+export function tlsOptions({ caFile, clientFile, name, sni, inheritsSni = false }) {
   let options = caFile ? text` ssl verify required ca-file ${caFile} verifyhost ${name}` : text` ssl verify none`;
   if (clientFile) options = text`${options} crt ${clientFile}`;
-  return sni ? text`${options} sni str(${name})` : options;
+  // HAProxy verifies the SNI name instead of `verifyhost`. Unless a name is set, 3.3 and later send the Host header, also
+  // in health checks. Older versions do not know `no-sni-auto`, but none sends a name if the expression has no value.
+  if (sni || caFile) options = text`${options} check-sni ${name}`;
+  if (sni) return text`${options} sni str(${name})`;
+  return inheritsSni && !caFile ? options : text`${options} sni var(txn.no_sni)`;
 }

@@ -1,6 +1,6 @@
 /** @import { Settings } from './annotations.js' */
 /** @import { Target } from './servers.js' */
-/** @import { Instance } from './types.js' */
+/** @import { Directives, Instance } from './types.js' */
 import { text } from 'rendergate';
 import { warn } from './instance.js';
 import { appProtocolOf, serversOf, withStableIds } from './servers.js';
@@ -41,8 +41,14 @@ export function upstreamOf(instance, target, settings) {
     ...files,
     name: settings.proxySslName ?? externalName ?? `${target.service}.${namespace}.svc`,
     sni: settings.proxySslServerName ?? externalName !== undefined,
+    inheritsSni: setsDefaultSni(instance.extraContext.defaults ?? {}),
   });
   return { target, servers, protocol: protocol === 'h2-tls' ? text`${options} alpn h2 proto h2` : options };
+}
+
+/** @param {Directives} defaults */
+function setsDefaultSni(defaults) {
+  return Object.entries(defaults).some((line) => /^default-server\s(.*\s)?sni\s/.test(line.join(' ')));
 }
 
 /**
