@@ -55,10 +55,28 @@ export async function quarantineInCluster(
 ): Promise<QuarantineStore> {
   const { SharedRecord } = await import('../cluster/leader/shared-record.js');
   const title = 'quarantined objects';
-  const record = new SharedRecord<StoredQuarantine>({ client, namespace, name: QUARANTINE_SECRET, title, log });
+  const record = new SharedRecord<StoredQuarantine>({
+    client,
+    namespace,
+    name: QUARANTINE_SECRET,
+    title,
+    log,
+    shrink: withoutLargest,
+  });
   await record.read(AbortSignal.timeout(READ_MS));
   leaderTasks.eachTerm((term) => void record.lead(term));
   return { read: () => record.value, write: (stored, isLeader) => record.set(stored, isLeader) };
+}
+
+/** Drops the larger half of the entries of the namespace that takes the most room, so that other tenants keep theirs. */
+export function withoutLargest({ entries }: StoredQuarantine): StoredQuarantine | undefined {
+  const sized = entries.map((entry) => ({ entry, size: JSON.stringify(entry).length })).sort((a, b) => b.size - a.size);
+  const totals = new Map<string, number>();
+  for (const { entry, size } of sized) totals.set(entry.namespace, (totals.get(entry.namespace) ?? 0) + size);
+  const [largest] = [...totals].sort(([, a], [, b]) => b - a);
+  const own = sized.map(({ entry }) => entry).filter(({ namespace }) => namespace === largest?.[0]);
+  const dropped = new Set(own.slice(0, Math.ceil(own.length / 2)));
+  return dropped.size === 0 ? undefined : { entries: entries.filter((entry) => !dropped.has(entry)) };
 }
 
 const READ_MS = 10_000;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 
-import { quarantineInMemory, type QuarantineStore } from '../../src/app/quarantine-store.js';
-import type { StoredQuarantine } from '../../src/render/protocol/objects.js';
+import { quarantineInMemory, type QuarantineStore, withoutLargest } from '../../src/app/quarantine-store.js';
+import type { QuarantineRecord, StoredQuarantine } from '../../src/render/protocol/objects.js';
 
 const stored = (reason: string): StoredQuarantine => ({ entries: [{ reason } as StoredQuarantine['entries'][number]] });
 
@@ -17,4 +17,11 @@ describe('the quarantine of a configuration in a cluster', () => {
     onTrial.write(stored('on trial'), false);
     expect(inUse.read()).toEqual(stored('in use'));
   });
+});
+
+it('shrinks at the cost of the namespace that takes the most room', () => {
+  const entry = (namespace: string, size: number) => ({ namespace, accepted: 'x'.repeat(size) }) as QuarantineRecord;
+  const [other, small, large] = [entry('other', 500), entry('bulk', 200), entry('bulk', 400)];
+  expect(withoutLargest({ entries: [large, other, small] })).toEqual({ entries: [other, small] });
+  expect(withoutLargest({ entries: [] })).toBeUndefined();
 });

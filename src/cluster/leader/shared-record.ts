@@ -14,7 +14,7 @@ import { MAX_TIMER_MS } from '../../util/max-timer.js';
 const zip = promisify(gzip);
 const unzip = promisify(gunzip);
 
-export interface SharedRecordOptions {
+export interface SharedRecordOptions<T = unknown> {
   readonly client: Pick<ApiClient, 'answer' | 'json'>;
   readonly namespace: string;
   /** Of the Secret. */
@@ -22,6 +22,8 @@ export interface SharedRecordOptions {
   /** What the record is, for the log: `quarantined objects`. */
   readonly title: string;
   readonly log: Pick<Logger, 'info' | 'warn'>;
+  /** Returns a smaller value to store if this one does not fit, or undefined if there is none. */
+  readonly shrink?: (value: T) => T | undefined;
 }
 
 const FIELD = 'record.json.gz';
@@ -38,7 +40,7 @@ export class SharedRecord<T> {
   readonly #changed = new Notifier();
   readonly #said = new LogDeduplicator();
 
-  constructor(private readonly options: SharedRecordOptions) {}
+  constructor(private readonly options: SharedRecordOptions<T>) {}
 
   /** As it was read, or as this replica has set it since. */
   get value(): T | undefined {
@@ -98,8 +100,8 @@ export class SharedRecord<T> {
   async #write(signal: AbortSignal): Promise<void> {
     const text = JSON.stringify(this.#value);
     if (text === this.#stored) return;
-    const packed = (await zip(text)).toString('base64');
-    if (packed.length > MAX_BYTES) return this.#failed('it is larger than 1 MiB');
+    const packed = await this.#pack(text);
+    if (packed === undefined) return this.#failed('it is larger than 1 MiB');
     const { client, namespace, name } = this.options;
     const labels = { 'app.kubernetes.io/managed-by': 'rendergate' };
     const metadata = { name, namespace, labels };
@@ -109,6 +111,18 @@ export class SharedRecord<T> {
       body: { apiVersion: 'v1', kind: 'Secret', metadata, type: 'Opaque', data: { [FIELD]: packed } },
     });
     this.#stored = text;
+  }
+
+  async #pack(text: string): Promise<string | undefined> {
+    const { shrink, title, name, log } = this.options;
+    for (let value = this.#value, json = text; value !== undefined; json = JSON.stringify(value)) {
+      const packed = (await zip(json)).toString('base64');
+      if (packed.length <= MAX_BYTES) return packed;
+      value = shrink?.(value);
+      if (value !== undefined && this.#said.isNews('size', name))
+        log.warn({ secret: name, effect: 'its largest entries are left out' }, `the record of ${title} is too large`);
+    }
+    return undefined;
   }
 
   #failed(problem: string): void {

@@ -16,13 +16,13 @@ class Store {
   readonly log: Readonly<Record<string, unknown>>[] = [];
   readonly #term = new AbortController();
 
-  open(): SharedRecord<Value> {
+  open(shrink?: (value: Value) => Value): SharedRecord<Value> {
     const log = pino({}, { write: (line: string) => void this.log.push(JSON.parse(line) as Record<string, unknown>) });
     const client = {
       answer: (call: ApiCall) => this.#answer(call).then((value) => ({ status: 200, value })),
       json: (call: ApiCall) => this.#answer(call),
     } as unknown as ApiClient;
-    return new SharedRecord<Value>({ client, namespace: 'gate', name: 'record', title: 'things', log });
+    return new SharedRecord<Value>({ client, namespace: 'gate', name: 'record', title: 'things', log, shrink });
   }
 
   lead(record: SharedRecord<Value>): void {
@@ -118,5 +118,16 @@ describe('a record that replicas share', () => {
     await until(() => store.log.length === 1);
     expect(store.log[0]).toMatchObject({ problem: 'it is larger than 1 MiB', secret: 'record' });
     expect(store.writes).toBe(0);
+  });
+
+  it('that is too large is written in part if it can shrink', async () => {
+    store = new Store();
+    const leader = store.open(({ entries }) => ({ entries: entries.slice(0, 1) }));
+    store.lead(leader);
+    leader.set({ entries: Array.from({ length: 200_000 }, (_, at) => `${(at * 2654435761) % 2 ** 32}`) }, true);
+    await until(() => store.writes === 1);
+    const next = store.open();
+    await next.read(new AbortController().signal);
+    expect([next.value, store.log[0]?.['msg']]).toEqual([{ entries: ['0'] }, 'the record of things is too large']);
   });
 });
