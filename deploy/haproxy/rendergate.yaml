@@ -33,6 +33,7 @@ spec:
       apiVersion: networking.k8s.io/v1
       kind: Ingress
       resource: ingresses
+      quarantineFallbacks: { module: quarantine-fallbacks, function: ingressFallbacks }
       indexBy: ["$.metadata.namespace"]
       review: true
       ignoreFields: ["$.status"]
@@ -64,6 +65,7 @@ spec:
       kind: Secret
       resource: secrets
       fieldSelector: type=kubernetes.io/tls
+      quarantineFallbacks: { module: quarantine-fallbacks, function: tlsSecretFallbacks }
       indexBy: ["$.metadata.namespace"]
       review: true
     # Secrets that annotations name, such as password files and CA bundles. Only their metadata is watched.
@@ -73,6 +75,7 @@ spec:
       kind: Secret
       resource: secrets
       store: onDemand
+      quarantineFallbacks: { module: quarantine-fallbacks, function: noFallbacks }
       fieldSelector: type!=kubernetes.io/tls,type!=helm.sh/release.v1,type!=kubernetes.io/service-account-token
       # Publishing writes Secrets with this label, which must not start another render.
       labelSelector: app.kubernetes.io/managed-by!=rendergate
@@ -92,6 +95,7 @@ spec:
       apiVersion: gateway.networking.k8s.io/v1
       kind: Gateway
       resource: gateways
+      quarantineFallbacks: { module: quarantine-fallbacks, function: gatewayFallbacks }
       otherVersions: [v1beta1]
       optional: true
       # An install with older RBAC rules keeps serving Ingresses. Once a Gateway has a Service, a 403 is an error.
@@ -104,6 +108,7 @@ spec:
       apiVersion: gateway.networking.k8s.io/v1
       kind: HTTPRoute
       resource: httproutes
+      quarantineFallbacks: { module: quarantine-fallbacks, function: routeFallbacks }
       otherVersions: [v1beta1]
       requires: [gateways, namespaces]
       review: true
@@ -114,6 +119,7 @@ spec:
       apiVersion: gateway.networking.k8s.io/v1
       kind: ReferenceGrant
       resource: referencegrants
+      quarantineFallbacks: { module: quarantine-fallbacks, function: noFallbacks }
       otherVersions: [v1beta1]
       requires: [gateways]
       review: true
@@ -133,6 +139,7 @@ spec:
       resource: configmaps
       requires: [gateways]
       store: onDemand
+      quarantineFallbacks: { module: quarantine-fallbacks, function: noFallbacks }
       labelSelector: app.kubernetes.io/managed-by!=rendergate
       ignoreFields: ["$.metadata.annotations", "$.metadata.labels", "$.metadata.ownerReferences"]
       review: false
@@ -240,11 +247,13 @@ spec:
     path-rewrite: { file: modules/path-rewrite.js }
     policy-annotations: { file: modules/policy-annotations.js }
     proxy-settings: { file: modules/proxy-settings.js }
+    quarantine-fallbacks: { file: modules/quarantine-fallbacks.js }
     redirects: { file: modules/redirects.js }
     reference-grants: { file: modules/reference-grants.js }
     regex-routes: { file: modules/regex-routes.js }
     regex: { file: modules/regex.js }
     request-variables: { file: modules/request-variables.js }
+    restrictions: { file: modules/restrictions.js }
     rewrite-target: { file: modules/rewrite-target.js }
     route-patterns: { file: modules/route-patterns.js }
     routing-annotations: { file: modules/routing-annotations.js }

@@ -1,5 +1,6 @@
 import type { PlannedCheck } from '../check/scope-policy.js';
 import type { TracedFault } from '../render/protocol/messages.js';
+import type { ObjectRef } from '../render/protocol/objects.js';
 import type { PhaseTimes } from './review-record.js';
 
 /** What a review came to. Three outcomes of different kind, never one dressed as another (docs/architecture.md#admission). */
@@ -21,6 +22,8 @@ export interface Judgement {
   readonly warnings: readonly string[];
   /** The faults that a denial describes. */
   readonly faults?: readonly TracedFault[];
+  /** Set if all faults are latent ones of other tenants: the review is repeated without these objects. */
+  readonly exposed?: readonly ObjectRef[];
   readonly executed: number;
   readonly checkerRuns: number;
   /** Absent if nothing had to be checked. */

@@ -1,8 +1,8 @@
 import { objectLabel, refKey } from '../render/protocol/keys.js';
-import type { ReviewReply, TracedFault } from '../render/protocol/messages.js';
+import type { LatentFaults, ReviewReply, TracedFault } from '../render/protocol/messages.js';
 import type { QuarantineEntry } from '../render/protocol/objects.js';
 import { denied, type Judgement } from './decision.js';
-import { denyMessage, standingWarning, stillNotServed, warningLines } from './messages.js';
+import { denyMessage, latentWarning, standingWarning, stillQuarantined, warningLines } from './messages.js';
 import type { ReviewedChange } from './reviewed-change.js';
 
 /**
@@ -12,14 +12,20 @@ import type { ReviewedChange } from './reviewed-change.js';
 export function onFaults(
   reviewed: ReviewedChange,
   reply: ReviewReply,
-  faults: readonly TracedFault[],
-): Pick<Judgement, 'decision' | 'warnings' | 'faults'> {
+  all: readonly TracedFault[],
+  latent: LatentFaults,
+): Pick<Judgement, 'decision' | 'warnings' | 'faults' | 'exposed'> {
+  const faults = all.filter(({ id }) => !latent.ids.includes(id));
+  if (faults.length === 0 && all.length > 0 && reviewed.operation !== 'DELETE' && !reviewed.dying) {
+    const decision = denied('refused', denyMessage(reviewed, all));
+    return { decision, warnings: all.map(latentWarning), exposed: latent.objects };
+  }
   if (reviewed.operation === 'DELETE')
-    return { decision: { kind: 'allowed', reason: 'deletion' }, warnings: warningLines(faults.map(breaksWarning)) };
+    return { decision: { kind: 'allowed', reason: 'deletion' }, warnings: warningLines(all.map(breaksWarning)) };
   const reason = oneLine(faults[0]?.text ?? 'the checker refuses it');
-  if (reviewed.dying) return allowedFaulty('dying', reviewed, reason);
+  if (reviewed.dying) return allowedFaulty('dying', reviewed, reason, reply.own);
   const fresh = faults.filter((fault) => !stoodBefore(fault, reply.own));
-  if (faults.length > 0 && fresh.length === 0) return sameFault(reviewed, reason);
+  if (faults.length > 0 && fresh.length === 0) return sameFault(reviewed, reason, reply.own);
   const standing = warningLines(reply.standing.map(standingWarning));
   return { decision: denied('refused', denyMessage(reviewed, fresh)), warnings: standing, faults: fresh };
 }
@@ -35,18 +41,23 @@ export function spareLeaving(reviewed: ReviewedChange, judgement: Judgement): Ju
   return { ...judgement, decision: { kind: 'allowed', reason: 'deletion' }, warnings };
 }
 
-export function sameFault(reviewed: ReviewedChange, reason: string): Pick<Judgement, 'decision' | 'warnings'> {
-  return allowedFaulty('same-fault', reviewed, reason);
+export function sameFault(
+  reviewed: ReviewedChange,
+  reason: string,
+  own: QuarantineEntry | undefined,
+): Pick<Judgement, 'decision' | 'warnings'> {
+  return allowedFaulty('same-fault', reviewed, reason, own);
 }
 
 function allowedFaulty(
   why: 'dying' | 'same-fault',
   reviewed: ReviewedChange,
   reason: string,
+  own?: QuarantineEntry,
 ): Pick<Judgement, 'decision' | 'warnings'> {
   return {
     decision: { kind: 'allowed', reason: why },
-    warnings: warningLines([stillNotServed(reviewed, oneLine(reason))]),
+    warnings: warningLines([stillQuarantined(reviewed, own, oneLine(reason))]),
   };
 }
 

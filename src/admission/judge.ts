@@ -1,6 +1,7 @@
 import PQueue from 'p-queue';
 import type { AdmissionSettings } from '../config/render-config.js';
 import { isWidened, type PlannedCheck, type ScopePolicy } from '../check/scope-policy.js';
+import type { ObjectRef } from '../render/protocol/objects.js';
 import type { ReviewCourse, ReviewRender, ReviewReply } from '../render/protocol/messages.js';
 import { limitOf, unlessAborted } from '../util/limited-signal.js';
 import { describeNeed } from '../render/protocol/need.js';
@@ -33,6 +34,8 @@ export interface JudgeCall {
   readonly receivedAt: number;
   readonly deadline: number;
   readonly signal: AbortSignal;
+  /** Other tenants' objects whose latent faults the change exposes. */
+  readonly leaveOut?: readonly ObjectRef[];
 }
 
 /** A render that is stopped at the deadline still has to say so. */
@@ -67,13 +70,10 @@ export class Judge {
     const remembered = bad.reasonFor(reviewed.change);
     if (remembered !== undefined) return withoutWork(denied('remembered', `${reviewed.label}: ${remembered}`));
     if (!(await host.waitForRoot(call.deadline - performance.now(), call.signal))) return this.#cold(call);
-    const sentAt = performance.now();
     const { losses } = host;
     const ticket = this.#concurrent.open();
     try {
-      const reply = await this.#render(call, this.options.ledger.own(reviewed));
-      const judgement = await this.#decide(call, reply, performance.now() - sentAt);
-      return await this.#commit(call, reply.render, judgement, ticket.start);
+      return await this.#review(call, ticket.start);
     } catch (error) {
       if (error instanceof ThreadLost) return this.#threadLost(call, error);
       // Its render went with the thread that made it, while the checker was at work on it.
@@ -82,6 +82,18 @@ export class Judge {
     } finally {
       this.#concurrent.close(ticket);
     }
+  }
+
+  /** Repeats the review without the objects whose latent faults it meets. Each round leaves out at least one more. */
+  async #review(call: JudgeCall, since: number): Promise<Judgement> {
+    const sentAt = performance.now();
+    const reply = await this.#render(call, this.options.ledger.own(call.reviewed));
+    const judgement = await this.#decide(call, reply, performance.now() - sentAt);
+    if (judgement.exposed === undefined) return this.#commit(call, reply.render, judgement, since);
+    this.#release(reply.render);
+    const next = await this.#review({ ...call, leaveOut: [...(call.leaveOut ?? []), ...judgement.exposed] }, since);
+    const warnings = warningLines([...judgement.warnings, ...next.warnings]);
+    return { ...next, warnings, checkerRuns: judgement.checkerRuns + next.checkerRuns };
   }
 
   /** Nothing may be awaited between the test for staleness and `#admit`, or two reviews could miss each other. */
@@ -130,6 +142,7 @@ export class Judge {
     const body = {
       without,
       change: call.reviewed.change,
+      leaveOut: call.leaveOut,
       timeoutMs: settings.renderTimeoutMs,
       expiresAt: Date.now() + leftMs,
     };
@@ -175,7 +188,10 @@ export class Judge {
     const work = worked(call, render, threadMs);
     switch (render.kind) {
       case 'fault':
-        return this.#blameLedger(call, render, { ...work, ...onFaults(call.reviewed, reply, render.faults) });
+        return this.#blameLedger(call, render, {
+          ...work,
+          ...onFaults(call.reviewed, reply, render.faults, render.latent),
+        });
       case 'timeout':
         return { ...work, ...this.#onTimeout(call, reply, render) };
       case 'heap':
@@ -206,7 +222,8 @@ export class Judge {
       return { decision: unjudged('render-timeout', message, 504), warnings: [] };
     }
     const [component = ''] = render.instance.split(' of ');
-    if (reply.own?.faults.includes(lateFault(component)) === true) return sameFault(reviewed, reply.own.reason);
+    if (reply.own?.faults.includes(lateFault(component)) === true)
+      return sameFault(reviewed, reply.own.reason, reply.own);
     const reason = `rendering it takes longer than ${settings.renderTimeoutMs} ms (at ${render.instance})\n${BOUND_FIX}`;
     bad.remember(reviewed.change, reason);
     return { decision: denied('too-slow', `${reviewed.label}: ${reason}`), warnings: [] };
@@ -235,7 +252,14 @@ export class Judge {
     // After a failed audit the accepted root fails without this change too, so only the object's own faults count.
     const isRootInvalid = plan.reason === 'audit-failed';
     const counted = isRootInvalid ? ownFaults(faults, call.reviewed) : faults;
-    const judged = onFaults(call.reviewed, reply, counted);
+    const asked = this.options.host.request('latentFaults', {
+      render: render.render,
+      object: call.reviewed.change,
+      faults: counted,
+    });
+    if (!(await isInTime(call, asked))) return { ...checked, decision: TOO_LATE };
+    const judged = onFaults(call.reviewed, reply, counted, await asked);
+    if (judged.exposed !== undefined) return { ...checked, ...judged };
     if (isRootInvalid && counted.length === 0 && judged.decision.kind === 'denied')
       return { ...checked, decision: AUDIT_FAILED };
     const all = warningLines([...judged.warnings, ...warnings]);
@@ -244,7 +268,7 @@ export class Judge {
 
   /** The ledger only adds strictness: who may pass without it is asked to come again, never denied (docs/architecture.md#admission). */
   async #blameLedger(call: JudgeCall, { isOverLedger }: ReviewCourse, judgement: Judgement): Promise<Judgement> {
-    if (judgement.decision.kind !== 'denied' || !isOverLedger) return judgement;
+    if (judgement.decision.kind !== 'denied' || judgement.exposed !== undefined || !isOverLedger) return judgement;
     return this.#secondLook(call, judgement, 'refused', 'clashes with');
   }
 

@@ -140,9 +140,20 @@ export function unjudgedMessage(cause: string, fix: string): string {
 /** Warnings about objects that are held back at the moment. */
 export function standingWarning(entry: QuarantineEntry): string {
   const title = entry.namespace === '' ? entry.name : `${entry.namespace}/${entry.name}`;
-  return `${title} is ${entry.servedOld ? 'served at its last good revision' : 'not served'}: ${entry.reason}`;
+  return `${title} is ${stateOf(entry)}: ${entry.reason}`;
 }
 
-export function stillNotServed(reviewed: ReviewedChange, reason: string): string {
-  return `${reviewed.title} is still not served: ${reason}`;
+/** For a change that is admitted although the object keeps its fault. */
+export function stillQuarantined(reviewed: ReviewedChange, own: QuarantineEntry | undefined, reason: string): string {
+  return `${reviewed.title} is still ${own === undefined ? 'not served' : stateOf(own)}: ${reason}`;
+}
+
+function stateOf({ effect, servedOld }: QuarantineEntry): string {
+  if (effect !== undefined) return `quarantined, and ${effect}`;
+  return servedOld ? 'served at its last good revision' : 'not served';
+}
+
+/** The cause is left out, because it is another tenant's. */
+export function latentWarning(fault: TracedFault): string {
+  return `this change puts ${fault.object?.alias ?? ''} ${titleOf(fault)} to use, which has a fault of its own and will be quarantined`;
 }

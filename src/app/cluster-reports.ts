@@ -110,7 +110,7 @@ export class ClusterReports implements OutcomeSink {
     const reason =
       this.#resources.get(entry.alias)?.kind === 'Secret' ? 'see the rendergate log for the cause' : entry.reason;
     // The same words however often it happens: then it is one Event that counts.
-    const effect = 'quarantined; its last accepted revision is served, if there is one';
+    const effect = `quarantined; ${entry.effect ?? 'its last accepted revision is served, if there is one'}`;
     return this.#event(entry, 'Warning', 'Quarantined', `${effect}: ${reason}`);
   }
 

@@ -18,7 +18,7 @@ import { type PublishTarget, withTargets } from '../dataplane/publish/publish-ta
 import { createPublisher } from '../dataplane/publish/publish-directory.js';
 import type { Reloader } from '../dataplane/reload/reload.js';
 import type { Applier, ApplyReport } from '../reconcile/resource-loop.js';
-import type { QuarantineEntry } from '../render/protocol/objects.js';
+import { type QuarantineRecord, verdictIn } from '../render/protocol/objects.js';
 import { HttpInputs, type UrlBounds } from '../http/http-inputs.js';
 import { RenderHost } from '../render/host/render-host.js';
 import { answerNeeds } from './answer-needs.js';
@@ -94,6 +94,7 @@ export function createRuntime(options: RuntimeOptions): Runtime {
     absent: () => cluster.absent,
     provide: (needs, signal) => answerNeeds(needs, { cluster, inputs }, signal),
     quarantine: state.read,
+    onRetries: () => coordinator.retries.start(),
     onRestart: (reason, instance, reconciles) => {
       log.error({ reason, instance, ...AFTER_LOSS }, 'render thread lost');
       coordinator.threadLost(instance, reconciles);
@@ -179,6 +180,7 @@ function observedChecker(checker: Checker, { onCheck }: RuntimeOptions): Checker
     get problem() {
       return checker.problem;
     },
+    probeVersion: async () => checker.probeVersion?.(),
     async check(request) {
       const outcome = await checker.check(request);
       onCheck(request.lane, outcome, request.plan);
@@ -187,9 +189,12 @@ function observedChecker(checker: Checker, { onCheck }: RuntimeOptions): Checker
   };
 }
 
-/** What has killed a thread would do it again: it waits until it has changed itself. What it had read died with the thread. */
-function mayBeRetried({ faults }: QuarantineEntry): boolean {
-  return !faults.some((fault) => fault.startsWith('thread '));
+/**
+ * What has killed a thread would do it again: it waits until it has changed itself. What it had read died with the thread.
+ * What the checker refused is retried in the background.
+ */
+function mayBeRetried(record: QuarantineRecord): boolean {
+  return verdictIn(record) === undefined && !record.faults.some((fault) => fault.startsWith('thread '));
 }
 
 /** A render that can be cancelled stops at its next instance, long before that. */

@@ -2,12 +2,16 @@ import type { CheckLane, CheckRequest } from './checker.js';
 import { Lanes, type Release } from './lanes.js';
 import { isWidened } from './scope-policy.js';
 
-/** Audits and widened reviews can take seconds. Each kind has one slot of its own, so no scoped check waits for them. */
+/**
+ * Audits and widened reviews can take seconds. Each kind has one slot of its own, so no scoped check waits for them.
+ * Retries of quarantined objects take turns with the widened reviews.
+ */
 export const CHECK_POOLS = ['regular', 'widened', 'audit'] as const;
 export type CheckPool = (typeof CHECK_POOLS)[number];
 
 export function poolOf({ lane, plan }: Pick<CheckRequest, 'lane' | 'plan'>): CheckPool {
   if (lane === 'audit') return 'audit';
+  if (lane === 'retry') return 'widened';
   return lane === 'admission' && plan !== undefined && isWidened(plan) ? 'widened' : 'regular';
 }
 
@@ -20,6 +24,6 @@ export class CheckPools {
 
   /** Waits for a slot. Undefined if the signal ends the wait. */
   enter(pool: CheckPool, lane: CheckLane, signal: AbortSignal): Promise<Release | undefined> {
-    return this.#pools[pool].enter(lane === 'audit' ? 'reconcile' : lane, signal);
+    return this.#pools[pool].enter(lane === 'admission' ? lane : 'reconcile', signal);
   }
 }

@@ -13,7 +13,7 @@ export interface CheckFile {
 }
 
 /** Each caller has its own lane, so that none starves another. */
-export type CheckLane = 'reconcile' | 'admission' | 'audit';
+export type CheckLane = 'reconcile' | 'admission' | 'audit' | 'retry';
 
 export const NO_TIMEOUT = MAX_TIMER_MS;
 
@@ -48,4 +48,10 @@ export interface Checker {
   readonly identity: string;
   /** Why there is no checker at the moment, where that is known without asking one. */
   readonly problem?: string | undefined;
+  probeVersion?(): Promise<string | undefined>;
+}
+
+/** Unlike `identity`, this is the same in every Pod that runs the same program. */
+export async function versionOf(checker: Checker): Promise<string> {
+  return (await checker.probeVersion?.()) ?? checker.identity;
 }

@@ -1,6 +1,6 @@
 import type { CheckLane } from './checker.js';
 
-type SharedLane = Exclude<CheckLane, 'audit'>;
+type SharedLane = Exclude<CheckLane, 'audit' | 'retry'>;
 
 /** Gives the place back; calling it again does nothing. */
 export type Release = () => void;

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { Document, LineCounter } from 'yaml';
 import { controllerAlias } from './controller-resources.js';
+import { checkFallbacks } from './fallback-checks.js';
 import { crossCheck, namesIn } from './cross-checks.js';
 import { Diagnostics, type FieldPath } from './diagnostics.js';
 import { withoutDisabled } from './disabled-resources.js';
@@ -99,6 +100,7 @@ function parseSource(own: Source, checkTemplate: CheckTemplate): RenderConfig {
   const modules = diagnostics.list.some(({ field }) => field.startsWith('spec.modules')) ? undefined : loaded.modules;
   throwAny([...mistakesOf(own, modules), ...(base === undefined ? [] : mistakesOf(base, modules))]);
   refuseUnusedGroups(loaded, diagnostics);
+  checkFallbacks(loaded, checkTemplate, diagnostics);
   throwAny(diagnostics.list);
   return loaded;
 }

@@ -53,6 +53,8 @@ export interface WatchedResource {
   /** As for `kubectl get --field-selector`. */
   readonly fieldSelector?: string | undefined;
   readonly statusLists?: StatusLists | undefined;
+  /** The function that chooses what is rendered in place of a quarantined object. Default: its last accepted revision. */
+  readonly quarantineFallbacks?: { readonly module: string; readonly function: string } | undefined;
 }
 
 /** Lists of objects directly under `status`, by field name. */

@@ -129,6 +129,9 @@ const watchedResource = controllerResource.extend({
   absentIfForbidden: z.strictObject({ unlessApplied: selector(parseLabelSelector) }).optional(),
   review: z.boolean().default(false),
   statusLists: z.record(fieldName, statusList).optional(),
+  quarantineFallbacks: z
+    .strictObject({ module: word(NAME, NAME_HINT), function: word(/^[A-Za-z_]\w*$/, 'name of an exported function') })
+    .optional(),
 });
 
 const moduleName = word(NAME, NAME_HINT).refine((name) => name !== BUILTIN_MODULE, {

@@ -2,19 +2,21 @@ import type { CheckScope } from '../render/protocol/check-scope.js';
 import type { CheckFinding } from '../render/protocol/finding.js';
 import type { RenderHost } from '../render/host/render-host.js';
 import type { TracedFault } from '../render/protocol/messages.js';
-import type { ObjectRef } from '../render/protocol/objects.js';
+import type { BlamedObject, ObjectRef } from '../render/protocol/objects.js';
 
-export interface BlamedObject extends ObjectRef {
-  readonly faults: readonly string[];
-  readonly reason: string;
-}
+/** Stored among the faults of an object that passed a scoped check and failed a full one. */
+export const FOUND_BY_AUDIT = 'audit';
 
-/** Objects that the source map makes responsible for what the checker refused (docs/architecture.md#reconcile). */
+/**
+ * Objects that the source map makes responsible for what the checker refused (docs/architecture.md#reconcile).
+ * With the checker's `version`, they get a verdict, and only a check releases them.
+ */
 export async function blameByLine(
   host: RenderHost,
   render: number,
   findings: readonly CheckFinding[],
   scope: CheckScope = 'full',
+  version?: string,
 ): Promise<readonly BlamedObject[]> {
   const traced = await host.request('trace', {
     render,
@@ -27,15 +29,30 @@ export async function blameByLine(
     const { alias, namespace, name } = fault.object;
     const key = `${alias} ${namespace}/${name}`;
     const held = blamed.get(key);
+    const evidence = [...(held?.verdict?.evidence ?? []), ...(fault.evidence === undefined ? [] : [fault.evidence])];
     blamed.set(key, {
       alias,
       namespace,
       name,
       faults: [...(held?.faults ?? []), fault.id],
       reason: held?.reason ?? describe(fault),
+      verdict: version === undefined ? undefined : { evidence, checker: version },
     });
   }
   return [...blamed.values()];
+}
+
+/** For a refusal that names no line of these objects. */
+export function blameUnplaced(refs: readonly ObjectRef[], findings: readonly CheckFinding[]): BlamedObject[] {
+  const said = findings[0]?.text ?? '';
+  const reason = `the checker refuses the configuration with it: ${said}`;
+  return refs.map((ref) => ({ ...ref, faults: [`unplaced ${said}`], reason, verdict: { evidence: [] } }));
+}
+
+/** For changes that are checked in the background instead of in this cycle. */
+export function deferred(refs: readonly ObjectRef[]): BlamedObject[] {
+  const reason = 'it changed together with several objects that the checker refuses, and waits for a check of its own';
+  return refs.map((ref) => ({ ...ref, faults: [], reason, verdict: { evidence: [] }, isDeferred: true }));
 }
 
 function describe(fault: TracedFault): string {

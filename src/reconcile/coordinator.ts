@@ -19,6 +19,7 @@ import { ColdWatch } from './cold-watch.js';
 import { Deployment, type DeploymentOptions } from './deployment.js';
 import { InputBuffer } from './input-buffer.js';
 import { QuarantineReport } from './quarantine-report.js';
+import { QuarantineRetries } from './quarantine-retries.js';
 import { type Role, Roles } from './role.js';
 import { type Rendered, settle, type Settled } from './settle.js';
 import { Trigger } from './trigger.js';
@@ -62,6 +63,7 @@ export const STAYS = '; the last accepted configuration stays';
  * A follower (decision 0023's Warmer) does the same and tells nobody, so that its graph is warm when it is to lead.
  */
 export class Coordinator {
+  readonly retries: QuarantineRetries;
   readonly #trigger: Trigger;
   readonly #coldWatch: ColdWatch;
   readonly #deployment: Deployment;
@@ -88,6 +90,7 @@ export class Coordinator {
     this.#roles = new Roles(options.isElected === true, this.#closing.signal, () => this.#changeRole());
     this.#acting = this.#roles.current;
     this.#trigger = new Trigger(() => this.cycle(), options.settings.debounceMs);
+    this.retries = new QuarantineRetries({ ...options, onResult: () => this.#trigger.fire() });
     this.#coldWatch = new ColdWatch(options.host, options.settings.timeoutMs, options.log);
     this.#deployment = new Deployment(options, () => this.#trigger.fire(true));
   }
@@ -193,8 +196,11 @@ export class Coordinator {
   }
 
   /** Runs what was asked for and resolves when it is done. */
-  settled(): Promise<void> {
-    return this.#trigger.settled();
+  async settled(): Promise<void> {
+    await this.#trigger.settled();
+    if (!this.retries.isRunning) return;
+    await this.retries.settled();
+    return this.settled();
   }
 
   async close(): Promise<void> {
@@ -203,7 +209,7 @@ export class Coordinator {
     // A cycle can be waiting for HAProxy to confirm earlier renders.
     this.#deployment.reset();
     this.options.host.cancel();
-    await Promise.all([this.#trigger.close(), this.options.audit?.close()]);
+    await Promise.all([this.#trigger.close(), this.options.audit?.close(), this.retries.close()]);
     clearTimeout(this.#eventTimer);
     clearTimeout(this.#retry);
     this.#deployment.reset();
@@ -231,6 +237,8 @@ export class Coordinator {
 
   async #cycle(): Promise<Omit<ReconcileReport, 'seconds'>> {
     const revision = this.#revision;
+    const objects = this.retries.takeReleased();
+    if (objects.length > 0) await this.options.host.request('unquarantine', { objects });
     const reply = await this.#render();
     const kind = reply.kind === 'rendered' && !reply.cold ? 'warm' : 'cold';
     if (reply.kind === 'failed') {

@@ -1,6 +1,6 @@
 import type { Logger } from 'pino';
 import { objectLabel } from '../render/protocol/keys.js';
-import type { QuarantineEntry } from '../render/protocol/objects.js';
+import { quarantineEffect, type QuarantineEntry } from '../render/protocol/objects.js';
 
 /** Says once what came into quarantine and what left it. */
 export class QuarantineReport {
@@ -21,7 +21,7 @@ export class QuarantineReport {
     const came = now.filter((candidate) => !before.has(entryKey(candidate)));
     const left = this.#entries.filter((candidate) => !after.has(label(candidate)));
     for (const entry of came) {
-      const effect = entry.servedOld ? 'its last accepted revision is served' : 'it is not served';
+      const effect = quarantineEffect(entry);
       this.log.warn({ object: label(entry), reason: entry.reason, effect }, 'object quarantined');
     }
     for (const entry of left) this.log.info({ object: label(entry) }, 'object left quarantine');
@@ -31,7 +31,7 @@ export class QuarantineReport {
 }
 
 function entryKey(entry: QuarantineEntry): string {
-  return `${label(entry)} ${entry.reason}`;
+  return `${label(entry)} ${entry.reason} ${entry.effect ?? ''}`;
 }
 
 function label({ alias, namespace, name }: QuarantineEntry): string {

@@ -27,6 +27,10 @@ export class ReconcileChecker implements Checker {
     return this.options.checker.identity;
   }
 
+  async probeVersion(): Promise<string | undefined> {
+    return this.options.checker.probeVersion?.();
+  }
+
   async check(request: CheckRequest): Promise<CheckOutcome> {
     const { checker, host } = this.options;
     const outcome = host.rooted

@@ -1,11 +1,11 @@
-import type { Checker, CheckFile, CheckOutcome } from '../check/checker.js';
+import { type Checker, type CheckFile, type CheckOutcome, versionOf } from '../check/checker.js';
 import type { PlannedCheck, ScopePolicy } from '../check/scope-policy.js';
 import { type VerdictCache, verdictKey } from '../check/verdict-cache.js';
 import type { ReconcileReply } from '../render/protocol/messages.js';
-import type { ObjectRef, QuarantineEntry } from '../render/protocol/objects.js';
+import type { BlamedObject, ObjectRef, QuarantineEntry } from '../render/protocol/objects.js';
 import { refKey } from '../render/protocol/keys.js';
 import type { RenderHost } from '../render/host/render-host.js';
-import { type BlamedObject, blameByHalving, blameByLine } from './blame.js';
+import { blameByHalving, blameByLine, blameUnplaced, deferred, FOUND_BY_AUDIT } from './blame.js';
 
 export type Rendered = ReconcileReply & { readonly kind: 'rendered' };
 
@@ -41,8 +41,11 @@ export interface SettleOptions {
 /** docs/architecture.md#reconcile: after so many checks in one cycle the accepted output stays and the state is reported. */
 const MAX_CHECKS = 16;
 
-/** Stored among the faults of an object that passed a scoped check and failed a full one. */
-const FOUND_BY_AUDIT = 'audit';
+/**
+ * HAProxy can report as little as one fault in each check. After this many refusals, a cycle defers the other changes that
+ * share both kind and namespace with a blamed object, and later those that share either.
+ */
+const DEFER_AFTER = { both: 2, either: 5 } as const;
 
 interface Attempt extends SettleOptions {
   /** Set if scoped checks are known to miss a fault: every check is then full, for this reason. */
@@ -75,10 +78,19 @@ async function settleByLine(first: Rendered, options: Attempt): Promise<Settled>
     const { outcome, plan } = checked;
     if (outcome.kind === 'passed') return { kind: 'passed', rendered, checked };
     if (outcome.kind === 'unavailable') return released(rendered, options, outcome);
-    const blamed = await blameByLine(host, rendered.render, outcome.findings, plan.scope);
+    const blamed = await blameByLine(
+      host,
+      rendered.render,
+      outcome.findings,
+      plan.scope,
+      await versionOf(options.checker),
+    );
     const isContent = await host.request('refuseContents', { render: rendered.render, blamed });
     if (!isContent && blamed.length === 0) return settleByHalving(rendered, outcome, MAX_CHECKS - checks - 1, options);
-    const next = await renderWithout(isContent ? [] : blamed, options);
+    const next = await renderWithout(
+      isContent ? [] : [...blamed, ...(await toDefer(blamed, checks + 1, options))],
+      options,
+    );
     host.tell('release', { render: rendered.render });
     if (next.kind === 'failed') return next;
     rendered = next;
@@ -86,6 +98,19 @@ async function settleByLine(first: Rendered, options: Attempt): Promise<Settled>
   // Giving up here would keep everybody else waiting.
   const message = `the checker still refuses the configuration after ${MAX_CHECKS} tries; continuing in the next cycle`;
   return released(rendered, options, { kind: 'refused', message, again: 'now' });
+}
+
+/** Without an accepted root, deferring would take objects out of service that HAProxy still serves. */
+async function toDefer(blamed: readonly BlamedObject[], refusals: number, options: Attempt): Promise<BlamedObject[]> {
+  const { host, recovery } = options;
+  if (refusals < DEFER_AFTER.both || !host.rooted || recovery !== undefined) return [];
+  const isRelated = (ref: ObjectRef, other: ObjectRef): boolean => {
+    const matches = [ref.alias === other.alias, ref.namespace === other.namespace];
+    return refusals < DEFER_AFTER.either ? matches.every(Boolean) : matches.some(Boolean);
+  };
+  const keys = new Set(blamed.map(refKey));
+  const changed = await host.request('deferrable', null);
+  return deferred(changed.filter((ref) => !keys.has(refKey(ref)) && blamed.some((other) => isRelated(ref, other))));
 }
 
 /** A render that does not come to be accepted is kept for nobody. */
@@ -128,14 +153,6 @@ async function settleByHalving(
 ): Promise<Settled> {
   const { host, signal } = options;
   const said = findings[0]?.text ?? '';
-  const asBlamed = (refs: readonly ObjectRef[]): BlamedObject[] =>
-    refs.map((ref) => ({
-      ...ref,
-      faults: [`unplaced ${said}`],
-      reason: `the checker refuses the configuration with it: ${said}`,
-    }));
-  const renderedWithout = (refs: readonly ObjectRef[]): ReturnType<typeof renderWithout> =>
-    renderWithout(asBlamed(refs), options);
   host.tell('release', { render: rendered.render });
   const unverified = options.recovery === undefined ? null : await host.request('auditSuspects', null);
   const suspects = unverified ?? (await host.request('suspects', null));
@@ -143,7 +160,7 @@ async function settleByHalving(
   const unanswered: Settled[] = [];
   const guilty = await blameByHalving(suspects, Math.max(1, triesLeft - 3), async (refs) => {
     if (unanswered.length > 0) return false;
-    const tried = await renderedWithout(refs);
+    const tried = await renderWithout(blameUnplaced(refs, findings), options);
     const outcome = tried.kind === 'rendered' ? (await check(tried, options)).outcome : tried;
     if (tried.kind === 'rendered') host.tell('release', { render: tried.render });
     await host.request('unquarantine', { objects: refs });
@@ -159,7 +176,9 @@ async function settleByHalving(
       kind: 'refused',
       message: `the checker refuses the configuration, and the error cannot be traced to an object: ${said}`,
     };
-  const clean = await renderedWithout(guilty);
+  // Bisection may have run out of checks before it could tell them apart.
+  const blamed = blameUnplaced(guilty, findings).map((one) => ({ ...one, isDeferred: guilty.length > 1 }));
+  const clean = await renderWithout(blamed, options);
   if (clean.kind === 'failed') return clean;
   const checked = await check(clean, options);
   const { outcome } = checked;

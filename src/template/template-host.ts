@@ -126,6 +126,12 @@ export class TemplateHost {
     return trace;
   }
 
+  /** Calls a function that a module exports. It sees only its argument. Throws whatever the function throws. */
+  callModule(module: string, name: string, argument: unknown): unknown {
+    this.#trace = undefined;
+    return (this.#modules.exportsOf(module)[name] as (argument: unknown) => unknown)(argument);
+  }
+
   #invoke(template: TemplateSource, kind: TemplateKind, call: TemplateCall, io: TemplateIo): string {
     this.#io = io;
     this.#call = call;

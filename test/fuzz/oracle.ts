@@ -243,8 +243,11 @@ export class Oracle {
     return true;
   }
 
-  #put(place: Place, reads: readonly Read[], late = false): void {
+  #put(place: Place, own: readonly Read[], isLate = false): void {
     const key = placeKey(place);
+    // The fault of an old revision adds to that of the stored one.
+    const reads = [...(this.held.get(key)?.reads ?? []), ...own];
+    const late = isLate || this.held.get(key)?.late === true;
     const refused = this.find(place);
     const old =
       this.accepted === undefined

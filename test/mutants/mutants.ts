@@ -205,8 +205,8 @@ export const MUTANTS: readonly Mutant[] = [
   {
     what: 'an old revision that is at fault itself is served on',
     file: 'render/quarantine/quarantine.js',
-    find: 'isNoWayOut ? undefined : entry.accepted',
-    replace: 'entry.accepted',
+    find: '{ ...both, accepted: undefined }',
+    replace: 'both',
   },
   {
     what: 'a change calls its object back from quarantine with every later render',
@@ -217,8 +217,8 @@ export const MUTANTS: readonly Mutant[] = [
   {
     what: 'what was put aside for its time is not tried again when what it reads changes',
     file: 'render/quarantine/quarantine-manager.js',
-    find: 'this.readsOfObject(ref)',
-    replace: '[]',
+    find: '[] : this.readsOfObject(ref)',
+    replace: '[] : []',
   },
   {
     what: 'an instance goes on when its object has none of its paths any more',

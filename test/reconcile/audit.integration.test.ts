@@ -123,7 +123,9 @@ describe('scoped checks', () => {
       code: 422,
       message: expect.stringContaining('timeout server bad'),
     });
-    expect(new Set(requests.mock.calls.map(([name]) => name))).toEqual(new Set(['checkPlan', 'checkFiles', 'trace']));
+    expect(new Set(requests.mock.calls.map(([name]) => name))).toEqual(
+      new Set(['checkPlan', 'checkFiles', 'trace', 'latentFaults']),
+    );
     await store('c', '4s');
     expect(published()).toEqual({ loads: true, a: '3s', b: '2s', c: '4s' });
     expect(checker.runs.filter((run) => !run.endsWith('change independent'))).toEqual(['audit full audit']);
@@ -185,8 +187,9 @@ describe('a failed audit', () => {
     expect(checker.runs.at(-1)).toBe('reconcile change independent');
     await world.store(site('a', { timeout: 'missed', edited: true }));
     expect(published()).toEqual({ loads: true, a: '3s', b: '5s' });
+    checker.runs.length = 0;
     await world.store(site('a', { timeout: '6s' }), gone('sites', 'shop', 'new'));
-    expect(checker.runs.at(-1)).toBe('reconcile full audit-quarantine');
+    expect(checker.runs).toContain('retry full audit-quarantine');
     expect([published(), world.runtime.coordinator.quarantined]).toEqual([{ loads: true, a: '6s', b: '5s' }, []]);
   });
 
@@ -204,7 +207,7 @@ describe('a failed audit', () => {
     await world.close();
     await start('missed');
     await world.runtime.coordinator.settled();
-    expect(checker.runs).toContain('reconcile full audit-quarantine');
+    expect(checker.runs).toEqual([]);
     expect(published()).toEqual({ loads: true, a: '2s', b: '2s' });
   });
 

@@ -103,7 +103,10 @@ describe('the cluster is told', () => {
     await shop.store(site('b', { line: 'fine' }));
     expect(told.filter((line) => line !== 'deployed').slice(1)).toEqual([
       'accepted patches , held b, came b',
+      // Each update is retried after the cycle that takes it in.
+      'accepted patches , held b',
       'accepted patches , held b, came b',
+      'accepted patches , held b',
       'accepted patches b, left b',
     ]);
   });

@@ -3,12 +3,11 @@ import { join } from 'node:path';
 
 import { afterEach, describe, expect, it } from '@jest/globals';
 
-import type { CheckOutcome, CheckRequest } from '../../src/check/checker.js';
 import { ThreadLost } from '../../src/render/host/render-thread.js';
 import { component, renderConfig, site } from '../support/render-config.js';
 import { openRooted, openWorld, type World } from '../support/runtime-world.js';
 import { makeScratch, type Scratch } from '../support/scratch.js';
-import { byLine, ScriptedChecker } from '../support/scripted-checker.js';
+import { oneAtATime, ScriptedChecker } from '../support/scripted-checker.js';
 
 let scratch: Scratch | undefined;
 let world: World | undefined;
@@ -16,12 +15,6 @@ afterEach(async () => {
   await world?.close();
   scratch?.remove();
 });
-
-/** Like HAProxy with certificates: names one fault, whatever there are. */
-async function oneAtATime(request: CheckRequest): Promise<CheckOutcome> {
-  const outcome = await byLine(request);
-  return outcome.kind === 'refused' ? { ...outcome, findings: outcome.findings.slice(0, 1) } : outcome;
-}
 
 describe('the reconcile loop', () => {
   it('gets on with more bad objects than one cycle may check', async () => {

@@ -21,6 +21,12 @@ export async function byLine(request: CheckRequest): Promise<CheckOutcome> {
   return findings.length === 0 ? PASSED : { kind: 'refused', findings, durationMs: 1 };
 }
 
+/** Like HAProxy with certificates: names one fault, whatever there are. */
+export async function oneAtATime(request: CheckRequest): Promise<CheckOutcome> {
+  const outcome = await byLine(request);
+  return outcome.kind === 'refused' ? { ...outcome, findings: outcome.findings.slice(0, 1) } : outcome;
+}
+
 /** Refuses like `byLine`, but does not say what. */
 export async function silently(request: CheckRequest): Promise<CheckOutcome> {
   const outcome = await byLine(request);

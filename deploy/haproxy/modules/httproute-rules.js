@@ -16,7 +16,7 @@ import { warn } from './instance.js';
 const MAX_RULES = 16;
 const MAX_MATCHES = 64;
 // Filters that may restrict access.
-const ACCESS_FILTERS = ['ExtensionRef', 'ExternalAuth'];
+export const ACCESS_FILTERS = ['ExtensionRef', 'ExternalAuth'];
 
 /**
  * Validates spec.rules. The supported matches of an invalid rule answer 500, so that their requests do not reach a

@@ -3,7 +3,7 @@ import type { WatchedResource } from '../../config/render-config.js';
 import { loadServedResources } from '../../input/resources.js';
 import type { Claim, ExplainedInstance, Explanation, Reader, WrittenLines } from '../../render/protocol/explanation.js';
 import { objectLabel } from '../../render/protocol/keys.js';
-import type { ObjectRef } from '../../render/protocol/objects.js';
+import { type ObjectRef, quarantineEffect } from '../../render/protocol/objects.js';
 import { UsageError } from '../../util/usage-error.js';
 import type { InputOptions } from '../../input/options.js';
 import { loadCheckedConfig } from '../../app/load.js';
@@ -55,7 +55,7 @@ function parseObject(text: string, watched: readonly WatchedResource[], defaultN
 
 function describe({ object, stored, quarantine, derived, readers, instances }: Explanation): string[] {
   const reason = quarantine === undefined ? undefined : `in quarantine: ${quarantine.reason}`;
-  const served = quarantine?.servedOld === true ? 'its last accepted revision is served' : 'it is not served';
+  const served = quarantine === undefined ? '' : quarantineEffect(quarantine);
   return [
     `${label(object)}${stored ? '' : ' (not found)'}`,
     ...(reason === undefined ? [] : [`  ${printable(reason)}; ${served}`]),

@@ -1,6 +1,7 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import type { RenderConfig } from '../../config/render-config.js';
 import { limitOf, unlessAborted } from '../../util/limited-signal.js';
+import type { RetryReply } from '../protocol/retries.js';
 import type { Answer, ContentVerdicts, Need } from '../protocol/need.js';
 import type { RenderProgress } from '../protocol/progress.js';
 import type { NewsName, ReconcileReply, RequestName, ReviewReply, ThreadApi } from '../protocol/messages.js';
@@ -20,6 +21,8 @@ export interface RenderHostOptions {
   readonly absent?: () => readonly string[];
   /** What has become of contents of URLs that renders were given. */
   readonly onContents?: (verdicts: ContentVerdicts) => void;
+  /** After a render was accepted, quarantined objects wait for a retry. */
+  readonly onRetries?: () => void;
   readonly quarantine?: () => StoredQuarantine | undefined;
   /**
    * A thread was lost; its successor is cold and fed again already. `reconciles`: the instance was that of a stored object, not of
@@ -30,6 +33,8 @@ export interface RenderHostOptions {
 
 /** A render that can be cancelled stops at its next instance, long before that. More than a shutdown waits for it. */
 const CANCEL_MS = 3_000;
+/** Each answer can lead a template to another input. */
+const MAX_RETRY_ROUNDS = 32;
 const FIRST_PAUSE_MS = 1_000;
 const LONGEST_PAUSE_MS = 30_000;
 
@@ -164,6 +169,16 @@ export class RenderHost {
     return reply;
   }
 
+  /** Renders a retry of quarantined objects. It stays suspended if its inputs do not arrive. Throws ThreadLost. */
+  async renderRetry(body: ThreadApi['renderRetry'][0], signal: AbortSignal): Promise<RetryReply> {
+    let reply = await this.request('renderRetry', body);
+    for (let round = 0; reply.kind === 'suspended' && round < MAX_RETRY_ROUNDS; round++) {
+      if (!(await this.#supply(this.#thread, reply.needs, signal))) break;
+      reply = await this.request('renderRetry', body);
+    }
+    return reply;
+  }
+
   async #supply(thread: RenderThread, needs: readonly Need[], signal: AbortSignal): Promise<boolean> {
     const answers = await this.options.provide?.(needs, signal);
     if (answers === undefined) return false;
@@ -189,6 +204,7 @@ export class RenderHost {
     const accepted = await this.#thread.request('accept', { render });
     if (accepted === null) return undefined;
     this.options.onContents?.(accepted.contents);
+    if (accepted.hasRetries) this.options.onRetries?.();
     this.#rooted = true;
     this.#pauseMs = FIRST_PAUSE_MS;
     for (const wake of this.#waiters) wake();

@@ -11,6 +11,7 @@ import { backendHead, profileHead } from '../effects/declared-plan.js';
 import { deriverOf } from '../stages/derived-fields.js';
 import { instanceCall } from '../stages/instance-call.js';
 import { fileSource } from './file-source.js';
+import { fileEvidence, lineEvidence } from './evidence.js';
 import { OutputIo, splitAtMarks } from './output-io.js';
 import type { ReadableRender } from '../session/tracked-reads.js';
 import type { InstanceResult } from '../stages/instance-result.js';
@@ -43,7 +44,9 @@ export function traceFinding(context: RenderContext, render: TraceableRender, fi
   const mentions = finding.mentions.toReversed();
   for (const file of blamed === undefined ? mentions : [...mentions, blamed]) {
     const owner = fileOwner(render.outputs, file);
-    if (owner !== undefined) return ofFile(context, render, finding, owner, file);
+    if (owner === undefined) continue;
+    const evidence = fileEvidence(render.outputs, file, finding);
+    return { ...ofFile(context, render, finding, owner, file), instance: owner, evidence };
   }
   const tree = blamed === undefined ? undefined : render.outputs.get(blamed);
   if (tree === undefined || line === undefined) return unplaced(finding);
@@ -52,7 +55,8 @@ export function traceFinding(context: RenderContext, render: TraceableRender, fi
   if (owner.kind === 'template') return ofTemplate(context, render, finding, tree, owner.line);
   const traced = unlessSuspended(() => ofInstance(context, render, finding, owner));
   // Who wrote the line is known all the same.
-  return traced ?? { ...unplaced(finding), object: blamedRef(context.plan, render, parseInstanceKey(owner.owner)) };
+  const object = blamedRef(context.plan, render, parseInstanceKey(owner.owner));
+  return { ...(traced ?? { ...unplaced(finding), object }), instance: owner.owner };
 }
 
 /** Undefined where the instance has read an object on demand that is not held any more. */
@@ -154,13 +158,18 @@ function ofInstance(
   const field = fieldOf(item, line, owner.text, finding.text);
   const rendered =
     render.outputs.get(finding.file ?? '')?.spec.sensitive === false ? redactUsers(owner.text).trim() : undefined;
-  return placed(finding, instance.spec.template, line, {
+  const fault = placed(finding, instance.spec.template, line, {
     object,
     field,
     derivedBy: field === undefined || isOwner(instance.spec) ? undefined : deriverOf(render, object, field),
     label: objectLabel(id.source, id.namespace, id.name),
     rendered,
   });
+  const isOwnText = owner.key === owner.owner;
+  return {
+    ...fault,
+    evidence: isOwnText ? lineEvidence(owner.owner, textOf(trace.pieces), owner.text, finding) : undefined,
+  };
 }
 
 /** Text that the instance gave to a call for the chunk of this key, and how many lines we have put in front. */

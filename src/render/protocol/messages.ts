@@ -11,7 +11,15 @@ import type { TracedFault } from './traced-fault.js';
 import type { InspectionApi } from './inspection.js';
 import type { ProfileApi } from './profile.js';
 import type { Listing } from './listing.js';
-import type { ObjectChange, ListedPart, ObjectRef, QuarantineEntry, StoredQuarantine } from './objects.js';
+import type { RetryApi } from './retries.js';
+import type {
+  BlamedObject,
+  ObjectChange,
+  ListedPart,
+  ObjectRef,
+  QuarantineEntry,
+  StoredQuarantine,
+} from './objects.js';
 import type { ValidationApi } from './validation.js';
 
 /**
@@ -58,6 +66,8 @@ export type ReconcileReply =
 export interface Accepted {
   readonly quarantine: StoredQuarantine;
   readonly contents: ContentVerdicts;
+  /** Quarantined objects wait for a retry. */
+  readonly hasRetries: boolean;
 }
 
 /** All has run that can without these answers; the session stays open for them. */
@@ -104,6 +114,12 @@ export interface InputAccess {
   readonly writes: readonly string[];
 }
 
+/** Faults of other tenants' unused objects, and the objects to leave out of the review because of them. */
+export interface LatentFaults {
+  readonly ids: readonly string[];
+  readonly objects: readonly ObjectRef[];
+}
+
 export type ReviewRender =
   | ({
       readonly kind: 'rendered';
@@ -121,7 +137,12 @@ export type ReviewRender =
       /** It might come out otherwise without the changes in the ledger, which may never be stored. */
       readonly leansOnLedger: boolean;
     } & ReviewCourse)
-  | ({ readonly kind: 'fault'; readonly faults: readonly TracedFault[]; readonly executed: number } & ReviewCourse)
+  | ({
+      readonly kind: 'fault';
+      readonly faults: readonly TracedFault[];
+      readonly latent: LatentFaults;
+      readonly executed: number;
+    } & ReviewCourse)
   /** The time bound ended it. `own`: while an instance of the reviewed object ran. */
   | ({
       readonly kind: 'timeout';
@@ -146,7 +167,7 @@ export interface ReviewReply {
   readonly render: ReviewRender;
   /** Standing quarantines in the change's namespace or that it touches, the reviewed object left out. */
   readonly standing: readonly QuarantineEntry[];
-  /** The reviewed object's own quarantine, if it has one. */
+  /** The reviewed object's own quarantine, if it has one, with the fallback that it gets after the change. */
   readonly own: QuarantineEntry | undefined;
 }
 
@@ -160,7 +181,7 @@ export interface ThreadStatus {
 }
 
 /** Requests by name, with what they take and give. */
-export interface ThreadApi extends AuditApi, InspectionApi, ProfileApi, ValidationApi {
+export interface ThreadApi extends AuditApi, InspectionApi, ProfileApi, RetryApi, ValidationApi {
   /** Stored objects have changed. `replace` empties the named aliases first; of `relist` the changes are all there is. */
   store: [
     {
@@ -195,6 +216,8 @@ export interface ThreadApi extends AuditApi, InspectionApi, ProfileApi, Validati
       /** What is remembered and yet not on the ground of this review. */
       readonly without: readonly number[] | 'all';
       readonly change: ObjectChange;
+      /** Objects that will be quarantined once the change is stored. */
+      readonly leaveOut?: readonly ObjectRef[] | undefined;
       readonly timeoutMs: number;
       readonly expiresAt: number;
       /** Number of the suspended review that goes on; it begins anew where there is none. */
@@ -242,16 +265,20 @@ export interface ThreadApi extends AuditApi, InspectionApi, ProfileApi, Validati
   refuseContents: [{ readonly render: number; readonly blamed: readonly ObjectRef[] }, boolean];
   /** Whether anybody reads the content; if not, it is forgotten. */
   holdsContent: [{ readonly key: string }, boolean];
-  quarantine: [
-    { readonly objects: readonly (ObjectRef & { readonly faults: readonly string[]; readonly reason: string })[] },
-    null,
-  ];
-  /** Lifts quarantines that were set on suspicion. */
+  quarantine: [{ readonly objects: readonly BlamedObject[] }, null];
+  /** Lifts quarantines that were set on suspicion, or whose objects passed a retry. */
   unquarantine: [{ readonly objects: readonly ObjectRef[] }, null];
   /** Objects in quarantine that have read this one, which may be why. */
   readersAside: [{ readonly object: ObjectRef }, readonly ObjectRef[]];
-  /** Objects changed since the accepted root, the newest first. */
+  /** Objects changed or released from quarantine since the accepted root, the newest first. */
   suspects: [null, readonly ObjectRef[]];
+  /** Which faults of a review's render the change only exposes. */
+  latentFaults: [
+    { readonly render: number; readonly object: ObjectRef; readonly faults: readonly TracedFault[] },
+    LatentFaults,
+  ];
+  /** The suspects whose check can be left to a retry. */
+  deferrable: [null, readonly ObjectRef[]];
   /** Quarantines of an earlier run of the program. */
   restore: [StoredQuarantine, null];
   /** A change that was admitted, with its review's render: ground for all reviews until it is forgotten. */

@@ -28,8 +28,37 @@ export interface QuarantineEntry extends ObjectRef {
   readonly reason: string;
   /** Whether an older, accepted revision is served in its place. */
   readonly servedOld: boolean;
+  /** What happens to its traffic, if the templates chose another fallback than that revision. */
+  readonly effect?: string;
   /** Of the refused revision; undefined where no API server has stored it. */
   readonly uid?: string;
+}
+
+/** What happens to the traffic of a quarantined object, as a clause. */
+export function quarantineEffect({ effect, servedOld }: Pick<QuarantineEntry, 'effect' | 'servedOld'>): string {
+  return effect ?? (servedOld ? 'its last accepted revision is served' : 'it is not served');
+}
+
+/** The digest of a file, or of an instance's text, that the checker refused. */
+export type Evidence = { readonly digest: string } & (
+  { readonly file: string } | { readonly instance: string; readonly withServers: boolean }
+);
+
+/** Marks an object that needs a check to leave quarantine. It needs none while it still writes any of the evidence. */
+export interface Verdict {
+  readonly evidence: readonly Evidence[];
+  /** The version of the checker, and the digest of the configuration, that the evidence holds for. */
+  readonly checker?: string | undefined;
+  readonly context?: string | undefined;
+}
+
+/** An object to quarantine. */
+export interface BlamedObject extends ObjectRef {
+  readonly faults: readonly string[];
+  readonly reason: string;
+  readonly verdict?: Verdict | undefined;
+  /** It was not checked by itself, so it is retried without waiting for a change. */
+  readonly isDeferred?: boolean | undefined;
 }
 
 /** What a quarantined object needs to survive a restart: its accepted revision, if it had one. */
@@ -39,6 +68,14 @@ export interface QuarantineRecord extends QuarantineEntry {
   readonly refused: string;
   /** Keys of what its instances read: a change of one of them gives it another try, after a restart too. */
   readonly reads: readonly string[];
+  readonly verdict?: Verdict | undefined;
+  /** SHA-256 of each fallback that was at fault itself. */
+  readonly rejected?: readonly string[] | undefined;
+}
+
+/** Format versions 1 and 2 store no verdicts. There, only the reason shows that the checker refused the object. */
+export function verdictIn({ verdict, reason }: QuarantineRecord): Verdict | undefined {
+  return verdict ?? (reason.includes('the checker refuses') ? { evidence: [] } : undefined);
 }
 
 export interface StoredQuarantine {

@@ -1,4 +1,4 @@
-import type { ObjectRef } from './objects.js';
+import type { Evidence, ObjectRef } from './objects.js';
 import type { FaultDetails } from './render-fault.js';
 
 export interface BlamedRef extends ObjectRef {
@@ -11,6 +11,9 @@ export interface TracedFault extends FaultDetails {
   /** Identity of the fault, the same wherever its line moves to. */
   readonly id: string;
   readonly object: BlamedRef | undefined;
+  /** Key of the instance that failed, or that wrote the line or file. */
+  readonly instance?: string | undefined;
+  readonly evidence?: Evidence | undefined;
   readonly field: string | undefined;
   /** The component that has derived the field: it is not so in the stored object. */
   readonly derivedBy?: string;

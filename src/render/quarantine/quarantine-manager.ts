@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto';
 import { nodeByKey } from '../../graph/generation.js';
 import type { StoredObject } from '../../store/canonical.js';
 import type { HttpStore } from '../../store/http-store.js';
@@ -9,8 +10,15 @@ import { inputsOfChanges } from '../worker/changed-inputs.js';
 import type { Outputs } from '../output/output-tree.js';
 import { contentDependencies } from '../worker/content-dependencies.js';
 import { componentsFor, type RenderPlan } from '../session/plan.js';
-import type { ThreadApi } from '../protocol/messages.js';
-import type { ObjectRef, StoredQuarantine } from '../protocol/objects.js';
+import {
+  type BlamedObject,
+  type ObjectRef,
+  type StoredQuarantine,
+  type Verdict,
+  verdictIn,
+} from '../protocol/objects.js';
+import { configuredFallbacks } from './fallbacks.js';
+import type { RenderContext } from '../session/render-context.js';
 import { contentHash, Quarantine } from './quarantine.js';
 import { describeFault } from '../worker/render-report.js';
 import type { RenderSession } from '../session/render-session.js';
@@ -40,18 +48,33 @@ export class RepairedRender {
 
 /** Decides which objects come into quarantine, and when they get another try (docs/architecture.md#reconcile). */
 export class QuarantineManager {
-  readonly quarantine = new Quarantine();
+  readonly quarantine: Quarantine;
+  private readonly plan: RenderPlan;
+  #configDigest: string | undefined;
   /** Store revisions whose changes have had their say on the quarantine. */
   #looked: Cursors | undefined;
   /** The same of contents of URLs. */
   #lookedContents = 0;
 
   constructor(
-    private readonly plan: RenderPlan,
+    private readonly context: RenderContext,
     private readonly stores: StoreSet,
     private readonly renders: () => KeptRenders,
     private readonly fresh: FreshContents,
-  ) {}
+  ) {
+    this.plan = context.plan;
+    this.quarantine = new Quarantine(configuredFallbacks(context, stores));
+  }
+
+  /** The same text can get another verdict under another configuration, for example with a lower security level. */
+  get verdictContext(): string {
+    this.#configDigest ??= hash('sha256', JSON.stringify(this.plan.config));
+    return hash('sha256', this.#configDigest + JSON.stringify(this.context.host.extraContext));
+  }
+
+  reconsider(ref: ObjectRef): void {
+    if (this.quarantine.has(ref)) this.quarantine.reconsider(ref, this.find(ref));
+  }
 
   readonly find = ({ alias, namespace, name }: ObjectRef): StoredObject | undefined =>
     this.stores.find(alias, namespace, name);
@@ -102,7 +125,7 @@ export class QuarantineManager {
     mended.clear();
     for (const [key, ref] of again) {
       tried.add(key);
-      this.quarantine.lift(ref);
+      this.reconsider(ref);
     }
     if (again.length > 0) this.apply(session);
     return again.length > 0;
@@ -159,19 +182,20 @@ export class QuarantineManager {
     if (reading.kind === 'exact' && (isWarm || reading.changes.length + keys.length === 0))
       this.#liftWhatChanged(reading.changes, keys);
     // Without the journal, or the publications of before, it can't be told what has changed.
-    else for (const ref of this.quarantine.perhapsMended(this.find)) this.quarantine.lift(ref);
+    else for (const ref of this.quarantine.perhapsMended(this.find)) this.reconsider(ref);
   }
 
   #liftWhatChanged(changes: readonly StoreChange[], contents: readonly string[]): void {
-    for (const change of changes) this.quarantine.lift(change);
+    for (const change of changes) this.reconsider(change);
     const inputs = new Set([...inputsOfChanges(changes, this.stores, this.plan), ...contents]);
-    for (const reader of this.quarantine.readersOf(inputs)) this.quarantine.lift(reader);
+    for (const reader of this.quarantine.readersOf(inputs)) this.reconsider(reader);
   }
 
-  put(ref: ObjectRef, faults: readonly string[], reason: string, reads: readonly string[]): void {
+  put(ref: ObjectRef, faults: readonly string[], reason: string, reads: readonly string[], verdict?: Verdict): void {
     const { alias, namespace, name } = ref;
     const root = this.quarantine.fallback ?? this.renders().accepted;
-    const before = root === undefined ? this.quarantine.servedBefore(ref) : storedIn(root, ref);
+    const before =
+      root === undefined ? this.quarantine.servedBefore(ref) : this.quarantine.originalOf(storedIn(root, ref));
     const current = this.find(ref);
     // The older revision of an object that is kept on demand can be served while its body is known.
     const accepted = sameContent(before, current) ? before : this.stores.whole(ref, before);
@@ -185,6 +209,7 @@ export class QuarantineManager {
       current,
       accepted,
       reads,
+      verdict,
     });
   }
 
@@ -199,11 +224,14 @@ export class QuarantineManager {
   }
 
   /** Holds objects back that the check blames; they are left out of the next render. */
-  putAside(objects: ThreadApi['quarantine'][0]['objects']): void {
+  putAside(objects: readonly BlamedObject[]): void {
+    const { verdictContext: context } = this;
     for (const object of objects) {
       // Before the first render it is one that has ended a thread: by which of its revisions, nobody knows.
       if (this.renders().newest === undefined) this.quarantine.forget(object);
-      this.put(object, object.faults, object.reason, this.readsOfObject(object));
+      const verdict = object.verdict && { ...object.verdict, context };
+      this.put(object, object.faults, object.reason, [...new Set(this.readsOfObject(object))], verdict);
+      if (object.isDeferred === true) this.quarantine.retries.stage(object);
     }
   }
 
@@ -222,15 +250,18 @@ export class QuarantineManager {
     });
   }
 
-  /** Takes over quarantines of an earlier run. Objects that are not the refused revisions any more get another try. */
+  /** Takes over quarantines of an earlier run. What they read may have changed meanwhile, so all are tried again. */
   restore(stored: StoredQuarantine): void {
     this.#looked = this.stores.cursors();
     // Another configuration may have put them aside.
     for (const record of stored.entries.filter(({ alias }) => this.stores.watches(alias))) {
       const current = this.find(record);
       const accepted = record.accepted === undefined ? undefined : this.stores.parse(record.alias, record.accepted);
-      this.quarantine.put({ ...record, current, accepted });
-      if (current === undefined || contentHash(current) !== record.refused) this.quarantine.lift(record);
+      const { alias, namespace, name, faults, reason, reads, rejected } = record;
+      const verdict = verdictIn(record);
+      this.quarantine.put({ alias, namespace, name, faults, reason, reads, rejected, verdict, current, accepted });
+      if (current === undefined) this.quarantine.lift(record);
+      else if (verdict !== undefined || contentHash(current) !== record.refused) this.reconsider(record);
     }
   }
 }

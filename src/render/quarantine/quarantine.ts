@@ -2,9 +2,11 @@ import { hash } from 'node:crypto';
 import { type StoredObject, uidOf } from '../../store/canonical.js';
 import { type ObjectEdit, sameContent } from '../../store/object-store.js';
 import { findKey, identityKey, rawAlias } from '../protocol/keys.js';
-import type { ObjectRef, QuarantineEntry, QuarantineRecord } from '../protocol/objects.js';
+import type { ObjectRef, QuarantineEntry, QuarantineRecord, Verdict } from '../protocol/objects.js';
 import { LATE } from '../protocol/render-fault.js';
 import type { RenderState } from '../session/render-state.js';
+import { type Fallback, lastAccepted, type ListFallbacks } from './fallbacks.js';
+import { RetryQueue } from './retry-queue.js';
 
 /** Edits by alias, as stores and sessions take them. */
 export function addEdit(byAlias: Map<string, ObjectEdit[]>, alias: string, edit: ObjectEdit): void {
@@ -17,8 +19,13 @@ interface Held extends ObjectRef {
   readonly uid: string | undefined;
   readonly faults: readonly string[];
   readonly reason: string;
-  /** The revision that is served in its place; undefined when it is left out. */
+  /** Its last accepted revision, unless that is at fault too. */
   readonly accepted: StoredObject | undefined;
+  /** What is rendered in its place; undefined when it is left out. */
+  readonly served: Fallback | undefined;
+  /** Hashes of the fallbacks that were at fault themselves. */
+  readonly rejected: readonly string[];
+  readonly verdict: Verdict | undefined;
   readonly refused: string;
   /** Inputs that its instances read: a change of one of them may mend it. */
   readonly reads: readonly string[];
@@ -30,13 +37,15 @@ export interface NewQuarantine extends ObjectRef {
   readonly current: StoredObject | undefined;
   readonly accepted: StoredObject | undefined;
   readonly reads: readonly string[];
+  readonly verdict?: Verdict | undefined;
+  readonly rejected?: readonly string[] | undefined;
 }
 
 /** The object as the stores have it now. */
 type FindObject = (ref: ObjectRef) => StoredObject | undefined;
 
 /**
- * Stored objects that would break the check or the render, each held at its last accepted revision or left out, so that
+ * Stored objects that would break the check or the render, each replaced by a fallback or left out, so that
  * everybody else's changes go on (docs/architecture.md#reconcile). What is put in or lifted becomes an edit of the next render.
  */
 export class Quarantine {
@@ -47,6 +56,11 @@ export class Quarantine {
   #moved = new Map<string, ObjectRef>();
   /** Objects that were put in since a render was accepted last, or were in then, whether they are lifted by now or not. */
   #known = new Map<string, Held>();
+  /** By a fallback that the templates made: the last accepted revision, which no root has any more. */
+  readonly #originals = new WeakMap<StoredObject, StoredObject | undefined>();
+  readonly retries = new RetryQueue();
+
+  constructor(private readonly listFallbacks: ListFallbacks = lastAccepted) {}
 
   get size(): number {
     return this.#held.size;
@@ -65,28 +79,72 @@ export class Quarantine {
     return [...this.#held.values()].map(toEntry);
   }
 
-  /**
-   * An accepted revision that equals the refused one is no way out, nor one that was served and is at fault itself by now:
-   * then the object is left out.
-   */
+  /** The entry that a quarantined object would have with this stored revision. */
+  entryWith(ref: ObjectRef, current: StoredObject | undefined): QuarantineEntry | undefined {
+    const held = this.#held.get(keyOf(ref));
+    return held && toEntry(this.#withFallback(held, current));
+  }
+
+  verdictOf(ref: ObjectRef): Verdict | undefined {
+    return this.#held.get(keyOf(ref))?.verdict;
+  }
+
+  /** Whether the templates made what is rendered in place of the object. */
+  isSubstituted(ref: ObjectRef): boolean {
+    return this.#held.get(keyOf(ref))?.served?.effect !== undefined;
+  }
+
+  /** The accepted revision behind an object of a root. */
+  originalOf(object: StoredObject | undefined): StoredObject | undefined {
+    return object !== undefined && this.#originals.has(object) ? this.#originals.get(object) : object;
+  }
+
+  /** If the object is in quarantine already, the fault is that of its fallback, and the next one takes its place. */
   put(entry: NewQuarantine): void {
-    const isNoWayOut = this.#held.has(keyOf(entry)) || sameContent(entry.accepted, entry.current);
-    const accepted = isNoWayOut ? undefined : entry.accepted;
-    const { alias, namespace, name, faults, reason } = entry;
-    const held = {
-      alias,
-      namespace,
-      name,
-      faults,
-      reason,
-      accepted,
-      uid: uidOf(entry.current),
-      refused: contentHash(entry.current),
-      reads: entry.reads,
-    };
-    this.#held.set(keyOf(entry), held);
-    this.#known.set(keyOf(entry), held);
-    this.#moved.set(keyOf(entry), { alias, namespace, name });
+    const { alias, namespace, name, faults, reason, current, accepted, reads, verdict } = entry;
+    const held = this.#held.get(keyOf(entry));
+    if (held !== undefined) return this.#set(this.#withFallback(withoutServed(held, entry), current));
+    const rejected = entry.rejected ?? this.#known.get(keyOf(entry))?.rejected ?? [];
+    const fault = { alias, namespace, name, faults, reason, reads, verdict };
+    this.#set(this.#withFallback({ ...fault, accepted, rejected }, current));
+  }
+
+  /** Replaces what is known about the fault. The fallback stays. */
+  update(ref: ObjectRef, fault: Partial<Pick<Held, 'faults' | 'reason' | 'refused' | 'reads' | 'verdict'>>): void {
+    const held = this.#held.get(keyOf(ref));
+    if (held !== undefined) this.#held.set(keyOf(ref), { ...held, ...fault });
+  }
+
+  /**
+   * The object, or something that it read, has changed. The next render retries a template fault, which costs no check.
+   * An object that the checker refused is queued, and gets the fallback for its new revision at once.
+   */
+  reconsider(ref: ObjectRef, current: StoredObject | undefined): void {
+    const held = this.#held.get(keyOf(ref));
+    if (held?.verdict === undefined) return this.lift(ref);
+    if (contentHash(current) !== held.refused) {
+      if (current === undefined || sameContent(current, held.served?.object)) return this.lift(ref);
+      this.#set(this.#withFallback(held, current));
+    }
+    this.retries.stage(ref);
+  }
+
+  /** A fallback that equals the refused revision is no way out. */
+  #withFallback(held: Omit<Held, 'served' | 'uid' | 'refused'>, current: StoredObject | undefined): Held {
+    const accepted = sameContent(held.accepted, current) ? undefined : held.accepted;
+    const fallbacks = this.listFallbacks(held, current, accepted).filter(({ object }) => !sameContent(object, current));
+    const hashes = held.rejected.length === 0 ? [] : fallbacks.map(({ object }) => contentHash(object));
+    const rejected = held.rejected.filter((one) => hashes.includes(one));
+    const served = fallbacks.find((_, at) => !rejected.includes(hashes[at] ?? ''));
+    return { ...held, accepted, served, rejected, uid: uidOf(current), refused: contentHash(current) };
+  }
+
+  #set(held: Held): void {
+    const { alias, namespace, name, served, accepted } = held;
+    if (served?.object !== undefined && served.effect !== undefined) this.#originals.set(served.object, accepted);
+    this.#held.set(keyOf(held), held);
+    this.#known.set(keyOf(held), held);
+    this.#moved.set(keyOf(held), { alias, namespace, name });
   }
 
   /** Gives the object another try with the content it has at the next render. */
@@ -118,6 +176,12 @@ export class Quarantine {
   /** There is an accepted render, which tells who stands. */
   accepted(): void {
     this.#known = new Map(this.#held);
+    this.retries.promote();
+  }
+
+  /** Objects that left quarantine since a render was accepted. */
+  released(): readonly ObjectRef[] {
+    return [...this.#known.values()].filter((known) => !this.has(known));
   }
 
   /** Objects that read one of these inputs. */
@@ -138,7 +202,11 @@ export class Quarantine {
     const byAlias = new Map<string, ObjectEdit[]>();
     for (const [key, ref] of this.#moved) {
       const held = this.#held.get(key);
-      const edit = { namespace: ref.namespace, name: ref.name, object: held === undefined ? find(ref) : held.accepted };
+      const edit = {
+        namespace: ref.namespace,
+        name: ref.name,
+        object: held === undefined ? find(ref) : held.served?.object,
+      };
       addEdit(byAlias, ref.alias, edit);
     }
     return byAlias;
@@ -161,6 +229,8 @@ export class Quarantine {
       accepted: held.accepted === undefined ? undefined : JSON.stringify(held.accepted),
       refused: held.refused,
       reads: held.reads,
+      verdict: held.verdict,
+      rejected: held.rejected.length === 0 ? undefined : held.rejected,
     }));
   }
 }
@@ -169,10 +239,18 @@ function keyOf(ref: ObjectRef): string {
   return identityKey(ref.alias, ref.namespace, ref.name);
 }
 
+/** The stored revision's fault remains the reason, and its inputs can still repair it. */
+function withoutServed(held: Held, { faults, reads }: NewQuarantine): Held {
+  const both = { ...held, faults: [...new Set([...held.faults, ...faults])], reads: [...held.reads, ...reads] };
+  if (held.served?.effect === undefined) return { ...both, accepted: undefined };
+  return { ...both, rejected: [...held.rejected, contentHash(held.served.object)] };
+}
+
 function toEntry(held: Held): QuarantineEntry {
-  const { alias, namespace, name, faults, reason, uid } = held;
-  const servedOld = held.accepted !== undefined;
-  return { alias, namespace, name, faults, reason, servedOld, ...(uid === undefined ? {} : { uid }) };
+  const { alias, namespace, name, faults, reason, uid, served } = held;
+  const { effect } = served ?? {};
+  const servedOld = served !== undefined && effect === undefined;
+  return { alias, namespace, name, faults, reason, servedOld, ...(effect && { effect }), ...(uid && { uid }) };
 }
 
 export function contentHash(object: StoredObject | undefined): string {

@@ -2,7 +2,7 @@ import { IngestError } from '../../store/canonical.js';
 import type { ObjectEdit } from '../../store/object-store.js';
 import { TemplateFault } from '../../template/faults.js';
 import type { RenderFault } from '../protocol/render-fault.js';
-import { inputsOfChange, objectLabel, rawAlias, refKey } from '../protocol/keys.js';
+import { inputsOfChange, instanceKey, objectLabel, rawAlias, refKey } from '../protocol/keys.js';
 import { PendingOverlay, type ReviewedSession } from './pending-overlay.js';
 import { RenderSuspended } from '../protocol/need.js';
 import { OpenReview } from './open-review.js';
@@ -12,6 +12,7 @@ import type { ObjectChange, ObjectRef, QuarantineEntry } from '../protocol/objec
 import { readsOf } from '../worker/render-report.js';
 import type { Renderer } from '../worker/renderer.js';
 import { accessOf, footprintOf, IndependentReviews, readsOfReview } from './review-footprint.js';
+import { latentFaults } from './latent-faults.js';
 import { denialsOf } from './review-denials.js';
 import { warningsOf } from './review-warnings.js';
 import { RenderSession } from '../session/render-session.js';
@@ -69,7 +70,10 @@ export class Reviewer {
   }
 
   #replyTo({ change }: ReviewBody, render: ReviewRender): ReviewReply {
-    return { render, own: this.renderer.quarantine.entry(change), standing: this.#standing(change) };
+    const { quarantine } = this.renderer;
+    const isHeld = render.kind !== 'refused' && quarantine.has(change);
+    const own = isHeld ? quarantine.entryWith(change, this.renderer.parseEdit(change).object) : undefined;
+    return { render, own, standing: this.#standing(change) };
   }
 
   /** Answers the review that a time bound around it has stopped, if it was one; else that was work on the ledger. */
@@ -208,7 +212,7 @@ export class Reviewer {
       review.isOverLedger = this.#ground.holdsOthers(body.without);
     }
     const session = (review.session = new RenderSession(this.renderer.context, review.ground));
-    this.#apply(session, [body.change]);
+    this.#apply(session, [...(body.leaveOut ?? []).map((ref) => ({ ...ref, text: undefined })), body.change]);
     review.overlaid();
     return session;
   }
@@ -245,7 +249,7 @@ export class Reviewer {
   #rendered({ body, groundTouched, course }: OpenReview, done: Finished): ReviewRender {
     const { session, ground, base, outputs, digest, unchanged, raw } = done;
     const render = this.renderer.renders.keep({ outputs, hasRawLines: raw, ...readsOf(session) });
-    const footprint = raw ? undefined : footprintOf(session);
+    const footprint = raw || body.leaveOut !== undefined ? undefined : footprintOf(session);
     this.#reviewed.set(render, { session, ground, base, change: body.change, footprint, groundTouched });
     return {
       kind: 'rendered',
@@ -279,8 +283,10 @@ export class Reviewer {
   #ended(error: unknown, session: RenderSession, change: ObjectChange): object {
     const { instance } = this.renderer.context.progress.read();
     const own = instance.endsWith(` of ${objectLabel(change.alias, change.namespace, change.name)}`);
-    if (error instanceof RenderFailure)
-      return { kind: 'fault', faults: error.faults.map((fault) => tracedFault(session, fault)) };
+    if (error instanceof RenderFailure) {
+      const faults = error.faults.map((fault) => tracedFault(session, fault));
+      return { kind: 'fault', faults, latent: latentFaults(session, change, faults) };
+    }
     if (error instanceof TimedOut) return { kind: 'timeout', own, instance };
     // Looked at before an instance runs: the one that is named had no part in it.
     if (error instanceof RenderStopped && error.why === 'heap')
@@ -381,6 +387,7 @@ export function tracedFault(session: RenderSession, fault: RenderFault): TracedF
   return {
     id: faultId(fault),
     object: instance && blamedRef(session.context.plan, session, instance),
+    instance: instance && instanceKey(instance),
     field,
     ...(derivedBy === undefined ? {} : { derivedBy }),
     value,

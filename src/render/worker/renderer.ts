@@ -84,7 +84,7 @@ export class Renderer {
     this.checks = new CheckPlanner(context.plan.config.check);
     this.#candidates = new CandidateContents(context, this.stores, () => this.#accepted?.state);
     this.#keeper = new QuarantineManager(
-      context.plan,
+      context,
       this.stores,
       () => ({
         accepted: this.#accepted?.state,
@@ -96,6 +96,10 @@ export class Renderer {
 
   get quarantine(): Quarantine {
     return this.#keeper.quarantine;
+  }
+
+  get verdictContext(): string {
+    return this.#keeper.verdictContext;
   }
 
   /** The newest generation whose outputs passed their check. */
@@ -114,7 +118,7 @@ export class Renderer {
     const before = host.extraContext;
     host.changeContext(extraContext);
     if (before === host.extraContext || host.contextIsTracked) return;
-    for (const entry of this.quarantine.entries()) this.quarantine.lift(entry);
+    for (const entry of this.quarantine.entries()) this.#keeper.reconsider(entry);
   }
 
   #holds(state: RenderState): boolean {
@@ -269,9 +273,11 @@ export class Renderer {
   /** What the cluster is to be told when this render, and not the accepted root, is what there is. */
   effects(id: number): EffectNews {
     const { snapshots, effects } = this.renders.committed(id).state;
-    return this.#timeline.news(this.#accepted?.state.effects, effects, ({ alias, namespace, name }) =>
+    const news = this.#timeline.news(this.#accepted?.state.effects, effects, ({ alias, namespace, name }) =>
       uidOf(snapshots.get(alias)?.find(namespace, name)),
     );
+    // Those Events would describe fields that the author never wrote.
+    return { ...news, events: news.events.filter((event) => !this.quarantine.isSubstituted(event)) };
   }
 
   /** Null: not accepted, since it would accept contents of URLs whose readers saw what has moved meanwhile. */
@@ -287,7 +293,11 @@ export class Renderer {
     // The newest root and the quarantine have seen as much, and more: older changes would only fill the memory.
     this.stores.forgetBefore(committed.cursors);
     this.context.contents.forget(committed.contents);
-    return { quarantine: { entries: this.quarantine.records() }, contents };
+    return {
+      quarantine: { entries: this.quarantine.records() },
+      contents,
+      hasRetries: this.quarantine.retries.hasReady,
+    };
   }
 
   /** The check refuses the render; says whether new contents of URLs were taken back in place of the blamed objects. */
@@ -322,7 +332,7 @@ export class Renderer {
     const refs = new Map<string, ObjectRef>();
     const note = ({ alias, namespace, name }: ObjectRef): unknown =>
       refs.set(identityKey(alias, namespace, name), { alias, namespace, name });
-    if (reading?.kind === 'exact') [...reading.changes].reverse().forEach(note);
+    if (reading?.kind === 'exact') [...reading.changes.toReversed(), ...this.quarantine.released()].forEach(note);
     else {
       for (const [alias, snapshot] of this.stores.snapshots()) {
         for (const { namespace, name } of snapshot.identities()) note({ alias, namespace, name });

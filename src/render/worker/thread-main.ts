@@ -9,10 +9,13 @@ import { OutputLister } from '../output/output-lister.js';
 import { textsOfFiles } from '../output/output-tree.js';
 import { createProgress, profileHandlers } from './profile.js';
 import { AuditedRoots } from '../quarantine/audited-roots.js';
+import { RetryRenders } from '../quarantine/retry-renders.js';
 import type { AuditApi } from '../protocol/audit.js';
 import { inspectionHandlers } from './inspection-handlers.js';
 import { Renderer } from './renderer.js';
 import { type Handlers, RequestLoop } from './request-loop.js';
+import { deferrable } from '../quarantine/deferrable.js';
+import { latentFaults } from '../review/latent-faults.js';
 import { Reviewer } from '../review/reviewer.js';
 import type { ThreadData } from '../protocol/thread-data.js';
 import { winningPublications } from './winning-publications.js';
@@ -49,6 +52,8 @@ function createHandlers(renderer: Renderer, reviewer: Reviewer): Omit<Handlers, 
     unquarantine: ({ objects }) => nothing(renderer.unquarantine(objects)),
     readersAside: ({ object }) => reviewer.readersAside(object),
     suspects: () => renderer.suspects(),
+    deferrable: () => deferrable(renderer),
+    latentFaults: ({ render, object, faults }) => latentFaults(reviewer.sessionOf(render), object, faults),
     restore: (stored) => nothing(renderer.restore(stored)),
     remember: (body) => nothing(reviewer.remember(body)),
     forget: (body) => nothing(reviewer.forget(body)),
@@ -58,6 +63,7 @@ function createHandlers(renderer: Renderer, reviewer: Reviewer): Omit<Handlers, 
     status: () => renderer.status(),
     ...inspectionHandlers(renderer, reviewer),
     ...profileHandlers(renderer),
+    ...new RetryRenders(renderer).handlers,
     ...auditHandlers(new AuditedRoots(renderer)),
   };
 }

@@ -29,6 +29,10 @@ export class ModuleLoader {
     return Object.freeze(imports.map(({ module }) => this.#load(module, kind)));
   }
 
+  exportsOf(name: string): Bindings {
+    return this.#load(name, 'text');
+  }
+
   /** The module whose code threw the error, if any. */
   throwerOf(error: unknown): CompiledTemplate | undefined {
     const url = innermostUrl(error);

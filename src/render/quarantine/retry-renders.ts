@@ -1,0 +1,99 @@
+import { isWrittenIn } from '../output/evidence.js';
+import { outputsDigest } from '../output/output-tree.js';
+import { instanceKey, refKey } from '../protocol/keys.js';
+import { RenderSuspended } from '../protocol/need.js';
+import type { BlamedObject, ObjectRef } from '../protocol/objects.js';
+import type { RetryApi, RetryReply } from '../protocol/retries.js';
+import { componentsFor } from '../session/plan.js';
+import { RenderSession } from '../session/render-session.js';
+import type { InstanceResult } from '../stages/instance-result.js';
+import { RenderFailure, RenderStopped } from '../stages/template-fault.js';
+import { readsOf } from '../worker/render-report.js';
+import type { Renderer } from '../worker/renderer.js';
+import type { Handlers } from '../worker/request-loop.js';
+import { runBounded, TimedOut } from '../worker/run-bounded.js';
+import { contentHash } from './quarantine.js';
+
+/** What one object of a retry was rendered from. */
+interface Inputs {
+  readonly refused: string;
+  readonly reads: readonly string[];
+}
+
+/** Renders quarantined objects at their stored revisions, in sessions that are never committed. */
+export class RetryRenders {
+  /** Of the last render, by object. Retries run one at a time. */
+  #inputs = new Map<string, Inputs>();
+
+  constructor(private readonly renderer: Renderer) {}
+
+  get handlers(): Pick<Handlers, keyof RetryApi> {
+    const { quarantine } = this.renderer;
+    return {
+      takeRetries: () => quarantine.retries.take((ref) => quarantine.verdictOf(ref) !== undefined),
+      requeueRetries: ({ objects }) => (objects.forEach((ref) => quarantine.retries.add(ref)), null),
+      renderRetry: ({ objects, checker }) => this.#render(objects, checker),
+      refuseRetry: ({ objects }) => objects.map((object) => this.#refuse(object)).includes(true),
+    };
+  }
+
+  #render(objects: readonly ObjectRef[], checker: string): RetryReply {
+    const { context, accepted, stores } = this.renderer;
+    if (accepted === undefined) return { kind: 'failed', objects };
+    this.renderer.finish();
+    const session = new RenderSession(context, accepted);
+    const run = (): RetryReply => {
+      for (const { alias, namespace, name } of objects)
+        session.applyEdits(alias, [{ namespace, name, object: stores.find(alias, namespace, name) }]);
+      session.run();
+      return this.#rendered(session, objects, checker);
+    };
+    try {
+      context.host.rawLinesUsed = false;
+      return runBounded(run, context.plan.config.admission.renderTimeoutMs);
+    } catch (error) {
+      if (error instanceof RenderSuspended) return { kind: 'suspended', needs: error.needs };
+      if (error instanceof TimedOut || error instanceof RenderStopped) return { kind: 'failed', objects: [] };
+      if (!(error instanceof RenderFailure)) throw error;
+      const faulty = new Set(error.faults.map(({ instance: id }) => id && refKey({ ...id, alias: id.source })));
+      return { kind: 'failed', objects: objects.filter((ref) => faulty.has(refKey(ref))) };
+    } finally {
+      context.progress.stage('idle');
+    }
+  }
+
+  #rendered(session: RenderSession, objects: readonly ObjectRef[], checker: string): RetryReply {
+    const { context, quarantine, renders, verdictContext } = this.renderer;
+    const outputs = session.outputs();
+    const textOf = (instance: string): string =>
+      (session.graph.valueOf(instance) as InstanceResult | undefined)?.text ?? '';
+    const unchanged = objects.filter((ref) => {
+      const verdict = quarantine.verdictOf(ref);
+      if (verdict?.checker !== checker || verdict.context !== verdictContext) return false;
+      return verdict.evidence.some((evidence) => isWrittenIn(evidence, outputs, textOf));
+    });
+    this.#inputs = new Map(objects.map((ref) => [refKey(ref), this.#inputsOf(session, ref)]));
+    // The same text can come from other inputs now.
+    for (const ref of unchanged) quarantine.update(ref, this.#inputs.get(refKey(ref)) ?? {});
+    const render = renders.keep({ outputs, hasRawLines: context.host.rawLinesUsed, ...readsOf(session) });
+    const faults = objects.flatMap((ref) => quarantine.entry(ref)?.faults ?? []);
+    return { kind: 'rendered', render, digest: outputsDigest(outputs), faults, unchanged };
+  }
+
+  #inputsOf({ graph, context }: RenderSession, { alias: source, namespace, name }: ObjectRef): Inputs {
+    const reads = componentsFor(context.plan, source).flatMap(({ name: component }) => {
+      const key = instanceKey({ component, source, namespace, name });
+      return graph.has(key) ? graph.frameOf(key) : [];
+    });
+    return { refused: contentHash(this.renderer.stores.find(source, namespace, name)), reads: [...new Set(reads)] };
+  }
+
+  #refuse(object: BlamedObject): boolean {
+    const { quarantine, verdictContext: context } = this.renderer;
+    const { faults, reason } = object;
+    const verdict = object.verdict && { ...object.verdict, context };
+    const before = JSON.stringify([quarantine.entry(object), quarantine.verdictOf(object)]);
+    quarantine.update(object, { ...this.#inputs.get(refKey(object)), faults, reason, verdict });
+    return before !== JSON.stringify([quarantine.entry(object), quarantine.verdictOf(object)]);
+  }
+}
