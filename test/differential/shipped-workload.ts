@@ -1,6 +1,8 @@
+import { generateKeyPairSync } from 'node:crypto';
 import type { ObjectChange } from '../../src/render/protocol/objects.js';
 import { ingress, ingressClass, rule, service, to } from '../deploy/objects.js';
 import type { Random } from '../fuzz/random.js';
+import { pairOf } from '../support/x509-builder.js';
 import { changeOf, configOf, type KeyPairs, type Workload } from './workload.js';
 
 export const NAMES = ['a', 'b', 'c', 'd'];
@@ -34,8 +36,9 @@ const BAD: readonly Annotation[] = [
 
 /** Ingresses that compete for a few hosts, paths, Services and Secrets. */
 export function shippedWorkload(random: Random, [one, two]: KeyPairs): Workload {
-  const truncated = one.cert.replace(/\n.*\n/, '\n');
-  const pairs = [one, two, { ...one, cert: one.cert + one.ca }, { ...one, key: two.key }, { ...one, cert: truncated }];
+  // The templates refuse a wrong key. Only HAProxy refuses a key that cannot sign.
+  const unusable = pairOf(generateKeyPairSync('x25519'));
+  const pairs = [one, two, { ...one, cert: one.cert + one.ca }, { ...one, key: two.key }, unusable];
   const makers = {
     ingresses: (name: string) => randomIngress(random, name, random.chance(25) ? [random.pick(BAD)] : []),
     secrets: (name: string) => secret(name, random.pick(pairs)),

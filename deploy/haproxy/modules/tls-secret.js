@@ -63,7 +63,7 @@ export function pemBundle(data, level) {
     reject('tls.crt', 'has its chain in the wrong order: it starts with a CA certificate', fix);
   }
   const field = data?.['tls.key'] ? 'tls.key' : 'tls.crt';
-  const key = (field === 'tls.key' ? inKey : inCrt).find(({ label }) => label.endsWith('PRIVATE KEY'))?.pem;
+  const key = keyIn(field === 'tls.key' ? inKey : inCrt);
   if (!key) reject('tls.key', field === 'tls.key' ? 'contains no PEM private key' : 'is missing or empty');
   if (key.length > MAX_KEY_LENGTH) {
     const reason = `has a key of ${key.length} characters; the limit is ${MAX_KEY_LENGTH}`;
@@ -116,7 +116,8 @@ export function problemOf({ field = '', reason }) {
 export function chainDefect(data, level) {
   const field = `data["${data?.['tls.crt'] ? 'tls.crt' : 'tls.key'}"]`;
   for (const [i, pem] of certificatesOf(data).entries()) {
-    const report = inspectPem(pem);
+    // With the same arguments as in checkChain, the report is cached.
+    const report = inspectPem(pem, i === 0 ? keyIn(blocksOf(data?.['tls.key'] || data?.['tls.crt'])) : undefined);
     if (report.status === 'unreadable')
       return { field, reason: `has ${titleOf(i)} that is not valid PEM`, fix: RECREATE };
     const weakness = weakSignature(report, level);
@@ -156,6 +157,11 @@ function checkChain(certificates, field, key, level) {
     hasLeaf = true;
   }
   if (!hasLeaf) reject(field, 'contains no PEM certificate: each BEGIN line must end with a line break');
+}
+
+/** @param {{ label: string, pem: string }[]} blocks */
+function keyIn(blocks) {
+  return blocks.find(({ label }) => label.endsWith('PRIVATE KEY'))?.pem;
 }
 
 /** @param {string[]} certificates */
