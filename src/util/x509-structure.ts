@@ -74,8 +74,13 @@ export function readAlgorithm(reader: DerReader): Algorithm {
   });
 }
 
+/** The bits that are declared unused are cleared, as in OpenSSL. */
 export function readBits(reader: DerReader): Buffer {
-  return reader.read(BIT_STRING).rest.subarray(1);
+  const content = reader.read(BIT_STRING).rest;
+  const unused = content.readUInt8(0);
+  const bytes = content.subarray(1);
+  if (unused === 0) return bytes;
+  return Buffer.from(bytes.map((byte, at) => (at === bytes.length - 1 ? byte & (0xff << unused) : byte)));
 }
 
 function readSigned<T extends object>(der: Buffer, readBody: (body: DerReader) => T): T & { signature: Algorithm } {
