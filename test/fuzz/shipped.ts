@@ -67,6 +67,14 @@ function runHistory(context: RenderContext, workload: Workload, random: Random):
     // Quarantine serves an older revision, which a cold render does not have.
     if (store(renderer, [change])) objects.set(refKey(change), change);
     else store(renderer, [objects.get(refKey(change)) ?? { ...change, text: undefined }]);
+    // A bad Secret that was left out stays out until it changes, even if nothing uses it any more.
+    for (const entry of renderer.quarantine
+      .entries()
+      .filter(({ alias, servedOld }) => alias === 'secrets' && !servedOld)) {
+      const { alias, namespace, name } = entry;
+      objects.delete(refKey(entry));
+      store(renderer, [{ alias, namespace, name, text: undefined }]);
+    }
     if (step % COLD_EVERY !== 0) continue;
     compareWithCold(renderer, context, [...objects.values()], new Comparison());
     tally.compared++;
