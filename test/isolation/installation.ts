@@ -60,7 +60,7 @@ export class Installation {
     return this.#server;
   }
 
-  /** Writes the RenderConfig. Besides `settings`, it only moves HAProxy into this run's network and gives it one thread. */
+  /** Writes the RenderConfig: the shipped one in this run's network, with `settings` in its `extraContext`. */
   configure(settings: object): void {
     const { proxy, dns } = this.network;
     const extraContext = {
@@ -71,7 +71,9 @@ export class Installation {
       nbthread: 1,
       ...settings,
     };
-    const spec = { extends: 'shipped', extraContext };
+    // The load of the machine must not decide a verdict.
+    const admission = { renderTimeout: '20s', budget: '25s' };
+    const spec = { extends: 'shipped', admission, extraContext };
     const config = { apiVersion: 'rendergate.dev/v1alpha1', kind: 'RenderConfig', metadata: { name: 'haproxy' }, spec };
     writeFileSync(`${this.#config}.new`, JSON.stringify(config));
     renameSync(`${this.#config}.new`, this.#config);

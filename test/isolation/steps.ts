@@ -6,7 +6,7 @@ import type { HostileObjects } from './hostile-objects.js';
 import { REFUSED_BY_HAPROXY } from './hostile-values.js';
 import { unusablePairs } from './keys.js';
 import { largeObjects, manySourceRanges } from './large-objects.js';
-import { HOSTILE_LISTENERS, SERVICES } from './model.js';
+import { type Choices, HOSTILE_LISTENERS, SERVICES } from './model.js';
 import { annotated, type Annotations, HOSTILE, route, service, site, times } from './objects.js';
 import { Violation } from './violation.js';
 import type { Change, World } from './world.js';
@@ -72,7 +72,7 @@ async function store({ world, random, hostile }: Context): Promise<void> {
     times(1 + random.int(5), () => hostile.any()),
     anyPath(random),
   );
-  await world.publish({ roll: someServices(random) });
+  await world.publish({ roll: someServices(random), ...(random.chance(20) && { choices: someEdit(world, random) }) });
 }
 
 /** It keeps the Service `vault`, so that an open route to it answers 200. */
@@ -146,7 +146,8 @@ async function storeFaults({ world, random }: Context, kinds: readonly FaultKind
   await world.store(
     times(count, (index) => application(world.keys, kindOf(index), index, variant ?? random.int(100))).flat(),
   );
-  await world.publish({ knownFaults: times(count, kindOf).filter((kind) => kind !== 'value').length });
+  const knownFaults = times(count, kindOf).filter((kind) => kind !== 'value').length;
+  await world.publish({ knownFaults, ...(random.chance(60) && { choices: someEdit(world, random) }) });
 }
 
 async function storeLargeObjects({ world, random }: Context): Promise<void> {
@@ -189,14 +190,8 @@ async function renew({ world, random }: Context): Promise<void> {
   await world.publish({ choices: { certificate }, needsNoReload: true });
 }
 
-async function edit({ world, random }: Context): Promise<void> {
-  const { isNewsRestricted, hasPreview, gatewayRevision } = world.choices;
-  const choices = random.pick([
-    { isNewsRestricted: !isNewsRestricted },
-    { hasPreview: !hasPreview },
-    { gatewayRevision: gatewayRevision + 1 },
-  ]);
-  await world.publish({ choices });
+function edit({ world, random }: Context): Promise<void> {
+  return world.publish({ choices: someEdit(world, random) });
 }
 
 /** The first reload starts the interval for which the second one waits. */
@@ -249,6 +244,14 @@ async function refuseSetting({ world, random }: Context): Promise<void> {
 
 function someServices(random: Random): NonNullable<Change['roll']> {
   return Object.fromEntries(random.some(SERVICES, 35).map((name) => [name, 1 + random.int(2)]));
+}
+
+function someEdit({ choices }: World, random: Random): Partial<Choices> {
+  return random.pick([
+    { isNewsRestricted: !choices.isNewsRestricted },
+    { hasPreview: !choices.hasPreview },
+    { gatewayRevision: choices.gatewayRevision + 1 },
+  ]);
 }
 
 function anyPath(random: Random): 'webhook' | 'direct' {

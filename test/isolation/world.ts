@@ -1,4 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
 import { referenceGrant } from '../deploy/gateway-objects.js';
 import { tlsSecret } from '../deploy/tls-objects.js';
 import { IdleClients } from './idle-clients.js';
@@ -113,7 +114,8 @@ export class World {
     await this.store(hostile);
     this.guarded.length = 0;
     this.#hasNewSuspects = true;
-    await this.publish({ choices: model.INITIAL_CHOICES });
+    const isEdited = !isDeepStrictEqual({ ...this.#state, ...model.INITIAL_CHOICES }, this.#state);
+    await this.publish(isEdited ? { choices: model.INITIAL_CHOICES } : {});
   }
 
   /** The hostile tenant writes objects. With the webhook, only those that it admits are stored. */
@@ -151,7 +153,8 @@ export class World {
     const sites = model.sitesBetween(this.#sites(), model.sitesOf(after, this.#fixtures));
     this.#counters = await traffic.during(sites, change.focus ?? [], async () => {
       await this.#write(before, after);
-      await this.#markerServed(after, start.checks, bound);
+      await this.#markerServed(after, start, bound);
+      if (this.#hasNewSuspects && change.choices !== undefined) await this.#choicesServed(after, start, bound);
       return installation.settled();
     });
     this.#state = after;
@@ -185,7 +188,7 @@ export class World {
     this.trace.push(`  restart after ${signal}`);
     await this.operate(() => this.installation.restart(signal));
     // The first render gets a check of its own.
-    this.#counters = { ...this.#counters, checks: 1, reloads: 0 };
+    this.#counters = { ...this.#counters, checks: 1, retries: 0, reloads: 0 };
     await this.publish({ roll: { 'shop/web': 1 } });
   }
 
@@ -264,16 +267,40 @@ export class World {
     this.options.tally.add('innocent changes admitted');
   }
 
-  async #markerServed({ pods }: State, checksBefore: number, bound: number): Promise<void> {
-    const { installation, traffic } = this;
+  #markerServed({ pods }: State, start: Counters, bound: number): Promise<void> {
+    return this.#within(
+      bound,
+      ({ checks }) => checks - start.checks,
+      async () => {
+        const { body } = await this.traffic.get({ host: 'marker.test' });
+        return body === pods['marker/web'][0]?.name;
+      },
+    );
+  }
+
+  /** An edit that arrives among faulty objects may have to be told from them in the background, so retries count. */
+  async #choicesServed(state: State, start: Counters, bound: number): Promise<void> {
+    const sites = model.sitesOf(state, this.#fixtures);
+    const isServed = async (): Promise<boolean> =>
+      (await Promise.allSettled(sites.map((site) => this.traffic.check(site)))).every(
+        ({ status }) => status === 'fulfilled',
+      );
+    await this.installation.settled();
+    if (await isServed()) return;
+    this.options.tally.add('innocent edits published after the endpoints');
+    await this.#within(bound, ({ checks, retries }) => checks + retries - start.checks - start.retries, isServed);
+  }
+
+  /** Waits for an innocent change, for at most `bound` checks. */
+  async #within(bound: number, count: (now: Counters) => number, isServed: () => Promise<boolean>): Promise<void> {
     let countedAt = performance.now();
-    await installation.until('the publication of an innocent change', async () => {
-      const isServed = (await traffic.get({ host: 'marker.test' })).body === pods['marker/web'][0]?.name;
+    await this.installation.until('the publication of an innocent change', async () => {
+      const isDone = await isServed();
       // Reading the metrics costs more than a request.
-      if (!isServed && performance.now() - countedAt < 1_000) return false;
+      if (!isDone && performance.now() - countedAt < 1_000) return false;
       countedAt = performance.now();
-      const checks = (await installation.counters()).checks - checksBefore;
-      if (checks <= bound) return isServed;
+      const checks = count(await this.installation.counters());
+      if (checks <= bound) return isDone;
       throw new Violation('publishing', `an innocent change waited for ${checks} checks, more than ${bound}`);
     });
   }
