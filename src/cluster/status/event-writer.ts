@@ -5,6 +5,7 @@ import { ApiError, hasStatus } from '../client/api-error.js';
 import { Backoff } from '../../util/backoff.js';
 import { Notifier } from '../../util/notifier.js';
 import { cleanNote, cleanReason, type ClusterEvent, eventName, eventNamespace } from './event-text.js';
+import { FairQueue } from './fair-queue.js';
 import { resourcePath } from '../client/list-objects.js';
 import { microTime } from '../client/micro-time.js';
 import { objectPath } from '../client/object-path.js';
@@ -43,7 +44,7 @@ interface ApiEvent {
 const EVENTS = { apiVersion: 'events.k8s.io/v1', kind: 'Event', resource: 'events' } as const;
 const REPORTING_CONTROLLER = 'rendergate.dev/rendergate';
 
-/** What waits to be written; the oldest go first. */
+/** What waits to be written. Beyond it, the namespace with the most loses its oldest. */
 const MAX_PENDING = 1_000;
 /** Events whose names are remembered as written. */
 const MAX_KNOWN = 4_096;
@@ -66,7 +67,7 @@ function fullBucket(options: TokenBucketOpts): TokenBucket {
  * client-go's recorder does. A follower keeps what it was told, and sees to it when it leads that it is there.
  */
 export class EventWriter {
-  readonly #pending = new Map<string, Pending>();
+  readonly #pending = new FairQueue<Pending>(MAX_PENDING, ({ event }) => event.regarding.namespace);
   /** Count of each Event that is there, without what is pending; undefined where another has written it. */
   readonly #known = new Map<string, number | undefined>();
   readonly #ofOne = new Map<string, TokenBucket>();
@@ -92,13 +93,10 @@ export class EventWriter {
     const name = eventName(event);
     const held = this.#pending.get(name);
     if (held !== undefined) held.occurrences += occurrences;
-    else if (occurrences === 0 && this.#known.has(name)) return;
-    else this.#pending.set(name, { event, time: microTime(), occurrences, since: performance.now(), tries: 0 });
-    const [oldest] = this.#pending.keys();
-    if (this.#pending.size <= MAX_PENDING || oldest === undefined) return;
-    this.#pending.delete(oldest);
+    if (held !== undefined || (occurrences === 0 && this.#known.has(name))) return;
+    const pending = { event, time: microTime(), occurrences, since: performance.now(), tries: 0 };
     // Whoever leads has the same one.
-    if (this.#leads) this.options.onResult?.('dropped');
+    if (this.#pending.add(name, pending) && this.#leads) this.options.onResult?.('dropped');
   }
 
   /** Writes until the term ends. Never rejects. */

@@ -1,0 +1,13 @@
+import { expect, it } from '@jest/globals';
+
+import { FairQueue } from '../../../src/cluster/status/fair-queue.js';
+
+it('drops the oldest entry of the owner with the most', () => {
+  const queue = new FairQueue<string>(3, (owner) => owner);
+  const dropped = ['a1', 'b1', 'b2', 'b3', 'c1'].map((key) => queue.add(key, key.charAt(0)));
+  expect(dropped).toEqual([false, false, false, true, true]);
+  expect([...queue].map(([key]) => key)).toEqual(['a1', 'b3', 'c1']);
+  queue.delete('b3');
+  expect([queue.add('d1', 'd'), queue.add('e1', 'e')]).toEqual([false, true]);
+  expect([...queue].map(([key]) => key)).toEqual(['c1', 'd1', 'e1']);
+});
