@@ -40,6 +40,11 @@ declare const controller: { readonly [alias: string]: ResourceAccessor };
 declare function capture(write: () => void): SafeText;
 /** Runs a snippet of the configuration, which sees `args`. */
 declare function snippet(name: string, args?: { readonly [name: string]: unknown }): SafeText;
+/**
+ * Counts the text that the function returns against a second `render.maxInstanceBytes`. Use it for text whose size other
+ * objects decide, and write the result directly in the component's template.
+ */
+declare function separateLimit(make: () => SafeText): SafeText;
 
 declare const fail: typeof import('rendergate').fail;
 declare const fmt: typeof import('rendergate').fmt;

@@ -53,6 +53,18 @@ export class FieldFault extends TemplateFault {
   }
 }
 
+/** An instance exceeds render.maxInstanceBytes. */
+export class SizeFault extends TemplateFault {
+  constructor(
+    action: 'writes' | 'contributes',
+    limit: number,
+    /** A sample of the output, to find the field that it came from. It can contain Secret data. */
+    readonly values: readonly string[],
+  ) {
+    super(`${action} more than ${limit} characters; the limit is render.maxInstanceBytes`);
+  }
+}
+
 export function isScalar(value: unknown): value is string | number | boolean {
   return typeof value === 'string' || typeof value === 'number' || typeof value === 'boolean';
 }
@@ -60,6 +72,8 @@ export function isScalar(value: unknown): value is string | number | boolean {
 // A template can catch one: what hangs on the class would outlive the call.
 Object.freeze(TemplateFault);
 Object.freeze(TemplateFault.prototype);
+Object.freeze(SizeFault);
+Object.freeze(SizeFault.prototype);
 Object.freeze(FieldFault);
 Object.freeze(FieldFault.prototype);
 

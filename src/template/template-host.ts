@@ -9,6 +9,7 @@ import { HELPERS } from './helpers.js';
 import { httpRequest } from './http-request.js';
 import { formatWord, interpolate, type TemplateKind } from './interpolate.js';
 import { ModuleLoader } from './modules/module-loader.js';
+import { OutputMeter } from './output-meter.js';
 import { checkRawLines } from './raw-lines.js';
 import { safeText, textOf, type SafeText } from './safe-text.js';
 import type { TemplateCall, TemplateIo, TextCall, TracePiece } from './template-io.js';
@@ -26,6 +27,7 @@ export const BOUND_NAMES: readonly string[] = [
     'text',
     'lines',
     'snippet',
+    'separateLimit',
     'extraContext',
     'resources',
     'controller',
@@ -70,7 +72,7 @@ export class TemplateHost {
   rawLinesUsed = false;
   #io: TemplateIo | undefined;
   #call: TemplateCall = {};
-  #written = 0;
+  #meter = new OutputMeter(0);
   #trace: TextTrace | undefined;
   /** The template that runs, or the snippet that it has called. */
   #running: TemplateSource | undefined;
@@ -136,10 +138,10 @@ export class TemplateHost {
     this.#io = io;
     this.#call = call;
     this.#running = template;
-    this.#written = 0;
+    this.#meter = new OutputMeter(this.maxBytes);
     try {
       const text = this.#load(template, kind)(call);
-      if (text.length > this.maxBytes) this.#refuseSize();
+      this.#meter.finish(text);
       if (io.suspension === undefined) return text;
       throw io.suspension;
     } catch (error) {
@@ -176,10 +178,10 @@ export class TemplateHost {
 
   #bindingsFor(compiled: CompiledTemplate, kind: TemplateKind): object {
     const own = withFrozenFunctions({
-      __w: (value: unknown, tag: number) => this.#counted(interpolate(value, kind, tag)),
+      __w: (value: unknown, tag: number) => this.#meter.value(interpolate(value, kind, tag)),
       __s: (value: unknown, tag: number) => {
         if (this.#trace !== undefined) this.#trace.raw = value;
-        return this.#counted(rawText(value, tag));
+        return this.#meter.raw(value, rawText(value, tag));
       },
       __c: (run: (write: () => void) => string) => (write: () => void) => this.#making(() => run(write)),
       __t: (tag: number, text: string) => this.#traced(compiled, tag, text),
@@ -199,7 +201,8 @@ export class TemplateHost {
   }
 
   #making(run: () => string): SafeText {
-    return this.#trace === undefined ? safeText(run()) : this.#trace.making(() => safeText(run()));
+    const make = (): SafeText => safeText(this.#meter.nested(run));
+    return this.#trace === undefined ? make() : this.#trace.making(make);
   }
 
   #joined(parts: readonly unknown[]): SafeText {
@@ -220,16 +223,6 @@ export class TemplateHost {
     const compiled = this.#running === undefined ? undefined : this.compiled.get(this.#running);
     if (compiled === undefined) return undefined;
     return pieceAt(compiled.source, placeInStack(fullStack(), compiled) ?? { line: 1, column: 1 }, text);
-  }
-
-  #counted(text: string): string {
-    this.#written += text.length;
-    if (this.#written > this.maxBytes) this.#refuseSize();
-    return text;
-  }
-
-  #refuseSize(): never {
-    throw new TemplateFault(`writes more than ${this.maxBytes} characters; the limit is render.maxInstanceBytes`);
   }
 
   #traced(compiled: CompiledTemplate, tag: number, text: string): string {
@@ -266,6 +259,7 @@ export class TemplateHost {
     return {
       extraContext: this.#extraContext,
       fmt: (value: unknown) => safeText(formatWord(value)),
+      separateLimit: (make: () => SafeText) => this.#meter.separately(make),
       lines: (texts: readonly unknown[]) =>
         this.#joined(texts.flatMap((text, at) => [at === 0 ? '' : '\n', checkedText(text)])),
       rawLines: (field: unknown, value: unknown) => {

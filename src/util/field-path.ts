@@ -5,3 +5,9 @@ const FIELD_STEP = /\["([^"]*)"\]|\['([^']*)'\]|\[([^\]]*)\]|([^.[]+)/g;
 export function fieldSteps(field: string): readonly string[] {
   return [...field.matchAll(FIELD_STEP)].map(([, ...forms]) => forms.find((form) => form !== undefined) ?? '');
 }
+
+export function childPath(path: string, key: string, inList: boolean): string {
+  if (inList) return `${path}[${key}]`;
+  if (!/^[A-Za-z_][A-Za-z0-9_]*$/.test(key)) return `${path}[${JSON.stringify(key)}]`;
+  return path === '' ? key : `${path}.${key}`;
+}

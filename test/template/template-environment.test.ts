@@ -26,6 +26,10 @@ const WRITTEN = {
     '<%~ text`s ${item.spec.line} ${"a b"} ${text`in ${1}`}` %>\n',
     's first a b in 1\n',
   ],
+  'text up to both limits': [
+    "<% const part = separateLimit(() => capture(() => { %><%= 'y'.repeat(900) %><% })); %><%= 'x'.repeat(900) %><%~ part %>\n",
+    `${'x'.repeat(900)}${'y'.repeat(900)}\n`,
+  ],
   'lines([...])': ['<%~ lines(item.spec.list.map((entry) => text`- ${entry}`)) %>\n', '- b\n- a\n'],
   'rawLines() that the allow-list lets through': [
     "<%~ rawLines('spec.raw', 'timeout server 5s\\n# note\\n') %>\n",
@@ -87,6 +91,14 @@ const FAULTS = {
   'a long value': ["<%= 'x'.repeat(1001) %>", /the limit is render\.maxInstanceBytes/],
   'many values': [
     "<% for (let i = 0; i < 300; i++) { %><%= 'xxxxx' %><% } %>",
+    /the limit is render\.maxInstanceBytes/,
+  ],
+  'much text under the separate limit': [
+    "<% for (let i = 0; i < 3; i++) { %><%~ separateLimit(() => text`${'x'.repeat(400)}`) %><% } %>",
+    /the limit is render\.maxInstanceBytes/,
+  ],
+  'separate text that is written again and again': [
+    "<% const part = separateLimit(() => text`${'x'.repeat(600)}`); %><%~ part %><%~ part %><%~ part %>",
     /the limit is render\.maxInstanceBytes/,
   ],
   'much text of its own': [

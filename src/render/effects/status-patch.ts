@@ -3,8 +3,8 @@ import { JsonTooLarge, jsonValue } from '../../store/json-value.js';
 import { shown, TemplateFault } from '../../template/faults.js';
 import { STATUS_VARIANTS } from '../protocol/status.js';
 
-/** A Gateway with hundreds of listeners needs a tenth of it. */
-const MAX_CHARACTERS = 65_536;
+/** For all variants together. The largest status of a Gateway needs about half of it, and one variant has to fit in etcd. */
+const MAX_CHARACTERS = 1_048_576;
 const USAGE = `status() takes an object with some of ${STATUS_VARIANTS.join(', ')}, each with fields of the status`;
 
 /** The patch as canonical JSON, detached from what the template may still change. Throws TemplateFault. */

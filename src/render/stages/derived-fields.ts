@@ -1,7 +1,7 @@
 import type { ReadableRender } from '../session/tracked-reads.js';
 import { rawAlias } from '../protocol/keys.js';
 import type { ObjectRef } from '../protocol/objects.js';
-import { childPath } from './template-fault.js';
+import { childPath } from '../../util/field-path.js';
 
 /** More than a person reads. */
 const MOST = 20;

@@ -2,13 +2,14 @@ import type { ComponentEffect, ComponentSpec } from '../../config/render-config.
 import type { Reader } from '../../graph/session.js';
 import { type JsonBudget, JsonTooLarge, jsonValue } from '../../store/json-value.js';
 import type { EventOptions } from '../../template/event-options.js';
-import { shown, TemplateFault } from '../../template/faults.js';
+import { shown, SizeFault, TemplateFault } from '../../template/faults.js';
 import type { SafeText } from '../../template/safe-text.js';
 import type { PlanPart, PublishedKeys, TemplateIo } from '../../template/template-io.js';
 import { backendName, isBackendName, jsonWithNames } from '../../template/backend-name.js';
 import { Contribution } from '../effects/contribution.js';
 import { type DeclaredPlan, PlanDeclarations } from '../effects/declared-plan.js';
 import { EMPTY_RESULT, type InstanceResult, type LogicalEvent } from './instance-result.js';
+import { stringsIn } from './largest-field.js';
 import { isOwner, type RenderPlan } from '../session/plan.js';
 import { statusText } from '../effects/status-patch.js';
 import { type ReadableRender, TrackedReads } from '../session/tracked-reads.js';
@@ -77,7 +78,7 @@ export class InstanceIo extends TrackedReads implements TemplateIo {
     try {
       return known.isMadeOf(cell, key, rank, value, budget);
     } catch (error) {
-      throw this.#refusalOf(error);
+      throw this.#refusalOf(error, value);
     }
   }
 
@@ -97,15 +98,15 @@ export class InstanceIo extends TrackedReads implements TemplateIo {
     try {
       return jsonValue(value, this.#charged);
     } catch (error) {
-      throw this.#refusalOf(error);
+      throw this.#refusalOf(error, value);
     }
   }
 
-  #refusalOf(error: unknown): unknown {
+  #refusalOf(error: unknown, value: unknown): unknown {
     if (!(error instanceof JsonTooLarge)) return error;
-    return new TemplateFault(
-      `contributes more than ${this.plan.config.render.maxInstanceBytes} characters; the limit is render.maxInstanceBytes`,
-    );
+    const limit = this.plan.config.render.maxInstanceBytes;
+    const earlier = (this.#publications ?? this.#uniques ?? []).map((one) => [one.key, one.value]);
+    return new SizeFault('contributes', limit, [...stringsIn(value, limit), ...stringsIn(earlier, limit)]);
   }
 
   get #charged(): JsonBudget {

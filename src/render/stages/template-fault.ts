@@ -1,10 +1,11 @@
 import type { TemplateSource } from '../../config/render-config.js';
 import { type CompiledTemplate, placeInStack } from '../../template/compiled-template.js';
 import { excerptOf } from '../../config/excerpt.js';
-import { fieldSteps } from '../../util/field-path.js';
-import { FieldFault, isScalar, shown, TemplateFault } from '../../template/faults.js';
+import { childPath, fieldSteps } from '../../util/field-path.js';
+import { FieldFault, isScalar, shown, SizeFault, TemplateFault } from '../../template/faults.js';
 import type { FaultDetails, RenderFault } from '../protocol/render-fault.js';
 import { type InstanceId, objectLabel } from '../protocol/keys.js';
+import { largestField } from './largest-field.js';
 
 /** A render that can't go on because of its data or templates: every fault of the wave, never only the first. */
 export class RenderFailure extends Error {
@@ -43,6 +44,12 @@ export function faultOf(
   if (error instanceof FieldFault) {
     const fault = ofTemplateFault(error, compiled, instance, item, isPrivate);
     return { ...fault, excerpt: undefined, ...detailsOf(error, item, isPrivate) };
+  }
+  if (error instanceof SizeFault) {
+    const fault = ofTemplateFault(error, compiled, instance, item, isPrivate);
+    const field = largestField(item, error.values);
+    if (field === undefined) return fault;
+    return { ...fault, excerpt: undefined, field, fix: 'shorten this field, or split the object into several' };
   }
   if (error instanceof TemplateFault) return ofTemplateFault(error, compiled, instance, item, isPrivate);
   const reason =
@@ -156,12 +163,6 @@ export function findString(
     if (found !== undefined) return found;
   }
   return undefined;
-}
-
-export function childPath(path: string, key: string, inList: boolean): string {
-  if (inList) return `${path}[${key}]`;
-  if (!/^[A-Za-z_][A-Za-z0-9_]*$/.test(key)) return `${path}[${JSON.stringify(key)}]`;
-  return path === '' ? key : `${path}.${key}`;
 }
 
 /** Identity of a fault: object, template line and text, so that it is the same wherever its output moves (docs/architecture.md#admission). */

@@ -95,7 +95,7 @@ describe('a status patch is refused', () => {
     ['without a variant', 'status({})', /it got none/],
     ['of an unknown variant', 'status({ renderd: {} })', /not "renderd"/],
     ['whose variant has no fields', 'status({ rendered: [1] })', /rendered is not an object/],
-    ['that is too long', "status({ rendered: { x: 'x'.repeat(70000) } })", /more than 65536 characters/],
+    ['that is too long', "status({ rendered: { x: 'x'.repeat(1100000) } })", /more than 1048576 characters/],
     ['without end', 'const p = { rendered: {} }; p.rendered.p = p; status(p)', /contains itself, or is too deep/],
     ['that is too deep', 'let p = {}; for (let i = 0; i < 99; i++) p = { p }; status({ rendered: p })', /nests deeper/],
     ['with a bigint', 'status({ rendered: { n: 1n } })', /status\(\): a bigint has no form in JSON/],
