@@ -13,7 +13,7 @@ const INTEGRATION = `test/(${[
   'cli/(commands|offline/.*)',
   'cluster/(certificates/.*|client/api-client|leader/.*|watch/.*)',
   'dataplane/(follow/followers|publish/publish-directory|reload/reload-(loop|socket))',
-  'deploy/(annotation-traps|classes|many-servers|monitoring|neighbours|operator-lines|tenants)',
+  'deploy/(annotation-traps|classes|monitoring|neighbours|operator-lines|tenants)',
   'docs/examples',
   'e2e/(odd-input|protocol|protocol-answer|secrecy|serve)',
   'fuzz/fuzz',

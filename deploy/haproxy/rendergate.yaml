@@ -187,6 +187,7 @@ spec:
     annotation-parsers: { file: modules/annotation-parsers.js }
     annotation-table: { file: modules/annotation-table.js }
     annotations: { file: modules/annotations.js }
+    backend-budget: { file: modules/backend-budget.js }
     backends: { file: modules/backends.js }
     basic-auth: { file: modules/basic-auth.js }
     buffers: { file: modules/buffers.js }
@@ -205,6 +206,7 @@ spec:
     gateway-class: { file: modules/gateway-class.js }
     gateway-conditions: { file: modules/gateway-conditions.js }
     gateway-crt-list: { file: modules/gateway-crt-list.js }
+    gateway-limits: { file: modules/gateway-limits.js }
     gateway-listeners: { file: modules/gateway-listeners.js }
     gateway-plan: { file: modules/gateway-plan.js }
     gateway-ports: { file: modules/gateway-ports.js }
@@ -220,6 +222,7 @@ spec:
     httproute-backends: { file: modules/httproute-backends.js }
     httproute-cors: { file: modules/httproute-cors.js }
     httproute-headers: { file: modules/httproute-headers.js }
+    httproute-limits: { file: modules/httproute-limits.js }
     httproute-map: { file: modules/httproute-map.js }
     httproute-match-fields: { file: modules/httproute-match-fields.js }
     httproute-matches: { file: modules/httproute-matches.js }
@@ -233,6 +236,7 @@ spec:
     httproute-urls: { file: modules/httproute-urls.js }
     ingress-backends: { file: modules/ingress-backends.js }
     ingress-class: { file: modules/ingress-class.js }
+    ingress-limits: { file: modules/ingress-limits.js }
     ingress-plan: { file: modules/ingress-plan.js }
     ingress-rules: { file: modules/ingress-rules.js }
     ingress-status: { file: modules/ingress-status.js }
@@ -259,6 +263,7 @@ spec:
     routing-annotations: { file: modules/routing-annotations.js }
     secret-files: { file: modules/secret-files.js }
     security-level: { file: modules/security-level.js }
+    server-budget: { file: modules/server-budget.js }
     servers: { file: modules/servers.js }
     session-cookie: { file: modules/session-cookie.js }
     tls-annotations: { file: modules/tls-annotations.js }

@@ -28,8 +28,12 @@ interface Manifest {
 }
 
 /** The shipped configuration with other settings. */
-export function shippedWith(extraContext: object = {}): RenderConfig {
-  return configOf({ extends: 'shipped', extraContext: { nameservers: [LOOPBACK_NAMESERVER], ...extraContext } });
+export function shippedWith(extraContext: object = {}, spec: object = {}): RenderConfig {
+  return configOf({
+    extends: 'shipped',
+    extraContext: { nameservers: [LOOPBACK_NAMESERVER], ...extraContext },
+    ...spec,
+  });
 }
 
 /** Stores an object under the shipped alias of its kind. An ObjectChange is returned as it is. */
@@ -63,6 +67,7 @@ export async function openCluster(
   extraContext: object = {},
   checker: Checker = new ScriptedChecker(() => PASSED),
   output?: string,
+  spec: object = {},
 ): Promise<GatewayCluster> {
   const statuses = new Map<string, string | undefined>();
   const texts = new Map<string, string | undefined>();
@@ -73,7 +78,7 @@ export async function openCluster(
   };
   const ignore = (): void => undefined;
   const world = await openRooted({
-    config: shippedWith(extraContext),
+    config: shippedWith(extraContext, spec),
     objects: objects.map(remember),
     checker,
     ...(output === undefined ? {} : { output }),

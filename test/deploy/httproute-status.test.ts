@@ -156,11 +156,8 @@ describe('an HTTPRoute', () => {
     ['backendRefs[0].weight: is not a valid weight', to('web', { weight: -1 })],
     ['timeouts.request: is not a duration', { rules: [{ ...GOOD, timeouts: { request: 'soon' } }] }],
     [
-      'spec: has 2048 combinations',
-      {
-        ...on({}, ...Array.from({ length: 16 }, (_, n) => `h${n}.example.com`)),
-        rules: [{ ...GOOD, matches: Array.from({ length: 64 }, (_, n) => ({ path: { value: `/${n}` } })) }],
-      },
+      'is too long for HAProxy',
+      matching({ queryParams: ['a', 'b'].map((name) => ({ name, value: 'x'.repeat(1024) })) }),
     ],
   ])('is denied, and not accepted if stored: %s', async (cause, spec) => {
     const object = route(spec, { generation: 7 });

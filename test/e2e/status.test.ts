@@ -13,6 +13,7 @@ import {
   HTTP_LISTENER,
   httpRoute,
 } from '../deploy/gateway-objects.js';
+import { largestGateway, largestRoute, longName, NAMESPACE } from '../deploy/largest-objects.js';
 import { makeScratch } from '../support/scratch.js';
 import { type ServeProcess, startServe } from '../support/server.js';
 import { until } from './defined-answer.js';
@@ -331,6 +332,20 @@ function foreignParent(name: string): ParentStatus {
     it('release a Gateway that moves to another class', async () => {
       apply(gateway('shop', 'edge', [HTTP_LISTENER], { gatewayClassName: 'other' }));
       await counted();
+      expect(await writes('status', 'failed')).toBe(0);
+    });
+
+    it('are accepted for the largest Gateway and route, with every reference broken', async () => {
+      plane.mustKubectl(['create', 'namespace', NAMESPACE]);
+      for (const object of [largestGateway(8), largestRoute(8)])
+        plane.mustKubectl(['create', '-f', '-'], JSON.stringify(object));
+      const statusOf = async (plural: string, name: string) => {
+        const path = `/apis/${GATEWAY_GROUP}/v1/namespaces/${NAMESPACE}/${plural}/${longName(name)}`;
+        return (await client.json<GatewayObject>({ path })).status;
+      };
+      await until(async () => (await statusOf('gateways', 'gateway'))?.listeners?.length === 64, 30_000);
+      await until(async () => (await statusOf('httproutes', 'route'))?.parents?.length === 32, 30_000);
+      expect(JSON.stringify(await statusOf('gateways', 'gateway')).length).toBeGreaterThan(120_000);
       expect(await writes('status', 'failed')).toBe(0);
     });
   });

@@ -1,18 +1,32 @@
+/** @import { Settings } from './annotations.js' */
 /** @import { Instance } from './types.js' */
-import { fail } from 'rendergate';
 import { readAnnotations } from './annotations.js';
+import { fitRules, rewrites } from './backend-budget.js';
 import { canariesOf, hasCanary } from './canary.js';
 import { planOf } from './claims.js';
 import { clientAuthRules } from './client-auth.js';
 import { hostRedirects } from './host-aliases.js';
 import { httpsRedirects } from './redirects.js';
 import { routesTo } from './route-patterns.js';
-import { MAX_SERVERS } from './servers.js';
+import { serverBudget, SERVERS_LENGTH } from './server-budget.js';
 import { upstreamOf } from './upstream.js';
+
+/**
+ * @typedef {ReturnType<typeof upstreamOf> & {
+ *   name: string,
+ *   settings: Settings,
+ *   solver: boolean | undefined,
+ *   canaries: ReturnType<typeof canariesOf>,
+ *   clientAuth: ReturnType<typeof clientAuthRules>,
+ *   routes: ReturnType<typeof routesTo>,
+ *   toHttps: true | string[],
+ * }} BackendEntry
+ */
 
 /**
  * The backends of an Ingress, each with its settings and servers.
  * @param {Instance} instance
+ * @returns {BackendEntry[]}
  */
 export function backendsOf(instance) {
   const plan = planOf(instance);
@@ -23,23 +37,21 @@ export function backendsOf(instance) {
   const toHttps = httpsRedirects(instance, plan, annotated);
   const clientAuth = clientAuthRules(instance, annotated);
   const withCanary = hasCanary(instance, plan);
-  let total = 0;
-  return plan.backends.map((backend, index) => {
+  const budget = serverBudget(instance);
+  const entries = plan.backends.map((backend, index) => {
     const { name, solver } = backend;
     const settings = solver ? {} : annotated;
-    const upstream = upstreamOf(instance, backend, settings);
-    const needsRoutes = withCanary || settings.rewriteTarget || settings.forwardedPrefix?.includes('$');
-    const routes = needsRoutes ? routesTo(instance, plan, index) : [];
-    const canaries = withCanary ? canariesOf(instance, routes, settings, upstream.servers) : [];
-    for (const { servers } of [upstream, ...canaries]) total += servers.length;
-    if (total > MAX_SERVERS) {
-      fail('spec.rules', `the backends have more than ${MAX_SERVERS} servers`, {
-        expected: `at most ${MAX_SERVERS} endpoints, summed over all Service ports of the Ingress`,
-        fix: 'move some paths to another Ingress, or reduce the number of endpoints',
-      });
-    }
-    return { name, settings, ...upstream, canaries, clientAuth, routes, solver, toHttps: solver ? [] : toHttps };
+    const upstream = upstreamOf(budget.reader(), backend, settings);
+    const candidates = withCanary || rewrites(settings) ? routesTo(instance, plan, index) : [];
+    const canaries = withCanary ? canariesOf(budget.reader(), candidates, settings, upstream.servers) : [];
+    const routes = canaries.length > 0 || rewrites(settings) ? candidates : [];
+    const entry = { name, settings, ...upstream, canaries, clientAuth, routes, solver, toHttps: solver ? [] : toHttps };
+    for (const one of [entry, ...canaries]) budget.add(one);
+    return entry;
   });
+  // A blocked Ingress has none of these rules.
+  budget.finish(SERVERS_LENGTH - (annotated.blocked ? 0 : fitRules(instance, plan, entries)));
+  return entries;
 }
 
 /**

@@ -3,6 +3,7 @@
 import { claimAddresses } from './gateway-addresses.js';
 import { checkAnnotations } from './gateway-annotations.js';
 import { servedGatewayClass } from './gateway-class.js';
+import { limitGatewaySize } from './gateway-limits.js';
 import { isHttp, readListeners } from './gateway-listeners.js';
 import { claimPort } from './gateway-ports.js';
 import { readInfrastructure } from './gateway-service.js';
@@ -18,6 +19,7 @@ export function publishGatewaySpec(instance) {
   if (!gatewayClass) return;
   const listeners = readListeners(instance);
   const sockets = readSockets(instance, listeners);
+  limitGatewaySize(instance, listeners, sockets);
   for (const socket of sockets) claimPort(instance, socket);
   const { addresses, problem: addressProblem } = claimAddresses(instance);
   const { metadata, problem: infrastructureProblem } = readInfrastructure(instance);

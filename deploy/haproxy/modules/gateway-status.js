@@ -20,7 +20,6 @@ const NOT_RENDERED = {
   message: 'this revision cannot be rendered; see the Events',
   observedGeneration: null,
 };
-const MAX_MESSAGE_LENGTH = 4096;
 
 /**
  * The status once the configuration is deployed, without attachedRoutes.
@@ -158,7 +157,7 @@ function summarize(item, type, given) {
   const problems = given.filter((problem) => problem !== undefined);
   if (!problems[0]) return condition(item, type, true, type, MESSAGES[type]);
   const message = problems.map((problem) => problem.message).join('; ');
-  return condition(item, type, false, problems[0].reason, message.slice(0, MAX_MESSAGE_LENGTH));
+  return condition(item, type, false, problems[0].reason, message);
 }
 
 /** @param {ListenerSpec[]} listeners */

@@ -22,18 +22,16 @@ export function resolveBackendRef({ resources, renderSubject }, ref, field, unre
   /** @type {(reason: string, cause: string, fix: string) => undefined} */
   const invalid = (reason, cause, fix) =>
     void unresolved.push({ field, reason, message: `${cause} (HTTP 500); ${fix}` });
-  const { name, port } = ref;
   const group = ref.group ?? '';
   const kind = ref.kind ?? 'Service';
-  const namespace = ref.namespace ?? renderSubject.namespace;
   if (group !== '' || kind !== 'Service') {
     const inGroup = group === '' ? '' : ` of ${quote(group)}`;
     return invalid('InvalidKind', `kind ${quote(kind)}${inGroup} is not supported`, 'use a Service');
   }
-  if (!isName(namespace) || !isName(name) || !isPort(port)) {
-    return invalid('BackendNotFound', 'names no Service port', 'give a valid name and a port number');
-  }
+  const named = namedService(renderSubject, ref);
+  if (!named) return invalid('BackendNotFound', 'names no Service port', 'give a valid name and a port number');
 
+  const { namespace, name, port } = named;
   const title = `Service ${namespace === renderSubject.namespace ? name : `${namespace}/${name}`}`;
   const from = { group: GATEWAY_GROUP, kind: 'HTTPRoute', namespace: renderSubject.namespace };
   if (!isGranted(resources, from, { group, kind, namespace, name })) {
@@ -51,7 +49,19 @@ export function resolveBackendRef({ resources, renderSubject }, ref, field, unre
     const cause = `${title} has appProtocol ${quote(servicePort.appProtocol)}`;
     return invalid('UnsupportedProtocol', cause, 'use http, https or h2c');
   }
-  return { namespace, name, port };
+  return named;
+}
+
+/**
+ * The Service port that a backendRef names, whether or not it exists.
+ * @param {Instance['renderSubject']} route
+ * @param {Record<string, unknown>} ref
+ * @returns {ServiceRef | undefined}
+ */
+export function namedService(route, ref) {
+  const { name, port } = ref;
+  const namespace = ref.namespace ?? route.namespace;
+  return isName(namespace) && isName(name) && isPort(port) ? { namespace, name, port } : undefined;
 }
 
 /**

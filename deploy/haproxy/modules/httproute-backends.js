@@ -1,7 +1,7 @@
 /** @import { RouteBackend } from './httproute-types.js' */
 /** @import { Instance } from './types.js' */
-import { objectKey, warn } from './instance.js';
-import { MAX_SERVERS } from './servers.js';
+import { objectKey } from './instance.js';
+import { serverBudget } from './server-budget.js';
 import { upstreamOf } from './upstream.js';
 
 /**
@@ -11,18 +11,14 @@ import { upstreamOf } from './upstream.js';
 export function routeBackendsOf(instance) {
   /** @type {RouteBackend[]} */
   const planned = instance.shared.select('routes', 'plan', objectKey(instance))?.backends ?? [];
+  const budget = serverBudget(instance);
   const backends = planned.map(({ name, service, policy = {} }) => {
     if (!service || policy.redirect) return { name, policy };
     const target = { name, namespace: service.namespace, service: service.name, port: service.port };
-    return { name, policy, upstream: upstreamOf(instance, target, {}) };
+    const upstream = upstreamOf(budget.reader(), target, {});
+    budget.add(upstream);
+    return { name, policy, upstream };
   });
-
-  // Failing here would let one route block changes to the Gateway or ReferenceGrant of another team.
-  const upstreams = backends.flatMap(({ upstream }) => upstream ?? []);
-  if (upstreams.reduce((total, { servers }) => total + servers.length, 0) > MAX_SERVERS) {
-    const share = Math.floor(MAX_SERVERS / upstreams.length);
-    for (const upstream of upstreams) upstream.servers = upstream.servers.slice(0, share);
-    warn(instance, 'TooManyEndpoints', `over ${MAX_SERVERS} endpoints, each backend uses ${share}; split the route`);
-  }
+  budget.finish();
   return backends;
 }

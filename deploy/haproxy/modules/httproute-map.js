@@ -20,10 +20,10 @@ export const INDEXED_WILDCARD_LABELS = 5;
 /** The CRD's limit. The frontend has a rule for each. */
 export const MAX_TARGETS = 16;
 // A line has to fit in HAProxy's buffer, both in the file and in a Runtime API command.
-const MAX_LINE_LENGTH = 15000;
+export const MAX_LINE_LENGTH = 15000;
 // The prefix tree stores the length of a key modulo this.
 const KEY_LENGTH_MODULUS = 8192;
-// Keeps a route within the size limit of an instance.
+// Leaves room in the size limit of an instance for more listeners.
 const MAX_TOTAL_LENGTH = 400000;
 
 /**
@@ -33,8 +33,7 @@ const MAX_TOTAL_LENGTH = 400000;
 export function checkMapEntries(plan) {
   let total = 0;
   for (const candidate of candidatesOf(plan)) {
-    const { key, value } = entryOf(plan, candidate);
-    const length = key.length + value.length;
+    const length = entryLength(plan, candidate);
     if (length > MAX_LINE_LENGTH) {
       fail('spec.rules', `the match for ${titleOf(candidate)} is too long for HAProxy`, {
         expected: `a map entry of at most ${MAX_LINE_LENGTH} characters, not ${length}`,
@@ -49,6 +48,20 @@ export function checkMapEntries(plan) {
       });
     }
   }
+}
+
+/** @param {RoutePlan} plan */
+export function mapEntryLengths(plan) {
+  return candidatesOf(plan).map((candidate) => entryLength(plan, candidate));
+}
+
+/**
+ * @param {RoutePlan} plan
+ * @param {Candidate} candidate
+ */
+function entryLength(plan, candidate) {
+  const { key, value } = entryOf(plan, candidate);
+  return key.length + value.length;
 }
 
 /**

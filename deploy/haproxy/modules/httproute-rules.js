@@ -2,14 +2,15 @@
 /** @import { Instance } from './types.js' */
 import { sortBy } from 'rendergate';
 import { listOf, parseList, parseMapping, quote } from './fields.js';
-import { parseWeight, resolveBackendRef, routeBackend } from './httproute-backend-refs.js';
+import { namedService, parseWeight, resolveBackendRef, routeBackend } from './httproute-backend-refs.js';
 import { MAX_TARGETS } from './httproute-map.js';
 import { readMatch } from './httproute-match-fields.js';
 import { readPolicy } from './httproute-policy.js';
 import { attempt } from './httproute-problems.js';
 import { warn } from './instance.js';
 
-/** @typedef {{ backend: RouteBackend, weight: number }} Share */
+/** @typedef {{ backend: RouteBackend, weight: number, ifResolved?: RouteBackend }} Share */
+/** @typedef {Pick<RoutePlan, 'rules' | 'backends'>} Rules */
 /** @typedef {{ field: string, label: string, matches: RouteMatch[], shares: Share[], problems: RouteProblem[] }} Rule */
 
 // The limits of the CRD.
@@ -24,7 +25,7 @@ export const ACCESS_FILTERS = ['ExtensionRef', 'ExternalAuth'];
  * @param {Instance} instance
  * @param {RouteFindings} findings
  * @param {boolean} blocked Whether all matches answer 403.
- * @returns {Pick<RoutePlan, 'rules' | 'backends'>}
+ * @returns {Rules & { ifResolved?: Rules }} `ifResolved` is the result once every missing Service and grant exists.
  */
 export function readRules(instance, findings, blocked = false) {
   const given = orDefault(instance.item.spec.rules);
@@ -39,7 +40,13 @@ export function readRules(instance, findings, blocked = false) {
     { backend: routeBackend(instance.renderSubject, undefined, blocked ? { blocked } : undefined), weight: 1 },
   ];
   for (const rule of blocked || findings.rejection.length > 0 ? rules : invalid) rule.shares = refused;
-  return indexBackends(rules.filter(({ matches }) => matches.length > 0));
+  const served = rules.filter(({ matches }) => matches.length > 0);
+  if (!served.some(({ shares }) => shares.some(({ ifResolved }) => ifResolved))) return indexBackends(served);
+  const resolved = served.map((rule) => ({
+    ...rule,
+    shares: rule.shares.map(({ backend, weight, ifResolved }) => ({ backend: ifResolved ?? backend, weight })),
+  }));
+  return { ...indexBackends(served), ifResolved: indexBackends(resolved) };
 }
 
 /**
@@ -109,7 +116,9 @@ function readShares(instance, rule, ruleField, problems, unresolved) {
     const service = resolveBackendRef(instance, ref, field, unresolved);
     const policy = 'filters' in ref ? supported(readPolicy(instance, rule, ruleField, ref, field)) : rulePolicy;
     const weight = parseWeight(ref.weight, `${field}.weight`);
-    return { backend: routeBackend(instance.renderSubject, service, policy), weight };
+    const backend = routeBackend(instance.renderSubject, service, policy);
+    const missing = service ? undefined : namedService(instance.renderSubject, ref);
+    return { backend, weight, ...(missing && { ifResolved: routeBackend(instance.renderSubject, missing, policy) }) };
   });
   if (shares.some(({ weight }) => weight > 0)) return shares;
   if (!rulePolicy?.redirect && problems.length === 0) {

@@ -19,10 +19,13 @@ export function routeStatus({ item, extraContext }, attachments, { rejection, dr
   const resolvedRefs = conditionFor(item, 'ResolvedRefs', unresolved, 'All references are resolved');
   /** @type {(message: string, partial: object | undefined) => object} */
   const variant = (message, partial) => ({
-    parents: attachments.map(({ parentRef, refusal }) => {
+    parents: attachments.map(({ parentRef, refusal, omission }) => {
       const causes = refusal ? [refusal] : rejection;
       /** @type {object[]} */
-      const conditions = [conditionFor(item, 'Accepted', causes, message), resolvedRefs];
+      const conditions = [
+        conditionFor(item, 'Accepted', causes, omission ? `${message}, but ${omission}` : message),
+        resolvedRefs,
+      ];
       if (partial && causes.length === 0) conditions.push(partial);
       return { parentRef, controllerName: extraContext.controller, conditions };
     }),

@@ -68,4 +68,6 @@ export type Attachment = {
   parentRef: ParentRef;
   listeners: { id: string; programmed: boolean; hostnames: string[] }[];
   refusal?: RouteProblem;
+  /** Names the listeners that accept the route but do not serve it. */
+  omission?: string;
 };

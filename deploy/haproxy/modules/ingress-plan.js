@@ -5,7 +5,7 @@ import { hostCell, rankOf, routeKey } from './claims.js';
 import { publishClientAuth } from './client-auth.js';
 import { readAliases } from './host-aliases.js';
 import { usesNginx } from './ingress-class.js';
-import { readRules } from './ingress-rules.js';
+import { accessSettings, readRules } from './ingress-rules.js';
 import { publishTls } from './ingress-tls.js';
 import { objectKey } from './instance.js';
 import { defaultHosts } from './route-patterns.js';
@@ -45,6 +45,7 @@ export function publishPlan(instance) {
   const plan = { ...rules, certificates, rank };
   if (aliases.length > 0) plan.aliases = aliases;
   if (settings.blocked) plan.blocked = true;
+  if (settings.blocked || accessSettings(settings).length > 0) plan.restricted = true;
   if (settings.nginx) plan.nginx = true;
   const { useRegex, rewriteTarget } = settings;
   for (const { host, routes } of hosts) {

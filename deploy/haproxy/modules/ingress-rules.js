@@ -8,6 +8,7 @@ import { routeKey } from './claims.js';
 import { listOf, quote } from './fields.js';
 import { parseHost } from './hostnames.js';
 import { addBackend } from './ingress-backends.js';
+import { checkIngressSize } from './ingress-limits.js';
 import { rejectAccessRule, warn } from './instance.js';
 import { groupCount, literalPrefix, REGEX_SYNTAX, regexProblem } from './regex.js';
 import { MAX_KEY_LENGTH, parsePath } from './url-paths.js';
@@ -15,7 +16,7 @@ import { MAX_KEY_LENGTH, parsePath } from './url-paths.js';
 /**
  * Validates spec.rules and spec.defaultBackend.
  * @param {Instance} instance
- * @param {Settings} settings `blocked` is set if a restricted path cannot be matched.
+ * @param {Settings} settings `blocked` is set if a restricted path cannot be matched, or the source ranges do not fit.
  * @returns {Pick<Plan, 'backends' | 'challenges' | 'fallback' | 'hosts'>}
  */
 export function readRules(instance, settings = {}) {
@@ -74,6 +75,7 @@ export function readRules(instance, settings = {}) {
     hosts: [...hosts].map(([host, routes]) => ({ host, routes })),
   });
   if (settings.appRoot && !settings.canary) addRootRoutes(read);
+  checkIngressSize(instance, settings, read);
   return read;
 }
 

@@ -100,6 +100,8 @@ export type Plan = {
   rank: string;
   /** The Ingress turns on regular expressions for at least one host. */
   regex?: true;
+  /** The Ingress has an access rule. */
+  restricted?: true;
 };
 
 /** `name` is served like `host`, or redirected to it. */
