@@ -162,6 +162,15 @@ it('answers 403 for a quarantined HTTPRoute that gains an access annotation', as
   expect(await file('haproxy.cfg')).not.toContain('127.0.0.1:9000');
 });
 
+it("blames a refused value on its Ingress, although it names another tenant's certificate", async () => {
+  const victim = [tlsSecret('a/tls', await issue('a', ['a.test'])), tlsIngress('a/app', ['a.test'], ['tls'])];
+  const shop = await open([...base, ...victim], { configBackend: true, defaultCertificate: 'a/tls' });
+  const naming = web({ 'config-backend': 'http-request set-header a b if { hdr_cnt(a) eq certs/a_tls.pem }' });
+  expect((await shop.review(naming)).message).not.toContain('a/tls');
+  await shop.store(naming);
+  expect(entries()).toMatchObject([{ alias: 'ingresses', name: 'web', reason: expect.stringContaining('checker') }]);
+});
+
 describe('a Secret that only HAProxy refuses', () => {
   const marked = async (name: string) => {
     const pair = await issue(name, ['*.t.test']);

@@ -40,23 +40,31 @@ const NO_READER = { input: () => undefined };
  */
 export function traceFinding(context: RenderContext, render: TraceableRender, finding: CheckFinding): TracedFault {
   const { file: blamed, line } = finding;
-  // HAProxy names a crt-list before the certificate in it that it could not load.
-  const mentions = finding.mentions.toReversed();
-  for (const file of blamed === undefined ? mentions : [...mentions, blamed]) {
-    const owner = fileOwner(render.outputs, file);
-    if (owner === undefined) continue;
-    const evidence = fileEvidence(render.outputs, file, finding);
-    return { ...ofFile(context, render, finding, owner, file), instance: owner, evidence };
-  }
   const tree = blamed === undefined ? undefined : render.outputs.get(blamed);
-  if (tree === undefined || line === undefined) return unplaced(finding);
-  const owner = lineOwner(tree, line);
-  if (owner === undefined) return unplaced(finding);
+  const owner = tree === undefined || line === undefined ? undefined : lineOwner(tree, line);
+  // HAProxy names a crt-list before the certificate in it that it could not load.
+  const mentions = finding.mentions.filter((file) => !isQuoted(render, owner, file)).toReversed();
+  for (const file of blamed === undefined ? mentions : [...mentions, blamed]) {
+    const instance = fileOwner(render.outputs, file);
+    if (instance === undefined) continue;
+    const evidence = fileEvidence(render.outputs, file, finding);
+    return { ...ofFile(context, render, finding, instance, file), instance, evidence };
+  }
+  if (tree === undefined || owner === undefined) return unplaced(finding);
   if (owner.kind === 'template') return ofTemplate(context, render, finding, tree, owner.line);
   const traced = unlessSuspended(() => ofInstance(context, render, finding, owner));
   // Who wrote the line is known all the same.
   const object = blamedRef(context.plan, render, parseInstanceKey(owner.owner));
   return { ...(traced ?? { ...unplaced(finding), object }), instance: owner.owner };
+}
+
+/** Whether the line's own object spells the file's name. Such a value must not move the blame to the file's owner. */
+function isQuoted(render: ReadableRender, owner: LineOwner | undefined, file: string): boolean {
+  if (owner?.kind !== 'instance') return false;
+  const { source, namespace, name } = parseInstanceKey(owner.owner);
+  const fileName = file.slice(file.lastIndexOf('/') + 1).toLowerCase();
+  const item = render.snapshot(source).find(namespace, name);
+  return findString(item, '', (text) => text.toLowerCase().includes(fileName)) !== undefined;
 }
 
 /** Undefined where the instance has read an object on demand that is not held any more. */
