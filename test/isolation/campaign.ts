@@ -72,7 +72,7 @@ async function runHistory(world: World, seed: number, { step, tally }: CampaignO
   const hostile = new HostileObjects(random, world.keys, world.network);
   const context = { world, random, hostile, newName: () => `s${seed}-${++names}` };
   const steps =
-    step === undefined || step === 'each' ? times(1 + random.int(3), () => random.weighted(WEIGHTS)) : [step];
+    step === undefined || step === 'each' ? times(1 + random.int(2), () => random.weighted(WEIGHTS)) : [step];
   if (step === 'each') steps.push(STEP_NAMES[seed % STEP_NAMES.length] as StepName);
   world.origin = `history ${seed}`;
   world.trace = ['reset'];

@@ -27,6 +27,11 @@ export interface Counters {
   readonly isConfigRejected: boolean;
 }
 
+export interface Settings {
+  readonly global?: object;
+  readonly [key: string]: unknown;
+}
+
 interface RenderedService {
   readonly metadata: Manifest['metadata'];
   readonly spec: { readonly ports: readonly { readonly port: number; readonly targetPort: number }[] };
@@ -61,7 +66,7 @@ export class Installation {
   }
 
   /** Writes the RenderConfig: the shipped one in this run's network, with `settings` in its `extraContext`. */
-  configure(settings: object): void {
+  configure(settings: Settings): void {
     const { proxy, dns } = this.network;
     const extraContext = {
       bind: { http: [`${proxy}:${PORTS.http}`], https: [`${proxy}:${PORTS.https}`] },
@@ -70,6 +75,8 @@ export class Installation {
       nameservers: [`127.0.0.1:${dns.port}`],
       nbthread: 1,
       ...settings,
+      // Loading the system's CAs and reserving 25,000 connections would be half of the cost of a reload.
+      global: { 'httpclient.ssl.verify': 'none', maxconn: 1_000, ...settings.global },
     };
     // The load of the machine must not decide a verdict.
     const admission = { renderTimeout: '20s', budget: '25s' };

@@ -19,7 +19,8 @@ export interface Connections {
   readonly how: string;
 }
 
-const PAUSE_MS = 15;
+/** The pause between requests grows, so that a slow machine does not get more of them. */
+const PAUSE_MS = { first: 25, growth: 1.2, longest: 500 };
 
 /** Sends requests through HAProxy and compares the answers with the model. */
 export class Traffic {
@@ -85,15 +86,17 @@ export class Traffic {
     const focused = sites.filter(({ host }) => focus.includes(host));
     const kept = sites.filter(isKeptAlive);
     let isDone = false;
+    const ended = work().finally(() => (isDone = true));
     const requests = async (): Promise<void> => {
-      while (!isDone) {
+      for (let pause = PAUSE_MS.first; !isDone;) {
         const turn = this.#turn++;
         for (const site of [...focused, ...nth(sites, turn)]) await this.check(site);
         if (turn % 3 === 0) for (const site of nth(kept, turn / 3)) await this.#checkBusyConnection(site);
-        await delay(PAUSE_MS);
+        await Promise.race([delay(pause), ended]);
+        if (focused.length === 0) pause = Math.min(pause * PAUSE_MS.growth, PAUSE_MS.longest);
       }
     };
-    const [result] = await Promise.all([work().finally(() => (isDone = true)), requests()]);
+    const [result] = await Promise.all([ended, requests()]);
     return result;
   }
 

@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { referenceGrant } from '../deploy/gateway-objects.js';
 import { tlsSecret } from '../deploy/tls-objects.js';
 import { IdleClients } from './idle-clients.js';
-import { type Counters, Installation } from './installation.js';
+import { type Counters, Installation, type Settings } from './installation.js';
 import type { Keys } from './keys.js';
 import * as model from './model.js';
 import type { Choices, Fixtures, ServiceName, Site, State } from './model.js';
@@ -174,7 +174,7 @@ export class World {
   }
 
   /** Changes the operator's settings. The checks that try them do not count against the next change. */
-  async configure(settings: object, tried: () => Promise<void>): Promise<void> {
+  async configure(settings: Settings, tried: () => Promise<void>): Promise<void> {
     this.trace.push(`  configure ${JSON.stringify(settings)}`);
     this.installation.configure(settings);
     await this.operate(async () => {
