@@ -47,6 +47,10 @@ export async function askMaster(
   signal.addEventListener('abort', abort, { once: true });
   try {
     const answer = new BoundedOutput(socket, limitBytes);
+    // HAProxy 3.0 and 3.4 sometimes leave the connection open after this answer.
+    socket.on('data', (data: Buffer) => {
+      if (/^\s*Can't find the target PID/.test(data.toString('latin1', 0, 64))) socket.destroy();
+    });
     await once(socket, 'connect');
     socket.end(`${command}\n`);
     await answer.closed();

@@ -1,5 +1,9 @@
+import { once } from 'node:events';
+import { createServer, type Socket } from 'node:net';
+import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
-import { parseProcesses } from '../../../src/dataplane/reload/master-socket.js';
+import { askMaster, parseProcesses } from '../../../src/dataplane/reload/master-socket.js';
+import { makeScratch } from '../../support/scratch.js';
 
 /** As HAProxy 2.6.12 prints it. */
 const TWO_RELOADS = `#<PID>          <type>          <reloads>       <uptime>        <version>
@@ -31,4 +35,17 @@ describe("the answer to 'show proc'", () => {
   it.each(['', 'Unknown command', '4711 worker 0 0d 2.6\n'])('is none as %j', (text) => {
     expect(parseProcesses(text)).toBeUndefined();
   });
+});
+
+it('does not wait for a master that stays connected after it has not found the worker', async () => {
+  const answer = "Can't find the target PID matching the prefix '@!7'\n";
+  const scratch = makeScratch();
+  const path = join(scratch.path, 'master.sock');
+  const master = createServer({ allowHalfOpen: true }, (client) => client.write(answer)).listen(path);
+  await once(master, 'listening');
+  const connected = once(master, 'connection');
+  expect(String(await askMaster(path, '@!7 show info', new AbortController().signal))).toBe(answer);
+  ((await connected) as [Socket])[0].destroy();
+  master.close();
+  scratch.remove();
 });
