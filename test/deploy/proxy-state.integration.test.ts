@@ -2,6 +2,7 @@ import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
+import { connect } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
 import pino from 'pino';
@@ -126,7 +127,7 @@ ${ingress('canary', 'rendergate.dev/canary: "true", rendergate.dev/canary-weight
     const get = (name: string) => send({ host: `${name}.test` }, http);
     const ask = async (line: string) => String(await askMaster(target.socket, line, signal).catch(() => ''));
     return {
-      ...{ child, get, ask, publish, socket: target.socket },
+      ...{ child, get, ask, publish, http, socket: target.socket },
       ended: once(child, 'close'),
       log: () => log,
       serves: (name: string, text: string) =>
@@ -209,6 +210,27 @@ ${ingress('canary', 'rendergate.dev/canary: "true", rendergate.dev/canary-weight
     await other.serves('open', 'first');
     await other.reload();
     expect((await other.get('limited')).status).toBe(200);
+  });
+
+  it('takes the requests of an old worker before rendergate has reached the new one', async () => {
+    const proxy = await startProxy();
+    await proxy.serves('unknown', 'no route');
+    const client = connect(proxy.http, '127.0.0.1');
+    let received = '';
+    client.on('data', (data: Buffer) => (received += data.toString()));
+    const request = 'GET / HTTP/1.1\r\nHost: unknown.test\r\n\r\n';
+    client.write(request);
+    await until(async () => received.endsWith('no route') && (await proxy.ask('show proc')) !== '', WAIT_MS);
+    await proxy.publish(saying('reloaded'));
+    await until(() => !existsSync(`${proxy.socket}.next`), WAIT_MS);
+    await proxy.ask('reload');
+    await proxy.serves('unknown', 'reloaded');
+    const oldWorker = async () => parseProcesses(await proxy.ask('show proc'))?.oldWorkers[0];
+    await until(async () => /Stopping: 1/.test(await proxy.ask(`@!${await oldWorker()} show info`)), WAIT_MS);
+    await proxy.ask(`experimental-mode on; @!${await oldWorker()} set var proc.replaced bool(1)`);
+    client.write(request);
+    await once(client, 'close');
+    expect(received).toMatch(/reloaded$/);
   });
 
   it('starts from the fallback, and reloads from the newest output', async () => {

@@ -2,7 +2,10 @@ import { randomBytes } from 'node:crypto';
 import { limitOf } from '../../util/limited-signal.js';
 import { askMaster, type MasterState } from '../reload/master-socket.js';
 
-/** Proves to a new worker that a request, and the client address in it, come from an old one. */
+/**
+ * Proves to a new worker that a request, and the client address in it, come from an old one. Unused if
+ * start-haproxy.sh has put a key in HAProxy's environment.
+ */
 const SET_KEY = `proc.handover_key str(${randomBytes(16).toString('hex')})`;
 const SET_REPLACED = 'proc.replaced bool(1)';
 
