@@ -185,3 +185,12 @@ test('fifty bad Secrets need one check', async () => {
   );
   expect([quarantined().length, checks]).toEqual([50, 1]);
 });
+
+it('serves a Gateway and an Ingress whose CA grows to the size limit of a Secret', async () => {
+  await open();
+  const bundle = good.cert.repeat(Math.floor(1_048_576 / good.cert.length));
+  await cluster.store(configMap(bundle), opaque('client-ca', { 'ca.crt': bundle }));
+  expect(cluster.world.runtime.coordinator.quarantined).toEqual([]);
+  const files = [...(await cluster.files())].filter(([name]) => name.endsWith('.ca.pem'));
+  expect(files.filter(([, text]) => text.length > 1_040_000)).toHaveLength(2);
+});

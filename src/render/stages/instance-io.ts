@@ -24,6 +24,9 @@ const MAX_MESSAGE = 1_024;
 const NONE: readonly never[] = Object.freeze([]);
 const FILE_NAME = /^[A-Za-z0-9][A-Za-z0-9._-]{0,250}$/;
 
+/** The files of one instance can take this many times `render.maxInstanceBytes`. */
+const FILES_FACTOR = 16;
+
 type Given = Pick<Contribution, 'cell' | 'key' | 'rank' | 'value'>;
 
 /** Reads and effects of one component instance. */
@@ -33,6 +36,8 @@ export class InstanceIo extends TrackedReads implements TemplateIo {
   #publications: Contribution[] | undefined;
   #events: LogicalEvent[] | undefined;
   #moreEvents = 0;
+  #files: Map<string, string> | undefined;
+  #fileLength = 0;
   #scheduledEvents = 0;
   #status: string | undefined;
   #declarations: PlanDeclarations | undefined;
@@ -55,8 +60,18 @@ export class InstanceIo extends TrackedReads implements TemplateIo {
     this.#needs('publishValue', 'shared.publish');
     if (value === undefined || typeof value === 'function')
       throw new TemplateFault(`shared.publish("${cell}", ...) got ${typeof value}; publish null or nothing`);
+    const isFile = this.plan.directories.get(this.component.group)?.has(cell) === true;
+    if (isFile && typeof value === 'string') this.#exemptFile(key, value);
     this.#contribute((this.#publications ??= []), this.before.publications, { cell, key, rank: rank ?? '', value });
-    if (this.plan.directories.get(this.component.group)?.has(cell) === true) checkFile(key, value);
+    if (isFile) checkFile(key, value);
+  }
+
+  /** Files come from other objects, such as a CA from a Secret, so they have a limit of their own. A repeated one counts once. */
+  #exemptFile(key: string, text: string): void {
+    const files = (this.#files ??= new Map<string, string>());
+    if (files.get(key) !== text) this.#fileLength += text.length;
+    files.set(key, text);
+    if (this.#fileLength <= FILES_FACTOR * this.plan.config.render.maxInstanceBytes) this.#charged.left += text.length;
   }
 
   unique(cell: string, key: string, text: string): void {
