@@ -10,9 +10,10 @@ import { CheckBatcher } from './check-batcher.js';
 import { budgetOf } from './deadline.js';
 import { type AdmissionRequest, type DecodedReview, decodeReview } from './decode-review.js';
 import { denied, type Judgement, unjudged, withoutWork } from './decision.js';
+import { admitUnjudged } from './fail-open.js';
 import { Judge } from './judge.js';
 import { Ledger } from './ledger.js';
-import { unjudgedMessage, warningLine, withBypass } from './messages.js';
+import { coldMessage, noRootMessage, unjudgedMessage, warningLine, withBypass } from './messages.js';
 import type { ReviewRecord } from './review-record.js';
 import { rawLabel, type ReviewedChange, scopeOf } from './reviewed-change.js';
 
@@ -24,6 +25,8 @@ export interface AdmissionOptions {
   readonly policy: ScopePolicy;
   /** Called once for each review, for the log and the metrics. */
   readonly onReview: (record: ReviewRecord) => void;
+  /** Why the newest render was not accepted, if it was not. */
+  readonly renderProblem?: () => string | undefined;
   /** A fault of ours; the text may name internals and belongs into the log only. */
   readonly onInternalError?: (text: string) => void;
 }
@@ -36,7 +39,12 @@ export interface ReviewHttpCall {
   readonly signal: AbortSignal;
   /** The ValidatingWebhookConfiguration that sent the request. */
   readonly registration?: string | undefined;
+  /** The request is a deletion, or the API server admits it when no replica answers. */
+  readonly failsOpen?: boolean;
 }
+
+/** How long a request that fails open waits for a replica that is cold, and the backlog at which a deletion does not wait. */
+const PATIENCE_MS = 1_000;
 
 /**
  * From the text of an AdmissionReview to the text of its answer (docs/architecture.md#admission): decode, scope, deadline, queue, judge. Never
@@ -46,7 +54,8 @@ export class Admission {
   readonly ledger: Ledger;
   readonly #judge: Judge;
   readonly #bad = new BadObjects();
-  #under = 0;
+  /** The reviews that are waiting or being judged, oldest first. */
+  readonly #under = new Set<{ readonly receivedAt: number }>();
 
   constructor(private readonly options: AdmissionOptions) {
     const { host, checker, verdicts, policy, config } = options;
@@ -69,7 +78,7 @@ export class Admission {
 
   /** Reviews waiting or being judged. */
   get queueLength(): number {
-    return this.#under;
+    return this.#under.size;
   }
 
   /** The watch has shown these changes; `revision` is the store's with them in. */
@@ -89,7 +98,10 @@ export class Admission {
     }
     const { request } = decoded;
     const { judgement, label } = await this.#guarded(request, call);
-    const answered = withBypass(this.#inMode(judgement), call.registration);
+    const answered = withBypass(
+      this.#inMode(call.failsOpen === true ? admitUnjudged(judgement) : judgement),
+      call.registration,
+    );
     this.#report({ uid: request.uid, operation: request.operation, label, dryRun: request.dryRun }, call, answered);
     return { status: 200, body: answerReview(request.apiVersion, request.uid, answered) };
   }
@@ -99,23 +111,50 @@ export class Admission {
     const label = scope.kind === 'change' ? scope.change.label : rawLabel(request);
     if (scope.kind === 'outside') return { label, judgement: withoutWork({ kind: 'allowed', reason: scope.reason }) };
     if (scope.kind === 'refused') return { label, judgement: withoutWork(denied('request', scope.message, 400)) };
-    const { budgetMs, queueLength } = this.options.config.admission;
-    if (this.#under >= queueLength) {
-      const cause = `${this.#under} reviews are already queued (admission.queueLength)`;
-      return {
-        label,
-        judgement: withoutWork(
-          unjudged('queue-full', unjudgedMessage(cause, 'retry; give rendergate more CPU if it persists')),
-        ),
-      };
+    const { host, config, renderProblem } = this.options;
+    const isDeletion = request.operation === 'DELETE';
+    const overload = this.#overload(isDeletion);
+    if (overload !== undefined) return { label, judgement: overload };
+    if (call.failsOpen === true && (!host.rooted || host.rendersCold)) {
+      const waitMs = isDeletion || renderProblem?.() !== undefined ? 0 : Math.min(PATIENCE_MS, this.#budget(call));
+      if (host.rooted || !(await host.waitForRoot(waitMs, call.signal))) return { label, judgement: this.#cold() };
     }
-    const budget = budgetOf(call.timeout, this.options.config.admission);
-    const judgement = await this.judge(scope.change, {
-      ...call,
-      deadline: call.receivedAt + Math.min(budget, budgetMs),
-    });
-    if (judgement.render !== undefined) this.options.host.tell('release', { render: judgement.render });
-    return { label, judgement };
+    // A deletion is only reviewed for its warnings.
+    const mostMs = isDeletion ? config.admission.renderTimeoutMs + PATIENCE_MS : Infinity;
+    const deadline = call.receivedAt + Math.min(this.#budget(call), mostMs);
+    const judgement = await this.judge(scope.change, { ...call, deadline });
+    if (judgement.render !== undefined) host.tell('release', { render: judgement.render });
+    const isCold = judgement.decision.reason === 'cold' || (judgement.decision.reason === 'late' && host.rendersCold);
+    return { label, judgement: isCold ? { ...judgement, decision: this.#cold().decision } : judgement };
+  }
+
+  #budget({ timeout }: ReviewHttpCall): number {
+    const { admission } = this.options.config;
+    return Math.min(budgetOf(timeout, admission), admission.budgetMs);
+  }
+
+  #overload(isDeletion: boolean): Judgement | undefined {
+    const { size } = this.#under;
+    const [oldest] = this.#under;
+    const isFull = size >= this.options.config.admission.queueLength;
+    const isSlow = isDeletion && oldest !== undefined && performance.now() - oldest.receivedAt > PATIENCE_MS;
+    if (!isFull && !isSlow) return undefined;
+    const cause = isFull ? `${size} reviews are already queued (admission.queueLength)` : 'earlier reviews are waiting';
+    const fix = 'retry; give rendergate more CPU if it persists';
+    return withoutWork(unjudged(isFull ? 'queue-full' : 'late', unjudgedMessage(cause, fix)));
+  }
+
+  #cold(): Judgement {
+    const { host, renderProblem } = this.options;
+    const { progress } = host;
+    if (host.rooted) {
+      const cause = `a full render is running (${progress.done} of ${progress.known} instances)`;
+      return withoutWork(unjudged('cold', unjudgedMessage(cause, 'retry; if it persists, check the rendergate log')));
+    }
+    const problem = renderProblem?.();
+    const text =
+      problem === undefined ? coldMessage(progress, host.coldForMs, host.firstCheckSeconds) : noRootMessage(problem);
+    return withoutWork(unjudged('cold', text));
   }
 
   /** Judges a change and remembers it when it is admitted. The judgement's render is the caller's to release. */
@@ -123,7 +162,8 @@ export class Admission {
     reviewed: ReviewedChange,
     call: { receivedAt: number; deadline: number; signal: AbortSignal },
   ): Promise<Judgement> {
-    this.#under++;
+    const entry = { receivedAt: call.receivedAt };
+    this.#under.add(entry);
     try {
       return await this.#judge.judge({ reviewed, ...call });
     } catch (error) {
@@ -139,7 +179,7 @@ export class Admission {
         ),
       );
     } finally {
-      this.#under--;
+      this.#under.delete(entry);
     }
   }
 

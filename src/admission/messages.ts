@@ -115,6 +115,15 @@ export function coldMessage(progress: RenderProgress, coldForMs: number, checkSe
   ]);
 }
 
+/** The first render has ended without an accepted output, so more memory or CPU would not help. */
+export function noRootMessage(problem: string): string {
+  return message([
+    `not judged: the first full render has not passed its check yet: ${truncate(problem.split('\n')[0] ?? '', 600)}`,
+    'effect: changes cannot be validated yet, so this one was not admitted',
+    'fix:    send this message to your rendergate administrator; /readyz?verbose and the log have the details',
+  ]);
+}
+
 /** Tells operators how to unblock the cluster when a review is not judged. Each install has its own registration. */
 export function withBypass(judgement: Judgement, registration: string = 'rendergate'): Judgement {
   const { decision } = judgement;

@@ -4,6 +4,7 @@ import { CpuShare } from './cpu-share.js';
 import { configLabel, type ConfigReviewOptions, isConfigReview, reviewConfig } from './config-review.js';
 import { type AdmissionRequest, type DecodedReview, decodeReview } from './decode-review.js';
 import { denied, type Judgement, unjudged, withoutWork } from './decision.js';
+import { admitUnjudged } from './fail-open.js';
 import { unjudgedMessage, withBypass } from './messages.js';
 import { rawLabel } from './reviewed-change.js';
 import type { ReviewRecord } from './review-record.js';
@@ -17,6 +18,8 @@ export interface ReviewRouterOptions extends ConfigReviewOptions {
   readonly whyNone: () => string;
   /** The name of this install's ValidatingWebhookConfiguration. */
   readonly registration?: string | undefined;
+  /** Whether the API server admits this request when no replica answers. Deletions always count as such. */
+  readonly failsOpen?: (request: AdmissionRequest) => boolean;
   /** As Admission's: called once for each review. */
   readonly onReview: (record: ReviewRecord) => void;
 }
@@ -35,8 +38,11 @@ export class ReviewRouter {
   constructor(private readonly options: ReviewRouterOptions) {}
 
   async handle(received: ReviewHttpCall): Answer {
-    const call = { ...received, registration: this.options.registration };
-    const decoded = decodeReview(call.body);
+    const { registration, failsOpen } = this.options;
+    const decoded = decodeReview(received.body);
+    const isOpen =
+      decoded.kind === 'request' && (decoded.request.operation === 'DELETE' || failsOpen?.(decoded.request) === true);
+    const call = { ...received, registration, failsOpen: isOpen };
     if (decoded.kind === 'request' && isConfigReview(decoded.request))
       return this.#answer(decoded.request, call, configLabel(decoded.request), this.#judgeConfig(decoded.request));
     const judge = this.options.judgeInUse();
@@ -69,7 +75,7 @@ export class ReviewRouter {
   }
 
   #answer(request: AdmissionRequest, call: ReviewHttpCall, object: string, judged: Judgement): Awaited<Answer> {
-    const judgement = withBypass(judged, call.registration);
+    const judgement = withBypass(call.failsOpen === true ? admitUnjudged(judged) : judged, call.registration);
     const { uid, operation, dryRun, apiVersion } = request;
     const totalMs = performance.now() - call.receivedAt;
     this.options.onReview(recordOf({ uid, operation, object, dryRun, totalMs }, judgement));

@@ -92,6 +92,11 @@ export class LeaderTasks {
   }
 }
 
+/** The ValidatingWebhookConfiguration that this server maintains, if any. */
+export function registrationName({ webhookConfiguration, tlsSecret }: DutyFlags): string | undefined {
+  return webhookConfiguration ?? (tlsSecret === undefined ? undefined : NAME);
+}
+
 /** Without a configuration the registered rules stay until there is one. Throws UsageError where flags do not go together. */
 export async function openLeaderTasks(
   config: RenderConfig | undefined,
@@ -100,7 +105,7 @@ export async function openLeaderTasks(
   log: Logger,
 ): Promise<LeaderTasks> {
   const { leaderElect = false, tlsSecret } = flags;
-  const configuration = flags.webhookConfiguration ?? (tlsSecret === undefined ? undefined : NAME);
+  const configuration = registrationName(flags);
   if (!leaderElect && configuration === undefined) return new LeaderTasks(undefined, undefined);
   if (client === undefined && flags.webhookConfiguration !== undefined)
     throw new UsageError('--webhook-configuration needs a cluster: pass --kube');

@@ -7,7 +7,7 @@ import type { RenderHost } from '../render/host/render-host.js';
 import type { HealthCheck, HealthResult } from '../server/contract.js';
 
 export interface ReadyParts {
-  readonly host: Pick<RenderHost, 'rooted' | 'progress' | 'firstCheckSeconds'>;
+  readonly host: Pick<RenderHost, 'rooted' | 'rendersCold' | 'progress' | 'firstCheckSeconds'>;
   readonly coordinator: Pick<Coordinator, 'problem' | 'quarantined'>;
   readonly audit?: Pick<Audit, 'problem'> | undefined;
   readonly cluster: Pick<Cluster, 'problems'>;
@@ -32,6 +32,7 @@ export function readyChecks(partsInUse: () => ReadyParts | undefined): HealthChe
 const NOTHING: ReadyParts = {
   host: {
     rooted: false,
+    rendersCold: false,
     firstCheckSeconds: undefined,
     progress: { stage: 'idle', done: 0, known: 0, heapMiB: 0, instance: '' },
   },
@@ -51,29 +52,34 @@ function sources({ cluster: { problems } }: ReadyParts): HealthResult {
 /**
  * Decision 0029, 4: fails while this replica has no published graph and a Ready sibling reports one, or none can be ruled
  * out. When no sibling can validate it is healthy with a note: then this replica denies with cause and fix, which is better
- * than a Service without an address. Only the cold ask; the first published graph ends it.
+ * than a Service without an address. Only the cold ask.
  */
 async function renderGraph(parts: ReadyParts): Promise<HealthResult> {
-  const { host, siblings } = parts;
-  if (host.rooted) return { ok: true };
+  const { siblings } = parts;
+  if (isWarm(parts)) return { ok: true };
   if (siblings === undefined) return { ok: true, note: `${coldState(parts)}, and no other replica can validate` };
   const { kind, reason } = await siblings.ask();
-  if (host.rooted) return { ok: true };
+  if (isWarm(parts)) return { ok: true };
   const state = coldState(parts);
   if (kind === 'none') return { ok: true, note: `${state}, and no other replica can validate: ${reason}` };
   if (kind === 'graph') return { ok: false, reason: `${state}; another replica is validating: ${reason}` };
   return { ok: false, reason: `${state}, and it is unknown whether another replica can validate: ${reason}` };
 }
 
+/** A journal gap makes a render cold again, and reviews cannot run meanwhile. */
+function isWarm({ host }: ReadyParts): boolean {
+  return host.rooted && !host.rendersCold;
+}
+
 function ownGraph(parts: ReadyParts): HealthResult {
-  return parts.host.rooted ? { ok: true } : { ok: true, note: coldState(parts) };
+  return isWarm(parts) ? { ok: true } : { ok: true, note: coldState(parts) };
 }
 
 function coldState({ host }: ReadyParts): string {
   if (host.firstCheckSeconds !== undefined)
     return `first render not complete (its check has been running for ${host.firstCheckSeconds} s)`;
   const { done, known, stage } = host.progress;
-  return `first render not complete (${stage}, ${done} of ${known} instances)`;
+  return `${host.rooted ? 'full' : 'first'} render not complete (${stage}, ${done} of ${known} instances)`;
 }
 
 function reconcile({ coordinator: { problem, quarantined } }: ReadyParts): HealthResult {

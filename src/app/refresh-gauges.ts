@@ -10,7 +10,8 @@ export async function refreshGauges(
 ): Promise<void> {
   if (runtime === undefined) return metrics.setLevels({ coldRender: NONE });
   const { host, admission } = runtime;
-  if (!host.rooted) return metrics.setLevels({ coldRender: host.progress, queueLength: admission.queueLength });
+  if (!host.rooted || host.rendersCold)
+    return metrics.setLevels({ coldRender: host.progress, queueLength: admission.queueLength });
   metrics.setLevels({ coldRender: NONE });
   const status = await host.request('status', null).catch(() => undefined);
   if (status === undefined) return;

@@ -10,7 +10,7 @@ import { VerdictCache } from '../check/verdict-cache.js';
 import type { Cluster } from '../cluster/cluster.js';
 import type { RenderConfig } from '../config/render-config.js';
 import { Audit } from '../reconcile/audit.js';
-import { Coordinator, type ReconcileReport } from '../reconcile/coordinator.js';
+import { Coordinator, type ReconcileReport, STAYS } from '../reconcile/coordinator.js';
 import { ReconcileChecker } from '../reconcile/reconcile-checker.js';
 import type { OutcomeSink } from '../reconcile/outcome.js';
 import type { Fallback } from '../dataplane/fallback/fallback.js';
@@ -113,13 +113,14 @@ export function createRuntime(options: RuntimeOptions): Runtime {
           fallback: options.fallback,
           onFailed: () => coordinator.inputsChanged(),
         });
-  const admission = new Admission({
+  const admission: Admission = new Admission({
     policy,
     config,
     host,
     checker: observed,
     verdicts,
     onReview: options.onReview ?? (() => undefined),
+    renderProblem: () => coordinator.renderProblem?.replace(STAYS, ''),
     onInternalError: (text) => log.error({ text }, 'review failed with an internal error'),
   });
   const coordinator: Coordinator = new Coordinator({

@@ -13,11 +13,13 @@ import { tuneHeap } from '../util/heap-tuning.js';
 import { startHealthServer, startServer, type RunningServer } from '../server/https-server.js';
 import { createMetrics, type Metrics } from '../server/metrics.js';
 import { installShutdown } from '../server/shutdown.js';
-import { type LeaderTasks, type DutyFlags, openLeaderTasks } from './leader-tasks.js';
+import { type LeaderTasks, type DutyFlags, openLeaderTasks, registrationName } from './leader-tasks.js';
 import type { Iteration } from './iterations/iteration.js';
 import type { Iterations } from './iterations/iterations.js';
 import { loadCheckedConfig, parseCheckedObject } from './load.js';
 import { watchMemory } from './memory-watch.js';
+import { watchFailurePolicies } from './outage/failure-policies.js';
+import { webhookOf } from './outage/webhook-of.js';
 import { clientCheck, type ClientFlags, watchClients } from './startup/open-clients.js';
 import { type ClusterOptions, openCluster } from './startup/open-cluster.js';
 import { openFallback } from './startup/open-fallback.js';
@@ -120,6 +122,9 @@ async function openService(
   const { clusterFor, from, client } = await openCluster(options);
   opened.client = client;
   const leaderTasks = (opened.leaderTasks = await openLeaderTasks(config, options, client, log));
+  const policies = watchFailurePolicies(client, registrationName(options), log);
+  opened.watches.push(policies);
+  const namespace = ownNamespace(options.namespace);
   const ownTls = leaderTasks.certificate === undefined ? await ownCertificate(options, log) : undefined;
   const metrics = createMetrics();
   const ca = (): string | undefined => leaderTasks.certificate?.caBundle ?? ownTls?.ca;
@@ -178,6 +183,7 @@ async function openService(
     judgeInUse: () => iterations.current,
     whyNone: () => iterations.whyNone,
     registration: options.webhookConfiguration,
+    failsOpen: (request) => policies.ignores(webhookOf(request, namespace, iterations.current?.ownNames ?? {})),
     onReview,
   });
   const server = (opened.server = await startServer({

@@ -109,7 +109,7 @@ function warnings(flags: ManifestsOptions, { image, namespace, fullname, values 
 }
 
 function configWarnings(config: RenderConfig, options: InstallOptions): string[] {
-  const found = configMap(config, options).flatMap(applySizeWarnings);
+  const found = [...(config.warnings ?? []), ...configMap(config, options).flatMap(applySizeWarnings)];
   if (options.values.gatewayClass.create === true && !servesGateways(config))
     found.push(
       'no GatewayClass is printed, because Gateway API is off in this configuration (see docs/configuration.md).',

@@ -1,8 +1,9 @@
+import { fieldName } from './diagnostics.js';
 import { withoutResources } from './disabled-resources.js';
 import { merge } from './merge.js';
 import { MAIN_FILE } from './render-config.js';
 import { entriesOf, listAt, ownValue, valueAt } from './schema-issues.js';
-import { isRecord } from './schema.js';
+import { isRecord, shown } from './schema.js';
 
 // The chart derives RBAC rules from the same decisions, in templates/_config.tpl.
 
@@ -26,12 +27,24 @@ export function inheritedSpec(base: unknown, document: unknown): unknown {
   if (replacesMainFile(own))
     spec = merge(spec, { extraContext: { keepRateLimits: false }, watchedResources: { gateways: { enabled: false } } });
   const isWanted = valueAt(own, ['watchedResources', GATEWAYS, 'enabled']) === true;
-  if (!isWanted && collidesWithGateways(spec, own)) return withoutResources(spec, [GATEWAYS]);
+  if (!isWanted && gatewayClash(spec, own) !== undefined) return withoutResources(spec, [GATEWAYS]);
   // A watch that the document defines in full must not inherit a dependency on Gateways.
   const redefined = entriesOf(ownValue(own, 'watchedResources'))
     .filter(([alias, entry]) => ownValue(entry, 'kind') && valueAt(spec, ['watchedResources', alias, 'requires']))
     .map(([alias]) => [alias, null]);
   return merge(spec, { watchedResources: Object.fromEntries(redefined) as object });
+}
+
+/** Says why `inheritedSpec` turns Gateway API off, unless the document has chosen with `enabled`. */
+export function gatewayWarning(base: unknown, document: unknown): string | undefined {
+  const own = ownValue(document, 'spec');
+  if (typeof valueAt(own, ['watchedResources', GATEWAYS, 'enabled']) === 'boolean') return undefined;
+  const off = 'the shipped Gateway API support is off, so it serves no Gateway or HTTPRoute';
+  const field = `spec.watchedResources.${GATEWAYS}.enabled`;
+  if (replacesMainFile(own))
+    return `${off}: spec.outputs replaces ${MAIN_FILE}. Include the gateway-* snippets in it and set ${field} to true, or set it to false to silence this warning`;
+  const clash = gatewayClash(ownValue(base, 'spec'), own);
+  return clash && `${off}: ${clash}. Rename or remove yours, or set ${field} to false to silence this warning`;
 }
 
 /** Unlike other lists, `apply.kinds` adds to the inherited one, because inherited outputs need their kinds. */
@@ -57,34 +70,34 @@ function withNamespaces(spec: unknown, own: unknown): unknown {
   return merge(spec, { watchedResources: Object.fromEntries(limits) as object });
 }
 
-/** Whether the document defines a watch, component, group or output that the Gateway API support defines too. */
-function collidesWithGateways(spec: unknown, own: unknown): boolean {
+/** The first watch, component, group or output of the document that the Gateway API support defines too. */
+function gatewayClash(spec: unknown, own: unknown): string | undefined {
   const rest = withoutResources(spec, [GATEWAYS]);
   const keptGroups = entriesOf(ownValue(rest, 'components')).map(([, entry]) => ownValue(entry, 'group'));
-  const collides = (
+  const clash = (
     section: string,
     field: string,
     test: (isSameName: boolean, isSameValue: boolean, shipped: unknown) => boolean,
-  ): boolean => {
-    const defined = entriesOf(ownValue(own, section)).filter(([, entry]) => ownValue(entry, field));
-    return entriesOf(ownValue(spec, section)).some(
-      ([name, shipped]) =>
-        valueAt(rest, [section, name]) === undefined &&
-        defined.some(([key, entry]) =>
-          test(key === name, ownValue(entry, field) === ownValue(shipped, field), shipped),
-        ),
-    );
+  ): string | undefined => {
+    const removed = entriesOf(ownValue(spec, section)).filter(([name]) => valueAt(rest, [section, name]) === undefined);
+    for (const [key, entry] of entriesOf(ownValue(own, section))) {
+      const value = ownValue(entry, field);
+      if (!value) continue;
+      const found = removed.find(([name, shipped]) => test(key === name, value === ownValue(shipped, field), shipped));
+      if (found === undefined) continue;
+      const what = found[0] === key ? 'this name' : `the ${field} ${shown(value)}`;
+      return `${fieldName(['spec', section, key])} uses ${what}, which the shipped Gateway API support uses too`;
+    }
+    return undefined;
   };
   return (
-    collides('watchedResources', 'kind', (name, kind, shipped) =>
-      kind ? ownValue(shipped, 'review') === true : name,
-    ) ||
-    collides(
+    clash('watchedResources', 'kind', (name, kind, shipped) => (kind ? ownValue(shipped, 'review') === true : name)) ??
+    clash(
       'components',
       'group',
       (name, group, shipped) => name || (group && !keptGroups.includes(ownValue(shipped, 'group'))),
-    ) ||
-    collides('outputs', 'kind', (name) => name)
+    ) ??
+    clash('outputs', 'kind', (name) => name)
   );
 }
 

@@ -6,6 +6,7 @@ import { crossCheck, namesIn } from './cross-checks.js';
 import { Diagnostics, type FieldPath } from './diagnostics.js';
 import { withoutDisabled } from './disabled-resources.js';
 import { checkContextNames, extendDocument, withoutRemovals } from './extend.js';
+import { gatewayWarning } from './inherited-spec.js';
 import { parseRepairing } from './parse-repairing.js';
 import { CONFIG_FILE, readOrThrow, templateReader } from './read-files.js';
 import {
@@ -102,7 +103,8 @@ function parseSource(own: Source, checkTemplate: CheckTemplate): RenderConfig {
   refuseUnusedGroups(loaded, diagnostics);
   checkFallbacks(loaded, checkTemplate, diagnostics);
   throwAny(diagnostics.list);
-  return loaded;
+  const warning = base && gatewayWarning(base.root, own.root);
+  return warning === undefined ? loaded : { ...loaded, warnings: [warning] };
 }
 
 function mistakesOf({ diagnostics, templates }: Source, modules: RenderConfig['modules']): readonly ConfigDiagnostic[] {

@@ -247,6 +247,8 @@ export interface RenderConfig {
   readonly http?: HttpSettings | undefined;
   /** Free values of the operator; templates of outputs and components see them as `extraContext`. */
   readonly extraContext: { readonly [key: string]: Json };
+  /** Effects that the author may not intend. Every command and the server's log show them. */
+  readonly warnings?: readonly string[];
 }
 
 /** Every template and module of a configuration. */

@@ -2,11 +2,11 @@ import { newOrOld } from '../cluster/webhook/selection-condition.js';
 import type { MatchCondition } from '../cluster/webhook/webhook-configuration.js';
 import type { GatewayOwnership } from '../cluster/webhook/webhook-gateways.js';
 
-const GROUP = 'gateway.networking.k8s.io';
+export const GROUP = 'gateway.networking.k8s.io';
 export const IS_GATEWAY_API = `request.resource.group == '${GROUP}'`;
 
 /** The API server limits the length and the cost of an expression. */
-const MAX_NAMES = 250;
+export const MAX_NAMES = 250;
 
 /** The Gateway API requests that an outage must not block, as CEL expressions. */
 export function nonBlockingGatewayRequests({ classes, gateways }: GatewayOwnership): string[] {

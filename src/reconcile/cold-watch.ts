@@ -10,14 +10,14 @@ export class ColdWatch {
   #warned = false;
 
   constructor(
-    private readonly host: Pick<RenderHost, 'rooted' | 'progress'>,
+    private readonly host: Pick<RenderHost, 'rooted' | 'rendersCold' | 'progress'>,
     private readonly timeoutMs: number,
     private readonly log: Pick<Logger, 'warn'>,
   ) {}
 
   begin(): void {
     if (this.host.rooted) this.#warned = false;
-    if (this.host.rooted || this.#warned) return;
+    if (this.#warned) return;
     this.#timer = setTimeout(() => this.#warn(), this.timeoutMs);
     this.#timer.unref();
   }
@@ -31,6 +31,9 @@ export class ColdWatch {
   }
 
   #warn(): void {
+    const { rooted, rendersCold } = this.host;
+    // Only the render thread knows whether a render is warm.
+    if (rooted && !rendersCold) return;
     this.#warned = true;
     const { stage, done, known, heapMiB, instance } = this.host.progress;
     this.log.warn(
@@ -43,7 +46,7 @@ export class ColdWatch {
         effect: 'reviews are denied with 503 until it ends',
         fix: 'wait if "done" grows; raise memory and CPU if it is slow; if it stalls, check the instance named here: its template may be in an endless loop',
       },
-      'the first full render takes longer than render.timeout',
+      `${rooted ? 'a' : 'the first'} full render takes longer than render.timeout`,
     );
   }
 }

@@ -14,8 +14,12 @@ const PROGRESS: RenderProgress = {
 beforeEach(() => void jest.useFakeTimers());
 afterEach(() => void jest.useRealTimers());
 
-function open(): { watch: ColdWatch; host: { rooted: boolean; progress: RenderProgress }; lines: object[] } {
-  const host = { rooted: false, progress: PROGRESS };
+function open(): {
+  watch: ColdWatch;
+  host: { rooted: boolean; rendersCold: boolean; progress: RenderProgress };
+  lines: object[];
+} {
+  const host = { rooted: false, rendersCold: false, progress: PROGRESS };
   const lines: object[] = [];
   const warn = (fields: object, message: string): void => void lines.push({ ...fields, message });
   const watch = new ColdWatch(host, 30_000, { warn } as ConstructorParameters<typeof ColdWatch>[2]);
@@ -68,6 +72,18 @@ describe('the warning of a cold render', () => {
     watch.begin();
     jest.advanceTimersByTime(30_000);
     expect(lines).toHaveLength(2);
+  });
+
+  it('comes for each cold render after a journal gap', () => {
+    const { watch, host, lines } = open();
+    Object.assign(host, { rooted: true, rendersCold: true });
+    for (let gaps = 1; gaps <= 2; gaps++) {
+      watch.begin();
+      jest.advanceTimersByTime(30_000);
+      watch.end();
+      expect(lines).toHaveLength(gaps);
+    }
+    expect(lines[0]).toMatchObject({ message: 'a full render takes longer than render.timeout', done: 40 });
   });
 
   it('does not come after closing', () => {

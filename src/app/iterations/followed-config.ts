@@ -101,6 +101,7 @@ export abstract class FollowedConfig implements Iterations {
       this.said.over('problem');
       this.options.onInUse(config);
       this.options.log.info({ object: this.title, generation }, 'the RenderConfig is in use');
+      for (const warning of config.warnings ?? []) this.options.log.warn({ object: this.title, generation }, warning);
     } else if (outcome.kind === 'pending') this.#problem = { generation, ...outcome };
     else this.report({ generation, ...outcome });
   }

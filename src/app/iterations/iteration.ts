@@ -4,6 +4,7 @@ import type { Cluster, ClusterSink } from '../../cluster/cluster.js';
 import type { RenderConfig } from '../../config/render-config.js';
 import type { ReconcileReport } from '../../reconcile/coordinator.js';
 import type { ClusterReports } from '../cluster-reports.js';
+import { Owners, type OwnNames } from '../outage/owners.js';
 import { orClose } from '../../util/or-close.js';
 import { createRuntime, type Runtime, type RuntimeOptions } from '../runtime.js';
 
@@ -19,6 +20,7 @@ export interface IterationOptions extends RuntimeOptions {
  */
 export class Iteration {
   #under = 0;
+  #isSynced = false;
   readonly #stopping = new AbortController();
   #onIdle: () => void = () => undefined;
   /** For whoever waits for its first render. */
@@ -32,7 +34,15 @@ export class Iteration {
     /** Resolves when all objects were listed once. */
     readonly synced: Promise<void>,
     private readonly reports: ClusterReports | undefined,
-  ) {}
+    private readonly owners: Owners,
+  ) {
+    void synced.then(() => (this.#isSynced = true));
+  }
+
+  /** The classes and Gateways that are ours; nothing is known of them while a watch is behind. */
+  get ownNames(): OwnNames {
+    return this.#isSynced && this.cluster.problems.length === 0 ? this.owners.names : {};
+  }
 
   /** Begins to follow the objects and starts the thread. Nothing is rendered before `start`, or published before `lead`. */
   static async open(options: IterationOptions): Promise<Iteration> {
@@ -40,11 +50,20 @@ export class Iteration {
     // Before the thread starts: it is fed with what the first batch brought.
     const early: ((runtime: Runtime) => void)[] = [];
     let take = (deliver: (runtime: Runtime) => void): void => void early.push(deliver);
+    const owners = new Owners(config);
     const sink: ClusterSink = {
-      listed: (part, changes) => take(({ coordinator }) => coordinator.relist(part, changes)),
-      changed: (changes) => take(({ admission, coordinator }) => admission.shown(changes, coordinator.change(changes))),
+      listed: (part, changes) => {
+        owners.listed(part, changes);
+        take(({ coordinator }) => coordinator.relist(part, changes));
+      },
+      changed: (changes) => {
+        owners.changed(changes);
+        take(({ admission, coordinator }) => admission.shown(changes, coordinator.change(changes)));
+      },
     };
     const { synced } = await cluster.watch(log, reports?.before(sink) ?? sink);
+    // A directory of manifests does not send its first objects to the sink.
+    if (reports === undefined) owners.changed(await cluster.objects());
     const runtime = await orClose(cluster, () =>
       createRuntime({
         ...options,
@@ -59,7 +78,7 @@ export class Iteration {
     );
     take = (deliver) => deliver(runtime);
     early.forEach(take);
-    const iteration = new Iteration(config, cluster, runtime, synced, reports);
+    const iteration = new Iteration(config, cluster, runtime, synced, reports, owners);
     return iteration;
   }
 

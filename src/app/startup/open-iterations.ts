@@ -73,7 +73,10 @@ export async function openIterations(
 }
 
 function monitored(followed: FollowedConfig, metrics: Metrics): Iterations {
-  metrics.addCondition('rendergate_cold', () => followed.current?.runtime.host.rooted !== true);
+  metrics.addCondition('rendergate_cold', () => {
+    const host = followed.current?.runtime.host;
+    return host?.rooted !== true || host.rendersCold;
+  });
   metrics.addCondition('rendergate_audit_failing', () => followed.current?.runtime.audit?.problem !== undefined);
   metrics.addCondition('rendergate_config_rejected', () => followed.isRejected);
   metrics.addCondition('rendergate_reconcile_failing', () => {

@@ -1,4 +1,4 @@
-import { loadCheckedConfig } from '../../app/load.js';
+import { loadCommandConfig } from '../command-config.js';
 import { compare, readBaseline } from './compare.js';
 import { measure, type MeasureOptions } from './measure.js';
 import { Progress } from './progress.js';
@@ -12,7 +12,7 @@ export interface BenchOptions extends WorkloadOptions, MeasureOptions {
 
 export async function bench(options: BenchOptions): Promise<void> {
   const baseline = options.compare === undefined ? undefined : readBaseline(options.compare);
-  const config = loadCheckedConfig(options.config);
+  const config = loadCommandConfig(options.config);
   const cluster = await loadWorkload(options, config);
   const progress = new Progress();
   const report = await measure({ config, cluster, options, progress }).finally(() => progress.stop());

@@ -1,4 +1,4 @@
-import { loadCheckedConfig } from '../../app/load.js';
+import { loadCommandConfig } from '../command-config.js';
 import { apiClient, type ClusterOptions } from '../../app/startup/open-cluster.js';
 import { inNamespace } from '../../config/controller-resources.js';
 import type { RenderConfig } from '../../config/render-config.js';
@@ -22,7 +22,7 @@ interface Assessment {
 }
 
 export async function migrate(options: MigrateOptions): Promise<void> {
-  const config = loadCheckedConfig(options.config);
+  const config = loadCommandConfig(options.config);
   const classes = new IngressClasses(config, options.ingressClass);
   const isKube = (options.kube ?? options.kubeconfig ?? options.context) !== undefined;
   const { reports, isComplete } = await (isKube ? fromCluster : fromManifests)(options, config, classes);

@@ -6,7 +6,7 @@ import { objectLabel } from '../../render/protocol/keys.js';
 import { type ObjectRef, quarantineEffect } from '../../render/protocol/objects.js';
 import { UsageError } from '../../util/usage-error.js';
 import type { InputOptions } from '../../input/options.js';
-import { loadCheckedConfig } from '../../app/load.js';
+import { loadCommandConfig } from '../command-config.js';
 import { offline, problemOf, renderAgain } from './offline.js';
 
 export interface ExplainOptions extends InputOptions {
@@ -15,7 +15,7 @@ export interface ExplainOptions extends InputOptions {
 
 /** Exit code 1 when the object is not stored, what looks for it is printed all the same; 2 when nothing was rendered. */
 export async function explain(object: string, options: ExplainOptions): Promise<void> {
-  const config = loadCheckedConfig(options.config);
+  const config = loadCommandConfig(options.config);
   const ref = parseObject(object, config.watchedResources, options.namespace);
   const { cluster, summary } = loadServedResources(options, config);
   process.exitCode = await offline({ ...options, config, cluster }, async (ready) => {

@@ -6,7 +6,7 @@ import { warn } from '../../input/summary.js';
 import { objectLabel } from '../../render/protocol/keys.js';
 import type { FlatFile } from '../../render/protocol/outputs.js';
 import type { InputOptions } from '../../input/options.js';
-import { loadCheckedConfig } from '../../app/load.js';
+import { loadCommandConfig } from '../command-config.js';
 import { offline, type Offline, problemOf, renderAgain } from './offline.js';
 import { openFolder } from '../../app/startup/open-folder.js';
 import { fileMode } from '../../util/userlist-passwords.js';
@@ -21,7 +21,7 @@ export interface RenderOptions extends InputOptions {
  */
 export async function render(options: RenderOptions): Promise<void> {
   openFolder('--output', options.output);
-  const config = loadCheckedConfig(options.config);
+  const config = loadCommandConfig(options.config);
   const { cluster, summary } = loadServedResources(options, config);
   const code = await offline({ ...options, config, cluster, told: ['object quarantined'] }, (ready) =>
     writeRender(options.output, ready),

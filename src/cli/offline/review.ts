@@ -15,7 +15,8 @@ import type { ObjectChange } from '../../render/protocol/objects.js';
 import { compileDropped, ingest } from '../../store/canonical.js';
 import { UsageError } from '../../util/usage-error.js';
 import type { InputOptions } from '../../input/options.js';
-import { loadCheckedConfig, parseCheckedObject } from '../../app/load.js';
+import { parseCheckedObject } from '../../app/load.js';
+import { loadCommandConfig } from '../command-config.js';
 import { requestAbout } from './admission-request.js';
 import { offline, type Offline, problemOf } from './offline.js';
 import { findingsOf } from './review-findings.js';
@@ -53,7 +54,7 @@ interface ReviewRun {
 export async function review(options: ReviewOptions): Promise<void> {
   if (options.output === 'github' || options.output === 'sarif') guardStderr();
   // Before the first render, which takes a while: a mistake in the call is told at once.
-  const config = loadCheckedConfig(options.config);
+  const config = loadCommandConfig(options.config);
   if ([...options.filename, ...options.resources].filter((path) => path === '-').length > 1)
     throw new UsageError('standard input (-) can be read only once');
   const summary = new Summary('Review', 'judged');

@@ -1,6 +1,6 @@
 import { basename } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { loadCheckedConfig } from '../../app/load.js';
+import { loadCommandConfig } from '../command-config.js';
 import { createHaproxyChecker } from '../../check/haproxy-checker.js';
 import { type RenderConfig, USUAL_COMMAND } from '../../config/render-config.js';
 import { IngressClasses } from '../../input/ingress-classes.js';
@@ -36,7 +36,7 @@ export async function playground(options: PlaygroundOptions): Promise<void> {
 
 /** Reads the user's files once. No request reads or writes them. */
 export async function startPlayground(options: PlaygroundOptions): Promise<PlaygroundServer> {
-  const config = loadCheckedConfig(options.config);
+  const config = loadCommandConfig(options.config);
   const files = editableFiles(options.config, config);
   const notices: string[] = [];
   const hasInput =

@@ -1,5 +1,5 @@
 import { dirname, relative, resolve } from 'node:path';
-import { loadCheckedConfig } from '../../app/load.js';
+import { loadCommandConfig } from '../command-config.js';
 import { configFileOf } from '../../config/load-config.js';
 import { type RenderConfig, templatesOf } from '../../config/render-config.js';
 import { UsageError } from '../../util/usage-error.js';
@@ -34,7 +34,7 @@ export interface Report {
 export async function runSuite(options: SuiteOptions): Promise<Report> {
   const { filter, update = false, inputs = new Set<string>() } = options;
   const started = performance.now();
-  const config = loadCheckedConfig(options.config);
+  const config = loadCommandConfig(options.config);
   const directory = dirname(configFileOf(options.config));
   for (const { file, inherited } of templatesOf(config)) if (!inherited && file) inputs.add(resolve(directory, file));
   const files = await readAll(directory, config, inputs);

@@ -24,6 +24,7 @@ export interface WebhookMatch {
 
 export interface Webhook extends WebhookMatch {
   readonly name: string;
+  readonly failurePolicy?: string;
   readonly clientConfig?: { readonly caBundle?: string };
 }
 

@@ -66,6 +66,11 @@ export class RenderHost {
     return this.#rooted;
   }
 
+  /** Whether a cold render occupies the thread. With a root, reviews still cannot run until it ends. */
+  get rendersCold(): boolean {
+    return this.#thread.rendersCold;
+  }
+
   get lastLost(): string | undefined {
     return this.#lastLost;
   }

@@ -80,6 +80,10 @@ export class RenderThread {
     return this.#progress.reconciles;
   }
 
+  get rendersCold(): boolean {
+    return this.#progress.isCold;
+  }
+
   get lost(): boolean {
     return this.#lost !== undefined;
   }

@@ -17,7 +17,17 @@ export interface RenderProgress {
 export const RENDER_STAGES = ['idle', 'loading', 'instances', 'outputs', 'holding', 'fetching'] as const;
 export type RenderStage = (typeof RENDER_STAGES)[number];
 
-const WORDS = { stage: 0, done: 1, known: 2, heap: 3, cancel: 4, keyLength: 5, render: 6, request: 7 } as const;
+const WORDS = {
+  stage: 0,
+  done: 1,
+  known: 2,
+  heap: 3,
+  cancel: 4,
+  keyLength: 5,
+  render: 6,
+  request: 7,
+  cold: 8,
+} as const;
 /** No reconcile render is running: reviews are not cancelled so. */
 const NO_RENDER = 0;
 const KEY_OFFSET = 64;
@@ -82,7 +92,17 @@ export class ProgressBuffer {
     Atomics.store(this.#words, WORDS.render, render);
   }
 
+  /** Whether the running reconcile render is cold. After a journal gap it is, although there is an accepted root. */
+  get isCold(): boolean {
+    return Atomics.load(this.#words, WORDS.cold) === 1;
+  }
+
+  set isCold(isCold: boolean) {
+    Atomics.store(this.#words, WORDS.cold, Number(isCold));
+  }
+
   end(): void {
+    this.isCold = false;
     Atomics.store(this.#words, WORDS.render, NO_RENDER);
   }
 

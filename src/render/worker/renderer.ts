@@ -142,6 +142,7 @@ export class Renderer {
     const open = (resumes ? this.#suspended : undefined) ?? this.#open();
     this.#suspended = undefined;
     const { repaired, cold } = open;
+    this.context.progress.isCold = cold;
     try {
       const isFree = timeoutMs === undefined || (cold && !boundsCold);
       const bound = isFree ? undefined : timeoutMs * this.#patience - open.renderMs;

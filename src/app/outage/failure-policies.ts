@@ -1,0 +1,49 @@
+import type { Logger } from 'pino';
+import type { ApiClient } from '../../cluster/client/api-client.js';
+import { followObject } from '../../cluster/watch/follow-object.js';
+import {
+  BEST_EFFORT_WEBHOOK_NAME,
+  CONFIG_WEBHOOK_NAME,
+  CONFIGURATION,
+  DEPENDENCY_WEBHOOK_NAME,
+  WEBHOOK_NAME,
+  type WebhookConfiguration,
+} from '../../cluster/webhook/webhook-configuration.js';
+
+export interface FailurePolicies {
+  /** Whether the webhook of this name has `failurePolicy: Ignore`. */
+  ignores(webhook: string): boolean;
+  close(): void;
+}
+
+const IGNORED_BY_DEFAULT = [CONFIG_WEBHOOK_NAME, DEPENDENCY_WEBHOOK_NAME, BEST_EFFORT_WEBHOOK_NAME];
+const SPLIT = [DEPENDENCY_WEBHOOK_NAME, BEST_EFFORT_WEBHOOK_NAME];
+
+/**
+ * Follows the failure policies of a ValidatingWebhookConfiguration. Until it is read, every webhook counts as `Fail`. A
+ * server that is given none has the defaults of an install.
+ */
+export function watchFailurePolicies(
+  client: ApiClient | undefined,
+  name: string | undefined,
+  log: Logger,
+): FailurePolicies {
+  if (client === undefined || name === undefined)
+    return { ignores: (webhook) => IGNORED_BY_DEFAULT.includes(webhook), close: () => undefined };
+  let registered: WebhookConfiguration | undefined;
+  const watch = followObject<WebhookConfiguration>({
+    ...{ client, log, untilListed: 'of the reviews that cannot be judged, only deletions are admitted' },
+    object: { ...CONFIGURATION, name },
+    onObject: (object) => (registered = object),
+  });
+  watch.start();
+  return { ignores: (webhook) => isIgnored(registered, webhook), close: () => void watch.close() };
+}
+
+/** A registration of the first release sends every watched resource to one webhook. */
+export function isIgnored(registered: WebhookConfiguration | undefined, webhook: string): boolean {
+  const policyOf = (name: string): string | undefined =>
+    registered?.webhooks?.find((entry) => entry.name === name)?.failurePolicy;
+  const isSplit = SPLIT.every((name) => policyOf(name) !== undefined);
+  return policyOf(isSplit || webhook === CONFIG_WEBHOOK_NAME ? webhook : WEBHOOK_NAME) === 'Ignore';
+}

@@ -1,0 +1,94 @@
+import { describe, expect, it } from '@jest/globals';
+import type { AdmissionRequest } from '../../../src/admission/decode-review.js';
+import { isIgnored } from '../../../src/app/outage/failure-policies.js';
+import { Owners, type OwnNames } from '../../../src/app/outage/owners.js';
+import { webhookOf } from '../../../src/app/outage/webhook-of.js';
+import { loadConfig } from '../../../src/config/load-config.js';
+import { SHIPPED_CONFIG } from '../../support/project.js';
+
+const CORE = '';
+const NETWORKING = 'networking.k8s.io';
+const GATEWAY = 'gateway.networking.k8s.io';
+const OWN: OwnNames = { ingressClasses: ['ours'], gatewayClasses: ['ours'], gateways: ['shop/edge'] };
+
+function webhook(group: string, resource: string, fields: Partial<AdmissionRequest>, own = OWN): string {
+  const operation = fields.oldObject === undefined ? 'CREATE' : 'UPDATE';
+  const request = { group, resource, operation, namespace: 'shop', ...fields } as AdmissionRequest;
+  return webhookOf(request, 'gate', own).replace('.rendergate.dev', '');
+}
+
+const withSpec = (spec: object): Pick<AdmissionRequest, 'object'> => ({ object: { spec } });
+const OURS = withSpec({ ingressClassName: 'ours' });
+const OTHER = withSpec({ ingressClassName: 'other' });
+const DYING = { ...OURS.object, metadata: { deletionTimestamp: 'now', finalizers: ['a'] } };
+const FINALIZED = { ...DYING, metadata: { deletionTimestamp: 'now' } };
+
+describe('the webhook that matches a request', () => {
+  it.each<[string, string, string, Partial<AdmissionRequest>]>([
+    ['dependencies', CORE, 'services', {}],
+    ['dependencies', CORE, 'secrets', {}],
+    ['validate', CORE, 'configmaps', {}],
+    ['renderconfigs', CORE, 'configmaps', { namespace: 'gate' }],
+    ['validate', NETWORKING, 'ingresses', OURS],
+    ['validate', NETWORKING, 'ingresses', withSpec({})],
+    ['validate', NETWORKING, 'ingresses', { ...OTHER, oldObject: OURS.object }],
+    ['best-effort', NETWORKING, 'ingresses', OTHER],
+    ['best-effort', NETWORKING, 'ingresses', { ...OURS, namespace: 'gate' }],
+    ['best-effort', NETWORKING, 'ingresses', { object: FINALIZED, oldObject: DYING }],
+    ['validate', NETWORKING, 'ingresses', { object: { ...FINALIZED, spec: {} }, oldObject: DYING }],
+    ['validate', NETWORKING, 'ingressclasses', withSpec({})],
+    ['best-effort', NETWORKING, 'ingressclasses', { object: {}, oldObject: {} }],
+    ['best-effort', GATEWAY, 'referencegrants', {}],
+    ['validate', GATEWAY, 'gateways', withSpec({ gatewayClassName: 'ours' })],
+    ['best-effort', GATEWAY, 'gateways', withSpec({ gatewayClassName: 'other' })],
+    ['validate', GATEWAY, 'httproutes', withSpec({ parentRefs: [{ name: 'other' }, { name: 'edge' }] })],
+    ['best-effort', GATEWAY, 'httproutes', withSpec({ parentRefs: [{ name: 'edge', namespace: 'blog' }] })],
+  ])('is %s for %s/%s %j', (expected, group, resource, fields) => {
+    expect(webhook(group, resource, fields)).toBe(expected);
+  });
+
+  it('is the blocking one while ownership is unknown, or there are too many Gateways to name', () => {
+    expect(webhook(NETWORKING, 'ingresses', OTHER, {})).toBe('validate');
+    expect(webhook(GATEWAY, 'httproutes', withSpec({}), {})).toBe('validate');
+    const gateways = Array.from({ length: 251 }, (_, at) => `shop/${at}`);
+    expect(webhook(GATEWAY, 'httproutes', withSpec({}), { ...OWN, gateways })).toBe('validate');
+  });
+});
+
+it('takes failure policies from the registration, and assumes Fail without one', () => {
+  const registered = (policies: Record<string, string>): Parameters<typeof isIgnored>[0] => ({
+    metadata: { name: 'rendergate', uid: '', resourceVersion: '' },
+    webhooks: Object.entries(policies).map(([name, failurePolicy]) => ({
+      name: `${name}.rendergate.dev`,
+      failurePolicy,
+    })),
+  });
+  const registrations = [
+    registered({ validate: 'Fail', dependencies: 'Ignore', 'best-effort': 'Ignore' }),
+    registered({ validate: 'Fail', dependencies: 'Fail', 'best-effort': 'Ignore' }),
+    registered({ validate: 'Fail' }),
+    undefined,
+  ];
+  expect(registrations.map((one) => isIgnored(one, 'dependencies.rendergate.dev'))).toEqual([
+    true,
+    false,
+    false,
+    false,
+  ]);
+});
+
+it('follows which classes and Gateways are ours', () => {
+  const owners = new Owners(loadConfig(SHIPPED_CONFIG));
+  const change = (alias: string, namespace: string, name: string, spec: object) =>
+    ({ alias, namespace, name, text: JSON.stringify({ spec }) }) as const;
+  owners.changed([
+    change('ingressclasses', '', 'ours', { controller: 'rendergate.dev/haproxy' }),
+    change('ingressclasses', '', 'other', { controller: 'example.org/other' }),
+    change('gatewayclasses', '', 'ours', { controllerName: 'rendergate.dev/haproxy' }),
+    change('gateways', 'shop', 'edge', { gatewayClassName: 'ours' }),
+    change('gateways', 'blog', 'edge', { gatewayClassName: 'other' }),
+  ]);
+  expect(owners.names).toEqual(OWN);
+  owners.listed({ alias: 'gateways' }, []);
+  expect(owners.names).toEqual({ ...OWN, gateways: [] });
+});

@@ -1,0 +1,59 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, describe, expect, it } from '@jest/globals';
+import { parseCheckedObject } from '../../src/app/load.js';
+import { SHIPPED_CONFIG } from '../support/project.js';
+import { makeScratch } from '../support/scratch.js';
+import { startServe } from '../support/server.js';
+import { rendergate } from './run-cli.js';
+
+const scratch = makeScratch('rg-clash-');
+afterAll(() => scratch.remove());
+
+const document = (spec: object): Record<string, unknown> => ({
+  apiVersion: 'rendergate.dev/v1alpha1',
+  kind: 'RenderConfig',
+  metadata: { name: 'own' },
+  spec: { extends: 'shipped', ...spec },
+});
+const CLASH = {
+  components: { mine: { source: 'ingresses', group: 'routes', kind: 'text', template: '' } },
+  outputs: { 'mine.txt': { kind: 'text', template: "<%~ group('routes') %>" } },
+};
+const WARNING =
+  'Gateway API support is off, so it serves no Gateway or HTTPRoute: spec.components.mine uses the group "routes"';
+
+describe('a configuration that turns Gateway API off as a side effect', () => {
+  const config = join(scratch.path, 'rendergate.yaml');
+  const resources = scratch.folder('resources');
+  writeFileSync(config, JSON.stringify(document(CLASH)));
+
+  it.each([
+    ['config'],
+    ['manifests'],
+    ['validate'],
+    ['render', '--resources', resources, '--output', join(scratch.path, 'rendered')],
+    ['review', '--resources', resources, '-f', resources],
+  ])('is reported once by %s', async (...args) => {
+    const { stderr } = await rendergate([...args, '--config', config]);
+    expect(stderr.split(WARNING)).toHaveLength(2);
+  });
+
+  it('is reported in the log', async () => {
+    const server = await startServe({ config, resources, output: join(scratch.path, 'out') });
+    try {
+      expect(await server.log.wait(({ msg }) => String(msg).includes(WARNING))).toMatchObject({ level: 40 });
+    } finally {
+      await server.stop();
+    }
+  });
+
+  it('is reported if it replaces haproxy.cfg, and not if it sets enabled itself', () => {
+    const warnings = (spec: object): unknown => parseCheckedObject(document(spec)).warnings;
+    const template = readFileSync(join(SHIPPED_CONFIG, 'templates/haproxy.cfg.eta'), 'utf8');
+    const replaced = { outputs: { 'haproxy.cfg': { template } } };
+    expect(warnings(replaced)).toEqual([expect.stringContaining('spec.outputs replaces haproxy.cfg')]);
+    expect(warnings({ ...CLASH, watchedResources: { gateways: { enabled: false } } })).toBeUndefined();
+    expect(warnings({})).toBeUndefined();
+  });
+});
