@@ -1,8 +1,14 @@
 import { request } from 'node:http';
 import { connect } from 'node:net';
-import pino from 'pino';
+import pino, { type Logger } from 'pino';
+import { parseDocument } from 'yaml';
 import { LocalRunner } from '../check/local-runner.js';
-import { loadConfig } from '../config/load-config.js';
+import { configFileOf, loadConfig } from '../config/load-config.js';
+import { parseConfigObject } from '../config/parse-config.js';
+import { readOrThrow } from '../config/read-files.js';
+import { type CheckSettings, ConfigError } from '../config/render-config.js';
+import { valueAt } from '../config/schema-issues.js';
+import { API_VERSION, KIND, SHIPPED } from '../config/schema.js';
 import { startCheckerServer } from '../server/checker-server.js';
 import { installShutdown } from '../server/shutdown.js';
 
@@ -23,12 +29,44 @@ const PROBE_MS = 20_000;
 export async function checker(options: CheckerOptions): Promise<void> {
   if (options.probe) return probe(options.socket);
   const log = pino({ level: options.logLevel, base: null });
-  const settings = loadConfig(options.config).check;
+  const settings = checkSettings(options.config, log);
   const runner = new LocalRunner({ settings, log: (message, fields) => log.warn(fields, message) });
   const server = await startCheckerServer({ socket: options.socket, runner, settings, log });
   const [version = 'unknown', network] = await Promise.all([runner.probeVersion(), networkState()]);
   log.info({ socket: options.socket, version, network }, 'listening');
   installShutdown({ startDraining: () => undefined, propagationMs: 0, close: () => server.close() }, log);
+}
+
+/**
+ * The server falls back on its last accepted configuration if the file is invalid, and needs a checker for that. So this
+ * takes the file's `check` section if that part is valid, and the defaults otherwise. A missing file still throws.
+ */
+function checkSettings(path: string, log: Logger): CheckSettings {
+  const text = readOrThrow(configFileOf(path));
+  const only = (check: unknown): CheckSettings =>
+    parseConfigObject({
+      apiVersion: API_VERSION,
+      kind: KIND,
+      metadata: { name: 'checker' },
+      spec: { extends: SHIPPED, check },
+    }).check;
+  try {
+    const { check, warnings = [] } = loadConfig(path);
+    for (const warning of warnings) log.warn(warning);
+    return check;
+  } catch (error) {
+    if (!(error instanceof ConfigError)) throw error;
+    const report = (effect: string): void =>
+      log.error({ problem: error.message, effect }, 'the RenderConfig is invalid');
+    try {
+      const settings = only(valueAt(parseDocument(text).toJS(), ['spec', 'check']) ?? {});
+      report('only its check section is used');
+      return settings;
+    } catch {
+      report('the default check settings are used until the checker restarts');
+      return only({});
+    }
+  }
 }
 
 /** `closed` below deploy/no-network.pl: then not even this machine can be asked. */

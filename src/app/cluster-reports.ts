@@ -158,7 +158,7 @@ export async function openReports(options: ReportOptions): Promise<ClusterReport
   return reports;
 }
 
-function ownPod(namespace: string): Regarding | undefined {
+export function ownPod(namespace: string): Regarding | undefined {
   const { POD_NAME: name, POD_UID: uid } = process.env;
   if (name === undefined) return undefined;
   return { apiVersion: 'v1', kind: 'Pod', namespace, name, ...(uid === undefined ? {} : { uid }) };

@@ -18,7 +18,7 @@ import { type PublishTarget, withTargets } from '../dataplane/publish/publish-ta
 import { createPublisher } from '../dataplane/publish/publish-directory.js';
 import type { Reloader } from '../dataplane/reload/reload.js';
 import type { Applier, ApplyReport } from '../reconcile/resource-loop.js';
-import { type QuarantineRecord, verdictIn } from '../render/protocol/objects.js';
+import { type ObjectRef, type QuarantineRecord, verdictIn } from '../render/protocol/objects.js';
 import { HttpInputs, type UrlBounds } from '../http/http-inputs.js';
 import { RenderHost } from '../render/host/render-host.js';
 import { answerNeeds } from './answer-needs.js';
@@ -73,6 +73,8 @@ export interface Runtime {
   /** Undefined in offline commands. */
   readonly audit: Audit | undefined;
   readonly checker: Checker;
+  /** What was in quarantine before this runtime started. */
+  readonly restored: readonly ObjectRef[];
   close(): Promise<void>;
 }
 
@@ -151,7 +153,16 @@ export function createRuntime(options: RuntimeOptions): Runtime {
     onAccepted: (revision) => admission.ledger.accepted(revision),
     ...(options.onReconcile === undefined ? {} : { onReport: options.onReconcile }),
   });
-  return { host, coordinator, admission, audit, checker, close: () => closeAll(coordinator, host, checker, inputs) };
+  const restored = state.read()?.entries ?? [];
+  return {
+    host,
+    coordinator,
+    admission,
+    audit,
+    checker,
+    restored,
+    close: () => closeAll(coordinator, host, checker, inputs),
+  };
 }
 
 /** Whoever reads URLs for templates; undefined where the configuration names none that may be read. */
@@ -167,7 +178,11 @@ function openInputs(
   });
 }
 
-function openChecker({ config: { check: settings }, checkerSocket: socket, log }: RuntimeOptions): Checker {
+export function openChecker({
+  config: { check: settings },
+  checkerSocket: socket,
+  log,
+}: Pick<RuntimeOptions, 'config' | 'checkerSocket' | 'log'>): Checker {
   if (socket !== undefined) return createRemoteChecker({ settings, socket, log });
   return createHaproxyChecker({ settings, log: (message, fields) => log.warn(fields, message) });
 }

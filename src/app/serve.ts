@@ -5,7 +5,7 @@ import type { HaproxyChecker } from '../check/haproxy-checker.js';
 import { ReviewRouter } from '../admission/review-router.js';
 import type { ApiClient } from '../cluster/client/api-client.js';
 import type { Siblings } from '../cluster/leader/siblings.js';
-import type { RenderConfig } from '../config/render-config.js';
+import { ConfigError, type RenderConfig } from '../config/render-config.js';
 import { DEFAULT_BODY_BYTES } from '../config/schema.js';
 import type { ReconcileReport } from '../reconcile/coordinator.js';
 import { VersionWatch } from '../dataplane/reload/version-watch.js';
@@ -13,10 +13,13 @@ import { tuneHeap } from '../util/heap-tuning.js';
 import { startHealthServer, startServer, type RunningServer } from '../server/https-server.js';
 import { createMetrics, type Metrics } from '../server/metrics.js';
 import { installShutdown } from '../server/shutdown.js';
+import { openAcceptedConfig } from './accepted/accepted-config.js';
+import { openConfigEvents } from './accepted/config-events.js';
+import { loadWithSource, type SourcedConfig } from './accepted/config-source.js';
 import { type LeaderTasks, type DutyFlags, openLeaderTasks, registrationName } from './leader-tasks.js';
 import type { Iteration } from './iterations/iteration.js';
 import type { Iterations } from './iterations/iterations.js';
-import { loadCheckedConfig, parseCheckedObject } from './load.js';
+import { parseCheckedObject } from './load.js';
 import { watchMemory } from './memory-watch.js';
 import { watchFailurePolicies } from './outage/failure-policies.js';
 import { webhookOf } from './outage/webhook-of.js';
@@ -78,8 +81,19 @@ export async function serve(options: ServeOptions): Promise<void> {
     },
     log,
   );
-  const config = options.renderConfig === undefined ? loadCheckedConfig(options.config) : undefined;
-  await startService(config, options, log, { opened });
+  await startFrom(options.renderConfig === undefined ? loadOrError(options.config) : undefined, options, log, {
+    opened,
+  });
+}
+
+/** An invalid file ends the process only if there is no accepted configuration to fall back on. */
+function loadOrError(path: string): SourcedConfig | ConfigError {
+  try {
+    return loadWithSource(path);
+  } catch (error) {
+    if (error instanceof ConfigError) return error;
+    throw error;
+  }
 }
 
 /** For the demo and for benchmarks. */
@@ -95,15 +109,26 @@ export interface ServiceExtra {
  * name. The plain port answers from the beginning and says what is waited for; HTTPS follows with the certificate, before the
  * first render has ended, so that reviews meet the gate and not a closed port. Leaves nothing open when it rejects.
  */
-export async function startService(
+export function startService(
   config: RenderConfig | undefined,
   options: ServeOptions,
   log: Logger,
   extra: ServiceExtra = {},
 ): Promise<Service> {
+  return startFrom(config && { config }, options, log, extra);
+}
+
+type FirstConfig = SourcedConfig | ConfigError | undefined;
+
+async function startFrom(
+  first: FirstConfig,
+  options: ServeOptions,
+  log: Logger,
+  extra: ServiceExtra,
+): Promise<Service> {
   const { opened = { watches: [] } } = extra;
   try {
-    return await openService(config, options, log, { ...extra, opened });
+    return await openService(first, options, log, { ...extra, opened });
   } catch (error) {
     await closeOpened(opened);
     throw error;
@@ -111,7 +136,7 @@ export async function startService(
 }
 
 async function openService(
-  config: RenderConfig | undefined,
+  first: FirstConfig,
   options: ServeOptions,
   log: Logger,
   extra: ServiceExtra & { readonly opened: Opened },
@@ -121,7 +146,10 @@ async function openService(
   const clients = clientCheck(options);
   const { clusterFor, from, client } = await openCluster(options);
   opened.client = client;
+  const config = first instanceof ConfigError ? undefined : first?.config;
   const leaderTasks = (opened.leaderTasks = await openLeaderTasks(config, options, client, log));
+  const accepted = await openAcceptedConfig(options, client, leaderTasks, log);
+  if (first instanceof ConfigError && (await accepted.load()) === undefined) throw first;
   const policies = watchFailurePolicies(client, registrationName(options), log);
   opened.watches.push(policies);
   const namespace = ownNamespace(options.namespace);
@@ -164,8 +192,11 @@ async function openService(
     onApply: metrics.recordApply,
     ...(extra.checker === undefined ? {} : { checker: extra.checker }),
   };
-  const iterations = (opened.iterations = await openIterations(config, options, {
-    ...{ clusterFor, client, leaderTasks, log, shared, metrics },
+  const events = await openConfigEvents(client, namespace, metrics, log);
+  opened.watches.push(events);
+  const iterations = (opened.iterations = await openIterations(first, options, {
+    ...{ clusterFor, client, leaderTasks, log, shared, metrics, accepted },
+    onRejected: (note) => events.rejected(note),
     onOpen: (iteration) =>
       void checkerVersion(iteration).then((version) => log.info({ version: version ?? 'unknown' }, 'checker')),
   }));

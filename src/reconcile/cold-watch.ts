@@ -32,8 +32,8 @@ export class ColdWatch {
 
   #warn(): void {
     const { rooted, rendersCold } = this.host;
-    // Only the render thread knows whether a render is warm.
-    if (rooted && !rendersCold) return;
+    // The render is warm, or the thread has not begun it yet.
+    if (rooted && !rendersCold) return void this.#timer?.refresh();
     this.#warned = true;
     const { stage, done, known, heapMiB, instance } = this.host.progress;
     this.log.warn(

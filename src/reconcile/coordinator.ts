@@ -29,6 +29,8 @@ export interface ReconcileReport {
   /** `accepted`: by a follower, which publishes nothing. `cancelled`: with the leadership term, or another cycle comes to it. */
   readonly result: 'published' | 'unchanged' | 'accepted' | 'refused' | 'unchecked' | 'failed' | 'cancelled';
   readonly seconds: number;
+  /** The cycle failed, but the next one may get further without any change. */
+  readonly continues?: boolean;
 }
 
 export interface CoordinatorOptions extends DeploymentOptions {
@@ -77,6 +79,7 @@ export class Coordinator {
   #eventTimer: NodeJS.Timeout | undefined;
   #lastProblem: string | undefined;
   #started = false;
+  #continues = false;
   #restored: readonly ObjectRef[];
   readonly #closing = new AbortController();
   readonly #roles: Roles;
@@ -221,11 +224,13 @@ export class Coordinator {
     this.#acting = this.#roles.current;
     clearTimeout(this.#retry);
     const started = performance.now();
+    this.#continues = false;
     this.#inputs.pause();
     try {
       const report = await this.#cycle();
       const result = this.#isCut && report.result !== 'published' ? 'cancelled' : report.result;
-      this.options.onReport?.({ ...report, result, seconds: (performance.now() - started) / 1000 });
+      const seconds = (performance.now() - started) / 1000;
+      this.options.onReport?.({ ...report, result, seconds, ...(this.#continues ? { continues: true } : {}) });
     } catch (error) {
       if (error instanceof ThreadLost) this.#trigger.fire();
       else this.#fail(internalError(error));
@@ -325,6 +330,7 @@ export class Coordinator {
   }
 
   #tryAgain(when: 'now' | 'later' | undefined): void {
+    this.#continues = when !== undefined;
     if (when === 'now') this.#trigger.fire(true);
     if (when === 'later') this.#repeatLater();
   }

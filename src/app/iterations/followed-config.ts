@@ -2,15 +2,20 @@ import type { Logger } from 'pino';
 import { LogDeduplicator } from '../../util/log-deduplicator.js';
 import type { RenderConfig } from '../../config/render-config.js';
 import type { HealthCheck, HealthResult } from '../../server/contract.js';
+import type { AcceptedConfig } from '../accepted/accepted-config.js';
 import type { Iteration } from './iteration.js';
-import { type Candidate, IterationSwap, type Outcome } from './iteration-swap.js';
+import { type Candidate, FALLBACK, IterationSwap, type Outcome } from './iteration-swap.js';
 import type { Iterations } from './iterations.js';
+import type { Cause } from './trial.js';
 
 export interface FollowOptions {
   /** Opens an iteration that publishes only in terms which it is given. */
   readonly open: (config: RenderConfig, generation: number) => Promise<Iteration>;
   /** Told of each configuration that comes into use. */
   readonly onInUse: (config: RenderConfig) => void;
+  readonly accepted?: AcceptedConfig;
+  /** Called once with the cause and effect of each rejection. */
+  readonly onRejected?: (note: string) => void;
   readonly log: Logger;
 }
 
@@ -19,6 +24,7 @@ export interface Problem {
   readonly generation: number | undefined;
   readonly kind: 'invalid' | 'refused' | 'failing' | 'pending' | 'missing';
   readonly message: string;
+  readonly cause?: Cause;
 }
 
 /**
@@ -45,7 +51,9 @@ export abstract class FollowedConfig implements Iterations {
     this.swap = new IterationSwap({
       first,
       open: (candidate) => this.#open(candidate),
-      onOutcome: (candidate, outcome) => this.onOutcome(candidate, outcome),
+      lastAccepted: async (except) => options.accepted?.load(except),
+      onOutcome: (candidate, outcome) =>
+        candidate.generation === FALLBACK ? this.#onFallback(candidate, outcome) : this.onOutcome(candidate, outcome),
     });
   }
 
@@ -59,7 +67,7 @@ export abstract class FollowedConfig implements Iterations {
 
   /** Whether the newest configuration cannot be used. One that is still being tried is not rejected. */
   get isRejected(): boolean {
-    return this.standing !== undefined && this.standing.kind !== 'pending';
+    return this.standing !== undefined && isRejection(this.standing);
   }
 
   get checks(): readonly HealthCheck[] {
@@ -86,19 +94,38 @@ export abstract class FollowedConfig implements Iterations {
   #health(): HealthResult {
     const { generation } = this.swap;
     const problem = this.standing;
-    if (generation === undefined && (this.current === undefined || this.#problem?.kind === 'failing'))
+    if (
+      generation === undefined &&
+      (this.current === undefined || this.#problem?.kind === 'failing' || this.swap.triesFallback)
+    )
       return { ok: false, reason: this.whyNone };
-    if (problem === undefined)
-      return generation === undefined ? { ok: true } : { ok: true, note: `generation ${generation}` };
+    if (problem === undefined) return generation === undefined ? { ok: true } : { ok: true, note: nameOf(generation) };
     const which = problem.generation === undefined ? 'it' : `generation ${problem.generation}`;
-    const inUse = generation === undefined ? '' : `generation ${generation} is in use; `;
+    const inUse = generation === undefined ? '' : `${nameOf(generation)} is in use; `;
     return { ok: true, note: `${inUse}${which}: ${firstLine(problem.message)}` };
   }
 
-  protected onOutcome({ generation, config }: Candidate, outcome: Outcome): void {
+  /** The problem of the newest configuration stands, whatever becomes of the fallback. */
+  #onFallback({ config }: Candidate, outcome: Outcome): void {
+    const { log, onInUse } = this.options;
+    if (outcome.kind === 'in-use') {
+      onInUse(config);
+      log.warn({ object: this.title }, 'the last accepted RenderConfig is in use');
+      this.onFallbackInUse();
+    } else if (outcome.kind !== 'pending' && this.said.isNews('fallback', outcome.message))
+      log.error({ problem: outcome.message }, 'the last accepted RenderConfig was not activated');
+  }
+
+  /** Reports the problem again, because its effect has changed. */
+  protected onFallbackInUse(): void {
+    if (this.standing !== undefined && isRejection(this.standing)) this.tell(this.standing);
+  }
+
+  protected onOutcome({ generation, config, source }: Candidate, outcome: Outcome): void {
     if (outcome.kind === 'in-use') {
       this.#problem = undefined;
       this.said.over('problem');
+      if (source !== undefined) this.options.accepted?.save(source);
       this.options.onInUse(config);
       this.options.log.info({ object: this.title, generation }, 'the RenderConfig is in use');
       for (const warning of config.warnings ?? []) this.options.log.warn({ object: this.title, generation }, warning);
@@ -117,8 +144,10 @@ export abstract class FollowedConfig implements Iterations {
   }
 
   /** Once, in the log. */
-  protected tell({ generation, kind, message }: Problem): void {
-    if (!this.said.isNews('problem', `${generation} ${message}`)) return;
+  protected tell(problem: Problem): void {
+    const { generation, kind, message } = problem;
+    if (!this.said.isNews('problem', `${generation} ${message} ${this.swap.generation === FALLBACK}`)) return;
+    if (isRejection(problem)) this.options.onRejected?.(`${this.title} was not activated; ${this.effect}: ${message}`);
     const fix =
       kind === 'failing' ? 'resolve the reported problem, or correct the RenderConfig' : 'correct the RenderConfig';
     this.options.log.error(
@@ -131,8 +160,16 @@ export abstract class FollowedConfig implements Iterations {
     const { generation } = this.swap;
     return generation === undefined
       ? 'no configuration is active yet, so reviews cannot be judged'
-      : `generation ${generation} stays in use`;
+      : `${nameOf(generation)} stays in use`;
   }
+}
+
+function isRejection({ kind, cause }: Problem): boolean {
+  return kind !== 'pending' && cause !== 'checker' && cause !== 'objects';
+}
+
+function nameOf(generation: number): string {
+  return generation === FALLBACK ? 'the last accepted configuration' : `generation ${generation}`;
 }
 
 export function firstLine(text: string): string {

@@ -9,32 +9,33 @@ import { type FileWatch, rereadFiles } from '../../server/watched-files.js';
 import { FollowedConfig, type FollowOptions } from './followed-config.js';
 import type { Iteration } from './iteration.js';
 import type { Candidate, Outcome } from './iteration-swap.js';
-import { loadCheckedConfig } from '../load.js';
+import { loadWithSource, type SourcedConfig } from '../accepted/config-source.js';
 
 /**
  * Follows the file that the program was started with, and the template and module files that it names. Each content that can be used is
  * a generation, counted from the start; one that can't changes nothing.
  */
 export class FollowedFile extends FollowedConfig {
-  #newest: Candidate;
+  #newest: Candidate | undefined;
   #files: readonly string[] = [];
   /** Of the files when they were loaded last; undefined: they have to be loaded again. */
   #stamps: readonly string[] | undefined;
   #watch: FileWatch | undefined;
 
-  /** `path`: as `loadCheckedConfig` takes it; empty: there is no file to follow. `first`: its iteration, open already. */
+  /** `path`: as `loadCheckedConfig` takes it; empty: there is no file to follow. Without `first` it is loaded again. */
   constructor(
     private readonly path: string,
-    first: Iteration,
+    first: (SourcedConfig & { readonly iteration: Iteration }) | undefined,
     options: FollowOptions,
   ) {
-    super(path, options, first);
-    this.#newest = { config: first.config, generation: 1, wasRefused: false };
+    super(path, options, first?.iteration);
+    this.#newest = first && { config: first.config, source: first.source, generation: 1, wasRefused: false };
   }
 
   start(): void {
-    this.swap.offer(this.#newest);
-    if (this.path !== '') this.#follow(this.#newest.config);
+    if (this.path !== '') this.#follow(this.#newest?.config);
+    if (this.#newest === undefined) this.#reread();
+    else this.swap.offer(this.#newest);
   }
 
   override async close(): Promise<void> {
@@ -42,15 +43,17 @@ export class FollowedFile extends FollowedConfig {
     await super.close();
   }
 
-  /** A first render that fails goes on, and its log and other entries of /readyz tell of it: no reason not to be Ready. */
+  /** A first render that is held up by something else than its configuration goes on, and other entries of /readyz report it. */
   protected override onOutcome(candidate: Candidate, outcome: Outcome): void {
-    if (outcome.kind !== 'failing') super.onOutcome(candidate, outcome);
+    const isHeldUp = outcome.kind === 'failing' && outcome.cause !== 'config' && this.swap.generation === undefined;
+    if (!isHeldUp) super.onOutcome(candidate, outcome);
   }
 
   /** Another configuration may name other files. */
-  #follow(config: RenderConfig): void {
+  #follow(config: RenderConfig | undefined): void {
     const document = configFileOf(this.path);
-    this.#files = [document, ...templateFiles(document, config).map(({ path }) => join(dirname(document), path))];
+    const named = config === undefined ? [] : templateFiles(document, config);
+    this.#files = [document, ...named.map(({ path }) => join(dirname(document), path))];
     this.#watch?.close();
     this.#watch = rereadFiles({ files: this.#files, reread: () => this.#reread(), log: this.options.log });
   }
@@ -61,26 +64,31 @@ export class FollowedFile extends FollowedConfig {
     if (isDeepStrictEqual(stamps, this.#stamps)) return;
     this.#stamps = undefined;
     try {
-      this.#onConfig(loadCheckedConfig(this.path));
+      this.#onConfig(loadWithSource(this.path));
       this.#stamps = stamps;
     } catch (error) {
       const message = messageOf(error);
-      this.unusable = { generation: this.#newest.generation + 1, kind: 'invalid', message };
+      this.unusable = { generation: this.#nextGeneration, kind: 'invalid', message };
       // No file says any more what is being tried. A first configuration has nothing in its place.
       if (this.swap.generation !== undefined) this.swap.withdraw();
+      this.swap.fallBack();
       this.tell(this.unusable);
     }
   }
 
-  #onConfig(config: RenderConfig): void {
+  get #nextGeneration(): number {
+    return (this.#newest?.generation ?? 0) + 1;
+  }
+
+  #onConfig({ config, source }: SourcedConfig): void {
     const isMended = this.unusable !== undefined;
     if (isMended) this.said.over('problem');
     this.unusable = undefined;
-    if (isDeepStrictEqual(config, this.#newest.config)) {
+    if (this.#newest !== undefined && isDeepStrictEqual(config, this.#newest.config)) {
       if (isMended && this.swap.generation !== undefined) this.swap.offer(this.#newest);
       return;
     }
-    this.#newest = { config, generation: this.#newest.generation + 1, wasRefused: false };
+    this.#newest = { config, source, generation: this.#nextGeneration, wasRefused: false };
     this.#follow(config);
     this.swap.offer(this.#newest);
   }

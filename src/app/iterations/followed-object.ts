@@ -11,6 +11,7 @@ import { objectMistakes } from '../../config/object-mistakes.js';
 import { ConfigError } from '../../config/render-config.js';
 import { firstLine, FollowedConfig, type FollowOptions, type Problem } from './followed-config.js';
 import type { Candidate, Outcome } from './iteration-swap.js';
+import { objectSource } from '../accepted/config-source.js';
 import { parseCheckedObject } from '../load.js';
 import { ownName } from '../../util/own-namespace.js';
 
@@ -67,7 +68,8 @@ export class FollowedObject extends FollowedConfig {
     try {
       const config = parseCheckedObject(object);
       this.unusable = undefined;
-      this.swap.offer({ config, generation, wasRefused: wasRefused(object) });
+      const source = objectSource(object, object.metadata.name);
+      this.swap.offer({ config, source, generation, wasRefused: wasRefused(object) });
     } catch (error) {
       this.#onInvalid(generation, messageOf(error));
     }
@@ -77,6 +79,7 @@ export class FollowedObject extends FollowedConfig {
     this.#seen = '';
     this.swap.withdraw();
     this.unusable = { generation: undefined, kind: 'missing', message: 'there is no such object; apply one' };
+    this.swap.fallBack();
     this.stand();
     if (!this.said.isNews('missing', '')) return;
     const { effect } = this;
@@ -88,6 +91,7 @@ export class FollowedObject extends FollowedConfig {
     // A first configuration has nothing in its place.
     if (this.swap.generation !== undefined) this.swap.withdraw();
     this.unusable = { generation, kind: 'invalid', message };
+    this.swap.fallBack();
     this.tell(this.unusable);
     this.stand();
     this.#tellInvalid(generation, message);
@@ -105,6 +109,11 @@ export class FollowedObject extends FollowedConfig {
   protected override report(problem: Problem): void {
     super.report(problem);
     this.stand();
+  }
+
+  protected override onFallbackInUse(): void {
+    super.onFallbackInUse();
+    if (this.unusable?.generation !== undefined) this.#tellInvalid(this.unusable.generation, this.unusable.message);
   }
 
   protected override onOutcome(candidate: Candidate, outcome: Outcome): void {

@@ -1,11 +1,15 @@
 import { Notifier } from '../../util/notifier.js';
 import type { RenderConfig } from '../../config/render-config.js';
+import { withSuspectSettings } from '../../config/suspect-settings.js';
+import type { ConfigSource, SourcedConfig } from '../accepted/config-source.js';
 import type { Iteration } from './iteration.js';
-import { tryIteration } from './trial.js';
+import { type Cause, type Hindrance, tryIteration } from './trial.js';
 import { MAX_TIMER_MS } from '../../util/max-timer.js';
 
-export interface Candidate {
-  readonly config: RenderConfig;
+/** The generation of the last accepted configuration, which an earlier process has stored. */
+export const FALLBACK = 0;
+
+export interface Candidate extends SourcedConfig {
   readonly generation: number;
   /** This generation was refused before, perhaps by a process that is gone: then nothing may be put aside for it. */
   readonly wasRefused: boolean;
@@ -14,13 +18,15 @@ export interface Candidate {
 export type Outcome =
   | { readonly kind: 'in-use' }
   /** `failing`: it is not given up. */
-  | { readonly kind: 'pending' | 'failing' | 'refused'; readonly message: string };
+  | { readonly kind: 'pending' | 'failing' | 'refused'; readonly message: string; readonly cause?: Cause };
 
 export interface SwapOptions {
   /** Open already, for the first candidate. */
   readonly first?: Iteration | undefined;
   /** Opens an iteration that publishes only in terms which it is given. */
   readonly open: (candidate: Candidate) => Promise<Iteration>;
+  /** The last accepted configuration, unless it has this source. Never rejects. */
+  readonly lastAccepted?: (except: ConfigSource | undefined) => Promise<SourcedConfig | undefined>;
   /** Told of each step of the newest candidate. */
   readonly onOutcome: (candidate: Candidate, outcome: Outcome) => void;
 }
@@ -28,16 +34,33 @@ export interface SwapOptions {
 /** What was refused is tried again, since the objects may have changed meanwhile; each try costs a cold render. */
 const RETRY_MS = { first: 10_000, most: 600_000 } as const;
 
+/** For each attempt at start, the causes for which it ends so that the other configuration can be tried. */
+const GIVES_WAY = {
+  /** The newest configuration, while the fallback is untried. */
+  newest: ['config', 'blocked', 'objects'],
+  fallback: ['config', 'blocked'],
+  /** The newest configuration, after the fallback has failed too. */
+  last: ['config'],
+  /** There is no fallback, or a configuration is in use. */
+  only: [],
+} as const satisfies Record<string, readonly Cause[]>;
+
+type Attempt = keyof typeof GIVES_WAY;
+
 /**
  * Keeps one iteration in use and brings the newest candidate into its place: rendered cold and checked beside it, then
  * swapped in at once. One candidate at a time, never while the iteration in use is cold itself (decision 0029, 2); a newer
- * one ends a trial under way, but for a first render that gets on. What is refused leaves nothing behind.
+ * one ends a trial under way, but for a first render that gets on. What is refused leaves nothing behind. If the first
+ * candidate does not pass, the last accepted configuration comes into use, and the candidate is tried beside it as any change.
  */
 export class IterationSwap {
   #current: Iteration | undefined;
   #inUse: Candidate | undefined;
   #wanted: Candidate | undefined;
   #refused: Candidate | undefined;
+  #mayFallBack = false;
+  #fallbackReadAt = 0;
+  #hasFallbackFailed = false;
   #term: AbortSignal | undefined;
   #trial = new AbortController();
   /** On trial, or the last that was. */
@@ -67,6 +90,10 @@ export class IterationSwap {
     return this.#inUse?.generation;
   }
 
+  get triesFallback(): boolean {
+    return this.#inUse === undefined && this.#tried?.generation === FALLBACK;
+  }
+
   /** The newest configuration. */
   offer(candidate: Candidate): void {
     this.#wanted = candidate;
@@ -84,11 +111,18 @@ export class IterationSwap {
 
   /** Nothing newer is to come into use. */
   withdraw(): void {
-    this.#wanted = this.#mustEnd ? this.#tried : undefined;
+    this.#wanted = this.#mustEnd && this.#tried?.generation !== FALLBACK ? this.#tried : undefined;
     this.#endUnwanted();
   }
 
+  /** The newest configuration cannot even be tried. If nothing is in use, the last accepted one is started. */
+  fallBack(): void {
+    this.#mayFallBack = true;
+    if (this.#inUse === undefined) this.#changed.notify();
+  }
+
   #endUnwanted(): void {
+    if (this.#tried?.generation === FALLBACK) return;
     if (this.#tried !== this.#wanted && !this.#mustEnd) this.#trial.abort();
   }
 
@@ -109,19 +143,45 @@ export class IterationSwap {
     const { signal } = this.#closing;
     while (!signal.aborted) {
       const wanted = this.#wanted;
-      if (wanted === undefined || wanted === this.#inUse) await this.#changed.wait(MAX_TIMER_MS, signal);
-      else if (!(await this.#attempt(wanted))) await this.#pause(wanted, signal);
+      if (this.#inUse === undefined && (wanted !== undefined || this.#mayFallBack)) await this.#start(wanted, signal);
+      else if (wanted === undefined || wanted === this.#inUse) await this.#changed.wait(MAX_TIMER_MS, signal);
+      else if (!(await this.#attempt(wanted, 'only'))) await this.#pause(wanted, signal);
     }
   }
 
+  /** One round of attempts while nothing is in use. */
+  async #start(wanted: Candidate | undefined, signal: AbortSignal): Promise<void> {
+    const fallback = await this.#fallbackFor(wanted);
+    if (wanted !== this.#wanted) return;
+    if (wanted !== undefined) {
+      const attempt = fallback === undefined ? 'only' : this.#hasFallbackFailed ? 'last' : 'newest';
+      if ((await this.#attempt(wanted, attempt)) || wanted !== this.#wanted) return;
+      if (fallback === undefined) return this.#pause(wanted, signal);
+    }
+    if (fallback !== undefined && (await this.#attempt(fallback, 'fallback'))) return;
+    const isNews = fallback !== undefined && !this.#hasFallbackFailed;
+    if (isNews) this.#hasFallbackFailed = true;
+    else if (wanted === this.#wanted) await this.#backOff(signal);
+  }
+
+  async #fallbackFor(wanted: Candidate | undefined): Promise<Candidate | undefined> {
+    this.#fallbackReadAt = performance.now();
+    const accepted = await this.options.lastAccepted?.(wanted?.source);
+    if (accepted === undefined || (wanted !== undefined && isSame(accepted.config, wanted.config))) return undefined;
+    return { ...accepted, generation: FALLBACK, wasRefused: false };
+  }
+
   async #pause(refused: Candidate, signal: AbortSignal): Promise<void> {
-    if (this.#refused !== refused || this.#wanted !== refused) return;
+    if (this.#refused === refused && this.#wanted === refused) await this.#backOff(signal);
+  }
+
+  async #backOff(signal: AbortSignal): Promise<void> {
     await this.#changed.wait(this.#retryMs, signal);
     this.#retryMs = Math.min(this.#retryMs * 2, RETRY_MS.most);
   }
 
   /** Whether the candidate is in use now. Never rejects. */
-  async #attempt(candidate: Candidate): Promise<boolean> {
+  async #attempt(candidate: Candidate, attempt: Attempt): Promise<boolean> {
     const trial = (this.#trial = new AbortController());
     const { signal } = trial;
     if (this.#closing.signal.aborted) return false;
@@ -135,19 +195,21 @@ export class IterationSwap {
       old.onThreadLost = old.runtime.host.rooted ? () => trial.abort() : () => undefined;
     }
     if (this.#refused !== candidate) this.options.onOutcome(candidate, { kind: 'pending', message: pending(old) });
-    const next = (old === undefined ? this.#current : undefined) ?? (await this.#open(candidate));
+    const next = (old === undefined ? await this.#first(candidate) : undefined) ?? (await this.#open(candidate));
     if (next === undefined) return false;
     if (old === undefined) {
       this.#current = next;
-      this.#mayPublish = isPatient;
+      // With a fallback, it must not publish before it is known to serve the same objects.
+      this.#mayPublish = isPatient && attempt !== 'newest';
       this.#leadCurrent();
     }
+    const atStart = attempt === 'newest' ? next.runtime.restored : candidate.wasRefused ? [] : undefined;
     const end = await tryIteration(next, {
-      mayBeAside: old?.runtime.coordinator.quarantined ?? (candidate.wasRefused ? [] : undefined),
+      mayBeAside: old?.runtime.coordinator.quarantined ?? atStart,
       isPatient,
       signal,
       tell: (problem) => {
-        if (problem !== undefined) return this.#hindered(candidate, problem);
+        if (problem !== undefined) return this.#hindered(candidate, problem, attempt);
         this.#mustEnd = isPatient;
         this.options.onOutcome(candidate, { kind: 'pending', message: pending(old) });
       },
@@ -159,8 +221,19 @@ export class IterationSwap {
     }
     if (this.#current === next) this.#current = undefined;
     await next.close();
-    if (end.kind === 'refused') this.#refuse(candidate, end.message);
+    // A tenant may have stored these objects while no replica ran. The trial beside the fallback decides whose fault it is.
+    const isUndecided = attempt === 'newest' && isPatient;
+    if (end.kind === 'refused' && !isUndecided) this.#refuse(candidate, end.message);
     return false;
+  }
+
+  /** The iteration that was opened before the swap began, if it is this candidate's. */
+  async #first({ config }: Candidate): Promise<Iteration | undefined> {
+    const first = this.#current;
+    if (first?.config === config) return first;
+    this.#current = undefined;
+    await first?.close();
+    return undefined;
   }
 
   async #open(candidate: Candidate): Promise<Iteration | undefined> {
@@ -173,14 +246,24 @@ export class IterationSwap {
     }
   }
 
-  #hindered(candidate: Candidate, message: string): void {
-    this.options.onOutcome(candidate, { kind: 'failing', message });
+  #hindered(candidate: Candidate, { cause, message }: Hindrance, attempt: Attempt): void {
+    const trial = this.#trial;
+    const text = cause === 'config' ? withSuspectSettings(message, candidate.config, undefined) : message;
+    this.options.onOutcome(candidate, { kind: 'failing', message: text, cause });
     this.#mustEnd = false;
     this.#endUnwanted();
+    if (GIVES_WAY[attempt].some((one) => one === cause)) {
+      if (cause === 'config' && attempt !== 'fallback') this.#refused = candidate;
+      trial.abort();
+    }
+    // The fallback may have been unreadable at start.
+    if (attempt === 'only' && cause === 'config' && performance.now() - this.#fallbackReadAt > RETRY_MS.first)
+      void this.#fallbackFor(candidate).then((found) => found && this.#inUse === undefined && trial.abort());
   }
 
-  #refuse(candidate: Candidate, message: string): void {
-    this.#refused = candidate;
+  #refuse(candidate: Candidate, problem: string): void {
+    const message = withSuspectSettings(problem, candidate.config, this.#inUse?.config);
+    if (candidate.generation !== FALLBACK) this.#refused = candidate;
     this.#mustEnd = false;
     this.options.onOutcome(candidate, { kind: 'refused', message });
   }
@@ -189,6 +272,7 @@ export class IterationSwap {
   async #swapIn(next: Iteration, candidate: Candidate, old: Iteration | undefined): Promise<void> {
     this.#current = next;
     this.#inUse = candidate;
+    next.activate();
     this.options.onOutcome(candidate, { kind: 'in-use' });
     if (old !== undefined) {
       // Both publish to the same place: the next one begins when the last word of the old one is said.

@@ -6,6 +6,7 @@ import type { ReconcileReport } from '../../reconcile/coordinator.js';
 import type { ClusterReports } from '../cluster-reports.js';
 import { Owners, type OwnNames } from '../outage/owners.js';
 import { orClose } from '../../util/or-close.js';
+import { TrialQuarantine } from './trial-quarantine.js';
 import { createRuntime, type Runtime, type RuntimeOptions } from '../runtime.js';
 
 export interface IterationOptions extends RuntimeOptions {
@@ -35,6 +36,7 @@ export class Iteration {
     readonly synced: Promise<void>,
     private readonly reports: ClusterReports | undefined,
     private readonly owners: Owners,
+    private readonly quarantine: TrialQuarantine | undefined,
   ) {
     void synced.then(() => (this.#isSynced = true));
   }
@@ -64,9 +66,11 @@ export class Iteration {
     const { synced } = await cluster.watch(log, reports?.before(sink) ?? sink);
     // A directory of manifests does not send its first objects to the sink.
     if (reports === undefined) owners.changed(await cluster.objects());
+    const quarantine = options.quarantine && new TrialQuarantine(options.quarantine);
     const runtime = await orClose(cluster, () =>
       createRuntime({
         ...options,
+        quarantine,
         isElected: true,
         ...(reports === undefined ? {} : { outcome: reports }),
         onReconcile: (report) => {
@@ -78,13 +82,18 @@ export class Iteration {
     );
     take = (deliver) => deliver(runtime);
     early.forEach(take);
-    const iteration = new Iteration(config, cluster, runtime, synced, reports, owners);
+    const iteration = new Iteration(config, cluster, runtime, synced, reports, owners, quarantine);
     return iteration;
   }
 
   /** The first render follows when all objects are there. */
   start(): void {
     void this.synced.then(() => this.runtime.coordinator.start());
+  }
+
+  /** Its configuration has come into use. */
+  activate(): void {
+    this.quarantine?.activate();
   }
 
   /** Judges a review; it may outlive the iteration's time in use. */

@@ -5,6 +5,8 @@ import type { Metrics } from '../../server/metrics.js';
 import type { LeaderTasks } from '../leader-tasks.js';
 import { openReports } from '../cluster-reports.js';
 import { UsageError } from '../../util/usage-error.js';
+import type { AcceptedConfig } from '../accepted/accepted-config.js';
+import type { SourcedConfig } from '../accepted/config-source.js';
 import type { FollowedConfig, FollowOptions } from '../iterations/followed-config.js';
 import { FollowedFile } from '../iterations/followed-file.js';
 import { Iteration } from '../iterations/iteration.js';
@@ -30,17 +32,19 @@ export interface IterationParts {
   /** What all iterations have in common. */
   readonly shared: Omit<RuntimeOptions, 'config' | 'cluster' | 'log' | 'isElected' | 'applier' | 'outcome'>;
   readonly metrics: Metrics;
+  readonly accepted: AcceptedConfig;
+  readonly onRejected: (note: string) => void;
   readonly onOpen: (iteration: Iteration) => void;
 }
 
 /**
  * Follows the file that the configuration was loaded from, or without one the RenderConfig that the flags name. Throws
- * UsageError where flags do not go together, and what the first iteration of a file throws.
+ * UsageError where flags do not go together, and without a fallback why the file could not be loaded or started.
  */
 export async function openIterations(
-  config: RenderConfig | undefined,
+  first: SourcedConfig | Error | undefined,
   flags: ConfigFlags,
-  { clusterFor, client, leaderTasks, log, shared, metrics, onOpen }: IterationParts,
+  { clusterFor, client, leaderTasks, log, shared, metrics, accepted, onRejected, onOpen }: IterationParts,
 ): Promise<Iterations> {
   const open = async (of: RenderConfig, ofLog: Logger): Promise<Iteration> => {
     const cluster = clusterFor(of);
@@ -60,11 +64,20 @@ export async function openIterations(
     return iteration;
   };
   const options: FollowOptions = {
-    log,
+    ...{ log, accepted, onRejected },
     open: (of, generation) => open(of, log.child({ generation })),
     onInUse: (next) => leaderTasks.onConfig(next),
   };
-  if (config !== undefined) return monitored(new FollowedFile(flags.config, await open(config, log), options), metrics);
+  if (first !== undefined) {
+    try {
+      if (first instanceof Error) throw first;
+      const iteration = await open(first.config, log);
+      return monitored(new FollowedFile(flags.config, { ...first, iteration }, options), metrics);
+    } catch (error) {
+      if ((await accepted.load(first instanceof Error ? undefined : first.source)) === undefined) throw error;
+      return monitored(new FollowedFile(flags.config, undefined, options), metrics);
+    }
+  }
   const followed = followedName(flags);
   if (client === undefined || followed === undefined)
     throw new UsageError('--render-config needs a cluster: pass --kube or --kubeconfig');

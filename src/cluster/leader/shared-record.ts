@@ -21,13 +21,15 @@ export interface SharedRecordOptions<T = unknown> {
   readonly name: string;
   /** What the record is, for the log: `quarantined objects`. */
   readonly title: string;
+  /** Writes with `update` and `create`, for a Role that lacks `patch`. */
+  readonly replaces?: boolean;
   readonly log: Pick<Logger, 'info' | 'warn'>;
   /** Returns a smaller value to store if this one does not fit, or undefined if there is none. */
   readonly shrink?: (value: T) => T | undefined;
 }
 
 const FIELD = 'record.json.gz';
-/** The API server takes 1 MiB for the whole object. */
+/** The API server takes 1 MiB of decoded data. */
 const MAX_BYTES = 1024 * 1024 - 4096;
 
 /**
@@ -102,27 +104,45 @@ export class SharedRecord<T> {
     if (text === this.#stored) return;
     const packed = await this.#pack(text);
     if (packed === undefined) return this.#failed('it is larger than 1 MiB');
-    const { client, namespace, name } = this.options;
+    const { client, namespace, name, replaces } = this.options;
     const labels = { 'app.kubernetes.io/managed-by': 'rendergate' };
     const metadata = { name, namespace, labels };
-    await client.json({
-      ...{ method: 'PATCH', path: this.#path, contentType: 'application/apply-patch+yaml', signal },
-      query: { fieldManager: FIELD_MANAGER, force: 'true' },
-      body: { apiVersion: 'v1', kind: 'Secret', metadata, type: 'Opaque', data: { [FIELD]: packed } },
-    });
+    const body = {
+      apiVersion: 'v1',
+      kind: 'Secret',
+      metadata,
+      type: 'Opaque',
+      data: { [FIELD]: packed.toString('base64') },
+    };
+    if (replaces === true) await this.#replace(body, signal);
+    else
+      await client.json({
+        ...{ method: 'PATCH', path: this.#path, contentType: 'application/apply-patch+yaml', body, signal },
+        query: { fieldManager: FIELD_MANAGER, force: 'true' },
+      });
     this.#stored = text;
   }
 
-  async #pack(text: string): Promise<string | undefined> {
+  async #pack(text: string): Promise<Buffer | undefined> {
     const { shrink, title, name, log } = this.options;
     for (let value = this.#value, json = text; value !== undefined; json = JSON.stringify(value)) {
-      const packed = (await zip(json)).toString('base64');
+      const packed = await zip(json);
       if (packed.length <= MAX_BYTES) return packed;
       value = shrink?.(value);
       if (value !== undefined && this.#said.isNews('size', name))
         log.warn({ secret: name, effect: 'its largest entries are left out' }, `the record of ${title} is too large`);
     }
     return undefined;
+  }
+
+  async #replace(body: object, signal: AbortSignal): Promise<void> {
+    const { client, namespace } = this.options;
+    try {
+      await client.json({ method: 'PUT', path: this.#path, body, signal });
+    } catch (error) {
+      if (!hasStatus(error, 404)) throw error;
+      await client.json({ method: 'POST', path: `/api/v1/namespaces/${namespace}/secrets`, body, signal });
+    }
   }
 
   #failed(problem: string): void {

@@ -148,8 +148,8 @@ describe('a first configuration of files that does not come into use', () => {
     writeFileSync(join(folder, 'rendergate.yaml'), DOCUMENT.replace('["true"]', '["false"]'));
     const output = join(scratch.path, 'out');
     server = await startServe({ config: folder, resources: manifests(join(scratch.path, 'manifests'), []), output });
-    await server.log.wait(({ msg }) => msg === 'reconcile failed');
-    expect((await server.get('/readyz')).status).toBe(200);
+    await server.log.wait(({ msg }) => msg === NOT_TAKEN);
+    expect((await server.get('/readyz')).status).toBe(500);
     writeFileSync(join(folder, 'rendergate.yaml'), DOCUMENT);
     await server.published();
   });

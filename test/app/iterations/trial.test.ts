@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
 import type { Iteration } from '../../../src/app/iterations/iteration.js';
-import { tryIteration } from '../../../src/app/iterations/trial.js';
+import { type Hindrance, tryIteration } from '../../../src/app/iterations/trial.js';
 
 beforeEach(() => void jest.useFakeTimers());
 afterEach(() => void jest.useRealTimers());
@@ -9,7 +9,7 @@ interface Parts {
   readonly host: object;
   readonly progress: { stage: string; done: number; instance: string };
   readonly cluster: { problems: string[]; failures: string[] };
-  readonly told: (string | undefined)[];
+  readonly told: (Hindrance | undefined)[];
   /** All objects are listed. */
   sync(): void;
 }
@@ -23,7 +23,7 @@ async function duringTrial(act: (parts: Parts) => Promise<void>): Promise<void> 
   const synced = new Promise<void>((resolve) => (sync = resolve));
   const config = { render: { timeoutMs: 1_000 } };
   const iteration = { runtime: { host }, cluster, synced, config, start: () => undefined };
-  const told: (string | undefined)[] = [];
+  const told: (Hindrance | undefined)[] = [];
   const end = new AbortController();
   const trial = tryIteration(iteration as unknown as Iteration, {
     ...{ mayBeAside: undefined, isPatient: true, signal: end.signal },
@@ -44,7 +44,9 @@ it('tells of a first render that does not get on, not of one that has just begun
     await pass(1_000);
     expect(told).toEqual([]);
     await pass(1_000);
-    expect(told).toEqual(['its first render is not making progress; instances was running last']);
+    expect(told).toEqual([
+      { cause: 'blocked', message: 'its first render is not making progress; instances was running last' },
+    ]);
     progress.done = 1;
     await pass(1_000);
     expect(told.slice(1)).toStrictEqual([undefined]);
@@ -57,7 +59,7 @@ it('reports a first check that does not end', () =>
     await pass(1_000);
     expect(told).toEqual([]);
     await pass(1_000);
-    expect(told).toEqual(['its first check is still running']);
+    expect(told).toEqual([{ cause: 'checker', message: 'its first check is still running' }]);
   }));
 
 it('tells of objects that can not be listed until they are, not of many that take their time', () =>
@@ -67,7 +69,9 @@ it('tells of objects that can not be listed until they are, not of many that tak
     expect(told).toEqual([]);
     cluster.failures.push('secrets not listed yet: 403');
     await pass(5_000);
-    expect(told).toEqual(['its watched resources could not be listed: secrets not listed yet: 403']);
+    expect(told).toEqual([
+      { cause: 'blocked', message: 'its watched resources could not be listed: secrets not listed yet: 403' },
+    ]);
     sync();
     await pass(0);
     expect(told.slice(1)).toStrictEqual([undefined]);

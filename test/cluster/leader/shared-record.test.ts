@@ -113,7 +113,7 @@ describe('a record that replicas share', () => {
     store = new Store();
     const leader = store.open();
     store.lead(leader);
-    const noise = Array.from({ length: 200_000 }, (_, at) => `${(at * 2654435761) % 2 ** 32}`);
+    const noise = Array.from({ length: 300_000 }, (_, at) => `${(at * 2654435761) % 2 ** 32}`);
     leader.set({ entries: noise }, true);
     await until(() => store.log.length === 1);
     expect(store.log[0]).toMatchObject({ problem: 'it is larger than 1 MiB', secret: 'record' });
