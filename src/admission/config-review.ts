@@ -1,21 +1,44 @@
+import { isDeepStrictEqual } from 'node:util';
 import { objectMistakes } from '../config/object-mistakes.js';
 import { ConfigError, type RenderConfig } from '../config/render-config.js';
+import { valueAt } from '../config/schema-issues.js';
 import { API_VERSION, KIND } from '../config/schema.js';
+import { IMAGE_ANNOTATION, SKIP_CHECK_ANNOTATION } from '../config/annotations.js';
+import type { ReviewHttpCall } from './admission.js';
 import type { AdmissionRequest } from './decode-review.js';
 import { denied, type Judgement, withoutWork } from './decision.js';
-import { message, warningLine } from './messages.js';
+import { message, truncate, warningLine } from './messages.js';
 import { namespaceOf, printable } from './reviewed-change.js';
+
+export type ConfigVerdict =
+  { readonly kind: 'passed' } | { readonly kind: 'refused' | 'unchecked'; readonly message: string };
+
+type ConfigCall = Pick<ReviewHttpCall, 'timeout' | 'receivedAt' | 'signal'>;
+
+/** Renders a configuration without objects and runs the checker, within the time of the call. */
+export type ConfigCheck = (
+  config: RenderConfig,
+  options: { readonly call: ConfigCall; readonly mayRunNewTemplates: boolean },
+) => Promise<ConfigVerdict>;
 
 export interface ConfigReviewOptions {
   /** Parses and compiles an object; throws ConfigError with every mistake. */
   readonly parse: (object: Readonly<Record<string, unknown>>) => RenderConfig;
   /** The RenderConfig that this server follows; undefined: it reads a file. */
   readonly followed: { readonly namespace: string; readonly name: string } | undefined;
+  /** The ConfigMap that this server's files come from. */
+  readonly mounted?:
+    { readonly namespace: string; readonly name: string; readonly parse: ConfigReviewOptions['parse'] } | undefined;
+  readonly check?: ConfigCheck;
 }
 
 /** Other reviews wait while a configuration is compiled. A full copy of the shipped one has to fit. */
 const MAX_CHARACTERS = 512 * 1024;
 const TOO_LARGE = 'too large to compile during admission: check its status for errors';
+
+const DELETED =
+  'rendergate uses this RenderConfig: running replicas keep the last version, and new ones fall back on it';
+const EFFECT = 'effect: the change was not admitted; the running configuration is unchanged';
 
 const [GROUP] = API_VERSION.split('/');
 
@@ -24,37 +47,88 @@ export function isConfigReview({ group, kind, subResource, operation }: Admissio
 }
 
 export function configLabel(request: AdmissionRequest): string {
-  return `renderconfigs ${printable(namespaceOf(request))}/${printable(nameOf(request))}`;
+  const resource = request.kind === KIND ? 'renderconfigs' : 'configmaps';
+  return `${resource} ${printable(namespaceOf(request))}/${printable(nameOf(request))}`;
 }
 
 /**
- * The verdict on a RenderConfig itself: what can be told without a render (decision 0029: no cold render in a review). Whether
- * it renders and passes its check is told in its status.
+ * The verdict on a RenderConfig itself. It is rendered without objects (decision 0029: no cold render in a review), so
+ * whether it serves the stored ones is only told in its status.
  */
-export function reviewConfig(request: AdmissionRequest, { parse, followed }: ConfigReviewOptions): Judgement {
+export async function reviewConfig(
+  request: AdmissionRequest,
+  { parse, followed, check }: ConfigReviewOptions,
+  call: ConfigCall,
+): Promise<Judgement> {
   const isFollowed = followed?.namespace === namespaceOf(request) && followed.name === nameOf(request);
-  const warn = (...texts: string[]): readonly string[] => texts.map(warningLine);
-  if (request.operation === 'DELETE') {
-    const warnings = isFollowed
-      ? warn(
-          'rendergate uses this RenderConfig: running replicas keep the last version, but new ones cannot start without it',
-        )
-      : [];
-    return { ...withoutWork({ kind: 'allowed', reason: 'deletion' }), warnings };
-  }
+  if (request.operation === 'DELETE') return allowed('deletion', isFollowed ? [DELETED] : []);
   // Only its finalizers are left to be removed, and nobody uses it any more.
-  if (isDying(request)) return withoutWork({ kind: 'allowed', reason: 'dying' });
-  if (JSON.stringify(request.object ?? {}).length > MAX_CHARACTERS)
-    return { ...withoutWork({ kind: 'allowed', reason: 'large' }), warnings: warn(TOO_LARGE) };
+  if (isDying(request)) return allowed('dying', []);
+  const target = followed === undefined ? 'a file' : `${followed.namespace}/${followed.name}`;
+  const notUsed = isFollowed ? [] : [`this RenderConfig is not used: rendergate watches ${target}`];
+  const isChanged = !isDeepStrictEqual(request.object?.['spec'], request.oldObject?.['spec']);
+  const checked = isFollowed && isChanged ? check : undefined;
+  return judge(request, parse, notUsed, (config) => checked?.(config, { call, mayRunNewTemplates: true }));
+}
+
+/** Whether this is an update of the ConfigMap that the server's configuration files come from. */
+export function isMountedReview(request: AdmissionRequest, { mounted }: ConfigReviewOptions): boolean {
+  const { group, kind, namespace, name, operation } = request;
+  const isUpdate = group === '' && kind === 'ConfigMap' && operation === 'UPDATE';
+  return isUpdate && namespace === mounted?.namespace && name === mounted.name;
+}
+
+/** Lets `helm upgrade` and `kubectl apply` fail for a refused setting, although they change no Pod. */
+export async function reviewMounted(
+  request: AdmissionRequest,
+  { mounted, check }: ConfigReviewOptions,
+  call: ConfigCall,
+): Promise<Judgement> {
+  const { object, oldObject } = request;
+  if (mounted === undefined || isDeepStrictEqual(object?.['data'], oldObject?.['data']))
+    return allowed('unchanged', []);
+  const judgement = await judge(request, mounted.parse, [], (config) =>
+    check?.(config, { call, mayRunNewTemplates: false }),
+  );
+  const { decision } = judgement;
+  const isSameImage = annotation(object, IMAGE_ANNOTATION) === annotation(oldObject, IMAGE_ANNOTATION);
+  if (decision.kind !== 'denied' || isSameImage) return judgement;
+  // The new image may know settings that this one does not.
+  const cause = decision.message.split('\neffect: ')[0] ?? '';
+  return allowed('config', [`the running image refuses this configuration, and the new one may too: ${cause}`]);
+}
+
+async function judge(
+  request: AdmissionRequest,
+  parse: ConfigReviewOptions['parse'],
+  notes: readonly string[],
+  check: (config: RenderConfig) => Promise<ConfigVerdict> | undefined,
+): Promise<Judgement> {
+  const { object = {} } = request;
+  if (JSON.stringify(object).length > MAX_CHARACTERS) return allowed('large', [TOO_LARGE]);
+  let config: RenderConfig;
   try {
-    parse(request.object ?? {});
+    config = parse(object);
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error;
     return withoutWork(denied('config', denyText(configLabel(request), error)));
   }
-  const target = followed === undefined ? 'a file' : `${followed.namespace}/${followed.name}`;
-  const warnings = isFollowed ? [] : warn(`this RenderConfig is not used: rendergate watches ${target}`);
-  return { ...withoutWork({ kind: 'allowed', reason: 'config' }), warnings };
+  const verdict = annotation(object, SKIP_CHECK_ANNOTATION) === 'true' ? undefined : await check(config);
+  if (verdict?.kind === 'refused') {
+    const fix = `fix:    correct it and apply it again; if it only passes with your objects, set the annotation ${SKIP_CHECK_ANNOTATION}: "true"`;
+    const cause = truncate(`${configLabel(request)}: ${verdict.message}`, 1_400);
+    return withoutWork(denied('config', message([cause, EFFECT, fix])));
+  }
+  const unchecked = verdict?.kind === 'unchecked' ? [`HAProxy has not checked it yet: ${verdict.message}`] : [];
+  return allowed('config', [...notes, ...(config.warnings ?? []), ...unchecked]);
+}
+
+function allowed(reason: string, warnings: readonly string[]): Judgement {
+  return { ...withoutWork({ kind: 'allowed', reason }), warnings: warnings.map(warningLine) };
+}
+
+function annotation(object: unknown, name: string): unknown {
+  return valueAt(object, ['metadata', 'annotations', name]);
 }
 
 function denyText(label: string, { diagnostics }: ConfigError): string {
@@ -62,7 +136,7 @@ function denyText(label: string, { diagnostics }: ConfigError): string {
   return message([
     `${label} has ${count} mistake${count === 1 ? '' : 's'}`,
     ...objectMistakes(diagnostics),
-    'effect: the change was not admitted; the running configuration is unchanged',
+    EFFECT,
     `fix:    correct ${count === 1 ? 'this field' : 'these fields'} and apply it again`,
   ]);
 }

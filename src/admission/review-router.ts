@@ -1,7 +1,14 @@
 import type { ReviewHttpCall } from './admission.js';
 import { answerReview, recordOf } from './answer.js';
 import { CpuShare } from './cpu-share.js';
-import { configLabel, type ConfigReviewOptions, isConfigReview, reviewConfig } from './config-review.js';
+import {
+  configLabel,
+  type ConfigReviewOptions,
+  isConfigReview,
+  isMountedReview,
+  reviewConfig,
+  reviewMounted,
+} from './config-review.js';
 import { type AdmissionRequest, type DecodedReview, decodeReview } from './decode-review.js';
 import { denied, type Judgement, unjudged, withoutWork } from './decision.js';
 import { admitUnjudged } from './fail-open.js';
@@ -43,17 +50,28 @@ export class ReviewRouter {
     const isOpen =
       decoded.kind === 'request' && (decoded.request.operation === 'DELETE' || failsOpen?.(decoded.request) === true);
     const call = { ...received, registration, failsOpen: isOpen };
-    if (decoded.kind === 'request' && isConfigReview(decoded.request))
-      return this.#answer(decoded.request, call, configLabel(decoded.request), this.#judgeConfig(decoded.request));
+    if (
+      decoded.kind === 'request' &&
+      (isConfigReview(decoded.request) || isMountedReview(decoded.request, this.options))
+    )
+      return this.#answer(
+        decoded.request,
+        call,
+        configLabel(decoded.request),
+        await this.#judgeConfig(decoded.request, call),
+      );
     const judge = this.options.judgeInUse();
     return judge === undefined ? this.#withoutConfig(decoded, call) : judge.review(call, decoded);
   }
 
   /** Templates are compiled on the main thread: however many are sent, the reviews of other objects go on. */
-  #judgeConfig(request: AdmissionRequest): Judgement {
+  async #judgeConfig(request: AdmissionRequest, call: ReviewHttpCall): Promise<Judgement> {
+    const review = isConfigReview(request) ? reviewConfig : reviewMounted;
     try {
       const busy = unjudgedMessage('too many RenderConfigs are sent for review at once', 'retry');
-      return this.#share.spend(() => reviewConfig(request, this.options)) ?? withoutWork(unjudged('busy', busy));
+      return (
+        (await this.#share.spend(() => review(request, this.options, call))) ?? withoutWork(unjudged('busy', busy))
+      );
     } catch {
       const fix = 'retry; if it persists, report a bug with this message';
       return withoutWork(unjudged('internal', unjudgedMessage('internal error in rendergate', fix)));

@@ -16,6 +16,8 @@ import { installShutdown } from '../server/shutdown.js';
 import { openAcceptedConfig } from './accepted/accepted-config.js';
 import { openConfigEvents } from './accepted/config-events.js';
 import { loadWithSource, type SourcedConfig } from './accepted/config-source.js';
+import { configCheck } from './config-check.js';
+import { mountedConfig } from './mounted-config.js';
 import { type LeaderTasks, type DutyFlags, openLeaderTasks, registrationName } from './leader-tasks.js';
 import type { Iteration } from './iterations/iteration.js';
 import type { Iterations } from './iterations/iterations.js';
@@ -211,6 +213,16 @@ async function openService(
   const router = new ReviewRouter({
     parse: parseCheckedObject,
     followed: followedName(options),
+    mounted: options.renderConfig === undefined ? mountedConfig(options.config, namespace) : undefined,
+    check: configCheck({
+      inUse: () => {
+        const { current } = iterations;
+        return current?.runtime.host.rooted === true
+          ? { config: current.config, checker: current.runtime.checker }
+          : undefined;
+      },
+      ...{ trustsCallers: clients !== undefined, checkerSocket: options.checkerSocket, log },
+    }),
     judgeInUse: () => iterations.current,
     whyNone: () => iterations.whyNone,
     registration: options.webhookConfiguration,

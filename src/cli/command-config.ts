@@ -1,10 +1,21 @@
+import { checkConfig } from '../app/check-config.js';
 import { loadCheckedConfig } from '../app/load.js';
 import type { RenderConfig } from '../config/render-config.js';
+import { withSuspectSettings } from '../config/suspect-settings.js';
 import { warn } from '../input/summary.js';
+import { UsageError } from '../util/usage-error.js';
 
 /** Loads the `--config` of a command and prints its warnings. Throws ConfigError. */
 export function loadCommandConfig(path: string): RenderConfig {
   const config = loadCheckedConfig(path);
   config.warnings?.forEach(warn);
   return config;
+}
+
+/** Runs the checker on a configuration, and warns if it cannot. Throws UsageError, with `advice`, if it is refused. */
+export async function requireChecked(config: RenderConfig, advice = ''): Promise<void> {
+  const verdict = await checkConfig(config, new AbortController().signal);
+  if (verdict.kind === 'unchecked') warn(`HAProxy has not checked the configuration: ${verdict.message}`);
+  if (verdict.kind === 'refused')
+    throw new UsageError(`${withSuspectSettings(verdict.message, config, undefined)}${advice}`);
 }

@@ -3,11 +3,18 @@ import { applySizeWarnings } from '../install/config-map.js';
 import { inlineDocument } from '../config/inline-config.js';
 import { configFileOf } from '../config/load-config.js';
 import { readOrThrow } from '../config/read-files.js';
-import { loadCommandConfig } from './command-config.js';
+import { loadCommandConfig, requireChecked } from './command-config.js';
 
-/** Checks a configuration and prints its document, with `inline` as the cluster takes it. Throws ConfigError. */
-export function printConfig({ config: path, inline }: { readonly config: string; readonly inline: boolean }): void {
+interface ConfigOptions {
+  readonly config: string;
+  readonly inline: boolean;
+  readonly check: boolean;
+}
+
+/** Checks a configuration and prints its document, with `inline` as the cluster takes it. Throws ConfigError and UsageError. */
+export async function printConfig({ config: path, inline, check }: ConfigOptions): Promise<void> {
   const config = loadCommandConfig(path);
+  if (check) await requireChecked(config);
   const text = inline ? inlineDocument(path, config) : readOrThrow(configFileOf(path));
   process.stdout.write(text);
   if (!inline) return;

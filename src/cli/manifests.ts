@@ -15,6 +15,7 @@ import type { Values } from '../install/values-schema.js';
 import { type ParsedValues, parseValues, type ValuesFile } from '../install/values.js';
 import { UsageError } from '../util/usage-error.js';
 import { compileMistakes, loadCheckedConfig, parseCheckedObject } from '../app/load.js';
+import { requireChecked } from './command-config.js';
 import { packageVersion, SHIPPED_CONFIG } from '../util/package-root.js';
 
 /** Flags take precedence over values. */
@@ -30,14 +31,20 @@ export interface ManifestsOptions {
   readonly existingNamespace?: boolean;
   readonly gatewayClass?: boolean;
   readonly uninstall?: boolean;
+  readonly check?: boolean;
 }
 
 /** Namespaces that uninstalling must never delete. */
 const SHARED: ReadonlySet<string> = new Set(['default', 'kube-node-lease', 'kube-public', 'kube-system']);
 
+const NO_CHECK = "\nCorrect it, or pass --no-check if it needs the image's HAProxy or files, or the cluster's objects.";
+
 /** Prints what `kubectl apply` installs, or with `uninstall` what `kubectl delete` removes. */
-export function printManifests(flags: ManifestsOptions): void {
+export async function printManifests(flags: ManifestsOptions): Promise<void> {
   const { config, options } = resolveInstall(flags);
+  const isCustom = flags.values !== undefined || (flags.config ?? SHIPPED_CONFIG) !== SHIPPED_CONFIG;
+  if (isCustom && flags.check !== false && !flags.uninstall && options.renderConfig === undefined)
+    await requireChecked(config, NO_CHECK);
   process.stdout.write(flags.uninstall ? printRemoval(config, options) : printInstallation(config, options));
   const found = [...warnings(flags, options), ...(flags.uninstall ? [] : configWarnings(config, options))];
   for (const warning of found) process.stderr.write(`warning: ${warning}\n`);

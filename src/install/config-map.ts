@@ -1,8 +1,9 @@
 import { createHash } from 'node:crypto';
+import { IMAGE_ANNOTATION } from '../config/annotations.js';
 import type { RenderConfig } from '../config/render-config.js';
 import { type ConfigFile, type InstallOptions, type Manifest, metadata, NAME } from './manifest.js';
 
-const CONFIG_MAP = `${NAME}-config`;
+export const CONFIG_MAP = `${NAME}-config`;
 
 /** Where the files stand inside the Pod. */
 export const CONFIG_FOLDER = '/etc/rendergate';
@@ -17,10 +18,11 @@ export class ConfigTooLargeError extends Error {
 }
 
 /** The ConfigMap with the RenderConfig and its template files. Throws ConfigTooLargeError. */
-export function configMap(_config: RenderConfig, { namespace, files }: InstallOptions): Manifest[] {
+export function configMap(_config: RenderConfig, { namespace, files, image }: InstallOptions): Manifest[] {
   requireSize(files);
   const data = Object.fromEntries(files.map(({ path, text }) => [keyOf(path), text]));
-  return [{ apiVersion: 'v1', kind: 'ConfigMap', metadata: metadata(CONFIG_MAP, namespace, 'server'), data }];
+  const own = { ...metadata(CONFIG_MAP, namespace, 'server'), annotations: { [IMAGE_ANNOTATION]: image } };
+  return [{ apiVersion: 'v1', kind: 'ConfigMap', metadata: own, data }];
 }
 
 /** The volume that puts each key back at the path that `templateFile` says. */

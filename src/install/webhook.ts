@@ -9,6 +9,7 @@ import {
   type WebhookMatch,
 } from '../cluster/webhook/webhook-configuration.js';
 import type { RenderConfig } from '../config/render-config.js';
+import { CONFIG_MAP } from './config-map.js';
 import { type InstallOptions, type Manifest, metadata, NAME, publishedNamespace } from './manifest.js';
 
 const RENDER_CONFIGS: WebhookMatch = {
@@ -20,6 +21,10 @@ const RENDER_CONFIGS: WebhookMatch = {
       resources: ['renderconfigs'],
       scope: 'Namespaced',
     },
+    { apiGroups: [''], apiVersions: ['v1'], operations: ['UPDATE'], resources: ['configmaps'], scope: 'Namespaced' },
+  ],
+  matchConditions: [
+    { name: 'own-config', expression: `request.resource.resource != 'configmaps' || request.name == '${CONFIG_MAP}'` },
   ],
 };
 

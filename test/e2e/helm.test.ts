@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from '@jest/globals';
 import type { V1Ingress, V1Service } from '@kubernetes/client-node';
@@ -24,6 +25,8 @@ const WEB = [
   'shop',
   '--set=image.repository=registry.example/web,image.tag=e2e,ingress.enabled=true',
 ];
+const BAD_SETTING = '--set=extraContext.defaults.timeout server=5 parsecs';
+const SETTING = 'extraContext.defaults["timeout server"]';
 /** The host in the values of `helm create`. */
 const WEB_URL = 'http://chart-example.local/';
 const BAD_INGRESS = { ...badIngress('bad'), spec: ingress('bad', { spec: { ingressClassName: undefined } })['spec'] };
@@ -107,6 +110,43 @@ scenario('helm install with only the image set', whyNoCluster(), (step) => {
   step('serves a Gateway of the class that the upgrade has created', async (cluster) => {
     await cluster.apply(gateway('shop', 'edge', undefined, { gatewayClassName: 'rendergate' }));
     await cluster.kubectl(['wait', '--for=condition=Programmed', 'gateway/edge', '-n', 'shop', TIMEOUT]);
+  });
+
+  step('fails an upgrade with a setting that HAProxy refuses, and names the setting', async (cluster) => {
+    const upgrade = cluster.helm(['upgrade', ...RENDERGATE, BAD_SETTING, '--wait', TIMEOUT]);
+
+    await expect(upgrade).rejects.toThrow(/extraContext\.defaults\[\\?"timeout server/);
+    expect(await cluster.kubectl(['get', 'configmap', '-n', 'rendergate', '-o', 'yaml'])).not.toContain('parsecs');
+  });
+
+  step('falls back on the accepted configuration if that setting comes with a new image', async (cluster) => {
+    cluster.pushImage('registry.example/rendergate:next', imageOf(PROJECT_ROOT));
+    await cluster.helm(['upgrade', ...RENDERGATE, '--set=image.tag=next', BAD_SETTING, '--wait', TIMEOUT]);
+
+    await cluster.eventually(async () => {
+      const events = await cluster.kubectl([
+        'get',
+        'events',
+        '-n',
+        'rendergate',
+        '--field-selector=reason=ConfigRejected',
+      ]);
+      expect(events).toContain('the last accepted configuration stays in use');
+      expect(events).toContain(SETTING);
+    });
+    await cluster.kubectl(['rollout', 'restart', 'deployment/web', '-n', 'shop']);
+    await cluster.kubectl(['rollout', 'status', 'deployment/web', '-n', 'shop', TIMEOUT]);
+    await cluster.eventually(async () => expect(await cluster.curl(address, WEB_URL)).toMatch(/^web-/));
+    await expect(cluster.apply(BAD_INGRESS, '--dry-run=server')).rejects.toThrow(DENIED);
+  });
+
+  step('fails helm test until the setting is corrected', async (cluster) => {
+    const test = ['test', 'rendergate', '-n', 'rendergate', TIMEOUT];
+    await expect(cluster.helm(test)).rejects.toThrow();
+    expect(readFileSync(join(cluster.logs, 'rendergate_rendergate-config-test_check.log'), 'utf8')).toContain(SETTING);
+
+    await cluster.helm(['upgrade', ...RENDERGATE, '--set=image.tag=next', '--wait', TIMEOUT]);
+    expect(await cluster.helm(test)).toContain('Succeeded');
   });
 
   step('stops cleanly on uninstall and leaves only its namespace and the CRD', async (cluster) => {

@@ -213,6 +213,13 @@ const withComment = (text: string) => (spec: Document['spec']) => {
     );
     expect(text).toMatch(/spec\.components\.backends\.template, line \d+, column \d+: /);
     expect(text.split('\n').length).toBeLessThan(24);
+    const refused = plane.kubectl(
+      ['apply', '--server-side', '--dry-run=server', '-f', '-'],
+      document((spec) =>
+        Object.assign(spec['extraContext'] as object, { defaults: { 'timeout server': '5 parsecs' } }),
+      ),
+    );
+    expect(refused).toEqual({ code: 1, text: expect.stringContaining('extraContext.defaults["timeout server"]') });
     // A good one passes, and says nothing.
     const good = plane.kubectl(['apply', '--server-side', '--dry-run=server', '-f', '-'], document(withComment('dry')));
     expect(good).toEqual({ code: 0, text: expect.not.stringContaining('Warning') });
@@ -375,7 +382,7 @@ const withComment = (text: string) => (spec: Document['spec']) => {
       expect((await condition('Accepted', 'False')).reason).toBe('Invalid');
       await until(async () => (await roles()).join() === 'follower,leader');
       await until(() => registered().every(({ clientConfig }) => clientConfig.caBundle !== undefined));
-      expect(registered().map(({ rules }) => rules?.length)).toEqual([1, 1, undefined, undefined, 1]);
+      expect(registered().map(({ rules }) => rules?.length)).toEqual([1, 2, undefined, undefined, 1]);
       for (const replica of replicas) expect((await replica.get('/readyz')).status).toBe(500);
     });
 

@@ -60,6 +60,7 @@ function permissions(rules: readonly Rule[]): string[] {
     const { stdout, stderr } = helm(
       'template',
       '--include-crds',
+      '--skip-tests',
       '-n',
       namespace,
       ...values.flatMap((file) => ['-f', file]),

@@ -21,7 +21,7 @@ describe('the installed registration', () => {
     ]);
     expect(summary).toEqual([
       ['validate.rendergate.dev', 'Fail', undefined, 'NotIn gate,gate-published,kube-system'],
-      ['renderconfigs.rendergate.dev', 'Ignore', ['renderconfigs'], 'In gate'],
+      ['renderconfigs.rendergate.dev', 'Ignore', ['renderconfigs', 'configmaps'], 'In gate'],
       ['dependencies.rendergate.dev', 'Ignore', undefined, 'NotIn gate,gate-published,kube-system'],
       ['best-effort.rendergate.dev', 'Ignore', undefined, 'NotIn gate-published,kube-system'],
       ['probe.rendergate.dev', 'Fail', ['leases'], 'In gate'],

@@ -1,6 +1,8 @@
 apiVersion: v1
 kind: ConfigMap
-metadata:
+meta  annotations:
+    rendergate.dev/image: {{ include "rendergate.image" . | quote }}
+data:
   {{- include "rendergate.metadata" (dict "root" $ "name" "rendergate-config" "component" "server") | nindent 2 }}
 data:
   {{- $spec := include "rendergate.overrides" . | fromJson }}

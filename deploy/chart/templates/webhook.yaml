@@ -46,6 +46,14 @@ webhooks:
         operations: [CREATE, UPDATE, DELETE]
         resources: [renderconfigs]
         scope: Namespaced
+      - apiGroups: [""]
+        apiVersions: [v1]
+        operations: [UPDATE]
+        resources: [configmaps]
+        scope: Namespaced
+    matchConditions:
+      - name: own-config
+        expression: request.resource.resource != 'configmaps' || request.name == 'rendergate-config'
   - name: dependencies.rendergate.dev
     failurePolicy: {{ .Values.admission.dependencyFailurePolicy }}
     {{- include "rendergate.webhook" $others | nindent 4 }}

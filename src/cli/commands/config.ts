@@ -12,6 +12,7 @@ export function addConfigCommand(root: Command): void {
     .summary('Validate and print a RenderConfig')
     .description('Validate a RenderConfig and print it.')
     .option('--inline', 'embed the files that it references, so that it can be applied to a cluster', false)
+    .option('--check', 'render it without objects and run the checker', false)
     .addHelpText('after', EXAMPLES)
     .action(async (options) => (await import('../config.js')).printConfig(options));
 }

@@ -29,6 +29,7 @@ export function addManifestsCommand(root: Command): void {
     .option('--haproxy-image <image>', 'HAProxy image (default: the rendergate image)', image)
     .option('--render-config <name>', 'make the server watch this RenderConfig object instead of files', objectName)
     .option('--gateway-class', 'include the GatewayClass, which needs the Gateway API CRDs')
+    .option('--no-check', 'do not run the checker on the configuration that --values and --config describe')
     .option('--uninstall', 'print the objects to pass to `kubectl delete -f -`', false)
     .addHelpText('after', EXAMPLES)
     .action(async (options) => (await import('../manifests.js')).printManifests(options));

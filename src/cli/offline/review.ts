@@ -1,3 +1,4 @@
+import pino from 'pino';
 import { isConfigReview, reviewConfig } from '../../admission/config-review.js';
 import { type Judgement, unjudged, withoutWork } from '../../admission/decision.js';
 import type { AdmissionRequest } from '../../admission/decode-review.js';
@@ -15,6 +16,7 @@ import type { ObjectChange } from '../../render/protocol/objects.js';
 import { compileDropped, ingest } from '../../store/canonical.js';
 import { UsageError } from '../../util/usage-error.js';
 import type { InputOptions } from '../../input/options.js';
+import { configCheck } from '../../app/config-check.js';
 import { parseCheckedObject } from '../../app/load.js';
 import { loadCommandConfig } from '../command-config.js';
 import { requestAbout } from './admission-request.js';
@@ -209,7 +211,7 @@ async function judge(
 ): Promise<{ judgement: Judgement; reviewed?: ReviewedChange }> {
   const { config, runtime } = ready;
   if (object.rejection !== undefined) return { judgement: withoutWork(object.rejection) };
-  if (isConfigReview(request)) return { judgement: judgeConfig(request) };
+  if (isConfigReview(request)) return { judgement: await judgeConfig(request, ready) };
   const scope = scopeOf(request, inputConfig);
   if (scope.kind === 'refused') throw new UsageError(scope.message);
   if (scope.kind === 'outside') return { judgement: withoutWork({ kind: 'allowed', reason: scope.reason }) };
@@ -228,9 +230,13 @@ async function judge(
 }
 
 /** There is no server to tell which one it uses: whoever has it reviewed means to use it. */
-function judgeConfig(request: AdmissionRequest): Judgement {
+function judgeConfig(request: AdmissionRequest, { config, runtime }: Offline): Promise<Judgement> {
   const followed = request.operation === 'DELETE' ? undefined : request;
-  return reviewConfig(request, { parse: parseCheckedObject, followed });
+  const inUse = { config, checker: runtime.checker };
+  const check = configCheck({ inUse: () => inUse, trustsCallers: false, log: pino({ level: 'silent' }) });
+  const call = { timeout: undefined, receivedAt: performance.now(), signal: new AbortController().signal };
+  // Offline an update has no stored object to differ from.
+  return reviewConfig({ ...request, oldObject: undefined }, { parse: parseCheckedObject, followed, check }, call);
 }
 
 /** Offline no render comes later: what kept the first one from being accepted is the answer. */

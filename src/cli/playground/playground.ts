@@ -10,7 +10,7 @@ import { withoutSupporting } from '../../manifests/gateway-kinds.js';
 import { orClose } from '../../util/or-close.js';
 import { SHIPPED_CONFIG } from '../../util/package-root.js';
 import type { Example, Workspace } from './api.js';
-import { guardedChecker } from './check-guard.js';
+import { guardedChecker } from '../../check/check-guard.js';
 import { loadCompletions } from './completions.js';
 import { Evaluator } from './evaluator.js';
 import { loadExamples, DEMO_OBJECTS } from './examples.js';

@@ -24,6 +24,7 @@ export class PodWorker {
   readonly #containers: readonly V1Container[];
   readonly #volumes: readonly Volume[];
   #lastStatus = '';
+  #phase = 'Running';
 
   constructor(
     pod: V1Pod,
@@ -31,7 +32,7 @@ export class PodWorker {
     private readonly directory: string,
   ) {
     const { metadata, spec } = pod;
-    if (spec?.restartPolicy !== 'Always') unsupported('Pods that run to completion');
+    if (spec === undefined || spec.restartPolicy === 'OnFailure') unsupported('restartPolicy: OnFailure');
     if ([spec.hostNetwork, spec.hostPID, spec.shareProcessNamespace].includes(true)) unsupported('shared namespaces');
     const podIP = this.#network.ip;
     this.#pod = {
@@ -86,7 +87,7 @@ export class PodWorker {
     const conditions = [{ type: 'Ready', status: this.#ready.size === this.#containers.length ? 'True' : 'False' }];
     const status = {
       ...this.#pod.status,
-      phase: reason === undefined ? 'Running' : 'Pending',
+      phase: reason === undefined ? this.#phase : 'Pending',
       reason: reason ?? null,
       conditions,
     };
@@ -101,7 +102,14 @@ export class PodWorker {
       if (isSidecar(spec)) await new Promise<void>((onStarted) => void this.#keepRunning(spec, onStarted));
       else await this.#runToCompletion(spec);
     }
-    for (const spec of this.#pod.spec?.containers ?? []) void this.#keepRunning(spec);
+    const { containers = [], restartPolicy } = this.#pod.spec ?? {};
+    if (restartPolicy === 'Never') return this.#runOnce(containers);
+    for (const spec of containers) void this.#keepRunning(spec);
+  }
+
+  async #runOnce(containers: readonly V1Container[]): Promise<void> {
+    const codes = await Promise.all(containers.map(async (spec) => (await this.#startContainer(spec)).exitCode));
+    this.#phase = codes.every((code) => code === 0) ? 'Succeeded' : 'Failed';
   }
 
   async #runToCompletion(spec: V1Container): Promise<void> {

@@ -1,9 +1,9 @@
 import { isIP } from 'node:net';
-import type { Checker, CheckFile } from '../../check/checker.js';
-import { hintFor } from '../../config/diagnostics.js';
-import { MAIN_FILE } from '../../config/render-config.js';
-import type { CheckFinding } from '../../render/protocol/finding.js';
-import { SECTION_KEYWORDS, splitWords } from '../../util/haproxy-syntax.js';
+import type { Checker, CheckFile } from './checker.js';
+import { hintFor } from '../config/diagnostics.js';
+import { MAIN_FILE } from '../config/render-config.js';
+import type { CheckFinding } from '../render/protocol/finding.js';
+import { SECTION_KEYWORDS, splitWords } from '../util/haproxy-syntax.js';
 
 /** Left out are, among others, Lua, SPOE, programs, rings, OpenSSL engines, `setenv` and the base directories. */
 const DIRECTIVES: ReadonlySet<string> = new Set(

@@ -1,0 +1,92 @@
+import type { Logger } from 'pino';
+import { isDeepStrictEqual } from 'node:util';
+import type { ConfigCheck, ConfigVerdict } from '../admission/config-review.js';
+import { budgetOf } from '../admission/deadline.js';
+import { GUARD_PREFIX, unsafeLines } from '../check/check-guard.js';
+import type { Checker } from '../check/checker.js';
+import type { HaproxyChecker } from '../check/haproxy-checker.js';
+import { loadConfig } from '../config/load-config.js';
+import { type RenderConfig, templatesOf } from '../config/render-config.js';
+import { withSuspectSettings } from '../config/suspect-settings.js';
+import { limitOf } from '../util/limited-signal.js';
+import { SHIPPED_CONFIG } from '../util/package-root.js';
+import { checkConfig } from './check-config.js';
+import { openChecker } from './runtime.js';
+
+export interface ConfigCheckOptions {
+  /** The configuration in use and its checker, if there is one. */
+  readonly inUse: () => { readonly config: RenderConfig; readonly checker: Checker } | undefined;
+  /** Only the API server can send reviews. Otherwise anybody may have written the configuration. */
+  readonly trustsCallers: boolean;
+  readonly checkerSocket?: string | undefined;
+  readonly log: Logger;
+}
+
+/**
+ * Checks the configurations that are sent for review, one at a time. A review never chooses the command that runs, and
+ * for unknown callers HAProxy gets no line that opens a file, runs code or resolves a name.
+ */
+export function configCheck(options: ConfigCheckOptions): ConfigCheck {
+  let isBusy = false;
+  let shipped: RenderConfig | undefined;
+  return async (config, { call, mayRunNewTemplates }) => {
+    const inUse = options.inUse();
+    shipped ??= loadConfig(SHIPPED_CONFIG);
+    const known = inUse?.config ?? shipped;
+    if (isBusy) return unchecked('another configuration is being checked');
+    if (!isDeepStrictEqual(config.check.command, known.check.command)) return unchecked('it changes check.command');
+    if (!mayRunNewTemplates && !options.trustsCallers && hasNewTemplates(config, [known, shipped]))
+      return unchecked('it has new templates');
+    const own = inUse === undefined ? openChecker({ ...options, config: known }) : undefined;
+    const checker = restricted(inUse?.checker ?? (own as Checker), options.trustsCallers);
+    const limit = limitOf(call.signal, call.receivedAt + budgetOf(call.timeout, known.admission) - performance.now());
+    isBusy = true;
+    const checking = compare(config, inUse?.config, (one) => checkConfig(one, limit.signal, checker)).finally(() => {
+      isBusy = false;
+      limit.lift();
+      void (own as HaproxyChecker | undefined)?.close();
+    });
+    // Ending a template that never returns takes longer than the review may.
+    const late = new Promise<ConfigVerdict>((resolve) =>
+      limit.signal.addEventListener('abort', () => resolve(unchecked('it took too long'))),
+    );
+    return Promise.race([checking, late]);
+  };
+}
+
+/** A refusal proves nothing if the configuration in use needs objects to pass, too. */
+async function compare(
+  config: RenderConfig,
+  inUse: RenderConfig | undefined,
+  check: (config: RenderConfig) => Promise<ConfigVerdict>,
+): Promise<ConfigVerdict> {
+  const verdict = await check(config);
+  if (verdict.kind !== 'refused') return verdict;
+  if (inUse !== undefined && (await check(inUse)).kind === 'refused')
+    return unchecked(`without objects it fails, as the configuration in use does: ${verdict.message}`);
+  return { kind: 'refused', message: withSuspectSettings(verdict.message, config, inUse) };
+}
+
+function hasNewTemplates(config: RenderConfig, known: readonly RenderConfig[]): boolean {
+  const texts = new Set(known.flatMap(templatesOf).map(({ text }) => text));
+  return templatesOf(config).some(({ text }) => !texts.has(text));
+}
+
+/** Uses the lane of reviews, so that publishing does not wait. It has no `close`, because the checker is shared. */
+function restricted(checker: Checker, trustsCallers: boolean): Checker {
+  return {
+    identity: checker.identity,
+    async check(request) {
+      const files = await request.files();
+      const [unsafe] = trustsCallers ? [] : unsafeLines(files);
+      if (unsafe === undefined)
+        return checker.check({ ...request, files: () => Promise.resolve(files), lane: 'admission' });
+      const message = unsafe.text.replace(GUARD_PREFIX, 'a review does not check');
+      return { kind: 'unavailable', reason: 'failed', message, durationMs: 0 };
+    },
+  };
+}
+
+function unchecked(message: string): ConfigVerdict {
+  return { kind: 'unchecked', message };
+}

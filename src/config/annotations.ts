@@ -1,0 +1,5 @@
+/** On the ConfigMap of an install: the image that its configuration is written for. */
+export const IMAGE_ANNOTATION = 'rendergate.dev/image';
+
+/** On a RenderConfig or that ConfigMap: its review does not run the checker. */
+export const SKIP_CHECK_ANNOTATION = 'rendergate.dev/skip-check';

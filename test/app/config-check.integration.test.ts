@@ -1,0 +1,117 @@
+import { existsSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, describe, expect, it } from '@jest/globals';
+import pino from 'pino';
+import { reviewConfig, reviewMounted } from '../../src/admission/config-review.js';
+import type { AdmissionRequest } from '../../src/admission/decode-review.js';
+import type { Judgement } from '../../src/admission/decision.js';
+import { configCheck } from '../../src/app/config-check.js';
+import { parseCheckedObject } from '../../src/app/load.js';
+import { mountedConfig } from '../../src/app/mounted-config.js';
+import { rendergate, withoutHaproxy } from '../cli/run-cli.js';
+import { makeScratch } from '../support/scratch.js';
+
+const scratch = makeScratch('rg-config-check-');
+afterAll(() => scratch.remove());
+
+const BAD = { extraContext: { defaults: { 'timeout server': '5 parsecs', retries: 2 } } };
+const NAMED = '(see extraContext.defaults["timeout server"])';
+const NEW_TEMPLATE = { outputs: { 'own.txt': { kind: 'text', template: '<%= extraContext.no.such %>' } } };
+
+const document = (spec: object, annotations = {}): Record<string, unknown> => ({
+  apiVersion: 'rendergate.dev/v1alpha1',
+  kind: 'RenderConfig',
+  metadata: { name: 'main', annotations },
+  spec: { extends: 'shipped', ...spec },
+});
+
+async function review(kind: string, object: object, oldObject?: object): Promise<Judgement> {
+  const request = { kind, namespace: 'gate', name: 'main', operation: 'UPDATE', object, oldObject } as AdmissionRequest;
+  const options = {
+    parse: parseCheckedObject,
+    followed: { namespace: 'gate', name: 'main' },
+    mounted: mountedConfig('/etc/rendergate', 'gate'),
+    check: configCheck({ inUse: () => undefined, trustsCallers: false, log: pino({ level: 'silent' }) }),
+  };
+  const call = { timeout: '30s', receivedAt: performance.now(), signal: new AbortController().signal };
+  return (kind === 'ConfigMap' ? reviewMounted : reviewConfig)(request, options, call);
+}
+
+const deniedWith = (text: string) => ({ decision: { kind: 'denied', message: expect.stringContaining(text) } });
+const allowedWith = (...texts: string[]) => ({
+  decision: { kind: 'allowed' },
+  warnings: texts.map((text) => expect.stringContaining(text)),
+});
+
+describe('the review of a RenderConfig runs the checker', () => {
+  it.each<[string, object, object]>([
+    ['a good one', {}, allowedWith()],
+    ['a refused setting', BAD, deniedWith(NAMED)],
+    ['a failing template', NEW_TEMPLATE, deniedWith('the render failed')],
+    ['a line that loads code', { extraContext: { global: { 'lua-load': 'x.lua' } } }, allowedWith("'lua-load'")],
+  ])('on %s', async (_name, spec, expected) => {
+    expect(await review('RenderConfig', document(spec))).toMatchObject(expected);
+  });
+
+  it('but never the command that the object names', async () => {
+    const marker = join(scratch.path, 'ran');
+    const judgement = await review('RenderConfig', document({ check: { command: ['touch', marker] } }));
+    expect(judgement).toMatchObject(allowedWith('it changes check.command'));
+    expect(existsSync(marker)).toBe(false);
+  });
+
+  it('unless it is told not to, or the spec is unchanged', async () => {
+    const skipped = document(BAD, { 'rendergate.dev/skip-check': 'true' });
+    expect(await review('RenderConfig', skipped)).toMatchObject(allowedWith());
+    expect(await review('RenderConfig', document(BAD), document(BAD))).toMatchObject(allowedWith());
+  });
+});
+
+describe("the review of an install's ConfigMap", () => {
+  const configMap = (spec: object, image = 'one'): object => ({
+    metadata: { annotations: { 'rendergate.dev/image': image } },
+    data: { 'rendergate.yaml': JSON.stringify(document(spec)) },
+  });
+
+  it.each<[string, object, object]>([
+    ['denies a refused setting', configMap(BAD), deniedWith(NAMED)],
+    ['denies an unknown field', configMap({ chek: {} }), deniedWith('did you mean "check"')],
+    ['only warns if the image changes too', configMap(BAD, 'two'), allowedWith(NAMED)],
+    ['runs no new template for an unknown caller', configMap(NEW_TEMPLATE), allowedWith('it has new templates')],
+  ])('%s', async (_name, object, expected) => {
+    expect(await review('ConfigMap', object, configMap({}))).toMatchObject(expected);
+  });
+});
+
+describe('the commands that check a configuration', () => {
+  const manifests = ['manifests', '--image', 'example.com/gate:1', '--values', '-'];
+  const input = JSON.stringify(BAD);
+
+  it('manifests prints nothing for a refused setting, and names it', async () => {
+    expect(await rendergate(manifests, { input })).toMatchObject({
+      code: 2,
+      stdout: '',
+      stderr: expect.stringContaining(NAMED),
+    });
+  });
+
+  it.each(['--no-check', '--uninstall'])('manifests %s does not check', async (flag) => {
+    expect(await rendergate([...manifests, flag], { input })).toMatchObject({ code: 0, stderr: '' });
+  });
+
+  it('manifests warns if HAProxy is missing', async () => {
+    const { code, stderr } = await rendergate(manifests, { input, env: withoutHaproxy() });
+    expect([code, stderr]).toEqual([0, expect.stringMatching(/^warning: HAProxy has not checked the configuration: /)]);
+  });
+
+  it('config --check and review name a refused setting', async () => {
+    const file = join(scratch.path, 'bad.json');
+    writeFileSync(file, JSON.stringify(document(BAD)));
+    expect(await rendergate(['config', '--check', '--config', file])).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining(NAMED),
+    });
+    const reviewed = await rendergate(['review', '--resources', scratch.folder('none'), '-f', file]);
+    expect([reviewed.code, reviewed.stdout + reviewed.stderr]).toEqual([1, expect.stringContaining(NAMED)]);
+  });
+});
