@@ -205,7 +205,10 @@ export class IterationSwap {
     }
     const atStart = attempt === 'newest' ? next.runtime.restored : candidate.wasRefused ? [] : undefined;
     const end = await tryIteration(next, {
-      mayBeAside: old?.runtime.coordinator.quarantined ?? atStart,
+      // Read when the trial ends: the iteration in use may quarantine more meanwhile.
+      get mayBeAside() {
+        return old?.runtime.coordinator.quarantined ?? atStart;
+      },
       isPatient,
       signal,
       tell: (problem) => {

@@ -43,7 +43,7 @@ const LISTING_MS = 5_000;
 
 /** Renders an iteration cold and waits for its check. Never rejects. */
 export async function tryIteration(iteration: Iteration, options: TrialOptions): Promise<TrialEnd> {
-  const { signal, isPatient, tell, mayBeAside } = options;
+  const { signal, isPatient, tell } = options;
   const { coordinator, host } = iteration.runtime;
   // By what may pass by itself.
   let isHindered = false;
@@ -67,7 +67,7 @@ export async function tryIteration(iteration: Iteration, options: TrialOptions):
       signal.addEventListener('abort', () => resolve({ kind: 'superseded' }));
       if (signal.aborted) resolve({ kind: 'superseded' });
       // It judges reviews then, whether HAProxy has taken its configuration yet or not.
-      if (isPatient && mayBeAside === undefined)
+      if (isPatient && options.mayBeAside === undefined)
         void host.waitForRoot(MAX_TIMER_MS, signal).then((rooted) => rooted && resolve({ kind: 'passed' }));
       iteration.onThreadLost = (reason, instance) =>
         refuse(instance === '' ? 'blocked' : 'objects', lostMessage(reason, instance));
@@ -75,6 +75,7 @@ export async function tryIteration(iteration: Iteration, options: TrialOptions):
         if (result === 'cancelled') return;
         const cause = result === 'unchecked' ? 'checker' : continues ? 'objects' : 'config';
         if (!host.rooted) return refuse(cause, coordinator.problem?.replace(STAYS, '') ?? 'its first render failed');
+        const { mayBeAside } = options;
         const broken = mayBeAside === undefined ? [] : newlyAside(coordinator.quarantined, mayBeAside);
         resolve(broken.length === 0 ? { kind: 'passed' } : { kind: 'refused', message: brokenMessage(broken) });
       };

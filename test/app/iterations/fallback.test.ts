@@ -125,10 +125,11 @@ describe('a changed configuration is not refused at start', () => {
   });
 
   it('while the checker is unavailable', async () => {
-    await restartAfter(() => configure({ word: 'new', spec: { check: { command: [at('checker')] } } }));
+    const command = ['sh', '-c', 'test -f "$0" || kill -9 $$', at('available')];
+    await restartAfter(() => configure({ word: 'new', spec: { check: { command } } }));
     await server.log.wait(({ msg }) => msg === 'reconcile failed');
     expect([(await server.get('/readyz')).status, await rejected()]).toEqual([200, '0']);
-    writeFileSync(at('checker'), '#!/bin/sh\n', { mode: 0o755 });
+    writeFileSync(at('available'), '');
     await until(() => published() === '#new:web\n');
   });
 });
