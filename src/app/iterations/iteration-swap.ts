@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { Notifier } from '../../util/notifier.js';
 import type { RenderConfig } from '../../config/render-config.js';
 import { withSuspectSettings } from '../../config/suspect-settings.js';
@@ -38,6 +39,8 @@ const RETRY_MS = { first: 10_000, most: 600_000 } as const;
 const GIVES_WAY = {
   /** The newest configuration, while the fallback is untried. */
   newest: ['config', 'blocked', 'objects'],
+  /** The same, if it has another `check.command`, which may be why there is no verdict. */
+  newChecker: ['config', 'blocked', 'objects', 'checker'],
   fallback: ['config', 'blocked'],
   /** The newest configuration, after the fallback has failed too. */
   last: ['config'],
@@ -154,7 +157,7 @@ export class IterationSwap {
     const fallback = await this.#fallbackFor(wanted);
     if (wanted !== this.#wanted) return;
     if (wanted !== undefined) {
-      const attempt = fallback === undefined ? 'only' : this.#hasFallbackFailed ? 'last' : 'newest';
+      const attempt = this.#attemptBefore(fallback, wanted);
       if ((await this.#attempt(wanted, attempt)) || wanted !== this.#wanted) return;
       if (fallback === undefined) return this.#pause(wanted, signal);
     }
@@ -162,6 +165,12 @@ export class IterationSwap {
     const isNews = fallback !== undefined && !this.#hasFallbackFailed;
     if (isNews) this.#hasFallbackFailed = true;
     else if (wanted === this.#wanted) await this.#backOff(signal);
+  }
+
+  #attemptBefore(fallback: Candidate | undefined, { config }: Candidate): Attempt {
+    if (fallback === undefined) return 'only';
+    if (this.#hasFallbackFailed) return 'last';
+    return isDeepStrictEqual(config.check.command, fallback.config.check.command) ? 'newest' : 'newChecker';
   }
 
   async #fallbackFor(wanted: Candidate | undefined): Promise<Candidate | undefined> {
@@ -187,6 +196,7 @@ export class IterationSwap {
     if (this.#closing.signal.aborted) return false;
     const old = this.#inUse === undefined ? undefined : this.#current;
     const isPatient = old === undefined && !candidate.wasRefused;
+    const hasFallback = attempt === 'newest' || attempt === 'newChecker';
     this.#tried = candidate;
     this.#mustEnd = isPatient;
     if (old !== undefined) {
@@ -200,10 +210,10 @@ export class IterationSwap {
     if (old === undefined) {
       this.#current = next;
       // With a fallback, it must not publish before it is known to serve the same objects.
-      this.#mayPublish = isPatient && attempt !== 'newest';
+      this.#mayPublish = isPatient && !hasFallback;
       this.#leadCurrent();
     }
-    const atStart = attempt === 'newest' ? next.runtime.restored : candidate.wasRefused ? [] : undefined;
+    const atStart = hasFallback ? next.runtime.restored : candidate.wasRefused ? [] : undefined;
     const end = await tryIteration(next, {
       // Read when the trial ends: the iteration in use may quarantine more meanwhile.
       get mayBeAside() {
@@ -225,7 +235,7 @@ export class IterationSwap {
     if (this.#current === next) this.#current = undefined;
     await next.close();
     // A tenant may have stored these objects while no replica ran. The trial beside the fallback decides whose fault it is.
-    const isUndecided = attempt === 'newest' && isPatient;
+    const isUndecided = hasFallback && isPatient;
     if (end.kind === 'refused' && !isUndecided) this.#refuse(candidate, end.message);
     return false;
   }

@@ -7,7 +7,8 @@ import { type ServeProcess, startServe } from '../../support/server.js';
 import { until } from '../../support/until.js';
 
 const LINE = "<% if (item.spec.isBad) fail('spec', 'no good'); %><%= item.metadata.name %>\n";
-const REFUSE_BAD = ['sh', '-c', '! grep -q bad "$0/haproxy.cfg"', '{dir}'];
+/** Refuses the word `bad`, and gives no verdict while the file in its second argument exists. */
+const CHECKER = ['sh', '-c', 'test -f "$1" && kill -9 $$; ! grep -q bad "$0/haproxy.cfg"', '{dir}'];
 
 let scratch: Scratch;
 let server: ServeProcess;
@@ -44,7 +45,7 @@ function configure({ word = 'good', line = LINE, head = '', spec = {} } = {}): v
       modules: { marks: { file: 'marks.js' } },
       components: { lines: { sources: ['ingresses'], group: 'lines', kind: 'text', templateFile: 'line.eta' } },
       outputs: { 'haproxy.cfg': { kind: 'text', template } },
-      check: { command: REFUSE_BAD },
+      check: { command: [...CHECKER, at('unavailable')] },
       extraContext: { word },
       ...spec,
     },
@@ -73,6 +74,7 @@ describe('a configuration that is refused at start', () => {
     ['has lost its files', () => ['line.eta', 'marks.js'].forEach((name) => rmSync(at(name))), 'is not there'],
     ['does not render', () => configure({ head: '<%= extraContext.no.such %>' }), 'the render failed'],
     ['does not pass the check', () => configure({ word: 'bad' }), 'extraContext.word'],
+    ['names no checker', () => configure({ spec: { check: { command: ['no-such-program'] } } }), 'no-such-program'],
     ['breaks an object', () => configure({ line: "<% fail('spec', 'no') %>" }), '1 object would not be served'],
     ['never ends', () => configure({ line: '<% for (;;); %>', spec: { render: { timeout: '1s' } } }), 'progress'],
   ])('because it %s gives way to the last accepted one until it is corrected', async (_name, change, cause) => {
@@ -125,11 +127,13 @@ describe('a changed configuration is not refused at start', () => {
   });
 
   it('while the checker is unavailable', async () => {
-    const command = ['sh', '-c', 'test -f "$0" || kill -9 $$', at('available')];
-    await restartAfter(() => configure({ word: 'new', spec: { check: { command } } }));
+    await restartAfter(() => {
+      writeFileSync(at('unavailable'), '');
+      configure({ word: 'new' });
+    });
     await server.log.wait(({ msg }) => msg === 'reconcile failed');
     expect([(await server.get('/readyz')).status, await rejected()]).toEqual([200, '0']);
-    writeFileSync(at('available'), '');
+    rmSync(at('unavailable'));
     await until(() => published() === '#new:web\n');
   });
 });
