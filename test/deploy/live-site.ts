@@ -23,7 +23,7 @@ export class LiveSite {
   readonly warnings: string[] = [];
   readonly #scratch = makeScratch();
   readonly #output = this.#scratch.folder('output');
-  readonly #socket = join(this.#scratch.path, 'master.sock');
+  readonly socket = join(this.#scratch.path, 'master.sock');
   readonly #publisher = createPublisher({ directory: this.#output, durable: false });
   #updater: ProxyUpdater | undefined;
   #master: HaproxyMaster | undefined;
@@ -57,9 +57,9 @@ export class LiveSite {
 
   async start(output: Output): Promise<void> {
     await this.#write(output);
-    this.#master = await startHaproxyMaster(join(this.#output, 'current'), this.#socket);
+    this.#master = await startHaproxyMaster(join(this.#output, 'current'), this.socket);
     const log = pino({ level: 'warn' }, { write: (line) => void this.warnings.push(line) });
-    const flags = { output: this.#output, reloadSocket: this.#socket, reloadInterval: 0 };
+    const flags = { output: this.#output, reloadSocket: this.socket, reloadInterval: 0 };
     this.#updater = openReloader(flags, log, { registry: new Registry(), onRunning: () => undefined });
     await this.deploy(output);
   }
@@ -76,7 +76,7 @@ export class LiveSite {
   }
 
   async ask(command: string): Promise<string> {
-    return String(await askMaster(this.#socket, command, signal));
+    return String(await askMaster(this.socket, command, signal));
   }
 
   get master(): HaproxyMaster {

@@ -6,6 +6,7 @@ import { text } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
 import { connect as connectTls } from 'node:tls';
 import { afterAll, afterEach, describe, expect, it } from '@jest/globals';
+import { startHandover } from '../../src/dataplane/handover/request-handover.js';
 import { findHaproxy } from '../cases/checker-shim.js';
 import { makeCa, sign } from '../support/client-pairs.js';
 import { freePorts } from '../support/free-ports.js';
@@ -91,6 +92,13 @@ async function replyOf(response: IncomingMessage): Promise<Reply> {
     ...output,
     'haproxy.cfg': `${output['haproxy.cfg']}\nbackend neighbour_${mark}\n`,
   });
+
+  async function reloadWithoutKey(): Promise<void> {
+    const [old] = (await site.master.state()).workers;
+    await site.ask('reload');
+    await until(async () => (await site.master.state()).workers.some((worker) => worker !== old));
+    await until(async () => !(await site.ask(`@!${old} show info`)).includes('Stopping: 0'));
+  }
 
   /** Makes one request. The result sends further ones on the same connection. */
   async function idle(host: string, port: number, { isTls = false, preface = '' } = {}) {
@@ -207,14 +215,21 @@ async function replyOf(response: IncomingMessage): Promise<Reply> {
     };
     const guesses = () => Promise.all([undefined, '', '/', '-/-', 'wrong/'].map(statusWith));
     expect(await guesses()).toEqual([403, 421, 421, 421, 421]);
-    // A worker that something else has started has no key.
-    const { workers } = await site.master.state();
-    await site.ask('reload');
-    await until(async () => {
-      const now = await site.master.state();
-      return now.workers.length === 1 && now.workers[0] !== workers[0] && now.oldWorkers.length === 0;
-    });
-    expect(await guesses()).toEqual([403, 421, 421, 421, 421]);
+    await reloadWithoutKey();
+    expect(await guesses()).toEqual([403, 425, 425, 425, 425]);
+  });
+
+  it('a request waits for the key of the new worker', async () => {
+    site = await LiveSite.create();
+    await site.start(await version(1));
+    const ask = await idle('web.test', site.ports.https, { isTls: true });
+    const [old] = (await site.master.state()).workers;
+    await reloadWithoutKey();
+    await site.ask(`experimental-mode on; @!${old} set var proc.replaced bool(1)`);
+    const reply = ask({ method: 'POST' }, 'data');
+    await until(async () => /^CumSslConns: [1-9]/m.test(await site.ask('@1 show info')));
+    await startHandover(site.socket, await site.master.state(), new AbortController().signal);
+    expect(await reply).toMatchObject({ status: 200, body: 'data', headers: { 'x-forwarded-proto': 'https' } });
   });
 
   it('no request on a keep-alive connection fails', async () => {
