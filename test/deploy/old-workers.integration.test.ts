@@ -189,7 +189,7 @@ async function replyOf(response: IncomingMessage): Promise<Reply> {
       expect(await ask()).toMatchObject({ name: 'v2', headers: { 'x-real-ip': '127.0.0.8' } });
   });
 
-  it('HTTP/2 clients are told to reconnect, and a client certificate still counts', async () => {
+  it('HTTP/2 clients are told to reconnect, and those with a certificate after a grace period', async () => {
     site = await LiveSite.create();
     const output = await version(1);
     await site.start(output);
@@ -197,10 +197,19 @@ async function replyOf(response: IncomingMessage): Promise<Reply> {
     const session = connectHttp2(`https://127.0.0.1:${site.ports.https}`, options);
     await text(session.request({ ':authority': 'web.test' }));
     const mutual = await idle('mutual.test', site.ports.https, { isTls: true });
+    const late = await idle('mutual.test', site.ports.https, { isTls: true });
+    const [old] = (await site.master.state()).workers;
     const goaway = once(session, 'goaway');
     await site.deploy(needingReload(output, 1));
     expect((await goaway)[0]).toBe(0);
+    const tell = (command: string) => site.ask(`experimental-mode on; @!${old} ${command}`);
+    const ends = Number(/value=<(\d+)>/.exec(await tell('get var proc.grace_ends'))?.[1]);
+    expect(ends).toBeLessThanOrEqual(Date.now() / 1000 + 3);
+    await tell(`set var proc.grace_ends int(${ends + 600})`);
+    await site.deploy(needingReload(output, 2));
     expect(await mutual()).toMatchObject({ status: 200, headers: { 'ssl-client-verify': 'SUCCESS' } });
+    await tell(`set var proc.grace_ends int(${ends - 600})`);
+    expect(await late()).toMatchObject({ status: 307, location: '/./' });
   });
 
   it('only an old worker can state a client address', async () => {

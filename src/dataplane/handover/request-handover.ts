@@ -9,6 +9,9 @@ import { askMaster, type MasterState } from '../reload/master-socket.js';
 const SET_KEY = `proc.handover_key str(${randomBytes(16).toString('hex')})`;
 const SET_REPLACED = 'proc.replaced bool(1)';
 
+/** For this long at most, an old worker still answers the requests that it cannot pass on. Busy clients have left by then. */
+const GRACE_SECONDS = 3;
+
 /** A worker that hangs must not hold up reloads for long. */
 const TIMEOUT_MS = 2_000;
 
@@ -24,9 +27,11 @@ export async function startHandover(
   { workers, oldWorkers }: MasterState,
   signal: AbortSignal,
 ): Promise<string | undefined> {
+  // The default applies only to a worker that has no deadline from an earlier reload.
+  const setGrace = `proc.grace_ends var(proc.grace_ends,${Math.floor(Date.now() / 1000) + GRACE_SECONDS}),add(0)`;
   const failed: number[] = [];
   for (const worker of [...workers, ...oldWorkers]) {
-    const assignments = workers.includes(worker) ? [SET_KEY] : [SET_KEY, SET_REPLACED];
+    const assignments = workers.includes(worker) ? [SET_KEY] : [SET_KEY, SET_REPLACED, setGrace];
     if (!(await setVariables(socket, worker, assignments, signal))) failed.push(worker);
   }
   if (failed.length === 0) return undefined;
