@@ -1,10 +1,16 @@
-/** One line of the engine made wrong. `find` stands exactly once in the built file. */
-export interface Mutant {
-  readonly what: string;
-  /** Below dist/src. */
+/** `find` stands exactly once in the built file. */
+export interface Edit {
+  /** Below dist/src, or a shipped file that starts with "deploy/". */
   readonly file: string;
   readonly find: string;
   readonly replace: string;
+}
+
+/** One line of the engine made wrong. */
+export interface Mutant extends Edit {
+  readonly what: string;
+  /** Further edits, where a second safeguard would hide the mistake. */
+  readonly also?: readonly Edit[];
 }
 
 /** Mistakes that an engine like this one is known to be written with. Each must show as a difference in a fuzz run. */

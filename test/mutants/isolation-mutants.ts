@@ -1,0 +1,137 @@
+import type { StepName } from '../isolation/steps.js';
+import type { Property } from '../isolation/violation.js';
+import type { Edit, Mutant } from './mutants.js';
+
+export interface IsolationMutant extends Mutant {
+  /** The step of test/isolation that has to catch it, and the property that it breaks. */
+  readonly step: StepName;
+  readonly property: Property;
+  /** The oldest HAProxy release that shows it. */
+  readonly haproxy?: string;
+}
+
+const MODULES = 'deploy/haproxy/modules';
+
+const UNCHECKED_CERTIFICATES: Edit = {
+  file: `${MODULES}/tls-secret.js`,
+  find: 'let hasLeaf = false;',
+  replace: 'return; let hasLeaf = false;',
+};
+
+/** Each mutant reverts one fix that keeps a fault with its owner. */
+export const ISOLATION_MUTANTS: readonly IsolationMutant[] = [
+  {
+    what: "isolation: a listener's bad certificate is blamed on the Gateway",
+    file: 'render/output/tracer.js',
+    find: 'finding.mentions.toReversed()',
+    replace: 'finding.mentions',
+    also: [UNCHECKED_CERTIFICATES],
+    step: 'listener-secret',
+    property: 'gateway-service',
+  },
+  {
+    what: 'isolation: the status of a Gateway with many listeners is too large',
+    file: 'render/effects/status-patch.js',
+    find: 'MAX_CHARACTERS = 1_048_576',
+    replace: 'MAX_CHARACTERS = 65_536',
+    step: 'listener-secret',
+    property: 'gateway-service',
+  },
+  {
+    what: "isolation: a change is denied for another tenant's unused Secret",
+    file: 'render/review/latent-faults.js',
+    find: 'return wasUnused || wasIdle(session, object, instance);',
+    replace: 'return false;',
+    step: 'expose-secret',
+    property: 'admission',
+  },
+  {
+    what: 'isolation: a denial for size names no field',
+    file: 'render/stages/template-fault.js',
+    find: 'largestField(item, error.values)',
+    replace: 'undefined',
+    step: 'size-denial',
+    property: 'reporting',
+  },
+  {
+    what: 'isolation: quarantined objects are retried on the path of good changes',
+    file: 'render/quarantine/quarantine.js',
+    find: 'if (held?.verdict === undefined)',
+    replace: 'if (true)',
+    step: 'bulk',
+    property: 'publishing',
+  },
+  {
+    what: 'isolation: HAProxy has to find damaged CAs one at a time',
+    file: `${MODULES}/secret-files.js`,
+    find: "invalid === -1 && statuses.includes('valid')",
+    replace: 'true',
+    step: 'bulk',
+    property: 'publishing',
+  },
+  {
+    what: 'isolation: a restart forgets the verdicts of quarantined objects',
+    file: 'render/quarantine/quarantine-manager.js',
+    find: 'const verdict = verdictIn(record);',
+    replace: 'continue; const verdict = undefined;',
+    step: 'restart',
+    property: 'publishing',
+  },
+  {
+    what: 'isolation: an open revision serves in place of a restricted one',
+    file: `${MODULES}/quarantine-fallbacks.js`,
+    find: 'if (restrictionsOf(stored).size === 0)',
+    replace: 'if (true)',
+    step: 'restrict-ingress',
+    property: 'access',
+  },
+  {
+    what: 'isolation: access annotations on an HTTPRoute are ignored',
+    file: `${MODULES}/gateway-annotations.js`,
+    find: 'if (keys.length === 0) return undefined;',
+    replace: 'return undefined;',
+    step: 'restrict-route',
+    property: 'access',
+  },
+  {
+    what: "isolation: idle connections keep an old worker's endpoints",
+    file: 'dataplane/handover/request-handover.js',
+    find: 'proc.replaced bool(1)',
+    replace: 'proc.replaced bool(0)',
+    step: 'idle-clients',
+    property: 'routing',
+  },
+  {
+    what: 'isolation: a pending reload removes a server that the canary map names',
+    file: 'dataplane/runtime/plan-update.js',
+    find: 'const isReloadPending = this.#reload !== undefined;',
+    replace: 'const isReloadPending = false;',
+    step: 'pending-reload',
+    property: 'routing',
+  },
+  {
+    what: 'isolation: an ExternalName canary loses its address at a reload',
+    file: 'dataplane/handover/server-state.js',
+    find: '!`_${server}`.endsWith(`_${host}:${port}`)',
+    replace: 'server !== `${host}:${port}`',
+    step: 'pending-reload',
+    property: 'routing',
+  },
+  {
+    what: 'isolation: a Gateway limits Runtime API commands to 9 kB',
+    file: 'dataplane/runtime/loaded-config.js',
+    find: 'MAX_COMMAND_BYTES = 65_536',
+    replace: 'MAX_COMMAND_BYTES = 9_216',
+    step: 'renew',
+    property: 'reloads',
+  },
+  {
+    what: "isolation: the upstream's certificate is verified against the Host header",
+    file: `${MODULES}/upstream-tls.js`,
+    find: 'inheritsSni && !caFile ?',
+    replace: 'true ?',
+    step: 'roll',
+    property: 'routing',
+    haproxy: '3.3',
+  },
+];
