@@ -27,7 +27,7 @@ export interface Answer {
   readonly certificate?: string | undefined;
 }
 
-/** Like a browser, it repeats a request only if the server closed a kept connection without answering. */
+/** Like a browser, it repeats a request on a kept connection that is closed without an answer, or redirected to itself. */
 export async function send(call: Call): Promise<Answer> {
   const { address, port, host, from, secureContext, headers, agent = false } = call;
   const options = { host: address, port, path: PATH, localAddress: from, headers: { host, ...headers }, agent };
@@ -38,6 +38,10 @@ export async function send(call: Call): Promise<Answer> {
     response = await new Promise<IncomingMessage>((resolve, reject) => {
       sent.on('response', resolve).on('error', reject).end();
     });
+    if (sent.reusedSocket && response.statusCode === 307 && response.headers.location?.endsWith(PATH) === true) {
+      response.resume();
+      return await send(call);
+    }
     const certificate = secureContext && (response.socket as TLSSocket).getPeerX509Certificate()?.fingerprint256;
     return { status: response.statusCode ?? 0, body: await text(response), certificate };
   } catch (error) {

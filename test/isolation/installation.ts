@@ -19,6 +19,8 @@ export const STALL_MS = 90_000;
 export interface Counters {
   /** The checks that publishing waits for. */
   readonly checks: number;
+  /** Those of them that HAProxy refused. */
+  readonly refusals: number;
   /** Checks of quarantined objects in the background. */
   readonly retries: number;
   readonly reloads: number;
@@ -137,6 +139,7 @@ export class Installation {
       [...text.matchAll(new RegExp(`^rendergate_${series} (\\S+)$`, 'gm'))].reduce((all, [, n]) => all + Number(n), 0);
     return {
       checks: sum('checker_runs_total\\{.*lane="reconcile".*'),
+      refusals: sum('checker_runs_total\\{lane="reconcile",outcome="refused"\\}'),
       retries: sum('checker_runs_total\\{.*lane="retry".*'),
       reloads: sum('reloads_total\\{.*result="succeeded".*'),
       quarantined: sum('quarantined_objects'),

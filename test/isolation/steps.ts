@@ -131,23 +131,21 @@ async function bulk(context: Context): Promise<void> {
   const { random } = context;
   const kinds = random.chance(40) ? FAULT_KINDS : [random.pick(FAULT_KINDS)];
   await storeFaults(context, kinds, random.pick([18, 18, 18, 48]));
-  await churn(context);
+  await churn(context, { hasOnlyKnownFaults: true });
 }
 
-/** Damaged CAs and certificates must be recognized without a check for each. */
 async function storeFaults({ world, random }: Context, kinds: readonly FaultKind[], count: number): Promise<void> {
   const kindOf = (index: number): FaultKind => kinds[index % kinds.length] as FaultKind;
   if (random.chance(50)) {
     await world.store(times(count, (index) => application(world.keys, kindOf(index), index)).flat());
-    await world.publish({ knownFaults: count });
+    await world.publish();
   }
   const variant = random.chance(50) ? random.int(100) : undefined;
   world.trace.push(`  ${count} applications with faults in: ${kinds.join(', ')} (variant ${variant ?? 'mixed'})`);
   await world.store(
     times(count, (index) => application(world.keys, kindOf(index), index, variant ?? random.int(100))).flat(),
   );
-  const knownFaults = times(count, kindOf).filter((kind) => kind !== 'value').length;
-  await world.publish({ knownFaults, ...(random.chance(60) && { choices: someEdit(world, random) }) });
+  await world.publish(random.chance(60) ? { choices: someEdit(world, random) } : {});
 }
 
 async function storeLargeObjects({ world, random }: Context): Promise<void> {
@@ -166,9 +164,9 @@ async function denyForSize({ world }: Context): Promise<void> {
 }
 
 /** Only endpoints change, so no faulty object has a reason to be checked again. */
-async function churn({ world, random, hostile }: Context): Promise<void> {
+async function churn({ world, random, hostile }: Context, change: Change = {}): Promise<void> {
   await world.store([hostile.slice('app')]);
-  await world.publish({ roll: someServices(random) });
+  await world.publish({ roll: someServices(random), ...change });
 }
 
 // The innocent tenants
@@ -220,8 +218,8 @@ async function restart(context: Context): Promise<void> {
   const { world, random } = context;
   await storeFaults(context, FAULT_KINDS, 18);
   await world.publish();
-  await world.restart(random.pick(['SIGTERM', 'SIGKILL']));
-  await churn(context);
+  await world.restart(random.pick(['SIGTERM', 'SIGKILL']), { hasOnlyKnownFaults: true });
+  await churn(context, { hasOnlyKnownFaults: true });
 }
 
 async function refuseSetting({ world, random }: Context): Promise<void> {

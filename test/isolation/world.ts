@@ -19,13 +19,15 @@ const RELOAD_INTERVAL_SECONDS = 0.25;
 const DNS_DELAY_MS = 300;
 
 /** The checks that may pass before an innocent change is published, however many faulty objects are stored. */
-const QUIET_CHECKS = 3;
-/** While the hostile tenant's objects change, HAProxy may have to find a fault in each of them. */
-const BASE_CHECKS = 6;
-const CHECKS_PER_SUSPECT = 2;
+const CHECK_BOUNDS = {
+  quiet: 3,
+  /** The hostile tenant writes objects other than EndpointSlices at the same time. */
+  contested: 12,
+  /** Including background retries, for an edit that was put aside together with the hostile tenant's. */
+  deferred: 64,
+} as const;
 
 const REVIEWED = /^(Ingress|Service|Gateway|HTTPRoute|ReferenceGrant)$/;
-const RENDERED = /^(Ingress|Gateway|HTTPRoute)$/;
 
 export interface WorldOptions {
   readonly root: string;
@@ -40,8 +42,8 @@ export interface Change {
   readonly roll?: Partial<Record<ServiceName, number>>;
   /** The Runtime API can make the whole change. */
   readonly needsNoReload?: boolean;
-  /** The number of hostile objects whose faults must be known without a check of their own. */
-  readonly knownFaults?: number;
+  /** All faults are known, so no check that publishing waits for may find one again. */
+  readonly hasOnlyKnownFaults?: boolean;
   /** Hosts to request more often. */
   readonly focus?: readonly string[];
 }
@@ -147,14 +149,14 @@ export class World {
     const [before, start] = [this.#state, this.#counters];
     const pods = { ...before.pods, ...(await this.#startPods({ ...change.roll, 'marker/web': 1 })) };
     const after = { ...before, ...change.choices, pods };
-    const bound = this.#boundOf(change);
+    const bound = this.#hasNewSuspects ? CHECK_BOUNDS.contested : CHECK_BOUNDS.quiet;
     const logged = installation.server.log.lines.length;
     this.trace.push(`  publish ${JSON.stringify(change)}`);
     const sites = model.sitesBetween(this.#sites(), model.sitesOf(after, this.#fixtures));
     this.#counters = await traffic.during(sites, change.focus ?? [], async () => {
       await this.#write(before, after);
       await this.#markerServed(after, start, bound);
-      if (this.#hasNewSuspects && change.choices !== undefined) await this.#choicesServed(after, start, bound);
+      if (this.#hasNewSuspects && change.choices !== undefined) await this.#choicesServed(after, start);
       return installation.settled();
     });
     this.#state = after;
@@ -162,6 +164,8 @@ export class World {
     for (const name of model.SERVICES)
       if (after.pods[name] !== before.pods[name]) before.pods[name].forEach((pod) => this.network.retire(pod));
     if (change.needsNoReload === true) this.#checkNoReload(this.#counters.reloads - start.reloads);
+    if (change.hasOnlyKnownFaults === true && this.#counters.refusals > start.refusals)
+      throw new Violation('publishing', 'an innocent change waited for a check that found a known fault again');
     this.#previousLogLength = logged;
     this.options.tally.add('publications');
     if (this.#counters.quarantined > 0) this.options.tally.add('publications with objects in quarantine');
@@ -184,12 +188,12 @@ export class World {
   }
 
   /** The new server must publish an innocent change within the bound, whatever is in quarantine. */
-  async restart(signal: NodeJS.Signals): Promise<void> {
+  async restart(signal: NodeJS.Signals, change: Change = {}): Promise<void> {
     this.trace.push(`  restart after ${signal}`);
     await this.operate(() => this.installation.restart(signal));
     // The first render gets a check of its own.
-    this.#counters = { ...this.#counters, checks: 1, retries: 0, reloads: 0 };
-    await this.publish({ roll: { 'shop/web': 1 } });
+    this.#counters = { ...this.#counters, checks: 1, refusals: 0, retries: 0, reloads: 0 };
+    await this.publish({ roll: { 'shop/web': 1 }, ...change });
   }
 
   /** Opens connections that stay idle during `action`, which must cause a reload. */
@@ -238,12 +242,6 @@ export class World {
     return pods;
   }
 
-  #boundOf({ knownFaults = 0 }: Change): number {
-    if (!this.#hasNewSuspects) return QUIET_CHECKS;
-    const suspects = this.installation.store.list(HOSTILE).filter(({ kind }) => RENDERED.test(kind));
-    return BASE_CHECKS + CHECKS_PER_SUSPECT * Math.max(0, suspects.length - knownFaults);
-  }
-
   /** Takes the innocent tenants' changes through the webhook. */
   async #write(before: State, after: State): Promise<void> {
     const { store } = this.installation;
@@ -279,7 +277,7 @@ export class World {
   }
 
   /** An edit that arrives among faulty objects may have to be told from them in the background, so retries count. */
-  async #choicesServed(state: State, start: Counters, bound: number): Promise<void> {
+  async #choicesServed(state: State, start: Counters): Promise<void> {
     const sites = model.sitesOf(state, this.#fixtures);
     const isServed = async (): Promise<boolean> =>
       (await Promise.allSettled(sites.map((site) => this.traffic.check(site)))).every(
@@ -288,7 +286,11 @@ export class World {
     await this.installation.settled();
     if (await isServed()) return;
     this.options.tally.add('innocent edits published after the endpoints');
-    await this.#within(bound, ({ checks, retries }) => checks + retries - start.checks - start.retries, isServed);
+    await this.#within(
+      CHECK_BOUNDS.deferred,
+      ({ checks, retries }) => checks + retries - start.checks - start.retries,
+      isServed,
+    );
   }
 
   /** Waits for an innocent change, for at most `bound` checks. */

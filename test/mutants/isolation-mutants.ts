@@ -3,9 +3,9 @@ import type { Property } from '../isolation/violation.js';
 import type { Edit, Mutant } from './mutants.js';
 
 export interface IsolationMutant extends Mutant {
-  /** The step of test/isolation that has to catch it, and the property that it breaks. */
+  /** The step of test/isolation that has to catch it, and the properties that it may break first. */
   readonly step: StepName;
-  readonly property: Property;
+  readonly properties: readonly Property[];
   /** The oldest HAProxy release that shows it. */
   readonly haproxy?: string;
 }
@@ -21,13 +21,21 @@ const UNCHECKED_CERTIFICATES: Edit = {
 /** Each mutant reverts one fix that keeps a fault with its owner. */
 export const ISOLATION_MUTANTS: readonly IsolationMutant[] = [
   {
+    what: 'isolation: a restart with a refused setting has no configuration',
+    file: 'app/iterations/followed-config.js',
+    find: 'options.accepted?.save(source)',
+    replace: 'options',
+    step: 'refused-setting',
+    properties: ['publishing'],
+  },
+  {
     what: "isolation: a listener's bad certificate is blamed on the Gateway",
     file: 'render/output/tracer.js',
-    find: 'finding.mentions.toReversed()',
-    replace: 'finding.mentions',
+    find: 'owner, file)).toReversed()',
+    replace: 'owner, file))',
     also: [UNCHECKED_CERTIFICATES],
     step: 'listener-secret',
-    property: 'gateway-service',
+    properties: ['gateway-service', 'routing'],
   },
   {
     what: 'isolation: the status of a Gateway with many listeners is too large',
@@ -35,23 +43,25 @@ export const ISOLATION_MUTANTS: readonly IsolationMutant[] = [
     find: 'MAX_CHARACTERS = 1_048_576',
     replace: 'MAX_CHARACTERS = 65_536',
     step: 'listener-secret',
-    property: 'gateway-service',
+    properties: ['gateway-service'],
   },
   {
     what: "isolation: a change is denied for another tenant's unused Secret",
     file: 'render/review/latent-faults.js',
     find: 'return wasUnused || wasIdle(session, object, instance);',
     replace: 'return false;',
+    also: [UNCHECKED_CERTIFICATES],
     step: 'expose-secret',
-    property: 'admission',
+    properties: ['admission'],
   },
   {
     what: 'isolation: a denial for size names no field',
     file: 'render/stages/template-fault.js',
     find: 'largestField(item, error.values)',
     replace: 'undefined',
+    also: [{ file: `${MODULES}/ingress-limits.js`, find: 'if (settings.canary) return;', replace: 'return;' }],
     step: 'size-denial',
-    property: 'reporting',
+    properties: ['reporting'],
   },
   {
     what: 'isolation: quarantined objects are retried on the path of good changes',
@@ -59,15 +69,16 @@ export const ISOLATION_MUTANTS: readonly IsolationMutant[] = [
     find: 'if (held?.verdict === undefined)',
     replace: 'if (true)',
     step: 'bulk',
-    property: 'publishing',
+    properties: ['publishing'],
   },
   {
     what: 'isolation: HAProxy has to find damaged CAs one at a time',
     file: `${MODULES}/secret-files.js`,
     find: "invalid === -1 && statuses.includes('valid')",
     replace: 'true',
+    also: [{ file: 'reconcile/settle.js', find: 'refusals < DEFER_AFTER.both', replace: 'true' }],
     step: 'bulk',
-    property: 'publishing',
+    properties: ['publishing'],
   },
   {
     what: 'isolation: a restart forgets the verdicts of quarantined objects',
@@ -75,7 +86,7 @@ export const ISOLATION_MUTANTS: readonly IsolationMutant[] = [
     find: 'const verdict = verdictIn(record);',
     replace: 'continue; const verdict = undefined;',
     step: 'restart',
-    property: 'publishing',
+    properties: ['publishing'],
   },
   {
     what: 'isolation: an open revision serves in place of a restricted one',
@@ -83,7 +94,7 @@ export const ISOLATION_MUTANTS: readonly IsolationMutant[] = [
     find: 'if (restrictionsOf(stored).size === 0)',
     replace: 'if (true)',
     step: 'restrict-ingress',
-    property: 'access',
+    properties: ['access'],
   },
   {
     what: 'isolation: access annotations on an HTTPRoute are ignored',
@@ -91,7 +102,7 @@ export const ISOLATION_MUTANTS: readonly IsolationMutant[] = [
     find: 'if (keys.length === 0) return undefined;',
     replace: 'return undefined;',
     step: 'restrict-route',
-    property: 'access',
+    properties: ['access'],
   },
   {
     what: "isolation: idle connections keep an old worker's endpoints",
@@ -99,7 +110,7 @@ export const ISOLATION_MUTANTS: readonly IsolationMutant[] = [
     find: 'proc.replaced bool(1)',
     replace: 'proc.replaced bool(0)',
     step: 'idle-clients',
-    property: 'routing',
+    properties: ['routing'],
   },
   {
     what: 'isolation: a pending reload removes a server that the canary map names',
@@ -107,7 +118,7 @@ export const ISOLATION_MUTANTS: readonly IsolationMutant[] = [
     find: 'const isReloadPending = this.#reload !== undefined;',
     replace: 'const isReloadPending = false;',
     step: 'pending-reload',
-    property: 'routing',
+    properties: ['routing'],
   },
   {
     what: 'isolation: an ExternalName canary loses its address at a reload',
@@ -115,7 +126,7 @@ export const ISOLATION_MUTANTS: readonly IsolationMutant[] = [
     find: '!`_${server}`.endsWith(`_${host}:${port}`)',
     replace: 'server !== `${host}:${port}`',
     step: 'pending-reload',
-    property: 'routing',
+    properties: ['routing'],
   },
   {
     what: 'isolation: a Gateway limits Runtime API commands to 9 kB',
@@ -123,7 +134,7 @@ export const ISOLATION_MUTANTS: readonly IsolationMutant[] = [
     find: 'MAX_COMMAND_BYTES = 65_536',
     replace: 'MAX_COMMAND_BYTES = 9_216',
     step: 'renew',
-    property: 'reloads',
+    properties: ['reloads'],
   },
   {
     what: "isolation: the upstream's certificate is verified against the Host header",
@@ -131,7 +142,7 @@ export const ISOLATION_MUTANTS: readonly IsolationMutant[] = [
     find: 'inheritsSni && !caFile ?',
     replace: 'true ?',
     step: 'roll',
-    property: 'routing',
+    properties: ['routing'],
     haproxy: '3.3',
   },
 ];

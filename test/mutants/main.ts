@@ -112,8 +112,8 @@ function differential(copy: string, { scenario }: ScopeMutant): Run {
   return { passed: false, said: `${replay}: ${said}` };
 }
 
-/** Fails only on a violation of the mutant's property, in histories that pass without the mutant. */
-function isolation(copy: string, { step, property }: IsolationMutant): Run {
+/** Fails only on a violation of one of the mutant's properties, in histories that pass without the mutant. */
+function isolation(copy: string, { step, properties }: IsolationMutant): Run {
   const run = (...options: string[]): SpawnSyncReturns<string> =>
     spawnSync(process.execPath, [join(PROJECT_ROOT, 'dist/test/isolation/main.js'), ...options], {
       encoding: 'utf8',
@@ -124,7 +124,8 @@ function isolation(copy: string, { step, property }: IsolationMutant): Run {
   const { stdout, stderr } = run('--root', copy, ...options(STEP_HISTORIES));
   const [, broken, seed = SEED, said] = /^VIOLATION of (\S+) in (?:history (\d+)|the start): (.*)/m.exec(stdout) ?? [];
   if (broken === undefined) return { passed: true, said: stderr.trim() || 'no violation' };
-  if (broken !== property) return { passed: true, said: `it breaks ${broken} instead of ${property}: ${said}` };
+  if (!properties.some((property) => property === broken))
+    return { passed: true, said: `it breaks ${broken} instead of ${properties.join(' or ')}: ${said}` };
   const replay = options(Number(seed) - SEED + 1);
   if (run(...replay).status !== 0) return { passed: true, said: `${replay.join(' ')} also fails without the mutant` };
   return { passed: false, said: `${step} ${seed}: ${said?.slice(0, 200)}` };
