@@ -194,6 +194,19 @@ spec:
                             - keys
                           x-kubernetes-preserve-unknown-fields: true
                         nullable: true
+                      quarantineFallbacks:
+                        type: object
+                        properties:
+                          module:
+                            pattern: ^[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?$
+                            type: string
+                            nullable: true
+                          function:
+                            pattern: ^[A-Za-z_]\w*$
+                            type: string
+                            nullable: true
+                        x-kubernetes-preserve-unknown-fields: true
+                        nullable: true
                     x-kubernetes-preserve-unknown-fields: true
                     nullable: true
                 controllerResources:
@@ -923,6 +936,8 @@ metadata:
   labels:
     app.kubernetes.io/name: rendergate
     app.kubernetes.io/component: server
+  annotations:
+    rendergate.dev/image: rendergate:0.1.0
 data:
   rendergate.yaml: |
     apiVersion: rendergate.dev/v1alpha1
@@ -1497,6 +1512,8 @@ spec:
               output=$1 socket=$2 pid= loading= status=1
               shift 2
               export RENDERGATE_MASTER_SOCKET="$socket"
+              # With this random key, a new worker recognizes the requests that old workers pass on.
+              read -r RENDERGATE_HANDOVER_KEY </proc/sys/kernel/random/uuid && export RENDERGATE_HANDOVER_KEY
 
               say() { echo "start-haproxy: $*" >&2; }
 
@@ -1745,6 +1762,18 @@ webhooks:
         resources:
           - renderconfigs
         scope: Namespaced
+      - apiGroups:
+          - ""
+        apiVersions:
+          - v1
+        operations:
+          - UPDATE
+        resources:
+          - configmaps
+        scope: Namespaced
+    matchConditions:
+      - name: own-config
+        expression: request.resource.resource != 'configmaps' || request.name == 'rendergate-config'
   - name: dependencies.rendergate.dev
     admissionReviewVersions:
       - v1

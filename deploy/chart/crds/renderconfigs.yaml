@@ -158,6 +158,19 @@ spec:
                             - keys
                           x-kubernetes-preserve-unknown-fields: true
                         nullable: true
+                      quarantineFallbacks:
+                        type: object
+                        properties:
+                          module:
+                            pattern: ^[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?$
+                            type: string
+                            nullable: true
+                          function:
+                            pattern: ^[A-Za-z_]\w*$
+                            type: string
+                            nullable: true
+                        x-kubernetes-preserve-unknown-fields: true
+                        nullable: true
                     x-kubernetes-preserve-unknown-fields: true
                     nullable: true
                 controllerResources:

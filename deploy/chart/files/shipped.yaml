@@ -5,6 +5,9 @@ spec:
       apiVersion: networking.k8s.io/v1
       kind: Ingress
       resource: ingresses
+      quarantineFallbacks:
+        module: quarantine-fallbacks
+        function: ingressFallbacks
       indexBy:
         - $.metadata.namespace
       review: true
@@ -42,6 +45,9 @@ spec:
       kind: Secret
       resource: secrets
       fieldSelector: type=kubernetes.io/tls
+      quarantineFallbacks:
+        module: quarantine-fallbacks
+        function: tlsSecretFallbacks
       indexBy:
         - $.metadata.namespace
       review: true
@@ -50,6 +56,9 @@ spec:
       kind: Secret
       resource: secrets
       store: onDemand
+      quarantineFallbacks:
+        module: quarantine-fallbacks
+        function: noFallbacks
       fieldSelector: type!=kubernetes.io/tls,type!=helm.sh/release.v1,type!=kubernetes.io/service-account-token
       labelSelector: app.kubernetes.io/managed-by!=rendergate
       ignoreFields:
@@ -73,6 +82,9 @@ spec:
       apiVersion: gateway.networking.k8s.io/v1
       kind: Gateway
       resource: gateways
+      quarantineFallbacks:
+        module: quarantine-fallbacks
+        function: gatewayFallbacks
       otherVersions:
         - v1beta1
       optional: true
@@ -89,6 +101,9 @@ spec:
       apiVersion: gateway.networking.k8s.io/v1
       kind: HTTPRoute
       resource: httproutes
+      quarantineFallbacks:
+        module: quarantine-fallbacks
+        function: routeFallbacks
       otherVersions:
         - v1beta1
       requires:
@@ -108,6 +123,9 @@ spec:
       apiVersion: gateway.networking.k8s.io/v1
       kind: ReferenceGrant
       resource: referencegrants
+      quarantineFallbacks:
+        module: quarantine-fallbacks
+        function: noFallbacks
       otherVersions:
         - v1beta1
       requires:
@@ -133,6 +151,9 @@ spec:
       requires:
         - gateways
       store: onDemand
+      quarantineFallbacks:
+        module: quarantine-fallbacks
+        function: noFallbacks
       labelSelector: app.kubernetes.io/managed-by!=rendergate
       ignoreFields:
         - $.metadata.annotations
@@ -181,6 +202,8 @@ spec:
         - $.spec.selector
         - $.status.conditions
   modules:
+    access-annotations:
+      file: modules/access-annotations.js
     acme:
       file: modules/acme.js
     affinity-annotations:
@@ -191,6 +214,8 @@ spec:
       file: modules/annotation-table.js
     annotations:
       file: modules/annotations.js
+    backend-budget:
+      file: modules/backend-budget.js
     backends:
       file: modules/backends.js
     basic-auth:
@@ -219,12 +244,16 @@ spec:
       file: modules/foreign-annotations.js
     gateway-addresses:
       file: modules/gateway-addresses.js
+    gateway-annotations:
+      file: modules/gateway-annotations.js
     gateway-class:
       file: modules/gateway-class.js
     gateway-conditions:
       file: modules/gateway-conditions.js
     gateway-crt-list:
       file: modules/gateway-crt-list.js
+    gateway-limits:
+      file: modules/gateway-limits.js
     gateway-listeners:
       file: modules/gateway-listeners.js
     gateway-plan:
@@ -255,6 +284,8 @@ spec:
       file: modules/httproute-cors.js
     httproute-headers:
       file: modules/httproute-headers.js
+    httproute-limits:
+      file: modules/httproute-limits.js
     httproute-map:
       file: modules/httproute-map.js
     httproute-match-fields:
@@ -281,6 +312,8 @@ spec:
       file: modules/ingress-backends.js
     ingress-class:
       file: modules/ingress-class.js
+    ingress-limits:
+      file: modules/ingress-limits.js
     ingress-plan:
       file: modules/ingress-plan.js
     ingress-rules:
@@ -309,6 +342,8 @@ spec:
       file: modules/policy-annotations.js
     proxy-settings:
       file: modules/proxy-settings.js
+    quarantine-fallbacks:
+      file: modules/quarantine-fallbacks.js
     redirects:
       file: modules/redirects.js
     reference-grants:
@@ -319,6 +354,8 @@ spec:
       file: modules/regex.js
     request-variables:
       file: modules/request-variables.js
+    restrictions:
+      file: modules/restrictions.js
     rewrite-target:
       file: modules/rewrite-target.js
     route-patterns:
@@ -327,6 +364,10 @@ spec:
       file: modules/routing-annotations.js
     secret-files:
       file: modules/secret-files.js
+    security-level:
+      file: modules/security-level.js
+    server-budget:
+      file: modules/server-budget.js
     servers:
       file: modules/servers.js
     session-cookie:
@@ -701,6 +742,7 @@ spec:
     configBackend: false
     unsupportedAccessRules: deny
     defaultCertificate: ""
+    opensslSecurityLevel: 2
     deferClientCertificateErrors: false
     bind:
       http:
