@@ -16,10 +16,7 @@ export type ConfigVerdict =
 type ConfigCall = Pick<ReviewHttpCall, 'timeout' | 'receivedAt' | 'signal'>;
 
 /** Renders a configuration without objects and runs the checker, within the time of the call. */
-export type ConfigCheck = (
-  config: RenderConfig,
-  options: { readonly call: ConfigCall; readonly mayRunNewTemplates: boolean },
-) => Promise<ConfigVerdict>;
+export type ConfigCheck = (config: RenderConfig, call: ConfigCall) => Promise<ConfigVerdict>;
 
 export interface ConfigReviewOptions {
   /** Parses and compiles an object; throws ConfigError with every mistake. */
@@ -68,7 +65,7 @@ export async function reviewConfig(
   const notUsed = isFollowed ? [] : [`this RenderConfig is not used: rendergate watches ${target}`];
   const isChanged = !isDeepStrictEqual(request.object?.['spec'], request.oldObject?.['spec']);
   const checked = isFollowed && isChanged ? check : undefined;
-  return judge(request, parse, notUsed, (config) => checked?.(config, { call, mayRunNewTemplates: true }));
+  return judge(request, parse, notUsed, (config) => checked?.(config, call));
 }
 
 /** Whether this is an update of the ConfigMap that the server's configuration files come from. */
@@ -87,9 +84,7 @@ export async function reviewMounted(
   const { object, oldObject } = request;
   if (mounted === undefined || isDeepStrictEqual(object?.['data'], oldObject?.['data']))
     return allowed('unchanged', []);
-  const judgement = await judge(request, mounted.parse, [], (config) =>
-    check?.(config, { call, mayRunNewTemplates: false }),
-  );
+  const judgement = await judge(request, mounted.parse, [], (config) => check?.(config, call));
   const { decision } = judgement;
   const isSameImage = annotation(object, IMAGE_ANNOTATION) === annotation(oldObject, IMAGE_ANNOTATION);
   if (decision.kind !== 'denied' || isSameImage) return judgement;

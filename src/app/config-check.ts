@@ -24,19 +24,19 @@ export interface ConfigCheckOptions {
 
 /**
  * Checks the configurations that are sent for review, one at a time. A review never chooses the command that runs, and
- * for unknown callers HAProxy gets no line that opens a file, runs code or resolves a name.
+ * unknown callers supply no template, and no line that makes HAProxy open a file, run code or resolve a name.
  */
 export function configCheck(options: ConfigCheckOptions): ConfigCheck {
   let isBusy = false;
   let shipped: RenderConfig | undefined;
-  return async (config, { call, mayRunNewTemplates }) => {
+  return async (config, call) => {
     const inUse = options.inUse();
     shipped ??= loadConfig(SHIPPED_CONFIG);
     const known = inUse?.config ?? shipped;
     if (isBusy) return unchecked('another configuration is being checked');
     if (!isDeepStrictEqual(config.check.command, known.check.command)) return unchecked('it changes check.command');
-    if (!mayRunNewTemplates && !options.trustsCallers && hasNewTemplates(config, [known, shipped]))
-      return unchecked('it has new templates');
+    if (!options.trustsCallers && hasNewTemplates(config, [known, shipped]))
+      return unchecked('it has new templates; check them with rendergate config --check');
     const own = inUse === undefined ? openChecker({ ...options, config: known }) : undefined;
     const checker = restricted(inUse?.checker ?? (own as Checker), options.trustsCallers);
     const limit = limitOf(call.signal, call.receivedAt + budgetOf(call.timeout, known.admission) - performance.now());

@@ -47,7 +47,7 @@ describe('the review of a RenderConfig runs the checker', () => {
   it.each<[string, object, object]>([
     ['a good one', {}, allowedWith()],
     ['a refused setting', BAD, deniedWith(NAMED)],
-    ['a failing template', NEW_TEMPLATE, deniedWith('the render failed')],
+    ["no unknown caller's template", NEW_TEMPLATE, allowedWith('it has new templates')],
     ['a line that loads code', { extraContext: { global: { 'lua-load': 'x.lua' } } }, allowedWith("'lua-load'")],
   ])('on %s', async (_name, spec, expected) => {
     expect(await review('RenderConfig', document(spec))).toMatchObject(expected);
