@@ -73,10 +73,11 @@ export class LeaderTasks {
     return this.certificate.ready;
   }
 
-  /** Takes part in the election. */
-  start(): void {
-    if (this.leadership === undefined) this.#begin(this.#closing.signal);
-    else this.leadership.start((term) => this.#begin(term));
+  /** Takes part in the election. While `yields` returns true, other replicas go first. */
+  start(yields: () => boolean = () => false): void {
+    if (this.leadership === undefined) return this.#begin(this.#closing.signal);
+    this.leadership.yields = yields;
+    this.leadership.start((term) => this.#begin(term));
   }
 
   /** Ends the term and gives the Lease back. */

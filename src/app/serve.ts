@@ -208,7 +208,7 @@ async function openService(
   // Before it listens: that takes a certificate, a certificate a leader, and a leader a configuration that can be followed.
   iterations.start();
   // Not before: whoever can't list the objects would keep the others from publishing.
-  void iterations.mayStand.then(() => leaderTasks.start());
+  void iterations.mayStand.then(() => leaderTasks.start(() => !iterations.isUsable));
   const tls = ownTls ?? { ...(await leaderTasks.ready), caFile: undefined };
   const router = new ReviewRouter({
     parse: parseCheckedObject,

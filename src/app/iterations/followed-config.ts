@@ -70,6 +70,10 @@ export abstract class FollowedConfig implements Iterations {
     return this.standing !== undefined && isRejection(this.standing);
   }
 
+  get isUsable(): boolean {
+    return this.#health().ok;
+  }
+
   get checks(): readonly HealthCheck[] {
     return [{ name: 'render-config', check: () => this.#health() }];
   }

@@ -5,6 +5,8 @@ import type { Iteration } from './iteration.js';
 export interface Iterations {
   /** Judges reviews; undefined while there is none. */
   readonly current: Iteration | undefined;
+  /** False while no configuration is in use and none is about to be. */
+  readonly isUsable: boolean;
   /** Why there is none. */
   readonly whyNone: string;
   /** Resolves when this replica may stand for election: it has listed its objects, or has something to report. */

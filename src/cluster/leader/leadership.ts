@@ -53,6 +53,8 @@ type Outcome = 'held' | 'taken' | 'contended';
 /** Processes that lost their leader at the same moment do not come back at the same moment. */
 const JITTER = 0.2;
 const RELEASE_TRIES = 3;
+/** In the time of this many tries, every other process has had one. */
+const YIELD_TRIES = 3;
 
 /**
  * Elects one leader among processes by a Lease (docs/architecture.md#reconcile; modelled on client-go's leaderelection). Writes carry the
@@ -73,6 +75,10 @@ export class Leadership {
   #onTerm: (term: AbortSignal) => void = () => undefined;
   readonly #closing = new AbortController();
   #running: Promise<void> | undefined;
+
+  /** Whether this process would lead without publishing. It then takes only a Lease that the others have left vacant. */
+  yields: () => boolean = () => false;
+  #vacantSince: number | undefined;
 
   constructor(private readonly options: LeadershipOptions) {
     this.#timing = options.timing ?? LEASE_TIMING;
@@ -151,7 +157,13 @@ export class Leadership {
       return 'held';
     const exists = await this.#read(signal);
     // One that was deleted may have a leader yet, who finds out at its next renewal.
-    if (this.#isTaken()) return 'taken';
+    if (this.#isTaken()) {
+      this.#vacantSince = undefined;
+      return 'taken';
+    }
+    this.#vacantSince ??= performance.now();
+    const waits = performance.now() < this.#vacantSince + YIELD_TRIES * this.#timing.retryMs;
+    if (waits && exists && this.#term === undefined && this.yields()) return 'contended';
     const written = exists ? await this.#write(this.#claim(), signal) : await this.#create(signal);
     return written ? 'held' : 'contended';
   }

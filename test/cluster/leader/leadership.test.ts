@@ -328,3 +328,20 @@ describe('under faults', () => {
     expect(election.leaders).toEqual([]);
   });
 });
+
+describe('a replica that could not publish', () => {
+  it.each([1, 2, 3, 4, 5])('leaves the Lease to another one, and takes it only when alone (seed %i)', async (seed) => {
+    const election = new Election(seed);
+    const first = election.add();
+    await pass(retryMs);
+    const refused = election.add();
+    refused.leadership.yields = () => true;
+    await pass(retryMs / 2);
+    const healthy = election.add();
+    await pass(retryMs / 2);
+    await Promise.all([first.leadership.close(), pass(TAKE_OVER_MS)]);
+    expect(election.leaders).toEqual([healthy]);
+    await Promise.all([healthy.leadership.close(), pass(TAKE_OVER_MS)]);
+    expect(election.leaders).toEqual([refused]);
+  });
+});
