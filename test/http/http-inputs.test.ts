@@ -59,6 +59,7 @@ describe('the content of a URL', () => {
     }
     server.answers.delete('/x');
     await comes('plain\nnothing\nwhy\n');
+    await world.runtime.coordinator.settled();
     const executed = world.log.flatMap((line) => (line.msg === 'reconciled' ? [line['executed']] : []));
     expect(executed).toEqual([3, 1, 1, 1]);
   });
