@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { Document, LineCounter } from 'yaml';
 import { controllerAlias } from './controller-resources.js';
+import { withReplacedModules } from './replaced-modules.js';
 import { checkFallbacks } from './fallback-checks.js';
 import { crossCheck, namesIn } from './cross-checks.js';
 import { Diagnostics, type FieldPath } from './diagnostics.js';
@@ -95,7 +96,10 @@ function parseSource(own: Source, checkTemplate: CheckTemplate): RenderConfig {
   if (config === undefined) throw sortedError(diagnostics.list);
   diagnostics.settle();
   crossCheck(config, namesIn(root), diagnostics);
-  const loaded = complete(config, templates);
+  const merged = complete(config, templates);
+  const loaded = base
+    ? withReplacedModules(merged, base.root, templateReader(SHIPPED_CONFIG), SHIPPED_DIRECTORY)
+    : merged;
   if (base !== undefined) checkContextNames(base.root, loaded, diagnostics);
   // A module that could not be read would make every import of it look wrong.
   const modules = diagnostics.list.some(({ field }) => field.startsWith('spec.modules')) ? undefined : loaded.modules;

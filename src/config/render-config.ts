@@ -93,6 +93,8 @@ export const BUILTIN_MODULE = 'rendergate';
 export interface ModuleSpec {
   readonly name: string;
   readonly source: TemplateSource;
+  /** The shipped module that this one replaces. It provides the exports that this one lacks. */
+  readonly replaces?: TemplateSource;
 }
 
 export interface SnippetSpec {

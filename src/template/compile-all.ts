@@ -29,8 +29,9 @@ export function compiledModule(source: TemplateSource): CompiledTemplate {
 /** Compiles every template and module of a configuration, or throws the first TemplateCompileError. */
 export function compileAll(config: RenderConfig): CompiledTemplates {
   const bindings = config.components.flatMap((component) => component.bindings ?? []);
+  const modules = (config.modules ?? []).flatMap(({ source, replaces }) => (replaces ? [source, replaces] : [source]));
   return new Map([
-    ...(config.modules ?? []).map(({ source }) => [source, compiledModule(source)] as const),
+    ...modules.map((source) => [source, compiledModule(source)] as const),
     ...renderedOf(config).map((source) => [source, compileRendered(source)] as const),
     ...bindings.map((source) => [source, compileTemplate(source, BOUND_NAMES, BINDINGS_PARAMETERS)] as const),
   ]);

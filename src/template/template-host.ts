@@ -131,7 +131,7 @@ export class TemplateHost {
   /** Calls a function that a module exports. It sees only its argument. Throws whatever the function throws. */
   callModule(module: string, name: string, argument: unknown): unknown {
     this.#trace = undefined;
-    return (this.#modules.exportsOf(module)[name] as (argument: unknown) => unknown)(argument);
+    return (this.#modules.exportOf(module, name) as (argument: unknown) => unknown)(argument);
   }
 
   #invoke(template: TemplateSource, kind: TemplateKind, call: TemplateCall, io: TemplateIo): string {

@@ -24,8 +24,10 @@ function unknownNames({ module, bindings }: ModuleImport, modules: readonly Modu
   const names = [BUILTIN_MODULE, ...modules.map(({ name }) => name)];
   if (!names.includes(module)) return [`module ${shown(module)} is not in spec.modules${hintFor(module, names)}`];
   const exports = module === BUILTIN_MODULE ? BUILTIN_EXPORTS : compiledByName(module, modules)?.exports;
+  const replaced = modules.find(({ name }) => name === module)?.replaces;
   return bindings.flatMap(({ exported }) => {
     if (exported === undefined || exports === undefined || exports.includes(exported)) return [];
+    if (replaced !== undefined && compiledModule(replaced).exports?.includes(exported) === true) return [];
     const isTemplateOnly = module === BUILTIN_MODULE && [...BOUND_NAMES, ...CALL_PARAMETERS].includes(exported);
     const hint = isTemplateOnly ? '; pass it from the template as an argument' : hintFor(exported, exports);
     return [`module ${shown(module)} does not export ${shown(exported)}${hint}`];

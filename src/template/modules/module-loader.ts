@@ -21,16 +21,37 @@ export class ModuleLoader {
     compiled: CompiledTemplates,
     private readonly helpersFor: (kind: TemplateKind) => Bindings,
   ) {
-    this.#compiled = new Map(modules.map(({ name, source }) => [name, compiled.get(source)]));
+    this.#compiled = new Map(
+      modules.flatMap(({ name, source, replaces }) => [
+        [name, compiled.get(source)] as const,
+        ...(replaces === undefined ? [] : [[replacedName(name), compiled.get(replaces)] as const]),
+      ]),
+    );
   }
 
   /** The exports of the module of each import, in order. */
   importsOf({ imports }: CompiledTemplate, kind: TemplateKind): readonly Bindings[] {
-    return Object.freeze(imports.map(({ module }) => this.#load(module, kind)));
+    return Object.freeze(
+      imports.map(({ module, bindings }) =>
+        this.#exports(
+          module,
+          bindings.map(({ exported }) => exported),
+          kind,
+        ),
+      ),
+    );
   }
 
-  exportsOf(name: string): Bindings {
-    return this.#load(name, 'text');
+  exportOf(module: string, name: string): unknown {
+    return this.#exports(module, [name], 'text')[name];
+  }
+
+  /** Loads the module that this one replaces only if one of the names needs it. */
+  #exports(module: string, names: readonly (string | undefined)[], kind: TemplateKind): Bindings {
+    const own = this.#load(module, kind);
+    if (!this.#compiled.has(replacedName(module)) || names.every((name) => name === undefined || name in own))
+      return own;
+    return Object.freeze({ ...this.#load(replacedName(module), kind), ...own });
   }
 
   /** The module whose code threw the error, if any. */
@@ -62,6 +83,11 @@ export class ModuleLoader {
       __moduleFreeze: freezeConstant,
     });
   }
+}
+
+/** No module's own name has a space. */
+function replacedName(module: string): string {
+  return `${module} shipped`;
 }
 
 /** Also freezes functions and their `prototype`. A frozen value is an earlier constant, a helper or part of the language. */
