@@ -13,6 +13,8 @@ import { atMost, reported, type Row } from './table.js';
 
 const BAD_OBJECTS = 200;
 const BAD_SECRETS = 50;
+/** The applications share these. With one Service, Runtime API commands for all backends would hide the quarantine's cost. */
+const SERVICES = 20;
 const ROUNDS = 3;
 const CHANGES_PER_ROUND = 10;
 const CHURN_MS = 200;
@@ -36,8 +38,9 @@ class Subject {
   ) {
     this.installation = new Installation(PROJECT_ROOT, network, RELOAD_INTERVAL_SECONDS);
     this.installation.store.put(ingressClass, service('shop/web'), site('shop/web', 'shop.test', 'web'));
-    this.installation.store.put(service(`${HOSTILE}/app`), tlsSecret(`${HOSTILE}/tls`, keys.hostile));
-    this.#churn('endpoints');
+    this.installation.store.put(tlsSecret(`${HOSTILE}/tls`, keys.hostile));
+    for (const title of times(SERVICES, (index) => `${HOSTILE}/${serviceOf(index)}`))
+      this.installation.store.put(service(title), endpointSlice(title, [network.unusedAddress(0)]));
   }
 
   /** Waits until the server has stopped checking. `checks` includes the retries. */
@@ -85,11 +88,12 @@ class Subject {
   #churn(churn: Churn): void {
     const { store } = this.installation;
     const turn = ++this.#churned;
-    store.put(endpointSlice(`${HOSTILE}/app`, [this.network.unusedAddress(turn)]));
+    store.put(endpointSlice(`${HOSTILE}/${serviceOf(turn)}`, [this.network.unusedAddress(turn)]));
     if (churn === 'edits') {
-      const name = `value-${FAULT_KINDS.length * (turn % 50)}`;
+      const index = FAULT_KINDS.length * (turn % 50);
+      const name = `value-${index}`;
       const timeout = `${turn}${this.isFaulty ? ' parsecs' : 's'}`;
-      store.put(site(`${HOSTILE}/${name}`, `${name}.evil.test`, 'app', { 'timeout-server': timeout }));
+      store.put(site(`${HOSTILE}/${name}`, `${name}.evil.test`, serviceOf(index), { 'timeout-server': timeout }));
     }
     store.flush();
   }
@@ -113,7 +117,7 @@ async function churnRows(keys: Keys): Promise<Row[]> {
     const note =
       `write to first answer, median of ${badMs.length}: ${summary(badMs)} with ${BAD_OBJECTS} bad applications ` +
       `(${quarantined} objects in quarantine), ${summary(goodMs)} with the same in good state; every ${CHURN_MS} ms ` +
-      `their endpoints change${churn === 'edits' ? ' and one Ingress is edited' : ''}`;
+      `the endpoints of ${BAD_OBJECTS / SERVICES} of them change${churn === 'edits' ? ' and one Ingress is edited' : ''}`;
     rows.push(atMost(`quarantine-${churn}-200`, median(badMs) / median(goodMs), 2, 'x', note));
   }
   good.close();
@@ -128,7 +132,13 @@ async function startWithApplications(keys: Keys, isFaulty: boolean): Promise<Sub
   const applications = (areFaulty: boolean): object[] =>
     times(BAD_OBJECTS, (index) => {
       const kind = FAULT_KINDS[index % FAULT_KINDS.length] as FaultKind;
-      return application(keys, kind, index, areFaulty ? Math.floor(index / FAULT_KINDS.length) : undefined);
+      return application(
+        keys,
+        kind,
+        index,
+        areFaulty ? Math.floor(index / FAULT_KINDS.length) : undefined,
+        serviceOf(index),
+      );
     }).flat();
   installation.store.put(...applications(false));
   await installation.start();
@@ -141,7 +151,9 @@ async function startWithApplications(keys: Keys, isFaulty: boolean): Promise<Sub
 async function restartRow(keys: Keys): Promise<Row> {
   const subject = new Subject(await Network.open(), keys, true);
   const { installation } = subject;
-  installation.store.put(...times(BAD_SECRETS, (index) => application(keys, 'certificate', index, index)).flat());
+  installation.store.put(
+    ...times(BAD_SECRETS, (index) => application(keys, 'certificate', index, index, serviceOf(index))).flat(),
+  );
   await installation.start();
   const first = await subject.quiet();
   await installation.restart('SIGTERM');
@@ -149,6 +161,10 @@ async function restartRow(keys: Keys): Promise<Row> {
   subject.close();
   const note = `until the server is idle, without audits, with ${BAD_SECRETS} bad TLS Secrets; ${first.checks} at the first start`;
   return reported('quarantine-restart-checks', checks, 'checks', note);
+}
+
+function serviceOf(index: number): string {
+  return `app-${index % SERVICES}`;
 }
 
 function summary(samples: readonly number[]): string {

@@ -8,23 +8,23 @@ export const FAULT_KINDS = ['value', 'ca', 'certificate'] as const;
 export type FaultKind = (typeof FAULT_KINDS)[number];
 
 /**
- * One Ingress for the Service `app`, with its Secret. `variant` selects the fault within its kind; without one, the
+ * One Ingress with its Secret. `variant` selects the fault within its kind; without one, the
  * objects are good.
  */
-export function application(keys: Keys, kind: FaultKind, index: number, variant?: number): object[] {
+export function application(keys: Keys, kind: FaultKind, index: number, variant?: number, service = 'app'): object[] {
   const name = `${kind}-${index}`;
   const [title, host] = [`${HOSTILE}/${name}`, `${name}.evil.test`];
   const choose = <T>(good: T, faulty: readonly T[]): T =>
     variant === undefined ? good : (faulty[variant % faulty.length] as T);
   switch (kind) {
     case 'value':
-      return [site(title, host, 'app', choose({ 'timeout-server': '5s' }, REFUSED_BY_HAPROXY))];
+      return [site(title, host, service, choose({ 'timeout-server': '5s' }, REFUSED_BY_HAPROXY))];
     case 'ca':
       return [
         secret(title, choose({ 'ca.crt': keys.ca.cert }, unusableCas(keys))),
-        site(title, host, 'app', { 'auth-tls-secret': name }, 'tls'),
+        site(title, host, service, { 'auth-tls-secret': name }, 'tls'),
       ];
     case 'certificate':
-      return [tlsSecret(title, choose(keys.hostile, unusablePairs(keys))), site(title, host, 'app', {}, name)];
+      return [tlsSecret(title, choose(keys.hostile, unusablePairs(keys))), site(title, host, service, {}, name)];
   }
 }
