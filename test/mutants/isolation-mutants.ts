@@ -107,8 +107,16 @@ export const ISOLATION_MUTANTS: readonly IsolationMutant[] = [
   {
     what: "isolation: idle connections keep an old worker's endpoints",
     file: 'dataplane/handover/request-handover.js',
-    find: 'proc.replaced bool(1)',
-    replace: 'proc.replaced bool(0)',
+    find: '[SET_KEY, SET_REPLACED, setGrace]',
+    replace: '[SET_KEY]',
+    step: 'idle-clients',
+    properties: ['routing'],
+  },
+  {
+    what: "isolation: idle connections with a client certificate keep an old worker's endpoints",
+    file: 'dataplane/handover/request-handover.js',
+    find: '[SET_KEY, SET_REPLACED, setGrace]',
+    replace: '[SET_KEY, SET_REPLACED]',
     step: 'idle-clients',
     properties: ['routing'],
   },
