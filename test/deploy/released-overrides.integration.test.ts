@@ -1,11 +1,12 @@
 // A configuration that replaces one shipped part with its text from a release must still serve everything.
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
 import { parseCheckedObject } from '../../src/app/load.js';
 import { API_VERSION, KIND } from '../../src/config/schema.js';
 import { HAPROXY_CHECK, Workshop } from '../check/stand-in.js';
+import { RELEASES, whyNoRelease } from '../e2e/setup/released.js';
 import { PROJECT_ROOT, SHIPPED_CONFIG } from '../support/project.js';
 import { openRooted } from '../support/runtime-world.js';
 import { ec, pairOf } from '../support/x509-builder.js';
@@ -13,8 +14,8 @@ import { gateway, gatewayClass, HTTP_LISTENER, httpRoute, prefixRule, stored } f
 import { ingress, ingressClass, rule, service } from './objects.js';
 import { secret, tlsIngress } from './tls-objects.js';
 
-const RELEASE = 'b192184';
-const hasRelease = spawnSync('git', ['cat-file', '-e', `${RELEASE}^{commit}`], { cwd: PROJECT_ROOT }).status === 0;
+const [, RELEASE] = RELEASES;
+const hasRelease = whyNoRelease(RELEASE) === undefined;
 const released = (file: string) =>
   execFileSync('git', ['show', `${RELEASE}:deploy/haproxy/${file}`], { cwd: PROJECT_ROOT, encoding: 'utf8' });
 

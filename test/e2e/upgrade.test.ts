@@ -14,7 +14,7 @@ import { makeScratch } from '../support/scratch.js';
 import { type ServeProcess, startServe } from '../support/server.js';
 import { until } from '../support/until.js';
 import { HAPROXY_IMAGE, imageOf, WEB_IMAGE } from './setup/images.js';
-import { buildRelease, RELEASE, whyNoRelease } from './setup/released.js';
+import { buildRelease, RELEASES, whyNoRelease } from './setup/released.js';
 import { scenario } from './setup/scenario.js';
 import { TEST_MS, type TestCluster, TIMEOUT, whyNoCluster } from './setup/test-cluster.js';
 import { DENIED, watchWebhooks } from './setup/webhook-events.js';
@@ -26,17 +26,24 @@ const URLS = ['http://plain.example.com/', 'https://secure.example.com/', 'http:
 const EXEMPT = 'kube-system';
 
 const INSTALLS = [
-  { title: 'the default install', namespace: 'rendergate', hasOwnConfig: false, upgradeFlags: [] },
+  ...RELEASES.map((from) => ({
+    title: 'the default install',
+    from,
+    namespace: 'rendergate',
+    hasOwnConfig: false,
+    upgradeFlags: [],
+  })),
   {
     title: 'an install with its own namespace and configuration',
+    from: RELEASES[0],
     namespace: 'edge',
     hasOwnConfig: true,
     upgradeFlags: ['--fullname=rendergate'],
   },
 ];
 
-for (const { title, namespace, hasOwnConfig, upgradeFlags } of INSTALLS) {
-  scenario(`upgrading ${title} from ${RELEASE}`, whyNoCluster() ?? whyNoRelease(), (step) => {
+for (const { title, from, namespace, hasOwnConfig, upgradeFlags } of INSTALLS) {
+  scenario(`upgrading ${title} from ${from}`, whyNoCluster() ?? whyNoRelease(from), (step) => {
     const flags = [`--namespace=${namespace}`, ...(hasOwnConfig ? ['--config=config'] : [])];
     let address: string;
     let stateBefore: object;
@@ -82,7 +89,7 @@ for (const { title, namespace, hasOwnConfig, upgradeFlags } of INSTALLS) {
     }
 
     step('the release serves Ingresses, one of them from quarantine', async (cluster) => {
-      const release = buildRelease();
+      const release = buildRelease(from);
       if (hasOwnConfig) writeOwnConfig(release, join(cluster.directory, 'config'));
       cluster.pushImage('rendergate:old', imageOf(release));
       cluster.pushImage('haproxy:2.6-bookworm', HAPROXY_IMAGE);
@@ -182,9 +189,9 @@ for (const { title, namespace, hasOwnConfig, upgradeFlags } of INSTALLS) {
   });
 }
 
-(whyNoRelease() === undefined ? describe : describe.skip)(
-  `upgrading a server outside a cluster from ${RELEASE}`,
-  () => {
+(RELEASES.some((from) => whyNoRelease(from)) ? describe.skip : describe).each(RELEASES)(
+  'upgrading a server outside a cluster from %s',
+  (from) => {
     const cleanUps: (() => unknown)[] = [];
 
     afterAll(async () => {
@@ -211,7 +218,7 @@ for (const { title, namespace, hasOwnConfig, upgradeFlags } of INSTALLS) {
           return server;
         };
         manifests(resources, [ingress('quarantined'), ...shopObjects()]);
-        const released = await serve(buildRelease());
+        const released = await serve(buildRelease(from));
         manifests(resources, [badIngress('quarantined')]);
         await until(() => accepted().length > 0);
         expect(await released.stop('SIGTERM')).toBe(0);

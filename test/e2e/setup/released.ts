@@ -4,24 +4,24 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { PROJECT_ROOT } from '../../support/project.js';
 
-/** The release that upgrades are tested from. */
-export const RELEASE = 'b392e9e';
+/** The releases that upgrades are tested from, one for each version of the stored formats. */
+export const RELEASES = ['b392e9e', 'b192184'] as const;
 
-export function whyNoRelease(): string | undefined {
-  const { status } = spawnSync('git', ['cat-file', '-e', `${RELEASE}^{commit}`], { cwd: PROJECT_ROOT });
-  return status === 0 ? undefined : `it needs commit ${RELEASE} in the Git history; run \`git fetch --unshallow\``;
+export function whyNoRelease(release: string): string | undefined {
+  const { status } = spawnSync('git', ['cat-file', '-e', `${release}^{commit}`], { cwd: PROJECT_ROOT });
+  return status === 0 ? undefined : `it needs commit ${release} in the Git history; run \`git fetch --unshallow\``;
 }
 
 /** Returns a built checkout of the release. Builds it into the user's cache once, with this checkout's node_modules. */
-export function buildRelease(): string {
+export function buildRelease(release: string): string {
   const cache = join(process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache'), 'rendergate');
-  const checkout = join(cache, `release-${RELEASE}`);
+  const checkout = join(cache, `release-${release}`);
   if (existsSync(checkout)) return checkout;
   mkdirSync(cache, { recursive: true });
   const cwd = mkdtempSync(`${checkout}-`);
   try {
-    const paths = ['package.json', 'src', 'scripts', 'deploy'];
-    const input = execFileSync('git', ['archive', RELEASE, ...paths], { cwd: PROJECT_ROOT, maxBuffer: Infinity });
+    const paths = ['.', ':!test', ':!bench'];
+    const input = execFileSync('git', ['archive', release, ...paths], { cwd: PROJECT_ROOT, maxBuffer: Infinity });
     execFileSync('tar', ['-x'], { cwd, input });
     symlinkSync(join(PROJECT_ROOT, 'node_modules'), join(cwd, 'node_modules'));
     // The release's own build also checks types, which is slow and depends on the versions of type packages.
