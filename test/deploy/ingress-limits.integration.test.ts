@@ -76,6 +76,8 @@ describe('endpoints', () => {
       await cluster.store(...['web', 'next'].flatMap((name) => serviceWithEndpoints('a', name, 4000, { ipv6: true })));
       const [servers = []] = serversByBackend(await cluster.file('haproxy.cfg'));
       expect([servers.length, servers.filter((line) => line.includes('canary-')).length]).toEqual([5000, 2500]);
+      await cluster.store(...serviceWithEndpoints('a', 'next', 20_000, { ipv6: true }));
+      expect(await cluster.file('canary.map')).toMatch(/\/servers 5000$/m);
     });
   });
 });

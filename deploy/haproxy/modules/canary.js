@@ -9,7 +9,8 @@ import { isOtherNamespace, ownerOf, routeKey } from './claims.js';
 import { accessSettings } from './ingress-rules.js';
 import { objectKey, warn } from './instance.js';
 import { defaultHosts } from './route-patterns.js';
-import { serversOf, withStableIds } from './servers.js';
+import { stableSubset } from './server-budget.js';
+import { MAX_SERVERS, serversOf, withStableIds } from './servers.js';
 import { upstreamOf } from './upstream.js';
 
 /** @typedef {{ backends: Backend[], keys: string[], rank: string, threshold: number }} CanaryPlan */
@@ -141,7 +142,7 @@ export function canaryEntries(instance) {
   const event = (type, reason, message) =>
     instance.event(type, reason, message.replace('get a 503', 'go to the main Service'));
   return plan.backends.flatMap((backend) => {
-    const servers = serversOf({ ...instance, event }, backend);
+    const servers = stableSubset(serversOf({ ...instance, event }, backend), MAX_SERVERS);
     return [
       [`${backend.name}/weight`, plan.threshold],
       [`${backend.name}/servers`, servers.length],
