@@ -5,13 +5,13 @@
 import { annotationField } from './annotations.js';
 import { aliasRank } from './certificate-choice.js';
 import { isOtherNamespace, ownerOf, planOf } from './claims.js';
-import { hasCertificate } from './crt-list.js';
+import { clientAuthOf, hasCertificate } from './crt-list.js';
 import { wildcardOf } from './hostnames.js';
 import { rejectAccessRule, warn } from './instance.js';
 import { denyDamagedFile, publishCaFile, publishCrlFile } from './secret-files.js';
 
 /** @typedef {ReturnType<typeof policyOf>} Policy */
-/** @typedef {{ aliases: string[], ca: string | null, crl: string | null, policy: Policy, rank: string }} ClientAuthClaim */
+/** @typedef {{ aliases: string[], ca: string | null, crl: string | null, policy: Policy, rank: string, defersErrors?: boolean }} ClientAuthClaim */
 
 /**
  * @param {Instance} instance
@@ -46,9 +46,11 @@ export function publishClientAuth(instance, settings, { hosts, aliases, rank }) 
   if (!isRequested(settings) && !isInvalid) return;
   const policy = policyOf(instance, settings);
   const files = settings.blocked ? undefined : publishFiles(instance, settings, policy.secret);
-  const claim = { aliases, ca: null, crl: null, ...files, policy, rank };
+  const defersErrors = instance.extraContext.deferClientCertificateErrors === true;
+  const claim = { aliases, ca: null, crl: null, ...files, policy, rank, defersErrors };
   for (const host of new Set([...hosts, ...aliases])) {
-    instance.shared.publish('client-auth', host, claim, { rank: hosts.includes(host) ? rank : aliasRank(rank) });
+    for (const key of [host, `${instance.renderSubject.namespace} ${host}`])
+      instance.shared.publish('client-auth', key, claim, { rank: hosts.includes(host) ? rank : aliasRank(rank) });
     if (wildcardOf(host) !== host) instance.shared.publish(`client-auth-hosts ${wildcardOf(host)}`, host, host);
   }
 }
@@ -92,10 +94,13 @@ export function clientAuthRules(instance, settings) {
   const hosts = (planOf(instance)?.hosts ?? []).map(({ host }) => host);
   if (isRequested(settings)) return [ruleOf(instance, policyOf(instance, settings), hosts.length > 0 ? hosts : ['*'])];
   return hosts.flatMap((host) => {
-    const claim = claimOf(instance, host);
-    if (!claim) return [];
-    // A newcomer from another namespace must not lock out the clients of an existing host.
+    /** @type {ClientAuthClaim | undefined} */
+    const requested = instance.shared.select('routing', 'client-auth', host);
+    if (!requested) return [];
     const oldest = instance.shared.select('routing', 'host', host);
+    // A claim that the handshake ignores is still inherited, so that these paths fail closed.
+    const claim = isOtherNamespace(instance, oldest) ? requested : (clientAuthOf(instance, host) ?? requested);
+    // A newcomer from another namespace must not lock out the clients of an existing host.
     if (isOtherNamespace(instance, claim.rank) && !isOtherNamespace(instance, oldest)) {
       warn(
         instance,
@@ -115,12 +120,12 @@ export function clientAuthRules(instance, settings) {
  * @param {string} [site]
  */
 function ruleOf(instance, policy, wanted, site) {
-  const aliases = wanted.flatMap((host) => claimOf(instance, host)?.aliases ?? []);
+  const aliases = wanted.flatMap((host) => clientAuthOf(instance, host)?.aliases ?? []);
   const hosts = [...new Set([...wanted, ...aliases])].filter((host) => isVerifiedWith(instance, host, policy.secret));
   const excluded = hosts
     .filter((host) => host.startsWith('*'))
     .flatMap((wildcard) => instance.shared.selectValues('routing', `client-auth-hosts ${wildcard}`))
-    .filter((host) => claimOf(instance, host)?.policy.secret !== policy.secret);
+    .filter((host) => clientAuthOf(instance, host)?.policy.secret !== policy.secret);
   return { ...policy, hosts, excluded, site };
 }
 
@@ -130,8 +135,16 @@ function ruleOf(instance, policy, wanted, site) {
  * @param {string} secret
  */
 function isVerifiedWith(instance, host, secret) {
-  const claim = claimOf(instance, host);
-  if (!claim) {
+  const claim = clientAuthOf(instance, host);
+  if (!claim && instance.shared.select('routing', 'client-auth', host)) {
+    const first = ownerOf(instance.shared.select('routing', 'host', host));
+    const fix = 'use a host of your own, or ask the operator to set deferClientCertificateErrors';
+    warn(
+      instance,
+      'ClientCaTaken',
+      `only the namespace of ${first} can set a client CA for ${host}; requests get 403; ${fix}`,
+    );
+  } else if (!claim) {
     warn(instance, 'ClientAuthWithoutTls', 'auth-tls needs a host; rules without one answer 403');
   } else if (claim.policy.secret !== secret) {
     warn(instance, 'ClientCaTaken', `${host} already uses the client CA of ${ownerOf(claim.rank)}; requests get 403`);
@@ -141,13 +154,4 @@ function isVerifiedWith(instance, host, secret) {
     return claim.ca !== null;
   }
   return false;
-}
-
-/**
- * @param {Instance} instance
- * @param {string} host
- * @returns {ClientAuthClaim | undefined}
- */
-function claimOf({ shared }, host) {
-  return shared.select('routing', 'client-auth', host);
 }

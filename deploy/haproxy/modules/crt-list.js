@@ -12,6 +12,21 @@ const MAX_FILTERS = 2000;
 const MAX_FILTER_LENGTH = 64_000;
 
 /**
+ * The claim whose CA verifies the clients of a host. An untrusted certificate fails the handshake for every path, so only the
+ * namespace that served the host first can set a CA, unless such errors are deferred.
+ * @param {Pick<PlanReader, 'shared'>} instance
+ * @param {string} host
+ * @returns {ClientAuthClaim | undefined}
+ */
+export function clientAuthOf({ shared }, host) {
+  const claim = shared.select('routing', 'client-auth', host);
+  if (!claim || claim.defersErrors) return claim;
+  const first = shared.select('routing', 'host', host)?.split(' ')[1];
+  if (first === undefined || first === claim.rank.split(' ')[1]) return claim;
+  return shared.select('routing', 'client-auth', `${first} ${host}`);
+}
+
+/**
  * Whether some Ingress has set up TLS for a host.
  * @param {Pick<PlanReader, 'shared'>} instance
  * @param {string} host
@@ -72,7 +87,7 @@ function needsDefaultEntry({ shared }, host, rank) {
 function entriesFor(instance, file, host, mayBeEcdsa) {
   const { shared } = instance;
   /** @param {string} name */
-  const entryOf = (name) => ({ file, host: name, clientAuth: shared.select('routing', 'client-auth', name) });
+  const entryOf = (name) => ({ file, host: name, clientAuth: clientAuthOf(instance, name) });
   if (!host.startsWith('*')) return [entryOf(host)];
   /** @param {string} name */
   const claimOf = (name) => shared.select('routing', 'certificate', name);
