@@ -241,8 +241,11 @@ const base64 = (bytes: number): string => Buffer.alloc(bytes, 'x').toString('bas
       const store = new KubeStore(world.client);
       await store.create([ingressClass()]);
 
+      // A configuration that differs from the stored one has its first cycle as a follower, which applies nothing.
       const cycles = (): number =>
-        running.log.lines.filter(({ msg }) => msg === 'published' || msg === 'reconciled').length;
+        running.log.lines.filter(
+          ({ msg, role }) => ['published', 'reconciled'].includes(String(msg)) && role !== 'follower',
+        ).length;
       const applications = (): number => running.log.lines.filter(({ msg }) => msg === 'resources applied').length;
       const inBatches = async (job: (routes: readonly (readonly Manifest[])[]) => Promise<void>): Promise<void> => {
         for (let at = 0; at < BULK; at += 50) {
