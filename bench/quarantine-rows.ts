@@ -106,7 +106,6 @@ export async function quarantineRows(): Promise<Row[]> {
 
 async function churnRows(keys: Keys): Promise<Row[]> {
   const [good, bad] = [await startWithApplications(keys, false), await startWithApplications(keys, true)];
-  const { quarantined } = await bad.quiet();
   const rows: Row[] = [];
   for (const churn of ['endpoints', 'edits'] as const) {
     const [goodMs, badMs]: [number[], number[]] = [[], []];
@@ -114,6 +113,9 @@ async function churnRows(keys: Keys): Promise<Row[]> {
       goodMs.push(...(await good.measure(churn)));
       badMs.push(...(await bad.measure(churn)));
     }
+    // The gauge lags by up to 15 seconds, so it is read last.
+    const { quarantined } = await bad.quiet();
+    if (quarantined === 0) throw new Error('no bad object is in quarantine');
     const note =
       `write to first answer, median of ${badMs.length}: ${summary(badMs)} with ${BAD_OBJECTS} bad applications ` +
       `(${quarantined} objects in quarantine), ${summary(goodMs)} with the same in good state; every ${CHURN_MS} ms ` +
