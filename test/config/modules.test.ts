@@ -66,11 +66,15 @@ describe('with extends', () => {
     expect(reviewScope(config).controller).toBeUndefined();
   });
 
-  it.each([
-    [null, 'is not in spec.modules'],
-    [{ code: '' }, 'does not export'],
-  ])('%j breaks the shipped imports when it loads', (entry, message) => {
-    expect(mistakes(extending({ [name]: entry }))).toContainEqual(expect.stringContaining(`"${name}" ${message}`));
+  it('removing a module breaks the shipped imports when it loads', () => {
+    const message = `"${name}" is not in spec.modules`;
+    expect(mistakes(extending({ [name]: null }))).toContainEqual(expect.stringContaining(message));
+  });
+
+  it('a replacement inherits the exports that it lacks, and no others', () => {
+    expect(mistakes(extending({ [name]: { code: '' } }))).toEqual([]);
+    const importing = extending({ [name]: { code: '' }, mine: { code: `import { other } from '${name}';` } });
+    expect(mistakes(importing)).toContainEqual(expect.stringContaining(`"${name}" does not export "other"`));
   });
 });
 
