@@ -221,8 +221,14 @@ const withComment = (text: string) => (spec: Document['spec']) => {
     );
     expect(refused).toEqual({ code: 1, text: expect.stringContaining('extraContext.defaults["timeout server"]') });
     // A good one passes, and says nothing.
-    const good = plane.kubectl(['apply', '--server-side', '--dry-run=server', '-f', '-'], document(withComment('dry')));
+    const dryRun = (edit: (spec: Document['spec']) => unknown) =>
+      plane.kubectl(['apply', '--server-side', '--dry-run=server', '-f', '-'], document(edit));
+    const good = dryRun((spec) =>
+      Object.assign(spec['extraContext'] as object, { defaults: { 'timeout server': '5s' } }),
+    );
     expect(good).toEqual({ code: 0, text: expect.not.stringContaining('Warning') });
+    // Without --client-ca, the review does not run a new template.
+    expect(dryRun(withComment('dry'))).toEqual({ code: 0, text: expect.stringContaining('it has new templates') });
     unregister();
   });
 

@@ -84,7 +84,10 @@ for (const { title, from, namespace, hasOwnConfig, upgradeFlags } of INSTALLS) {
         quarantine: acceptedRevisions(await quarantine(cluster)),
         published: await uids('secret', 'rendergate-published', '-n', `${namespace}-published`),
         webhooks: await uids('validatingwebhookconfigurations'),
-        ...(hasOwnConfig && { applied: await applied(cluster), rendered: await uids('configmaps', '-n', 'shop') }),
+        ...(hasOwnConfig && {
+          applied: ownedObjects(await applied(cluster)),
+          rendered: await uids('configmaps', '-n', 'shop'),
+        }),
       };
     }
 
@@ -239,6 +242,12 @@ for (const { title, from, namespace, hasOwnConfig, upgradeFlags } of INSTALLS) {
 
 function unzip(encoded = ''): string {
   return gunzipSync(Buffer.from(encoded, 'base64')).toString();
+}
+
+/** The record without the sources, which a later release adds. */
+function ownedObjects(record: string): object {
+  const { format, objects } = JSON.parse(record) as { format: string; objects: object };
+  return { format, objects };
 }
 
 /** The last good revision of each quarantined object, which is stored nowhere else. */
