@@ -110,7 +110,7 @@ export class Quarantine {
   }
 
   /** Replaces what is known about the fault. The fallback stays. */
-  update(ref: ObjectRef, fault: Partial<Pick<Held, 'faults' | 'reason' | 'refused' | 'reads' | 'verdict'>>): void {
+  update(ref: ObjectRef, fault: Partial<Pick<Held, 'faults' | 'reason' | 'reads' | 'verdict'>>): void {
     const held = this.#held.get(keyOf(ref));
     if (held !== undefined) this.#held.set(keyOf(ref), { ...held, ...fault });
   }

@@ -12,18 +12,11 @@ import { readsOf } from '../worker/render-report.js';
 import type { Renderer } from '../worker/renderer.js';
 import type { Handlers } from '../worker/request-loop.js';
 import { runBounded, TimedOut } from '../worker/run-bounded.js';
-import { contentHash } from './quarantine.js';
-
-/** What one object of a retry was rendered from. */
-interface Inputs {
-  readonly refused: string;
-  readonly reads: readonly string[];
-}
 
 /** Renders quarantined objects at their stored revisions, in sessions that are never committed. */
 export class RetryRenders {
-  /** Of the last render, by object. Retries run one at a time. */
-  #inputs = new Map<string, Inputs>();
+  /** What each object read in the last render. Retries run one at a time. */
+  #reads = new Map<string, readonly string[]>();
 
   constructor(private readonly renderer: Renderer) {}
 
@@ -72,20 +65,20 @@ export class RetryRenders {
       if (verdict?.checker !== checker || verdict.context !== verdictContext) return false;
       return verdict.evidence.some((evidence) => isWrittenIn(evidence, outputs, textOf));
     });
-    this.#inputs = new Map(objects.map((ref) => [refKey(ref), this.#inputsOf(session, ref)]));
+    this.#reads = new Map(objects.map((ref) => [refKey(ref), this.#readsOf(session, ref)]));
     // The same text can come from other inputs now.
-    for (const ref of unchanged) quarantine.update(ref, this.#inputs.get(refKey(ref)) ?? {});
+    for (const ref of unchanged) quarantine.update(ref, { reads: this.#reads.get(refKey(ref)) ?? [] });
     const render = renders.keep({ outputs, hasRawLines: context.host.rawLinesUsed, ...readsOf(session) });
     const faults = objects.flatMap((ref) => quarantine.entry(ref)?.faults ?? []);
     return { kind: 'rendered', render, digest: outputsDigest(outputs), faults, unchanged };
   }
 
-  #inputsOf({ graph, context }: RenderSession, { alias: source, namespace, name }: ObjectRef): Inputs {
+  #readsOf({ graph, context }: RenderSession, { alias: source, namespace, name }: ObjectRef): readonly string[] {
     const reads = componentsFor(context.plan, source).flatMap(({ name: component }) => {
       const key = instanceKey({ component, source, namespace, name });
       return graph.has(key) ? graph.frameOf(key) : [];
     });
-    return { refused: contentHash(this.renderer.stores.find(source, namespace, name)), reads: [...new Set(reads)] };
+    return [...new Set(reads)];
   }
 
   #refuse(object: BlamedObject): boolean {
@@ -93,7 +86,7 @@ export class RetryRenders {
     const { faults, reason } = object;
     const verdict = object.verdict && { ...object.verdict, context };
     const before = JSON.stringify([quarantine.entry(object), quarantine.verdictOf(object)]);
-    quarantine.update(object, { ...this.#inputs.get(refKey(object)), faults, reason, verdict });
+    quarantine.update(object, { reads: this.#reads.get(refKey(object)) ?? [], faults, reason, verdict });
     return before !== JSON.stringify([quarantine.entry(object), quarantine.verdictOf(object)]);
   }
 }

@@ -59,3 +59,15 @@ it.each([
 ])('refuses a configuration that names %j', (named, message) => {
   expect(() => configWith(named)).toThrow(message);
 });
+
+it('gives an update its own fallback although a retry has rendered it before the next cycle', async () => {
+  const bad = (...fallbacks: string[]) => site('a', { line: 'refused itself', fallbacks });
+  world = await openRooted({ config, objects: [site('a', { line: 'old' })] });
+  await world.store(bad());
+  const { host, coordinator } = world.runtime;
+  await host.request('store', { changes: [bad('closed')] });
+  const objects = [{ alias: 'sites', namespace: 'shop', name: 'a' }];
+  expect(await host.request('renderRetry', { objects, checker: 'scripted' })).toMatchObject({ unchanged: objects });
+  await coordinator.cycle();
+  expect(await state()).toMatchObject({ text: 'closed\n', effect: 'closed' });
+});
