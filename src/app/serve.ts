@@ -1,7 +1,6 @@
 import pino, { type Logger } from 'pino';
 import type { ReviewRecord } from '../admission/review-record.js';
 import type { Checker } from '../check/checker.js';
-import type { HaproxyChecker } from '../check/haproxy-checker.js';
 import { ReviewRouter } from '../admission/review-router.js';
 import type { ApiClient } from '../cluster/client/api-client.js';
 import type { Siblings } from '../cluster/leader/siblings.js';
@@ -297,8 +296,7 @@ async function sharedQuarantine(
 }
 
 async function checkerVersion(iteration: Iteration | undefined): Promise<string | undefined> {
-  const { checker } = iteration?.runtime ?? {};
-  return checker !== undefined && 'probeVersion' in checker ? (checker as HaproxyChecker).probeVersion() : undefined;
+  return iteration?.runtime.checker.probeVersion?.();
 }
 
 function logReview(log: Logger, record: ReviewRecord): void {

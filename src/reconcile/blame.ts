@@ -42,6 +42,10 @@ export async function blameByLine(
   return [...blamed.values()];
 }
 
+export function foundByAudit(objects: readonly BlamedObject[]): BlamedObject[] {
+  return objects.map((one) => ({ ...one, faults: [...one.faults, FOUND_BY_AUDIT] }));
+}
+
 /** For a refusal that names no line of these objects. */
 export function blameUnplaced(refs: readonly ObjectRef[], findings: readonly CheckFinding[]): BlamedObject[] {
   const said = findings[0]?.text ?? '';

@@ -9,7 +9,7 @@ import type { BlamedObject, ObjectRef } from '../render/protocol/objects.js';
 import type { RetryReply } from '../render/protocol/retries.js';
 import { Backoff } from '../util/backoff.js';
 import { messageOf } from '../util/system-error.js';
-import { blameByLine, blameUnplaced, FOUND_BY_AUDIT } from './blame.js';
+import { blameByLine, blameUnplaced, FOUND_BY_AUDIT, foundByAudit } from './blame.js';
 
 export interface RetryOptions {
   readonly host: RenderHost;
@@ -155,7 +155,7 @@ export class QuarantineRetries {
     if (own.length === 0 && objects.length > 1) return [];
     if (own.length === 0 && blamed.length > 0) return this.#release(objects);
     if (own.length === 0) own = blameUnplaced(objects, outcome.findings);
-    return this.#refuse(needsFull ? own.map((one) => ({ ...one, faults: [...one.faults, FOUND_BY_AUDIT] })) : own);
+    return this.#refuse(needsFull ? foundByAudit(own) : own);
   }
 
   async #check(render: number, digest: string, plan: PlannedCheck): Promise<CheckOutcome> {

@@ -5,7 +5,7 @@ import type { ReconcileReply } from '../render/protocol/messages.js';
 import type { BlamedObject, ObjectRef, QuarantineEntry } from '../render/protocol/objects.js';
 import { refKey } from '../render/protocol/keys.js';
 import type { RenderHost } from '../render/host/render-host.js';
-import { blameByHalving, blameByLine, blameUnplaced, deferred, FOUND_BY_AUDIT } from './blame.js';
+import { blameByHalving, blameByLine, blameUnplaced, deferred, FOUND_BY_AUDIT, foundByAudit } from './blame.js';
 
 export type Rendered = ReconcileReply & { readonly kind: 'rendered' };
 
@@ -135,8 +135,7 @@ async function renderWithout(
   blamed: readonly BlamedObject[],
   { host, render, recovery }: Attempt,
 ): Promise<Rendered | (Settled & { kind: 'failed' })> {
-  const objects =
-    recovery === undefined ? blamed : blamed.map((one) => ({ ...one, faults: [...one.faults, FOUND_BY_AUDIT] }));
+  const objects = recovery === undefined ? blamed : foundByAudit(blamed);
   await host.request('quarantine', { objects });
   const reply = await render();
   if (reply.kind === 'rendered') return reply;
