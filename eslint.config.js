@@ -14,6 +14,11 @@ export default tseslint.config(
       eqeqeq: 'error',
     },
   },
+  {
+    files: ['src/**/*.ts'],
+    extends: [tseslint.configs.recommendedTypeCheckedOnly],
+    languageOptions: { parserOptions: { project: './tsconfig.json', tsconfigRootDir: import.meta.dirname } },
+  },
   { files: ['**/*.test.ts'], rules: { 'max-lines': 'off' } },
   {
     // The type checker offers these globals and Node's, but the template compartment does not.
