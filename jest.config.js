@@ -10,7 +10,7 @@ const INTEGRATION = `test/(${[
   'admission/judge-bounds',
   'app/(follow|serve|iterations/.*)',
   'cases/(cases|routes)',
-  'cli/(commands|offline/.*)',
+  'cli/commands',
   'cluster/(certificates/.*|client/api-client|leader/.*|watch/.*)',
   'dataplane/(follow/followers|publish/publish-directory|reload/reload-(loop|socket))',
   'deploy/(annotation-traps|classes|monitoring|neighbours|operator-lines|tenants)',
@@ -23,6 +23,7 @@ const INTEGRATION = `test/(${[
   'server/(https-server|shutdown)',
   'support/left-out',
   'template/raw-lines',
+  'tools/(explain|review/.*)',
   'util/(heap-tuning|or-close)',
 ].join('|')})\\.test\\.ts$`;
 

@@ -8,9 +8,9 @@ import {
   type Manifest,
   type Place,
   placeOf,
-} from '../src/cli/bench/generate/objects.js';
+} from '../src/tools/bench/generate/objects.js';
 
-export * from '../src/cli/bench/generate/objects.js';
+export * from '../src/tools/bench/generate/objects.js';
 
 /** An Ingress that HAProxy itself refuses. */
 export function refusedIngress(place: Place): Manifest {

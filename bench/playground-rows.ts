@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { dump } from 'js-yaml';
 import { request } from 'undici';
-import { DEBOUNCE_MS, type Evaluation, type Session } from '../src/cli/playground/api.js';
+import { DEBOUNCE_MS, type Evaluation, type Session } from '../src/tools/playground/api.js';
 import { packageRoot } from '../src/util/package-root.js';
 import { ingress, placeOf } from './data.js';
 import { HttpsClient } from './https-client.js';

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { findProgram } from '../src/check/find-program.js';
-import { routeCluster } from '../src/cli/bench/generate/routes.js';
+import { routeCluster } from '../src/tools/bench/generate/routes.js';
 import { startHaproxyMaster } from '../test/support/haproxy-master.js';
 import { CLI } from '../test/support/project.js';
 import { withAnnotationMix } from './annotation-mix.js';

@@ -11,7 +11,7 @@ const licenses = `${outdir}/THIRD-PARTY-LICENSES.txt`;
 
 const modified = (path) => statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0;
 const sources = readdirSync(`${root}web`, { recursive: true }).map((path) => `web/${path}`);
-const inputs = [...sources, 'src/cli/playground/api.ts', 'package-lock.json', 'scripts/bundle-page.mjs'];
+const inputs = [...sources, 'src/tools/playground/api.ts', 'package-lock.json', 'scripts/bundle-page.mjs'];
 if (inputs.every((path) => modified(root + path) < modified(licenses))) process.exit(0);
 
 rmSync(outdir, { recursive: true, force: true });

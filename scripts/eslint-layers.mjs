@@ -6,6 +6,7 @@ const SOURCE = fileURLToPath(new URL('../src', import.meta.url));
 /** The folders of src from top to bottom. A folder imports only from later rows (docs/architecture.md). */
 const LAYERS = [
   ['cli'],
+  ['tools'],
   ['app'],
   ['server', 'input'],
   ['admission', 'reconcile', 'install'],

@@ -34,6 +34,8 @@ it.each([
   ['render/protocol/a.ts', 'render/output/b.js', false],
   ['render/output/a.ts', 'check/b.js', false],
   ['graph/a.ts', 'store/b.js', false],
+  ['app/a.ts', 'tools/b.js', false],
+  ['tools/a.ts', 'cli/b.js', false],
   ['unlisted/a.ts', 'util/b.js', false],
 ])('lint lets %s import %s: %s', (importer, imported, allowed) => {
   expect(violation(importer, imported) === undefined).toBe(allowed);

@@ -1,6 +1,6 @@
-import type { ApiError, Evaluation, ExportedTest, Session, SourceMap, Workspace } from '../src/cli/playground/api.js';
+import type { ApiError, Evaluation, ExportedTest, Session, SourceMap, Workspace } from '../src/tools/playground/api.js';
 
-export * from '../src/cli/playground/api.js';
+export * from '../src/tools/playground/api.js';
 
 const token = new URLSearchParams(location.hash.slice(1)).get('token') ?? '';
 

@@ -1,4 +1,4 @@
-import { GATEWAY, httpRoute, routeAddress } from '../../src/cli/bench/generate/routes.js';
+import { GATEWAY, httpRoute, routeAddress } from '../../src/tools/bench/generate/routes.js';
 import { type Manifest, placeOf } from '../data.js';
 import { median, percentile } from '../statistics.js';
 import { atMost, reported, type Row } from '../table.js';

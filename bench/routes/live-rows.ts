@@ -1,5 +1,5 @@
 import { setTimeout } from 'node:timers/promises';
-import { gateway, httpRoute, routeAddress, routeCluster } from '../../src/cli/bench/generate/routes.js';
+import { gateway, httpRoute, routeAddress, routeCluster } from '../../src/tools/bench/generate/routes.js';
 import { inPool } from '../../src/util/pool.js';
 import { gatewayCrdDirectory } from '../../test/conformance/gateway/go-module.js';
 import { findAssets, HOW_TO_GET } from '../../test/e2e/setup/assets.js';

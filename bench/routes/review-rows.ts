@@ -1,4 +1,4 @@
-import { httpRoute, routeApplication, routeCluster, type RouteOptions } from '../../src/cli/bench/generate/routes.js';
+import { httpRoute, routeApplication, routeCluster, type RouteOptions } from '../../src/tools/bench/generate/routes.js';
 import type { LogLine } from '../../test/support/log-lines.js';
 import { cluster, ingress, type Manifest, placeOf } from '../data.js';
 import { reviewOf } from '../review-request.js';

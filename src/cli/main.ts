@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 import { CommanderError } from 'commander';
 import { endAtSignals } from '../server/shutdown.js';
-import { reportFailure } from './failure.js';
+import { reportFailure } from '../tools/failure.js';
 import { program } from './program.js';
 import { UsageError } from '../util/usage-error.js';
 

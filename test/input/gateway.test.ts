@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { routeCluster } from '../../src/cli/bench/generate/routes.js';
+import { routeCluster } from '../../src/tools/bench/generate/routes.js';
 import { loadConfig } from '../../src/config/load-config.js';
 import { assumedListeners } from '../../src/input/gateway/assumed-listeners.js';
 import { Gateways } from '../../src/input/gateway/gateways.js';

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { loadAll } from 'js-yaml';
 import { parse } from 'yaml';
-import { resolveInstall } from '../../src/cli/manifests.js';
+import { resolveInstall } from '../../src/tools/manifests.js';
 import { CHART } from '../../src/install/chart-files.js';
 import { installation, runtimeObjects } from '../../src/install/install.js';
 import type { Manifest } from '../../src/install/manifest.js';

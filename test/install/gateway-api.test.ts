@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { reviewScope } from '../../src/app/review-scope.js';
-import { resolveInstall } from '../../src/cli/manifests.js';
+import { resolveInstall } from '../../src/tools/manifests.js';
 import { parseConfigObject } from '../../src/config/parse-config.js';
 import type { RenderConfig } from '../../src/config/render-config.js';
 import { API_VERSION, KIND } from '../../src/config/schema.js';

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse, stringify } from 'yaml';
 import * as z from 'zod';
-import { resolveInstall } from '../../src/cli/manifests.js';
+import { resolveInstall } from '../../src/tools/manifests.js';
 import { CLUSTER_SCOPED } from '../../src/config/cluster-scoped.js';
 import { NAMESPACES_FROM } from '../../src/config/inherited-spec.js';
 import { renderConfigDefinition } from '../../src/install/crd.js';

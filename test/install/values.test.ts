@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from '@jest/globals';
-import { type ManifestsOptions, resolveInstall } from '../../src/cli/manifests.js';
+import { type ManifestsOptions, resolveInstall } from '../../src/tools/manifests.js';
 import { ingressClass } from '../../src/install/ingress-class.js';
 import { SHIPPED_CONFIG } from '../support/project.js';
 import { makeScratch } from '../support/scratch.js';

@@ -6,11 +6,11 @@ const LONG = [
   'e2e/apply',
   'e2e/helm',
   'cases/cases',
-  'cli/offline/review',
+  'tools/review/review',
   'fuzz/fuzz',
   'e2e/serve',
   'reconcile/coordinator',
-  'cli/offline/explain',
+  'tools/explain',
 ];
 
 /** A fresh clone knows no durations, so jest would go by the size of the files. */

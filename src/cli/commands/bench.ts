@@ -44,6 +44,8 @@ export function addBenchCommand(root: Command): void {
     .action(async (options, command: Command) => {
       const isGeneratedOnly =
         (options.ingresses ?? options.routes) !== undefined && command.getOptionValueSource('resources') === 'default';
-      await (await import('../bench/bench.js')).bench(isGeneratedOnly ? { ...options, resources: [] } : options);
+      await (
+        await import('../../tools/bench/bench.js')
+      ).bench(isGeneratedOnly ? { ...options, resources: [] } : options);
     });
 }

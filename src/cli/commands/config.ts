@@ -14,5 +14,5 @@ export function addConfigCommand(root: Command): void {
     .option('--inline', 'embed the files that it references, so that it can be applied to a cluster', false)
     .option('--check', 'render it without objects and run the checker', false)
     .addHelpText('after', EXAMPLES)
-    .action(async (options) => (await import('../config.js')).printConfig(options));
+    .action(async (options) => (await import('../../tools/config.js')).printConfig(options));
 }

@@ -10,5 +10,5 @@ export function addDemoCommand(root: Command): void {
     .description('Start the webhook on sample manifests, send it admission reviews and print the results.')
     .option('--keep-serving', 'keep running until interrupted, and print a curl command to try', false)
     .addHelpText('after', EXAMPLES)
-    .action(async (options) => (await import('../demo/demo.js')).demo(options));
+    .action(async (options) => (await import('../../tools/demo/demo.js')).demo(options));
 }

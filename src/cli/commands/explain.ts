@@ -14,5 +14,5 @@ export function addExplainCommand(root: Command): void {
     .argument('<object>', 'ALIAS/NAMESPACE/NAME, such as ingresses/shop/web, or ALIAS/NAME')
     .addOption(new Option('--output <format>', 'output format').choices(['text', 'json']).default('text'))
     .addHelpText('after', EXAMPLES)
-    .action(async (object, options) => (await import('../offline/explain.js')).explain(object, options));
+    .action(async (object, options) => (await import('../../tools/explain.js')).explain(object, options));
 }

@@ -32,7 +32,7 @@ export function addManifestsCommand(root: Command): void {
     .option('--no-check', 'do not run the checker on the configuration that --values and --config describe')
     .option('--uninstall', 'print the objects to pass to `kubectl delete -f -`', false)
     .addHelpText('after', EXAMPLES)
-    .action(async (options) => (await import('../manifests.js')).printManifests(options));
+    .action(async (options) => (await import('../../tools/manifests.js')).printManifests(options));
 }
 
 function replicas(text: string): number {

@@ -19,7 +19,7 @@ export function addMigrateCommand(root: Command): void {
   withKubeconfig(command)
     .addOption(new Option('--output <format>', 'output format').choices(['text', 'json']).default('text'))
     .addHelpText('after', EXAMPLES)
-    .action(async (options) => (await import('../migrate/migrate.js')).migrate(options));
+    .action(async (options) => (await import('../../tools/migrate/migrate.js')).migrate(options));
   for (const option of command.options) {
     if (['resources', 'namespace'].includes(option.name())) option.conflicts(['kube', 'kubeconfig', 'context']);
   }

@@ -17,5 +17,5 @@ export function addPlaygroundCommand(root: Command): void {
     .option('--ingress-class <name>', 'add this IngressClass to the objects as the default; repeatable', repeatable)
     .option('--port <port>', 'port on 127.0.0.1; 0 picks a free port', port, 0)
     .addHelpText('after', EXAMPLES)
-    .action(async (options) => (await import('../playground/playground.js')).playground(options));
+    .action(async (options) => (await import('../../tools/playground/playground.js')).playground(options));
 }

@@ -12,5 +12,5 @@ export function addRenderCommand(root: Command): void {
     )
     .requiredOption('-o, --output <dir>', 'directory to write to')
     .addHelpText('after', EXAMPLES)
-    .action(async (options) => (await import('../offline/render.js')).render(options));
+    .action(async (options) => (await import('../../tools/render.js')).render(options));
 }

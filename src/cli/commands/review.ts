@@ -31,5 +31,5 @@ export function addReviewCommand(root: Command): void {
         .default('text'),
     )
     .addHelpText('after', EXAMPLES)
-    .action(async (options) => (await import('../offline/review.js')).review(options));
+    .action(async (options) => (await import('../../tools/review/review.js')).review(options));
 }

@@ -19,5 +19,5 @@ export function addValidateCommand(root: Command): void {
     .option('--update', 'write snapshots instead of comparing them')
     .addOption(new Option('--output <format>', 'output format').choices(['text', 'json', 'junit']).default('text'))
     .addHelpText('after', EXAMPLES)
-    .action(async (options) => (await import('../validate/validate.js')).validate(options));
+    .action(async (options) => (await import('../../tools/validate/validate.js')).validate(options));
 }

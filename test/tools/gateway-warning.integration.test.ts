@@ -5,7 +5,7 @@ import { parseCheckedObject } from '../../src/app/load.js';
 import { SHIPPED_CONFIG } from '../support/project.js';
 import { makeScratch } from '../support/scratch.js';
 import { startServe } from '../support/server.js';
-import { rendergate } from './run-cli.js';
+import { rendergate } from '../cli/run-cli.js';
 
 const scratch = makeScratch('rg-clash-');
 afterAll(() => scratch.remove());

@@ -1,15 +1,15 @@
 import { chmodSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { makeFolder } from '../../util/make-folder.js';
-import { loadServedResources } from '../../input/resources.js';
-import { warn } from '../../input/summary.js';
-import { objectLabel } from '../../render/protocol/keys.js';
-import type { FlatFile } from '../../render/protocol/outputs.js';
-import type { InputOptions } from '../../input/options.js';
-import { loadCommandConfig } from '../command-config.js';
-import { offline, type Offline, problemOf, renderAgain } from './offline.js';
-import { openFolder } from '../../app/startup/open-folder.js';
-import { fileMode } from '../../util/userlist-passwords.js';
+import { makeFolder } from '../util/make-folder.js';
+import { loadServedResources } from '../input/resources.js';
+import { warn } from '../input/summary.js';
+import { objectLabel } from '../render/protocol/keys.js';
+import type { FlatFile } from '../render/protocol/outputs.js';
+import type { InputOptions } from '../input/options.js';
+import { loadCommandConfig } from './command-config.js';
+import { offline, type Offline, problemOf, renderAgain } from './offline/offline.js';
+import { openFolder } from '../app/startup/open-folder.js';
+import { fileMode } from '../util/userlist-passwords.js';
 
 export interface RenderOptions extends InputOptions {
   readonly output: string;

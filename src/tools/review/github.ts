@@ -1,5 +1,5 @@
 import { singleLine } from '../../input/summary.js';
-import type { Finding } from './review-findings.js';
+import type { Finding } from './findings.js';
 
 /** One GitHub Actions workflow command for each finding. */
 export function formatGithub(findings: readonly Finding[]): string {

@@ -1,7 +1,7 @@
 import { afterAll, expect, it } from '@jest/globals';
 import { GATEWAY, GATEWAY_CLASS, INGRESS, NAMESPACE, ROUTE, writeTree } from '../../input/repository.js';
 import { makeScratch } from '../../support/scratch.js';
-import { type CliResult, rendergate } from '../run-cli.js';
+import { type CliResult, rendergate } from '../../cli/run-cli.js';
 
 const scratch = makeScratch('rg-routes-');
 afterAll(() => scratch.remove());

@@ -1,11 +1,11 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 
-import type { IngressReport } from '../../src/cli/migrate/report.js';
+import type { IngressReport } from '../../src/tools/migrate/report.js';
 import { FakeApiServer, list, refusal } from '../cluster/fake-api-server.js';
 import { ANNOTATION_ROWS } from '../deploy/annotations-page.js';
 import { annotated, NGINX } from '../deploy/foreign-objects.js';
 import { ingressClass, rule, service } from '../deploy/objects.js';
-import { documents, rendergate } from './run-cli.js';
+import { documents, rendergate } from '../cli/run-cli.js';
 
 const nginx = (name: string, annotations: Record<string, string>): object =>
   annotated(name, Object.fromEntries(Object.entries(annotations).map(([key, value]) => [NGINX + key, value])), 'nginx');

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import request from 'supertest';
-import type { Evaluation, ExportedTest, Session, SourceMap, Workspace } from '../../../src/cli/playground/api.js';
+import type { Evaluation, ExportedTest, Session, SourceMap, Workspace } from '../../../src/tools/playground/api.js';
 import { packageRoot } from '../../../src/util/package-root.js';
 
 const ON_DISK = 'secret-value-on-disk';

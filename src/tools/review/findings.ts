@@ -3,7 +3,7 @@ import type { ChangedObject } from '../../input/changed-objects.js';
 import { titleOf } from '../../input/summary.js';
 import type { FieldPath } from '../../manifests/manifest-problem.js';
 import { fieldSteps } from '../../util/field-path.js';
-import type { ReviewJson } from './review-output.js';
+import type { ReviewJson } from './output.js';
 
 /** A verdict or warning at a line of a manifest. */
 export interface Finding {

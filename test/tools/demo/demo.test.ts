@@ -4,7 +4,7 @@ import { describe, expect, it } from '@jest/globals';
 
 import { haproxyInstallCommand } from '../../../src/check/haproxy-location.js';
 import { PROJECT_ROOT } from '../../support/project.js';
-import { rendergate, withoutHaproxy } from '../run-cli.js';
+import { rendergate, withoutHaproxy } from '../../cli/run-cli.js';
 
 /** `1. CREATE Ingress a/b: ...` with the line of its verdict below. */
 function verdicts(stdout: string): string[] {

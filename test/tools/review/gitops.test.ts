@@ -5,7 +5,7 @@ import { afterAll, describe, expect, it } from '@jest/globals';
 
 import { INGRESS, SOPS_SECRET, writeTree } from '../../input/repository.js';
 import { makeScratch } from '../../support/scratch.js';
-import { type CliResult, rendergate } from '../run-cli.js';
+import { type CliResult, rendergate } from '../../cli/run-cli.js';
 
 const scratch = makeScratch('rg-gitops-');
 afterAll(() => scratch.remove());

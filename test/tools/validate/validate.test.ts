@@ -4,12 +4,12 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { type Comparable, compareRenders, shuffled } from '../../../src/cli/validate/determinism.js';
-import { type Report, runSuite } from '../../../src/cli/validate/run-suite.js';
-import { formatFailures } from '../../../src/cli/validate/text-report.js';
+import { type Comparable, compareRenders, shuffled } from '../../../src/tools/validate/determinism.js';
+import { type Report, runSuite } from '../../../src/tools/validate/run-suite.js';
+import { formatFailures } from '../../../src/tools/validate/text-report.js';
 import { CLI } from '../../support/project.js';
 import { makeScratch } from '../../support/scratch.js';
-import { rendergate } from '../run-cli.js';
+import { rendergate } from '../../cli/run-cli.js';
 import { app, project, TEMPLATE, testFile } from './project.js';
 
 const scratch = makeScratch();

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 
 import { badIngress, ingress, shopObjects } from '../../e2e/shop.js';
 import { makeScratch } from '../../support/scratch.js';
-import { documents, manifests, rendergate, withoutHaproxy, type CliResult } from '../run-cli.js';
+import { documents, manifests, rendergate, withoutHaproxy, type CliResult } from '../../cli/run-cli.js';
 
 const scratch = makeScratch('rg-cli-');
 let resources: string;

@@ -1,9 +1,9 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from '@jest/globals';
-import { formatGithub, withoutCommands } from '../../../src/cli/offline/review-github.js';
+import { formatGithub, withoutCommands } from '../../../src/tools/review/github.js';
 import { makeScratch } from '../../support/scratch.js';
-import { type CliResult, rendergate } from '../run-cli.js';
+import { type CliResult, rendergate } from '../../cli/run-cli.js';
 
 const scratch = makeScratch();
 afterAll(() => scratch.remove());

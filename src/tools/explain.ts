@@ -1,13 +1,13 @@
-import { CLUSTER_SCOPED } from '../../config/cluster-scoped.js';
-import type { WatchedResource } from '../../config/render-config.js';
-import { loadServedResources } from '../../input/resources.js';
-import type { Claim, ExplainedInstance, Explanation, Reader, WrittenLines } from '../../render/protocol/explanation.js';
-import { objectLabel } from '../../render/protocol/keys.js';
-import { type ObjectRef, quarantineEffect } from '../../render/protocol/objects.js';
-import { UsageError } from '../../util/usage-error.js';
-import type { InputOptions } from '../../input/options.js';
-import { loadCommandConfig } from '../command-config.js';
-import { offline, problemOf, renderAgain } from './offline.js';
+import { CLUSTER_SCOPED } from '../config/cluster-scoped.js';
+import type { WatchedResource } from '../config/render-config.js';
+import { loadServedResources } from '../input/resources.js';
+import type { Claim, ExplainedInstance, Explanation, Reader, WrittenLines } from '../render/protocol/explanation.js';
+import { objectLabel } from '../render/protocol/keys.js';
+import { type ObjectRef, quarantineEffect } from '../render/protocol/objects.js';
+import { UsageError } from '../util/usage-error.js';
+import type { InputOptions } from '../input/options.js';
+import { loadCommandConfig } from './command-config.js';
+import { offline, problemOf, renderAgain } from './offline/offline.js';
 
 export interface ExplainOptions extends InputOptions {
   readonly output: 'text' | 'json';

@@ -2,12 +2,12 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { load } from 'js-yaml';
-import { compare, readBaseline } from '../../../src/cli/bench/compare.js';
-import type { Report } from '../../../src/cli/bench/report.js';
-import { suggestValues } from '../../../src/cli/bench/sizing.js';
-import { formatReport } from '../../../src/cli/bench/table.js';
+import { compare, readBaseline } from '../../../src/tools/bench/compare.js';
+import type { Report } from '../../../src/tools/bench/report.js';
+import { suggestValues } from '../../../src/tools/bench/sizing.js';
+import { formatReport } from '../../../src/tools/bench/table.js';
 import { makeScratch } from '../../support/scratch.js';
-import { type CliResult, documents, rendergate } from '../run-cli.js';
+import { type CliResult, documents, rendergate } from '../../cli/run-cli.js';
 
 const scratch = makeScratch();
 afterAll(() => scratch.remove());

@@ -7,7 +7,7 @@ import { gatewayKindOf } from '../../manifests/gateway-kinds.js';
 import type { ManifestObject } from '../../manifests/manifest.js';
 import { singleLine, titleOf } from '../../input/summary.js';
 import type { FlatFile } from '../../render/protocol/outputs.js';
-import type { Offline } from './offline.js';
+import type { Offline } from '../offline/offline.js';
 import { redactUsers } from '../../util/userlist-passwords.js';
 
 /** What `--output json` prints for one review; a list of them for several. */

@@ -1,5 +1,5 @@
 import { packageVersion } from '../../util/package-root.js';
-import type { Finding } from './review-findings.js';
+import type { Finding } from './findings.js';
 
 const RULES: Readonly<Record<Finding['rule'], string>> = {
   denied: 'The change would be denied',

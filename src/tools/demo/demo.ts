@@ -98,7 +98,7 @@ async function prepareCluster(folder: string): Promise<string> {
 function withSlowStart(config: RenderConfig): RenderConfig {
   const template = {
     name: 'demo-slow-start',
-    file: 'src/cli/demo/demo.ts',
+    file: 'src/tools/demo/demo.ts',
     firstLine: 1,
     text: '<% for (let i = 0, x = 1; i < 2.5e8; i++) x = (x * 31 + i) | 0; %>',
   };

@@ -19,13 +19,13 @@ import type { InputOptions } from '../../input/options.js';
 import { configCheck } from '../../app/config-check.js';
 import { parseCheckedObject } from '../../app/load.js';
 import { loadCommandConfig } from '../command-config.js';
-import { requestAbout } from './admission-request.js';
-import { offline, type Offline, problemOf } from './offline.js';
-import { findingsOf } from './review-findings.js';
-import { reviewRank, whyNotRendered } from './review-gateways.js';
-import { formatGithub, guardStderr } from './review-github.js';
-import { formatSarif } from './review-sarif.js';
-import { formatJson, printDiff, printText, type ReviewJson, toJson } from './review-output.js';
+import { requestAbout } from '../offline/admission-request.js';
+import { offline, type Offline, problemOf } from '../offline/offline.js';
+import { findingsOf } from './findings.js';
+import { reviewRank, whyNotRendered } from '../offline/review-gateways.js';
+import { formatGithub, guardStderr } from './github.js';
+import { formatSarif } from './sarif.js';
+import { formatJson, printDiff, printText, type ReviewJson, toJson } from './output.js';
 
 export interface ReviewOptions extends InputOptions {
   readonly filename: readonly string[];
