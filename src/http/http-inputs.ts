@@ -1,6 +1,7 @@
 import { setMaxListeners } from 'node:events';
 import type { Logger } from 'pino';
 import type { Agent } from 'undici';
+import { backoffMs } from '../util/backoff.js';
 import { LogDeduplicator } from '../util/log-deduplicator.js';
 import type { HttpSettings } from '../config/render-config.js';
 import { unlessAborted } from '../util/limited-signal.js';
@@ -232,8 +233,8 @@ export class HttpInputs {
     this.#change(url, () => url.take(fetched, authority, ++this.#lastVersion));
     this.#tell(url, fetched);
     const intervalMs = this.options.settings.origins[origin]?.intervalMs ?? FIRST_RETRY_MS;
-    const retryMs = url.failures === 0 ? intervalMs : FIRST_RETRY_MS * 2 ** (url.failures - 1);
-    url.dueAt = performance.now() + spread(Math.min(intervalMs, retryMs));
+    const retry = { firstMs: FIRST_RETRY_MS, maxMs: intervalMs };
+    url.dueAt = performance.now() + spread(url.failures === 0 ? intervalMs : backoffMs(retry, url.failures));
   }
 
   #lineTo(origin: string): OriginLine {

@@ -1,19 +1,31 @@
-/** client-go's reflector: 800 ms, doubled up to 30 s, each with jitter, so that replicas do not come back together. */
-const BACKOFF = { firstMs: 800, mostMs: 30_000 } as const;
+export interface BackoffPolicy {
+  readonly firstMs: number;
+  /** The delay doubles up to this value. Jitter is added afterwards. */
+  readonly maxMs: number;
+  /** Adds up to 100% at random, so that replicas do not retry at the same time. */
+  readonly jitter?: boolean;
+}
 
+/** The values of client-go's reflector. */
+const DEFAULT_POLICY: BackoffPolicy = { firstMs: 800, maxMs: 30_000, jitter: true };
+
+/** The delay in milliseconds after this many consecutive failures, counted from 1. */
+export function backoffMs({ firstMs, maxMs, jitter = false }: BackoffPolicy, failures: number): number {
+  return Math.min(firstMs * 2 ** (failures - 1), maxMs) * (jitter ? 1 + Math.random() : 1);
+}
+
+/** Exponential back-off that counts the failures itself. */
 export class Backoff {
-  #nextMs: number = BACKOFF.firstMs;
+  #failures = 0;
 
-  constructor(private readonly random: () => number = Math.random) {}
+  constructor(private readonly policy = DEFAULT_POLICY) {}
 
-  /** Milliseconds to wait now; the next wait is longer. */
+  /** Counts a failure and returns the delay in milliseconds. */
   next(): number {
-    const wait = this.#nextMs * (1 + this.random());
-    this.#nextMs = Math.min(this.#nextMs * 2, BACKOFF.mostMs);
-    return wait;
+    return backoffMs(this.policy, ++this.#failures);
   }
 
   reset(): void {
-    this.#nextMs = BACKOFF.firstMs;
+    this.#failures = 0;
   }
 }

@@ -1,4 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import { backoffMs } from '../../util/backoff.js';
 import type { ApiCall, ApiClient } from './api-client.js';
 import { ApiError } from './api-error.js';
 
@@ -7,10 +8,10 @@ export interface RetryTimes {
   /** Wait after the first try, doubled after each further one. */
   readonly firstMs: number;
   /** Longest wait, also where the server asks for a longer one. */
-  readonly mostMs: number;
+  readonly maxMs: number;
 }
 
-const TIMES: RetryTimes = { tries: 4, firstMs: 250, mostMs: 10_000 };
+const TIMES: RetryTimes = { tries: 4, firstMs: 250, maxMs: 10_000 };
 
 /** Whether the same call may get another answer by itself: too many requests, a server in trouble, no answer at all. */
 export function isPassing(error: unknown): boolean {
@@ -31,7 +32,7 @@ export interface RetriedAnswer<T> {
 export async function retriedCall<T>(
   client: Pick<ApiClient, 'answer'>,
   call: ApiCall & { readonly signal: AbortSignal },
-  { tries, firstMs, mostMs }: RetryTimes = TIMES,
+  { tries, firstMs, maxMs }: RetryTimes = TIMES,
 ): Promise<RetriedAnswer<T>> {
   for (let tried = 1; ; tried++) {
     try {
@@ -40,8 +41,8 @@ export async function retriedCall<T>(
       call.signal.throwIfAborted();
       if (!isPassing(error) || tried >= tries) throw error;
       const asked = error instanceof ApiError ? error.retryAfterMs : undefined;
-      const waitMs = asked ?? firstMs * 2 ** (tried - 1) * (1 + Math.random());
-      await delay(Math.min(waitMs, mostMs), undefined, { signal: call.signal });
+      const waitMs = asked ?? backoffMs({ firstMs, maxMs, jitter: true }, tried);
+      await delay(Math.min(waitMs, maxMs), undefined, { signal: call.signal });
     }
   }
 }

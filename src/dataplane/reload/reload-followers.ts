@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Logger } from 'pino';
 import { AdaptiveTimeout } from '../../util/adaptive-timeout.js';
+import { Backoff } from '../../util/backoff.js';
 import type { Followers, FollowerState } from '../follow/followers.js';
 import type { Reloader } from './reload.js';
 
@@ -20,8 +21,8 @@ export interface FollowersReloaderOptions {
 const TIMEOUT_MS = 30_000;
 /** Long enough for a container to restart. */
 const LATE_MS = 5_000;
-/** Most have taken it by the third question; who takes longer is asked less often. */
-const PAUSE_MS = { first: 100, most: 1_000 } as const;
+/** Most followers have reloaded by the third poll. Slower ones are polled less often. */
+const POLLING = { firstMs: 100, maxMs: 1_000 };
 
 /**
  * HAProxies in other Pods reload by themselves when something is published (`rendergate follow`). A reload here is to learn
@@ -61,7 +62,7 @@ export class FollowersReloader implements Reloader {
     const digests = () => this.#awaited.map(({ digest }) => digest);
     const began = performance.now();
     let progressAt = began;
-    for (let pauseMs: number = PAUSE_MS.first; ; pauseMs = Math.min(pauseMs * 2, PAUSE_MS.most)) {
+    for (const backoff = new Backoff(POLLING); ;) {
       const states = await this.options.followers.ask(digests, signal);
       signal.throwIfAborted();
       const now = performance.now();
@@ -72,7 +73,7 @@ export class FollowersReloader implements Reloader {
         this.#tellVersions(states);
         return others.length === 0 ? this.#taken(states, now - began) : this.#notTaken(others);
       }
-      await delay(pauseMs, undefined, { signal });
+      await delay(backoff.next(), undefined, { signal });
     }
   }
 

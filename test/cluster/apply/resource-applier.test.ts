@@ -31,7 +31,7 @@ function resource(name: string, more: Partial<RenderedResource> = {}): RenderedR
 /** A new applier each time, as after a restart. */
 function apply(...names: (string | RenderedResource)[]): Promise<ApplyResult> {
   const logger = pino({ base: null }, { write: (line: string) => void log.push(JSON.parse(line) as object as never) });
-  const retry = { tries: 3, firstMs: 0, mostMs: 1 };
+  const retry = { tries: 3, firstMs: 0, maxMs: 1 };
   const applier = new ResourceApplier({ client: api, namespace: 'own', conflicts: 'report', log: logger, retry });
   const resources = names.map((one) => (typeof one === 'string' ? resource(one) : one));
   return applier.apply(resources, closing.signal, quarantined);
