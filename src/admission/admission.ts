@@ -11,7 +11,7 @@ import { budgetOf } from './deadline.js';
 import { type AdmissionRequest, type DecodedReview, decodeReview } from './decode-review.js';
 import { denied, type Judgement, unjudged, withoutWork } from './decision.js';
 import { admitUnjudged } from './fail-open.js';
-import { Judge } from './judge.js';
+import { Judge, type JudgeCall } from './judge.js';
 import { Ledger } from './ledger.js';
 import { coldMessage, noRootMessage, unjudgedMessage, warningLine, withBypass } from './messages.js';
 import type { ReviewRecord } from './review-record.js';
@@ -122,8 +122,7 @@ export class Admission {
     // A deletion is only reviewed for its warnings.
     const mostMs = isDeletion ? config.admission.renderTimeoutMs + PATIENCE_MS : Infinity;
     const deadline = call.receivedAt + Math.min(this.#budget(call), mostMs);
-    const judgement = await this.judge(scope.change, { ...call, deadline });
-    if (judgement.render !== undefined) host.tell('release', { render: judgement.render });
+    const judgement = await host.withRenders((handles) => this.judge(scope.change, { ...call, deadline, handles }));
     const isCold = judgement.decision.reason === 'cold' || (judgement.decision.reason === 'late' && host.rendersCold);
     return { label, judgement: isCold ? { ...judgement, decision: this.#cold().decision } : judgement };
   }
@@ -157,11 +156,8 @@ export class Admission {
     return withoutWork(unjudged('cold', text));
   }
 
-  /** Judges a change and remembers it when it is admitted. The judgement's render is the caller's to release. */
-  async judge(
-    reviewed: ReviewedChange,
-    call: { receivedAt: number; deadline: number; signal: AbortSignal },
-  ): Promise<Judgement> {
+  /** Judges a change and remembers it when it is admitted. The judgement's render lives as long as `call.handles`. */
+  async judge(reviewed: ReviewedChange, call: Omit<JudgeCall, 'reviewed' | 'leaveOut'>): Promise<Judgement> {
     const entry = { receivedAt: call.receivedAt };
     this.#under.add(entry);
     try {

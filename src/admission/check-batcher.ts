@@ -2,6 +2,7 @@ import type { Checker, CheckOutcome } from '../check/checker.js';
 import type { PlannedCheck, ScopePolicy } from '../check/scope-policy.js';
 import type { CheckFinding } from '../render/protocol/finding.js';
 import { type VerdictCache, verdictKey } from '../check/verdict-cache.js';
+import type { RenderHandles } from '../render/host/render-handles.js';
 import type { RenderHost } from '../render/host/render-host.js';
 
 interface PlannedRender {
@@ -106,7 +107,7 @@ export class CheckBatcher {
     try {
       const group = this.#waiting.filter((job) => !job.alone);
       if (first.alone || group.length < 2) await this.#single(first);
-      else await this.#shared(group);
+      else await this.host.withRenders((handles) => this.#shared(group, handles));
     } catch (error) {
       // The thread was lost, or a fault of ours: nobody gets a verdict from it.
       const message = error instanceof Error ? error.message : String(error);
@@ -125,22 +126,16 @@ export class CheckBatcher {
       twin.finish(outcome);
   }
 
-  async #shared(group: readonly Waiting[]): Promise<void> {
-    const combined = await this.host.request('combine', {
-      renders: group.map((job) => job.render),
-      timeoutMs: COMBINE_TIMEOUT_MS,
-    });
+  async #shared(group: readonly Waiting[], handles: RenderHandles): Promise<void> {
+    const renders = group.map((job) => job.render);
+    const combined = await this.host.combine({ renders, timeoutMs: COMBINE_TIMEOUT_MS }, handles);
     if (combined.render === undefined) {
       const [first] = group;
       if (first !== undefined) first.alone = true;
       return;
     }
     const members = group.filter((job) => !combined.left.includes(job.render));
-    try {
-      await this.#runCombined({ ...combined, plan: await this.policy.plan(combined.render) }, members);
-    } finally {
-      this.host.tell('release', { render: combined.render });
-    }
+    await this.#runCombined({ ...combined, plan: await this.policy.plan(combined.render) }, members);
   }
 
   async #runCombined(combined: PlannedRender, members: readonly Waiting[]): Promise<void> {

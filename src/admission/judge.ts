@@ -6,6 +6,7 @@ import type { ReviewCourse, ReviewRender, ReviewReply } from '../render/protocol
 import { limitOf, unlessAborted } from '../util/limited-signal.js';
 import { describeNeed } from '../render/protocol/need.js';
 import { lateFault } from '../render/protocol/render-fault.js';
+import type { RenderHandles } from '../render/host/render-handles.js';
 import type { RenderHost } from '../render/host/render-host.js';
 import { ThreadLost } from '../render/host/render-thread.js';
 import type { BadObjects } from './bad-objects.js';
@@ -34,6 +35,8 @@ export interface JudgeCall {
   readonly receivedAt: number;
   readonly deadline: number;
   readonly signal: AbortSignal;
+  /** Owns the review's renders. */
+  readonly handles?: RenderHandles;
   /** Other tenants' objects whose latent faults the change exposes. */
   readonly leaveOut?: readonly ObjectRef[];
 }
@@ -90,7 +93,6 @@ export class Judge {
     const reply = await this.#render(call, this.options.ledger.own(call.reviewed));
     const judgement = await this.#decide(call, reply, performance.now() - sentAt);
     if (judgement.exposed === undefined) return this.#commit(call, reply.render, judgement, since);
-    this.#release(reply.render);
     const next = await this.#review({ ...call, leaveOut: [...(call.leaveOut ?? []), ...judgement.exposed] }, since);
     const warnings = warningLines([...judgement.warnings, ...next.warnings]);
     return { ...next, warnings, checkerRuns: judgement.checkerRuns + next.checkerRuns };
@@ -125,7 +127,6 @@ export class Judge {
     };
     const isFinal = attempt === MAX_RERENDERS || !this.#concurrent.isStale(render.access, version);
     if (isFinal) this.#admit(reviewed, render);
-    this.#release(render);
     return isFinal ? revised : this.#rerender(call, revised, attempt + 1);
   }
 
@@ -146,14 +147,8 @@ export class Judge {
       timeoutMs: settings.renderTimeoutMs,
       expiresAt: Date.now() + leftMs,
     };
-    const asked = host.review(body, call.signal);
-    if (await isInTime(call, asked)) return asked;
-    void asked.then((reply) => this.#release(reply.render)).catch(() => undefined);
-    return LATE;
-  }
-
-  #release(render: ReviewRender): void {
-    if (render.kind === 'rendered') this.options.host.tell('release', { render: render.render });
+    const asked = host.review(body, call.signal, call.handles);
+    return (await isInTime(call, asked)) ? asked : LATE;
   }
 
   #cold(call: JudgeCall): Judgement {
@@ -326,7 +321,6 @@ export class Judge {
     if (render.kind === 'fault' || render.kind === 'refused') return 'refused';
     if (render.kind !== 'rendered') return undefined;
     const outcome = render.unchanged ? 'passed' : (await this.#check(call, render))?.outcome.kind;
-    this.#release(render);
     return outcome === 'unavailable' ? undefined : outcome;
   }
 }

@@ -7,6 +7,7 @@ import type { RenderProgress } from '../protocol/progress.js';
 import type { NewsName, ReconcileReply, RequestName, ReviewReply, ThreadApi } from '../protocol/messages.js';
 import type { ObjectChange, StoredQuarantine } from '../protocol/objects.js';
 import { portions } from './portions.js';
+import { RenderHandles } from './render-handles.js';
 import { RenderThread } from './render-thread.js';
 
 export interface RenderHostOptions {
@@ -110,12 +111,26 @@ export class RenderHost {
     else void this.#feeding.then(() => this.tell(name, body));
   }
 
+  /** Runs `work`, and releases the renders that were made with its handles when it resolves or rejects. */
+  async withRenders<T>(work: (handles: RenderHandles) => Promise<T>): Promise<T> {
+    const handles = new RenderHandles((render) => this.tell('release', { render }));
+    try {
+      return await work(handles);
+    } finally {
+      handles.close();
+    }
+  }
+
   /**
    * One reconcile render, which ends early when the signal aborts (decision 0029, 1): at its next instance. A cold one has
    * no time-out unless the body says so; if no next instance comes, its thread is ended and a new one takes its place.
    * Throws ThreadLost.
    */
-  async reconcile(body: ThreadApi['reconcile'][0], signal: AbortSignal): Promise<ReconcileReply> {
+  async reconcile(
+    body: ThreadApi['reconcile'][0],
+    signal: AbortSignal,
+    handles?: RenderHandles,
+  ): Promise<ReconcileReply> {
     await this.#fed(signal);
     if (signal.aborted) return { kind: 'stopped', why: 'cancelled', message: 'the render was cancelled' };
     const thread = this.#thread;
@@ -126,7 +141,9 @@ export class RenderHost {
     };
     signal.addEventListener('abort', cancel);
     try {
-      return await this.#reconciled(thread, body, signal);
+      const reply = await this.#reconciled(thread, body, signal);
+      if (reply.kind === 'rendered') handles?.add(reply.render);
+      return reply;
     } finally {
       clearTimeout(ending);
       signal.removeEventListener('abort', cancel);
@@ -156,7 +173,7 @@ export class RenderHost {
   }
 
   /** Renders a review; one that still is suspended when its time is up stays so, and is forgotten. Throws ThreadLost. */
-  async review(body: ThreadApi['review'][0], signal: AbortSignal): Promise<ReviewReply> {
+  async review(body: ThreadApi['review'][0], signal: AbortSignal, handles?: RenderHandles): Promise<ReviewReply> {
     if (this.#feeding !== undefined) await this.#feeding;
     const thread = this.#thread;
     let reply = await thread.request('review', body);
@@ -171,16 +188,29 @@ export class RenderHost {
       }
       reply = await thread.request('review', { ...body, resumes: review });
     }
+    if (reply.render.kind === 'rendered') handles?.add(reply.render.render);
     return reply;
   }
 
   /** Renders a retry of quarantined objects. It stays suspended if its inputs do not arrive. Throws ThreadLost. */
-  async renderRetry(body: ThreadApi['renderRetry'][0], signal: AbortSignal): Promise<RetryReply> {
+  async renderRetry(
+    body: ThreadApi['renderRetry'][0],
+    signal: AbortSignal,
+    handles?: RenderHandles,
+  ): Promise<RetryReply> {
     let reply = await this.request('renderRetry', body);
     for (let round = 0; reply.kind === 'suspended' && round < MAX_RETRY_ROUNDS; round++) {
       if (!(await this.#supply(this.#thread, reply.needs, signal))) break;
       reply = await this.request('renderRetry', body);
     }
+    if (reply.kind === 'rendered') handles?.add(reply.render);
+    return reply;
+  }
+
+  /** Renders the changes of several reviews together, unless they depend on each other. Throws ThreadLost. */
+  async combine(body: ThreadApi['combine'][0], handles: RenderHandles): Promise<ThreadApi['combine'][1]> {
+    const reply = await this.request('combine', body);
+    if (reply.render !== undefined) handles.add(reply.render);
     return reply;
   }
 
