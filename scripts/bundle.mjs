@@ -2,7 +2,7 @@
 // thread that was lost is replaced while reviews wait for it. Runs after compile.mjs, on what that has written. (Of a CommonJS library
 // that is imported only when it is needed, the bundle has nothing but `default`.)
 import { build } from 'esbuild';
-import { mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { licensesOf } from './licenses.mjs';
 
@@ -43,4 +43,7 @@ const { metafile } = await build({
   metafile: true,
   logLevel: 'warning',
 });
-writeFileSync(licenses, licensesOf(Object.keys(metafile.inputs)));
+// Loaded synchronously and only for TypeScript that is not precompiled, which a chunk of the bundle cannot be.
+const eraser = fileURLToPath(import.meta.resolve('@swc/wasm-typescript'));
+copyFileSync(eraser, `${outdir}/erase-types.cjs`);
+writeFileSync(licenses, licensesOf([...Object.keys(metafile.inputs), eraser]));

@@ -1,5 +1,12 @@
 import * as z from 'zod';
-import { documentSchema, MODULE_FIELDS, NAMED_SECTIONS, noFilesInCluster, TEMPLATE_FIELDS } from './schema.js';
+import {
+  documentSchema,
+  MODULE_FIELDS,
+  NAMED_SECTIONS,
+  NO_DIRECTORIES_IN_CLUSTER,
+  noFilesInCluster,
+  TEMPLATE_FIELDS,
+} from './schema.js';
 
 /** A node of a structural OpenAPI v3 schema, as a CustomResourceDefinition takes it. */
 export interface StructuralSchema {
@@ -12,12 +19,11 @@ export interface StructuralSchema {
 
 type JsonSchema = Readonly<Record<string, unknown>>;
 
-function noFileRule([inline, file]: readonly [string, string]): object {
-  return {
-    rule: `!has(self.${file})`,
-    message: `${file} ${noFilesInCluster(inline)}`,
-  };
-}
+/** The fields that name a path, and why an object cannot have them. */
+const PATH_FIELDS = [
+  ...[TEMPLATE_FIELDS, MODULE_FIELDS].map(([inline, file]) => [file, noFilesInCluster(inline)] as const),
+  ['directory', NO_DIRECTORIES_IN_CLUSTER] as const,
+];
 
 /**
  * The `spec` of a RenderConfig for the API server: generated from the schema that the program itself parses by, so that
@@ -73,14 +79,17 @@ function structural(schema: JsonSchema): StructuralSchema {
   const common = { ...(description === undefined ? {} : { description }), ...kept };
   if (properties !== undefined) {
     const fields = Object.entries(properties as Readonly<Record<string, JsonSchema>>);
-    const source = [TEMPLATE_FIELDS, MODULE_FIELDS].find(([, file]) => fields.some(([name]) => name === file));
+    const rules = PATH_FIELDS.filter(([field]) => fields.some(([name]) => name === field)).map(([field, reason]) => ({
+      rule: `!has(self.${field})`,
+      message: `${field} ${reason}`,
+    }));
     return {
       ...common,
       type: 'object',
       properties: Object.fromEntries(fields.map(([name, field]) => [name, structural(field)])),
       ...(Array.isArray(required) && required.length > 0 ? { required } : {}),
       'x-kubernetes-preserve-unknown-fields': true,
-      ...(source === undefined ? {} : { 'x-kubernetes-validations': [noFileRule(source)] }),
+      ...(rules.length === 0 ? {} : { 'x-kubernetes-validations': rules }),
     };
   }
   if (items !== undefined) return { ...common, type: 'array', items: structural(items as JsonSchema) };

@@ -1,5 +1,6 @@
 import { parseDocument, Scalar } from 'yaml';
 import { configFileOf } from './load-config.js';
+import { moduleDirectories } from './module-directories.js';
 import { readOrThrow } from './read-files.js';
 import type { RenderConfig, TemplateSource } from './render-config.js';
 import { entriesOf, valueAt } from './schema-issues.js';
@@ -14,6 +15,14 @@ export function inlineDocument(path: string, config: RenderConfig): string {
   const document = parseDocument(readOrThrow(configFileOf(path)), { uniqueKeys: false });
   // A file that extends may leave out its name; an object cannot.
   if (!document.get('metadata')) document.set('metadata', { name: config.name });
+  for (const [directory] of moduleDirectories(document.toJS())) {
+    document.deleteIn(['spec', 'modules', directory]);
+    for (const { name, source } of config.modules ?? []) {
+      const entry = ['spec', 'modules', name];
+      if (name.startsWith(`${directory}/`) && !source.inherited && !document.hasIn(entry))
+        document.setIn([...entry, 'file'], source.file);
+    }
+  }
   for (const { path: below, template } of templatesOf(config)) {
     const entry = ['spec', ...below];
     const [inline, file] = below[0] === 'modules' ? MODULE_FIELDS : TEMPLATE_FIELDS;
@@ -21,6 +30,7 @@ export function inlineDocument(path: string, config: RenderConfig): string {
     const text = new Scalar(template.text);
     text.type = Scalar.BLOCK_LITERAL;
     document.deleteIn([...entry, file]);
+    if (template.language) document.setIn([...entry, 'language'], template.language);
     document.setIn([...entry, inline], text);
   }
   // What a disabled resource has removed was not read, and an object cannot name its files.

@@ -8,6 +8,7 @@ import { Diagnostics, type FieldPath } from './diagnostics.js';
 import { withoutDisabled } from './disabled-resources.js';
 import { checkContextNames, extendDocument, withoutRemovals } from './extend.js';
 import { gatewayWarning } from './inherited-spec.js';
+import { expandDirectories, moduleDirectories } from './module-directories.js';
 import { parseRepairing } from './parse-repairing.js';
 import { CONFIG_FILE, readOrThrow, templateReader } from './read-files.js';
 import {
@@ -35,6 +36,7 @@ export type { CheckTemplate, ReadTemplate, TemplateMistake } from './templates.j
 /** A document as it was read, before validation. */
 interface Source {
   readonly root: unknown;
+  readonly directories?: readonly string[];
   readonly templates: Templates;
   readonly diagnostics: Diagnostics;
 }
@@ -56,11 +58,12 @@ function readSource(text: string, file: string, readTemplate: ReadTemplate, chec
   const yaml = parseYamlText(text);
   if (yaml.kind === 'broken') throw brokenFile(file, yaml.mistakes, yaml.lines);
   const diagnostics = new Diagnostics(file, yaml.document, yaml.lines);
-  const { value: root, mistakes } = readYamlValue(yaml.document);
+  const { value, mistakes } = readYamlValue(yaml.document);
   for (const { offset, path, message, lost } of mistakes) diagnostics.addAt(offset, path, message, lost);
   diagnostics.settle();
+  const root = expandDirectories(value, readTemplate, diagnostics);
   const templates = new Templates({ file, text }, readTemplate, checkTemplate, diagnostics);
-  return { root, templates, diagnostics };
+  return { root, directories: moduleDirectories(value).map(([, path]) => path), templates, diagnostics };
 }
 
 /**
@@ -78,7 +81,7 @@ export function parseConfigObject(
   if (JSON.stringify(root).length > MAX_CHARACTERS) throw tooLarge();
   const diagnostics = new Diagnostics('', new Document(root), new LineCounter());
   const templates = new Templates(undefined, undefined, checkTemplate, diagnostics);
-  return parseSource({ root, templates, diagnostics }, checkTemplate);
+  return parseSource({ root: expandDirectories(root, undefined, diagnostics), templates, diagnostics }, checkTemplate);
 }
 
 function tooLarge(): ConfigError {
@@ -96,7 +99,10 @@ function parseSource(own: Source, checkTemplate: CheckTemplate): RenderConfig {
   if (config === undefined) throw sortedError(diagnostics.list);
   diagnostics.settle();
   crossCheck(config, namesIn(root), diagnostics);
-  const merged = complete(config, templates);
+  const merged = {
+    ...complete(config, templates),
+    ...(own.directories?.length ? { moduleDirectories: own.directories } : {}),
+  };
   const loaded = base
     ? withReplacedModules(merged, base.root, templateReader(SHIPPED_CONFIG), SHIPPED_DIRECTORY)
     : merged;

@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
-import { basename, dirname, isAbsolute, join, relative } from 'node:path';
+import { basename, dirname, isAbsolute, join, posix, relative } from 'node:path';
 import { nearest } from './diagnostics.js';
 import { ConfigError } from './render-config.js';
 import type { ReadTemplate } from './templates.js';
@@ -26,12 +26,57 @@ const YAML_FILE = /^[\x20-\x7e]+\.ya?ml$/;
 
 /** Template files lie in the document's folder or below; links that lead out of it are not followed. */
 export function templateReader(folder: string): ReadTemplate {
-  return (name) => {
-    if (!isInside(name)) return { problem: 'is not a path inside the configuration directory' };
+  const read: ReadTemplate = (name) => {
+    if (!isInside(name)) return NOT_INSIDE;
     const found = readBounded(join(folder, name), folder);
     if ('text' in found || found.problem !== REASONS['ENOENT']) return found;
     return { ...found, files: filesIn(folder, /./, dirname(name)) };
   };
+  return Object.assign(read, { list: (directory: string) => listFiles(folder, directory) });
+}
+
+/** Reads from texts by path, and opens no file. `problem` says where a missing one is not. */
+export function memoryReader(texts: Iterable<readonly [string, string]>, problem: string): ReadTemplate {
+  const byPath = new Map([...texts].map(([path, text]) => [posix.normalize(path), text]));
+  const paths = [...byPath.keys()];
+  const read: ReadTemplate = (name) => {
+    const text = byPath.get(posix.normalize(name));
+    return text === undefined ? { problem, files: paths } : { text };
+  };
+  const list = (directory: string): { files: string[] } => ({
+    files: paths.map((path) => posix.relative(`/${directory}`, `/${path}`)).filter(isInside),
+  });
+  return Object.assign(read, { list });
+}
+
+const NOT_INSIDE = { problem: 'is not a path inside the configuration directory' };
+const LINKS_OUTSIDE = { problem: 'is a link that points outside the configuration directory' };
+
+/** Follows links, as a mounted ConfigMap needs. Skips node_modules and hidden entries, such as an editor's lock files. */
+export function listFiles(folder: string, directory: string): { files: string[] } | { problem: string } {
+  if (!isInside(directory)) return NOT_INSIDE;
+  const walk = (below: string, parents: readonly string[]): string[] => {
+    const real = realpathSync(join(folder, directory, below));
+    if (parents.includes(real)) return [];
+    if (!isInside(relative(realpathSync(folder), real) || '.'))
+      throw Object.assign(new Error(LINKS_OUTSIDE.problem), { code: below === '' ? 'OUTSIDE' : 'OUTSIDE_BELOW' });
+    return readdirSync(real)
+      .filter((name) => !name.startsWith('.') && name !== 'node_modules')
+      .flatMap((name) => {
+        const path = posix.join(below, name);
+        const isDirectory = statSync(join(real, name), { throwIfNoEntry: false })?.isDirectory() === true;
+        return isDirectory ? walk(path, [...parents, real]) : [path];
+      });
+  };
+  try {
+    return { files: walk('', []) };
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === 'ENOTDIR' ? { problem: 'is not a directory' } : problemOf(error);
+  }
+}
+
+function problemOf(error: unknown): { problem: string } {
+  return { problem: REASONS[(error as NodeJS.ErrnoException).code ?? ''] ?? "can't be read" };
 }
 
 function isInside(name: string): boolean {
@@ -53,15 +98,13 @@ function filesIn(folder: string, wanted: RegExp, below = ''): readonly string[] 
 function readBounded(path: string, folder?: string): { text: string } | { problem: string } {
   try {
     const real = realpathSync(path);
-    if (folder !== undefined && !isInside(relative(realpathSync(folder), real))) {
-      return { problem: 'is a link that points outside the configuration directory' };
-    }
+    if (folder !== undefined && !isInside(relative(realpathSync(folder), real))) return LINKS_OUTSIDE;
     const stats = statSync(real);
     if (!stats.isFile()) return { problem: 'is not a file' };
     if (stats.size > MAX_BYTES) return { problem: `is larger than ${MAX_BYTES} bytes` };
     return { text: decode(readFileSync(real)) };
   } catch (error) {
-    return { problem: REASONS[(error as NodeJS.ErrnoException).code ?? ''] ?? "can't be read" };
+    return problemOf(error);
   }
 }
 
@@ -74,6 +117,8 @@ export function decode(bytes: Buffer): string {
 const REASONS: Readonly<Record<string, string>> = {
   ERR_ENCODING_INVALID_ENCODED_DATA: 'is not UTF-8 text',
   ENAMETOOLONG: 'has a name that is too long',
+  OUTSIDE: LINKS_OUTSIDE.problem,
+  OUTSIDE_BELOW: 'contains a link to a directory outside the configuration directory',
   ENOENT: 'is not there',
   EACCES: 'may not be read by this user',
   ELOOP: 'is a link that leads to itself',

@@ -84,6 +84,8 @@ export interface TemplateSource {
   readonly firstLine: number;
   /** Comes from the shipped configuration through `spec.extends`; `file` is then relative to the package. */
   readonly inherited?: true;
+  /** Set for a module whose types are erased before it is compiled. */
+  readonly language?: 'typescript';
 }
 
 /** The module that exports the pure helpers. */
@@ -235,6 +237,8 @@ export interface RenderConfig {
   readonly watchedResources: readonly WatchedResource[];
   /** Sorted by name. */
   readonly modules?: readonly ModuleSpec[];
+  /** The directories that the document's own `spec.modules` names, relative to the document. */
+  readonly moduleDirectories?: readonly string[];
   /** Sorted by name. */
   readonly snippets: readonly SnippetSpec[];
   /** Sorted by name. */

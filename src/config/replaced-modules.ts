@@ -17,7 +17,11 @@ export function withReplacedModules(
     const found = module.source.inherited === true || typeof file !== 'string' ? undefined : read(file);
     if (found === undefined || 'problem' in found) return module;
     const name = `${module.name} (shipped module)`;
-    return { ...module, replaces: { name, text: found.text, file: `${directory}/${String(file)}`, firstLine: 1 } };
+    const language = String(file).endsWith('.ts') && { language: 'typescript' as const };
+    return {
+      ...module,
+      replaces: { ...language, name, text: found.text, file: `${directory}/${String(file)}`, firstLine: 1 },
+    };
   });
   return modules === undefined ? config : { ...config, modules };
 }

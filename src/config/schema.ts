@@ -89,6 +89,8 @@ function selector(parse: (value: string) => unknown) {
 const alias = word(/^[a-z][A-Za-z0-9]{0,62}$/, 'alias: lowercase letter first, then letters and digits');
 const NAME = /^[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?$/;
 const NAME_HINT = 'name of lowercase letters, digits, "-" and "." (at most 63)';
+export const MODULE_NAME = /^[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?(\/[A-Za-z0-9_][A-Za-z0-9._-]{0,62}){0,8}$/;
+const modulePath = word(MODULE_NAME, `${NAME_HINT}, or path such as ingress/plan`);
 const group = word(NAME, NAME_HINT);
 const names = orEmpty(z.array(group).default([]));
 
@@ -130,15 +132,20 @@ const watchedResource = controllerResource.extend({
   review: z.boolean().default(false),
   statusLists: z.record(fieldName, statusList).optional(),
   quarantineFallbacks: z
-    .strictObject({ module: word(NAME, NAME_HINT), function: word(/^[A-Za-z_]\w*$/, 'name of an exported function') })
+    .strictObject({ module: modulePath, function: word(/^[A-Za-z_]\w*$/, 'name of an exported function') })
     .optional(),
 });
 
-const moduleName = word(NAME, NAME_HINT).refine((name) => name !== BUILTIN_MODULE, {
+const moduleName = modulePath.refine((name) => name !== BUILTIN_MODULE, {
   error: 'this name is reserved for the built-in helpers; choose another',
 });
 
-const moduleEntry = z.strictObject({ code: text.optional(), file: text.optional() });
+const moduleEntry = z.strictObject({
+  code: text.optional(),
+  file: text.optional(),
+  directory: text.optional(),
+  language: z.enum(['javascript', 'typescript']).optional(),
+});
 
 const snippet = z.strictObject({ ...template, requires: orEmpty(z.array(text).default([])) });
 
@@ -271,7 +278,9 @@ export const documentSchema = z.strictObject({
 });
 
 export type ConfigDocument = z.infer<typeof documentSchema>;
-export type RawSource = { readonly [Field in 'template' | 'templateFile' | 'code' | 'file']?: string | undefined };
+export type RawSource = {
+  readonly [Field in 'template' | 'templateFile' | 'code' | 'file' | 'language']?: string | undefined;
+};
 
 /** The field that holds the text, and its alternative that names a file. */
 export const TEMPLATE_FIELDS = ['template', 'templateFile'] as const;
@@ -280,6 +289,9 @@ export const MODULE_FIELDS = ['code', 'file'] as const;
 export function noFilesInCluster(inlineField: string): string {
   return `names a file, and in the cluster there is none: put the text into ${inlineField} (\`rendergate config --inline\` does it)`;
 }
+
+export const NO_DIRECTORIES_IN_CLUSTER =
+  'names a directory, and in the cluster there is none: put each module into code (`rendergate config --inline` does it)';
 
 export function shown(value: unknown): string {
   if (value === undefined) return 'a missing value';

@@ -5,10 +5,13 @@ import type { ConfigDiagnostic, ModuleSpec, OutputKind, TemplateSource } from '.
 import { MODULE_FIELDS, noFilesInCluster, type RawSource, shown, TEMPLATE_FIELDS } from './schema.js';
 import { offsetInFile } from './template-place.js';
 
-/** Text of a template file beside the document, or why it can't be used and which files there are. */
-export type ReadTemplate = (
-  name: string,
-) => { readonly text: string } | { readonly problem: string; readonly files?: readonly string[] };
+/** Reads the files beside a document. */
+export interface ReadTemplate {
+  /** The text of a file, or why it can't be used and which files there are. */
+  (name: string): { readonly text: string } | { readonly problem: string; readonly files?: readonly string[] };
+  /** The paths, relative to a directory, of all files below it. */
+  readonly list?: (directory: string) => { readonly files: readonly string[] } | { readonly problem: string };
+}
 
 /** A mistake in a template, at a line and column (from 1) of its own text. */
 export interface TemplateMistake {
@@ -69,8 +72,10 @@ export class Templates {
     }
     const path = [...entry, file === undefined ? inlineField : fileField];
     const located = file === undefined ? this.#inline(use, text ?? '', path) : this.#fromFile(use, file, path);
-    this.#found.push({ ...located, kind: use.kind, field: fieldName(path) });
-    return located.source;
+    const isTypeScript = raw.language ? raw.language === 'typescript' : use.kind === 'module' && file?.endsWith('.ts');
+    const source: TemplateSource = isTypeScript ? { ...located.source, language: 'typescript' } : located.source;
+    this.#found.push({ ...located, source, kind: use.kind, field: fieldName(path) });
+    return source;
   }
 
   /** Checks every text that `of` has returned. This is a second pass, because imports need all modules. */

@@ -52,6 +52,14 @@ export function keyOf(path: string): string {
   return [...Buffer.from(path)].map(escaped).join('');
 }
 
+/** The inverse of `keyOf`. */
+export function pathOf(key: string): string {
+  const bytes = key.replace(/__|_([0-9a-f]{2})/g, (_, hex?: string) =>
+    hex ? String.fromCharCode(parseInt(hex, 16)) : '/',
+  );
+  return Buffer.from(bytes, 'latin1').toString();
+}
+
 function requireSize(files: readonly ConfigFile[]): void {
   const sized = files.map(({ path, text }) => ({ path, bytes: Buffer.byteLength(text) }));
   const total = sized.reduce((sum, { bytes }) => sum + bytes, 0);

@@ -14,8 +14,10 @@ type Entries = Readonly<Record<string, Omit<CompiledTemplate, 'source'>>>;
 let entries: Entries | undefined;
 
 /** Covers everything that a compiled program depends on, so an edited or replaced source has no entry. */
-export function precompiledKey(syntax: Syntax, { name, text }: TemplateSource): string {
-  return createHash('sha256').update(`${syntax}\0${name}\0${text}`).digest('base64');
+export function precompiledKey(syntax: Syntax, { name, text, language }: TemplateSource): string {
+  return createHash('sha256')
+    .update(`${language ?? syntax}\0${name}\0${text}`)
+    .digest('base64');
 }
 
 export function precompiled(syntax: Syntax, source: TemplateSource): CompiledTemplate | undefined {

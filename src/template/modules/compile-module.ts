@@ -1,4 +1,12 @@
-import { type AnyNode, type ExportNamedDeclaration, parse, type Program, type VariableDeclarator } from 'acorn';
+import { posix } from 'node:path';
+import {
+  type AnyNode,
+  type ExportNamedDeclaration,
+  type ImportDeclaration,
+  parse,
+  type Program,
+  type VariableDeclarator,
+} from 'acorn';
 import { excerptOf } from '../../config/excerpt.js';
 import type { TemplateSource } from '../../config/render-config.js';
 import { placeOf } from '../../config/templates.js';
@@ -7,6 +15,7 @@ import { type CompiledTemplate, type ModuleImport, sourceUrl } from '../compiled
 import { TemplateCompileError } from '../faults.js';
 import { blank, type Reject, rejectForbidden, rejectMarks, rejectSyntax, visit } from '../syntax.js';
 import { checkConstant, statefulReason } from './constant-values.js';
+import { eraseTypes } from './erase-types.js';
 import { importDeclarations, nameOf, readImport } from './imports.js';
 
 /** Prefix of the names in generated code. */
@@ -22,7 +31,7 @@ export function compileModule(source: TemplateSource): CompiledTemplate {
 }
 
 class ModuleCompiler {
-  /** The source with comments and module syntax blanked out. */
+  /** The source with types, comments and module syntax blanked out. */
   #code: string;
   /** In source order. */
   readonly #insertions: [offset: number, text: string][] = [];
@@ -36,6 +45,7 @@ class ModuleCompiler {
   }
 
   compile(): CompiledTemplate {
+    if (this.source.language === 'typescript') this.#code = eraseTypes(this.#code, this.#reject);
     const tree = this.#parse();
     visit(tree, (node) => {
       rejectForbidden(node, 'module', this.#reject);
@@ -59,7 +69,7 @@ class ModuleCompiler {
 
   #parse(): Program {
     try {
-      return parse(this.source.text, {
+      return parse(this.#code, {
         ecmaVersion: 2022,
         sourceType: 'module',
         // SES would reject the type imports of JSDoc.
@@ -76,8 +86,7 @@ class ModuleCompiler {
       case 'EmptyStatement':
         return [];
       case 'ImportDeclaration':
-        this.#imports.push(readImport(node, placeOf(this.source.text, node.start), this.#reject));
-        this.#code = blank(this.#code, node.start, node.end, ';');
+        this.#import(node);
         return [];
       case 'ExportNamedDeclaration':
         this.#export(node);
@@ -99,8 +108,21 @@ class ModuleCompiler {
     }
   }
 
+  #import(node: ImportDeclaration): void {
+    const { name, text } = this.source;
+    if (!this.#namesOnlyTypes(node))
+      this.#imports.push(readImport(node, placeOf(text, node.start), this.#reject, posix.dirname(name)));
+    this.#code = blank(this.#code, node.start, node.end, ';');
+  }
+
+  /** Erasing leaves `import {} from 'x'` of `import { type A } from 'x'`, and `x` need not be a module. */
+  #namesOnlyTypes({ specifiers }: { readonly specifiers: readonly unknown[] }): boolean {
+    return this.source.language === 'typescript' && specifiers.length === 0;
+  }
+
   #export({ start, end, source, declaration, specifiers }: ExportNamedDeclaration): void {
-    if (source) this.#reject(start, 'export ... from is not supported; import the names, then export them');
+    if (source && !this.#namesOnlyTypes({ specifiers }))
+      this.#reject(start, 'export ... from is not supported; import the names, then export them');
     this.#code = blank(this.#code, start, declaration?.start ?? end, ';');
     for (const name of declaration ? this.#statement(declaration) : []) this.#exports.set(name, name);
     for (const { exported, local } of specifiers) this.#exports.set(nameOf(exported), nameOf(local));

@@ -1,9 +1,11 @@
+import { posix } from 'node:path';
 import type { Identifier, ImportDeclaration, Literal } from 'acorn';
 import type { Place } from '../../config/diagnostics.js';
 import type { ModuleImport } from '../compiled-template.js';
 import type { Reject } from '../syntax.js';
 
-export function readImport(node: ImportDeclaration, place: Place, reject: Reject): ModuleImport {
+/** `directory` is the importing module's name up to its last slash. Templates import from the top. */
+export function readImport(node: ImportDeclaration, place: Place, reject: Reject, directory = '.'): ModuleImport {
   const bindings = node.specifiers.map((specifier) => {
     const local = specifier.local.name;
     if (specifier.type === 'ImportDefaultSpecifier')
@@ -11,7 +13,9 @@ export function readImport(node: ImportDeclaration, place: Place, reject: Reject
     return { local, exported: specifier.type === 'ImportSpecifier' ? nameOf(specifier.imported) : undefined };
   });
   // The relative form lets editors, tsc and test runners resolve the same import.
-  return { module: String(node.source.value).replace(/^\.\/(.+)\.js$/, '$1'), bindings, ...place };
+  const specifier = String(node.source.value);
+  const module = /^\.\.?\//.test(specifier) ? posix.join(directory, specifier.replace(/\.[jt]s$/, '')) : specifier;
+  return { module, bindings, ...place };
 }
 
 export function nameOf(node: Identifier | Literal): string {
