@@ -3,26 +3,26 @@ import type { ListedPart, ObjectChange, ObjectRef } from '../render/protocol/obj
 
 /** Where the objects come from: a directory of manifests, or an API server (docs/architecture.md#modes). */
 export interface Cluster {
-  /** All objects, for a render thread that has to be fed again; nothing of what was not read yet. */
+  /** All objects of the resources that have been listed, to fill a new render thread. */
   objects(): readonly ObjectChange[] | Promise<readonly ObjectChange[]>;
-  /** Aliases of optional resources that the cluster does not know. */
+  /** Aliases of the optional resources that are absent. */
   readonly absent: readonly string[];
   /**
-   * Objects of on-demand stores as they are now; without text where one is gone. Goes on until it has them all; undefined when
-   * the signal aborts before.
+   * Fetches objects of on-demand stores. A deleted one has no text. Retries until it has them all, and returns
+   * undefined if the signal aborts first.
    */
   read(refs: readonly ObjectRef[], signal: AbortSignal): Promise<readonly ObjectChange[] | undefined>;
-  /** Begins to follow the objects. `synced` resolves when all have been told, of a sink or by `objects`, for the first time. */
+  /** Starts watching. `synced` resolves once every resource has been listed, through the sink or through `objects`. */
   watch(log: Logger, sink: ClusterSink): Promise<{ readonly synced: Promise<void> }>;
-  /** What is not followed now, one line each. */
+  /** One line for each resource that is not up to date. */
   readonly problems: readonly string[];
-  /** Those of them that have a cause; the others just take their time. */
+  /** The problems that are errors. The others are lists that are still in progress. */
   readonly failures: readonly string[];
   close(): Promise<void>;
 }
 
 export interface ClusterSink {
-  /** The objects of this part are exactly these. */
+  /** Replaces all objects of this part. */
   listed(part: ListedPart, changes: readonly ObjectChange[]): void;
   changed(changes: readonly ObjectChange[]): void;
 }

@@ -2,14 +2,17 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 
 /**
- * In use a heap grows by half before it is collected. V8's own bound is four times what lives: right for a cold render, which
- * needs the room, and at 10,000 Ingresses 300 MB that nobody needs afterwards.
+ * How much a heap may grow before it is collected. V8's default of up to four times the live size suits a cold render,
+ * but afterwards wastes 300 MB at 10,000 Ingresses.
  */
 const GROWTH_PERCENT = 50;
 
 let collect: (() => void) | undefined;
 
-/** After the first render: gives back what it has left in this thread's heap, and keeps the heaps of the process small. */
+/**
+ * Call this after the first render. It collects this thread's garbage and limits the growth of every heap in the
+ * process.
+ */
 export function tuneHeap(): void {
   setFlagsFromString(`--heap-growing-percent=${GROWTH_PERCENT}`);
   collectGarbage();
@@ -17,8 +20,8 @@ export function tuneHeap(): void {
 
 export function collectGarbage(): void {
   if (collect === undefined) {
-    // V8 offers its collector to contexts that are made while this is set. It stays set: flags are those of the process, and
-    // another thread may be just about to make its own.
+    // V8 exposes `gc` to contexts created while this flag is set. The flag is process-wide, so it is not reset: another
+    // thread may be about to create its context.
     setFlagsFromString('--expose-gc');
     collect = runInNewContext('gc') as () => void;
   }

@@ -1,6 +1,6 @@
 /**
- * Aborts when the caller goes or the time is up. Not AbortSignal.any over AbortSignal.timeout: nothing else holds on to
- * such a timer's signal, so on Node 20 the garbage collector takes it and the deadline never comes.
+ * A signal that aborts with the caller's, or after `ms`. Call `lift` to release it. AbortSignal.any over
+ * AbortSignal.timeout is unsafe on Node 20, where the timeout's signal can be garbage collected before it fires.
  */
 export function limitOf(caller: AbortSignal, ms: number): { readonly signal: AbortSignal; lift(): void } {
   const limit = new AbortController();
@@ -17,7 +17,10 @@ export function limitOf(caller: AbortSignal, ms: number): { readonly signal: Abo
   };
 }
 
-/** Aborts when one of them does. Not AbortSignal.any: on Node 20 each call stays with a long-lived signal for good. */
+/**
+ * A signal that aborts with any source. Call `lift` to release it. On Node 20, AbortSignal.any leaks on long-lived
+ * signals.
+ */
 export function firstOf(...sources: readonly AbortSignal[]): { readonly signal: AbortSignal; lift(): void } {
   const first = new AbortController();
   const stop = (): void => first.abort();
@@ -29,7 +32,7 @@ export function firstOf(...sources: readonly AbortSignal[]): { readonly signal: 
   };
 }
 
-/** Waits for the work; false when the signal aborts first. */
+/** Waits for the work. Returns false if the signal aborts first. */
 export async function unlessAborted(work: Promise<unknown>, signal: AbortSignal): Promise<boolean> {
   if (signal.aborted) return false;
   let leave: () => void = () => undefined;
@@ -42,7 +45,10 @@ export async function unlessAborted(work: Promise<unknown>, signal: AbortSignal)
   }
 }
 
-/** The work's result, or the signal's reason as soon as it aborts: a request that still connects does not hear of its signal. */
+/**
+ * Rejects with the signal's reason as soon as it aborts, for work that ignores the signal, such as a pending
+ * connection.
+ */
 export function within<T>(signal: AbortSignal, work: Promise<T>): Promise<T> {
   return new Promise((resolve, reject) => {
     const stop = (): void => reject(signal.reason as Error);

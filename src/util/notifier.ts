@@ -1,4 +1,4 @@
-/** Wakes the one loop that waits for it; a ring that comes before the wait ends it at once. */
+/** Wakes one waiting loop. A notification that arrives before the wait ends that wait at once. */
 export class Notifier {
   #rung = false;
   #wake: () => void = () => undefined;
@@ -8,7 +8,7 @@ export class Notifier {
     this.#wake();
   }
 
-  /** Until it rings, `ms` have passed, or the signal is aborted. Never rejects. */
+  /** Resolves on a notification, after `ms`, or when the signal aborts. Never rejects. */
   async wait(ms: number, signal: AbortSignal): Promise<void> {
     if (!this.#rung && !signal.aborted) {
       await new Promise<void>((resolve) => {

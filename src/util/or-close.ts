@@ -1,4 +1,4 @@
-/** Takes the next step; if it fails, what was opened before is closed, or it would keep the process alive, and at work. */
+/** Runs a startup step. If it fails, closes what was opened before, which would otherwise keep the process running. */
 export async function orClose<T>(opened: { close(): Promise<void> }, step: () => T | Promise<T>): Promise<T> {
   try {
     return await step();

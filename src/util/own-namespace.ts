@@ -3,13 +3,13 @@ import { hostname } from 'node:os';
 
 const NAMESPACE_FILE = '/var/run/secrets/kubernetes.io/serviceaccount/namespace';
 
-/** The namespace that this process belongs to: as given, else its Pod's (by service account or POD_NAMESPACE), else `rendergate`. */
+/** The given namespace, or else the Pod's (from the service account or POD_NAMESPACE), or else `rendergate`. */
 export function ownNamespace(given: string | undefined): string {
   if (given !== undefined) return given;
   return ofServiceAccount() ?? process.env['POD_NAMESPACE'] ?? 'rendergate';
 }
 
-/** What this process is called in leases and Events: its Pod, outside of one the machine. */
+/** The name of this process in Leases and Events: the Pod's name, or the host name outside a Pod. */
 export function ownName(): string {
   return process.env['POD_NAME'] ?? hostname();
 }

@@ -1,9 +1,9 @@
-/** The middle value; of an even number the mean of the two in the middle. NaN of nothing. */
+/** NaN for an empty list. */
 export function median(values: readonly number[]): number {
   return (quantile(values, 0.5, Math.floor) + quantile(values, 0.5, Math.ceil)) / 2;
 }
 
-/** The smallest value that at least this share of all does not exceed. */
+/** The nearest-rank percentile. `share` is between 0 and 1. */
 export function percentile(values: readonly number[], share: number): number {
   const sorted = [...values].sort((a, b) => a - b);
   return sorted[Math.max(0, Math.ceil(sorted.length * share) - 1)] ?? Number.NaN;

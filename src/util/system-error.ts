@@ -1,10 +1,10 @@
-/** `ENOENT` and the like; the error's text where it has no code. */
+/** The error's code, such as `ENOENT`, or its text if it has none. */
 export function systemErrorCode(error: unknown): string {
   const code: unknown = typeof error === 'object' && error !== null && 'code' in error ? error.code : undefined;
   return typeof code === 'string' ? code : String(error);
 }
 
-/** What an error says; anything may be thrown. */
+/** The message of any thrown value. */
 export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }

@@ -1,4 +1,3 @@
-/** Which object is meant, without its content. */
 export interface ObjectKey {
   readonly apiVersion: string;
   /** Plural of the REST path. */
@@ -7,7 +6,7 @@ export interface ObjectKey {
   readonly name: string;
 }
 
-/** As the API server has it. */
+/** An object as read from the API server. */
 export interface LiveObject {
   readonly kind?: string;
   readonly metadata: {
@@ -15,7 +14,7 @@ export interface LiveObject {
     readonly resourceVersion?: string;
     readonly labels?: Readonly<Record<string, string>>;
     readonly annotations?: Readonly<Record<string, string>>;
-    /** It is being deleted, and there until its finalizers have run. */
+    /** Set while a deleted object waits for its finalizers. */
     readonly deletionTimestamp?: string;
     readonly finalizers?: readonly string[];
     readonly managedFields?: readonly ManagedFields[];
@@ -34,12 +33,12 @@ const REPLACE_MANAGER = 'kubectl-replace';
 /** On every applied object; its value is the namespace of the rendergate that applies it. */
 export const LINEAGE_LABEL = 'rendergate.dev/applied-by';
 
-/** Names an object, and the version by which it is reached; every part is free of blanks. */
+/** The key in the owned set, including the API version. No part contains a space. */
 export function keyText({ apiVersion, resource, namespace, name }: ObjectKey): string {
   return `${apiVersion} ${resource} ${namespace} ${name}`;
 }
 
-/** Tells objects apart whatever version of their API group shows them. */
+/** Identifies an object across the versions of its API group. */
 export function identityOf({ apiVersion, resource, namespace, name }: ObjectKey): string {
   const group = apiVersion.includes('/') ? apiVersion.split('/')[0] : '';
   return `${group} ${resource} ${namespace} ${name}`;
@@ -55,12 +54,12 @@ export function pathOf({ apiVersion, resource, namespace, name }: ObjectKey): st
   return `${root}/namespaces/${encodeURIComponent(namespace)}/${resource}/${encodeURIComponent(name)}`;
 }
 
-/** `configmaps edge/web`, as log lines and messages name it. */
+/** `configmaps edge/web`, for logs and messages. */
 export function titleOf({ resource, namespace, name }: ObjectKey): string {
   return `${resource} ${namespace}/${name}`;
 }
 
-/** Made by us: it has our mark, and the mark is held by our field manager. Whoever takes the mark away takes the object. */
+/** Whether the object has our label and our field manager owns it. Removing the label takes the object from us. */
 export function isOurs({ metadata }: LiveObject, lineage: string): boolean {
   return (
     metadata.labels?.[LINEAGE_LABEL] === lineage &&
@@ -95,13 +94,13 @@ function isOfMark({ fieldsV1 }: ManagedFields): boolean {
   return Object.hasOwn(labels, `f:${LINEAGE_LABEL}`);
 }
 
-/** Nobody else has written it. Controllers may have told its status: by that no object is made. */
+/** Whether no other manager has written the object. Writes to subresources, such as status, do not count. */
 export function isOnlyOurs({ metadata: { managedFields = [] } }: LiveObject): boolean {
   const writers = managedFields.filter(({ subresource = '' }) => subresource === '');
   return writers.length > 0 && writers.every(({ manager }) => manager === FIELD_MANAGER);
 }
 
-/** Field managers of an object, for a message; at most three. */
+/** Up to three field managers of the object, for a message. */
 export function managersOf({ metadata }: LiveObject): string {
   const names = new Set((metadata.managedFields ?? []).map(({ manager }) => manager ?? 'unknown'));
   return [...names].slice(0, 3).join(', ') || 'unknown manager';

@@ -5,12 +5,15 @@ import { isPassing } from '../client/retried-call.js';
 export interface ApplyFailure {
   /** `configmaps edge/web`. */
   readonly object: string;
-  /** Who rendered it. */
+  /** The output or instance that rendered it. */
   readonly from: string;
   /**
-   * `conflict`: another field manager holds a field of it. `foreign`: another has made the object. `duplicate`: rendered
-   * twice. `refused`: the API server does not take it. `unavailable`: it could not be asked, or the object is still being
-   * deleted. `lineage`: the record of what is ours could not be read or written, so nothing was done.
+   * `conflict`: another field manager owns one of its fields.
+   * `foreign`: another client created the object.
+   * `duplicate`: it is rendered twice.
+   * `refused`: the API server rejects it.
+   * `unavailable`: the failure is transient, or the object is still being deleted.
+   * `lineage`: the owned set could not be read or written, which ends the pass.
    */
   readonly reason: 'conflict' | 'foreign' | 'duplicate' | 'refused' | 'unavailable' | 'lineage';
   readonly message: string;
@@ -30,7 +33,7 @@ export function explain(error: unknown, isSensitive: boolean): Pick<ApplyFailure
       reason: 'unavailable',
       message: `it conflicts with a concurrent change and will be retried${isSensitive ? '' : `: ${message}`}`,
     };
-  // What the API server has against a value, it quotes.
+  // The API server's message may quote the rejected value.
   if (isSensitive)
     return { reason: 'refused', message: `the API server refuses it with ${status}; its text is not shown` };
   // A quota or an admission policy answers 403 too.
@@ -49,7 +52,7 @@ export function explainLineage(error: unknown): string {
   return message;
 }
 
-/** What is written into it now goes with it. */
+/** For an object that is being deleted: whatever is applied to it now will be lost. */
 export function explainDeletion(finalizers: readonly string[] = []): string {
   const waits = finalizers.length === 0 ? '' : ` and waits for its finalizers (${finalizers.join(', ')})`;
   return `it is being deleted${waits}; it will be recreated afterwards; if this persists, check what blocks the deletion`;

@@ -9,7 +9,7 @@ import { retriedCall } from '../client/retried-call.js';
 const zip = promisify(gzip);
 const unzip = promisify(gunzip);
 
-/** By key (`keyText`): the uid of each object that is ours, '' for one that may have been made and was not seen since. */
+/** The uid of each owned object, by `keyText`. It is '' if the object is claimed but its creation is unconfirmed. */
 export type OwnedObjects = ReadonlyMap<string, string>;
 
 /** By key: the `refKey` of the object that each one is rendered for, '' for none. Older records have no sources. */
@@ -34,15 +34,15 @@ interface StoredSet {
 
 const FORMAT = 'rendergate.dev/owned/v1';
 const FIELD = 'owned.json.gz';
-/** Another value for each write: by it a write is known whose answer was lost. */
+/** An annotation that is unique to each write. It identifies a write whose response was lost. */
 const WRITE = 'rendergate.dev/write';
 /** The API server takes 1 MiB; at about 50 bytes an object that is some 20,000 objects. */
 const MAX_BYTES = 1024 * 1024 - 4096;
 
 /**
- * The deletion lineage (decision 0024): a ConfigMap that knows of every object before it is made and until it is gone, so
- * that whoever leads after a crash prunes exactly what was made and nothing else. Written with the revision that was read:
- * a leader whose term is over can't write over the next one's.
+ * The deletion lineage (decision 0024): a ConfigMap that lists each object from before its creation until it is gone.
+ * After a crash, the next leader prunes exactly those objects. Writes carry the resourceVersion, so a former leader
+ * cannot overwrite its successor's record.
  */
 export class OwnedSet {
   readonly #name: string;
@@ -53,7 +53,7 @@ export class OwnedSet {
     this.#name = options.name ?? 'rendergate-applied';
   }
 
-  /** Throws when it can't be read: without it nothing may be applied. */
+  /** Throws if the record is unreadable. Nothing may be applied without it. */
   async read(signal: AbortSignal): Promise<OwnedRecord> {
     const held = await this.#held(signal);
     this.#resourceVersion = held?.metadata.resourceVersion;
@@ -62,7 +62,7 @@ export class OwnedSet {
     return this.#stored === '' ? { objects: new Map(), sources: new Map() } : parsed(this.#stored);
   }
 
-  /** Writes it if it has changed since it was read or written. */
+  /** Does nothing if the record is unchanged. */
   async write({ objects, sources }: OwnedRecord, signal: AbortSignal): Promise<void> {
     const entries = [...objects].sort(([a], [b]) => (a < b ? -1 : 1));
     // In the order of the objects: repeating their keys would double the size.
@@ -98,7 +98,7 @@ export class OwnedSet {
     this.#resourceVersion = stored.metadata.resourceVersion;
   }
 
-  /** A repeated write is refused when the first try was done and its answer lost; then the record has its mark. */
+  /** A retry gets a conflict if the first attempt succeeded but its response was lost. The write's id detects that. */
   async #written(call: ApiCall & { readonly signal: AbortSignal }, mark: string): Promise<StoredSet> {
     try {
       return (await retriedCall<StoredSet>(this.options.client, call)).value;

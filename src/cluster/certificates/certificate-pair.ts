@@ -9,11 +9,11 @@ export interface CertificatePair {
   readonly key: string;
 }
 
-/** `which` names the part that is wrong; `problem` never quotes it. */
+/** `problem` never quotes the key or the certificate. */
 export type PairOutcome =
   { readonly kind: 'ok' } | { readonly kind: 'bad'; readonly which: 'certificate' | 'key'; readonly problem: string };
 
-/** Whether a server can use the pair: both parse and belong together. */
+/** Checks that both parts parse and that the key matches the certificate. */
 export function checkPair({ cert, key }: CertificatePair): PairOutcome {
   const leaf = parseCertificate(cert);
   if (typeof leaf === 'string') return { kind: 'bad', which: 'certificate', problem: leaf };
@@ -30,7 +30,7 @@ export function checkPair({ cert, key }: CertificatePair): PairOutcome {
   }
 }
 
-/** What a caller would object to although the pair can be served: expired, or a name that it does not cover (B17). */
+/** Problems that do not stop the server but make a client reject it: the validity period, or a missing name. */
 export function certificateWarnings(cert: string, names: readonly string[], now: Date): readonly string[] {
   const leaf = new X509Certificate(cert);
   const warnings = names.filter((name) => !covers(leaf, name)).map((name) => `it is not valid for ${name}`);
@@ -41,7 +41,7 @@ export function certificateWarnings(cert: string, names: readonly string[], now:
 
 /** Whether the certificate is valid for a DNS name or an IP address. */
 export function covers(leaf: X509Certificate, name: string): boolean {
-  // The common name is no fallback: Go, and so the API server, reads the SANs only.
+  // Go, and so the API server, ignores the common name and reads only the SANs.
   const host = (): string | undefined => leaf.checkHost(name, { subject: 'never' });
   return (isIP(name) === 0 ? host() : leaf.checkIP(name)) !== undefined;
 }
@@ -67,7 +67,7 @@ function parseKey(text: string): KeyObject | string {
   }
 }
 
-/** The code alone: a library's message might quote what it read. */
+/** Omits the error's message, which might quote key material. */
 export function codeOf(error: unknown): string {
   return typeof error === 'object' && error !== null && 'code' in error ? String(error.code) : 'no error code';
 }

@@ -6,23 +6,23 @@ import { anchorOf, expiryOf, goodUntil, type TlsContent } from './tls-secret.js'
 export interface RotationOptions {
   /** DNS names and addresses of new certificates. */
   readonly names: readonly string[];
-  /** The name that the API server calls: a certificate without it is no good. */
+  /** The name that the API server connects to. A certificate that lacks it is unusable. */
   readonly calledName: string;
   readonly lifetimeMs: number;
-  /** After this, every API server knows a changed caBundle, and every replica a changed Secret. */
+  /** The time for a changed caBundle to reach every API server, and a changed Secret every replica. */
   readonly propagationMs: number;
 }
 
 export interface RotationView {
-  /** The Secret's content; undefined: there is no Secret. */
+  /** The Secret's content, or undefined if there is no Secret. */
   readonly stored: TlsContent | undefined;
-  /** The last good content, which is being served. */
+  /** The last valid content, which this replica serves. */
   readonly held: TlsContent | undefined;
-  /** The CAs that the API server trusts for us now; undefined: it does not call us. Asked for only when it matters. */
+  /** Reads the CAs in the webhook's caBundle. Undefined if the webhook is not registered. */
   readonly trusted: () => Promise<readonly string[] | undefined>;
   /** Wall clock, milliseconds since 1970. */
   readonly now: number;
-  /** A clock that nobody sets, milliseconds. */
+  /** Monotonic clock, milliseconds. */
   readonly elapsed: number;
 }
 
@@ -34,14 +34,12 @@ export type RotationStep =
 const RENEW_AT = 1 / 3;
 
 /**
- * What a leader is to do next, from the Secret's content alone, so that any leader can go on where another was killed:
- *
- * 1. announce: a new CA joins the bundle, and the pair that it has signed is laid beside the one in use (`next`);
- * 2. swap: `next` is used, after the API server has trusted its CA for `propagationMs`;
- * 3. retire: the CAs other than that of the pair in use leave the bundle, `propagationMs` after the swap.
- *
- * At any time each pair that anybody may still serve is vouched for by each bundle that anybody may still trust. Waiting
- * times are not stored: one of these serves one term, and a new leader waits anew.
+ * Decides the next step of a certificate rotation. It stores its progress in the Secret, so any leader can resume it.
+ * 1. Announce: add a new CA to the bundle, and store the pair that it signed as `next`.
+ * 2. Swap: serve `next`, once the API server has trusted its CA for `propagationMs`.
+ * 3. Retire: remove the other CAs from the bundle, `propagationMs` after the swap.
+ * So every pair that may still be served is trusted by every bundle that may still be in use. Waiting times are not
+ * stored: a new leader starts them again.
  */
 export class Rotation {
   #waitsFor: string | undefined;
@@ -55,7 +53,7 @@ export class Rotation {
       (content) => content !== undefined && this.#leftMs(content, content.pair, now) > 0,
     );
     if (base === undefined) return this.#fromNothing(stored, now);
-    // Deleted or damaged while it was served: the pair in use is put back, and replaced without a failed call.
+    // The Secret was deleted or damaged. Restore the served pair and rotate from it, so that no handshake fails.
     if (base !== stored) return this.#announce(base, view);
     const renewMs = this.options.lifetimeMs * RENEW_AT;
     const { next, bundle } = base;
@@ -66,7 +64,7 @@ export class Rotation {
     return { kind: 'wait', ms: restMs };
   }
 
-  /** No call can succeed as things are, so nothing is lost by being quick. */
+  /** No valid pair exists, so every handshake fails already and there is no reason to wait for propagation. */
   async #fromNothing(stored: TlsContent | undefined, now: number): Promise<RotationStep> {
     if (stored?.next !== undefined && this.#leftMs(stored, stored.next, now) > 0)
       return { kind: 'write', what: 'replaced by the next one', content: swapped(stored, stored.next) };
@@ -77,7 +75,8 @@ export class Rotation {
   async #announce(base: TlsContent, { stored, now }: RotationView): Promise<RotationStep> {
     const { cert, key, ca } = await this.#issue(now);
     const own = anchorOf(base.pair.cert, base.bundle);
-    // A `next` that the Secret still holds was never served; one that is only remembered may have been.
+    // Drop the CA of a `next` that is still in the Secret: it was never served. One known only from memory may have
+    // been.
     const stale = base.next === undefined || base !== stored ? undefined : anchorOf(base.next.cert, base.bundle);
     const kept = base.bundle.filter((pem) => pem === own || (pem !== stale && expiryOf(pem) > now));
     const content = { pair: base.pair, bundle: [...kept, ca], next: { cert, key } };

@@ -11,25 +11,25 @@ export interface IssuedCertificate {
 export interface IssueOptions {
   /** DNS names and IP addresses. */
   readonly names: readonly string[];
-  /** What the CA is called; some random digits are added. */
+  /** The CA's common name. A random suffix is added. */
   readonly authority: string;
-  /** Both certificates expire after this, milliseconds; X.509 rounds down to seconds. */
+  /** Of both certificates. X.509 rounds down to seconds. */
   readonly lifetimeMs: number;
   /** Milliseconds since 1970; default: now. */
   readonly now?: number;
 }
 
-/** Another machine's clock may be a little behind. */
+/** Allows for clock skew between machines. */
 const BACKDATE_MS = 5 * 60 * 1000;
 
-/** A new CA and a server certificate that it has signed. The CA's key is forgotten: nobody can sign with it later. */
+/** Creates a CA and a server certificate signed by it. The CA's key is discarded, so it can sign nothing else. */
 export async function issueCertificate({
   names,
   authority: authorityName,
   lifetimeMs,
   now = Date.now(),
 }: IssueOptions): Promise<IssuedCertificate> {
-  // Loaded only here: the ASN.1 code behind it is large and a server with a real certificate never needs it.
+  // Imported lazily: the library is large, and a server with an external certificate never needs it.
   const { generate } = (await import('selfsigned')).default;
   const common = {
     keyType: 'ec',
@@ -38,7 +38,7 @@ export async function issueCertificate({
     notBeforeDate: new Date(now - BACKDATE_MS),
     notAfterDate: new Date(now + lifetimeMs),
   } as const;
-  // A name of its own, so that a client which still trusts an earlier CA says "unknown issuer", not "bad signature".
+  // With a unique name, a client that trusts only an earlier CA reports "unknown issuer" instead of "bad signature".
   const authority = await generate(
     [{ name: 'commonName', value: `${authorityName} ${randomBytes(4).toString('hex')}` }],
     {

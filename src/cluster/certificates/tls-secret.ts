@@ -2,7 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import { type CertificatePair, checkPair } from './certificate-pair.js';
 import { endLine } from './issue-certificate.js';
 
-/** A Secret of type kubernetes.io/tls, as the API server gives it. */
+/** A Secret of type kubernetes.io/tls. */
 export interface TlsSecret {
   readonly metadata: {
     readonly name: string;
@@ -13,16 +13,16 @@ export interface TlsSecret {
   readonly data?: Readonly<Record<string, string>>;
 }
 
-/** What the Secret says. Nothing is checked yet but the bundle, which holds only certificates that parse. */
+/** The decoded Secret. The pairs are not validated, and the bundle omits certificates that do not parse. */
 export interface TlsContent {
   readonly pair: CertificatePair;
-  /** The CAs to trust, PEM, each once. */
+  /** The CAs to trust, as PEM, without duplicates. */
   readonly bundle: readonly string[];
-  /** The pair that is served as soon as everybody trusts its CA. */
+  /** The pair to serve once its CA is trusted. */
   readonly next?: CertificatePair;
 }
 
-/** Only a Secret with this label, and none of cert-manager's, is ever written by us. */
+/** rendergate writes a Secret only if it has this label and lacks cert-manager's annotation. */
 export const OWN_LABEL = { 'rendergate.dev/certificate': 'issued' } as const;
 const CERT_MANAGER = 'cert-manager.io/certificate-name';
 
@@ -43,7 +43,7 @@ export function contentOf({ data = {} }: TlsSecret): TlsContent {
   };
 }
 
-/** The Secret's data; null takes a key away in a merge patch. */
+/** The Secret's `data` for a merge patch, where null deletes a key. */
 export function dataOf({ pair, bundle, next }: TlsContent): Record<string, string | null> {
   const base64 = (text: string): string => Buffer.from(text).toString('base64');
   return {
@@ -55,13 +55,13 @@ export function dataOf({ pair, bundle, next }: TlsContent): Record<string, strin
   };
 }
 
-/** The certificates of a PEM text that parse, each once. */
+/** The distinct certificates of a PEM text that parse. */
 export function certificatesIn(pem: string): readonly string[] {
   const blocks = pem.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
   return [...new Set(blocks.filter((block) => parsed(block) !== undefined).map(endLine))];
 }
 
-/** The CA of the bundle that vouches for the certificate, or for an intermediate that follows it; undefined: none does. */
+/** The CA in the bundle that signed the certificate or one of its intermediates. */
 export function anchorOf(cert: string, bundle: readonly string[]): string | undefined {
   const chain = certificatesIn(cert).map((pem) => new X509Certificate(pem));
   return bundle.find((pem) => {
@@ -70,7 +70,7 @@ export function anchorOf(cert: string, bundle: readonly string[]): string | unde
   });
 }
 
-/** When the pair ends to be good, milliseconds since 1970: its certificate's or its CA's end. Undefined: it is no good at all. */
+/** When the certificate or its CA expires, in milliseconds since 1970. Undefined for an invalid or untrusted pair. */
 export function goodUntil({ cert, key }: CertificatePair, bundle: readonly string[]): number | undefined {
   if (checkPair({ cert, key }).kind !== 'ok') return undefined;
   const anchor = anchorOf(cert, bundle);

@@ -25,37 +25,34 @@ import { readRegisteredBundle } from '../webhook/webhook-configuration.js';
 export interface WebhookCertificateOptions {
   readonly client: ApiClient;
   readonly namespace: string;
-  /** The Service by which the API server calls. */
+  /** The Service through which the API server calls the webhook. */
   readonly service: string;
   /** The Secret of type kubernetes.io/tls. */
   readonly secret: string;
   readonly log: Logger;
-  /**
-   * Called with each new usable content of the Secret, also when the bundle alone has changed. If it throws, the content
-   * is not taken.
-   */
+  /** Called when the pair or the bundle changes. If it throws, the previous content stays in use. */
   readonly onPair?: (pair: CertificatePair, caBundle: string) => void;
-  /** Name of the ValidatingWebhookConfiguration whose caBundle must know a CA before its certificate is used. */
+  /** The ValidatingWebhookConfiguration whose caBundle must contain a new CA before its certificate is served. */
   readonly configuration?: string;
-  /** How long a new certificate is good. Default: a year. It is renewed when a third of this is left. */
+  /** The lifetime of a new certificate, a year by default. It is renewed when a third is left. */
   readonly lifetimeMs?: number;
-  /** After this all API servers and replicas know what was written. Default: 5 minutes, far below a third of the lifetime. */
+  /** The time for a write to reach all API servers and replicas. It must be far below a third of the lifetime. */
   readonly propagationMs?: number;
   /** Wall clock, milliseconds since 1970. */
   readonly clock?: () => number;
 }
 
 const YEAR_MS = 365 * 24 * 60 * 60 * 1000;
-/** A watch that was lost silently is found after two and a half minutes. */
+/** Twice the time that it takes to detect a dead watch. */
 const PROPAGATION_MS = 5 * 60 * 1000;
-/** The leader looks at the clock at least this often. */
+/** The leader checks for expiry at least this often. */
 const LOOK_MS = 60_000;
 
 /**
- * The certificate of the webhook, from a Secret that all replicas share. Each replica follows it and keeps the last good
- * pair; the leader makes it, and renews it without a failed handshake (see Rotation). A Secret of cert-manager or of
- * anybody else is served as it is and never written. To renew at once, delete the Secret: calls go on meanwhile, and the
- * old CA is out of the bundle after about twice `propagationMs`.
+ * The webhook's certificate, kept in a Secret that all replicas share. Each replica watches it and keeps the last valid
+ * pair. The leader issues and renews it (see Rotation). A Secret that belongs to another client, such as cert-manager,
+ * is served but never written. Deleting the Secret forces a renewal without downtime, and the old CA leaves the bundle
+ * after about twice `propagationMs`.
  */
 export class WebhookCertificate {
   readonly #options: Required<WebhookCertificateOptions>;
@@ -69,7 +66,7 @@ export class WebhookCertificate {
   #held: TlsContent | undefined;
   #leading: Promise<void> = Promise.resolve();
   #toReady: (pair: CertificatePair) => void = () => undefined;
-  /** Resolves with the first usable pair, which may be long after the start: a leader has to make it. */
+  /** Resolves with the first usable pair. That can take long, because a leader may have to issue it first. */
   readonly ready = new Promise<CertificatePair>((resolve) => (this.#toReady = resolve));
 
   constructor(options: WebhookCertificateOptions) {
@@ -88,12 +85,12 @@ export class WebhookCertificate {
     });
   }
 
-  /** The pair in use; undefined until there was one. */
+  /** The pair in use. */
   get pair(): CertificatePair | undefined {
     return this.#held?.pair;
   }
 
-  /** Why there is no pair yet, for /readyz: who has to do what. */
+  /** For /readyz: why there is no pair yet, and how to fix it. */
   get whyNone(): string {
     const { isListed, problem } = this.#reflector;
     if (!isListed) return `Secret ${this.#secretName} is not read yet: ${problem ?? 'it is being listed'}`;
@@ -102,7 +99,7 @@ export class WebhookCertificate {
     return `Secret ${this.#secretName}: ${standing ?? 'the leader creates it; a replica can become leader once it has listed all resources'}`;
   }
 
-  /** The CAs to trust, PEM. Empty when the Secret's owner names none: then the system's CAs count. */
+  /** The CAs to trust, as PEM. If the Secret has no ca.crt, it is empty and the system's CAs apply. */
   get caBundle(): string | undefined {
     return this.#held?.bundle.join('');
   }
@@ -111,7 +108,7 @@ export class WebhookCertificate {
     this.#reflector.start();
   }
 
-  /** Makes and renews the certificate until the term ends. Never rejects. */
+  /** Issues and renews the certificate until the term ends. Never rejects. */
   lead(term: AbortSignal): Promise<void> {
     const signal = AbortSignal.any([term, this.#closing.signal]);
     return (this.#leading = this.#leading.then(() => this.#lead(signal)));
@@ -164,7 +161,7 @@ export class WebhookCertificate {
     this.#options.log.warn(fields, 'the TLS Secret is not used');
   }
 
-  /** What the receiver says against the content; undefined: it was taken. */
+  /** Passes changed content to `onPair`. Returns the error message if that throws. */
   #handOver(content: TlsContent): string | undefined {
     const { log, onPair } = this.#options;
     const { pair, bundle } = content;
@@ -201,7 +198,7 @@ export class WebhookCertificate {
   async #lead(signal: AbortSignal): Promise<void> {
     const { service, namespace, lifetimeMs, propagationMs } = this.#options;
     const name = this.#calledName;
-    // Loopback for `kubectl port-forward`, and an API server that calls by URL on the same machine.
+    // The loopback names are for `kubectl port-forward`, and for an API server on the same machine.
     const names = [name, `${name}.cluster.local`, `${service}.${namespace}`, service, 'localhost', '127.0.0.1', '::1'];
     const rotation = new Rotation({ names, calledName: name, lifetimeMs, propagationMs });
     const backoff = new Backoff();
@@ -218,7 +215,7 @@ export class WebhookCertificate {
     }
   }
 
-  /** How long there is nothing to do, unless the Secret changes. */
+  /** Returns the delay until the next step. A change of the Secret ends it early. */
   async #step(rotation: Rotation, signal: AbortSignal): Promise<number> {
     const stored = this.#stored;
     if (!this.#reflector.isListed) return LOOK_MS;
@@ -240,7 +237,7 @@ export class WebhookCertificate {
     await this.#write(stored, step.content, signal);
     this.#said.over('write');
     this.#options.log.info({ secret: this.#secretName, step: step.what }, 'TLS Secret written');
-    // The watch brings it back.
+    // The watch event for this write triggers the next step.
     return LOOK_MS;
   }
 
@@ -265,7 +262,7 @@ export class WebhookCertificate {
     return ms;
   }
 
-  /** Guarded by the revision: what another leader, or anybody, has written meanwhile is not lost. */
+  /** The resourceVersion prevents overwriting a concurrent change. */
   async #write(stored: TlsSecret | undefined, content: TlsContent, signal: AbortSignal): Promise<void> {
     const { client, namespace, secret: name } = this.#options;
     const path = `/api/v1/namespaces/${namespace}/secrets`;

@@ -21,27 +21,27 @@ export interface ApiCall {
 }
 
 export interface ApiClientOptions extends KubeconfigOptions {
-  /** A call whose answer has not come, or not gone on, for so long has failed; default 30 s. */
+  /** The timeout for the response headers, and for a pause in the body. The default is 30 s. */
   readonly answerMs?: number | undefined;
 }
 
 const JSON_TYPE = 'application/json';
 const ANSWER_MS = 30_000;
 const CONNECT_MS = 10_000;
-/** Bookmarks, where the server sends them, come once a minute: by default a watch may say nothing for two and a half. */
+/** Bookmarks, if the server sends them, come once a minute. By default a watch may be silent for two and a half. */
 const WATCHED_TIMES = 5;
 
-/** Calls of the API server over one pool of kept connections (client-node opens a TLS connection for each call). */
+/** Calls the API server over a keep-alive pool. client-node would open a TLS connection for each call. */
 export class ApiClient {
   readonly #credentials: CredentialSource;
   readonly #proxyUrl: string | undefined;
   readonly server: string;
-  /** A watch that has sent nothing for so long may well have no server any more. */
+  /** A watch that is silent for this long may have lost its connection. */
   readonly silenceMs: number;
   readonly #answerMs: number;
   #pool: { readonly dispatcher: Dispatcher; readonly tls: TlsSettings } | undefined;
 
-  /** Throws when there is no kubeconfig, or none that can be read, or no such context. */
+  /** Throws if the kubeconfig is missing or unreadable, or lacks the context. */
   constructor({ answerMs = ANSWER_MS, ...source }: ApiClientOptions = {}) {
     this.#answerMs = answerMs;
     this.silenceMs = answerMs * WATCHED_TIMES;
@@ -51,12 +51,12 @@ export class ApiClient {
     this.server = cluster.server.replace(/\/+$/, '');
   }
 
-  /** The parsed answer. Throws ApiError for an answer that is no success, and what undici throws when there is none. */
+  /** The parsed response. Throws ApiError for an error status, and undici's error if there is no response. */
   async json<T>(call: ApiCall): Promise<T> {
     return (await this.answer<T>(call)).value;
   }
 
-  /** The same with the answer's status: of an apply 201 when it has created the object. */
+  /** Like `json`, with the status code. An apply returns 201 if it created the object. */
   async answer<T>(call: ApiCall): Promise<{ readonly status: number; readonly value: T }> {
     const { statusCode: status, headers, body } = await this.#send(call, this.#answerMs);
     const text = await body.text();
@@ -64,7 +64,7 @@ export class ApiClient {
     return { status, value: JSON.parse(text) as T };
   }
 
-  /** The answer's body while it comes. After `silenceMs` without a byte it ends with an error. */
+  /** The response body as a stream. It fails after `silenceMs` without data. */
   async stream(call: ApiCall, silenceMs: number): Promise<Readable> {
     const { statusCode, headers, body } = await this.#send(call, silenceMs);
     if (statusCode >= 400) throw this.#refused(call, statusCode, await body.text(), headers);
@@ -76,7 +76,7 @@ export class ApiClient {
     await this.#pool?.dispatcher.destroy();
   }
 
-  /** undici tells a request of its signal only once it is connected, which may take `CONNECT_MS`. */
+  /** undici ignores the signal while it connects, which can take `CONNECT_MS`. */
   #send(call: ApiCall, bodyTimeout: number): Promise<Dispatcher.ResponseData> {
     if (call.signal === undefined) return this.#request(call, bodyTimeout);
     setMaxListeners(0, call.signal);
@@ -114,7 +114,7 @@ export class ApiClient {
 
   #dispatcher(tls: TlsSettings): Dispatcher {
     if (this.#pool === undefined || !isDeepStrictEqual(tls, this.#pool.tls)) {
-      // Calls that are under way end on the old connections.
+      // Requests in flight finish on the old connections.
       this.#pool?.dispatcher.close().catch(() => undefined);
       this.#pool = { tls, dispatcher: apiDispatcher(tls, this.#proxyUrl, Math.min(CONNECT_MS, this.#answerMs)) };
     }

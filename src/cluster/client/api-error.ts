@@ -1,4 +1,4 @@
-/** An answer of the API server that is no success, as its Status object tells it. */
+/** An error response of the API server. */
 export class ApiError extends Error {
   override readonly name = 'ApiError';
   readonly code = 'API_REFUSED';
@@ -6,7 +6,7 @@ export class ApiError extends Error {
   constructor(
     readonly status: number,
     message: string,
-    /** Milliseconds after which the server wants to be asked again. */
+    /** From the Retry-After header. */
     readonly retryAfterMs?: number,
     /** The fields that the server names as causes, such as `metadata.uid`. */
     readonly fields: readonly string[] = [],
@@ -15,19 +15,18 @@ export class ApiError extends Error {
   }
 }
 
-/** Whether the API server has answered with this status. */
 export function hasStatus(error: unknown, status: number): boolean {
   return error instanceof ApiError && error.status === status;
 }
 
-/** Another field manager has a field of a server-side apply: "conflict with" it, of several fields "conflicts with". */
+/** Whether a server-side apply conflicts with another field manager. */
 export function isApplyConflict(error: unknown): error is ApiError {
   return error instanceof ApiError && error.status === 409 && /conflicts? with/.test(error.message);
 }
 
 /**
- * The uid or resourceVersion of a write is not the object's any more: it was changed, deleted or replaced. An apply gets
- * 422 for the uid of a replaced object; all other cases get 409.
+ * Whether a write failed its uid or resourceVersion precondition. An apply gets 422 for the uid of a replaced object,
+ * and all other cases get 409.
  */
 export function isStaleWrite(error: unknown): boolean {
   if (!(error instanceof ApiError)) return false;
@@ -35,7 +34,7 @@ export function isStaleWrite(error: unknown): boolean {
   return error.status === 409 && !isApplyConflict(error);
 }
 
-/** For `catch`: undefined where there is no such object. */
+/** For `catch`: turns a 404 into undefined. */
 export function ignoreMissing(error: unknown): undefined {
   if (hasStatus(error, 404)) return undefined;
   throw error;
@@ -43,7 +42,7 @@ export function ignoreMissing(error: unknown): undefined {
 
 const MAX_MESSAGE = 300;
 
-/** What an answer with an error says: `GET /apis/...: 403: ingresses is forbidden: ...`. */
+/** The message has the form `GET /apis/...: 403: ingresses is forbidden: ...`. */
 export function apiError(call: string, status: number, body: string, retryAfter?: string): ApiError {
   const seconds = Number(retryAfter);
   const { said, fields } = parseStatus(body);

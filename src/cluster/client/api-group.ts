@@ -1,4 +1,4 @@
-/** `networking.k8s.io` of `networking.k8s.io/v1`; empty for the core group. */
+/** `networking.k8s.io` for `networking.k8s.io/v1`, and empty for the core group. */
 export function groupOf({ apiVersion }: { readonly apiVersion: string }): string {
   return apiVersion.includes('/') ? (apiVersion.split('/')[0] ?? '') : '';
 }

@@ -16,8 +16,8 @@ export function applyBody(object: unknown): string {
 }
 
 /**
- * Whoever applies a Secret's `stringData` does not own the keys in `data`, so a removed key would stay.
- * Fields of a wrong type are left for the server to reject.
+ * Applying a Secret's `stringData` gives no ownership of the keys in `data`, so a removed key would stay. Fields of a
+ * wrong type are left for the server to reject.
  */
 function withoutStringData(object: Fields): Fields {
   const { stringData, ...rest } = object;

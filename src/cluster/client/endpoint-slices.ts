@@ -1,7 +1,7 @@
 import { isIP } from 'node:net';
 import type { ApiClient } from './api-client.js';
 
-/** What is read of an EndpointSlice (discovery.k8s.io/v1). */
+/** The fields that rendergate reads from an EndpointSlice. */
 export interface EndpointSlice {
   readonly ports?: readonly { readonly port?: number }[] | null;
   readonly endpoints?: readonly Endpoint[] | null;
@@ -13,7 +13,7 @@ export interface Endpoint {
   readonly targetRef?: { readonly name?: string };
 }
 
-/** All slices of a Service. Throws what the list fails with, and the signal's reason. */
+/** Lists the EndpointSlices of a Service. */
 export async function endpointSlices(
   client: Pick<ApiClient, 'json'>,
   { namespace, name }: { readonly namespace: string; readonly name: string },
@@ -28,7 +28,7 @@ export async function endpointSlices(
   return items as readonly EndpointSlice[];
 }
 
-/** In one form, so that an address equals itself. Throws for what is no IP address: a Pod has one. */
+/** A normalized origin, so that two spellings of an address are equal. Throws unless the address is an IP address. */
 export function originOf(scheme: 'http' | 'https', address: string, port: number): string {
   const url = `${scheme}://${isIP(address) === 6 ? `[${address}]` : address}:${port}`;
   if (isIP(address) === 0 || !URL.canParse(url)) throw new Error(`${JSON.stringify(address)} is not an IP address`);

@@ -63,7 +63,7 @@ function execInfo({ apiVersion = `${GROUP}/v1beta1`, provideClusterInfo }: ExecE
   return { apiVersion, kind: 'ExecCredential', spec };
 }
 
-/** Not the error's own message: it repeats the arguments, which may hold a client secret. */
+/** Omits the error's own message: it repeats the arguments, which may hold a client secret. */
 function explainFailure({ installHint }: ExecEntry, error: ExecFileException, stderr: string): string {
   if (error.code === 'ENOENT') return `was not found; ${installHint ?? 'install it, or correct exec.command'}`;
   const how =

@@ -6,10 +6,10 @@ import { z } from 'zod';
 import { messageOf, systemErrorCode } from '../../util/system-error.js';
 
 export interface KubeconfigOptions {
-  /** A kubeconfig file; undefined: as kubectl finds it (KUBECONFIG, ~/.kube/config), or the Pod's service account. */
+  /** The file. The default is KUBECONFIG, then ~/.kube/config, then the Pod's service account. */
   readonly kubeconfig?: string | undefined;
   readonly context?: string | undefined;
-  /** Where KUBECONFIG and HOME are read; default: the environment of the process. */
+  /** Supplies KUBECONFIG and HOME. The default is `process.env`. */
   readonly env?: NodeJS.ProcessEnv;
 }
 

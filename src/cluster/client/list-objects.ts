@@ -10,11 +10,11 @@ interface ListPage {
 
 export interface Listed {
   readonly changes: readonly ObjectChange[];
-  /** Revision from which a watch goes on. */
+  /** The resourceVersion to watch from. */
   readonly version: string;
 }
 
-/** What is listed and watched: a resource of all namespaces, or less of it. */
+/** A resource to list and watch, optionally limited by namespace or selectors. */
 export interface ListTarget extends Pick<
   WatchedResource,
   | 'alias'
@@ -33,7 +33,7 @@ export interface ListTarget extends Pick<
 /** client-go's page size. */
 const PAGE = '500';
 
-/** Path of a resource over all namespaces, or of the one that the target names. */
+/** The collection path, for all namespaces unless the target names one. */
 export function resourcePath({
   apiVersion,
   resource,
@@ -43,7 +43,6 @@ export function resourcePath({
   return `${apiVersion.includes('/') ? '/apis' : '/api'}/${apiVersion}/${within}${resource}`;
 }
 
-/** The part of a list's or watch's query that narrows it. */
 export function selectorQuery({ labelSelector, fieldSelector }: ListTarget): Readonly<Record<string, string>> {
   return {
     ...(labelSelector === undefined ? {} : { labelSelector }),
@@ -51,7 +50,7 @@ export function selectorQuery({ labelSelector, fieldSelector }: ListTarget): Rea
   };
 }
 
-/** For an on-demand store the server sends metadata only: as PartialObjectMetadata, or a list of them. */
+/** Asks for metadata only if the store is on-demand. */
 export function acceptOf({ store }: ListTarget, as: string): { readonly accept?: string } {
   return store === 'onDemand' ? { accept: `application/json;as=${as};g=meta.k8s.io;v=v1` } : {};
 }
@@ -73,9 +72,9 @@ export async function listObjects(client: ApiClient, resource: ListTarget, signa
   }
 }
 
-/** The server's current revision, for the price of one object's metadata. Throws ApiError. */
+/** Reads the current resourceVersion by listing the metadata of at most one object. Throws ApiError. */
 export async function currentVersion(client: ApiClient, target: ListTarget, signal: AbortSignal): Promise<string> {
-  // Selectors would make the server scan for a match. That of a name stays: a Role with resourceNames requires it.
+  // Selectors would make the server scan for a match. The name selector stays: a Role with resourceNames requires it.
   const byName = target.fieldSelector?.split(',').find((term) => term.trim().startsWith('metadata.name='));
   const { metadata } = await client.json<ListPage>({
     path: resourcePath(target),
@@ -86,18 +85,17 @@ export async function currentVersion(client: ApiClient, target: ListTarget, sign
   return metadata.resourceVersion ?? '';
 }
 
-/** Whether the server has refused because it does not know the resource, which may be so. */
+/** Whether the error is a 404 for an optional resource. */
 export function isAbsence({ optional }: ListTarget, error: unknown): boolean {
   return optional && hasStatus(error, 404);
 }
 
-/** Items of a list say neither kind nor apiVersion; those of a watch do. */
 function changeOf(target: ListTarget, item: NonNullable<ListPage['items']>[number]): ObjectChange {
   const { name, namespace = '' } = item.metadata;
   return { alias: target.alias, namespace, name, text: objectText(target, item) };
 }
 
-/** Metadata alone call themselves a PartialObjectMetadata. */
+/** Adds apiVersion and kind. List items lack them, and metadata-only objects have those of PartialObjectMetadata. */
 export function objectText({ apiVersion, kind, store }: ListTarget, object: object): string {
   return JSON.stringify(store === 'onDemand' ? { ...object, apiVersion, kind } : { apiVersion, kind, ...object });
 }

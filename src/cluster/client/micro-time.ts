@@ -1,4 +1,4 @@
-/** The time now as Kubernetes' MicroTime. */
+/** The current time as a Kubernetes MicroTime. */
 export function microTime(): string {
   return new Date().toISOString().replace('Z', '000Z');
 }

@@ -1,7 +1,7 @@
 import type { WatchedResource } from '../../config/render-config.js';
 import { resourcePath } from './list-objects.js';
 
-/** REST path of one object; the namespace of a cluster-scoped one is ''. */
+/** The REST path of one object. The namespace is '' for a cluster-scoped one. */
 export function objectPath(
   { apiVersion, resource }: Pick<WatchedResource, 'apiVersion' | 'resource'>,
   namespace: string,

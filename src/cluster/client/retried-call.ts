@@ -5,15 +5,14 @@ import { ApiError } from './api-error.js';
 
 export interface RetryTimes {
   readonly tries: number;
-  /** Wait after the first try, doubled after each further one. */
   readonly firstMs: number;
-  /** Longest wait, also where the server asks for a longer one. */
+  /** Also limits the server's Retry-After. */
   readonly maxMs: number;
 }
 
 const TIMES: RetryTimes = { tries: 4, firstMs: 250, maxMs: 10_000 };
 
-/** Whether the same call may get another answer by itself: too many requests, a server in trouble, no answer at all. */
+/** Whether a retry may succeed: after a 429, a 5xx or no response. */
 export function isPassing(error: unknown): boolean {
   return !(error instanceof ApiError) || error.status === 429 || error.status >= 500;
 }
@@ -21,13 +20,13 @@ export function isPassing(error: unknown): boolean {
 export interface RetriedAnswer<T> {
   readonly status: number;
   readonly value: T;
-  /** It was sent before without an answer, and may have been done then. */
+  /** An earlier attempt failed, but may have taken effect. */
   readonly isRepeat: boolean;
 }
 
 /**
- * The answer of a call that is repeated while it fails for passing reasons, as the server's Retry-After says or with
- * back-off. Throws the last error; rejects at once when the signal aborts.
+ * Retries transient failures, after the server's Retry-After or with back-off. Throws the last error, and rejects at
+ * once when the signal aborts.
  */
 export async function retriedCall<T>(
   client: Pick<ApiClient, 'answer'>,

@@ -5,18 +5,18 @@ import { microTime } from '../client/micro-time.js';
 import { messageOf } from '../../util/system-error.js';
 
 export interface LeadershipTiming {
-  /** After so long without a sign of life of the holder, others take the lease. Milliseconds, as are all. */
+  /** Other processes take the Lease when it has not changed for this long. */
   readonly leaseMs: number;
-  /** The holder gives up when its last renewal began so long ago; less than `leaseMs`, by what clocks and processes may lag. */
+  /** The leader steps down this long after its last renewal began. The margin to `leaseMs` allows for lag. */
   readonly renewMs: number;
-  /** Time between two tries. */
+  /** The time between attempts. */
   readonly retryMs: number;
 }
 
-/** client-go's usual figures. */
+/** client-go's defaults. */
 export const LEASE_TIMING: LeadershipTiming = { leaseMs: 15_000, renewMs: 10_000, retryMs: 2_000 };
 
-/** For a lease of so many seconds, in the proportions of client-go's figures. */
+/** Scales the defaults to a lease duration. */
 export function leaseTiming(seconds = LEASE_TIMING.leaseMs / 1_000): LeadershipTiming {
   const scale = (seconds * 1_000) / LEASE_TIMING.leaseMs;
   const { leaseMs, renewMs, retryMs } = LEASE_TIMING;
@@ -26,9 +26,9 @@ export function leaseTiming(seconds = LEASE_TIMING.leaseMs / 1_000): LeadershipT
 export interface LeadershipOptions {
   readonly client: Pick<ApiClient, 'json'>;
   readonly namespace: string;
-  /** Of the Lease. */
+  /** The name of the Lease. */
   readonly name: string;
-  /** Of this process alone: a second process with the same one would take the first one's lease for its own. */
+  /** Must be unique: two processes with the same identity would both lead. */
   readonly identity: string;
   readonly log: Logger;
   readonly timing?: LeadershipTiming;
@@ -47,24 +47,24 @@ interface Lease {
   readonly spec?: LeaseSpec;
 }
 
-/** `contended`: another wrote meanwhile; who has the lease shows at the next try. */
+/** `contended`: a concurrent write won, or this process yielded. The next attempt shows who holds the Lease. */
 type Outcome = 'held' | 'taken' | 'contended';
 
-/** Processes that lost their leader at the same moment do not come back at the same moment. */
+/** Spreads the attempts of processes that lost their leader at the same time. */
 const JITTER = 0.2;
 const RELEASE_TRIES = 3;
-/** In the time of this many tries, every other process has had one. */
+/** Within this many retry periods, every other process has made an attempt. */
 const YIELD_TRIES = 3;
 
 /**
- * Elects one leader among processes by a Lease (docs/architecture.md#reconcile; modelled on client-go's leaderelection). Writes carry the
- * resourceVersion that was read, so of two only one succeeds. The times in the Lease are for people: a lease has run out
- * when it has not changed for its duration by the own clock, and the holder's term has ended before, counted from the
- * beginning of its last successful request. A process that stands still for longer (SIGSTOP) finds out when it goes on.
+ * Leader election on a Lease, modelled on client-go's leaderelection. Writes carry the resourceVersion, so only one of
+ * two concurrent writes succeeds. The timestamps in the Lease are ignored: it expires when it has not changed for its
+ * duration on the local clock. The leader's term ends earlier, counted from the start of its last successful request. A
+ * process that is paused for longer (SIGSTOP) notices when it resumes.
  */
 export class Leadership {
   readonly #timing: LeadershipTiming;
-  /** As last read or written, and when that was. */
+  /** The Lease as last read or written. */
   #lease: Lease | undefined;
   #seenAt = Number.NEGATIVE_INFINITY;
   #term: AbortController | undefined;
@@ -88,24 +88,24 @@ export class Leadership {
     return this.#term !== undefined && performance.now() < this.#endsAt;
   }
 
-  /** Identity that the Lease names, if it could be read: the leader, or the last one. */
+  /** The identity in the Lease: the current leader, or the last one. */
   get holder(): string | undefined {
     const holder = this.#lease?.spec?.holderIdentity;
     return holder === '' ? undefined : holder;
   }
 
-  /** Why the Lease cannot be read or written now; undefined while it can. */
+  /** Why the Lease cannot be read or written, if so. */
   get problem(): string | undefined {
     return this.#problem;
   }
 
-  /** Takes part from now on. Each term's signal aborts before anybody else can hold the lease. */
+  /** Joins the election. Each term's signal aborts before another process can acquire the Lease. */
   start(onTerm: (term: AbortSignal) => void): void {
     this.#onTerm = onTerm;
     this.#running ??= this.#run();
   }
 
-  /** Ends the term, then gives the lease back, so that another need not wait until it runs out. Never rejects. */
+  /** Ends the term and releases the Lease, so that another process need not wait for it to expire. Never rejects. */
   async close(): Promise<void> {
     this.#closing.abort();
     this.#endTerm('this process is shutting down');
@@ -134,7 +134,7 @@ export class Leadership {
     }
   }
 
-  /** A request that hangs must leave time for another before the term has to end. */
+  /** The timeout leaves room for a second attempt before the term ends. */
   async #bounded<T>(work: (signal: AbortSignal) => Promise<T>, outer?: AbortSignal): Promise<T> {
     const limitMs = this.#timing.renewMs / 2;
     const bound = new AbortController();
@@ -149,14 +149,12 @@ export class Leadership {
     }
   }
 
-  // --- The Lease
-
   async #acquireOrRenew(signal: AbortSignal): Promise<Outcome> {
-    // One request is enough while nobody else has written.
+    // The leader renews without reading first. That fails only if another process has written.
     if (this.#term !== undefined && this.#lease !== undefined && (await this.#write(this.#claim(), signal)))
       return 'held';
     const exists = await this.#read(signal);
-    // One that was deleted may have a leader yet, who finds out at its next renewal.
+    // A deleted Lease may still have a leader, which notices the deletion only at its next renewal.
     if (this.#isTaken()) {
       this.#vacantSince = undefined;
       return 'taken';
@@ -190,7 +188,7 @@ export class Leadership {
     };
   }
 
-  /** False when there is none. */
+  /** Returns false if the Lease does not exist. */
   async #read(signal: AbortSignal): Promise<boolean> {
     try {
       this.#see(await this.#call({ path: this.#path, signal }));
@@ -201,7 +199,7 @@ export class Leadership {
     }
   }
 
-  /** Other fields of the object stay as they are. False when another was faster. */
+  /** Keeps the Lease's other fields. Returns false on a conflict. */
   #write(spec: LeaseSpec, signal: AbortSignal): Promise<boolean> {
     return this.#unlessConflict({ method: 'PUT', path: this.#path, body: { ...this.#lease, spec }, signal });
   }
@@ -217,7 +215,7 @@ export class Leadership {
     return this.#unlessConflict({ method: 'POST', path: this.#folder, body, signal });
   }
 
-  /** A Lease that is gone at a PUT is created by the next try. */
+  /** A PUT to a deleted Lease also returns false. The next attempt creates it. */
   async #unlessConflict(call: ApiCall): Promise<boolean> {
     try {
       this.#see(await this.#call(call));
@@ -233,7 +231,7 @@ export class Leadership {
     return this.options.client.json<Lease>(call);
   }
 
-  /** Any write is a sign of life: its time is when it was seen, which is never before it was made. */
+  /** Any write counts as a renewal. It is timed from when it was observed, which is never too early. */
   #see(lease: Lease): void {
     if (lease.metadata.resourceVersion !== this.#lease?.metadata.resourceVersion) this.#seenAt = performance.now();
     this.#lease = lease;
@@ -247,12 +245,10 @@ export class Leadership {
     return `${this.#folder}/${encodeURIComponent(this.options.name)}`;
   }
 
-  // --- Terms
-
   #hold(began: number): void {
     const endsAt = began + this.#timing.renewMs;
     const leftMs = endsAt - performance.now();
-    // An answer that came too late is none: the lease may be another's by now.
+    // Ignore a late response: another process may hold the Lease by now.
     if (this.#closing.signal.aborted || leftMs <= 0) return;
     this.#endsAt = endsAt;
     clearTimeout(this.#expiry);
@@ -272,7 +268,7 @@ export class Leadership {
     this.options.log.warn({ lease: this.#label, reason }, 'stopped leading');
   }
 
-  /** What was sent before may have taken effect without an answer, so it is looked up who holds the lease. */
+  /** Reads the holder first, because an aborted request may have taken effect. */
   async #release(): Promise<void> {
     try {
       await this.#bounded(async (signal) => {
@@ -289,14 +285,12 @@ export class Leadership {
     }
   }
 
-  // --- Problems
-
   #worked(): void {
     if (this.#problem !== undefined) this.options.log.info({ lease: this.#label }, 'lease is reachable again');
     this.#problem = undefined;
   }
 
-  /** Each problem is told once, not at every try. */
+  /** Logs each problem once. */
   #failed(error: unknown): void {
     const problem = messageOf(error);
     if (problem === this.#problem) return;

@@ -17,9 +17,9 @@ const unzip = promisify(gunzip);
 export interface SharedRecordOptions<T = unknown> {
   readonly client: Pick<ApiClient, 'answer' | 'json'>;
   readonly namespace: string;
-  /** Of the Secret. */
+  /** The name of the Secret. */
   readonly name: string;
-  /** What the record is, for the log: `quarantined objects`. */
+  /** Describes the record in the log, such as `quarantined objects`. */
   readonly title: string;
   /** Writes with `update` and `create`, for a Role that lacks `patch`. */
   readonly replaces?: boolean;
@@ -33,23 +33,24 @@ const FIELD = 'record.json.gz';
 const MAX_BYTES = 1024 * 1024 - 4096;
 
 /**
- * A value that replicas share, and that outlives them: in a Secret, since objects of tenants may be in it (docs/architecture.md#reconcile). Read when a replica starts, written by the leader when it has changed.
+ * A persistent value that the replicas share. Each reads it at startup, and the leader writes its changes. It is kept
+ * in a Secret because it may contain tenants' objects.
  */
 export class SharedRecord<T> {
   #value: T | undefined;
-  /** What the Secret holds; undefined when nobody knows. */
+  /** The JSON in the Secret, if known. */
   #stored: string | undefined;
   readonly #changed = new Notifier();
   readonly #said = new LogDeduplicator();
 
   constructor(private readonly options: SharedRecordOptions<T>) {}
 
-  /** As it was read, or as this replica has set it since. */
+  /** The value that was last read or set. */
   get value(): T | undefined {
     return this.#value;
   }
 
-  /** Never rejects: a record that can't be read is no reason not to start. */
+  /** Never rejects: a replica can start without the record. */
   async read(signal: AbortSignal): Promise<void> {
     const { client, title, log } = this.options;
     try {
@@ -69,16 +70,16 @@ export class SharedRecord<T> {
     }
   }
 
-  /** `isLeader`: it is the one to be shared. */
+  /** Only the leader's value is written. */
   set(value: T, isLeader: boolean): void {
     this.#value = value;
     if (isLeader) this.#changed.notify();
   }
 
-  /** Writes what is set until the term ends. Never rejects. */
+  /** Writes each new value until the term ends. Never rejects. */
   async lead(term: AbortSignal): Promise<void> {
     const backoff = new Backoff();
-    // Another may have led meanwhile.
+    // Another leader may have written since the last term.
     this.#stored = undefined;
     for (let waitMs = MAX_TIMER_MS; !term.aborted;) {
       await this.#changed.wait(waitMs, term);

@@ -9,24 +9,24 @@ import { messageOf } from '../../util/system-error.js';
 export interface SiblingOptions {
   readonly client: Pick<ApiClient, 'json'>;
   readonly namespace: string;
-  /** The Service whose Ready addresses are the siblings and this replica. */
+  /** The Service that selects all replicas. */
   readonly service: string;
-  /** IP address of this replica. Unknown does no harm: asked by itself, it says that it has no graph. */
+  /** The IP address of this replica. Without it the replica also probes itself, which is harmless. */
   readonly ownAddress: string | undefined;
-  /** Name that a sibling's certificate has to be valid for: `<service>.<namespace>.svc`. */
+  /** The name to verify in a sibling's certificate: `<service>.<namespace>.svc`. */
   readonly serverName: string;
-  /** PEM text of the CAs to trust, as it is now. Empty: the system's; undefined: not known, so no sibling can be believed. */
+  /** The current CAs as PEM. Empty means the system's CAs. Undefined means that no sibling can be verified. */
   readonly ca: () => string | undefined;
   /** HTTPS port of every replica; 8443 by default. */
   readonly port?: number;
   readonly log: Pick<Logger, 'debug' | 'warn'>;
-  /** Of the whole of it, in milliseconds; 700 by default, since the entry of /readyz has 900. */
+  /** The timeout for all probes together. The default of 700 ms fits into the 900 ms of a /readyz entry. */
   readonly limitMs?: number;
 }
 
 /**
- * What the siblings say of their render graphs. `graph`: a Ready one has published its first; `none`: no other address is
- * Ready, or all say that they have none; `unknown`: nobody says so, and somebody could not be asked.
+ * `graph`: a Ready sibling has completed its first render. `none`: no sibling is Ready, or none has a graph. `unknown`:
+ * no sibling reported a graph, but at least one could not be probed.
  */
 export interface SiblingReport {
   readonly kind: 'graph' | 'none' | 'unknown';
@@ -35,27 +35,23 @@ export interface SiblingReport {
 }
 
 const HTTPS_PORT = 8443;
-/** A replica answers this for itself alone: if it asked its siblings in turn, two cold ones would wait for each other. */
+/** `own` stops the sibling from probing its own siblings, which would make two cold replicas wait for each other. */
 const PATH = '/readyz/render-graph?own';
 const LIMIT_MS = 700;
-/** Probes that come closer together than that share an answer. */
+/** How long a report is cached. */
 const FRESH_MS = 1_000;
-/** Calls at once; a webhook with more replicas than this is not to be expected. */
+/** At most this many siblings are probed, all at once. */
 const MOST_SIBLINGS = 32;
 const MOST_BODY_BYTES = 512;
 const MOST_REASON = 200;
 
 /**
- * Asks the Ready siblings of a cold replica whether one of them has a render graph (decision 0029, 4), each over TLS that
- * is verified by the Service's name. A sibling counts only with the exact answer of `/readyz/render-graph`: `ok` is a graph,
- * `ok: <note>` or a failure is none, and anything else (no connection, another certificate, a redirect, other words) can't
- * rule one out.
- *
- * It can't lock up. A render never waits for readiness, so every replica gets its own graph in the end. Replicas that are
- * cold together are not Ready, so none of them is among the addresses, each reports healthy with a note, and goes on so
- * when they see each other. A replica that was killed may be listed as Ready for a while: that refuses connections, which
- * rules nothing out, and the control plane takes it from the list (at once when its container ends, after the node's grace
- * period of about 50 s when its machine is gone). Nor does a call lead to further calls, see PATH.
+ * Lets a cold replica ask its Ready siblings whether one has a render graph (decision 0029, 4), over TLS verified
+ * against the Service's name. The answer `ok` means a graph. `ok: <note>` or a failed check means none. Anything else,
+ * including a connection or certificate error, means unknown.
+ * This cannot deadlock, because a render never waits for readiness. Replicas that start together see no Ready sibling,
+ * so each reports Ready with a note, which the others read as none. A killed replica counts as unknown until its
+ * endpoint is removed: at once if its container exits, or after about 50 s if its node is lost.
  */
 export class Siblings {
   #last: { readonly at: number; readonly report: SiblingReport } | undefined;
@@ -67,21 +63,21 @@ export class Siblings {
     this.#limitMs = options.limitMs ?? LIMIT_MS;
   }
 
-  /** Never rejects, and answers within the limit. */
+  /** Never rejects, and resolves within the timeout. */
   ask(): Promise<SiblingReport> {
     const { at, report } = this.#last ?? {};
     if (at !== undefined && report !== undefined && performance.now() - at < FRESH_MS) return Promise.resolve(report);
     return (this.#asking ??= this.#askNow().finally(() => (this.#asking = undefined)));
   }
 
-  /** Ends what is being asked. */
+  /** Aborts the running probes. */
   close(): void {
     this.#closing.abort(new Error('this replica is shutting down'));
   }
 
   async #askNow(): Promise<SiblingReport> {
     const limit = new AbortController();
-    // Each call listens to it: Node would take more than ten for a leak.
+    // Each probe adds a listener, and Node warns of a leak above ten.
     setMaxListeners(0, limit.signal);
     const stop = (): void => limit.abort(this.#closing.signal.reason);
     this.#closing.signal.addEventListener('abort', stop);
@@ -109,12 +105,12 @@ export class Siblings {
     }
   }
 
-  /** Where the Ready addresses other than ours listen. Throws what the list fails with, and for an odd address. */
+  /** The origins of the other Ready replicas. Throws if the list fails or an address is not an IP address. */
   async #readyOrigins(signal: AbortSignal): Promise<readonly string[]> {
     const { client, namespace, service, ownAddress, port = HTTPS_PORT } = this.options;
     const slices = await endpointSlices(client, { namespace, name: service }, signal);
     const endpoints = slices.flatMap((slice) => slice.endpoints ?? []);
-    // Not told counts as ready, says the API. More than one address of an endpoint lead to the same place.
+    // In the EndpointSlice API, a missing `ready` means ready, and an endpoint's addresses are interchangeable.
     const ready = endpoints.filter(({ conditions }) => conditions?.ready !== false);
     const addresses = ready.flatMap(({ addresses: [first] = [] }) => first ?? []);
     const origins = new Set(addresses.map((address) => originOf('https', address, port)));
@@ -125,7 +121,7 @@ export class Siblings {
   async #reportOf(origins: readonly string[], signal: AbortSignal): Promise<SiblingReport> {
     const ca = this.options.ca();
     if (ca === undefined) return unknown('there is no CA to verify other replicas with');
-    // A pool for this question alone: nothing stays open, and a CA that was replaced counts at once.
+    // A new pool each time leaves no connection open and picks up a replaced CA.
     const agent = new Agent({
       connect: {
         ...(ca === '' ? {} : { ca }),
@@ -142,7 +138,7 @@ export class Siblings {
     }
   }
 
-  /** Once for each time that it begins: a role that may not list, or a certificate that does not fit, is to be mended. */
+  /** Warns when probing starts to fail, because a missing permission or a wrong certificate needs an operator. */
   #tell({ kind, reason }: SiblingReport): void {
     const { log, namespace, service, port = HTTPS_PORT } = this.options;
     const effect = 'this replica is not Ready until its own first render has ended';

@@ -13,9 +13,9 @@ export interface Regarding {
 export interface ClusterEvent {
   readonly regarding: Regarding;
   readonly type: 'Normal' | 'Warning';
-  /** Why, in one word: `Quarantined`. */
+  /** One word, such as `Quarantined`. */
   readonly reason: string;
-  /** For people; it may come from a tenant, and is cut and cleaned before it is written. */
+  /** It may contain a tenant's text, so it is sanitized and truncated before it is written. */
   readonly note: string;
 }
 
@@ -25,12 +25,12 @@ const MAX_REASON = 128;
 /** Leaves room for the digest in a name of at most 253 characters. */
 const MAX_PREFIX = 200;
 
-/** Control characters, and those that turn the direction of a line or hide in it: a terminal shows what stands there. */
+/** Control, bidirectional and invisible characters, which could disguise the text in a terminal. */
 const HIDDEN = /[\u0000-\u001f\u007f-\u009f\u00ad\u061c\u200b-\u200f\u2028-\u202e\u2060-\u206f\ufeff\ufff9-\ufffb]+/g;
 
-/** One line that may be shown anywhere, within the API server's limit. */
+/** Makes one printable line within the API server's limit. */
 export function cleanNote(note: string): string {
-  // Cut before, since it may be long, and after: a character has up to four bytes.
+  // The first cut bounds the work. The second enforces the limit in bytes.
   const text = note
     .slice(0, 4 * MAX_NOTE)
     .replace(HIDDEN, ' ')
@@ -47,7 +47,7 @@ function cutBytes(text: string, most: number): string {
   const bytes = Buffer.from(text);
   if (bytes.length <= most) return text;
   let end = most - ELLIPSIS.length;
-  // Not within a character: its other bytes begin with 10.
+  // Do not split a character: UTF-8 continuation bytes start with the bits 10.
   while (end > 0 && ((bytes[end] ?? 0) & 0xc0) === 0x80) end--;
   return bytes.toString('utf8', 0, end) + ELLIPSIS;
 }
@@ -55,8 +55,8 @@ function cutBytes(text: string, most: number): string {
 const ELLIPSIS = '...';
 
 /**
- * The same for the same story: a second writer, or the same after a restart, meets its own Event there and counts it on
- * instead of making another. The note belongs to the story: two Secrets that are missing are two Events.
+ * The name is a digest of the content, so that another replica or a restarted one finds the existing Event and counts
+ * it up. The note is included: two missing Secrets give two Events.
  */
 export function eventName({ regarding, type, reason, note }: ClusterEvent): string {
   const { apiVersion, kind, namespace, name, uid = '' } = regarding;
@@ -66,7 +66,7 @@ export function eventName({ regarding, type, reason, note }: ClusterEvent): stri
   return `${/^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/.test(prefix) && !prefix.includes('..') ? prefix : 'object'}.${digest}`;
 }
 
-/** Events about cluster-scoped objects stand in `default`, as the API server demands. */
+/** The API server requires Events about cluster-scoped objects to be in `default`. */
 export function eventNamespace({ namespace }: Regarding): string {
   return namespace === '' ? 'default' : namespace;
 }

@@ -14,12 +14,12 @@ import { messageOf } from '../../util/system-error.js';
 
 export type EventResult = 'written' | 'counted' | 'dropped' | 'failed';
 
-/** `occurred`: just now, so it counts. `stands`: it may have been told of before, by this process or another. */
+/** `occurred`: a new occurrence, which is counted. `stands`: a lasting condition, whose Event only has to exist. */
 export type Telling = 'occurred' | 'stands';
 
 export interface EventWriterOptions {
   readonly client: Pick<ApiClient, 'json'>;
-  /** This process: the Pod's name. */
+  /** The Pod's name. */
   readonly instance: string;
   readonly log: Logger;
   readonly onResult?: (result: EventResult) => void;
@@ -27,9 +27,9 @@ export interface EventWriterOptions {
 
 interface Pending {
   readonly event: ClusterEvent;
-  /** When it was told first, as the API server writes it. */
+  /** When it was first reported, as a MicroTime. */
   readonly time: string;
-  /** How often it has occurred since it was written last; 0: it has to be there, no more. */
+  /** Occurrences since the last write. With 0, the Event only has to exist. */
   occurrences: number;
   readonly since: number;
   tries: number;
@@ -44,14 +44,14 @@ interface ApiEvent {
 const EVENTS = { apiVersion: 'events.k8s.io/v1', kind: 'Event', resource: 'events' } as const;
 const REPORTING_CONTROLLER = 'rendergate.dev/rendergate';
 
-/** What waits to be written. Beyond it, the namespace with the most loses its oldest. */
+/** When the queue is full, the namespace with the most entries loses its oldest. */
 const MAX_PENDING = 1_000;
-/** Events whose names are remembered as written. */
+/** The number of written Events to remember. */
 const MAX_KNOWN = 4_096;
-/** What a follower has seen: its leader has had so long to write it. */
+/** A new leader drops queued Events older than this, because the previous leader had time to write them. */
 const FOLLOWED_MS = 600_000;
 const ALL: TokenBucketOpts = { bucketSize: 100, tokensPerInterval: 10, interval: 'second' };
-/** client-go's filter of spam: 25 of one object, then one in five minutes. */
+/** client-go's spam filter: a burst of 25 for each object, then one in five minutes. */
 const OF_ONE: TokenBucketOpts = { bucketSize: 25, tokensPerInterval: 1, interval: 300_000 };
 const MAX_TRIES = 5;
 
@@ -63,18 +63,18 @@ function fullBucket(options: TokenBucketOpts): TokenBucket {
 }
 
 /**
- * Writes Events while it leads. What has the same object, reason and note is one Event whose series is counted on, as
- * client-go's recorder does. A follower keeps what it was told, and sees to it when it leads that it is there.
+ * Writes Events while this replica leads. Those with the same object, reason and note become one series, as in
+ * client-go's recorder. A follower queues its Events, and makes sure that they exist when it becomes the leader.
  */
 export class EventWriter {
   readonly #pending = new FairQueue<Pending>(MAX_PENDING, ({ event }) => event.regarding.namespace);
-  /** Count of each Event that is there, without what is pending; undefined where another has written it. */
+  /** The stored count of each Event that exists. Undefined if it is unknown, because the Event already existed. */
   readonly #known = new Map<string, number | undefined>();
   readonly #ofOne = new Map<string, TokenBucket>();
   readonly #all = fullBucket(ALL);
   readonly #notifier = new Notifier();
   readonly #said = new LogDeduplicator();
-  /** The last one. What still hangs of one before it changes nothing in it. */
+  /** The latest term. */
   #term: AbortSignal | undefined;
   #pausedUntil = 0;
 
@@ -95,7 +95,7 @@ export class EventWriter {
     if (held !== undefined) held.occurrences += occurrences;
     if (held !== undefined || (occurrences === 0 && this.#known.has(name))) return;
     const pending = { event, time: microTime(), occurrences, since: performance.now(), tries: 0 };
-    // Whoever leads has the same one.
+    // An overflow on a follower is not a loss, because the leader has the same Events.
     if (this.#pending.add(name, pending) && this.#leads) this.options.onResult?.('dropped');
   }
 
@@ -103,7 +103,7 @@ export class EventWriter {
   async lead(term: AbortSignal): Promise<void> {
     this.#term = term;
     for (const [name, pending] of this.#pending) {
-      // Who leads counts what occurs then.
+      // The previous leader has counted these occurrences.
       pending.occurrences = 0;
       if (performance.now() - pending.since > FOLLOWED_MS) this.#pending.delete(name);
     }
@@ -114,7 +114,7 @@ export class EventWriter {
     }
   }
 
-  /** Gives the milliseconds to wait. */
+  /** Returns the delay until the next write. */
   async #writeNext(backoff: Backoff, term: AbortSignal): Promise<number> {
     const [next] = this.#pending;
     if (next === undefined) return IDLE_MS;
@@ -154,7 +154,7 @@ export class EventWriter {
     return isNew ? 'written' : 'counted';
   }
 
-  /** False where it is there. */
+  /** Returns false if the Event already exists. */
   async #create(name: string, { event, time }: Pending, signal: AbortSignal): Promise<boolean> {
     const { regarding, type } = event;
     const namespace = eventNamespace(regarding);
@@ -175,15 +175,15 @@ export class EventWriter {
     }
   }
 
-  /** False where it is gone: the API server keeps Events for an hour. */
+  /** Returns false if the Event is gone. The API server keeps Events for an hour by default. */
   async #countOn(name: string, pending: Pending, more: number, signal: AbortSignal): Promise<boolean> {
     const path = objectPath(EVENTS, eventNamespace(pending.event.regarding), name);
     const patch = (body: object): Promise<ApiEvent> =>
       this.options.client.json({ method: 'PATCH', path, contentType: 'application/merge-patch+json', body, signal });
     try {
-      // An empty patch changes nothing and answers with what is there: the right to read Events is not needed for it.
+      // An empty patch returns the Event without needing the `get` permission.
       const count = this.#known.get(name) ?? this.#countBefore(pending, await patch({}));
-      // If the answer is lost, the next try writes the same count.
+      // If the response is lost, the retry writes the same count.
       this.#remember(name, count);
       if (count + more > 1) await patch({ series: { count: count + more, lastObservedTime: microTime() } });
       this.#remember(name, count + more);
@@ -195,7 +195,9 @@ export class EventWriter {
     }
   }
 
-  /** One that we have made ourselves, by a try whose answer was lost, counts the first of what is pending. */
+  /**
+   * If our own create succeeded but its response was lost, the first occurrence is still pending, so the count is 0.
+   */
   #countBefore({ time }: Pending, { series, eventTime, reportingInstance }: ApiEvent): number {
     return series?.count ?? (eventTime === time && reportingInstance === this.#instance ? 0 : 1);
   }
@@ -222,13 +224,13 @@ export class EventWriter {
   #failed(name: string, pending: Pending, error: unknown, backoff: Backoff): number {
     const status = error instanceof ApiError ? error.status : undefined;
     const problem = messageOf(error);
-    // A namespace that is gone, or going, takes no Events.
+    // The namespace is deleted or terminating.
     if (status === 404 || (status === 403 && problem.includes('being terminated'))) return this.#give(name, 'dropped');
     this.#report(problem, status);
     const isRetried = status === undefined || status === 409 || status === 429 || status >= 500;
     if (!isRetried || ++pending.tries >= MAX_TRIES) return this.#give(name, 'failed');
     const asked = error instanceof ApiError ? (error.retryAfterMs ?? 0) : 0;
-    // What comes meanwhile rings the notifier, and waits as well.
+    // A new Event wakes the loop, so the pause is kept as a deadline.
     this.#pausedUntil = performance.now() + Math.max(asked, backoff.next());
     return 0;
   }
@@ -241,7 +243,7 @@ export class EventWriter {
 }
 
 const IDLE_MS = 600_000;
-/** What was done when it came up, as the API demands. */
+/** The API requires an action. */
 const ACTION = 'Reconcile';
 
 function dropOldest<V>(map: Map<string, V>, most: number): void {

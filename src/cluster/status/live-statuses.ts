@@ -2,13 +2,13 @@ import { refKey } from '../../render/protocol/keys.js';
 import type { ListedPart, ObjectChange, ObjectRef } from '../../render/protocol/objects.js';
 import { type Fields, isFields, ownedNames } from './status-fields.js';
 
-/** An object's status as the API server last told it. */
+/** The last known status of an object on the API server. */
 export interface LiveStatus {
   readonly ref: ObjectRef;
   readonly uid: string;
   /** The status as JSON. */
   readonly text: string;
-  /** FieldsV1 of what our field manager owns of the status, as JSON; undefined: nothing. */
+  /** The FieldsV1 of the status fields that our field manager owns, as JSON, if there are any. */
   readonly owned: string | undefined;
   /** Some client has written to the status subresource. Until then, the status holds only the schema's defaults. */
   readonly wasWritten: boolean;
@@ -34,8 +34,8 @@ interface ManagedFields {
 }
 
 /**
- * The statuses of the resources that we write status to, and nothing else of their objects: the stores leave status out,
- * since it is no input of a render.
+ * The current statuses of the resources whose status rendergate writes. The stores omit them, since renders do not read
+ * them.
  */
 export class LiveStatuses {
   readonly #statuses = new Map<string, LiveStatus>();
@@ -54,8 +54,8 @@ export class LiveStatuses {
   }
 
   /**
-   * The objects of this part are exactly these, older versions too: the server may have been restored from a backup. Gives
-   * the keys of what may have changed.
+   * Replaces all objects of this part, even with older revisions: the server may have been restored from a backup.
+   * Returns the keys that may have changed.
    */
   listed({ alias, namespace }: ListedPart, changes: readonly ObjectChange[]): readonly string[] {
     if (!this.aliases.has(alias)) return [];
@@ -77,12 +77,12 @@ export class LiveStatuses {
     return [refKey(ref)];
   }
 
-  /** The answer to a write. It must not bring back an object whose deletion the watch has reported meanwhile. */
+  /** Records the response to a write, unless the watch has reported the object's deletion in the meantime. */
   answered(ref: ObjectRef, object: unknown): void {
     if (this.#statuses.has(refKey(ref))) this.#take(ref, object);
   }
 
-  /** An object as the API server answered or told it. What was told late is passed over. */
+  /** Records an object, unless a newer revision is known. */
   #take(ref: ObjectRef, object: unknown): void {
     if (!isFields(object)) return;
     const { metadata = {}, status = {} } = object as ApiObject;
@@ -104,7 +104,7 @@ export class LiveStatuses {
   }
 }
 
-/** Revisions are numbers in practice; where they are not, none is older. */
+/** Revisions are numbers in practice. Others are not compared. */
 function isOlder(version: string, held: string): boolean {
   return /^\d{1,30}$/.test(version) && /^\d{1,30}$/.test(held) && BigInt(version) < BigInt(held);
 }

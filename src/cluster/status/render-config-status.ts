@@ -8,7 +8,6 @@ import { LogDeduplicator } from '../../util/log-deduplicator.js';
 import { messageOf } from '../../util/system-error.js';
 import { MAX_TIMER_MS } from '../../util/max-timer.js';
 
-/** Where RenderConfig objects are. */
 export const RENDER_CONFIGS = {
   apiVersion: 'rendergate.dev/v1alpha1',
   kind: 'RenderConfig',
@@ -16,7 +15,7 @@ export const RENDER_CONFIGS = {
 } as const;
 
 export interface Condition {
-  /** `Accepted`: fields and templates are right. `Programmed`: it is in use. */
+  /** `Accepted`: the fields and templates are valid. `Programmed`: the configuration is in use. */
   readonly type: 'Accepted' | 'Programmed';
   readonly status: 'True' | 'False' | 'Unknown';
   readonly reason: string;
@@ -31,7 +30,6 @@ export interface RenderConfigObject {
     readonly namespace: string;
     readonly uid: string;
     readonly resourceVersion?: string;
-    /** Counted by the API server: a new one for each change of the spec. */
     readonly generation: number;
     readonly deletionTimestamp?: string;
   };
@@ -43,36 +41,38 @@ export interface RenderConfigObject {
   readonly [field: string]: unknown;
 }
 
-/** What became of one generation of the object. */
+/** The outcome for one generation of the RenderConfig. */
 export interface ConfigVerdict {
   readonly generation: number;
   readonly conditions: readonly Condition[];
 }
 
-/** A condition's message may have 32,768 characters; nobody reads a tenth of them. */
+/** The API allows 32,768 characters, which is more than anyone reads. */
 const MAX_MESSAGE = 4_000;
 
 /**
- * Tells in the status of the followed RenderConfig, and in an Event, what became of it (decision 0029: a cold result is
- * reported, not awaited in a review). Only in terms of leadership; written only where it differs.
+ * Reports the outcome of a RenderConfig in its status and in an Event, because a review does not wait for a cold render
+ * (decision 0029). Only the leader writes, and only if the status differs.
  */
 export class RenderConfigStatus {
   #object: RenderConfigObject | undefined;
   #verdict: ConfigVerdict | undefined;
-  /** Its status is being written; without an answer it may stand there already, and the Event has yet to follow. */
+  /**
+   * The verdict whose Event is still due. If the response to its status write was lost, the status may already match.
+   */
   #writing: ConfigVerdict | undefined;
   readonly #changed = new Notifier();
   readonly #said = new LogDeduplicator();
   readonly #events: EventWriter;
 
-  /** `instance`: this process, the Pod's name. */
+  /** `instance` is the Pod's name. */
   constructor(
     private readonly options: { readonly client: ApiClient; readonly instance: string; readonly log: Logger },
   ) {
     this.#events = new EventWriter(options);
   }
 
-  /** The object as the watch has it. */
+  /** Takes the latest object from the watch. */
   shown(object: RenderConfigObject | undefined): void {
     this.#object = object;
     this.#changed.notify();
@@ -83,7 +83,7 @@ export class RenderConfigStatus {
     this.#changed.notify();
   }
 
-  /** Keeps the status until the term ends. Never rejects. */
+  /** Keeps the status up to date until the term ends. Never rejects. */
   async lead(term: AbortSignal): Promise<void> {
     void this.#events.lead(term);
     const backoff = new Backoff();
@@ -112,7 +112,7 @@ export class RenderConfigStatus {
         return;
       }
     }
-    // What another leader has written is told already.
+    // If another leader wrote the status, it also sent the Event.
     if (this.#writing === verdict) this.#event(object, verdict);
     this.#writing = undefined;
   }
@@ -132,13 +132,13 @@ export class RenderConfigStatus {
       });
       return true;
     } catch (error) {
-      // Deleted, changed or replaced: the watch will tell.
+      // The object was deleted, changed or replaced. The watch event triggers the next attempt.
       if (hasStatus(error, 404) || isStaleWrite(error)) return false;
       throw error;
     }
   }
 
-  /** For each end of a generation: what is under way is in the status only. */
+  /** Only final outcomes get an Event. Progress shows in the status alone. */
   #event({ metadata }: RenderConfigObject, { conditions }: ConfigVerdict): void {
     const main = mainCondition(conditions);
     if (main === undefined || main.status === 'Unknown') return;
@@ -182,7 +182,7 @@ function statusOf({ generation, conditions }: ConfigVerdict, before: readonly St
   };
 }
 
-/** The first that is not true, else the last one. */
+/** The first condition that is not true, or else the last one. */
 function mainCondition(conditions: readonly Condition[]): Condition | undefined {
   return conditions.find(({ status }) => status !== 'True') ?? conditions.at(-1);
 }

@@ -5,8 +5,9 @@ import { entriesOf, type Fields, hasSameKeys, isFields } from './status-fields.j
 type Owner = NonNullable<StatusList['owner']>;
 
 /**
- * The atomic lists of a status to which several controllers contribute, such as `parents` of an HTTPRoute. Server-side apply
- * gives such a list one manager, so ownership is read from the entries, and each write repeats those of the others.
+ * The atomic lists of a status to which several controllers contribute, for example a route's `parents`. Server-side
+ * apply gives such a list one manager, so ownership is read from the entries, and each write repeats those of the
+ * others.
  */
 export class SharedLists {
   readonly #lists = new Map<string, Required<StatusList>>();

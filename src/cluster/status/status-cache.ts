@@ -4,23 +4,25 @@ import type { ObjectRef } from '../../render/protocol/objects.js';
 import type { StatusPatch } from '../../render/protocol/status.js';
 import type { Fields } from './status-fields.js';
 
-/** `leave`: whatever stands stays. `release`: what we own of the status goes. */
+/** `leave`: keep the current status. `release`: remove the fields that we own. */
 export type WantedStatus = 'leave' | 'release' | Fields;
 
 interface Patch {
   /** Canonical JSON. */
   readonly text: string;
-  /** The number of the acceptance that it waits for. */
+  /** The sequence number of the accepted render that produced it. */
   readonly acceptance: number;
   /** The object's `metadata.generation` at that time. */
   readonly generation: number | undefined;
 }
 
 /**
- * What is to stand in the status of each object, by its patch and by how things stand with it. One variant counts at a time:
- * `renderFailed` while the object is in quarantine, or has changed and nothing could be accepted since; else `rendered`
- * until its revision is published and reloaded, `deployFailed` when that has failed, and then `deployed`. Where a patch has
- * no word for deployment, `rendered` is it. An object that is deployed and has not changed itself never goes back to `rendered`.
+ * Chooses which variant of each object's status patch to write:
+ * - `renderFailed` while the object is quarantined, or has changed and no render was accepted since.
+ * - `rendered` until its revision is published and HAProxy runs it.
+ * - `deployFailed` if that fails.
+ * - `deployed` afterwards, or `rendered` if the patch has no such variant.
+ * A deployed object does not go back to `rendered` unless its own generation changes.
  */
 export class StatusCache {
   /** The newest patch of each object. */
@@ -34,16 +36,15 @@ export class StatusCache {
   readonly #suspects = new Set<string>();
   #notApplied: ReadonlySet<string> = new Set();
   #deployFailed = false;
-  /** Of what is not deployed no success may be told: its resources are not in the cluster (decision 0024). */
+  /** Whether `rendered` must be withheld, because the rendered resources are not applied yet (decision 0024). */
   #awaitsResources = false;
-  /** Something was accepted. */
   #isFilled = false;
-  /** The term has come to its first publication: what the leader before has written stands until then. */
+  /** Whether a deployment has succeeded or failed in this term. Until then, the previous leader's statuses stay. */
   #isSettled = false;
 
   constructor(private readonly generationOf: (key: string) => number | undefined = () => undefined) {}
 
-  /** Another term: whether the accepted state is deployed will show. */
+  /** Starts a term. Every patch counts as not deployed until the first deployment. */
   begin(): void {
     this.#isSettled = false;
     this.#notApplied = new Set();
@@ -51,7 +52,7 @@ export class StatusCache {
     for (const [key, patch] of this.#patches) this.#waiting.set(key, patch);
   }
 
-  /** Gives the keys of objects whose status may have to be another; so do the next three. */
+  /** Returns the keys of the objects whose wanted status may have changed, as do the methods below. */
   accepted(
     { whole, statuses }: EffectNews,
     quarantined: readonly ObjectRef[],
@@ -70,7 +71,7 @@ export class StatusCache {
     return [...touched, ...this.#quarantined, ...named.keys()];
   }
 
-  /** What an object in quarantine wanted before is the only word that there is of it. */
+  /** A quarantined object that renders no patch keeps its previous one. */
   #put(key: string, given: string | undefined): void {
     const before = this.#patches.get(key);
     if (given === undefined) for (const map of [this.#patches, this.#waiting, this.#deployed]) map.delete(key);
@@ -120,7 +121,7 @@ export class StatusCache {
     return [...before, ...this.#notApplied];
   }
 
-  /** Whether it says what is to stand yet. */
+  /** Whether the wanted statuses are known yet. */
   get isSettled(): boolean {
     return this.#isFilled && this.#isSettled;
   }

@@ -1,12 +1,12 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { StatusLists } from '../../config/render-config.js';
 
-/** Fields of a status, as a patch wants them or an object has them. */
+/** The fields of a status or of a status patch. */
 export type Fields = Readonly<Record<string, unknown>>;
 
 /**
- * Whether the status has all that is wanted. Conditions are compared by their type, as the API server merges them; every
- * other list has to be the very same, also where the server would merge: then a write more is made, which it finds empty.
+ * Whether the live status contains the wanted fields. Conditions are matched by type, as the API server merges them.
+ * Other lists must be equal. If the server merges one of those too, the cost is a write that changes nothing.
  */
 export function holds(live: unknown, wanted: unknown): boolean {
   if (isFields(wanted))
@@ -16,9 +16,9 @@ export function holds(live: unknown, wanted: unknown): boolean {
 }
 
 /**
- * The wanted fields with a `lastTransitionTime` for each condition that has none, since a template knows no clock: the one
- * that stands, or `now` for a condition whose status is another than what stands. Entries of the declared `lists` are
- * paired with the live ones by their keys, and those of other lists by position.
+ * Adds `lastTransitionTime` to conditions that lack it, since templates have no clock. A condition keeps the live time
+ * unless its status has changed. Entries of the declared `lists` are paired with the live ones by their keys, and those
+ * of other lists by position.
  */
 export function withTransitionTimes(wanted: Fields, live: Fields, now: string, lists: StatusLists = {}): Fields {
   const paired = Object.entries(lists).map(([name, { keys, owner }]) => {
@@ -54,8 +54,8 @@ function dated(condition: Fields, live: unknown, now: string): Fields {
 }
 
 /**
- * Whether a managedFields entry (FieldsV1) owns these fields and no other: then nothing of an older patch is left behind.
- * Looks into maps only; of conditions it counts the entries.
+ * Whether a managedFields entry (FieldsV1) owns exactly these fields, so that none is left from an older patch. It
+ * descends into maps only, and compares conditions by their number.
  */
 export function ownsExactly(owned: unknown, wanted: Fields): boolean {
   const names = ownedNames(owned);
@@ -70,7 +70,7 @@ function ownsValue(owned: unknown, value: unknown): boolean {
   return isFields(owned) && Object.keys(owned).filter((key) => key.startsWith('k:')).length === value.length;
 }
 
-/** Names of the fields that a level of FieldsV1 lists. */
+/** The field names at one level of a FieldsV1. */
 export function ownedNames(owned: unknown): readonly string[] {
   if (!isFields(owned)) return [];
   return Object.keys(owned).flatMap((key) => (key.startsWith('f:') ? key.slice(2) : []));

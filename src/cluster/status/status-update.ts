@@ -39,13 +39,15 @@ export class StatusUpdate {
     return !ownsExactly(this.#shared.omit(JSON.parse(this.live.owned ?? '{}') as Fields, 'f:'), exclusive);
   }
 
-  /** Undefined gives up every field. */
+  /** The status to apply. Undefined releases every field. */
   get status(): Fields | undefined {
     const status = { ...this.#dated, ...this.#shared.merge(this.#dated, this.#current) };
     return this.wanted === undefined && Object.keys(status).length === 0 ? undefined : status;
   }
 
-  /** Shared lists belong to whoever wrote last, so taking them is routine. The resourceVersion protects their entries. */
+  /**
+   * A shared list belongs to its last writer, so forcing is routine. The resourceVersion protects the others' entries.
+   */
   get hasOnlySharedLists(): boolean {
     const names = Object.keys(this.status ?? {});
     return names.length > 0 && names.every((name) => this.#shared.has(name));
@@ -57,7 +59,7 @@ export class StatusUpdate {
     return fields.length > 0 && fields.every((field) => this.#shared.has(field.replace(/^\.status\./, '')));
   }
 
-  /** Takes the answer to the write, since the watch may already show another client's later change. */
+  /** Uses the response to the write, since the watch may already show another client's later change. */
   written(answer: unknown): Written {
     const status = isFields(answer) ? answer['status'] : undefined;
     return { wanted: this.#wantedDigest, stored: digest(JSON.stringify(status ?? {})) };
@@ -72,7 +74,7 @@ function digest(text: string): string {
   return hash('sha256', text, 'base64');
 }
 
-/** The API server's time has no fractions. */
+/** Kubernetes timestamps have no fractions of a second. */
 function timestamp(): string {
   return new Date().toISOString().replace(/\.\d+Z$/, 'Z');
 }

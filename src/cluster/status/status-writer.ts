@@ -18,59 +18,63 @@ export type StatusResult = 'written' | 'forced' | 'gone' | 'failed';
 
 export interface StatusWriterOptions {
   readonly client: Pick<ApiClient, 'json'>;
-  /** Resources whose objects components patch. */
+  /** The resources whose status the components patch. */
   readonly targets: readonly Pick<WatchedResource, 'alias' | 'apiVersion' | 'kind' | 'resource' | 'statusLists'>[];
-  /** Field manager: of this installation alone, since what it owns without wanting it is removed. */
+  /**
+   * The field manager. It must be unique to this installation, because fields that it owns but does not want are
+   * removed.
+   */
   readonly manager: string;
   readonly log: Logger;
   readonly onResult?: (result: StatusResult) => void;
-  /** Fields of this object had to be taken from another manager. */
+  /** Called when fields had to be taken from another manager. */
   readonly onConflict?: (ref: ObjectRef, uid: string, problem: string) => void;
 }
 
 interface LastWrite extends Written {
   /** `performance.now()`. */
   readonly at: number;
-  /** How often in a row the same status had to be written again soon. */
+  /** How many consecutive writes restored the same status, each within `CONFLICT_PAUSE_MS` of the last. */
   readonly restores: number;
 }
 
-/** Written at once; API Priority and Fairness does the rest. */
 const WIDTH = 4;
-/** Tries of one status before it has to wait for `REST_MS`, or for a change. */
+/** After this many attempts, a status waits for `LONG_RETRY_MS`. */
 const MAX_TRIES = 5;
 const REST_MS = 300_000;
-/** Whoever writes the same fields again and again is not answered faster. */
+/**
+ * The pause after taking fields from another manager, so that two controllers do not overwrite each other in a loop.
+ */
 const QUARREL_MS = 60_000;
-/** A client that keeps removing our entries from a shared list is answered at once this often, then with a backoff. */
+/**
+ * If a client keeps removing our entries from a shared list, they are restored at once this often, then with back-off.
+ */
 const IMMEDIATE_RESTORES = 3;
-/** Not after these: the next try would end alike. */
+/** An immediate retry would fail in the same way. */
 const HOPELESS: ReadonlySet<number> = new Set([400, 405, 415, 422]);
 
 /**
- * Writes what components want to stand in the status of their objects, by server-side apply to the status subresource, and
- * only what does not stand there yet. It follows the objects and the coordinator at all times, and writes while it leads.
+ * Writes the components' status patches by server-side apply, where they differ from the live status. It tracks objects
+ * and renders at all times, but writes only while this replica leads.
  */
 export class StatusWriter {
   readonly #cache = new StatusCache((key) => this.#live.get(key)?.generation);
   readonly #live: LiveStatuses;
   readonly #targets: ReadonlyMap<string, StatusWriterOptions['targets'][number]>;
   readonly #dirty = new Set<string>();
-  /** Objects that have to wait. `performance.now()`. */
+  /** The objects whose next write is delayed. `until` is a `performance.now()` time. */
   readonly #waits = new Map<string, { readonly until: number; readonly tries: number; readonly backoff: Backoff }>();
   readonly #written = new Map<string, LastWrite>();
   readonly #notifier = new Notifier();
   readonly #said = new LogDeduplicator();
   #pausedUntil = 0;
-  /** The last one. What still hangs of one before it changes nothing in it. */
+  /** The latest term. */
   #term: AbortSignal | undefined;
 
   constructor(private readonly options: StatusWriterOptions) {
     this.#targets = new Map(options.targets.map((target) => [target.alias, target]));
     this.#live = new LiveStatuses(new Set(this.#targets.keys()), options.manager);
   }
-
-  // --- What there is, and what is wanted
 
   listed(part: ListedPart, changes: readonly ObjectChange[]): void {
     this.#look(this.#live.listed(part, changes));
@@ -85,7 +89,7 @@ export class StatusWriter {
     return this.#live.get(refKey(ref))?.uid;
   }
 
-  /** `awaitsResources`: no success is told before `deployed`. */
+  /** With `awaitsResources`, no success is reported before `deployed` is called. */
   accepted(effects: EffectNews, quarantined: readonly ObjectRef[], awaitsResources = false): void {
     this.#look(this.#cache.accepted(effects, quarantined, awaitsResources));
   }
@@ -111,14 +115,12 @@ export class StatusWriter {
     this.#look(this.#cache.notApplied(refs));
   }
 
-  /** A follower looks at everything once it leads. */
+  /** A follower skips this, and checks every object when it becomes the leader. */
   #look(keys: readonly string[]): void {
     if (this.#term?.aborted !== false || keys.length === 0) return;
     for (const key of keys) this.#dirty.add(key);
     this.#notifier.notify();
   }
-
-  // --- Writing
 
   /** Writes until the term ends. Never rejects. */
   async lead(term: AbortSignal): Promise<void> {
@@ -141,7 +143,7 @@ export class StatusWriter {
     for (const key of this.#dirty) {
       if ((this.#waits.get(key)?.until ?? 0) > now) continue;
       this.#dirty.delete(key);
-      // Most are as they should be: only those count that need a call.
+      // Most statuses are up to date. Only those that need a write count towards the batch.
       const update = this.#missing(key);
       if (update !== undefined && due.push([key, update]) === WIDTH) break;
     }
@@ -155,7 +157,7 @@ export class StatusWriter {
     return Math.max(0, this.#pausedUntil - now, next - now);
   }
 
-  /** What has to be applied: undefined where nothing has. */
+  /** The update to apply, or undefined if the status is up to date. */
   #missing(key: string): StatusUpdate | undefined {
     const live = this.#live.get(key);
     if (live === undefined) {
@@ -212,8 +214,8 @@ export class StatusWriter {
   }
 
   /**
-   * Without fields what we own is given up. The resourceVersion keeps the status from an object that has replaced this one:
-   * the status subresource of a custom resource ignores the uid. It also keeps a concurrent change of a shared list.
+   * Applying no status releases our fields. The resourceVersion protects an object that has replaced this one, since
+   * the status subresource of a custom resource ignores the uid. It also protects concurrent changes to a shared list.
    */
   async #patch({ live, status }: StatusUpdate, isForced: boolean, signal: AbortSignal): Promise<unknown> {
     const { ref, uid, version } = live;
@@ -241,7 +243,7 @@ export class StatusWriter {
 
   #failed(key: string, ref: ObjectRef, error: unknown): void {
     const status = error instanceof ApiError ? error.status : undefined;
-    // Deleted meanwhile; the watch will say so.
+    // The object was deleted. The watch will report that.
     if (status === 404) return this.options.onResult?.('gone');
     const { tries = 0, backoff = new Backoff() } = this.#waits.get(key) ?? {};
     const asked = error instanceof ApiError ? (error.retryAfterMs ?? 0) : 0;

@@ -8,7 +8,7 @@ export interface FollowedObject {
   /** Plural of the REST path. */
   readonly resource: string;
   readonly name: string;
-  /** Undefined: the object is one of the cluster's own. */
+  /** Undefined for a cluster-scoped object. */
   readonly namespace?: string;
 }
 
@@ -16,13 +16,13 @@ export interface FollowOptions<T> {
   readonly client: ApiClient;
   readonly object: FollowedObject;
   readonly log: Logger;
-  /** What its user can't do before it was listed, for the log. */
+  /** For the log: what does not work until the object is listed. */
   readonly untilListed: string;
-  /** Called with each version, and with undefined where there is none (any more). Must not throw. */
+  /** Called with each revision, and with undefined if the object does not exist. Must not throw. */
   readonly onObject: (object: T | undefined) => void;
 }
 
-/** A reflector of one object by its name. It is to be started and closed by the caller. */
+/** A reflector for one named object. The caller starts and closes it. */
 export function followObject<T>({ client, object, log, untilListed, onObject }: FollowOptions<T>): Reflector {
   const { apiVersion, kind, resource, name, namespace } = object;
   const parsed = (text: string | undefined): T | undefined =>
@@ -33,7 +33,7 @@ export function followObject<T>({ client, object, log, untilListed, onObject }: 
     untilListed,
     resource: {
       ...{ alias: `${resource}/${name}`, apiVersion, kind, resource, optional: false },
-      // With a selector by name, a role that names the object is enough for list and watch.
+      // With this selector, a Role with `resourceNames` is enough for list and watch.
       fieldSelector: `metadata.name=${name}`,
       ...(namespace === undefined ? {} : { namespace }),
     },

@@ -14,7 +14,7 @@ import { hasApplied } from './absence.js';
 import { Reflector, type ReflectorOptions } from './reflector.js';
 import { messageOf } from '../../util/system-error.js';
 
-/** Calls for objects of on-demand stores at once: as many as an API server answers without holding others up. */
+/** Concurrent reads for on-demand stores. More would delay the API server's other clients. */
 const READS_AT_ONCE = 16;
 
 export interface KubeClusterOptions extends Pick<ReflectorOptions, 'silenceMs' | 'absentMs'> {
@@ -22,14 +22,11 @@ export interface KubeClusterOptions extends Pick<ReflectorOptions, 'silenceMs' |
   readonly applied?: readonly WatchedResource[];
 }
 
-/**
- * Everything that a configuration watches, from a real API server (docs/architecture.md#modes). The objects are the render thread's alone, and
- * the client is its owner's.
- */
+/** Watches the resources of a configuration on an API server. It keeps no objects, and does not close the client. */
 export class KubeCluster implements Cluster {
   #reflectors: readonly Reflector[] = [];
   readonly #closing = new AbortController();
-  /** By alias: why an object of an on-demand store can't be read now. */
+  /** By alias: why reads for an on-demand store are failing. */
   readonly #unread = new Map<string, string>();
 
   constructor(
@@ -81,7 +78,7 @@ export class KubeCluster implements Cluster {
     return { ...ref, text: object === undefined ? undefined : JSON.stringify(object) };
   }
 
-  /** Lists again what a lost thread has had. Resources that no thread was told of yet come by their own first list. */
+  /** Relists for a replacement render thread. Resources that are not listed yet arrive with their first list. */
   async objects(): Promise<readonly ObjectChange[]> {
     const told = this.#reflectors.filter(({ isListed }) => isListed);
     return (await Promise.all(told.map((reflector) => this.#listed(reflector)))).flat();
@@ -148,14 +145,14 @@ export class KubeCluster implements Cluster {
 
 interface Question<T> {
   ask(): Promise<T>;
-  /** Whether this is an answer, too: there is none. */
+  /** Whether the error means that the object or resource does not exist. */
   isAbsence(error: unknown): boolean;
   onFailure?(problem: string): void;
 }
 
 /**
- * Goes on until it has the answer: a thread with a part of the objects would render a part of the configuration. Undefined:
- * there is none. Rejects only when the signal aborts.
+ * Retries without limit, because a thread that lacks some objects would render an incomplete configuration. Returns
+ * undefined for an absence. Rejects only when the signal aborts.
  */
 async function untilAnswered<T>(signal: AbortSignal, question: Question<T>): Promise<T | undefined> {
   for (const backoff = new Backoff(); ;) {
@@ -170,7 +167,7 @@ async function untilAnswered<T>(signal: AbortSignal, question: Question<T>): Pro
   }
 }
 
-/** One for each namespace that it is narrowed to: nobody has to be allowed to read the others. */
+/** One target for each configured namespace, so that no cluster-wide permission is needed. */
 function targetsOf(resource: WatchedResource): readonly ListTarget[] {
   return resource.namespaces?.map((namespace) => ({ ...resource, namespace })) ?? [resource];
 }

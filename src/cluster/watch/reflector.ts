@@ -19,7 +19,7 @@ import { servedVersion } from './absence.js';
 import { linesOf } from './watch-lines.js';
 
 export interface ReflectorSink {
-  /** What is followed has exactly these objects. */
+  /** Replaces all objects of this part. */
   listed(part: ListedPart, changes: readonly ObjectChange[]): void;
   changed(changes: readonly ObjectChange[]): void;
 }
@@ -29,15 +29,15 @@ export interface ReflectorOptions {
   readonly client: ApiClient;
   readonly sink: ReflectorSink;
   readonly log: Logger;
-  /** A watch that has sent nothing for so long is given up; default: the client's. */
+  /** A watch that is silent for this long is reopened. The default is the client's. */
   readonly silenceMs?: number;
-  /** How often an optional resource that the server does not know is looked for. */
+  /** How often to check whether an absent optional resource has appeared. */
   readonly absentMs?: number;
-  /** What can't be done before the resource was listed, for the log. */
+  /** For the log: what does not work until the resource is listed. */
   readonly untilListed?: string;
   /** Whether the resources that this one requires are present. Call `restart` when the answer may have changed. */
   readonly isRequirementMet?: () => boolean;
-  /** Whether a 403 may count as absence. Never asked while objects are held. */
+  /** Whether a 403 may count as absence. It is not called while the resource is listed and present. */
   readonly mayBeForbidden?: (signal: AbortSignal) => Promise<boolean>;
   readonly onPresenceChange?: () => void;
 }
@@ -52,19 +52,18 @@ interface WatchEvent {
   };
 }
 
-/** client-go's: each watch ends by itself after 5 to 10 minutes, so that load spreads over API servers. */
+/** As in client-go, each watch ends after 5 to 10 minutes, which spreads the load over API servers. */
 const WATCH_SECONDS = { least: 300, more: 300 } as const;
-/** A watch that ends sooner, and without a word, is not opened again at once. */
+/** A watch that ends sooner without any data counts as a failure, so it is reopened with back-off. */
 const HASTE_MS = 1_000;
-/** Whoever has installed a CustomResourceDefinition looks for what comes of it. */
+/** Short, because a user who installs a CustomResourceDefinition expects a prompt effect. */
 const ABSENT_MS = 10_000;
-/** Failures in a row after which it is an error and no mere hiccup. */
+/** From this many consecutive failures on, they are logged as errors. */
 const LOUD_AFTER = 3;
 
 /**
- * Keeps one resource's objects as the API server has them: one list, then a watch from its revision on, and again a list
- * when the server has forgotten that revision, or is behind it (modelled on client-go's reflector.go). It holds no objects
- * itself.
+ * Lists one resource and then watches it, like client-go's reflector. It lists again if the server has compacted the
+ * last revision or is behind it. Objects go to the sink and are not kept.
  */
 export class Reflector {
   #version: string | undefined;
@@ -91,7 +90,7 @@ export class Reflector {
     return this.#target;
   }
 
-  /** `services`, or `services of edge` where one namespace is followed. */
+  /** `services`, or `services of edge` for a single namespace. */
   get label(): string {
     const { alias, namespace } = this.target;
     return namespace === undefined ? alias : `${alias} of ${namespace}`;
@@ -102,12 +101,12 @@ export class Reflector {
     return this.#listed;
   }
 
-  /** The server does not know the resource, which is optional. */
+  /** Whether the resource is optional and not served, forbidden, or dependent on an absent one. */
   get isAbsent(): boolean {
     return this.#absence !== undefined;
   }
 
-  /** Why it does not follow the server now, and what to do where that is known; undefined while it does. */
+  /** Why the list or watch is failing, with the fix if one is known. */
   get problem(): string | undefined {
     return this.#problem === undefined || this.#fix === undefined ? this.#problem : `${this.#problem}; ${this.#fix}`;
   }
@@ -242,7 +241,7 @@ export class Reflector {
       silenceMs,
     );
     const opened = performance.now();
-    // A watch that stays open works, even if no event or bookmark ever comes.
+    // A watch that stays open counts as a success, even without events or bookmarks.
     const established = setTimeout(() => this.#worked(), HASTE_MS);
     let isSilent = true;
     try {
@@ -252,7 +251,7 @@ export class Reflector {
         this.#worked();
       }
     } catch (error) {
-      // To have nothing to say is no failure: where the server is gone, the next watch can't be opened.
+      // Silence is not a failure. If the server is gone, opening the next watch fails.
       if (systemErrorCode(error) !== 'UND_ERR_BODY_TIMEOUT') throw error;
       return this.#worked();
     } finally {
@@ -261,7 +260,7 @@ export class Reflector {
     if (isSilent && performance.now() - opened < HASTE_MS) throw new Error('the watch ended as soon as it was opened');
   }
 
-  /** What can't be read may have been any event: only a list tells what the objects are now. */
+  /** An unreadable line may have been any event, so it forces a relist. */
   #parsed(line: string): WatchEvent {
     try {
       return JSON.parse(line) as WatchEvent;
@@ -276,7 +275,7 @@ export class Reflector {
     try {
       for (const event of events) changes.push(...this.#changesOf(event));
     } finally {
-      // What came before a bad event counts: the revision has moved past it.
+      // Deliver the events before a bad one, because the revision has moved past them.
       if (changes.length > 0) this.options.sink.changed(changes);
     }
   }
@@ -291,7 +290,7 @@ export class Reflector {
     return [{ alias, namespace, name, text: type === 'DELETED' ? undefined : objectText(this.target, object) }];
   }
 
-  /** Events of one resource come with ascending revisions; a stream that goes back has lost its order, and is given up. */
+  /** The revisions in a watch ascend. One that goes back forces a relist. */
   #isRepeated(version: string): boolean {
     if (!isNumber(version) || !isNumber(this.#version ?? '')) return false;
     const [next, held] = [BigInt(version), BigInt(this.#version ?? '')];

@@ -1,13 +1,10 @@
 import { StringDecoder } from 'node:string_decoder';
 import type { Readable } from 'node:stream';
 
-/** An API object has at most 3 MiB as a request; anything far beyond is no watch event. */
+/** The API server limits a request to 3 MiB, so no valid event comes near this. */
 const MAX_LINE = 32 * 1024 * 1024;
 
-/**
- * The whole lines of a stream, those of one chunk together. Throws when the stream ends inside a line: half an event is
- * never taken for one.
- */
+/** Yields the complete lines of each chunk. Throws if the stream ends in the middle of a line. */
 export async function* linesOf(stream: Readable): AsyncGenerator<readonly string[], void> {
   const decoder = new StringDecoder('utf8');
   let rest = '';
