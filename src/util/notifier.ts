@@ -1,16 +1,16 @@
 /** Wakes one waiting loop. A notification that arrives before the wait ends that wait at once. */
 export class Notifier {
-  #rung = false;
+  #notified = false;
   #wake: () => void = () => undefined;
 
   notify(): void {
-    this.#rung = true;
+    this.#notified = true;
     this.#wake();
   }
 
   /** Resolves on a notification, after `ms`, or when the signal aborts. Never rejects. */
   async wait(ms: number, signal: AbortSignal): Promise<void> {
-    if (!this.#rung && !signal.aborted) {
+    if (!this.#notified && !signal.aborted) {
       await new Promise<void>((resolve) => {
         const finish = (): void => {
           clearTimeout(timer);
@@ -22,6 +22,6 @@ export class Notifier {
         this.#wake = finish;
       });
     }
-    this.#rung = false;
+    this.#notified = false;
   }
 }

@@ -64,7 +64,7 @@ export function isOurs({ metadata }: LiveObject, lineage: string): boolean {
   return (
     metadata.labels?.[LINEAGE_LABEL] === lineage &&
     metadata.managedFields?.some(
-      (entry) => entry.manager === FIELD_MANAGER && entry.operation === 'Apply' && isOfMark(entry),
+      (entry) => entry.manager === FIELD_MANAGER && entry.operation === 'Apply' && ownsLabel(entry),
     ) === true
   );
 }
@@ -73,7 +73,7 @@ export function isOurs({ metadata }: LiveObject, lineage: string): boolean {
 export function isReplacedCopy({ metadata }: LiveObject, lineage: string): boolean {
   return (
     metadata.labels?.[LINEAGE_LABEL] === lineage &&
-    metadata.managedFields?.some((entry) => entry.manager === REPLACE_MANAGER && isOfMark(entry)) === true
+    metadata.managedFields?.some((entry) => entry.manager === REPLACE_MANAGER && ownsLabel(entry)) === true
   );
 }
 
@@ -89,7 +89,7 @@ export function adoptionPatch({ metadata }: LiveObject, apiVersion: string): obj
   return { metadata: { resourceVersion, managedFields: [...others, ours] } };
 }
 
-function isOfMark({ fieldsV1 }: ManagedFields): boolean {
+function ownsLabel({ fieldsV1 }: ManagedFields): boolean {
   const labels = fieldsV1?.['f:metadata']?.['f:labels'] ?? {};
   return Object.hasOwn(labels, `f:${LINEAGE_LABEL}`);
 }

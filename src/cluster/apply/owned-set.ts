@@ -35,7 +35,7 @@ interface StoredSet {
 const FORMAT = 'rendergate.dev/owned/v1';
 const FIELD = 'owned.json.gz';
 /** An annotation that is unique to each write. It identifies a write whose response was lost. */
-const WRITE = 'rendergate.dev/write';
+const WRITE_ID = 'rendergate.dev/write';
 /** The API server takes 1 MiB; at about 50 bytes an object that is some 20,000 objects. */
 const MAX_BYTES = 1024 * 1024 - 4096;
 
@@ -55,9 +55,9 @@ export class OwnedSet {
 
   /** Throws if the record is unreadable. Nothing may be applied without it. */
   async read(signal: AbortSignal): Promise<OwnedRecord> {
-    const held = await this.#held(signal);
-    this.#resourceVersion = held?.metadata.resourceVersion;
-    const packed = held?.binaryData?.[FIELD];
+    const current = await this.#get(signal);
+    this.#resourceVersion = current?.metadata.resourceVersion;
+    const packed = current?.binaryData?.[FIELD];
     this.#stored = packed === undefined ? '' : (await unzip(Buffer.from(packed, 'base64'))).toString('utf8');
     return this.#stored === '' ? { objects: new Map(), sources: new Map() } : parsed(this.#stored);
   }
@@ -76,7 +76,7 @@ export class OwnedSet {
     this.#stored = text;
   }
 
-  async #held(signal: AbortSignal): Promise<StoredSet | undefined> {
+  async #get(signal: AbortSignal): Promise<StoredSet | undefined> {
     const call = { path: this.#path(this.#name), signal };
     return (await retriedCall<StoredSet>(this.options.client, call).catch(ignoreMissing))?.value;
   }
@@ -84,7 +84,7 @@ export class OwnedSet {
   async #put(packed: string, signal: AbortSignal): Promise<void> {
     const version = this.#resourceVersion;
     const labels = { 'app.kubernetes.io/managed-by': 'rendergate' };
-    const annotations = { [WRITE]: randomUUID() };
+    const annotations = { [WRITE_ID]: randomUUID() };
     const revision = version === undefined ? {} : { resourceVersion: version };
     const metadata = { name: this.#name, labels, annotations, ...revision };
     const body = { apiVersion: 'v1', kind: 'ConfigMap', metadata, binaryData: { [FIELD]: packed } };
@@ -94,17 +94,17 @@ export class OwnedSet {
         : ({ method: 'PUT', path: this.#path(this.#name) } as const)),
       ...{ query: { fieldManager: FIELD_MANAGER }, body, signal },
     };
-    const stored = await this.#written(call, annotations[WRITE]);
+    const stored = await this.#send(call, annotations[WRITE_ID]);
     this.#resourceVersion = stored.metadata.resourceVersion;
   }
 
   /** A retry gets a conflict if the first attempt succeeded but its response was lost. The write's id detects that. */
-  async #written(call: ApiCall & { readonly signal: AbortSignal }, mark: string): Promise<StoredSet> {
+  async #send(call: ApiCall & { readonly signal: AbortSignal }, writeId: string): Promise<StoredSet> {
     try {
       return (await retriedCall<StoredSet>(this.options.client, call)).value;
     } catch (error) {
-      const held = hasStatus(error, 409) ? await this.#held(call.signal) : undefined;
-      if (held?.metadata.annotations?.[WRITE] === mark) return held;
+      const current = hasStatus(error, 409) ? await this.#get(call.signal) : undefined;
+      if (current?.metadata.annotations?.[WRITE_ID] === writeId) return current;
       throw error;
     }
   }

@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { covers } from './certificate-pair.js';
 import { issueCertificate } from './issue-certificate.js';
-import { anchorOf, expiryOf, goodUntil, type TlsContent } from './tls-secret.js';
+import { anchorOf, expiryOf, validUntil, type TlsContent } from './tls-secret.js';
 
 export interface RotationOptions {
   /** DNS names and addresses of new certificates. */
@@ -50,23 +50,23 @@ export class Rotation {
   async step(view: RotationView): Promise<RotationStep> {
     const { stored, held, now } = view;
     const base = [stored, held].find(
-      (content) => content !== undefined && this.#leftMs(content, content.pair, now) > 0,
+      (content) => content !== undefined && this.#remainingMs(content, content.pair, now) > 0,
     );
-    if (base === undefined) return this.#fromNothing(stored, now);
+    if (base === undefined) return this.#replaceAtOnce(stored, now);
     // The Secret was deleted or damaged. Restore the served pair and rotate from it, so that no handshake fails.
     if (base !== stored) return this.#announce(base, view);
     const renewMs = this.options.lifetimeMs * RENEW_AT;
     const { next, bundle } = base;
-    if (next !== undefined && this.#leftMs(base, next, now) > renewMs) return this.#swapWhenTrusted(base, next, view);
-    const restMs = this.#leftMs(base, base.pair, now) - renewMs;
+    if (next !== undefined && this.#remainingMs(base, next, now) > renewMs) return this.#swapWhenTrusted(base, next, view);
+    const restMs = this.#remainingMs(base, base.pair, now) - renewMs;
     if (restMs <= 0) return this.#announce(base, view);
     if (next !== undefined || bundle.length > 1) return this.#retireWhenUnused(base, view);
     return { kind: 'wait', ms: restMs };
   }
 
   /** No valid pair exists, so every handshake fails already and there is no reason to wait for propagation. */
-  async #fromNothing(stored: TlsContent | undefined, now: number): Promise<RotationStep> {
-    if (stored?.next !== undefined && this.#leftMs(stored, stored.next, now) > 0)
+  async #replaceAtOnce(stored: TlsContent | undefined, now: number): Promise<RotationStep> {
+    if (stored?.next !== undefined && this.#remainingMs(stored, stored.next, now) > 0)
       return { kind: 'write', what: 'replaced by the next one', content: swapped(stored, stored.next) };
     const { cert, key, ca } = await this.#issue(now);
     return { kind: 'write', what: 'issued', content: { pair: { cert, key }, bundle: [ca] } };
@@ -92,13 +92,13 @@ export class Rotation {
     const isTrusted = bundle === undefined || anchorOf(next.cert, bundle) !== undefined;
     if (isTrusted && this.#hasWaited(`swap ${next.cert}`, elapsed))
       return { kind: 'write', what: 'swapped', content: swapped(base, next) };
-    if (isTrusted) return this.#waitOn();
+    if (isTrusted) return this.#poll();
     this.#waitsFor = undefined;
-    return { ...this.#waitOn(), untrusted: true };
+    return { ...this.#poll(), untrusted: true };
   }
 
   #retireWhenUnused({ pair, bundle }: TlsContent, { elapsed }: RotationView): RotationStep {
-    if (!this.#hasWaited(`retire ${bundle.join('')}`, elapsed)) return this.#waitOn();
+    if (!this.#hasWaited(`retire ${bundle.join('')}`, elapsed)) return this.#poll();
     const own = anchorOf(pair.cert, bundle);
     return { kind: 'write', what: 'old CA retired', content: { pair, bundle: own === undefined ? bundle : [own] } };
   }
@@ -109,12 +109,12 @@ export class Rotation {
     return elapsed - this.#since >= this.options.propagationMs;
   }
 
-  #waitOn(): RotationStep & { readonly kind: 'wait' } {
+  #poll(): RotationStep & { readonly kind: 'wait' } {
     return { kind: 'wait', ms: this.options.propagationMs / 10 };
   }
 
-  #leftMs({ bundle }: TlsContent, pair: TlsContent['pair'], now: number): number {
-    const until = goodUntil(pair, bundle);
+  #remainingMs({ bundle }: TlsContent, pair: TlsContent['pair'], now: number): number {
+    const until = validUntil(pair, bundle);
     if (until === undefined || !covers(new X509Certificate(pair.cert), this.options.calledName)) return 0;
     return until - now;
   }

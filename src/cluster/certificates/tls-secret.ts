@@ -71,7 +71,7 @@ export function anchorOf(cert: string, bundle: readonly string[]): string | unde
 }
 
 /** When the certificate or its CA expires, in milliseconds since 1970. Undefined for an invalid or untrusted pair. */
-export function goodUntil({ cert, key }: CertificatePair, bundle: readonly string[]): number | undefined {
+export function validUntil({ cert, key }: CertificatePair, bundle: readonly string[]): number | undefined {
   if (checkPair({ cert, key }).kind !== 'ok') return undefined;
   const anchor = anchorOf(cert, bundle);
   return anchor === undefined ? undefined : Math.min(expiryOf(cert), expiryOf(anchor));

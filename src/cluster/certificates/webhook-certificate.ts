@@ -46,7 +46,7 @@ const YEAR_MS = 365 * 24 * 60 * 60 * 1000;
 /** Twice the time that it takes to detect a dead watch. */
 const PROPAGATION_MS = 5 * 60 * 1000;
 /** The leader checks for expiry at least this often. */
-const LOOK_MS = 60_000;
+const RECHECK_MS = 60_000;
 
 /**
  * The webhook's certificate, kept in a Secret that all replicas share. Each replica watches it and keeps the last valid
@@ -61,13 +61,13 @@ export class WebhookCertificate {
   readonly #reflector: Reflector;
   readonly #closing = new AbortController();
   readonly #changed = new Notifier();
-  readonly #said = new LogDeduplicator();
+  readonly #logged = new LogDeduplicator();
   #stored: TlsSecret | undefined;
-  #held: TlsContent | undefined;
+  #served: TlsContent | undefined;
   #leading: Promise<void> = Promise.resolve();
-  #toReady: (pair: CertificatePair) => void = () => undefined;
+  #resolveReady: (pair: CertificatePair) => void = () => undefined;
   /** Resolves with the first usable pair. That can take long, because a leader may have to issue it first. */
-  readonly ready = new Promise<CertificatePair>((resolve) => (this.#toReady = resolve));
+  readonly ready = new Promise<CertificatePair>((resolve) => (this.#resolveReady = resolve));
 
   constructor(options: WebhookCertificateOptions) {
     this.#options = {
@@ -81,27 +81,27 @@ export class WebhookCertificate {
     this.#reflector = followObject<TlsSecret>({
       ...{ client, log, untilListed: 'without a known certificate no review is answered' },
       object: { apiVersion: 'v1', kind: 'Secret', resource: 'secrets', name: secret, namespace },
-      onObject: (stored) => this.#take(stored),
+      onObject: (stored) => this.#onSecret(stored),
     });
   }
 
   /** The pair in use. */
   get pair(): CertificatePair | undefined {
-    return this.#held?.pair;
+    return this.#served?.pair;
   }
 
   /** For /readyz: why there is no pair yet, and how to fix it. */
   get whyNone(): string {
     const { isListed, problem } = this.#reflector;
     if (!isListed) return `Secret ${this.#secretName} is not read yet: ${problem ?? 'it is being listed'}`;
-    const unusable = this.#stored === undefined ? undefined : this.#said.standing('content');
-    const standing = this.#said.standing('write') ?? unusable;
+    const unusable = this.#stored === undefined ? undefined : this.#logged.standing('content');
+    const standing = this.#logged.standing('write') ?? unusable;
     return `Secret ${this.#secretName}: ${standing ?? 'the leader creates it; a replica can become leader once it has listed all resources'}`;
   }
 
   /** The CAs to trust, as PEM. If the Secret has no ca.crt, it is empty and the system's CAs apply. */
   get caBundle(): string | undefined {
-    return this.#held?.bundle.join('');
+    return this.#served?.bundle.join('');
   }
 
   start(): void {
@@ -119,21 +119,21 @@ export class WebhookCertificate {
     await Promise.all([this.#reflector.close(), this.#leading]);
   }
 
-  #take(stored: TlsSecret | undefined): void {
+  #onSecret(stored: TlsSecret | undefined): void {
     this.#stored = stored;
     this.#changed.notify();
-    if (stored === undefined) return this.#missing();
+    if (stored === undefined) return this.#logMissing();
     const content = contentOf(stored);
-    const problem = this.#problemOf(stored, content) ?? this.#handOver(content);
-    if (problem === undefined) this.#said.over('content');
-    else if (this.#said.isNews('content', problem)) this.#notUsed(stored, problem);
+    const problem = this.#problemOf(stored, content) ?? this.#activate(content);
+    if (problem === undefined) this.#logged.over('content');
+    else if (this.#logged.isNews('content', problem)) this.#logUnusable(stored, problem);
   }
 
-  #missing(): void {
+  #logMissing(): void {
     const { log } = this.#options;
-    if (!this.#said.isNews('content', 'missing')) return;
+    if (!this.#logged.isNews('content', 'missing')) return;
     const fields = { secret: this.#secretName, next: 'the leader creates one' };
-    if (this.#held === undefined) log.info(fields, 'waiting for the TLS Secret');
+    if (this.#served === undefined) log.info(fields, 'waiting for the TLS Secret');
     else log.warn(fields, 'the TLS Secret was deleted: its last good pair stays in use');
   }
 
@@ -148,12 +148,12 @@ export class WebhookCertificate {
     return undefined;
   }
 
-  #notUsed(stored: TlsSecret, problem: string): void {
+  #logUnusable(stored: TlsSecret, problem: string): void {
     const isOwn = ownerOf(stored) === 'rendergate';
     const fields = {
       secret: this.#secretName,
       problem,
-      effect: this.#held === undefined ? 'no review is answered over TLS' : 'the last good pair stays in use',
+      effect: this.#served === undefined ? 'no review is answered over TLS' : 'the last good pair stays in use',
       fix: isOwn
         ? 'none needed: the leader replaces it'
         : 'put a valid certificate and its key there, or delete the Secret and the leader creates one',
@@ -162,22 +162,22 @@ export class WebhookCertificate {
   }
 
   /** Passes changed content to `onPair`. Returns the error message if that throws. */
-  #handOver(content: TlsContent): string | undefined {
+  #activate(content: TlsContent): string | undefined {
     const { log, onPair } = this.#options;
     const { pair, bundle } = content;
     const isSame =
-      this.#held?.pair.cert === pair.cert && this.#held.pair.key === pair.key && this.caBundle === bundle.join('');
+      this.#served?.pair.cert === pair.cert && this.#served.pair.key === pair.key && this.caBundle === bundle.join('');
     if (isSame) return undefined;
     try {
       onPair(pair, bundle.join(''));
     } catch (error) {
       return messageOf(error);
     }
-    if (this.#held?.pair.cert !== pair.cert) this.#warn(content);
-    this.#held = content;
+    if (this.#served?.pair.cert !== pair.cert) this.#warn(content);
+    this.#served = content;
     const validTo = new Date(expiryOf(pair.cert)).toISOString();
     log.info({ secret: this.#secretName, validTo, authorities: bundle.length }, 'TLS certificate in use');
-    this.#toReady(pair);
+    this.#resolveReady(pair);
     return undefined;
   }
 
@@ -211,20 +211,20 @@ export class WebhookCertificate {
         if (signal.aborted) return;
         waitMs = this.#failed(error, backoff);
       }
-      await this.#changed.wait(Math.min(waitMs, LOOK_MS), signal);
+      await this.#changed.wait(Math.min(waitMs, RECHECK_MS), signal);
     }
   }
 
   /** Returns the delay until the next step. A change of the Secret ends it early. */
   async #step(rotation: Rotation, signal: AbortSignal): Promise<number> {
     const stored = this.#stored;
-    if (!this.#reflector.isListed) return LOOK_MS;
-    if (stored !== undefined && ownerOf(stored) !== 'rendergate') return this.#leaveAlone(stored);
-    this.#said.over('owner');
+    if (!this.#reflector.isListed) return RECHECK_MS;
+    if (stored !== undefined && ownerOf(stored) !== 'rendergate') return this.#logExternal(stored);
+    this.#logged.over('owner');
     const { client, clock, configuration } = this.#options;
     const step = await rotation.step({
       stored: stored === undefined ? undefined : contentOf(stored),
-      held: this.#held,
+      held: this.#served,
       trusted: async () => {
         const bundle = await readRegisteredBundle(client, configuration, signal);
         return bundle === undefined ? undefined : certificatesIn(bundle);
@@ -232,18 +232,18 @@ export class WebhookCertificate {
       now: clock(),
       elapsed: performance.now(),
     });
-    if (step.kind === 'wait') return this.#waited(step);
+    if (step.kind === 'wait') return this.#logWait(step);
     signal.throwIfAborted();
     await this.#write(stored, step.content, signal);
-    this.#said.over('write');
+    this.#logged.over('write');
     this.#options.log.info({ secret: this.#secretName, step: step.what }, 'TLS Secret written');
     // The watch event for this write triggers the next step.
-    return LOOK_MS;
+    return RECHECK_MS;
   }
 
-  #leaveAlone(stored: TlsSecret): number {
+  #logExternal(stored: TlsSecret): number {
     const owner = ownerOf(stored);
-    if (this.#said.isNews('owner', owner)) {
+    if (this.#logged.isNews('owner', owner)) {
       const by = owner === 'cert-manager' ? 'cert-manager' : 'another client (the rendergate label is missing)';
       const fix = 'to have rendergate issue and renew the certificate, delete the Secret';
       this.#options.log.info(
@@ -251,13 +251,13 @@ export class WebhookCertificate {
         'the TLS Secret is managed externally: rendergate serves it but does not renew it',
       );
     }
-    return LOOK_MS;
+    return RECHECK_MS;
   }
 
-  #waited({ ms, untrusted }: RotationStep & { readonly kind: 'wait' }): number {
+  #logWait({ ms, untrusted }: RotationStep & { readonly kind: 'wait' }): number {
     const { log, configuration } = this.#options;
-    if (untrusted === undefined) this.#said.over('untrusted');
-    else if (this.#said.isNews('untrusted', 'yes'))
+    if (untrusted === undefined) this.#logged.over('untrusted');
+    else if (this.#logged.isNews('untrusted', 'yes'))
       log.info({ configuration }, 'the new certificate is used when the webhook configuration trusts its CA');
     return ms;
   }
@@ -287,8 +287,8 @@ export class WebhookCertificate {
     const fix = `give the service account create on Secrets in its namespace, get, list, watch and patch on ${this.#secretName}, and get on the ValidatingWebhookConfiguration ${configuration}`;
     const isRefused = status === 403;
     if (status === 409) log.debug({ problem }, 'the TLS Secret was updated concurrently: reading it again');
-    else if (this.#said.isNews('write', isRefused ? `${problem}; ${fix}` : problem)) {
-      const effect = this.#held === undefined ? 'there is no TLS certificate' : 'the TLS certificate is not renewed';
+    else if (this.#logged.isNews('write', isRefused ? `${problem}; ${fix}` : problem)) {
+      const effect = this.#served === undefined ? 'there is no TLS certificate' : 'the TLS certificate is not renewed';
       log.error({ problem, effect, ...(isRefused ? { fix } : {}) }, 'cannot update the TLS Secret');
     }
     return waitMs;

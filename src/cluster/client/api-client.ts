@@ -29,7 +29,7 @@ const JSON_TYPE = 'application/json';
 const ANSWER_MS = 30_000;
 const CONNECT_MS = 10_000;
 /** Bookmarks, if the server sends them, come once a minute. By default a watch may be silent for two and a half. */
-const WATCHED_TIMES = 5;
+const WATCH_SILENCE_FACTOR = 5;
 
 /** Calls the API server over a keep-alive pool. client-node would open a TLS connection for each call. */
 export class ApiClient {
@@ -44,7 +44,7 @@ export class ApiClient {
   /** Throws if the kubeconfig is missing or unreadable, or lacks the context. */
   constructor({ answerMs = ANSWER_MS, ...source }: ApiClientOptions = {}) {
     this.#answerMs = answerMs;
-    this.silenceMs = answerMs * WATCHED_TIMES;
+    this.silenceMs = answerMs * WATCH_SILENCE_FACTOR;
     const { cluster, user } = loadKubeconfig(source);
     this.#credentials = new CredentialSource({ cluster, user });
     this.#proxyUrl = cluster['proxy-url'];
@@ -60,14 +60,14 @@ export class ApiClient {
   async answer<T>(call: ApiCall): Promise<{ readonly status: number; readonly value: T }> {
     const { statusCode: status, headers, body } = await this.#send(call, this.#answerMs);
     const text = await body.text();
-    if (status >= 400) throw this.#refused(call, status, text, headers);
+    if (status >= 400) throw this.#toError(call, status, text, headers);
     return { status, value: JSON.parse(text) as T };
   }
 
   /** The response body as a stream. It fails after `silenceMs` without data. */
   async stream(call: ApiCall, silenceMs: number): Promise<Readable> {
     const { statusCode, headers, body } = await this.#send(call, silenceMs);
-    if (statusCode >= 400) throw this.#refused(call, statusCode, await body.text(), headers);
+    if (statusCode >= 400) throw this.#toError(call, statusCode, await body.text(), headers);
     return body;
   }
 
@@ -107,7 +107,7 @@ export class ApiClient {
     return response;
   }
 
-  #refused(call: ApiCall, status: number, text: string, headers: Record<string, string | string[] | undefined>): Error {
+  #toError(call: ApiCall, status: number, text: string, headers: Record<string, string | string[] | undefined>): Error {
     const { 'retry-after': after } = headers;
     return apiError(`${call.method ?? 'GET'} ${call.path}`, status, text, Array.isArray(after) ? after[0] : after);
   }

@@ -45,10 +45,10 @@ const MAX_MESSAGE = 300;
 /** The message has the form `GET /apis/...: 403: ingresses is forbidden: ...`. */
 export function apiError(call: string, status: number, body: string, retryAfter?: string): ApiError {
   const seconds = Number(retryAfter);
-  const { said, fields } = parseStatus(body);
+  const { detail, fields } = parseStatus(body);
   return new ApiError(
     status,
-    `${call}: ${status}: ${said.replace(/\s+/g, ' ').trim().slice(0, MAX_MESSAGE)}`,
+    `${call}: ${status}: ${detail.replace(/\s+/g, ' ').trim().slice(0, MAX_MESSAGE)}`,
     retryAfter !== undefined && seconds >= 0 ? seconds * 1_000 : undefined,
     fields,
   );
@@ -59,12 +59,12 @@ interface Status {
   readonly details?: { readonly causes?: readonly { readonly field?: string }[] };
 }
 
-function parseStatus(body: string): { readonly said: string; readonly fields: readonly string[] } {
+function parseStatus(body: string): { readonly detail: string; readonly fields: readonly string[] } {
   try {
     const { message, details } = JSON.parse(body) as Status;
     const fields = (details?.causes ?? []).flatMap(({ field }) => field ?? []);
-    return { said: typeof message === 'string' ? message : body, fields };
+    return { detail: typeof message === 'string' ? message : body, fields };
   } catch {
-    return { said: body, fields: [] };
+    return { detail: body, fields: [] };
   }
 }

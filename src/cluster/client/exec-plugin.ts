@@ -68,6 +68,6 @@ function explainFailure({ installHint }: ExecEntry, error: ExecFileException, st
   if (error.code === 'ENOENT') return `was not found; ${installHint ?? 'install it, or correct exec.command'}`;
   const how =
     error.killed === true ? `timed out after ${TIMEOUT_MS / 1_000} s` : `failed (${error.code ?? error.signal})`;
-  const said = stderr.replace(/\s+/g, ' ').trim().slice(-MAX_STDERR);
-  return said === '' ? how : `${how}: ${said}`;
+  const tail = stderr.replace(/\s+/g, ' ').trim().slice(-MAX_STDERR);
+  return tail === '' ? how : `${how}: ${tail}`;
 }

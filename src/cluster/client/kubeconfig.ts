@@ -23,7 +23,7 @@ export type ClusterEntry = z.infer<typeof CLUSTER>;
 export type UserEntry = z.infer<typeof USER>;
 export type ExecEntry = z.infer<typeof EXEC>;
 
-const TOKEN_OF_POD = '/var/run/secrets/kubernetes.io/serviceaccount/token';
+const SERVICE_ACCOUNT_TOKEN = '/var/run/secrets/kubernetes.io/serviceaccount/token';
 
 /** Go programs write an unset field as null or as an empty string. */
 function optional<T>(schema: z.ZodType<T>): z.ZodOptional<z.ZodType<T | undefined>> {
@@ -173,7 +173,7 @@ function absolute(folder: string, path: string | undefined): string | undefined 
 
 function serviceAccount(): ClusterAccess {
   const config = new KubeConfig();
-  if (existsSync(TOKEN_OF_POD)) config.loadFromCluster();
+  if (existsSync(SERVICE_ACCOUNT_TOKEN)) config.loadFromCluster();
   const cluster = config.getCurrentCluster();
   if (cluster === null)
     throw new Error(
@@ -181,6 +181,6 @@ function serviceAccount(): ClusterAccess {
     );
   return {
     cluster: { server: cluster.server, 'certificate-authority': cluster.caFile },
-    user: { tokenFile: TOKEN_OF_POD },
+    user: { tokenFile: SERVICE_ACCOUNT_TOKEN },
   };
 }

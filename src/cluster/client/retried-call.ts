@@ -39,8 +39,8 @@ export async function retriedCall<T>(
     } catch (error) {
       call.signal.throwIfAborted();
       if (!isPassing(error) || tried >= tries) throw error;
-      const asked = error instanceof ApiError ? error.retryAfterMs : undefined;
-      const waitMs = asked ?? backoffMs({ firstMs, maxMs, jitter: true }, tried);
+      const retryAfterMs = error instanceof ApiError ? error.retryAfterMs : undefined;
+      const waitMs = retryAfterMs ?? backoffMs({ firstMs, maxMs, jitter: true }, tried);
       await delay(Math.min(waitMs, maxMs), undefined, { signal: call.signal });
     }
   }

@@ -125,17 +125,17 @@ export class Leadership {
   async #try(): Promise<void> {
     const began = performance.now();
     try {
-      const outcome = await this.#bounded((signal) => this.#acquireOrRenew(signal), this.#closing.signal);
+      const outcome = await this.#withTimeout((signal) => this.#acquireOrRenew(signal), this.#closing.signal);
       if (outcome === 'held') this.#hold(began);
       if (outcome === 'taken') this.#endTerm(`${this.holder ?? 'another'} holds the lease`);
-      this.#worked();
+      this.#succeeded();
     } catch (error) {
       if (!this.#closing.signal.aborted) this.#failed(error);
     }
   }
 
   /** The timeout leaves room for a second attempt before the term ends. */
-  async #bounded<T>(work: (signal: AbortSignal) => Promise<T>, outer?: AbortSignal): Promise<T> {
+  async #withTimeout<T>(work: (signal: AbortSignal) => Promise<T>, outer?: AbortSignal): Promise<T> {
     const limitMs = this.#timing.renewMs / 2;
     const bound = new AbortController();
     const stop = (): void => bound.abort(outer?.reason);
@@ -191,7 +191,7 @@ export class Leadership {
   /** Returns false if the Lease does not exist. */
   async #read(signal: AbortSignal): Promise<boolean> {
     try {
-      this.#see(await this.#call({ path: this.#path, signal }));
+      this.#observe(await this.#call({ path: this.#path, signal }));
       return true;
     } catch (error) {
       if (hasStatus(error, 404)) return false;
@@ -212,13 +212,13 @@ export class Leadership {
       metadata: { namespace, name },
       spec: this.#claim(),
     };
-    return this.#unlessConflict({ method: 'POST', path: this.#folder, body, signal });
+    return this.#unlessConflict({ method: 'POST', path: this.#collectionPath, body, signal });
   }
 
   /** A PUT to a deleted Lease also returns false. The next attempt creates it. */
   async #unlessConflict(call: ApiCall): Promise<boolean> {
     try {
-      this.#see(await this.#call(call));
+      this.#observe(await this.#call(call));
       return true;
     } catch (error) {
       const isGone = hasStatus(error, 404) && call.method === 'PUT';
@@ -232,17 +232,17 @@ export class Leadership {
   }
 
   /** Any write counts as a renewal. It is timed from when it was observed, which is never too early. */
-  #see(lease: Lease): void {
+  #observe(lease: Lease): void {
     if (lease.metadata.resourceVersion !== this.#lease?.metadata.resourceVersion) this.#seenAt = performance.now();
     this.#lease = lease;
   }
 
-  get #folder(): string {
+  get #collectionPath(): string {
     return `/apis/coordination.k8s.io/v1/namespaces/${encodeURIComponent(this.options.namespace)}/leases`;
   }
 
   get #path(): string {
-    return `${this.#folder}/${encodeURIComponent(this.options.name)}`;
+    return `${this.#collectionPath}/${encodeURIComponent(this.options.name)}`;
   }
 
   #hold(began: number): void {
@@ -271,7 +271,7 @@ export class Leadership {
   /** Reads the holder first, because an aborted request may have taken effect. */
   async #release(): Promise<void> {
     try {
-      await this.#bounded(async (signal) => {
+      await this.#withTimeout(async (signal) => {
         for (let tries = 0; tries < RELEASE_TRIES; tries++) {
           if (!(await this.#read(signal)) || this.holder !== this.options.identity) return;
           const now = microTime();
@@ -285,7 +285,7 @@ export class Leadership {
     }
   }
 
-  #worked(): void {
+  #succeeded(): void {
     if (this.#problem !== undefined) this.options.log.info({ lease: this.#label }, 'lease is reachable again');
     this.#problem = undefined;
   }

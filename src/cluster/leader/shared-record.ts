@@ -41,7 +41,7 @@ export class SharedRecord<T> {
   /** The JSON in the Secret, if known. */
   #stored: string | undefined;
   readonly #changed = new Notifier();
-  readonly #said = new LogDeduplicator();
+  readonly #logged = new LogDeduplicator();
 
   constructor(private readonly options: SharedRecordOptions<T>) {}
 
@@ -92,7 +92,7 @@ export class SharedRecord<T> {
     try {
       await this.#write(term);
       backoff.reset();
-      this.#said.over('failure');
+      this.#logged.over('failure');
       return MAX_TIMER_MS;
     } catch (error) {
       if (!term.aborted) this.#failed(messageOf(error));
@@ -130,7 +130,7 @@ export class SharedRecord<T> {
       const packed = await zip(json);
       if (packed.length <= MAX_BYTES) return packed;
       value = shrink?.(value);
-      if (value !== undefined && this.#said.isNews('size', name))
+      if (value !== undefined && this.#logged.isNews('size', name))
         log.warn({ secret: name, effect: 'its largest entries are left out' }, `the record of ${title} is too large`);
     }
     return undefined;
@@ -148,7 +148,7 @@ export class SharedRecord<T> {
 
   #failed(problem: string): void {
     const { title, name, log } = this.options;
-    if (!this.#said.isNews('failure', problem)) return;
+    if (!this.#logged.isNews('failure', problem)) return;
     const effect = 'a replica that starts now loads an outdated record';
     log.warn({ secret: name, problem, effect }, `cannot write the record of ${title}`);
   }

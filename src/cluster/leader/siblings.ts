@@ -39,11 +39,11 @@ const HTTPS_PORT = 8443;
 const PATH = '/readyz/render-graph?own';
 const LIMIT_MS = 700;
 /** How long a report is cached. */
-const FRESH_MS = 1_000;
+const CACHE_MS = 1_000;
 /** At most this many siblings are probed, all at once. */
-const MOST_SIBLINGS = 32;
-const MOST_BODY_BYTES = 512;
-const MOST_REASON = 200;
+const MAX_SIBLINGS = 32;
+const MAX_BODY_BYTES = 512;
+const MAX_REASON = 200;
 
 /**
  * Lets a cold replica ask its Ready siblings whether one has a render graph (decision 0029, 4), over TLS verified
@@ -55,7 +55,7 @@ const MOST_REASON = 200;
  */
 export class Siblings {
   #last: { readonly at: number; readonly report: SiblingReport } | undefined;
-  #asking: Promise<SiblingReport> | undefined;
+  #probing: Promise<SiblingReport> | undefined;
   readonly #closing = new AbortController();
   readonly #limitMs: number;
 
@@ -66,8 +66,8 @@ export class Siblings {
   /** Never rejects, and resolves within the timeout. */
   ask(): Promise<SiblingReport> {
     const { at, report } = this.#last ?? {};
-    if (at !== undefined && report !== undefined && performance.now() - at < FRESH_MS) return Promise.resolve(report);
-    return (this.#asking ??= this.#askNow().finally(() => (this.#asking = undefined)));
+    if (at !== undefined && report !== undefined && performance.now() - at < CACHE_MS) return Promise.resolve(report);
+    return (this.#probing ??= this.#probe().finally(() => (this.#probing = undefined)));
   }
 
   /** Aborts the running probes. */
@@ -75,7 +75,7 @@ export class Siblings {
     this.#closing.abort(new Error('this replica is shutting down'));
   }
 
-  async #askNow(): Promise<SiblingReport> {
+  async #probe(): Promise<SiblingReport> {
     const limit = new AbortController();
     // Each probe adds a listener, and Node warns of a leak above ten.
     setMaxListeners(0, limit.signal);
@@ -85,7 +85,7 @@ export class Siblings {
     const timer = setTimeout(() => limit.abort(new Error(`no answer in ${this.#limitMs} ms`)), this.#limitMs);
     try {
       const report = await this.#report(limit.signal);
-      this.#tell(report);
+      this.#logReport(report);
       this.#last = { at: performance.now(), report };
       return report;
     } finally {
@@ -127,10 +127,10 @@ export class Siblings {
         ...(ca === '' ? {} : { ca }),
         ...{ servername: this.options.serverName, rejectUnauthorized: true, timeout: this.#limitMs },
       },
-      maxResponseSize: MOST_BODY_BYTES,
+      maxResponseSize: MAX_BODY_BYTES,
     });
     try {
-      const asked = origins.slice(0, MOST_SIBLINGS).map((origin) => askOne(agent, origin, signal));
+      const asked = origins.slice(0, MAX_SIBLINGS).map((origin) => probeOne(agent, origin, signal));
       const graph = await Promise.any(asked.map(withGraph)).catch(() => undefined);
       return graph ?? summary(await Promise.all(asked), origins.length);
     } finally {
@@ -139,7 +139,7 @@ export class Siblings {
   }
 
   /** Warns when probing starts to fail, because a missing permission or a wrong certificate needs an operator. */
-  #tell({ kind, reason }: SiblingReport): void {
+  #logReport({ kind, reason }: SiblingReport): void {
     const { log, namespace, service, port = HTTPS_PORT } = this.options;
     const effect = 'this replica is not Ready until its own first render has ended';
     const fix = `if it persists, let the service account list endpointslices in ${namespace}, let the replicas reach each other on port ${port}, and give them certificates from the same CA`;
@@ -150,7 +150,7 @@ export class Siblings {
 }
 
 /** Never rejects. */
-async function askOne(agent: Agent, origin: string, signal: AbortSignal): Promise<SiblingReport> {
+async function probeOne(agent: Agent, origin: string, signal: AbortSignal): Promise<SiblingReport> {
   const name = origin.replace('https://', '');
   try {
     const headers = { 'user-agent': 'rendergate' };
@@ -158,13 +158,13 @@ async function askOne(agent: Agent, origin: string, signal: AbortSignal): Promis
       const { statusCode, body } = await agent.request({ origin, path: PATH, method: 'GET', headers, signal });
       return `${statusCode} ${await body.text()}`;
     };
-    return readingOf(name, await within(signal, text()));
+    return parseAnswer(name, await within(signal, text()));
   } catch (error) {
     return unknown(`${name} cannot be probed: ${textOf(error)}`);
   }
 }
 
-function readingOf(name: string, answer: string): SiblingReport {
+function parseAnswer(name: string, answer: string): SiblingReport {
   if (answer === '200 ok') return { kind: 'graph', reason: `${name} can validate` };
   if (answer.startsWith('200 ok: ') || answer.startsWith('500 internal server error: '))
     return { kind: 'none', reason: `${name} cannot validate yet` };
@@ -178,8 +178,8 @@ async function withGraph(asked: Promise<SiblingReport>): Promise<SiblingReport> 
 }
 
 function summary(answers: readonly SiblingReport[], siblings: number): SiblingReport {
-  const silent = answers.find(({ kind }) => kind === 'unknown');
-  if (silent !== undefined) return silent;
+  const unreachable = answers.find(({ kind }) => kind === 'unknown');
+  if (unreachable !== undefined) return unreachable;
   if (siblings > answers.length)
     return unknown(`only ${answers.length} of ${siblings} other Ready replicas were probed`);
   return { kind: 'none', reason: `none of the ${siblings} other Ready replicas has completed a render` };
@@ -191,5 +191,5 @@ function unknown(reason: string): SiblingReport {
 
 function textOf(error: unknown): string {
   const text = messageOf(error);
-  return text.slice(0, MOST_REASON);
+  return text.slice(0, MAX_REASON);
 }

@@ -49,10 +49,10 @@ const MAX_PENDING = 1_000;
 /** The number of written Events to remember. */
 const MAX_KNOWN = 4_096;
 /** A new leader drops queued Events older than this, because the previous leader had time to write them. */
-const FOLLOWED_MS = 600_000;
-const ALL: TokenBucketOpts = { bucketSize: 100, tokensPerInterval: 10, interval: 'second' };
+const MAX_INHERITED_AGE_MS = 600_000;
+const TOTAL_RATE: TokenBucketOpts = { bucketSize: 100, tokensPerInterval: 10, interval: 'second' };
 /** client-go's spam filter: a burst of 25 for each object, then one in five minutes. */
-const OF_ONE: TokenBucketOpts = { bucketSize: 25, tokensPerInterval: 1, interval: 300_000 };
+const OBJECT_RATE: TokenBucketOpts = { bucketSize: 25, tokensPerInterval: 1, interval: 300_000 };
 const MAX_TRIES = 5;
 
 /** A TokenBucket starts empty, which would hold back the first burst. */
@@ -70,33 +70,33 @@ export class EventWriter {
   readonly #pending = new FairQueue<Pending>(MAX_PENDING, ({ event }) => event.regarding.namespace);
   /** The stored count of each Event that exists. Undefined if it is unknown, because the Event already existed. */
   readonly #known = new Map<string, number | undefined>();
-  readonly #ofOne = new Map<string, TokenBucket>();
-  readonly #all = fullBucket(ALL);
+  readonly #objectBuckets = new Map<string, TokenBucket>();
+  readonly #totalBucket = fullBucket(TOTAL_RATE);
   readonly #notifier = new Notifier();
-  readonly #said = new LogDeduplicator();
+  readonly #logged = new LogDeduplicator();
   /** The latest term. */
   #term: AbortSignal | undefined;
   #pausedUntil = 0;
 
   constructor(private readonly options: EventWriterOptions) {}
 
-  get #leads(): boolean {
+  get #isLeader(): boolean {
     return this.#term?.aborted === false;
   }
 
   tell(events: readonly ClusterEvent[], telling: Telling): void {
-    for (const event of events) this.#tell(event, telling === 'occurred' && this.#leads ? 1 : 0);
+    for (const event of events) this.#enqueue(event, telling === 'occurred' && this.#isLeader ? 1 : 0);
     if (this.#pending.size > 0) this.#notifier.notify();
   }
 
-  #tell(event: ClusterEvent, occurrences: number): void {
+  #enqueue(event: ClusterEvent, occurrences: number): void {
     const name = eventName(event);
-    const held = this.#pending.get(name);
-    if (held !== undefined) held.occurrences += occurrences;
-    if (held !== undefined || (occurrences === 0 && this.#known.has(name))) return;
+    const queued = this.#pending.get(name);
+    if (queued !== undefined) queued.occurrences += occurrences;
+    if (queued !== undefined || (occurrences === 0 && this.#known.has(name))) return;
     const pending = { event, time: microTime(), occurrences, since: performance.now(), tries: 0 };
     // An overflow on a follower is not a loss, because the leader has the same Events.
-    if (this.#pending.add(name, pending) && this.#leads) this.options.onResult?.('dropped');
+    if (this.#pending.add(name, pending) && this.#isLeader) this.options.onResult?.('dropped');
   }
 
   /** Writes until the term ends. Never rejects. */
@@ -105,7 +105,7 @@ export class EventWriter {
     for (const [name, pending] of this.#pending) {
       // The previous leader has counted these occurrences.
       pending.occurrences = 0;
-      if (performance.now() - pending.since > FOLLOWED_MS) this.#pending.delete(name);
+      if (performance.now() - pending.since > MAX_INHERITED_AGE_MS) this.#pending.delete(name);
     }
     const backoff = new Backoff();
     while (!term.aborted) {
@@ -118,24 +118,24 @@ export class EventWriter {
   async #writeNext(backoff: Backoff, term: AbortSignal): Promise<number> {
     const [next] = this.#pending;
     if (next === undefined) return IDLE_MS;
-    const waitMs = Math.max(this.#pausedUntil - performance.now(), this.#all.getWaitTime(1));
+    const waitMs = Math.max(this.#pausedUntil - performance.now(), this.#totalBucket.getWaitTime(1));
     if (waitMs > 0) return waitMs;
     const [name, pending] = next;
-    if (pending.tries === 0 && !this.#bucketOf(pending.event).tryRemoveTokens(1)) return this.#give(name, 'dropped');
-    this.#all.tryRemoveTokens(1);
+    if (pending.tries === 0 && !this.#bucketOf(pending.event).tryRemoveTokens(1)) return this.#finish(name, 'dropped');
+    this.#totalBucket.tryRemoveTokens(1);
     const { occurrences } = pending;
     try {
       const result = await this.#write(name, pending, term);
       backoff.reset();
-      this.#said.over('failure');
+      this.#logged.over('failure');
       pending.occurrences -= occurrences;
-      return pending.occurrences > 0 ? 0 : this.#give(name, result);
+      return pending.occurrences > 0 ? 0 : this.#finish(name, result);
     } catch (error) {
       return term.aborted ? 0 : this.#failed(name, pending, error, backoff);
     }
   }
 
-  #give(name: string, result: EventResult): number {
+  #finish(name: string, result: EventResult): number {
     this.#pending.delete(name);
     this.options.onResult?.(result);
     return 0;
@@ -145,12 +145,12 @@ export class EventWriter {
     const { occurrences } = pending;
     if (this.#known.has(name)) {
       if (occurrences === 0) return 'written';
-      if (await this.#countOn(name, pending, occurrences, signal)) return 'counted';
+      if (await this.#increaseCount(name, pending, occurrences, signal)) return 'counted';
     }
     const isNew = await this.#create(name, pending, signal);
     this.#remember(name, isNew ? 0 : undefined);
     const more = isNew ? Math.max(1, occurrences) : occurrences;
-    if (more > 0) await this.#countOn(name, pending, more, signal);
+    if (more > 0) await this.#increaseCount(name, pending, more, signal);
     return isNew ? 'written' : 'counted';
   }
 
@@ -176,7 +176,7 @@ export class EventWriter {
   }
 
   /** Returns false if the Event is gone. The API server keeps Events for an hour by default. */
-  async #countOn(name: string, pending: Pending, more: number, signal: AbortSignal): Promise<boolean> {
+  async #increaseCount(name: string, pending: Pending, more: number, signal: AbortSignal): Promise<boolean> {
     const path = objectPath(EVENTS, eventNamespace(pending.event.regarding), name);
     const patch = (body: object): Promise<ApiEvent> =>
       this.options.client.json({ method: 'PATCH', path, contentType: 'application/merge-patch+json', body, signal });
@@ -214,10 +214,10 @@ export class EventWriter {
 
   #bucketOf({ regarding: { apiVersion, kind, namespace, name } }: ClusterEvent): TokenBucket {
     const key = [apiVersion, kind, namespace, name].join('\0');
-    const bucket = this.#ofOne.get(key) ?? fullBucket(OF_ONE);
-    this.#ofOne.delete(key);
-    this.#ofOne.set(key, bucket);
-    dropOldest(this.#ofOne, MAX_KNOWN);
+    const bucket = this.#objectBuckets.get(key) ?? fullBucket(OBJECT_RATE);
+    this.#objectBuckets.delete(key);
+    this.#objectBuckets.set(key, bucket);
+    dropOldest(this.#objectBuckets, MAX_KNOWN);
     return bucket;
   }
 
@@ -225,18 +225,18 @@ export class EventWriter {
     const status = error instanceof ApiError ? error.status : undefined;
     const problem = messageOf(error);
     // The namespace is deleted or terminating.
-    if (status === 404 || (status === 403 && problem.includes('being terminated'))) return this.#give(name, 'dropped');
+    if (status === 404 || (status === 403 && problem.includes('being terminated'))) return this.#finish(name, 'dropped');
     this.#report(problem, status);
     const isRetried = status === undefined || status === 409 || status === 429 || status >= 500;
-    if (!isRetried || ++pending.tries >= MAX_TRIES) return this.#give(name, 'failed');
-    const asked = error instanceof ApiError ? (error.retryAfterMs ?? 0) : 0;
+    if (!isRetried || ++pending.tries >= MAX_TRIES) return this.#finish(name, 'failed');
+    const retryAfterMs = error instanceof ApiError ? (error.retryAfterMs ?? 0) : 0;
     // A new Event wakes the loop, so the pause is kept as a deadline.
-    this.#pausedUntil = performance.now() + Math.max(asked, backoff.next());
+    this.#pausedUntil = performance.now() + Math.max(retryAfterMs, backoff.next());
     return 0;
   }
 
   #report(problem: string, status: number | undefined): void {
-    if (!this.#said.isNews('failure', status === 403 ? 'forbidden' : problem)) return;
+    if (!this.#logged.isNews('failure', status === 403 ? 'forbidden' : problem)) return;
     const fix = status === 403 ? { fix: 'give the service account create and patch on events.events.k8s.io' } : {};
     this.options.log.warn({ problem, effect: 'the information is only in this log', ...fix }, 'Event not written');
   }
@@ -246,7 +246,7 @@ const IDLE_MS = 600_000;
 /** The API requires an action. */
 const ACTION = 'Reconcile';
 
-function dropOldest<V>(map: Map<string, V>, most: number): void {
+function dropOldest<V>(map: Map<string, V>, max: number): void {
   const [oldest] = map.keys();
-  if (map.size > most && oldest !== undefined) map.delete(oldest);
+  if (map.size > max && oldest !== undefined) map.delete(oldest);
 }

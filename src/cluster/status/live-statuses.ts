@@ -73,22 +73,22 @@ export class LiveStatuses {
   #change({ alias, namespace, name, text }: ObjectChange): readonly string[] {
     const ref = { alias, namespace, name };
     if (text === undefined) this.#statuses.delete(refKey(ref));
-    else this.#take(ref, JSON.parse(text) as unknown);
+    else this.#record(ref, JSON.parse(text) as unknown);
     return [refKey(ref)];
   }
 
   /** Records the response to a write, unless the watch has reported the object's deletion in the meantime. */
   answered(ref: ObjectRef, object: unknown): void {
-    if (this.#statuses.has(refKey(ref))) this.#take(ref, object);
+    if (this.#statuses.has(refKey(ref))) this.#record(ref, object);
   }
 
   /** Records an object, unless a newer revision is known. */
-  #take(ref: ObjectRef, object: unknown): void {
+  #record(ref: ObjectRef, object: unknown): void {
     if (!isFields(object)) return;
     const { metadata = {}, status = {} } = object as ApiObject;
     const { uid = '', resourceVersion: version = '', generation, managedFields = [] } = metadata;
-    const held = this.#statuses.get(refKey(ref));
-    if (held !== undefined && isOlder(version, held.version)) return;
+    const known = this.#statuses.get(refKey(ref));
+    if (known !== undefined && isOlder(version, known.version)) return;
     const owned = this.#ownedOf(managedFields);
     const wasWritten = managedFields.some(({ subresource }) => subresource === 'status');
     this.#statuses.set(refKey(ref), { ref, uid, text: JSON.stringify(status), owned, wasWritten, version, generation });
@@ -105,6 +105,6 @@ export class LiveStatuses {
 }
 
 /** Revisions are numbers in practice. Others are not compared. */
-function isOlder(version: string, held: string): boolean {
-  return /^\d{1,30}$/.test(version) && /^\d{1,30}$/.test(held) && BigInt(version) < BigInt(held);
+function isOlder(version: string, known: string): boolean {
+  return /^\d{1,30}$/.test(version) && /^\d{1,30}$/.test(known) && BigInt(version) < BigInt(known);
 }

@@ -62,7 +62,7 @@ export class RenderConfigStatus {
    */
   #writing: ConfigVerdict | undefined;
   readonly #changed = new Notifier();
-  readonly #said = new LogDeduplicator();
+  readonly #logged = new LogDeduplicator();
   readonly #events: EventWriter;
 
   /** `instance` is the Pod's name. */
@@ -90,8 +90,8 @@ export class RenderConfigStatus {
     while (!term.aborted) {
       let waitMs = MAX_TIMER_MS;
       try {
-        await this.#keep(term);
-        this.#said.over('failure');
+        await this.#sync(term);
+        this.#logged.over('failure');
         backoff.reset();
       } catch (error) {
         if (!term.aborted) waitMs = this.#failed(error, backoff);
@@ -100,7 +100,7 @@ export class RenderConfigStatus {
     }
   }
 
-  async #keep(term: AbortSignal): Promise<void> {
+  async #sync(term: AbortSignal): Promise<void> {
     const [object, verdict] = [this.#object, this.#verdict];
     if (object === undefined || verdict === undefined || object.metadata.generation !== verdict.generation) return;
     const next = statusOf(verdict, object.status?.conditions ?? [], new Date().toISOString());
@@ -113,7 +113,7 @@ export class RenderConfigStatus {
       }
     }
     // If another leader wrote the status, it also sent the Event.
-    if (this.#writing === verdict) this.#event(object, verdict);
+    if (this.#writing === verdict) this.#sendEvent(object, verdict);
     this.#writing = undefined;
   }
 
@@ -139,7 +139,7 @@ export class RenderConfigStatus {
   }
 
   /** Only final outcomes get an Event. Progress shows in the status alone. */
-  #event({ metadata }: RenderConfigObject, { conditions }: ConfigVerdict): void {
+  #sendEvent({ metadata }: RenderConfigObject, { conditions }: ConfigVerdict): void {
     const main = mainCondition(conditions);
     if (main === undefined || main.status === 'Unknown') return;
     const { apiVersion, kind } = RENDER_CONFIGS;
@@ -151,7 +151,7 @@ export class RenderConfigStatus {
 
   #failed(error: unknown, backoff: Backoff): number {
     const problem = messageOf(error);
-    if (this.#said.isNews('failure', problem)) {
+    if (this.#logged.isNews('failure', problem)) {
       const isForbidden = hasStatus(error, 403);
       const fix = 'give the service account patch on renderconfigs/status';
       this.options.log.error(

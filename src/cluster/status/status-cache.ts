@@ -38,15 +38,15 @@ export class StatusCache {
   #deployFailed = false;
   /** Whether `rendered` must be withheld, because the rendered resources are not applied yet (decision 0024). */
   #awaitsResources = false;
-  #isFilled = false;
+  #hasAccepted = false;
   /** Whether a deployment has succeeded or failed in this term. Until then, the previous leader's statuses stay. */
-  #isSettled = false;
+  #hasOutcome = false;
 
   constructor(private readonly generationOf: (key: string) => number | undefined = () => undefined) {}
 
   /** Starts a term. Every patch counts as not deployed until the first deployment. */
   begin(): void {
-    this.#isSettled = false;
+    this.#hasOutcome = false;
     this.#notApplied = new Set();
     this.#deployed.clear();
     for (const [key, patch] of this.#patches) this.#waiting.set(key, patch);
@@ -67,7 +67,7 @@ export class StatusCache {
     const named = new Map(statuses.map((news) => [refKey(news), news.patch]));
     if (whole) for (const key of this.#patches.keys()) if (!named.has(key)) named.set(key, undefined);
     for (const [key, patch] of named) this.#put(key, patch);
-    this.#isFilled = true;
+    this.#hasAccepted = true;
     return [...touched, ...this.#quarantined, ...named.keys()];
   }
 
@@ -80,7 +80,7 @@ export class StatusCache {
     if (text === undefined) return;
     const patch = { text, acceptance: this.#acceptances, generation: this.generationOf(key) };
     this.#patches.set(key, patch);
-    if (!this.#isSettled || !this.#waiting.has(key)) this.#waiting.set(key, patch);
+    if (!this.#hasOutcome || !this.#waiting.has(key)) this.#waiting.set(key, patch);
   }
 
   refused(suspects: readonly ObjectRef[]): readonly string[] {
@@ -105,13 +105,13 @@ export class StatusCache {
       }
     }
     this.#deployFailed = false;
-    this.#isSettled = true;
+    this.#hasOutcome = true;
     return keys;
   }
 
   notDeployed(): readonly string[] {
     this.#deployFailed = true;
-    this.#isSettled = true;
+    this.#hasOutcome = true;
     return [...this.#waiting.keys()];
   }
 
@@ -123,7 +123,7 @@ export class StatusCache {
 
   /** Whether the wanted statuses are known yet. */
   get isSettled(): boolean {
-    return this.#isFilled && this.#isSettled;
+    return this.#hasAccepted && this.#hasOutcome;
   }
 
   wanted(key: string): WantedStatus {

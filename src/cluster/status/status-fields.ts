@@ -8,11 +8,11 @@ export type Fields = Readonly<Record<string, unknown>>;
  * Whether the live status contains the wanted fields. Conditions are matched by type, as the API server merges them.
  * Other lists must be equal. If the server merges one of those too, the cost is a write that changes nothing.
  */
-export function holds(live: unknown, wanted: unknown): boolean {
+export function containsFields(live: unknown, wanted: unknown): boolean {
   if (isFields(wanted))
-    return isFields(live) && Object.entries(wanted).every(([key, value]) => holds(live[key], value));
+    return isFields(live) && Object.entries(wanted).every(([key, value]) => containsFields(live[key], value));
   if (!areConditions(wanted)) return isDeepStrictEqual(live, wanted);
-  return Array.isArray(live) && wanted.every((condition) => holds(conditionOf(live, condition['type']), condition));
+  return Array.isArray(live) && wanted.every((condition) => containsFields(conditionOf(live, condition['type']), condition));
 }
 
 /**
@@ -25,7 +25,7 @@ export function withTransitionTimes(wanted: Fields, live: Fields, now: string, l
     const own = entriesOf(live[name]).filter((entry) => owner === undefined || entry[owner.field] === owner.value);
     return [name, entriesOf(wanted[name]).map((entry) => own.find((one) => hasSameKeys(one, entry, keys)))] as const;
   });
-  return filled(wanted, { ...live, ...Object.fromEntries(paired) }, now) as Fields;
+  return addTimes(wanted, { ...live, ...Object.fromEntries(paired) }, now) as Fields;
 }
 
 export function entriesOf(list: unknown): readonly Fields[] {
@@ -36,20 +36,20 @@ export function hasSameKeys(left: Fields, right: Fields, keys: readonly string[]
   return keys.every((key) => isDeepStrictEqual(left[key], right[key]));
 }
 
-function filled(wanted: unknown, live: unknown, now: string): unknown {
-  if (areConditions(wanted)) return wanted.map((condition) => dated(condition, live, now));
+function addTimes(wanted: unknown, live: unknown, now: string): unknown {
+  if (areConditions(wanted)) return wanted.map((condition) => withTransitionTime(condition, live, now));
   if (Array.isArray(wanted))
-    return wanted.map((entry, at) => filled(entry, Array.isArray(live) ? (live as unknown[])[at] : undefined, now));
+    return wanted.map((entry, at) => addTimes(entry, Array.isArray(live) ? (live as unknown[])[at] : undefined, now));
   if (!isFields(wanted)) return wanted;
   return Object.fromEntries(
-    Object.entries(wanted).map(([key, value]) => [key, filled(value, isFields(live) ? live[key] : undefined, now)]),
+    Object.entries(wanted).map(([key, value]) => [key, addTimes(value, isFields(live) ? live[key] : undefined, now)]),
   );
 }
 
-function dated(condition: Fields, live: unknown, now: string): Fields {
+function withTransitionTime(condition: Fields, live: unknown, now: string): Fields {
   if (condition['lastTransitionTime'] !== undefined) return condition;
-  const standing = Array.isArray(live) ? conditionOf(live, condition['type']) : undefined;
-  const since = standing?.['status'] === condition['status'] ? standing?.['lastTransitionTime'] : undefined;
+  const current = Array.isArray(live) ? conditionOf(live, condition['type']) : undefined;
+  const since = current?.['status'] === condition['status'] ? current?.['lastTransitionTime'] : undefined;
   return { ...condition, lastTransitionTime: typeof since === 'string' ? since : now };
 }
 

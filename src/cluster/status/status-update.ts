@@ -3,7 +3,7 @@ import type { StatusLists } from '../../config/render-config.js';
 import type { ApiError } from '../client/api-error.js';
 import type { LiveStatus } from './live-statuses.js';
 import { SharedLists } from './shared-lists.js';
-import { type Fields, holds, isFields, ownsExactly, withTransitionTimes } from './status-fields.js';
+import { type Fields, containsFields, isFields, ownsExactly, withTransitionTimes } from './status-fields.js';
 
 /** Digests of what we wanted and of what the API server stored for it, which may differ by defaults. */
 export interface Written {
@@ -15,7 +15,7 @@ export interface Written {
 export class StatusUpdate {
   readonly #shared: SharedLists;
   readonly #current: Fields;
-  readonly #dated: Fields;
+  readonly #wantedWithTimes: Fields;
 
   /** Without `wanted`, the update releases what we own. */
   constructor(
@@ -26,22 +26,22 @@ export class StatusUpdate {
     const current: unknown = JSON.parse(live.text);
     this.#shared = new SharedLists(lists);
     this.#current = isFields(current) ? current : {};
-    this.#dated = withTransitionTimes(wanted ?? {}, this.#current, timestamp(), lists);
+    this.#wantedWithTimes = withTransitionTimes(wanted ?? {}, this.#current, timestamp(), lists);
   }
 
   /** `last` is this term's last write to the object. Without one, managedFields tell whether old fields remain. */
   isNeeded(last: Written | undefined): boolean {
     const isRepeated = last !== undefined && last.wanted === this.#wantedDigest;
     if (isRepeated && last.stored === digest(this.live.text)) return false;
-    const exclusive = this.#shared.omit(this.#dated);
-    if (!this.#shared.match(this.#dated, this.#current) || !holds(this.#current, exclusive)) return true;
+    const exclusive = this.#shared.omit(this.#wantedWithTimes);
+    if (!this.#shared.match(this.#wantedWithTimes, this.#current) || !containsFields(this.#current, exclusive)) return true;
     if (last !== undefined && Object.keys(exclusive).length > 0) return !isRepeated;
     return !ownsExactly(this.#shared.omit(JSON.parse(this.live.owned ?? '{}') as Fields, 'f:'), exclusive);
   }
 
   /** The status to apply. Undefined releases every field. */
   get status(): Fields | undefined {
-    const status = { ...this.#dated, ...this.#shared.merge(this.#dated, this.#current) };
+    const status = { ...this.#wantedWithTimes, ...this.#shared.merge(this.#wantedWithTimes, this.#current) };
     return this.wanted === undefined && Object.keys(status).length === 0 ? undefined : status;
   }
 

@@ -38,20 +38,20 @@ interface LastWrite extends Written {
   readonly restores: number;
 }
 
-const WIDTH = 4;
+const CONCURRENT_WRITES = 4;
 /** After this many attempts, a status waits for `LONG_RETRY_MS`. */
 const MAX_TRIES = 5;
-const REST_MS = 300_000;
+const LONG_RETRY_MS = 300_000;
 /**
  * The pause after taking fields from another manager, so that two controllers do not overwrite each other in a loop.
  */
-const QUARREL_MS = 60_000;
+const CONFLICT_PAUSE_MS = 60_000;
 /**
  * If a client keeps removing our entries from a shared list, they are restored at once this often, then with back-off.
  */
 const IMMEDIATE_RESTORES = 3;
 /** An immediate retry would fail in the same way. */
-const HOPELESS: ReadonlySet<number> = new Set([400, 405, 415, 422]);
+const PERMANENT_FAILURES: ReadonlySet<number> = new Set([400, 405, 415, 422]);
 
 /**
  * Writes the components' status patches by server-side apply, where they differ from the live status. It tracks objects
@@ -66,7 +66,7 @@ export class StatusWriter {
   readonly #waits = new Map<string, { readonly until: number; readonly tries: number; readonly backoff: Backoff }>();
   readonly #written = new Map<string, LastWrite>();
   readonly #notifier = new Notifier();
-  readonly #said = new LogDeduplicator();
+  readonly #logged = new LogDeduplicator();
   #pausedUntil = 0;
   /** The latest term. */
   #term: AbortSignal | undefined;
@@ -77,11 +77,11 @@ export class StatusWriter {
   }
 
   listed(part: ListedPart, changes: readonly ObjectChange[]): void {
-    this.#look(this.#live.listed(part, changes));
+    this.#markDirty(this.#live.listed(part, changes));
   }
 
   changed(changes: readonly ObjectChange[]): void {
-    this.#look(this.#live.changed(changes));
+    this.#markDirty(this.#live.changed(changes));
   }
 
   /** Known only for the resources whose status is written. */
@@ -91,32 +91,32 @@ export class StatusWriter {
 
   /** With `awaitsResources`, no success is reported before `deployed` is called. */
   accepted(effects: EffectNews, quarantined: readonly ObjectRef[], awaitsResources = false): void {
-    this.#look(this.#cache.accepted(effects, quarantined, awaitsResources));
+    this.#markDirty(this.#cache.accepted(effects, quarantined, awaitsResources));
   }
 
   refused(suspects: readonly ObjectRef[]): void {
-    this.#look(this.#cache.refused(suspects));
+    this.#markDirty(this.#cache.refused(suspects));
   }
 
   deployed(pending = 0): void {
     const { isSettled } = this.#cache;
     const keys = this.#cache.deployed(pending);
-    this.#look(isSettled ? keys : [...this.#live.keys()]);
+    this.#markDirty(isSettled ? keys : [...this.#live.keys()]);
   }
 
   notDeployed(): void {
     const { isSettled } = this.#cache;
     const keys = this.#cache.notDeployed();
-    this.#look(isSettled ? keys : [...this.#live.keys()]);
+    this.#markDirty(isSettled ? keys : [...this.#live.keys()]);
   }
 
   /** Replaces the set of objects whose own rendered resources the API server refused. They get `deployFailed`. */
   notApplied(refs: readonly ObjectRef[]): void {
-    this.#look(this.#cache.notApplied(refs));
+    this.#markDirty(this.#cache.notApplied(refs));
   }
 
   /** A follower skips this, and checks every object when it becomes the leader. */
-  #look(keys: readonly string[]): void {
+  #markDirty(keys: readonly string[]): void {
     if (this.#term?.aborted !== false || keys.length === 0) return;
     for (const key of keys) this.#dirty.add(key);
     this.#notifier.notify();
@@ -131,7 +131,7 @@ export class StatusWriter {
     this.#written.clear();
     while (!term.aborted) {
       const due = this.#takeDue();
-      if (due.length > 0) await Promise.all(due.map(([key, update]) => this.#settle(key, update, term)));
+      if (due.length > 0) await Promise.all(due.map(([key, update]) => this.#write(key, update, term)));
       else await this.#notifier.wait(this.#untilNextMs(), term);
     }
   }
@@ -144,21 +144,21 @@ export class StatusWriter {
       if ((this.#waits.get(key)?.until ?? 0) > now) continue;
       this.#dirty.delete(key);
       // Most statuses are up to date. Only those that need a write count towards the batch.
-      const update = this.#missing(key);
-      if (update !== undefined && due.push([key, update]) === WIDTH) break;
+      const update = this.#neededUpdate(key);
+      if (update !== undefined && due.push([key, update]) === CONCURRENT_WRITES) break;
     }
     return due;
   }
 
   #untilNextMs(): number {
     const now = performance.now();
-    let next = now + REST_MS;
+    let next = now + LONG_RETRY_MS;
     for (const key of this.#dirty) next = Math.min(next, this.#waits.get(key)?.until ?? now);
     return Math.max(0, this.#pausedUntil - now, next - now);
   }
 
   /** The update to apply, or undefined if the status is up to date. */
-  #missing(key: string): StatusUpdate | undefined {
+  #neededUpdate(key: string): StatusUpdate | undefined {
     const live = this.#live.get(key);
     if (live === undefined) {
       this.#written.delete(key);
@@ -172,12 +172,12 @@ export class StatusWriter {
     return update.isNeeded(this.#written.get(key)) ? update : undefined;
   }
 
-  async #settle(key: string, update: StatusUpdate, term: AbortSignal): Promise<void> {
+  async #write(key: string, update: StatusUpdate, term: AbortSignal): Promise<void> {
     try {
       const { answer, isContested } = await this.#apply(update, term);
       const restores = this.#record(key, update.written(answer));
-      this.#said.over('failure');
-      if (isContested) this.#wait(key, QUARREL_MS, 0);
+      this.#logged.over('failure');
+      if (isContested) this.#wait(key, CONFLICT_PAUSE_MS, 0);
       else if (restores >= IMMEDIATE_RESTORES) this.#backOff(key);
       else this.#waits.delete(key);
       this.options.onResult?.(isContested ? 'forced' : 'written');
@@ -190,7 +190,7 @@ export class StatusWriter {
   /** Returns the number of restores in a row. */
   #record(key: string, written: Written): number {
     const [last, at] = [this.#written.get(key), performance.now()];
-    const restores = last?.wanted === written.wanted && at - last.at < QUARREL_MS ? last.restores + 1 : 0;
+    const restores = last?.wanted === written.wanted && at - last.at < CONFLICT_PAUSE_MS ? last.restores + 1 : 0;
     this.#written.set(key, { ...written, at, restores });
     return restores;
   }
@@ -246,10 +246,10 @@ export class StatusWriter {
     // The object was deleted. The watch will report that.
     if (status === 404) return this.options.onResult?.('gone');
     const { tries = 0, backoff = new Backoff() } = this.#waits.get(key) ?? {};
-    const asked = error instanceof ApiError ? (error.retryAfterMs ?? 0) : 0;
-    const isLast = tries + 1 >= MAX_TRIES || (status !== undefined && HOPELESS.has(status));
-    if (status === 429) this.#pausedUntil = performance.now() + asked;
-    this.#wait(key, isLast ? REST_MS : Math.max(asked, backoff.next()), isLast ? 0 : tries + 1, backoff);
+    const retryAfterMs = error instanceof ApiError ? (error.retryAfterMs ?? 0) : 0;
+    const isLast = tries + 1 >= MAX_TRIES || (status !== undefined && PERMANENT_FAILURES.has(status));
+    if (status === 429) this.#pausedUntil = performance.now() + retryAfterMs;
+    this.#wait(key, isLast ? LONG_RETRY_MS : Math.max(retryAfterMs, backoff.next()), isLast ? 0 : tries + 1, backoff);
     this.#dirty.add(key);
     this.options.onResult?.('failed');
     this.#report(ref, error, isLast);
@@ -264,9 +264,9 @@ export class StatusWriter {
     const resource = this.#targets.get(ref.alias)?.resource ?? ref.alias;
     const isForbidden = hasStatus(error, 403);
     if (!isLast && !isForbidden) return this.options.log.debug({ object: labelOf(ref), problem }, 'status not written');
-    if (!this.#said.isNews('failure', isForbidden ? 'forbidden' : problem)) return;
+    if (!this.#logged.isNews('failure', isForbidden ? 'forbidden' : problem)) return;
     const fix = isForbidden ? { fix: `give the service account patch on ${resource}/status` } : {};
-    const effect = `its status is unchanged; retrying in ${REST_MS / 60_000} minutes, or when it changes`;
+    const effect = `its status is unchanged; retrying in ${LONG_RETRY_MS / 60_000} minutes, or when it changes`;
     this.options.log.error({ object: labelOf(ref), problem, effect, ...fix }, 'status not written');
   }
 }

@@ -15,7 +15,7 @@ import { Reflector, type ReflectorOptions } from './reflector.js';
 import { messageOf } from '../../util/system-error.js';
 
 /** Concurrent reads for on-demand stores. More would delay the API server's other clients. */
-const READS_AT_ONCE = 16;
+const CONCURRENT_READS = 16;
 
 export interface KubeClusterOptions extends Pick<ReflectorOptions, 'silenceMs' | 'absentMs'> {
   /** The resources among which `absentIfForbidden` looks for applied objects. */
@@ -27,7 +27,7 @@ export class KubeCluster implements Cluster {
   #reflectors: readonly Reflector[] = [];
   readonly #closing = new AbortController();
   /** By alias: why reads for an on-demand store are failing. */
-  readonly #unread = new Map<string, string>();
+  readonly #readErrors = new Map<string, string>();
 
   constructor(
     private readonly client: ApiClient,
@@ -44,7 +44,7 @@ export class KubeCluster implements Cluster {
     const unfollowed = this.#reflectors.flatMap(({ label, problem, isListed }) =>
       problem === undefined ? [] : [`${label} ${isListed ? 'watch failing' : 'not listed yet'}: ${problem}`],
     );
-    return [...unfollowed, ...this.#unread.values()];
+    return [...unfollowed, ...this.#readErrors.values()];
   }
 
   get absent(): readonly string[] {
@@ -55,7 +55,7 @@ export class KubeCluster implements Cluster {
     const found: ObjectChange[] = [];
     const ended = firstOf(signal, this.#closing.signal);
     try {
-      await inPool(refs, READS_AT_ONCE, async (ref) => void found.push(await this.#read(ref, ended.signal)));
+      await inPool(refs, CONCURRENT_READS, async (ref) => void found.push(await this.#read(ref, ended.signal)));
       return found;
     } catch (error) {
       if (ended.signal.aborted) return undefined;
@@ -69,19 +69,19 @@ export class KubeCluster implements Cluster {
     const ref = { alias, namespace, name };
     const resource = this.#reflectorsOf([alias])[0]?.target ?? this.resources.find((one) => one.alias === alias);
     if (resource === undefined) return { ...ref, text: undefined };
-    const object = await untilAnswered(signal, {
-      ask: () => this.client.json<object>({ path: objectPath(resource, namespace, name), signal }),
+    const object = await retryUntilAnswered(signal, {
+      send: () => this.client.json<object>({ path: objectPath(resource, namespace, name), signal }),
       isAbsence: (error) => hasStatus(error, 404),
-      onFailure: (problem) => this.#unread.set(alias, `${alias} not read: ${problem}`),
+      onFailure: (problem) => this.#readErrors.set(alias, `${alias} not read: ${problem}`),
     });
-    this.#unread.delete(alias);
+    this.#readErrors.delete(alias);
     return { ...ref, text: object === undefined ? undefined : JSON.stringify(object) };
   }
 
   /** Relists for a replacement render thread. Resources that are not listed yet arrive with their first list. */
   async objects(): Promise<readonly ObjectChange[]> {
-    const told = this.#reflectors.filter(({ isListed }) => isListed);
-    return (await Promise.all(told.map((reflector) => this.#listed(reflector)))).flat();
+    const listed = this.#reflectors.filter(({ isListed }) => isListed);
+    return (await Promise.all(listed.map((reflector) => this.#relist(reflector)))).flat();
   }
 
   watch(log: Logger, sink: ClusterSink): Promise<{ readonly synced: Promise<void> }> {
@@ -132,19 +132,19 @@ export class KubeCluster implements Cluster {
     };
   }
 
-  async #listed(reflector: Reflector): Promise<readonly ObjectChange[]> {
+  async #relist(reflector: Reflector): Promise<readonly ObjectChange[]> {
     if (reflector.isAbsent) return [];
     const { signal } = this.#closing;
-    const listed = await untilAnswered(signal, {
-      ask: () => listObjects(this.client, reflector.target, signal),
+    const listed = await retryUntilAnswered(signal, {
+      send: () => listObjects(this.client, reflector.target, signal),
       isAbsence: () => reflector.isAbsent,
     });
     return listed?.changes ?? [];
   }
 }
 
-interface Question<T> {
-  ask(): Promise<T>;
+interface RetriedRead<T> {
+  send(): Promise<T>;
   /** Whether the error means that the object or resource does not exist. */
   isAbsence(error: unknown): boolean;
   onFailure?(problem: string): void;
@@ -154,14 +154,14 @@ interface Question<T> {
  * Retries without limit, because a thread that lacks some objects would render an incomplete configuration. Returns
  * undefined for an absence. Rejects only when the signal aborts.
  */
-async function untilAnswered<T>(signal: AbortSignal, question: Question<T>): Promise<T | undefined> {
+async function retryUntilAnswered<T>(signal: AbortSignal, read: RetriedRead<T>): Promise<T | undefined> {
   for (const backoff = new Backoff(); ;) {
     try {
-      return await question.ask();
+      return await read.send();
     } catch (error) {
       if (signal.aborted) throw error;
-      if (question.isAbsence(error)) return undefined;
-      question.onFailure?.(messageOf(error));
+      if (read.isAbsence(error)) return undefined;
+      read.onFailure?.(messageOf(error));
       await delay(backoff.next(), undefined, { signal });
     }
   }

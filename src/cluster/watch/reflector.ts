@@ -53,13 +53,13 @@ interface WatchEvent {
 }
 
 /** As in client-go, each watch ends after 5 to 10 minutes, which spreads the load over API servers. */
-const WATCH_SECONDS = { least: 300, more: 300 } as const;
+const WATCH_SECONDS = { min: 300, jitter: 300 } as const;
 /** A watch that ends sooner without any data counts as a failure, so it is reopened with back-off. */
-const HASTE_MS = 1_000;
+const MIN_WATCH_MS = 1_000;
 /** Short, because a user who installs a CustomResourceDefinition expects a prompt effect. */
-const ABSENT_MS = 10_000;
+const ABSENCE_POLL_MS = 10_000;
 /** From this many consecutive failures on, they are logged as errors. */
-const LOUD_AFTER = 3;
+const ERROR_AFTER_FAILURES = 3;
 
 /**
  * Lists one resource and then watches it, like client-go's reflector. It lists again if the server has compacted the
@@ -77,9 +77,9 @@ export class Reflector {
   readonly #backoff = new Backoff();
   readonly #closing = new AbortController();
   #running: Promise<void> | undefined;
-  #toListed: () => void = () => undefined;
+  #resolveSynced: () => void = () => undefined;
   /** Resolves once the resource has been listed for the first time. */
-  readonly synced = new Promise<void>((resolve) => (this.#toListed = resolve));
+  readonly synced = new Promise<void>((resolve) => (this.#resolveSynced = resolve));
 
   constructor(private readonly options: ReflectorOptions) {
     this.#target = options.resource;
@@ -187,18 +187,18 @@ export class Reflector {
     if (this.isAbsent) log.info({ resource: this.label }, 'resource is available now');
     this.#setAbsence(undefined);
     log.debug({ resource: this.label, objects: changes.length }, 'listed');
-    this.#isKnown();
+    this.#markListed();
   }
 
   /** Absence is not a failure: the resource counts as listed, without objects. */
   async #awaitPresence(absence: Absence, signal: AbortSignal): Promise<void> {
-    const { resource, sink, absentMs = ABSENT_MS } = this.options;
+    const { resource, sink, absentMs = ABSENCE_POLL_MS } = this.options;
     const { alias, namespace } = resource;
     this.#version = undefined;
     if (!this.isAbsent) sink.listed({ alias, namespace, isAbsent: true }, []);
     if (absence !== this.#absence) this.#logAbsence(absence);
     this.#setAbsence(absence);
-    this.#isKnown();
+    this.#markListed();
     await delay(absentMs, undefined, { signal }).catch(() => undefined);
   }
 
@@ -216,15 +216,15 @@ export class Reflector {
     if (absence === 'forbidden') log.warn({ ...fields, fix }, 'no permission to list this optional resource');
   }
 
-  #isKnown(): void {
+  #markListed(): void {
     this.#listed = true;
-    this.#toListed();
-    this.#worked();
+    this.#resolveSynced();
+    this.#succeeded();
   }
 
   async #watch(signal: AbortSignal): Promise<void> {
     const { client, resource, silenceMs = client.silenceMs } = this.options;
-    const seconds = WATCH_SECONDS.least + Math.floor(Math.random() * WATCH_SECONDS.more);
+    const seconds = WATCH_SECONDS.min + Math.floor(Math.random() * WATCH_SECONDS.jitter);
     const stream = await client.stream(
       {
         path: resourcePath(this.target),
@@ -242,26 +242,26 @@ export class Reflector {
     );
     const opened = performance.now();
     // A watch that stays open counts as a success, even without events or bookmarks.
-    const established = setTimeout(() => this.#worked(), HASTE_MS);
+    const established = setTimeout(() => this.#succeeded(), MIN_WATCH_MS);
     let isSilent = true;
     try {
       for await (const lines of linesOf(stream)) {
         isSilent = false;
-        this.#take(lines.filter((line) => line.trim() !== '').map((line) => this.#parsed(line)));
-        this.#worked();
+        this.#deliver(lines.filter((line) => line.trim() !== '').map((line) => this.#parseEvent(line)));
+        this.#succeeded();
       }
     } catch (error) {
       // Silence is not a failure. If the server is gone, opening the next watch fails.
       if (systemErrorCode(error) !== 'UND_ERR_BODY_TIMEOUT') throw error;
-      return this.#worked();
+      return this.#succeeded();
     } finally {
       clearTimeout(established);
     }
-    if (isSilent && performance.now() - opened < HASTE_MS) throw new Error('the watch ended as soon as it was opened');
+    if (isSilent && performance.now() - opened < MIN_WATCH_MS) throw new Error('the watch ended as soon as it was opened');
   }
 
   /** An unreadable line may have been any event, so it forces a relist. */
-  #parsed(line: string): WatchEvent {
+  #parseEvent(line: string): WatchEvent {
     try {
       return JSON.parse(line) as WatchEvent;
     } catch {
@@ -270,7 +270,7 @@ export class Reflector {
     }
   }
 
-  #take(events: readonly WatchEvent[]): void {
+  #deliver(events: readonly WatchEvent[]): void {
     const changes: ObjectChange[] = [];
     try {
       for (const event of events) changes.push(...this.#changesOf(event));
@@ -301,8 +301,8 @@ export class Reflector {
     return next === held;
   }
 
-  #worked(): void {
-    if (this.#problem !== undefined && this.#failures >= LOUD_AFTER)
+  #succeeded(): void {
+    if (this.#problem !== undefined && this.#failures >= ERROR_AFTER_FAILURES)
       this.options.log.info({ resource: this.label }, 'resource watch recovered');
     this.#failures = 0;
     this.#problem = undefined;
@@ -314,17 +314,17 @@ export class Reflector {
     if (isGone) this.#version = undefined;
     this.#failures++;
     this.#problem = messageOf(error);
-    const asked = error instanceof ApiError ? error.retryAfterMs : undefined;
+    const retryAfterMs = error instanceof ApiError ? error.retryAfterMs : undefined;
     const advice = this.#advice(error);
     this.#fix = advice.fix;
-    const waitMs = isGone && this.#failures === 1 ? 0 : Math.max(this.#backoff.next(), asked ?? 0);
+    const waitMs = isGone && this.#failures === 1 ? 0 : Math.max(this.#backoff.next(), retryAfterMs ?? 0);
     const fields = {
       resource: this.label,
       problem: this.#problem,
       retryMs: Math.round(waitMs),
       ...advice,
     };
-    if (this.#failures < LOUD_AFTER) this.options.log.debug(fields, 'watch interrupted');
+    if (this.#failures < ERROR_AFTER_FAILURES) this.options.log.debug(fields, 'watch interrupted');
     else this.options.log.error(fields, 'cannot watch resource');
     await delay(waitMs, undefined, { signal }).catch(() => undefined);
   }

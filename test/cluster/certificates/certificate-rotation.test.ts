@@ -10,7 +10,7 @@ import {
   anchorOf,
   contentOf,
   dataOf,
-  goodUntil,
+  validUntil,
   type TlsContent,
 } from '../../../src/cluster/certificates/tls-secret.js';
 
@@ -59,7 +59,7 @@ describe('Rotation', () => {
     for (const moment of useless) {
       const made = await written(moment);
       expect(made).toMatchObject({ what: 'issued', bundle: [expect.any(String)] });
-      expect(goodUntil(made.pair, made.bundle)).toBe(NOW + OPTIONS.lifetimeMs);
+      expect(validUntil(made.pair, made.bundle)).toBe(NOW + OPTIONS.lifetimeMs);
     }
   });
 
@@ -252,7 +252,7 @@ const known = new Map<string, number | undefined>();
 
 function memoized(pair: TlsContent['pair'], bundle: readonly string[]): number | undefined {
   const key = pair.cert + bundle.join();
-  if (!known.has(key)) known.set(key, goodUntil(pair, bundle));
+  if (!known.has(key)) known.set(key, validUntil(pair, bundle));
   return known.get(key);
 }
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { holds, ownsExactly, withTransitionTimes } from '../../../src/cluster/status/status-fields.js';
+import { containsFields, ownsExactly, withTransitionTimes } from '../../../src/cluster/status/status-fields.js';
 
 const ready = (status: string, more: object = {}): object => ({ type: 'Ready', status, ...more });
 
@@ -22,7 +22,7 @@ describe('a status holds what is wanted', () => {
     [{ conditions: [ready('False')] }, { conditions: [ready('True')] }, false],
     [{ conditions: 'none' }, { conditions: [ready('True')] }, false],
   ])('%j of %j: %s', (live, wanted, expected) => {
-    expect(holds(live, wanted)).toBe(expected);
+    expect(containsFields(live, wanted)).toBe(expected);
   });
 });
 
