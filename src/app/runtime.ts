@@ -21,7 +21,7 @@ import type { Applier, ApplyReport } from '../reconcile/resource-loop.js';
 import { type ObjectRef, type QuarantineRecord, verdictIn } from '../render/protocol/objects.js';
 import { HttpInputs, type UrlBounds } from '../http/http-inputs.js';
 import { RenderHost } from '../render/host/render-host.js';
-import { answerNeeds } from './answer-needs.js';
+import { answerNeeds, type AnswerSources } from './answer-needs.js';
 import { quarantineBeside, quarantineInMemory, type QuarantineStore } from './quarantine-store.js';
 
 export interface RuntimeOptions {
@@ -52,7 +52,9 @@ export interface RuntimeOptions {
   readonly onFetch?: ((result: 'text' | 'none' | 'unchanged' | 'failed') => void) | undefined;
   /** Other bounds for the URLs that templates read than usual; for tests. */
   readonly urlBounds?: Partial<UrlBounds> | undefined;
-  /** Replaces the real checker; for benchmarks. */
+  /** Replaces the HTTP client that answers `http.fetch`. */
+  readonly urls?: AnswerSources['inputs'];
+  /** Replaces the configured checker. The runtime closes it. */
   readonly checker?: Checker;
   /** True where the coordinator publishes only in terms of leadership that it is given. */
   readonly isElected?: boolean;
@@ -75,6 +77,8 @@ export interface Runtime {
   readonly checker: Checker;
   /** What was in quarantine before this runtime started. */
   readonly restored: readonly ObjectRef[];
+  /** Another Admission on the same render thread, without cached verdicts or any memory of earlier reviews. */
+  isolatedAdmission(): Admission;
   close(): Promise<void>;
 }
 
@@ -88,13 +92,13 @@ export function createRuntime(options: RuntimeOptions): Runtime {
   // What may fail comes first, while nothing is open that would have to be closed.
   const isBeside = options.quarantine === undefined && output !== undefined;
   const state = isBeside ? quarantineBeside(output, log) : quarantineInMemory(options.quarantine);
-  const inputs = openInputs(options, () => coordinator);
+  const inputs = options.urls === undefined ? openInputs(options, () => coordinator) : undefined;
   const host = new RenderHost({
     config,
     onContents: (verdicts) => inputs?.settled(verdicts),
     objects: () => cluster.objects(),
     absent: () => cluster.absent,
-    provide: (needs, signal) => answerNeeds(needs, { cluster, inputs }, signal),
+    provide: (needs, signal) => answerNeeds(needs, { cluster, inputs: options.urls ?? inputs }, signal),
     quarantine: state.read,
     onRetries: () => coordinator.retries.start(),
     onRestart: (reason, instance, reconciles) => {
@@ -115,16 +119,18 @@ export function createRuntime(options: RuntimeOptions): Runtime {
           fallback: options.fallback,
           onFailed: () => coordinator.inputsChanged(),
         });
-  const admission: Admission = new Admission({
-    policy,
-    config,
-    host,
-    checker: observed,
-    verdicts,
-    onReview: options.onReview ?? (() => undefined),
-    renderProblem: () => coordinator.renderProblem?.replace(STAYS, ''),
-    onInternalError: (text) => log.error({ text }, 'review failed with an internal error'),
-  });
+  const createAdmission = (verdicts: VerdictCache): Admission =>
+    new Admission({
+      policy,
+      config,
+      host,
+      checker: observed,
+      verdicts,
+      onReview: options.onReview ?? (() => undefined),
+      renderProblem: () => coordinator.renderProblem?.replace(STAYS, ''),
+      onInternalError: (text) => log.error({ text }, 'review failed with an internal error'),
+    });
+  const admission = createAdmission(verdicts);
   const coordinator: Coordinator = new Coordinator({
     policy,
     audit,
@@ -161,6 +167,7 @@ export function createRuntime(options: RuntimeOptions): Runtime {
     audit,
     checker,
     restored,
+    isolatedAdmission: () => createAdmission(new VerdictCache()),
     close: () => closeAll(coordinator, host, checker, inputs),
   };
 }

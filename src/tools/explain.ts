@@ -7,30 +7,27 @@ import { type ObjectRef, quarantineEffect } from '../render/protocol/objects.js'
 import { UsageError } from '../util/usage-error.js';
 import type { InputOptions } from '../input/options.js';
 import { loadCommandConfig } from './command-config.js';
-import { offline, problemOf, renderAgain } from './offline/offline.js';
+import { withEngine } from './offline/with-engine.js';
 
 export interface ExplainOptions extends InputOptions {
   readonly output: 'text' | 'json';
 }
 
-/** Exit code 1 when the object is not stored, what looks for it is printed all the same; 2 when nothing was rendered. */
+/** Exit codes: 1 if the object is not stored (the templates that look it up are still printed), 2 if nothing was rendered. */
 export async function explain(object: string, options: ExplainOptions): Promise<void> {
   const config = loadCommandConfig(options.config);
   const ref = parseObject(object, config.watchedResources, options.namespace);
   const { cluster, summary } = loadServedResources(options, config);
-  process.exitCode = await offline({ ...options, config, cluster }, async (ready) => {
-    const { runtime, result } = ready;
+  process.exitCode = await withEngine({ ...options, config, cluster }, async (engine) => {
+    const { problem, result } = engine;
     if (result === 'failed') {
-      process.stderr.write(
-        `error: there is nothing to explain: ${runtime.coordinator.problem ?? 'the render failed'}\n`,
-      );
+      process.stderr.write(`error: there is nothing to explain: ${problem ?? 'the render failed'}\n`);
       return 2;
     }
-    const problem = problemOf(runtime.coordinator);
     if (problem !== undefined)
       process.stderr.write(`warning: this configuration has not passed the check: ${problem}\n`);
-    if (result === 'refused') await renderAgain(ready);
-    const explanation = await runtime.host.request('explain', { object: ref });
+    if (result === 'refused') await engine.render();
+    const explanation = await engine.host.request('explain', { object: ref });
     const text = options.output === 'json' ? JSON.stringify(explanation, null, 2) : describe(explanation).join('\n');
     process.stdout.write(`${text}\n`);
     return explanation.stored ? 0 : 1;
@@ -113,7 +110,7 @@ function claimLine({ cell, key, won, winner, next }: Claim): string {
   return `${printable(`${cell} ${key}`)}: ${holder}${after}`;
 }
 
-/** Names and messages come from tenants: nothing of them may move the cursor of a terminal. */
+/** Names and messages come from tenants: they must not send control sequences to a terminal. */
 function printable(text: string): string {
   return text.replace(/[^\x20-\x7e]/g, '?');
 }

@@ -7,7 +7,8 @@ import { objectLabel } from '../render/protocol/keys.js';
 import type { FlatFile } from '../render/protocol/outputs.js';
 import type { InputOptions } from '../input/options.js';
 import { loadCommandConfig } from './command-config.js';
-import { offline, type Offline, problemOf, renderAgain } from './offline/offline.js';
+import type { Engine } from './offline/engine.js';
+import { withEngine } from './offline/with-engine.js';
 import { openFolder } from '../app/startup/open-folder.js';
 import { fileMode } from '../util/userlist-passwords.js';
 
@@ -23,29 +24,27 @@ export async function render(options: RenderOptions): Promise<void> {
   openFolder('--output', options.output);
   const config = loadCommandConfig(options.config);
   const { cluster, summary } = loadServedResources(options, config);
-  const code = await offline({ ...options, config, cluster, told: ['object quarantined'] }, (ready) =>
-    writeRender(options.output, ready),
+  const code = await withEngine({ ...options, config, cluster, muted: ['object quarantined'] }, (engine) =>
+    writeRender(options.output, engine),
   );
   summary.print();
   process.exitCode = Math.max(code, summary.has('unreadable', 'omitted') ? 1 : 0);
 }
 
-async function writeRender(directory: string, ready: Offline): Promise<number> {
-  const { result } = ready;
-  const { host, coordinator } = ready.runtime;
-  if (result === 'failed') return notRendered(coordinator.problem ?? 'the render failed');
-  const reply = await renderAgain(ready);
+async function writeRender(directory: string, engine: Engine): Promise<number> {
+  const { host, problem, result } = engine;
+  if (result === 'failed') return notRendered(problem ?? 'the render failed');
+  const reply = await engine.render();
   if (reply.kind === 'stopped') return notRendered(reply.message);
   if (reply.kind === 'failed') return notRendered(reply.faults.map((fault) => fault.reason).join('; '));
   const files = await host.request('files', { render: reply.render, all: true });
   for (const file of files) writeFile(directory, file);
   process.stdout.write(`${files.length} files written to ${directory}\n`);
-  const { events } = result === 'refused' ? await host.request('effects', { render: reply.render }) : ready;
+  const { events } = result === 'refused' ? await host.request('effects', { render: reply.render }) : engine;
   for (const { type, message } of events) if (type === 'Warning') warn(message);
   for (const { alias, namespace, name, reason } of reply.quarantined) {
     process.stderr.write(`warning: ${objectLabel(alias, namespace, name)} is left out: ${reason}\n`);
   }
-  const problem = problemOf(coordinator);
   if (result === 'refused') {
     process.stderr.write(`error: the files can't be used: ${problem}\n`);
     return 1;
@@ -67,6 +66,6 @@ function writeFile(directory: string, file: FlatFile): void {
   makeFolder(dirname(path));
   const mode = fileMode(file.sensitive, file.text);
   writeFileSync(path, file.text, { mode });
-  // Of a file that was there already writing keeps the mode.
+  // Overwriting a file keeps its old mode.
   chmodSync(path, mode);
 }

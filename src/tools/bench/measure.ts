@@ -42,13 +42,13 @@ export async function measure(benchmark: Benchmark): Promise<Report> {
   try {
     return await runPhases(driver, benchmark);
   } finally {
-    await driver.runtime.close();
+    await driver.engine.close();
   }
 }
 
 async function runPhases(driver: Driver, benchmark: Benchmark): Promise<Report> {
   const { config, cluster, options, progress } = benchmark;
-  const { host } = driver.runtime;
+  const { host } = driver.engine;
   const cold = await measureCold(driver, progress);
   const times = await host.request('componentTimes', null);
   progress.start('full check', 1);
@@ -81,7 +81,7 @@ async function runPhases(driver: Driver, benchmark: Benchmark): Promise<Report> 
 }
 
 async function measureCold(driver: Driver, progress: Progress): Promise<Sample> {
-  const { host } = driver.runtime;
+  const { host } = driver.engine;
   progress.start('cold render', 1);
   // Answered once the thread has started and stored all objects.
   await host.request('status', null);
@@ -105,7 +105,7 @@ async function measureMemory(driver: Driver, graph: GraphProfile): Promise<Pick<
   const mebibytes = (bytes: number): number => round(bytes / 2 ** 20);
   collectGarbage();
   const resident = process.memoryUsage.rss();
-  const files = await driver.runtime.host.request('acceptedFiles', null);
+  const files = await driver.engine.host.request('acceptedFiles', null);
   const memory = {
     heapMiB: mebibytes(graph.heapBytes),
     residentMiB: mebibytes(resident),

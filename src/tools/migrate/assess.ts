@@ -5,7 +5,8 @@ import { warn } from '../../input/summary.js';
 import { objectLabel, refKey } from '../../render/protocol/keys.js';
 import type { ObjectChange } from '../../render/protocol/objects.js';
 import { UsageError } from '../../util/usage-error.js';
-import { offline, type Offline, type OfflineOptions, problemOf } from '../offline/offline.js';
+import type { Engine } from '../offline/engine.js';
+import { type CommandEngineOptions, withEngine } from '../offline/with-engine.js';
 import { type IngressReport, reportOn } from './report.js';
 
 const TRIAL_CLASS = 'rendergate-migrate';
@@ -14,7 +15,7 @@ const TRIAL_CLASS = 'rendergate-migrate';
  * Moves the Ingresses of other classes to a compatible class in memory, then renders and checks the result.
  * Each class is tried separately, because an internal and a public class often have the same hosts.
  */
-export async function assess(options: OfflineOptions, classes: IngressClasses): Promise<IngressReport[]> {
+export async function assess(options: CommandEngineOptions, classes: IngressClasses): Promise<IngressReport[]> {
   const { config, cluster } = options;
   const trial = trialClass(config);
   const foreign = config.watchedResources
@@ -23,23 +24,22 @@ export async function assess(options: OfflineOptions, classes: IngressClasses): 
       cluster.objectsOf(alias).filter(({ text }) => classes.whyNotServed({ apiVersion, kind, text }, cluster)),
     );
   const extraContext = { ...config.extraContext, migrationReport: true, unsupportedAccessRules: 'deny' };
-  const run = { ...options, config: { ...config, extraContext }, told: ['object quarantined'] };
+  const run = { ...options, config: { ...config, extraContext }, muted: ['object quarantined'] };
   const reports: IngressReport[] = [];
   cluster.apply([trial, ...foreign.map(removed)]);
   for (const group of List(foreign).groupBy(classNameOf).values()) {
     const ingresses = group.toArray();
     cluster.apply(ingresses.map(inTrialClass));
-    reports.push(...(await offline(run, (ready) => Promise.resolve(reportsOf(ingresses, ready)))));
+    reports.push(...(await withEngine(run, (engine) => reportsOf(ingresses, engine))));
     cluster.apply(ingresses.map(removed));
   }
   return reports.sort((a, b) => a.namespace.localeCompare(b.namespace, 'en') || a.name.localeCompare(b.name, 'en'));
 }
 
-function reportsOf(ingresses: readonly ObjectChange[], { events, runtime: { coordinator } }: Offline): IngressReport[] {
-  const problem = problemOf(coordinator);
+function reportsOf(ingresses: readonly ObjectChange[], { events, problem, runtime }: Engine): IngressReport[] {
   if (problem !== undefined) throw new UsageError(`cannot check the Ingresses: ${problem}`);
   const eventsOf = List(events).groupBy(refKey);
-  const faults = new Map(coordinator.quarantined.map((entry) => [refKey(entry), entry]));
+  const faults = new Map(runtime.coordinator.quarantined.map((entry) => [refKey(entry), entry]));
   const reports = ingresses.map((ingress) => {
     const key = refKey(ingress);
     return reportOn(ingress, classNameOf(ingress) ?? null, eventsOf.get(key)?.toArray() ?? [], faults.get(key)?.reason);

@@ -1,7 +1,7 @@
 import type { ChangedObject } from '../../input/changed-objects.js';
 import { gatewayKindOf } from '../../manifests/gateway-kinds.js';
 import type { ObjectChange } from '../../render/protocol/objects.js';
-import type { Offline } from './offline.js';
+import type { Engine } from './engine.js';
 
 /** An object that is reviewed before its parent exists would pass unchecked. Lower ranks go first. */
 export function reviewRank(object: ChangedObject): number {
@@ -13,7 +13,7 @@ export function reviewRank(object: ChangedObject): number {
 export async function whyNotRendered(
   object: ChangedObject,
   stored: ObjectChange,
-  { runtime }: Offline,
+  { runtime }: Engine,
 ): Promise<string | undefined> {
   if (gatewayKindOf(object) !== 'HTTPRoute' || stored.text === undefined) return undefined;
   const { instances } = await runtime.host.request('explain', { object: stored });

@@ -1,19 +1,13 @@
-import { Admission } from '../../admission/admission.js';
-import type { Judgement } from '../../admission/decision.js';
-import type { ReviewedChange } from '../../admission/reviewed-change.js';
 import type { Checker } from '../../check/checker.js';
-import { ScopePolicy } from '../../check/scope-policy.js';
-import { VerdictCache } from '../../check/verdict-cache.js';
 import type { RenderConfig } from '../../config/render-config.js';
 import { OfflineCluster } from '../../input/offline-cluster.js';
 import { blameByLine } from '../../reconcile/blame.js';
-import { RenderHost } from '../../render/host/render-host.js';
 import { refKey } from '../../render/protocol/keys.js';
-import type { ReviewRender } from '../../render/protocol/messages.js';
-import { type Answer, describeNeed, type Need } from '../../render/protocol/need.js';
-import type { ObjectChange, QuarantineEntry } from '../../render/protocol/objects.js';
+import { describeNeed, type HttpAnswer, type HttpNeed } from '../../render/protocol/need.js';
+import type { QuarantineEntry } from '../../render/protocol/objects.js';
 import type { FlatFile } from '../../render/protocol/outputs.js';
 import { NO_CONTENT } from '../../store/http-store.js';
+import { Engine } from '../offline/engine.js';
 import type { Completions, Diagnostic } from './api.js';
 import { loadCompletions } from './completions.js';
 import { errorAt, faultDiagnostics, filePosition } from './diagnostics.js';
@@ -24,8 +18,7 @@ const MAX_ROUNDS = 4;
 
 /** The render of the templates and objects, without the change. It stays warm while only the change is edited. */
 export class Baseline {
-  readonly host: RenderHost;
-  readonly cluster = new OfflineCluster();
+  readonly engine: Engine;
   readonly diagnostics: Diagnostic[];
   readonly completions: Completions;
   /** The URLs that templates asked for. */
@@ -34,33 +27,29 @@ export class Baseline {
   files: readonly FlatFile[] = [];
   /** False after a failure that may not happen again, such as a timeout. */
   isReusable = true;
-  readonly #admission: Admission;
-  readonly #closing = new AbortController();
 
   constructor(
     readonly config: RenderConfig,
     readonly stored: EditorObjects,
-    private readonly checker: Checker,
+    checker: Checker,
   ) {
     this.diagnostics = [...stored.diagnostics];
     this.completions = loadCompletions(config);
-    this.cluster.apply(stored.objects.flatMap(({ places }) => places));
-    const host = (this.host = new RenderHost({
+    const cluster = new OfflineCluster();
+    cluster.apply(stored.objects.flatMap(({ places }) => places));
+    this.engine = new Engine({
       config,
-      objects: () => this.cluster.objects(),
-      provide: (needs) => Promise.resolve(needs.map((need) => this.#notFetched(need))),
-      onRestart: () => (this.isReusable = false),
-    }));
-    const policy = new ScopePolicy(host, checker, () => undefined);
-    const verdicts = new VerdictCache();
-    this.#admission = new Admission({ config, host, checker, policy, verdicts, onReview: () => undefined });
+      cluster,
+      checker,
+      urls: { provide: (needs) => Promise.resolve(needs.map((need) => this.#notFetched(need))) },
+      onThreadLost: () => (this.isReusable = false),
+    });
   }
 
   /** Renders, checks and accepts. Unlike the reconcile loop, it keeps the position of each fault and never retries. */
   async render(round: number = 1): Promise<void> {
-    const { host, config } = this;
-    const { signal } = this.#closing;
-    const reply = await host.reconcile({ timeoutMs: config.render.timeoutMs, boundsCold: true }, signal);
+    const { host } = this.engine;
+    const reply = await this.engine.render();
     this.files = [];
     if (reply.kind === 'stopped') return this.#stop(reply.message);
     if (reply.kind === 'failed') {
@@ -70,11 +59,7 @@ export class Baseline {
     const { render, quarantined } = reply;
     if (round === 1 && quarantined.length > 0) await this.#explain(quarantined);
     this.files = await host.request('files', { render, all: true });
-    const outcome = await this.checker.check({
-      files: () => host.request('files', { render }),
-      lane: 'reconcile',
-      signal,
-    });
+    const outcome = await this.engine.check(render);
     if (outcome.kind === 'unavailable') return this.#stop(outcome.message);
     if (outcome.kind === 'passed') {
       await host.accept(render);
@@ -92,29 +77,10 @@ export class Baseline {
     return this.render(round + 1);
   }
 
-  /** A dry run, so that one edit does not affect the next. */
-  judge(change: ReviewedChange): Promise<Judgement> {
-    const receivedAt = performance.now();
-    const call = { receivedAt, deadline: receivedAt + this.config.admission.budgetMs, signal: this.#closing.signal };
-    return this.#admission.judge({ ...change, dryRun: true }, call);
-  }
-
-  /** Renders a change without checking it. */
-  async preview(change: ObjectChange): Promise<ReviewRender> {
-    const { timeoutMs } = this.config.render;
-    const body = { change, without: 'all', timeoutMs, expiresAt: Date.now() + timeoutMs } as const;
-    return (await this.host.review(body, this.#closing.signal)).render;
-  }
-
-  close(): Promise<void> {
-    this.#closing.abort();
-    return this.host.close();
-  }
-
   /** Quarantine entries have no template position. A render without quarantine gives one for the first to fail. */
   async #explain(entries: readonly QuarantineEntry[]): Promise<void> {
     const { byRef } = this.stored;
-    const faults = (await this.host.request('coldFaults', { timeoutMs: this.config.render.timeoutMs })) ?? [];
+    const faults = (await this.engine.host.request('coldFaults', { timeoutMs: this.config.render.timeoutMs })) ?? [];
     this.diagnostics.push(...faults.flatMap((fault) => faultDiagnostics(fault, byRef)));
     const explained = new Set(faults.map(({ object }) => object && refKey(object)));
     for (const entry of entries.filter((one) => !explained.has(refKey(one)))) {
@@ -129,8 +95,8 @@ export class Baseline {
     this.diagnostics.push(errorAt(running && filePosition({ file: running.file, line: running.firstLine }), message));
   }
 
-  #notFetched(need: Need): Answer {
-    if (need.kind === 'http') this.urls.add(need.url);
+  #notFetched(need: HttpNeed): HttpAnswer {
+    this.urls.add(need.url);
     const message = `the playground does not fetch ${describeNeed(need)}; http.fetch returns undefined`;
     this.diagnostics.push({ severity: 'warning', message });
     return { kind: 'http', key: need.key, content: NO_CONTENT };

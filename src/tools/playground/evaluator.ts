@@ -58,7 +58,7 @@ export class Evaluator {
     const { baseline, review } = await this.#stateOf(workspace);
     if (baseline === undefined || baseline.files.length === 0) return { objects: [], mappings: [] };
     const { timeoutMs } = baseline.config.render;
-    const origins = await baseline.host.request('sourceMap', { change: review?.rendered?.change, timeoutMs });
+    const origins = await baseline.engine.host.request('sourceMap', { change: review?.rendered?.change, timeoutMs });
     if (origins === null) throw new UsageError(`the source map took longer than ${timeoutMs} ms`);
     const objects = [...baseline.stored.objects, ...(review?.rendered === undefined ? [] : [review.object])];
     const indexes = new Map(objects.flatMap(({ places }, index) => places.map((place) => [refKey(place), index])));
@@ -86,7 +86,7 @@ export class Evaluator {
 
   async close(): Promise<void> {
     this.#isClosed = true;
-    await this.#last?.baseline?.close();
+    await this.#last?.baseline?.engine.close();
   }
 
   #describe({ config, files }: Baseline, review: Review): Pick<Evaluation, 'verdict' | 'reload' | 'work'> {
@@ -110,12 +110,12 @@ export class Evaluator {
     const state: State = (this.#last = { workspace, diagnostics: [], baseline: isWarm ? known : undefined });
     try {
       if (!isWarm) {
-        await last?.baseline?.close();
+        await last?.baseline?.engine.close();
         await this.#renderBaseline(state, known?.config ?? workspaceConfig(workspace.files, this.options.config));
       }
       state.review = state.baseline && (await reviewChange(state.baseline, workspace, state.diagnostics));
     } catch (error) {
-      await state.baseline?.close();
+      await state.baseline?.engine.close();
       state.baseline = undefined;
       state.diagnostics.push(...diagnosticsOf(error));
     }

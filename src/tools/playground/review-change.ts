@@ -9,6 +9,7 @@ import type { ObjectChange } from '../../render/protocol/objects.js';
 import type { FlatFile } from '../../render/protocol/outputs.js';
 import { UsageError } from '../../util/usage-error.js';
 import { requestAbout } from '../offline/admission-request.js';
+import type { Engine } from '../offline/engine.js';
 import type { Diagnostic, Workspace } from './api.js';
 import type { Baseline } from './baseline.js';
 import { errorAt, faultDiagnostics, hasErrors } from './diagnostics.js';
@@ -28,7 +29,8 @@ export async function reviewChange(
   workspace: Workspace,
   diagnostics: Diagnostic[],
 ): Promise<Review | undefined> {
-  const { config, host, stored } = baseline;
+  const { config, engine, stored } = baseline;
+  const { host } = engine;
   const isDelete = workspace.operation === 'delete';
   const parsed = readEditor('change', workspace.change, config, isDelete ? undefined : 'error');
   diagnostics.push(...parsed.diagnostics);
@@ -39,7 +41,7 @@ export async function reviewChange(
   if (second !== undefined) return refuse(second, 'a change has one object; move this one to the objects');
   const old = stored.objects.find((candidate) => isSameObject(candidate, object));
   if (isDelete && old === undefined) return refuse(object, `${object.range.label} is not among the objects`);
-  const ignored = isDelete ? undefined : whyNotServed(object, baseline);
+  const ignored = isDelete ? undefined : whyNotServed(object, engine);
   if (ignored !== undefined)
     diagnostics.push({ severity: 'warning', message: `not served: ${ignored}`, position: fieldPosition(object) });
 
@@ -54,7 +56,9 @@ export async function reviewChange(
       ? scope.change
       : undefined;
   const change = reviewed?.change ?? (place && { ...place, text: isDelete ? undefined : place.text });
-  const judgement = reviewed === undefined ? await withoutWebhook(baseline, change) : await baseline.judge(reviewed);
+  // A dry run, so that one edit does not affect the next.
+  const judgement =
+    reviewed === undefined ? await withoutWebhook(engine, change) : await engine.judge({ ...reviewed, dryRun: true });
   const { render, faults = [] } = judgement;
   if (faults.length > 0) {
     const byRef = new Map([...stored.byRef, ...parsed.byRef]);
@@ -70,16 +74,16 @@ export async function reviewChange(
 }
 
 /** The API server stores such a change without asking, but it still affects the outputs. */
-async function withoutWebhook(baseline: Baseline, change: ObjectChange | undefined): Promise<Judgement> {
+async function withoutWebhook(engine: Engine, change: ObjectChange | undefined): Promise<Judgement> {
   const allowed = withoutWork({ kind: 'allowed', reason: 'out-of-scope' });
-  const result = change && (await baseline.preview(change));
+  const result = change && (await engine.preview(change));
   if (result === undefined) return allowed;
   if (result.kind === 'rendered') return { ...allowed, render: result.render };
   if (result.kind === 'fault') return { ...allowed, faults: result.faults };
   throw new UsageError(`the change could not be rendered (${result.kind === 'refused' ? result.reason : result.kind})`);
 }
 
-function whyNotServed(object: EditorObject, { config, cluster }: Baseline): string | undefined {
+function whyNotServed(object: EditorObject, { config, cluster }: Engine): string | undefined {
   return (
     new IngressClasses(config).whyNotServed(object, cluster) ??
     new Gateways(config, cluster).whyNotServed(object)?.reason

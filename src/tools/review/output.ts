@@ -7,7 +7,7 @@ import { gatewayKindOf } from '../../manifests/gateway-kinds.js';
 import type { ManifestObject } from '../../manifests/manifest.js';
 import { singleLine, titleOf } from '../../input/summary.js';
 import type { FlatFile } from '../../render/protocol/outputs.js';
-import type { Offline } from '../offline/offline.js';
+import type { Engine } from '../offline/engine.js';
 import { redactUsers } from '../../util/userlist-passwords.js';
 
 /** What `--output json` prints for one review; a list of them for several. */
@@ -61,13 +61,13 @@ export function printText(result: ReviewJson): void {
 }
 
 /** A unified diff of every rendered file; of a sensitive one only its SHA-256. */
-export async function printDiff(result: ReviewJson, judgement: Judgement, { runtime }: Offline): Promise<void> {
+export async function printDiff(result: ReviewJson, judgement: Judgement, { host }: Engine): Promise<void> {
   if (result.message !== '') process.stderr.write(`${result.verdict}: ${result.message}\n`);
   for (const warning of result.warnings) process.stderr.write(`Warning: ${warning}\n`);
   if (judgement.render === undefined) return;
-  const before = new Map((await runtime.host.request('acceptedFiles', null)).map((file) => [file.name, file]));
+  const before = new Map((await host.request('acceptedFiles', null)).map((file) => [file.name, file]));
   const after = new Map(
-    (await runtime.host.request('files', { render: judgement.render, all: true })).map((file) => [file.name, file]),
+    (await host.request('files', { render: judgement.render, all: true })).map((file) => [file.name, file]),
   );
   for (const name of [...new Set([...before.keys(), ...after.keys()])].sort()) {
     process.stdout.write(fileDiff(name, before.get(name), after.get(name)));

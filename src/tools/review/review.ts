@@ -20,7 +20,8 @@ import { configCheck } from '../../app/config-check.js';
 import { parseCheckedObject } from '../../app/load.js';
 import { loadCommandConfig } from '../command-config.js';
 import { requestAbout } from '../offline/admission-request.js';
-import { offline, type Offline, problemOf } from '../offline/offline.js';
+import type { Engine } from '../offline/engine.js';
+import { withEngine } from '../offline/with-engine.js';
 import { findingsOf } from './findings.js';
 import { reviewRank, whyNotRendered } from '../offline/review-gateways.js';
 import { formatGithub, guardStderr } from './github.js';
@@ -41,7 +42,7 @@ interface Posted {
 
 interface ReviewRun {
   readonly options: ReviewOptions;
-  readonly ready: Offline;
+  readonly engine: Engine;
   /** The result of `configForInput`. */
   readonly inputConfig: RenderConfig;
   readonly skipsGatewayApi: boolean;
@@ -55,7 +56,7 @@ interface ReviewRun {
 /** Each change is reviewed on top of the ones allowed before. Exit code: the worst of them. */
 export async function review(options: ReviewOptions): Promise<void> {
   if (options.output === 'github' || options.output === 'sarif') guardStderr();
-  // Before the first render, which takes a while: a mistake in the call is told at once.
+  // Report usage errors before the first render, which can be slow.
   const config = loadCommandConfig(options.config);
   if ([...options.filename, ...options.resources].filter((path) => path === '-').length > 1)
     throw new UsageError('standard input (-) can be read only once');
@@ -76,7 +77,7 @@ export async function review(options: ReviewOptions): Promise<void> {
 async function reviewAll(
   { objects, supporting }: Changes,
   config: RenderConfig,
-  run: Omit<ReviewRun, 'ready' | 'gateways' | 'classProblem'>,
+  run: Omit<ReviewRun, 'engine' | 'gateways' | 'classProblem'>,
 ): Promise<number> {
   const { options, classes } = run;
   // An invalid field in an object that is not under review must not fail the review.
@@ -92,10 +93,10 @@ async function reviewAll(
   const direction = options.operation === 'DELETE' ? -1 : 1;
   const ordered = [...posted].sort((a, b) => direction * (reviewRank(a.object) - reviewRank(b.object)));
   const results: ReviewJson[] = [];
-  await offline({ ...options, config, cluster }, async (ready) => {
-    await takeOutFaulty(valid, ready);
+  await withEngine({ ...options, config, cluster }, async (engine) => {
+    await removeFaulty(valid, engine);
     for (const one of new Set([...newClasses, ...ordered]))
-      results[posted.indexOf(one)] = await reviewOne(one, { ...run, ready, gateways, classProblem });
+      results[posted.indexOf(one)] = await reviewOne(one, { ...run, engine, gateways, classProblem });
   });
   printReport(options, objects, results);
   const isIncomplete = resources.summary.has('unreadable');
@@ -130,30 +131,26 @@ function exitCodeOf(result: ReviewJson): number {
 }
 
 /**
- * In the checkout of a merge request the resources hold the change already, so that what it breaks is in quarantine, and a
- * review would find nothing new. What may be why is taken out first, and judged as if it were new: so a fault that lay there
- * before counts against who touches it, or what it reads, where the webhook would let the change pass.
+ * In the checkout of a merge request, the resources already contain the change. What it breaks is then in quarantine, and
+ * a review would find no new fault. So the changed objects that may be the cause are removed first and reviewed as new.
+ * An older fault therefore counts against a change of the faulty object or its inputs, which the webhook would allow.
  */
-async function takeOutFaulty(posted: readonly Posted[], ready: Offline): Promise<void> {
-  const denied = ready.events.filter(({ denial }) => denial !== undefined);
-  const aside = new Set([...ready.runtime.coordinator.quarantined, ...denied].map(refKey));
-  if (aside.size === 0) return;
-  const there = await alreadyThere(posted, ready);
-  const faulty = there.filter((change) => aside.delete(refKey(change)));
-  // Others in quarantine have not changed themselves: what they read may have.
-  for (const change of aside.size === 0 ? [] : there) {
-    const readers = await ready.runtime.host.request('readersAside', { object: change });
-    if (!faulty.includes(change) && readers.some((reader) => aside.has(refKey(reader)))) faulty.push(change);
+async function removeFaulty(posted: readonly Posted[], engine: Engine): Promise<void> {
+  const denied = engine.events.filter(({ denial }) => denial !== undefined);
+  const quarantined = new Set([...engine.runtime.coordinator.quarantined, ...denied].map(refKey));
+  if (quarantined.size === 0) return;
+  const stored = await alreadyStored(posted, engine);
+  const faulty = stored.filter((change) => quarantined.delete(refKey(change)));
+  // The remaining quarantined objects are unchanged, but they may read a changed one.
+  for (const change of quarantined.size === 0 ? [] : stored) {
+    const readers = await engine.host.request('readersAside', { object: change });
+    if (!faulty.includes(change) && readers.some((reader) => quarantined.has(refKey(reader)))) faulty.push(change);
   }
-  if (faulty.length > 0)
-    await store(
-      faulty.map((change) => ({ ...change, text: undefined })),
-      ready,
-    );
+  if (faulty.length > 0) await engine.store(faulty.map((change) => ({ ...change, text: undefined })));
 }
 
-/** Changes that the resources hold as they are. */
-async function alreadyThere(posted: readonly Posted[], { config, cluster }: Offline): Promise<readonly ObjectChange[]> {
+/** The changes that the resources already contain. */
+async function alreadyStored(posted: readonly Posted[], { config, cluster }: Engine): Promise<readonly ObjectChange[]> {
   const changes = posted.flatMap(({ request }) => {
     const scope = scopeOf(request, config);
     return scope.kind === 'change' ? [scope.change.change] : [];
@@ -171,7 +168,7 @@ function hasSameContent(one: ObjectChange, other: ObjectChange | undefined): boo
 
 async function reviewOne(posted: Posted, run: ReviewRun): Promise<ReviewJson> {
   const { object } = posted;
-  const { options, ready, gateways, summary } = run;
+  const { options, engine, gateways, summary } = run;
   const isJudged = object.rejection === undefined && object.skipped === undefined;
   const notServed = isJudged ? gateways.whyNotServed(object) : undefined;
   const { judgement, reviewed } = await judge(posted, run, notServed);
@@ -180,8 +177,8 @@ async function reviewOne(posted: Posted, run: ReviewRun): Promise<ReviewJson> {
   const unchecked = run.skipsGatewayApi && gatewayKindOf(object) !== undefined ? NO_GATEWAY_CLASS : notServed?.message;
   if (kind === 'allowed' && unchecked !== undefined) warnings.push(`not checked: ${unchecked}`);
   const result = { ...toJson(object, judgement), warnings };
-  if (options.output === 'diff') await printDiff(result, judgement, ready);
-  if (judgement.render !== undefined) ready.runtime.host.tell('release', { render: judgement.render });
+  if (options.output === 'diff') await printDiff(result, judgement, engine);
+  if (judgement.render !== undefined) engine.host.tell('release', { render: judgement.render });
   const skipped = kind === 'allowed' ? await admit(object, reviewed, run) : undefined;
   const reason = kind === 'unjudged' ? 'could not be judged' : skipped;
   if (reason === undefined) summary.count(object, kind);
@@ -195,42 +192,33 @@ async function reviewOne(posted: Posted, run: ReviewRun): Promise<ReviewJson> {
 async function admit(
   object: ChangedObject,
   reviewed: ReviewedChange | undefined,
-  { ready, classes, gateways }: ReviewRun,
+  { engine, classes, gateways }: ReviewRun,
 ): Promise<string | undefined> {
   const skipped =
-    object.skipped ?? classes.whyNotServed(object, ready.cluster) ?? gateways.whyNotServed(object)?.reason;
+    object.skipped ?? classes.whyNotServed(object, engine.cluster) ?? gateways.whyNotServed(object)?.reason;
   if (reviewed === undefined) return skipped;
-  await store([reviewed.change], ready);
-  return skipped ?? whyNotRendered(object, reviewed.change, ready);
+  await engine.store([reviewed.change]);
+  return skipped ?? whyNotRendered(object, reviewed.change, engine);
 }
 
 async function judge(
   { object, request }: Posted,
-  { ready, inputConfig, classProblem }: ReviewRun,
+  { engine, inputConfig, classProblem }: ReviewRun,
   notServed: NotServed | undefined,
 ): Promise<{ judgement: Judgement; reviewed?: ReviewedChange }> {
-  const { config, runtime } = ready;
   if (object.rejection !== undefined) return { judgement: withoutWork(object.rejection) };
-  if (isConfigReview(request)) return { judgement: await judgeConfig(request, ready) };
+  if (isConfigReview(request)) return { judgement: await judgeConfig(request, engine) };
   const scope = scopeOf(request, inputConfig);
   if (scope.kind === 'refused') throw new UsageError(scope.message);
   if (scope.kind === 'outside') return { judgement: withoutWork({ kind: 'allowed', reason: scope.reason }) };
   if (classProblem !== undefined && object.skipped === undefined)
     return { judgement: withoutWork(unjudged('no-ingress-class', classProblem)) };
   if (notServed?.isError === true) return { judgement: withoutWork(unjudged('no-gateway', notServed.message)) };
-  const receivedAt = performance.now();
-  // Without a root there is nothing to wait for: offline no other render comes.
-  const deadline = receivedAt + (runtime.host.rooted ? config.admission.budgetMs : 0);
-  const judgement = await runtime.admission.judge(scope.change, {
-    receivedAt,
-    deadline,
-    signal: new AbortController().signal,
-  });
-  return { judgement: explainNoRoot(judgement, ready), reviewed: scope.change };
+  return { judgement: explainNoRoot(await engine.judge(scope.change), engine), reviewed: scope.change };
 }
 
-/** There is no server to tell which one it uses: whoever has it reviewed means to use it. */
-function judgeConfig(request: AdmissionRequest, { config, runtime }: Offline): Promise<Judgement> {
+/** Offline, a RenderConfig under review is assumed to be the one that the server follows. */
+function judgeConfig(request: AdmissionRequest, { config, runtime }: Engine): Promise<Judgement> {
   const followed = request.operation === 'DELETE' ? undefined : request;
   const inUse = { config, checker: runtime.checker };
   const check = configCheck({ inUse: () => inUse, trustsCallers: false, log: pino({ level: 'silent' }) });
@@ -239,10 +227,9 @@ function judgeConfig(request: AdmissionRequest, { config, runtime }: Offline): P
   return reviewConfig({ ...request, oldObject: undefined }, { parse: parseCheckedObject, followed, check }, call);
 }
 
-/** Offline no render comes later: what kept the first one from being accepted is the answer. */
-function explainNoRoot(judgement: Judgement, { runtime }: Offline): Judgement {
+/** Offline there is no later render, so report why the first one was not accepted. */
+function explainNoRoot(judgement: Judgement, { problem }: Engine): Judgement {
   const { decision } = judgement;
-  const problem = problemOf(runtime.coordinator);
   if (decision.kind !== 'unjudged' || decision.reason !== 'cold' || problem === undefined) return judgement;
   return {
     ...judgement,
@@ -251,11 +238,4 @@ function explainNoRoot(judgement: Judgement, { runtime }: Offline): Judgement {
       message: `not judged: the manifests fail even without the change: ${problem}`,
     },
   };
-}
-
-async function store(changes: readonly ObjectChange[], { cluster, runtime }: Offline): Promise<void> {
-  cluster.apply(changes);
-  const revision = runtime.coordinator.change(changes);
-  runtime.admission.shown(changes, revision);
-  await runtime.coordinator.settled();
 }

@@ -1,17 +1,13 @@
-import { Admission } from '../../admission/admission.js';
 import { type Judgement, withoutWork } from '../../admission/decision.js';
 import { scopeOf } from '../../admission/reviewed-change.js';
-import { answerNeeds } from '../../app/answer-needs.js';
 import type { CheckOutcome } from '../../check/checker.js';
-import { createHaproxyChecker, type HaproxyChecker } from '../../check/haproxy-checker.js';
-import { ScopePolicy } from '../../check/scope-policy.js';
-import { VerdictCache } from '../../check/verdict-cache.js';
+import { createHaproxyChecker } from '../../check/haproxy-checker.js';
 import { inNamespace } from '../../config/controller-resources.js';
 import type { RenderConfig } from '../../config/render-config.js';
 import { OfflineCluster } from '../../input/offline-cluster.js';
 import { acceptsOf } from '../../manifests/embedded-cluster.js';
 import { placesOf } from '../../manifests/manifest-set.js';
-import { RenderHost } from '../../render/host/render-host.js';
+import type { RenderHost } from '../../render/host/render-host.js';
 import { refKey } from '../../render/protocol/keys.js';
 import type { EffectNews, ReconcileReply, TracedFault } from '../../render/protocol/messages.js';
 import { describeNeed, type HttpAnswer, type HttpNeed } from '../../render/protocol/need.js';
@@ -19,6 +15,7 @@ import type { ObjectChange, ObjectRef } from '../../render/protocol/objects.js';
 import type { FlatFile } from '../../render/protocol/outputs.js';
 import type { WinningPublication } from '../../render/protocol/validation.js';
 import { requestAbout } from '../offline/admission-request.js';
+import { Engine } from '../offline/engine.js';
 import type { Change, Fixtures } from './fixtures.js';
 import { describeRenderFault, TestAborted } from './result.js';
 
@@ -38,31 +35,26 @@ const CONTROLLER_NAMESPACE = 'rendergate';
  */
 export class Executor {
   readonly #host: RenderHost;
-  readonly #checker: HaproxyChecker;
+  readonly #engine: Engine;
   /** By output digest. Tests often share their fixtures. */
   readonly #outcomes = new Map<string, CheckOutcome>();
-  readonly #closing = new AbortController();
   readonly #missingUrls = new Set<string>();
-  #cluster = new OfflineCluster();
   #http: Fixtures['http'] = new Map();
 
   constructor(readonly config: RenderConfig) {
-    this.#checker = createHaproxyChecker({
-      settings: config.check,
-      log: (message) => void process.stderr.write(`warning: ${message}\n`),
-    });
-    const inputs = { provide: async (needs: readonly HttpNeed[]) => needs.map((need) => this.#answer(need)) };
-    this.#host = new RenderHost({
+    const log = (message: string): void => void process.stderr.write(`warning: ${message}\n`);
+    this.#engine = new Engine({
       config,
-      objects: () => [],
-      provide: (needs, signal) => answerNeeds(needs, { cluster: this.#cluster, inputs }, signal),
+      cluster: new OfflineCluster(),
+      checker: createHaproxyChecker({ settings: config.check, log }),
+      urls: { provide: (needs) => Promise.resolve(needs.map((need) => this.#answer(need))) },
     });
+    this.#host = this.#engine.host;
   }
 
   async render(fixtures: Fixtures): Promise<Rendered> {
     const objects = await this.#load(fixtures);
-    const bounds = { timeoutMs: this.config.render.timeoutMs, boundsCold: true };
-    const reply = await this.#host.reconcile(bounds, this.#closing.signal);
+    const reply = await this.#engine.render();
     this.#requireHttpFixtures();
     if (reply.kind === 'stopped') throw new TestAborted('error', { message: reply.message });
     if (reply.kind === 'failed') throw new TestAborted('failed', ...reply.faults.map(describeRenderFault));
@@ -77,25 +69,12 @@ export class Executor {
 
   /** `base` must have passed the checker. */
   async review(base: Rendered, { object, operation }: Change): Promise<Judgement> {
-    const { config } = this;
-    const scope = scopeOf(requestAbout(object, operation), config);
+    const scope = scopeOf(requestAbout(object, operation), this.config);
     if (scope.kind === 'refused') throw new TestAborted('error', { message: scope.message });
     if (scope.kind === 'outside') return withoutWork({ kind: 'allowed', reason: scope.reason });
     await this.#host.accept(base.render);
-    const admission = new Admission({
-      config,
-      host: this.#host,
-      checker: this.#checker,
-      verdicts: new VerdictCache(),
-      policy: new ScopePolicy(this.#host, this.#checker),
-      onReview: () => undefined,
-    });
-    const receivedAt = performance.now();
     // A dry run stays out of the ledger, whose entries would outlive the test.
-    const judgement = await admission.judge(
-      { ...scope.change, dryRun: true },
-      { receivedAt, deadline: receivedAt + config.admission.budgetMs, signal: this.#closing.signal },
-    );
+    const judgement = await this.#engine.judge({ ...scope.change, dryRun: true }, { isolated: true });
     this.#requireHttpFixtures();
     if (judgement.decision.kind === 'unjudged') throw new TestAborted('error', { message: judgement.decision.message });
     return judgement;
@@ -103,13 +82,7 @@ export class Executor {
 
   /** Runs the checker on the whole output. */
   async check({ render, digest }: Rendered): Promise<{ passed: boolean; faults: readonly TracedFault[] }> {
-    const outcome =
-      this.#outcomes.get(digest) ??
-      (await this.#checker.check({
-        files: () => this.#host.request('files', { render }),
-        lane: 'reconcile',
-        signal: this.#closing.signal,
-      }));
+    const outcome = this.#outcomes.get(digest) ?? (await this.#engine.check(render));
     if (outcome.kind === 'unavailable') throw new TestAborted('error', { message: outcome.message });
     this.#outcomes.set(digest, outcome);
     if (outcome.kind === 'passed') return { passed: true, faults: [] };
@@ -126,25 +99,20 @@ export class Executor {
   async traceQuarantined({ render, objects }: Rendered, ref: ObjectRef): Promise<TracedFault | undefined> {
     const change = objects.find((object) => refKey(object) === refKey(ref));
     if (change === undefined) return undefined;
-    const { timeoutMs } = this.config.render;
     await this.#host.accept(render);
-    const reply = await this.#host.review(
-      { change, without: 'all', timeoutMs, expiresAt: Date.now() + timeoutMs },
-      this.#closing.signal,
-    );
-    return reply.render.kind === 'fault' ? reply.render.faults[0] : undefined;
+    const result = await this.#engine.preview(change);
+    return result.kind === 'fault' ? result.faults[0] : undefined;
   }
 
-  async close(): Promise<void> {
-    this.#closing.abort();
-    await Promise.all([this.#host.close(), this.#checker.close()]);
+  close(): Promise<void> {
+    return this.#engine.close();
   }
 
   async #load({ objects, http, extraContext }: Fixtures): Promise<readonly ObjectChange[]> {
     const accepts = acceptsOf(inNamespace(CONTROLLER_NAMESPACE, this.config.watchedResources));
     const changes = [...objects.values()].flatMap((object) => placesOf(object, accepts));
-    this.#cluster = new OfflineCluster();
-    this.#cluster.apply(changes);
+    const { cluster } = this.#engine;
+    cluster.apply([...cluster.objects().map((object) => ({ ...object, text: undefined })), ...changes]);
     this.#http = http;
     this.#missingUrls.clear();
     await this.#host.request('reset', { extraContext });

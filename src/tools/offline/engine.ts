@@ -1,0 +1,115 @@
+import pino from 'pino';
+import type { Judgement } from '../../admission/decision.js';
+import type { ReviewedChange } from '../../admission/reviewed-change.js';
+import { createRuntime, type Runtime, type RuntimeOptions } from '../../app/runtime.js';
+import type { CheckOutcome } from '../../check/checker.js';
+import type { RenderConfig } from '../../config/render-config.js';
+import type { OfflineCluster } from '../../input/offline-cluster.js';
+import { type ReconcileReport, STAYS } from '../../reconcile/coordinator.js';
+import type { RenderHost } from '../../render/host/render-host.js';
+import type { ObjectEvent, ReconcileReply, ReviewRender } from '../../render/protocol/messages.js';
+import type { ObjectChange } from '../../render/protocol/objects.js';
+
+export interface EngineOptions extends Partial<
+  Pick<RuntimeOptions, 'credentials' | 'checker' | 'urls' | 'log' | 'onCheck' | 'onThreadLost'>
+> {
+  readonly config: RenderConfig;
+  readonly cluster: OfflineCluster;
+}
+
+export interface JudgeOptions {
+  /** Defaults to the admission budget. */
+  readonly budgetMs?: number;
+  /** Ignore what earlier reviews left behind, such as cached verdicts. */
+  readonly isolated?: boolean;
+}
+
+/**
+ * The server's runtime on objects in memory, for every tool. It publishes nothing.
+ *
+ * `start` and `store` run the server's reconcile loop, which quarantines faulty objects. A tool that has to time or
+ * trace each step calls `render`, `check` and `host.accept` itself.
+ */
+export class Engine {
+  readonly config: RenderConfig;
+  readonly cluster: OfflineCluster;
+  readonly runtime: Runtime;
+  readonly host: RenderHost;
+  /** The Events of the renders that the reconcile loop accepted. */
+  readonly events: ObjectEvent[] = [];
+  /** How the last reconcile ended. */
+  result: ReconcileReport['result'] = 'failed';
+  readonly #closing = new AbortController();
+
+  constructor({ log = pino({ enabled: false }), ...options }: EngineOptions) {
+    this.config = options.config;
+    this.cluster = options.cluster;
+    const ignore = (): void => undefined;
+    this.runtime = createRuntime({
+      ...options,
+      log,
+      output: undefined,
+      boundsCold: true,
+      onReconcile: ({ result }) => (this.result = result),
+      outcome: {
+        accepted: ({ effects }) => effects.events.forEach((event) => this.events.push(event)),
+        refused: ignore,
+        deployed: ignore,
+        notDeployed: ignore,
+      },
+    });
+    this.host = this.runtime.host;
+  }
+
+  /** Why the last reconcile was not accepted, if it was not. */
+  get problem(): string | undefined {
+    return this.runtime.coordinator.problem?.replace(STAYS, '');
+  }
+
+  /** Starts the reconcile loop and waits until it is idle. */
+  start(): Promise<void> {
+    this.runtime.coordinator.start();
+    return this.runtime.coordinator.settled();
+  }
+
+  /** Stores changes as a watch would, and waits until the reconcile loop is idle. */
+  store(changes: readonly ObjectChange[]): Promise<void> {
+    const { admission, coordinator } = this.runtime;
+    this.cluster.apply(changes);
+    admission.shown(changes, coordinator.change(changes));
+    return coordinator.settled();
+  }
+
+  /** Renders the stored objects, without those in quarantine. */
+  render(): Promise<ReconcileReply> {
+    return this.host.reconcile({ timeoutMs: this.config.render.timeoutMs, boundsCold: true }, this.#closing.signal);
+  }
+
+  /** Runs the checker on the whole output of a render. */
+  check(render: number): Promise<CheckOutcome> {
+    const files = () => this.host.request('files', { render });
+    return this.runtime.checker.check({ files, lane: 'reconcile', signal: this.#closing.signal });
+  }
+
+  /** Reviews a change against the accepted root, as the webhook does. */
+  judge(change: ReviewedChange, options: JudgeOptions = {}): Promise<Judgement> {
+    const { budgetMs = this.config.admission.budgetMs, isolated = false } = options;
+    const admission = isolated ? this.runtime.isolatedAdmission() : this.runtime.admission;
+    const receivedAt = performance.now();
+    // Offline, no later render would bring a root, so there is nothing to wait for.
+    const deadline = receivedAt + (this.host.rooted ? budgetMs : 0);
+    return admission.judge(change, { receivedAt, deadline, signal: this.#closing.signal });
+  }
+
+  /** Renders a change on the accepted root without checking it. */
+  async preview(change: ObjectChange): Promise<ReviewRender> {
+    const { timeoutMs } = this.config.render;
+    const body = { change, without: 'all', timeoutMs, expiresAt: Date.now() + timeoutMs } as const;
+    return (await this.host.review(body, this.#closing.signal)).render;
+  }
+
+  close(): Promise<void> {
+    this.#closing.abort();
+    return this.runtime.close();
+  }
+}
