@@ -7,7 +7,7 @@ export function completionSource(file: string, completions: () => Completions): 
   return (context) => {
     const { template, annotations } = completions();
     const before = context.state.sliceDoc(0, context.pos);
-    if (file.endsWith('.js') || before.lastIndexOf('<%') > before.lastIndexOf('%>')) {
+    if (/\.[jt]s$/.test(file) || before.lastIndexOf('<%') > before.lastIndexOf('%>')) {
       if (context.matchBefore(/annotations(\?\.)?\[['"][\w./-]*/)) return complete(context, /[\w./-]*/, annotations);
       return complete(context, /[\w.]*/, template);
     }

@@ -1,6 +1,6 @@
 import { yaml } from '@codemirror/lang-yaml';
 import { StreamLanguage, type StringStream } from '@codemirror/language';
-import { javascript } from '@codemirror/legacy-modes/mode/javascript';
+import { javascript, typescript } from '@codemirror/legacy-modes/mode/javascript';
 import type { Extension } from '@codemirror/state';
 
 const OPEN_TAG = /<%[-_]?\s?[=~]?/;
@@ -40,5 +40,6 @@ const eta = StreamLanguage.define<{ inTag: boolean; script: object }>({
 
 export function languageOf(file: string): Extension {
   if (/\.ya?ml$/.test(file)) return yaml();
+  if (file.endsWith('.ts')) return StreamLanguage.define(typescript);
   return file.endsWith('.js') ? StreamLanguage.define(javascript) : eta;
 }

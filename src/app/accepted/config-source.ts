@@ -2,7 +2,7 @@ import { dirname } from 'node:path';
 import { z } from 'zod';
 import { configFileOf } from '../../config/load-config.js';
 import { parseConfig } from '../../config/parse-config.js';
-import { readOrThrow, templateReader } from '../../config/read-files.js';
+import { memoryReader, readOrThrow, templateReader } from '../../config/read-files.js';
 import type { RenderConfig } from '../../config/render-config.js';
 import { SHIPPED_CONFIG } from '../../util/package-root.js';
 import { compileMistakes, loadCheckedConfig, parseCheckedObject } from '../load.js';
@@ -41,7 +41,7 @@ export function loadWithSource(path: string): SourcedConfig {
     if ('text' in found) files.set(name, found.text);
     return found;
   };
-  const config = parseConfig(text, file, record, compileMistakes);
+  const config = parseConfig(text, file, Object.assign(record, read), compileMistakes);
   return { config, source: { kind: 'files', file, text, files: [...files] } };
 }
 
@@ -56,10 +56,5 @@ export function objectSource(
 export function parseConfigSource(source: ConfigSource): RenderConfig {
   if (source.kind === 'shipped') return loadCheckedConfig(SHIPPED_CONFIG);
   if (source.kind === 'object') return parseCheckedObject(source.object);
-  const files = new Map(source.files);
-  const read = (name: string): { text: string } | { problem: string } => {
-    const text = files.get(name);
-    return text === undefined ? { problem: 'is not there' } : { text };
-  };
-  return parseConfig(source.text, source.file, read, compileMistakes);
+  return parseConfig(source.text, source.file, memoryReader(source.files, 'is not there'), compileMistakes);
 }

@@ -1,10 +1,9 @@
 import { statSync } from 'node:fs';
-import { dirname, join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { messageOf } from '../../util/system-error.js';
 import { configFileOf } from '../../config/load-config.js';
 import type { RenderConfig } from '../../config/render-config.js';
-import { templateFiles } from '../../install/config-files.js';
+import { watchedPaths } from '../../install/config-files.js';
 import { type FileWatch, rereadFiles } from '../../server/watched-files.js';
 import { FollowedConfig, type FollowOptions } from './followed-config.js';
 import type { Iteration } from './iteration.js';
@@ -17,7 +16,6 @@ import { loadWithSource, type SourcedConfig } from '../accepted/config-source.js
  */
 export class FollowedFile extends FollowedConfig {
   #newest: Candidate | undefined;
-  #files: readonly string[] = [];
   /** Of the files when they were loaded last; undefined: they have to be loaded again. */
   #stamps: readonly string[] | undefined;
   #watch: FileWatch | undefined;
@@ -51,16 +49,14 @@ export class FollowedFile extends FollowedConfig {
 
   /** Another configuration may name other files. */
   #follow(config: RenderConfig | undefined): void {
-    const document = configFileOf(this.path);
-    const named = config === undefined ? [] : templateFiles(document, config);
-    this.#files = [document, ...named.map(({ path }) => join(dirname(document), path))];
+    const files = watchedPaths(configFileOf(this.path), config);
     this.#watch?.close();
-    this.#watch = rereadFiles({ files: this.#files, reread: () => this.#reread(), log: this.options.log });
+    this.#watch = rereadFiles({ files, reread: () => this.#reread(), log: this.options.log });
   }
 
   /** To load them takes as long as some reviews, so it is done for a change only, or while there is something to mend. */
   #reread(): void {
-    const stamps = this.#files.map(stampOf);
+    const stamps = watchedPaths(configFileOf(this.path), this.#newest?.config).map(stampOf);
     if (isDeepStrictEqual(stamps, this.#stamps)) return;
     this.#stamps = undefined;
     try {

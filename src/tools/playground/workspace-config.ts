@@ -3,8 +3,9 @@ import { isDeepStrictEqual } from 'node:util';
 import { compileMistakes } from '../../app/load.js';
 import { Diagnostics } from '../../config/diagnostics.js';
 import { configFileOf } from '../../config/load-config.js';
-import { parseConfig, type ReadTemplate } from '../../config/parse-config.js';
-import { CONFIG_FILE, readOrThrow } from '../../config/read-files.js';
+import { isModuleFile } from '../../config/module-directories.js';
+import { parseConfig } from '../../config/parse-config.js';
+import { CONFIG_FILE, memoryReader, readOrThrow } from '../../config/read-files.js';
 import { ConfigError, type RenderConfig, templatesOf, USUAL_COMMAND } from '../../config/render-config.js';
 import { parseYamlText } from '../../config/yaml-text.js';
 import type { Workspace } from './api.js';
@@ -18,7 +19,7 @@ export function editableFiles(path: string, config: RenderConfig): Workspace['fi
   const name = basename(document);
   const sources = templatesOf(config)
     .filter(({ file }) => file !== '' && file !== name && basename(file) !== CONFIG_FILE)
-    .sort((a, b) => Number(a.file.endsWith('.js')) - Number(b.file.endsWith('.js')) || a.file.localeCompare(b.file));
+    .sort((a, b) => Number(isModuleFile(a.file)) - Number(isModuleFile(b.file)) || a.file.localeCompare(b.file));
   return Object.fromEntries([[name, readOrThrow(document)], ...sources.map(({ file, text }) => [file, text])]);
 }
 
@@ -26,10 +27,7 @@ export function editableFiles(path: string, config: RenderConfig): Workspace['fi
 export function workspaceConfig(files: Workspace['files'], trusted: RenderConfig): RenderConfig {
   const texts = new Map(Object.entries(files));
   const [[name, document] = [CONFIG_FILE, '']] = texts;
-  const read: ReadTemplate = (file) => {
-    const text = texts.get(file);
-    return text === undefined ? { problem: 'is not open in the playground', files: [...texts.keys()] } : { text };
-  };
+  const read = memoryReader(texts, 'is not open in the playground');
   const config = parseConfig(document, name, read, compileMistakes);
   if (![trusted.check.command, USUAL_COMMAND].some((command) => isDeepStrictEqual(command, config.check.command)))
     throw commandError(name, document);

@@ -6,7 +6,7 @@ import { TreeWatch } from '../../manifests/tree-watch.js';
 const DEBOUNCE_MS = 100;
 
 /** Other files count only once a run has read them, so that a report written to the directory starts no run. */
-const SOURCE_FILE = /\.(?:ya?ml|eta|m?js|snap)$/i;
+const SOURCE_FILE = /\.(?:ya?ml|eta|m?js|ts|snap)$/i;
 
 /** Calls `run` now and after each change. `run` adds the paths that it reads to `inputs`. */
 export async function watch(directory: string, run: (inputs: Set<string>) => Promise<unknown>): Promise<never> {
