@@ -1,6 +1,6 @@
 # The image of rendergate, from the repository's root:
 #
-#     docker build -f deploy/Dockerfile -t rendergate:0.1.0 .
+#     docker build -f deploy/Dockerfile -t rendergate:0.2.0 .
 #
 # Debian 13 provides HAProxy 3.0 LTS. The checker and the proxy both run from this image, so they are the same build.
 ARG NODE_IMAGE=node:24-trixie-slim
