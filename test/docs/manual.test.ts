@@ -1,6 +1,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
+import { parse } from 'yaml';
 import { parseCheckedObject } from '../../src/app/load.js';
 import { documentOfValues } from '../../src/install/installed-config.js';
 import { parseValues } from '../../src/install/values.js';
@@ -34,25 +35,25 @@ function localLinks(page: string): string[] {
 
 function sourceText(directory: string): string {
   return readdirSync(join(PROJECT_ROOT, directory), { recursive: true, encoding: 'utf8' })
-    .filter((name) => /\.(ts|js|eta|yaml|txt|md)$/.test(name))
+    .filter((name) => /\.(ts|js|eta|yaml|json|tpl|txt|md|sh)$/.test(name))
     .map((name) => read(join(directory, name)))
     .join('\n');
 }
 
 describe('references', () => {
   it.each(PAGES)('%s names only existing files and headings', (page) => {
-    const paths = captures(prose(page), /`((?:src|test)\/[\w./-]+)`/g);
+    const paths = captures(prose(page), /`((?:src|test|bench|scripts|deploy)\/[\w./-]+)`/g);
     expect([...localLinks(page), ...paths].filter(isBroken)).toEqual([]);
   });
 
   it.each(['src', 'deploy'])('%s cites only existing pages and headings', (directory) => {
-    const cited = new Set(captures(sourceText(directory), /\b(docs\/[\w-]+\.md(?:#[\w-]+)?)/g));
+    const cited = new Set(captures(sourceText(directory), /\b(docs\/[\w/-]+\.md(?:#[\w-]+)?)/g));
     expect(cited.size).toBeGreaterThan(0);
     expect([...cited].filter(isBroken)).toEqual([]);
   });
 
-  it('links every page from the README', () => {
-    const linked = ['README.md', ...localLinks('README.md')];
+  it('links every page from the index', () => {
+    const linked = ['README.md', 'docs/README.md', ...localLinks('docs/README.md')];
     expect(PAGES.filter((page) => !linked.includes(page))).toEqual([]);
   });
 
@@ -67,10 +68,37 @@ it('docs/cli.md is up to date (node dist/test/docs/generate.js)', () => {
   expect(read('docs/cli.md')).toBe(cliReference());
 });
 
-it('docs/operations.md explains the reason codes of rejections', () => {
+it('docs/reference/verdicts.md explains the reason codes of rejections', () => {
   const reasons = captures(sourceText('src/admission'), /\b(?:denied|unjudged)\(\s*'([\w-]+)'/g);
   expect(reasons).toContain('cold');
-  expect(reasons.filter((reason) => !read('docs/operations.md').includes(`\`${reason}\``))).toEqual([]);
+  expect(reasons.filter((reason) => !read('docs/reference/verdicts.md').includes(`\`${reason}\``))).toEqual([]);
+});
+
+it('docs/reference/settings.md lists the keys of the shipped extraContext', () => {
+  const { extraContext } = parse(read('deploy/haproxy/rendergate.yaml')).spec;
+  const keysInTable = (page: string, heading: string): string[] => {
+    const [table = ''] = read(page).slice(read(page).indexOf(heading)).split('\n\n');
+    return captures(captures(table, /^\| (`.*?) \|/gm).join(), /`([\w.]+)`/g).sort();
+  };
+  // `bind` and `status` have a row for each of their keys, and `gateway` has a table of its own.
+  const keys = Object.keys(extraContext).flatMap((key) =>
+    ['bind', 'status'].includes(key) ? Object.keys(extraContext[key]).map((inner) => `${key}.${inner}`) : [key],
+  );
+
+  expect(keysInTable('docs/reference/settings.md', '| Key |')).toEqual(keys.sort());
+  expect(keysInTable('docs/reference/gateway-api.md', '| Key of `extraContext.gateway` |')).toEqual(
+    Object.keys(extraContext.gateway).sort(),
+  );
+});
+
+it('keeps internal terms out of the pages for operators', () => {
+  const pages = PAGES.filter((page) => page !== 'CONTRIBUTING.md' && !page.startsWith('docs/internals/'));
+  const uses = pages.flatMap((page) =>
+    captures(prose(page).replace(/`.*?`/g, ''), /\b(ledgers?|lanes?|occurrences?|widened)\b/gi).map(
+      (term) => `${page}: ${term}`,
+    ),
+  );
+  expect(uses).toEqual([]);
 });
 
 it.each(yamlExamples('values'))('the values in $name are valid', (file) => {

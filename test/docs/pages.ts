@@ -15,8 +15,11 @@ const FENCE = /^```(\w*)(?: title="(.+)")?\n([^]*?)^```$/gm;
 export const PAGES: readonly string[] = [
   'README.md',
   'CONTRIBUTING.md',
-  ...readdirSync(join(PROJECT_ROOT, 'docs')).map((name) => `docs/${name}`),
+  ...readdirSync(join(PROJECT_ROOT, 'docs'), { recursive: true, encoding: 'utf8' }).map((name) => `docs/${name}`),
 ].filter((path) => path.endsWith('.md'));
+
+/** The page whose commands need a cluster. */
+export const TUTORIAL = 'docs/getting-started/first-ingress.md';
 
 export function read(path: string): string {
   return readFileSync(join(PROJECT_ROOT, path), 'utf8');

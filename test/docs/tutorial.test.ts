@@ -1,0 +1,32 @@
+import { once } from 'node:events';
+import { mkdirSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { findAssets } from '../e2e/setup/assets.js';
+import { BASE_IMAGE, imageOf } from '../e2e/setup/images.js';
+import { scenario } from '../e2e/setup/scenario.js';
+import { whyNoCluster } from '../e2e/setup/test-cluster.js';
+import { PROJECT_ROOT } from '../support/project.js';
+import { captures, read, TUTORIAL } from './pages.js';
+import { followPage } from './transcript.js';
+
+scenario(TUTORIAL, whyNoCluster(), (step) => {
+  step('its commands work as printed', async (cluster) => {
+    // The test cluster has no Docker. Its base image has Node.js, which is all that the application needs.
+    for (const image of captures(read(TUTORIAL), /^docker push (\S+)/gm))
+      cluster.pushImage(image, imageOf(PROJECT_ROOT));
+    for (const image of captures(read(TUTORIAL), /--image=(node:\S+)/g)) cluster.pushImage(image, BASE_IMAGE);
+
+    const bin = join(cluster.directory, 'reader-bin');
+    mkdirSync(bin);
+    for (const program of ['kubectl', 'helm'] as const) symlinkSync(findAssets()?.[program] ?? '', join(bin, program));
+    symlinkSync(join(PROJECT_ROOT, 'deploy'), join(cluster.directory, 'deploy'));
+
+    await followPage(TUTORIAL, cluster.directory, async (args) => {
+      const child = cluster.spawn('env', [`PATH=${bin}:/usr/bin:/bin`, 'bash', ...args]);
+      child.stdin.end();
+      const [stdout, stderr] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]);
+      return { status: child.exitCode, output: stdout + stderr };
+    });
+  });
+});
