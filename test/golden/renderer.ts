@@ -1,0 +1,55 @@
+import { Executor } from '../../src/tools/validate/executor.js';
+import { parseManifests } from '../../src/manifests/manifest.js';
+import { mergePatch } from '../../src/store/merge-patch.js';
+import { configOf } from '../differential/workload.js';
+import type { GoldenCase } from './case-file.js';
+import { formatOutput, type Part, partsOf } from './output.js';
+
+interface Result {
+  readonly parts: readonly Part[];
+  /** What `haproxy -c` refuses. */
+  readonly refusals: readonly string[];
+}
+
+/** Renders cases with the shipped configuration, one at a time, on one render thread. */
+export class GoldenRenderer {
+  readonly #executor = new Executor(configOf({ extends: 'shipped', check: { timeout: '60s' } }));
+  readonly #results = new Map<string, Result>();
+
+  /** `text` is the content of the case's .out file. */
+  async run(golden: GoldenCase): Promise<{ text: string; refusals: readonly string[] }> {
+    const base = golden.base && (await this.#resultOf(golden.base));
+    const { parts, refusals } = await this.#resultOf(golden);
+    return { text: formatOutput(parts, base?.parts ?? []), refusals };
+  }
+
+  close(): Promise<void> {
+    return this.#executor.close();
+  }
+
+  async #resultOf(golden: GoldenCase): Promise<Result> {
+    const result = this.#results.get(golden.name) ?? (await this.#render(golden));
+    this.#results.set(golden.name, result);
+    return result;
+  }
+
+  async #render({ name, objects, extraContext }: GoldenCase): Promise<Result> {
+    const executor = this.#executor;
+    const manifests = parseManifests(objects.map((object) => JSON.stringify(object)).join('\n---\n'), `${name}.yaml`);
+    if (manifests.problems.length > 0) throw new Error(JSON.stringify(manifests.problems));
+    const rendered = await executor.render({
+      objects: new Map(manifests.objects.map((one) => [`${one.kind} ${one.namespace}/${one.name}`, one as any])),
+      http: new Map(),
+      extraContext: mergePatch(executor.config.extraContext, extraContext) as any,
+    });
+    const { passed, faults } = await executor.check(rendered);
+    const quarantined = [];
+    for (const entry of rendered.quarantined) {
+      quarantined.push({ entry, fault: await executor.traceQuarantined(rendered, entry) });
+    }
+    return {
+      parts: partsOf(rendered.files, rendered.effects, quarantined),
+      refusals: passed ? [] : ['haproxy -c fails', ...faults.map((fault) => `${fault.text}: ${fault.rendered}`)],
+    };
+  }
+}
