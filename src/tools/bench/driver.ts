@@ -3,6 +3,7 @@ import type { RenderConfig } from '../../config/render-config.js';
 import type { OfflineCluster } from '../../input/offline-cluster.js';
 import { singleLine } from '../../input/summary.js';
 import type { Rendered } from '../../reconcile/settle.js';
+import type { RenderHandles } from '../../render/host/render-handles.js';
 import { objectLabel } from '../../render/protocol/keys.js';
 import type { ObjectChange } from '../../render/protocol/objects.js';
 import { UsageError } from '../../util/usage-error.js';
@@ -30,22 +31,24 @@ export class Driver {
     });
   }
 
-  async render(changes: readonly ObjectChange[] = []): Promise<Rendered & Sample> {
+  async render(changes: readonly ObjectChange[], handles: RenderHandles): Promise<Rendered & Sample> {
     const { host, cluster } = this.engine;
     cluster.apply(changes);
     const started = performance.now();
     if (changes.length > 0) await host.request('store', { changes });
-    const reply = await this.engine.render();
+    const reply = await this.engine.render(handles);
     if (reply.kind === 'rendered') return { ...reply, ms: performance.now() - started };
     throw notMeasured(reply.kind === 'stopped' ? reply.message : reply.faults.map(({ reason }) => reason).join('; '));
   }
 
   /** Renders the changes and makes the result the base of the next step. */
-  async apply(changes: readonly ObjectChange[]): Promise<Rendered & Sample> {
-    const rendered = await this.render(changes);
-    await this.engine.host.accept(rendered.render);
-    this.engine.host.tell('release', { render: rendered.render });
-    return rendered;
+  apply(changes: readonly ObjectChange[]): Promise<Rendered & Sample> {
+    const { host } = this.engine;
+    return host.withRenders(async (handles) => {
+      const rendered = await this.render(changes, handles);
+      await host.accept(rendered.render);
+      return rendered;
+    });
   }
 
   /** Checks the first render and quarantines faulty objects, as the server does at startup. */
@@ -58,18 +61,18 @@ export class Driver {
   }
 
   /** Reviews the creation of an object. The verdict cache is empty, so the checker runs every time. */
-  async review(change: ObjectChange): Promise<Judgement & Sample> {
+  review(change: ObjectChange): Promise<Judgement & Sample> {
     const { alias, namespace, name } = change;
     const label = objectLabel(alias, namespace, name);
     const title = namespace === '' ? name : `${namespace}/${name}`;
-    const started = performance.now();
-    const judgement = await this.engine.judge(
-      { change, label, title, operation: 'CREATE', objectUid: '', dying: false, dryRun: true },
-      { budgetMs: CHECK_TIMEOUT_MS, isolated: true },
-    );
-    const ms = performance.now() - started;
-    if (judgement.render !== undefined) this.engine.host.tell('release', { render: judgement.render });
-    return { ...judgement, ms };
+    return this.engine.host.withRenders(async (handles) => {
+      const started = performance.now();
+      const judgement = await this.engine.judge(
+        { change, label, title, operation: 'CREATE', objectUid: '', dying: false, dryRun: true },
+        { handles, budgetMs: CHECK_TIMEOUT_MS, isolated: true },
+      );
+      return { ...judgement, ms: performance.now() - started };
+    });
   }
 }
 

@@ -86,9 +86,7 @@ async function measureCold(driver: Driver, progress: Progress): Promise<Sample> 
   // Answered once the thread has started and stored all objects.
   await host.request('status', null);
   const timer = setInterval(() => progress.update(host.progress.done, host.progress.known), REDRAW_MS);
-  const cold = await driver.render().finally(() => clearInterval(timer));
-  host.tell('release', { render: cold.render });
-  return cold;
+  return host.withRenders((handles) => driver.render([], handles)).finally(() => clearInterval(timer));
 }
 
 function resourceToChange({ config, cluster, options }: Benchmark, graph: GraphProfile): WatchedResource | undefined {

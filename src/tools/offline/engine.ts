@@ -6,6 +6,7 @@ import type { CheckOutcome } from '../../check/checker.js';
 import type { RenderConfig } from '../../config/render-config.js';
 import type { OfflineCluster } from '../../input/offline-cluster.js';
 import { type ReconcileReport, STAYS } from '../../reconcile/coordinator.js';
+import { RenderHandles } from '../../render/host/render-handles.js';
 import type { RenderHost } from '../../render/host/render-host.js';
 import type { ObjectEvent, ReconcileReply, ReviewRender } from '../../render/protocol/messages.js';
 import type { ObjectChange } from '../../render/protocol/objects.js';
@@ -18,6 +19,7 @@ export interface EngineOptions extends Partial<
 }
 
 export interface JudgeOptions {
+  readonly handles?: RenderHandles;
   /** Defaults to the admission budget. */
   readonly budgetMs?: number;
   /** Ignore what earlier reviews left behind, such as cached verdicts. */
@@ -29,6 +31,8 @@ export interface JudgeOptions {
  *
  * `start` and `store` run the server's reconcile loop, which quarantines faulty objects. A tool that has to time or
  * trace each step calls `render`, `check` and `host.accept` itself.
+ *
+ * A render is kept until the engine closes, unless it is made with the `handles` of `host.withRenders`.
  */
 export class Engine {
   readonly config: RenderConfig;
@@ -39,6 +43,7 @@ export class Engine {
   readonly events: ObjectEvent[] = [];
   /** How the last reconcile ended. */
   result: ReconcileReport['result'] = 'failed';
+  readonly #kept = new RenderHandles(() => undefined);
   readonly #closing = new AbortController();
 
   constructor({ log = pino({ enabled: false }), ...options }: EngineOptions) {
@@ -81,8 +86,12 @@ export class Engine {
   }
 
   /** Renders the stored objects, without those in quarantine. */
-  render(): Promise<ReconcileReply> {
-    return this.host.reconcile({ timeoutMs: this.config.render.timeoutMs, boundsCold: true }, this.#closing.signal);
+  render(handles = this.#kept): Promise<ReconcileReply> {
+    return this.host.reconcile(
+      { timeoutMs: this.config.render.timeoutMs, boundsCold: true },
+      this.#closing.signal,
+      handles,
+    );
   }
 
   /** Runs the checker on the whole output of a render. */
@@ -93,19 +102,19 @@ export class Engine {
 
   /** Reviews a change against the accepted root, as the webhook does. */
   judge(change: ReviewedChange, options: JudgeOptions = {}): Promise<Judgement> {
-    const { budgetMs = this.config.admission.budgetMs, isolated = false } = options;
+    const { handles = this.#kept, budgetMs = this.config.admission.budgetMs, isolated = false } = options;
     const admission = isolated ? this.runtime.isolatedAdmission() : this.runtime.admission;
     const receivedAt = performance.now();
     // Offline, no later render would bring a root, so there is nothing to wait for.
     const deadline = receivedAt + (this.host.rooted ? budgetMs : 0);
-    return admission.judge(change, { receivedAt, deadline, signal: this.#closing.signal });
+    return admission.judge(change, { receivedAt, deadline, handles, signal: this.#closing.signal });
   }
 
   /** Renders a change on the accepted root without checking it. */
-  async preview(change: ObjectChange): Promise<ReviewRender> {
+  async preview(change: ObjectChange, handles = this.#kept): Promise<ReviewRender> {
     const { timeoutMs } = this.config.render;
     const body = { change, without: 'all', timeoutMs, expiresAt: Date.now() + timeoutMs } as const;
-    return (await this.host.review(body, this.#closing.signal)).render;
+    return (await this.host.review(body, this.#closing.signal, handles)).render;
   }
 
   close(): Promise<void> {

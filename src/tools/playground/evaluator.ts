@@ -113,7 +113,10 @@ export class Evaluator {
         await last?.baseline?.engine.close();
         await this.#renderBaseline(state, known?.config ?? workspaceConfig(workspace.files, this.options.config));
       }
-      state.review = state.baseline && (await reviewChange(state.baseline, workspace, state.diagnostics));
+      const { baseline, diagnostics } = state;
+      state.review = await baseline?.engine.host.withRenders((handles) =>
+        reviewChange(baseline, workspace, diagnostics, handles),
+      );
     } catch (error) {
       await state.baseline?.engine.close();
       state.baseline = undefined;

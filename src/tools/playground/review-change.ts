@@ -3,6 +3,7 @@ import { scopeOf } from '../../admission/reviewed-change.js';
 import { Gateways } from '../../input/gateway/gateways.js';
 import { IngressClasses } from '../../input/ingress-classes.js';
 import { isSameKind } from '../../input/read-input.js';
+import type { RenderHandles } from '../../render/host/render-handles.js';
 import type { ReviewWork } from '../../render/protocol/inspection.js';
 import { refKey } from '../../render/protocol/keys.js';
 import type { ObjectChange } from '../../render/protocol/objects.js';
@@ -28,6 +29,7 @@ export async function reviewChange(
   baseline: Baseline,
   workspace: Workspace,
   diagnostics: Diagnostic[],
+  handles: RenderHandles,
 ): Promise<Review | undefined> {
   const { config, engine, stored } = baseline;
   const { host } = engine;
@@ -58,7 +60,9 @@ export async function reviewChange(
   const change = reviewed?.change ?? (place && { ...place, text: isDelete ? undefined : place.text });
   // A dry run, so that one edit does not affect the next.
   const judgement =
-    reviewed === undefined ? await withoutWebhook(engine, change) : await engine.judge({ ...reviewed, dryRun: true });
+    reviewed === undefined
+      ? await withoutWebhook(engine, change, handles)
+      : await engine.judge({ ...reviewed, dryRun: true }, { handles });
   const { render, faults = [] } = judgement;
   if (faults.length > 0) {
     const byRef = new Map([...stored.byRef, ...parsed.byRef]);
@@ -69,14 +73,17 @@ export async function reviewChange(
     host.request('files', { render, all: true }),
     host.request('reviewWork', { render }),
   ]);
-  host.tell('release', { render });
   return { object, operation, judgement, rendered: { change, files, work } };
 }
 
 /** The API server stores such a change without asking, but it still affects the outputs. */
-async function withoutWebhook(engine: Engine, change: ObjectChange | undefined): Promise<Judgement> {
+async function withoutWebhook(
+  engine: Engine,
+  change: ObjectChange | undefined,
+  handles: RenderHandles,
+): Promise<Judgement> {
   const allowed = withoutWork({ kind: 'allowed', reason: 'out-of-scope' });
-  const result = change && (await engine.preview(change));
+  const result = change && (await engine.preview(change, handles));
   if (result === undefined) return allowed;
   if (result.kind === 'rendered') return { ...allowed, render: result.render };
   if (result.kind === 'fault') return { ...allowed, faults: result.faults };

@@ -11,6 +11,7 @@ import { IngressClasses } from '../../input/ingress-classes.js';
 import { loadResources } from '../../input/resources.js';
 import { Summary, titleOf } from '../../input/summary.js';
 import { gatewayKindOf } from '../../manifests/gateway-kinds.js';
+import type { RenderHandles } from '../../render/host/render-handles.js';
 import { refKey } from '../../render/protocol/keys.js';
 import type { ObjectChange } from '../../render/protocol/objects.js';
 import { compileDropped, ingest } from '../../store/canonical.js';
@@ -43,6 +44,7 @@ interface Posted {
 interface ReviewRun {
   readonly options: ReviewOptions;
   readonly engine: Engine;
+  readonly handles: RenderHandles;
   /** The result of `configForInput`. */
   readonly inputConfig: RenderConfig;
   readonly skipsGatewayApi: boolean;
@@ -77,7 +79,7 @@ export async function review(options: ReviewOptions): Promise<void> {
 async function reviewAll(
   { objects, supporting }: Changes,
   config: RenderConfig,
-  run: Omit<ReviewRun, 'engine' | 'gateways' | 'classProblem'>,
+  run: Omit<ReviewRun, 'engine' | 'handles' | 'gateways' | 'classProblem'>,
 ): Promise<number> {
   const { options, classes } = run;
   // An invalid field in an object that is not under review must not fail the review.
@@ -96,7 +98,9 @@ async function reviewAll(
   await withEngine({ ...options, config, cluster }, async (engine) => {
     await removeFaulty(valid, engine);
     for (const one of new Set([...newClasses, ...ordered]))
-      results[posted.indexOf(one)] = await reviewOne(one, { ...run, engine, gateways, classProblem });
+      results[posted.indexOf(one)] = await engine.host.withRenders((handles) =>
+        reviewOne(one, { ...run, engine, handles, gateways, classProblem }),
+      );
   });
   printReport(options, objects, results);
   const isIncomplete = resources.summary.has('unreadable');
@@ -178,7 +182,6 @@ async function reviewOne(posted: Posted, run: ReviewRun): Promise<ReviewJson> {
   if (kind === 'allowed' && unchecked !== undefined) warnings.push(`not checked: ${unchecked}`);
   const result = { ...toJson(object, judgement), warnings };
   if (options.output === 'diff') await printDiff(result, judgement, engine);
-  if (judgement.render !== undefined) engine.host.tell('release', { render: judgement.render });
   const skipped = kind === 'allowed' ? await admit(object, reviewed, run) : undefined;
   const reason = kind === 'unjudged' ? 'could not be judged' : skipped;
   if (reason === undefined) summary.count(object, kind);
@@ -203,7 +206,7 @@ async function admit(
 
 async function judge(
   { object, request }: Posted,
-  { engine, inputConfig, classProblem }: ReviewRun,
+  { engine, handles, inputConfig, classProblem }: ReviewRun,
   notServed: NotServed | undefined,
 ): Promise<{ judgement: Judgement; reviewed?: ReviewedChange }> {
   if (object.rejection !== undefined) return { judgement: withoutWork(object.rejection) };
@@ -214,7 +217,7 @@ async function judge(
   if (classProblem !== undefined && object.skipped === undefined)
     return { judgement: withoutWork(unjudged('no-ingress-class', classProblem)) };
   if (notServed?.isError === true) return { judgement: withoutWork(unjudged('no-gateway', notServed.message)) };
-  return { judgement: explainNoRoot(await engine.judge(scope.change), engine), reviewed: scope.change };
+  return { judgement: explainNoRoot(await engine.judge(scope.change, { handles }), engine), reviewed: scope.change };
 }
 
 /** Offline, a RenderConfig under review is assumed to be the one that the server follows. */
