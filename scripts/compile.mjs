@@ -8,7 +8,7 @@ const root = fileURLToPath(new URL('..', import.meta.url));
 const modified = (path) => statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0;
 
 // The image is built from src alone. Jest transpiles the test files itself.
-const stale = ['src', 'test', 'bench']
+const stale = ['src', 'test', 'bench', 'scripts']
   .filter((folder) => existsSync(join(root, folder)))
   .flatMap((folder) => readdirSync(join(root, folder), { recursive: true }).map((path) => join(folder, path)))
   .filter((path) => /(?<!\.test|\.d)\.ts$/.test(path))

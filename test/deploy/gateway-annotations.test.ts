@@ -10,7 +10,7 @@ import {
   openGatewaySite,
   prefixRule,
 } from './gateway-support.js';
-import { loadModule } from './load-module.js';
+import { loadModule } from '../../scripts/generate/load-module.js';
 import { service } from './objects.js';
 import { startOrigin } from './origin.js';
 

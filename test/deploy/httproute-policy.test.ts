@@ -10,7 +10,7 @@ import {
   responseHeaders,
   rewrite,
 } from './httproute-filters.js';
-import { loadModule } from './load-module.js';
+import { loadModule } from '../../scripts/generate/load-module.js';
 
 const { readPolicy } = loadModule<typeof Policies>('httproute-policy');
 const { bufferSettings } = loadModule<typeof Buffers>('buffers');

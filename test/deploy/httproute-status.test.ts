@@ -16,7 +16,7 @@ import {
   prefixRule,
   referenceGrant,
 } from './gateway-support.js';
-import { loadModule } from './load-module.js';
+import { loadModule } from '../../scripts/generate/load-module.js';
 import { service } from './objects.js';
 
 interface Parent {

@@ -9,7 +9,7 @@ import type * as Settings from '../../deploy/haproxy/modules/proxy-settings.js';
 import type * as Servers from '../../deploy/haproxy/modules/servers.js';
 import type * as TlsSecret from '../../deploy/haproxy/modules/tls-secret.js';
 import type { Instance } from '../../deploy/haproxy/modules/types.js';
-import { loadModule } from './load-module.js';
+import { loadModule } from '../../scripts/generate/load-module.js';
 import { ingress, rule, to } from './objects.js';
 
 /** An instance for the Ingress shop/web, with only the parts that a test gives it. */

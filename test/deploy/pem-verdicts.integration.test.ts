@@ -16,7 +16,7 @@ import {
   rsa,
   SIGNATURES,
 } from '../support/x509-builder.js';
-import { loadModule } from './load-module.js';
+import { loadModule } from '../../scripts/generate/load-module.js';
 import { secret } from './tls-objects.js';
 
 interface Published {

@@ -6,7 +6,7 @@ import { parseCheckedObject } from '../../src/app/load.js';
 import { documentOfValues } from '../../src/install/installed-config.js';
 import { parseValues } from '../../src/install/values.js';
 import { PROJECT_ROOT } from '../support/project.js';
-import { cliReference } from './cli-reference.js';
+import { cliReference } from '../../scripts/generate/cli-reference.js';
 import { captures, PAGES, prose, read, yamlExamples } from './pages.js';
 
 function anchorOf(heading: string): string {
@@ -64,7 +64,7 @@ describe('references', () => {
   });
 });
 
-it('docs/cli.md is up to date (node dist/test/docs/generate.js)', () => {
+it('docs/cli.md is up to date (npm run manifests)', () => {
   expect(read('docs/cli.md')).toBe(cliReference());
 });
 

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from '@jest/globals';
 import { fieldErrors } from '../../src/input/validate.js';
 import { parseManifests } from '../../src/manifests/manifest.js';
-import { ANNOTATION_ROWS } from '../deploy/annotations-page.js';
+import { ANNOTATION_ROWS } from '../../scripts/generate/annotations-page.js';
 import { httpRoute } from '../deploy/gateway-objects.js';
 import { caseNames, CASES, PREFIXES, readCase } from './case-file.js';
 import { GoldenRenderer } from './renderer.js';

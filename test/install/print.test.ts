@@ -7,7 +7,7 @@ import type { Manifest } from '../../src/install/manifest.js';
 import { printInstallation, printRemoval } from '../../src/install/print.js';
 import { rendergate } from '../cli/run-cli.js';
 import { PROJECT_ROOT } from '../support/project.js';
-import { generatedFiles } from './generated-files.js';
+import { generatedFiles } from '../../scripts/generate/install-files.js';
 import { installed, options, shipped } from './installed.js';
 
 const idOf = ({ kind, metadata: { namespace = '', name } }: Manifest): string => `${kind} ${namespace}/${name}`;

@@ -1,5 +1,5 @@
 // Strings for the fields that the API server does not validate.
-import { loadModule } from '../deploy/load-module.js';
+import { loadModule } from '../../scripts/generate/load-module.js';
 import type { Random } from '../fuzz/random.js';
 import { type Annotations, times } from './objects.js';
 

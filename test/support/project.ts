@@ -1,22 +1,10 @@
-import { existsSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
+import { PROJECT_ROOT } from '../../scripts/generate/paths.js';
 
-/** The repository's root: the same whether this file runs from `test/` (jest) or from `dist/test/` (built). */
-export const PROJECT_ROOT = findRoot(dirname(fileURLToPath(import.meta.url)));
+export { PROJECT_ROOT, SHIPPED_CONFIG } from '../../scripts/generate/paths.js';
 
 /** The built command line program that real processes are started from. */
 export const CLI = join(PROJECT_ROOT, 'dist/bin/rendergate.js');
 
 /** For processes that end after a second: to optimize their code, or to keep their heap small, would take a fifth of their time. */
 export const SHORT_LIVED = ['--no-opt', '--single-threaded-gc', '--min-semi-space-size=16'] as const;
-
-/** The configuration that is shipped. */
-export const SHIPPED_CONFIG = join(PROJECT_ROOT, 'deploy/haproxy');
-
-function findRoot(folder: string): string {
-  if (existsSync(join(folder, 'package.json'))) return folder;
-  const parent = dirname(folder);
-  if (parent === folder) throw new Error('no package.json above the test support files');
-  return findRoot(parent);
-}

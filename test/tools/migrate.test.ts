@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 
 import type { IngressReport } from '../../src/tools/migrate/report.js';
 import { FakeApiServer, list, refusal } from '../cluster/fake-api-server.js';
-import { ANNOTATION_ROWS } from '../deploy/annotations-page.js';
+import { ANNOTATION_ROWS } from '../../scripts/generate/annotations-page.js';
 import { annotated, NGINX } from '../deploy/foreign-objects.js';
 import { ingressClass, rule, service } from '../deploy/objects.js';
 import { documents, rendergate } from '../cli/run-cli.js';

@@ -8,7 +8,7 @@ import { NAMESPACES_FROM } from '../../src/config/inherited-spec.js';
 import { renderConfigDefinition } from '../../src/install/crd.js';
 import { printInstallation, printRemoval } from '../../src/install/print.js';
 import { valuesSchema } from '../../src/install/values-schema.js';
-import { SHIPPED_CONFIG } from '../support/project.js';
+import { SHIPPED_CONFIG } from './paths.js';
 
 /** The committed files that are derived from the source, by path. */
 export function generatedFiles(): Record<string, string> {

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { stringify } from 'yaml';
 import type * as Table from '../../deploy/haproxy/modules/annotation-table.js';
 import type { Annotation } from '../../deploy/haproxy/modules/types.js';
-import { PROJECT_ROOT } from '../support/project.js';
+import { PROJECT_ROOT } from './paths.js';
 import { loadModule } from './load-module.js';
 
 const { ANNOTATIONS, PREFIX } = loadModule<typeof Table>('annotation-table');

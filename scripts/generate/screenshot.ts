@@ -1,7 +1,7 @@
-// Writes docs/images/playground.png: node dist/test/web/screenshot.js
+// npm run screenshot: rewrites the picture of the playground. It needs Chromium.
 import { join } from 'node:path';
-import { PROJECT_ROOT } from '../support/project.js';
-import { launchPlayground, verdictOf } from './browser.js';
+import { PROJECT_ROOT } from './paths.js';
+import { launchPlayground, verdictOf } from '../../test/web/browser.js';
 
 const { url, page, close } = await launchPlayground();
 try {

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { buildSync } from 'esbuild';
 import { HELPERS } from '../../src/template/helpers.js';
-import { SHIPPED_CONFIG } from '../support/project.js';
+import { SHIPPED_CONFIG } from './paths.js';
 
 /**
  * Loads a shipped module into this process, without a render thread. Helpers that write text (`text`, `lines`, `fmt`,
