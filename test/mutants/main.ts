@@ -35,7 +35,7 @@ function main(): number {
   if (engine.length + scoping.length + isolating.length === 0) return failed(`No mutant matches: ${words.join(', ')}`);
   const copy = mkdtempSync(join(tmpdir(), 'rendergate-mutants-'));
   try {
-    for (const part of ['package.json', 'deploy', 'dist/src', 'dist/test'])
+    for (const part of ['package.json', 'deploy', 'dist/src', 'dist/scripts', 'dist/test'])
       cpSync(join(PROJECT_ROOT, part), join(copy, part), { recursive: true });
     symlinkSync(join(PROJECT_ROOT, 'node_modules'), join(copy, 'node_modules'), 'junction');
     // Replaces the bundle, so that the server and its render thread load the mutated files.
