@@ -38,6 +38,7 @@ export interface RuntimeOptions {
   /** Brings rendered resources into the cluster. */
   readonly applier?: Applier | undefined;
   readonly onApply?: (report: ApplyReport) => void;
+  readonly onApplied?: (revision: number) => void;
   /** Told what has become of the objects, for the cluster. */
   readonly outcome?: OutcomeSink;
   /** Where quarantined objects are kept; by default beside the output. */
@@ -147,6 +148,7 @@ export function createRuntime(options: RuntimeOptions): Runtime {
     reloader: options.reloader,
     applier: options.applier,
     onApply: options.onApply,
+    onApplied: options.onApplied,
     resyncMs: config.apply.resyncMs,
     restored: state.read()?.entries.filter(mayBeRetried) ?? [],
     isElected: options.isElected === true,
