@@ -33,6 +33,12 @@ spec:
       apiVersion: networking.k8s.io/v1
       kind: Ingress
       resource: ingresses
+      # Objects of other controllers bypass the webhook. If you change a copy of this file to serve them, remove `ownership`.
+      ownership:
+        by: class
+        owners: [ingressclasses]
+        paths: ["$.spec.ingressClassName", "$.metadata.annotations['kubernetes.io/ingress.class']"]
+        hasDefaultClass: true
       quarantineFallbacks: { module: quarantine-fallbacks, function: ingressFallbacks }
       indexBy: ["$.metadata.namespace"]
       review: true
@@ -41,6 +47,7 @@ spec:
       apiVersion: networking.k8s.io/v1
       kind: IngressClass
       resource: ingressclasses
+      ownership: { by: controller, paths: ["$.spec.controller"] }
       indexBy: ["$.metadata.name"]
       review: true
       # A chart upgrade changes these fields. Ignoring them avoids rendering every Ingress of the class again.
@@ -86,6 +93,8 @@ spec:
       apiVersion: gateway.networking.k8s.io/v1
       kind: GatewayClass
       resource: gatewayclasses
+      # Fails open, because the upgrade that repairs a broken install may create its GatewayClass.
+      ownership: { by: controller, paths: ["$.spec.controllerName"], failOpen: true }
       otherVersions: [v1beta1]
       requires: [gateways]
       review: true
@@ -95,6 +104,7 @@ spec:
       apiVersion: gateway.networking.k8s.io/v1
       kind: Gateway
       resource: gateways
+      ownership: { by: class, owners: [gatewayclasses], paths: ["$.spec.gatewayClassName"] }
       quarantineFallbacks: { module: quarantine-fallbacks, function: gatewayFallbacks }
       otherVersions: [v1beta1]
       optional: true
@@ -108,6 +118,7 @@ spec:
       apiVersion: gateway.networking.k8s.io/v1
       kind: HTTPRoute
       resource: httproutes
+      ownership: { by: parent, owners: [gateways], paths: ["$.spec.parentRefs[*]"] }
       quarantineFallbacks: { module: quarantine-fallbacks, function: routeFallbacks }
       otherVersions: [v1beta1]
       requires: [gateways, namespaces]
@@ -119,6 +130,8 @@ spec:
       apiVersion: gateway.networking.k8s.io/v1
       kind: ReferenceGrant
       resource: referencegrants
+      # Fails open, because a grant does not say which controller it is for.
+      ownership: { by: shared, owners: [gateways], failOpen: true }
       quarantineFallbacks: { module: quarantine-fallbacks, function: noFallbacks }
       otherVersions: [v1beta1]
       requires: [gateways]

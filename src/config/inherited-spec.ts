@@ -10,13 +10,13 @@ import { isRecord, shown } from './schema.js';
 /** Every part of the shipped Gateway API support requires this alias. */
 export const GATEWAYS = 'gateways';
 
-/** Limiting a resource to some namespaces limits the RBAC rules. Related watches must not widen them again. */
+/**
+ * Limiting a resource to some namespaces limits the RBAC rules. Related watches must not widen them again, so these
+ * inherit the `namespaces` of others. So does every watch whose `ownership` has owners, from `ingresses`.
+ */
 export const NAMESPACES_FROM: Readonly<Record<string, readonly string[]>> = {
   referencedSecrets: ['secrets'],
   referencedConfigMaps: ['secrets', GATEWAYS, 'ingresses'],
-  gateways: ['ingresses'],
-  httproutes: ['ingresses'],
-  referencegrants: ['ingresses'],
 };
 
 /** The shipped spec, adjusted so that it works with what an extending document replaces or limits. */
@@ -39,7 +39,10 @@ export function inheritedSpec(base: unknown, document: unknown): unknown {
 export function gatewayWarning(base: unknown, document: unknown): string | undefined {
   const own = ownValue(document, 'spec');
   if (typeof valueAt(own, ['watchedResources', GATEWAYS, 'enabled']) === 'boolean') return undefined;
-  const off = 'the shipped Gateway API support is off, so it serves no Gateway or HTTPRoute';
+  const routes = entriesOf(valueAt(base, ['spec', 'watchedResources']))
+    .filter(([, entry]) => valueAt(entry, ['ownership', 'by']) === 'parent')
+    .map(([, entry]) => ownValue(entry, 'kind'));
+  const off = `the shipped Gateway API support is off, so it serves no ${['Gateway', ...routes].join(' or ')}`;
   const field = `spec.watchedResources.${GATEWAYS}.enabled`;
   if (replacesMainFile(own))
     return `${off}: spec.outputs replaces ${MAIN_FILE}. Include the gateway-* snippets in it and set ${field} to true, or set it to false to silence this warning`;
@@ -61,11 +64,12 @@ function replacesMainFile(own: unknown): boolean {
 }
 
 function withNamespaces(spec: unknown, own: unknown): unknown {
-  const limits = Object.entries(NAMESPACES_FROM).flatMap(([alias, sources]) => {
+  const limits = entriesOf(ownValue(spec, 'watchedResources')).flatMap(([alias, entry]) => {
+    const sources = valueAt(entry, ['ownership', 'owners']) ? ['ingresses'] : (NAMESPACES_FROM[alias] ?? []);
     const namespaces = sources
       .map((from) => valueAt(own, ['watchedResources', from, 'namespaces']))
       .find(Array.isArray);
-    return namespaces && valueAt(spec, ['watchedResources', alias]) ? [[alias, { namespaces }]] : [];
+    return namespaces ? [[alias, { namespaces }]] : [];
   });
   return merge(spec, { watchedResources: Object.fromEntries(limits) as object });
 }

@@ -52,9 +52,31 @@ export interface WatchedResource {
   readonly labelSelector?: string | undefined;
   /** As for `kubectl get --field-selector`. */
   readonly fieldSelector?: string | undefined;
+  /** Which of the watched objects this controller serves. Undefined: templates may serve any. */
+  readonly ownership?: Ownership | undefined;
   readonly statusLists?: StatusLists | undefined;
   /** The function that chooses what is rendered in place of a quarantined object. Default: its last accepted revision. */
   readonly quarantineFallbacks?: { readonly module: string; readonly function: string } | undefined;
+}
+
+export interface Ownership {
+  /**
+   * An object is ours if it names `extraContext.controller`, a class of ours, or a parent of ours. A `shared` object names
+   * no owner, and may affect the objects of any controller.
+   */
+  readonly by: 'controller' | 'class' | 'parent' | 'shared';
+  /** The aliases of the classes or parents. A parent reference without a group and kind refers to the first. */
+  readonly owners: readonly string[];
+  /** The fields that name the owner. The first that is set counts. */
+  readonly paths: readonly string[];
+  /** An object that names no class may be ours. */
+  readonly hasDefaultClass: boolean;
+  /** An outage does not block writes, even of our objects. */
+  readonly failOpen: boolean;
+  /** The alias of the resource `by: controller` that the owners lead to. */
+  readonly family?: string;
+  /** The document itself sets `by`, and so states that its own templates and modules serve no other objects. */
+  readonly isDeclared?: boolean;
 }
 
 /** Lists of objects directly under `status`, by field name. */

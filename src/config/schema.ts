@@ -126,10 +126,19 @@ const statusList = z.strictObject({
   owner: z.strictObject({ field: fieldName, setting: text }).optional(),
 });
 
+export const ownershipSchema = z.strictObject({
+  by: z.enum(['controller', 'class', 'parent', 'shared']),
+  owners: z.array(text).default([]),
+  paths: z.array(path('names and [*]')).max(8, 'has more than 8 paths').default([]),
+  hasDefaultClass: z.boolean().default(false),
+  failOpen: z.boolean().default(false),
+});
+
 const watchedResource = controllerResource.extend({
   enabled: z.boolean().optional(),
   absentIfForbidden: z.strictObject({ unlessApplied: selector(parseLabelSelector) }).optional(),
   review: z.boolean().default(false),
+  ownership: orEmpty(ownershipSchema.optional()),
   statusLists: z.record(fieldName, statusList).optional(),
   quarantineFallbacks: z
     .strictObject({ module: modulePath, function: word(/^[A-Za-z_]\w*$/, 'name of an exported function') })
@@ -243,6 +252,7 @@ const extraContext = z.custom<{ readonly [key: string]: Json }>().superRefine((v
 
 /** The value of `spec.extends` that names the configuration in the package. */
 export const SHIPPED = 'shipped';
+export const EXTENDABLE = [SHIPPED, 'shipped-0.1', 'shipped-0.2'] as const;
 
 /** Sections of `spec` whose entries an extending document adds, changes or removes by name. */
 export const NAMED_SECTIONS: readonly string[] = [
@@ -255,7 +265,12 @@ export const NAMED_SECTIONS: readonly string[] = [
 ];
 
 const spec = z.strictObject({
-  extends: z.literal(SHIPPED).optional().describe('Inherit the shipped configuration. The other fields override it.'),
+  extends: z
+    .enum(EXTENDABLE)
+    .optional()
+    .describe(
+      'Inherit the shipped configuration. The other fields override it. shipped-0.1 and shipped-0.2 choose the release whose internal parts are replaced or used.',
+    ),
   watchedResources: z.record(alias, watchedResource),
   controllerResources: orEmpty(z.record(alias, controllerResource).default({})),
   modules: orEmpty(z.record(moduleName, moduleEntry).default({})),

@@ -6,6 +6,7 @@ import { gatewayKindOf, withoutSupporting } from '../manifests/gateway-kinds.js'
 import { placesOf } from '../manifests/manifest-set.js';
 import type { Mapping } from '../manifests/manifest.js';
 import { CLUSTER_SCOPED } from '../config/cluster-scoped.js';
+import { isSameKind } from '../config/ownership.js';
 import type { RenderConfig } from '../config/render-config.js';
 import { ownValue, valueAt } from '../config/schema-issues.js';
 import { API_VERSION, KIND } from '../config/schema.js';
@@ -13,7 +14,7 @@ import { selectionOf } from '../config/selection.js';
 import type { ObjectChange } from '../render/protocol/objects.js';
 import { whyReplaced } from './gateway/gateways.js';
 import { isIngressClass } from './ingress-classes.js';
-import { type InputObject, isSameKind, readInput, withDefaultNamespace } from './read-input.js';
+import { type InputObject, readInput, withDefaultNamespace } from './read-input.js';
 import { isSupportingObject } from './resources.js';
 import type { TypeMeta } from './schemas.js';
 import { type Summary, titleOf, warn } from './summary.js';
@@ -140,6 +141,7 @@ function whyNoVerdict(object: ChangedObject, isInDirectory: boolean, options: Ch
 function namesFiles(renderConfig: string): boolean {
   const modules = Object.values(valueAt(JSON.parse(renderConfig), ['spec', 'modules']) ?? {});
   return (
-    renderConfig.includes('"templateFile":') || modules.some((entry) => typeof ownValue(entry, 'file') === 'string')
+    renderConfig.includes('"templateFile":') ||
+    modules.some((entry) => typeof (ownValue(entry, 'file') ?? ownValue(entry, 'directory')) === 'string')
   );
 }

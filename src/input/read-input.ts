@@ -16,7 +16,7 @@ import {
 } from './repository-files.js';
 import type { TypeMeta } from './schemas.js';
 import { singleLine, type Skip, titleOf } from './summary.js';
-import { groupOf } from '../cluster/client/api-group.js';
+import { isSameKind } from '../config/ownership.js';
 
 export interface InputObject extends ManifestObject {
   readonly file: string;
@@ -43,10 +43,6 @@ export interface ReadOptions {
 
 /** The content of stdin and of pipes, which can be read only once. */
 const streams = new Map<string, FileReading>();
-
-export function isSameKind(one: TypeMeta, other: TypeMeta): boolean {
-  return one.kind === other.kind && groupOf(one) === groupOf(other);
-}
 
 /** Reads a file, a pipe, stdin (`-`) or a directory tree. Throws ManifestPathError if the path cannot be opened. */
 export function readInput(path: string, options: ReadOptions): Input {

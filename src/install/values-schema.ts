@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { EXTENDABLE } from '../config/schema.js';
 
 // The defaults are in deploy/chart/values.yaml. Those here apply when null removes a value.
 const QUOTE = 'must be a string; put it in quotes';
@@ -69,6 +70,7 @@ export const valuesSchema = z.strictObject({
   extraContext: mapping,
   config: z
     .strictObject({
+      extends: z.enum(EXTENDABLE).optional(),
       watchedResources: section,
       controllerResources: section,
       modules: section,

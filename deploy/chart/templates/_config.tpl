@@ -12,7 +12,7 @@
 {{- if eq (toString (.Values.gatewayAPI).enabled) "false" }}
   {{- include "rendergate.overlay" (list $spec (fromYaml "watchedResources: { gateways: { enabled: false } }")) }}
 {{- end }}
-{{- $_ = set $spec "extends" "shipped" }}
+{{- $_ = set $spec "extends" ($spec.extends | default "shipped") }}
 {{- $_ = set $spec "extraContext" $context }}
 {{- $_ = set $spec "admission" (set ($spec.admission | default dict) "mode" .Values.admission.mode) }}
 {{- toJson $spec }}
@@ -25,9 +25,10 @@ It follows src/config/inherited-spec.ts. */}}
 {{- $spec := $shipped.spec }}
 {{- $own := include "rendergate.overrides" . | fromJson }}
 {{- $watches := $own.watchedResources | default dict }}
-{{- range $alias, $sources := $shipped.namespacesFrom }}
+{{- range $alias, $watch := $spec.watchedResources }}
+  {{- $sources := empty ($watch.ownership).owners | ternary (get $shipped.namespacesFrom $alias | default list) (list "ingresses") }}
   {{- range reverse $sources }}
-    {{- with (get $watches . | default dict).namespaces }}{{ $_ := set (get $spec.watchedResources $alias) "namespaces" . }}{{ end }}
+    {{- with (get $watches . | default dict).namespaces }}{{ $_ := set $watch "namespaces" . }}{{ end }}
   {{- end }}
 {{- end }}
 {{- $main := dig "haproxy.cfg" dict ($own.outputs | default dict) }}
