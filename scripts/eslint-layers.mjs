@@ -15,7 +15,7 @@ const LAYERS = [
   ['render'],
   ['template'],
   ['config'],
-  ['graph', 'store'],
+  ['graph', 'store', 'haproxy'],
   ['util'],
 ];
 

@@ -3,22 +3,13 @@ import type { Checker, CheckFile } from './checker.js';
 import { hintFor } from '../config/diagnostics.js';
 import { MAIN_FILE } from '../config/render-config.js';
 import type { CheckFinding } from '../render/protocol/finding.js';
-import { SECTION_KEYWORDS, splitWords } from '../util/haproxy-syntax.js';
+import { keywordsOf, SECTION_KEYWORDS } from '../haproxy/keywords.js';
+import { splitWords } from '../haproxy/tokenize.js';
 
-/** Left out are, among others, Lua, SPOE, programs, rings, OpenSSL engines, `setenv` and the base directories. */
-const DIRECTIVES: ReadonlySet<string> = new Set(
-  `.if .elif .else .endif global defaults frontend backend listen userlist peers resolvers cache http-errors
-  accepted_payload_size acl backlog balance bind capture close-spread-time compression cookie cpu-map daemon declare
-  default-server default_backend description disabled dynamic-cookie-key enabled error-log-format errorfile errorfiles
-  errorloc errorloc302 errorloc303 fd-hard-limit force-persist fullconn grace group guid h1-case-adjust hard-stop-after
-  hash-balance-factor hash-type hold http-after-response http-check http-error http-request http-response http-reuse
-  http-send-name-header id ignore-persist load-server-state-from-file localpeer log log-format log-format-sd log-tag
-  master-worker max-age max-keep-alive-queue max-object-size maxconn maxconnrate maxsessrate maxsslconn maxsslrate mode
-  monitor monitor-uri nameserver nbthread option parse-resolv-conf peer process-vary rate-limit redirect resolve_retries
-  retries retry-on server server-template source spread-checks ssl-server-verify stats stick stick-table table tcp-check
-  tcp-request tcp-response thread-hard-limit timeout total-max-size ulimit-n unique-id-format unique-id-header
-  use-server use_backend user httpclient.ssl.verify`.split(/\s+/),
-);
+const DIRECTIVES = new Set([
+  ...keywordsOf('section', 'playground'),
+  ...[...keywordsOf('directive', 'playground')].sort(),
+]);
 const TUNING = /^(?:tune\.|ssl-default-)/;
 
 /** The shipped lines with variables. They are harmless in the checker's empty environment. */

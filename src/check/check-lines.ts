@@ -1,4 +1,5 @@
 import type { CheckFile } from './checker.js';
+import { SECTION_KEYWORDS } from '../haproxy/keywords.js';
 import { redactUsers } from '../util/userlist-passwords.js';
 
 /** What HAProxy appends to a certificate's name to find its companions: `x.pem.key` is about `x.pem`. */
@@ -7,8 +8,7 @@ const COMPANION = /\.(?:key|ocsp|issuer|sctl|dh|rsa|ecdsa|dsa)$/;
 /** Linux's PATH_MAX. A longer word is no path, and looking for its ends would take the square of its length. */
 const LONGEST_PATH = 4096;
 
-const SECTION =
-  /^\s*(?:global|defaults|frontend|backend|listen|userlist|peers|resolvers|mailers|cache|ring|program|http-errors|fcgi-app|log-forward|crt-store|acme|traces)(?:\s|$)/;
+const SECTION = new RegExp(`^\\s*(?:${[...SECTION_KEYWORDS].join('|')})(?:\\s|$)`);
 
 /** Lines are counted from 1: the header's, and the one after the section's last. */
 export interface Section {

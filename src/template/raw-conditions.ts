@@ -1,3 +1,4 @@
+import { wordSet } from '../haproxy/keywords.js';
 import { shown } from './faults.js';
 import { refuseExpression } from './raw-expressions.js';
 
@@ -56,21 +57,7 @@ function anonymousAcl(line: RawLine): string | undefined {
   return undefined;
 }
 
-const MATCH_METHODS: ReadonlySet<string> = new Set([
-  'found',
-  'bool',
-  'int',
-  'ip',
-  'bin',
-  'len',
-  'str',
-  'beg',
-  'sub',
-  'reg',
-  'dir',
-  'dom',
-  'end',
-]);
+const MATCH_METHODS = wordSet('found bool int ip bin len str beg sub reg dir dom end');
 
 /**
  * `expression [flags] [values]` up to word number `end`. `-n` is added so that no name among the values is looked up in

@@ -1,3 +1,4 @@
+import { keywordsOf, wordSet } from '../haproxy/keywords.js';
 import { shown } from './faults.js';
 import { escapeValues, refuseExpression, refuseFormat, refuseReplacement, refuseVariable } from './raw-expressions.js';
 import { aclBody, atEnd, condition, take, type Checker, type RawLine } from './raw-conditions.js';
@@ -134,10 +135,8 @@ function options(line: RawLine, allowed: ReadonlyMap<string, readonly Part[]>): 
   return undefined;
 }
 
-/** Where a request or an answer ends, and how often it has come by, is nobody's to say but HAProxy's. */
-const FRAMING: ReadonlySet<string> = new Set([
-  ...['content-length', 'transfer-encoding', 'connection', 'x-forwarded-for', 'x-rendergate-hop'],
-]);
+/** Only HAProxy may set the headers for message framing, the client address and loop detection. */
+const FRAMING = wordSet('content-length transfer-encoding connection x-forwarded-for x-rendergate-hop');
 
 function refuseHeader(name: string): string | undefined {
   if (!/^[A-Za-z0-9_.=-]+$/.test(name)) return `${shown(name)} is not a plain name`;
@@ -168,16 +167,7 @@ function acl(line: RawLine): string | undefined {
   return parts(line, ['name']) ?? aclBody(line, line.words.length);
 }
 
-const TIMEOUTS: ReadonlySet<string> = new Set([
-  'server',
-  'connect',
-  'queue',
-  'tunnel',
-  'server-fin',
-  'http-keep-alive',
-  'http-request',
-  'tarpit',
-]);
+const TIMEOUTS = wordSet('server connect queue tunnel server-fin http-keep-alive http-request tarpit');
 
 function timeout(line: RawLine): string | undefined {
   const word = take(line);
@@ -185,22 +175,17 @@ function timeout(line: RawLine): string | undefined {
   return parts(line, ['word']) ?? nothingMore(line);
 }
 
-const OPTIONS: ReadonlySet<string> = new Set([
-  ...['abortonclose', 'allbackups', 'forwardfor', 'http-buffer-request', 'http-keep-alive', 'http-no-delay'],
-  ...['http-server-close', 'httpclose', 'prefer-last-server', 'redispatch', 'srvtcpka'],
-]);
+const OPTIONS = keywordsOf('option', 'raw');
 
 function option(line: RawLine): string | undefined {
   const word = take(line);
   if (!OPTIONS.has(word)) return `the option ${shown(word)} is not allowed`;
-  // Not `except`, which hides who asks, nor `header`, which may name one that is HAProxy's own.
+  // Not `except`, which hides the client address, nor `header`, which could name a header that HAProxy manages.
   return each(/^(if-none|-?\d+)$/)(line);
 }
 
-const COOKIE_FLAGS: ReadonlySet<string> = new Set([
-  ...['rewrite', 'insert', 'prefix', 'indirect', 'nocache', 'postonly', 'preserve', 'httponly', 'secure', 'dynamic'],
-]);
-const COOKIE_VALUES: ReadonlySet<string> = new Set(['domain', 'maxidle', 'maxlife', 'attr']);
+const COOKIE_FLAGS = wordSet('rewrite insert prefix indirect nocache postonly preserve httponly secure dynamic');
+const COOKIE_VALUES = wordSet('domain maxidle maxlife attr');
 
 function cookie(line: RawLine): string | undefined {
   const refusal = parts(line, ['name']);

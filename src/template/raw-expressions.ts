@@ -1,45 +1,21 @@
+import { keywordsOf, wordSet } from '../haproxy/keywords.js';
 import { shown } from './faults.js';
 
 /**
- * Sample expressions of raw lines: `fetch(args),converter(args)`. Only what is named here passes, because HAProxy has
+ * Sample expressions of raw lines: `fetch(args),converter(args)`. Only listed keywords pass, because HAProxy has
  * fetches and converters that read the environment, files (`map`, `jwt_verify`), Lua, or other tenants' tables, and
  * opens those files while it checks (docs/architecture.md#admission). Every function returns the reason of a refusal, or undefined.
  */
 
 const FETCHES: ReadonlySet<string> = new Set([
-  ...words('always_false always_true bin bool date int ipv4 ipv6 meth rand str uuid'),
-  ...words('base base32 baseq method path pathq query url url32 url_ip url_param url_port urlp urlp_val'),
-  ...words('hdr hdr_cnt hdr_ip hdr_val req.hdr req.hdr_cnt req.hdr_ip req.hdr_names req.hdr_val req.fhdr req.fhdr_cnt'),
-  ...words(
-    'cook cook_cnt cook_val cookie req.cook req.cook_cnt req.cook_val req.ver req_ver req.body_len req.body_size',
-  ),
-  ...words(
-    'res.hdr res.hdr_cnt res.hdr_ip res.hdr_names res.hdr_val res.fhdr res.fhdr_cnt res.cook res.cook_cnt res.cook_val',
-  ),
-  ...words('res.ver resp_ver shdr shdr_cnt shdr_ip shdr_val scook scook_cnt scook_val status'),
-  ...words('capture.req.method capture.req.uri capture.req.ver capture.res.ver http_first_req'),
-  ...words('src src_port src_is_local dst dst_port fc_http_major be_name srv_id srv_name unique-id'),
-  ...words('ssl_fc ssl_fc_alpn ssl_fc_cipher ssl_fc_has_crt ssl_fc_has_sni ssl_fc_protocol ssl_fc_sni'),
-  ...words('ssl_c_i_dn ssl_c_s_dn ssl_c_serial ssl_c_sha1 ssl_c_used ssl_c_verify var'),
+  ...keywordsOf('fetch', 'raw'),
   // Short forms of ACLs: path_beg is `path -m beg`.
-  ...words('base cook hdr path scook shdr url urlp').flatMap((name) =>
-    words('beg dir dom end len reg sub').map((method) => `${name}_${method}`),
+  ...['base', 'cook', 'hdr', 'path', 'scook', 'shdr', 'url', 'urlp'].flatMap((name) =>
+    ['beg', 'dir', 'dom', 'end', 'len', 'reg', 'sub'].map((method) => `${name}_${method}`),
   ),
 ]);
-
-/** Some decode to any byte: where HAProxy evaluates log-format it writes a line break as %0D%0A, so no header ends early. */
-const CONVERTERS: ReadonlySet<string> = new Set([
-  ...words(
-    'bool bytes cpl crc32 cut_crlf digest djb2 even field hex hex2i host_only http_date iif ipmask json json_query',
-  ),
-  ...words(
-    'jwt_header_query jwt_payload_query language length lower ltime ltrim neg not odd port_only regsub rtrim sdbm',
-  ),
-  ...words('sha1 sha2 upper url_dec url_enc utime word wt6 xxh3 xxh32 xxh64 b64dec base64 ub64dec ub64enc'),
-]);
-
-/** Converters whose argument is a number or the name of a variable. */
-const ARITHMETIC: ReadonlySet<string> = new Set(words('add and div mod mul or sub xor'));
+const CONVERTERS = keywordsOf('converter', 'raw');
+const ARITHMETIC = keywordsOf('converter', 'arithmetic');
 
 /**
  * `proc.` is shared by all tenants, and `sess.` by all requests of a client's connection, which may belong to several:
@@ -47,7 +23,7 @@ const ARITHMETIC: ReadonlySet<string> = new Set(words('add and div mod mul or su
  */
 const VARIABLE = /^(txn|req|res)\.[A-Za-z0-9_.]+$/;
 
-/** Blanks of any number, printable, none of the characters that HAProxy's argument parser gives a meaning to. */
+/** None of the characters that HAProxy's argument parser interprets. */
 const ARGUMENT = /^[^()'"\\%]*$/;
 
 const CALL = /([a-z0-9_.-]+)(?:\(([^()]*)\))?(,|$)/y;
@@ -92,7 +68,7 @@ export function refuseVariable(name: string): string | undefined {
 }
 
 /** `%ci` and the like: what a tenant learns from its own requests anyway. */
-const FORMAT_NAMES: ReadonlySet<string> = new Set(words('b ci cp f fi fp HM HP HQ HU HV ID rc s t T Ts'));
+const FORMAT_NAMES = wordSet('b ci cp f fi fp HM HP HQ HU HV ID rc s t T Ts');
 
 const FORMAT_PART = /%(?:%|(?:\{[-+A-Z,]*\})?(?:\[([^[\]]*)\]|([A-Za-z]+)))/y;
 
@@ -132,8 +108,4 @@ export function escapeValues(format: string): string {
     if (part === '%%' || flags.endsWith('+E')) return part;
     return `%{${flags}${flags === '' ? '' : ','}+E}`;
   });
-}
-
-function words(list: string): readonly string[] {
-  return list.split(' ');
 }

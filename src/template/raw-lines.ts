@@ -1,5 +1,5 @@
+import { MAX_WORDS, tokenize } from '../haproxy/tokenize.js';
 import { shown } from './faults.js';
-import { MAX_WORDS, splitWords } from './haproxy-words.js';
 import { haproxyWord } from './interpolate.js';
 import type { RawLine } from './raw-conditions.js';
 import { DIRECTIVES } from './raw-directives.js';
@@ -34,12 +34,12 @@ type Judged =
 
 function judgeLine(text: string): Judged {
   if (CONTROL.test(text)) return { ok: false, reason: `${shown(text)} contains a control character` };
-  const split = splitWords(text);
-  if (!split.ok) return { ok: false, reason: `${shown(text.trim())}: ${split.reason}` };
-  if (split.words.length === 0) return split;
-  const reason = refuseWords(split.words);
+  const words = tokenize(text, 'printable');
+  if (!Array.isArray(words)) return { ok: false, reason: `${shown(text.trim())}: ${words.reason}` };
+  if (words.length === 0) return { ok: true, words };
+  const reason = refuseWords(words);
   if (reason !== undefined) return { ok: false, reason };
-  return judgeDirective(split.words);
+  return judgeDirective(words);
 }
 
 function refuseWords(words: readonly string[]): string | undefined {

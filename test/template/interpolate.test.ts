@@ -3,7 +3,7 @@ import fc from 'fast-check';
 
 import type { OutputKind } from '../../src/config/render-config.js';
 import { TemplateFault } from '../../src/template/faults.js';
-import { splitWords } from '../../src/template/haproxy-words.js';
+import { splitWords } from '../../src/haproxy/tokenize.js';
 import { formatWord, interpolate } from '../../src/template/interpolate.js';
 
 const KINDS: readonly OutputKind[] = ['haproxy', 'map', 'crtList', 'text'];
@@ -41,7 +41,7 @@ describe('safe interpolation of kind haproxy', () => {
       fc.property(hostile, (value) => {
         const text = written(value, 'haproxy');
         if (text === undefined) expect(value).toMatch(/[\p{Cc}\u2028\u2029%]|\p{Surrogate}/u);
-        else expect(splitWords(text)).toEqual({ ok: true, words: [value] });
+        else expect(splitWords(text)).toEqual([value]);
       }),
       { numRuns: 1_000 },
     );
@@ -52,10 +52,12 @@ describe('safe interpolation of kind haproxy', () => {
       fc.property(hostile, hostile, (first, second) => {
         const [one, two] = [written(first, 'haproxy'), written(second, 'haproxy')];
         if (one === undefined || two === undefined) return;
-        expect(splitWords(`server ${one}_${two} check ${two}`)).toEqual({
-          ok: true,
-          words: ['server', `${first}_${second}`, 'check', second],
-        });
+        expect(splitWords(`server ${one}_${two} check ${two}`)).toEqual([
+          'server',
+          `${first}_${second}`,
+          'check',
+          second,
+        ]);
       }),
       { numRuns: 300 },
     );
@@ -90,7 +92,7 @@ describe('safe interpolation of kind haproxy', () => {
           expect(error).toBeInstanceOf(TemplateFault);
           return;
         }
-        expect(splitWords(text)).toEqual({ ok: true, words: [value.replaceAll('%', '%%')] });
+        expect(splitWords(text)).toEqual([value.replaceAll('%', '%%')]);
       }),
       { numRuns: 300 },
     );

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { splitWords } from '../../src/template/haproxy-words.js';
+import { splitWords } from '../../src/haproxy/tokenize.js';
 import { checkRawLines } from '../../src/template/raw-lines.js';
 import { findHaproxy } from '../cases/checker-shim.js';
 
@@ -41,8 +41,7 @@ function accepted(text: string): readonly string[] {
 }
 
 function wordsOf(line: string): readonly string[] {
-  const split = splitWords(line);
-  return split.ok ? split.words : [];
+  return splitWords(line) ?? [];
 }
 
 function refused(text: string): string {
@@ -72,12 +71,12 @@ describe('words', () => {
     ['   # only a comment', []],
   ];
   it.each(cases)('%j is split as HAProxy splits it', (line, words) => {
-    expect(splitWords(line)).toEqual({ ok: true, words });
+    expect(splitWords(line)).toEqual(words);
   });
 
   it('refuses what HAProxy refuses or expands', () => {
     for (const line of ['"a', "it's", '"${HOME}"', '"$HOME"', 'a\\x', 'a\\x4', 'a\\x00', 'a\\xff']) {
-      expect([line, splitWords(line).ok]).toEqual([line, false]);
+      expect([line, splitWords(line)]).toEqual([line, undefined]);
     }
   });
 
@@ -119,9 +118,9 @@ describe('words', () => {
 
 /** The beginning of what HAProxy must say about a line of its own kind. */
 function sayingOf(line: string, number: number): string {
-  const split = splitWords(line);
-  return split.ok
-    ? `haproxy.cfg:${number}] : unknown keyword '${split.words[0]}' in 'backend' section`
+  const words = splitWords(line);
+  return words !== undefined
+    ? `haproxy.cfg:${number}] : unknown keyword '${words[0]}' in 'backend' section`
     : `haproxy.cfg:${number}]: `;
 }
 

@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, it } from '@jest/globals';
 
-import { splitWords } from '../../src/template/haproxy-words.js';
+import { splitWords } from '../../src/haproxy/tokenize.js';
 import { snippet } from '../support/render-config.js';
 import { renderCases, type CaseResult } from './rendered-cases.js';
 
@@ -164,10 +164,7 @@ describe('the kind of a template', () => {
 
   it('haproxy refuses a percent sign, which fmt() doubles in one word', () => {
     expect(results['percent']?.fault).toMatch(/"50%" contains a percent sign/);
-    expect(splitWords(results['formatted']?.text.trim() ?? '')).toEqual({
-      ok: true,
-      words: ['log-format', '50%% of [x]'],
-    });
+    expect(splitWords(results['formatted']?.text.trim() ?? '')).toEqual(['log-format', '50%% of [x]']);
   });
 
   it('map and crtList refuse what would end or change a word there', () => {

@@ -1,4 +1,5 @@
 import { isIPv4, isIPv6 } from 'node:net';
+import { keywordsOf, wordSet } from '../../haproxy/keywords.js';
 import { ReloadRequired } from './command.js';
 import { isServerLine, type Line, linesOf, type Section } from './sections.js';
 
@@ -20,19 +21,9 @@ export interface Backend {
 /** The argument of each keyword, or undefined for a flag. */
 export type ServerOptions = Map<string, string | undefined>;
 
-const wordSet = (text: string): ReadonlySet<string> => new Set(text.split(/\s+/));
-
-// Left out on purpose: `backup` depends on the order of servers, `on-marked-down` would cut the connections of a
-// draining server, and an agent or a tracked server can end the maintenance state.
-const FLAGS = wordSet(`allow-0rtt check check-send-proxy check-ssl disabled force-tlsv12 force-tlsv13 no-ssl-reuse
-  no-sslv3 no-tls-tickets no-tlsv10 no-tlsv11 no-tlsv12 no-tlsv13 send-proxy send-proxy-v2 send-proxy-v2-ssl
-  send-proxy-v2-ssl-cn ssl tfo`);
-const WITH_ARGUMENT = wordSet(`addr alpn ca-file check-alpn check-proto check-sni ciphers ciphersuites cookie crl-file
-  crt downinter error-limit fall fastinter id inter maxconn maxqueue minconn observe on-error pool-low-conn
-  pool-max-conn pool-purge-delay port proto proxy-v2-options rise slowstart sni ssl-max-ver ssl-min-ver verify
-  verifyhost weight ws`);
-/** These have no effect on a server with an IP address. */
-const DNS_OPTIONS = wordSet('init-addr resolve-net resolve-opts resolve-prefer resolvers');
+const FLAGS = keywordsOf('serverFlag', 'dynamic');
+const WITH_ARGUMENT = keywordsOf('serverOption', 'dynamic');
+const DNS_OPTIONS = keywordsOf('serverOption', 'dns');
 const NEGATIONS: ReadonlyMap<string, string> = new Map([
   ['enabled', 'disabled'],
   ['no-check', 'check'],

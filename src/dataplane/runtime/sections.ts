@@ -1,4 +1,5 @@
-import { SECTION_KEYWORDS, splitWords } from '../../util/haproxy-syntax.js';
+import { SECTION_KEYWORDS } from '../../haproxy/keywords.js';
+import { splitWords } from '../../haproxy/tokenize.js';
 
 export interface Section {
   /** Unique in the file: `backend web`, or `defaults (2)` for a repeated header. */

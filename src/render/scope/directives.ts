@@ -1,28 +1,18 @@
+import { keywordsOf, wordSet } from '../../haproxy/keywords.js';
 import { readAcl, readExpression, readOperand, readRule } from './expressions.js';
 import { readBind, readOptions } from './options.js';
-import { keywords, type References } from './references.js';
+import type { References } from './references.js';
 
 type Reader = (words: readonly string[], into: References) => void;
 
-/** Arguments of `option` that affect only their own proxy. */
-const LOCAL_OPTIONS = keywords(`
-  abortonclose allbackups checkcache clitcpka contstats dontlog-normal dontlognull forwardfor http-buffer-request
-  http-ignore-probes http-keep-alive http-no-delay http-pretend-keepalive http-server-close httpchk httpclose httplog
-  httpslog idle-close-on-response independent-streams log-health-checks log-separate-errors logasap nolinger originalto
-  persist prefer-last-server redispatch splice-auto splice-request splice-response srvtcpka tcp-smart-accept
-  tcp-smart-connect tcpka tcplog`);
-
-const REPLY_VALUES = keywords('content-type deny_status lf-string status string');
+const LOCAL_OPTIONS = keywordsOf('option', 'local');
+const REPLY_VALUES = wordSet('content-type deny_status lf-string status string');
 
 const local: Reader = () => undefined;
 const unknown: Reader = (_words, into) => into.unknown();
 
 /** What each action refers to, apart from its log-format strings and its condition. Words start at the action. */
-const ACTIONS = table({
-  [`accept add-header allow auth del-header disable-l7-retry early-hint normalize-uri redirect reject replace-header
-    replace-path replace-pathq replace-uri replace-value sc-inc-gpc sc-inc-gpc0 sc-inc-gpc1 set-header set-log-level
-    set-method set-nice set-path set-pathq set-query set-status set-uri set-var-fmt silent-drop strict-mode unset-var
-    wait-for-body wait-for-handshake`]: local,
+const ACTIONS = table(keywordsOf('action', 'local'), {
   'deny return tarpit': readReply,
   'set-var': (words, into) => readOperand(words, into, true),
   'sc-set-gpt set-dst set-dst-port set-priority-class set-priority-offset set-src set-src-port': readOperand,
@@ -32,10 +22,7 @@ const ACTIONS = table({
 });
 
 /** What each directive of a proxy section refers to. */
-const DIRECTIVES = table({
-  [`backlog compression cookie description disabled dynamic-cookie-key enabled fullconn hash-balance-factor hash-type
-    http-reuse http-send-name-header load-server-state-from-file log-tag max-keep-alive-queue maxconn mode monitor-uri
-    retries retry-on timeout`]: local,
+const DIRECTIVES = table(keywordsOf('directive', 'local'), {
   acl: (words, into) => readAcl(words, 2, into),
   balance: ([, algorithm, expression], into) => (algorithm === 'hash' ? readExpression(expression, into) : undefined),
   bind: readBind,
@@ -112,6 +99,9 @@ function rule(read: Reader): Reader {
   };
 }
 
-function table(rows: Readonly<Record<string, Reader>>): ReadonlyMap<string, Reader> {
-  return new Map(Object.entries(rows).flatMap(([names, read]) => [...keywords(names)].map((name) => [name, read])));
+/** The key of a row may list several keywords. */
+function table(locals: Iterable<string>, rows: Readonly<Record<string, Reader>>): ReadonlyMap<string, Reader> {
+  const readers = new Map([...locals].map((name) => [name, local]));
+  for (const [names, read] of Object.entries(rows)) for (const name of wordSet(names)) readers.set(name, read);
+  return readers;
 }

@@ -1,32 +1,14 @@
-import { keywords, type References, VARIABLE } from './references.js';
+import { keywordsOf } from '../../haproxy/keywords.js';
+import { type References, VARIABLE } from './references.js';
 
-/** Sample fetches whose arguments refer to nothing outside their section. */
-const LOCAL_FETCHES = keywords(`
-  always_false always_true base base32 base32+src baseq be_id be_name bin bool capture.req.method capture.req.uri
-  capture.req.ver capture.res.ver cook cook_cnt cook_val date date_us dst dst_conn dst_is_local dst_port env fc_dst
-  fc_dst_port fc_http_major fc_rcvd_proxy fc_src fc_src_port fe_id fe_name hdr hdr_cnt hdr_ip hdr_val hostname
-  http_auth_bearer http_auth_pass http_auth_type http_auth_user http_first_req int ipv4 ipv6 meth method path pathq pid
-  query rand req.body req.body_len req.body_param req.body_size req.cook req.cook_cnt req.cook_val req.fhdr req.fhdr_cnt
-  req.hdr req.hdr_cnt req.hdr_ip req.hdr_names req.hdr_val req.hdrs req.len req.proto_http req.ssl_alpn
-  req.ssl_hello_type req.ssl_sni req.ssl_ver req.ver req_ssl_hello_type req_ssl_sni res.body_size res.cook res.cook_cnt
-  res.fhdr res.fhdr_cnt res.hdr res.hdr_cnt res.hdr_ip res.hdr_names res.hdr_val res.ver so_id so_name src src_is_local
-  src_port srv_id srv_name status stopping str thread unique-id url url_ip url_param url_port urlp urlp_val uuid
-  var wait_end`);
+const LOCAL_FETCHES = keywordsOf('fetch', 'local');
 const TLS_FETCH = /^ssl_(?:fc|bc|c|f|s)(?:_|$)/;
 const ACL_SHORTHAND = /^(?:base|cook|hdr|path|shdr|url|urlp)_(?:beg|dir|dom|end|len|reg|sub)$/;
 
-/** Sample fetches whose last argument is a proxy, a server, a stick table or a userlist. */
-const NAMING_FETCHES = keywords(`
-  avg_queue be_conn be_conn_free be_sess_rate connslots fe_conn fe_req_rate fe_sess_rate http_auth http_auth_group nbsrv
-  queue srv_conn srv_conn_free srv_is_up srv_iweight srv_queue srv_sess_rate srv_uweight srv_weight table_avl table_cnt`);
+const NAMING_FETCHES = keywordsOf('fetch', 'naming');
 const COUNTER = /^(?:sc[012]?|src|table)_(?:bytes|clr|conn|get|gpc|gpt|http|inc|kbytes|sess|track)/;
 
-/** Converters whose arguments refer to nothing outside their section. `nbsrv` looks up its input at run time. */
-const LOCAL_CONVERTERS = keywords(`
-  add add_item and b64dec base64 bool bytes concat cpl crc32 crc32c cut_crlf digest div djb2 even field hex hex2i hmac
-  host_only http_date iif ipmask json json_query jwt_header_query jwt_payload_query language length lower ltime ltrim mod
-  mul nbsrv neg not odd or param port_only regsub rtrim sdbm secure_memcmp set-var sha1 sha2 strcmp sub ub64dec ub64enc
-  unset-var upper url_dec url_enc utime word wt6 xor xxh3 xxh32 xxh64`);
+const LOCAL_CONVERTERS = keywordsOf('converter', 'local');
 const MAP_CONVERTER = /^map(?:_(?:str|beg|sub|dir|dom|end|reg|regm|int|ip)(?:_(?:int|ip|key))?)?$/;
 
 const CALL = /([\w.+-]+)(?:\(((?:\\[\\'"]|\\(?![\\'"])|'[^']*'|"(?:\\.|[^"\\])*"|[^)'"\\])*)\))?/y;

@@ -1,6 +1,6 @@
+import { wordSet } from '../../haproxy/keywords.js';
 import { MAIN_FILE } from '../../config/render-config.js';
 import type { ScopeReason } from '../protocol/check-scope.js';
-import { keywords } from './references.js';
 import type { ScopeIndex } from './scope-index.js';
 import type { UnitFacts } from './unit-facts.js';
 import { inSegment, type Unit } from './units.js';
@@ -18,7 +18,7 @@ export interface Layout {
   readonly spareDescriptors: number;
 }
 
-const CONTINUABLE_SECTIONS = keywords('frontend backend listen');
+const CONTINUABLE_SECTIONS = wordSet('frontend backend listen');
 
 export function layoutOf(index: ScopeIndex): Layout {
   const unordered = [...index.shared.keys()].map((id) => index.units.unit(id));

@@ -1,19 +1,9 @@
+import { keywordsOf } from '../../haproxy/keywords.js';
 import { readExpression } from './expressions.js';
-import { type FileRole, keywords, type References, VARIABLE } from './references.js';
+import { type FileRole, type References, VARIABLE } from './references.js';
 
-/** Options of `server` lines and crt-list entries that take no value and refer to nothing. */
-const FLAGS = keywords(`
-  agent-check allow-0rtt backup check check-send-proxy check-ssl disabled enabled force-tlsv12 force-tlsv13 no-backup
-  no-ca-names no-check no-check-ssl no-send-proxy no-send-proxy-v2 no-ssl no-ssl-reuse no-sslv3 no-tls-tickets no-tlsv10
-  no-tlsv11 no-tlsv12 no-tlsv13 non-stick send-proxy send-proxy-v2 send-proxy-v2-ssl send-proxy-v2-ssl-cn ssl ssl-reuse
-  stick tfo`);
-
-/** Options with one literal value. A server's id has to be unique only in its backend. */
-const LITERALS = keywords(`
-  addr agent-addr agent-inter agent-port agent-send alpn check-alpn check-proto check-sni ciphers ciphersuites cookie
-  curves downinter ecdhe error-limit fall fastinter hash-key id init-addr inter max-reuse maxconn maxqueue minconn npn
-  observe on-error on-marked-down on-marked-up pool-low-conn pool-max-conn pool-purge-delay port proto proxy-v2-options
-  resolve-net resolve-opts resolve-prefer rise sigalgs slowstart ssl-max-ver ssl-min-ver verify verifyhost weight ws`);
+const FLAGS = keywordsOf('serverFlag', 'local');
+const LITERALS = keywordsOf('serverOption', 'local');
 
 const FILES: ReadonlyMap<string, FileRole> = new Map([
   ['ca-file', 'content'],

@@ -70,7 +70,3 @@ export class References {
 function normalized(path: string): string {
   return posix.normalize(path).replace(/(?<=.)\/$/, '');
 }
-
-export function keywords(list: string): ReadonlySet<string> {
-  return new Set(list.trim().split(/\s+/));
-}

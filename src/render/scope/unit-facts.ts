@@ -1,25 +1,16 @@
-import { SECTION_KEYWORDS, splitWords } from '../../util/haproxy-syntax.js';
+import { keywordsOf, SECTION_KEYWORDS, wordSet } from '../../haproxy/keywords.js';
+import { splitWords } from '../../haproxy/tokenize.js';
 import { readDirective } from './directives.js';
 import { readCrtListEntry } from './options.js';
-import { keywords, References, VARIABLE } from './references.js';
+import { References, VARIABLE } from './references.js';
 import type { Unit } from './units.js';
 
-const PROXY_SECTIONS = keywords('defaults frontend backend listen');
+const PROXY_SECTIONS = keywordsOf('section', 'proxy');
 /** Lines of `peers` that have the syntax of a proxy's. */
-const PEER_KEYWORDS = keywords('bind default-server disabled enabled server');
-/** Sections that affect others only by name, so a check can leave them out. */
-const SEPARABLE_SECTIONS = keywords('backend userlist');
-
-/** These run code, or change how HAProxy finds files. */
-const INDIRECT_KEYWORDS = keywords(`
-  acme ca-base crt-base crt-store default-path issuers-chain-path key-base lua-load lua-load-per-thread module-load
-  ssl-f-use ssl-load-extra-del-ext`);
-
-/** Global settings that refer to no unit and have no part in loading a certificate. */
-const LOCAL_SETTINGS = keywords(`
-  close-spread-time description fd-hard-limit grace hard-stop-after localpeer log-tag maxconn maxconnrate maxsessrate
-  nbthread node server-state-base server-state-file spread-checks thread-hard-limit tune.h2.initial-window-size
-  tune.h2.max-concurrent-streams ulimit-n`);
+const PEER_KEYWORDS = wordSet('bind default-server disabled enabled server');
+const SEPARABLE_SECTIONS = keywordsOf('section', 'separable');
+const INDIRECT_KEYWORDS = new Set([...keywordsOf('section', 'indirect'), ...keywordsOf('directive', 'indirect')]);
+const LOCAL_SETTINGS = keywordsOf('directive', 'localGlobal');
 
 /** What one unit shares with the rest of the configuration. It depends only on the unit's own text. */
 export class UnitFacts extends References {

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { splitWords } from '../../src/util/haproxy-syntax.js';
+import { splitWords, tokenize } from '../../src/haproxy/tokenize.js';
 
 it.each<[string, string[] | undefined]>([
   [' \tserver a  b', ['server', 'a', 'b']],
@@ -11,3 +11,9 @@ it.each<[string, string[] | undefined]>([
   ["'open", undefined],
   [String.raw`a\x00b`, undefined],
 ])('splits %j', (line, words) => expect(splitWords(line)).toEqual(words));
+
+it.each(['09', '0a', '1f', '7f'])('accepts the escape %s as ASCII but not as printable', (digits) => {
+  const line = `\\x${digits}`;
+  expect(tokenize(line, 'ascii')).toEqual([String.fromCharCode(Number.parseInt(digits, 16))]);
+  expect(tokenize(line, 'printable')).toEqual({ reason: `the escape "${line}" is not a printable character` });
+});
