@@ -13,6 +13,7 @@ COPY scripts/ scripts/
 COPY src/ src/
 COPY web/ web/
 COPY deploy/haproxy/ deploy/haproxy/
+COPY deploy/frozen/ deploy/frozen/
 RUN npm run build
 
 FROM ${NODE_IMAGE}
@@ -25,6 +26,7 @@ COPY --from=build /app/package.json ./
 COPY --from=build /app/dist/bin/ dist/bin/
 COPY LICENSE ./
 COPY deploy/haproxy/ deploy/haproxy/
+COPY deploy/frozen/ deploy/frozen/
 COPY deploy/chart/ deploy/chart/
 COPY deploy/no-network.pl deploy/
 ENV NODE_ENV=production

@@ -1,22 +1,33 @@
 // Compiles the shipped templates and modules. Runs after bundle.mjs, which deletes the result when the compiler changes.
 import { readdirSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { PRECOMPILED_FILE, precompiledKey } from '../dist/src/template/precompiled.js';
+import { FROZEN, FROZEN_FILE } from '../dist/src/config/frozen-config.js';
+import { API_VERSION, KIND } from '../dist/src/config/schema.js';
+import { PRECOMPILED_FILE, PRECOMPILED_FROZEN_FILE, precompiledKey } from '../dist/src/template/precompiled.js';
 import { SHIPPED_CONFIG } from '../dist/src/util/package-root.js';
 
 const modified = (path) => statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0;
-const inputs = readdirSync(SHIPPED_CONFIG, { recursive: true }).map((path) => join(SHIPPED_CONFIG, path));
-if (Math.max(...inputs.map(modified)) < modified(PRECOMPILED_FILE)) process.exit(0);
 
-const { loadCheckedConfig } = await import('../dist/src/app/load.js');
-const { compiledModule, compileRendered } = await import('../dist/src/template/compile-all.js');
-const { renderedOf } = await import('../dist/src/template/template-host.js');
+async function precompile(target, inputs, load) {
+  if (Math.max(...inputs.map(modified)) < modified(target)) return;
+  const { compiledModule, compileRendered } = await import('../dist/src/template/compile-all.js');
+  const { renderedOf } = await import('../dist/src/template/template-host.js');
+  const config = await load();
+  const entry = (syntax, { source, ...compiled }) => [precompiledKey(syntax, source), compiled];
+  const entries = [
+    ...config.modules.map(({ source }) => entry('module', compiledModule(source))),
+    ...renderedOf(config).map((source) => entry('template', compileRendered(source))),
+  ];
+  writeFileSync(`${target}.tmp`, JSON.stringify(Object.fromEntries(entries)));
+  renameSync(`${target}.tmp`, target);
+}
 
-const config = loadCheckedConfig(SHIPPED_CONFIG);
-const entry = (syntax, { source, ...compiled }) => [precompiledKey(syntax, source), compiled];
-const entries = [
-  ...config.modules.map(({ source }) => entry('module', compiledModule(source))),
-  ...renderedOf(config).map((source) => entry('template', compileRendered(source))),
-];
-writeFileSync(`${PRECOMPILED_FILE}.tmp`, JSON.stringify(Object.fromEntries(entries)));
-renameSync(`${PRECOMPILED_FILE}.tmp`, PRECOMPILED_FILE);
+const shipped = readdirSync(SHIPPED_CONFIG, { recursive: true }).map((path) => join(SHIPPED_CONFIG, path));
+await precompile(PRECOMPILED_FILE, shipped, async () => {
+  const { loadCheckedConfig } = await import('../dist/src/app/load.js');
+  return loadCheckedConfig(SHIPPED_CONFIG);
+});
+await precompile(PRECOMPILED_FROZEN_FILE, [FROZEN_FILE], async () => {
+  const { parseConfigObject } = await import('../dist/src/config/parse-config.js');
+  return parseConfigObject({ apiVersion: API_VERSION, kind: KIND, spec: { extends: FROZEN } });
+});

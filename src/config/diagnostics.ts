@@ -26,8 +26,8 @@ export class Diagnostics {
   ) {}
 
   /** Places mistakes in inherited fields in the document that this one extends. */
-  inherit(base: Diagnostics, isInherited: (path: FieldPath) => boolean): void {
-    this.#baseAt = (path) => (isInherited(path) ? base : undefined);
+  inherit(baseAt: (path: FieldPath) => Diagnostics | undefined): void {
+    this.#baseAt = baseAt;
   }
 
   /** From now on, what may only follow from a mistake that is told already is left out. */

@@ -1,16 +1,14 @@
-import { join } from 'node:path';
 import { Document, LineCounter } from 'yaml';
+import { type Base, baseOf, withReplacedModules } from './base-config.js';
 import { controllerAlias } from './controller-resources.js';
-import { withReplacedModules } from './replaced-modules.js';
 import { checkFallbacks } from './fallback-checks.js';
 import { crossCheck, namesIn } from './cross-checks.js';
 import { Diagnostics, type FieldPath } from './diagnostics.js';
 import { withoutDisabled } from './disabled-resources.js';
 import { checkContextNames, extendDocument, withoutRemovals } from './extend.js';
 import { gatewayWarning } from './inherited-spec.js';
-import { expandDirectories, moduleDirectories } from './module-directories.js';
+import { expandDirectories } from './module-directories.js';
 import { parseRepairing } from './parse-repairing.js';
-import { CONFIG_FILE, readOrThrow, templateReader } from './read-files.js';
 import {
   type ComponentSpec,
   type ConfigDiagnostic,
@@ -22,24 +20,15 @@ import {
   USUAL_COMMAND,
   type WatchedResource,
 } from './render-config.js';
-import { API_VERSION, type ConfigDocument, KIND, SHIPPED, shown } from './schema.js';
+import { API_VERSION, type ConfigDocument, KIND, shown } from './schema.js';
 import { ownValue, valueAt } from './schema-issues.js';
 import { resolveStatusLists } from './status-lists.js';
-import { SHIPPED_CONFIG, SHIPPED_DIRECTORY } from '../util/package-root.js';
+import { readSource, sortedError, type Source } from './source-document.js';
 import { type CheckTemplate, type ReadTemplate, sourceFields, type TemplateLookup, Templates } from './templates.js';
 import { refuseUnusedGroups } from './unused-groups.js';
-import { MAX_CHARACTERS, normalizeLineEnds, parseYamlText, type SyntaxMistake } from './yaml-text.js';
-import { readYamlValue } from './yaml-value.js';
+import { MAX_CHARACTERS, normalizeLineEnds } from './yaml-text.js';
 
 export type { CheckTemplate, ReadTemplate, TemplateMistake } from './templates.js';
-
-/** A document as it was read, before validation. */
-interface Source {
-  readonly root: unknown;
-  readonly directories?: readonly string[];
-  readonly templates: Templates;
-  readonly diagnostics: Diagnostics;
-}
 
 /**
  * Checks a RenderConfig document and completes it with defaults. `file` is its path, for messages. Throws ConfigError with
@@ -52,18 +41,6 @@ export function parseConfig(
   checkTemplate: CheckTemplate = () => [],
 ): RenderConfig {
   return parseSource(readSource(normalizeLineEnds(text), file, readTemplate, checkTemplate), checkTemplate);
-}
-
-function readSource(text: string, file: string, readTemplate: ReadTemplate, checkTemplate: CheckTemplate): Source {
-  const yaml = parseYamlText(text);
-  if (yaml.kind === 'broken') throw brokenFile(file, yaml.mistakes, yaml.lines);
-  const diagnostics = new Diagnostics(file, yaml.document, yaml.lines);
-  const { value, mistakes } = readYamlValue(yaml.document);
-  for (const { offset, path, message, lost } of mistakes) diagnostics.addAt(offset, path, message, lost);
-  diagnostics.settle();
-  const root = expandDirectories(value, readTemplate, diagnostics);
-  const templates = new Templates({ file, text }, readTemplate, checkTemplate, diagnostics);
-  return { root, directories: moduleDirectories(value).map(([, path]) => path), templates, diagnostics };
 }
 
 /**
@@ -103,9 +80,7 @@ function parseSource(own: Source, checkTemplate: CheckTemplate): RenderConfig {
     ...complete(config, templates),
     ...(own.directories?.length ? { moduleDirectories: own.directories } : {}),
   };
-  const loaded = base
-    ? withReplacedModules(merged, base.root, templateReader(SHIPPED_CONFIG), SHIPPED_DIRECTORY)
-    : merged;
+  const loaded = base ? withReplacedModules(merged, base) : merged;
   if (base !== undefined) checkContextNames(base.root, loaded, diagnostics);
   // A module that could not be read would make every import of it look wrong.
   const modules = diagnostics.list.some(({ field }) => field.startsWith('spec.modules')) ? undefined : loaded.modules;
@@ -113,58 +88,30 @@ function parseSource(own: Source, checkTemplate: CheckTemplate): RenderConfig {
   refuseUnusedGroups(loaded, diagnostics);
   checkFallbacks(loaded, checkTemplate, diagnostics);
   throwAny(diagnostics.list);
-  const warning = base && gatewayWarning(base.root, own.root);
-  return warning === undefined ? loaded : { ...loaded, warnings: [warning] };
+  const warnings = [base && gatewayWarning(base.root, own.root), base?.warning].filter((one) => one !== undefined);
+  return warnings.length === 0 ? loaded : { ...loaded, warnings };
 }
 
 function mistakesOf({ diagnostics, templates }: Source, modules: RenderConfig['modules']): readonly ConfigDiagnostic[] {
   return [...diagnostics.list, ...templates.mistakes(modules)];
 }
 
-/** The document that `spec.extends` names, if any. */
-function baseOf({ root, diagnostics }: Source, checkTemplate: CheckTemplate): Source | undefined {
-  const path = ['spec', 'extends'];
-  const name = valueAt(root, path);
-  if (name === undefined) return undefined;
-  if (name !== SHIPPED) {
-    diagnostics.add(path, `${shown(name)} cannot be extended; the only supported value is "${SHIPPED}"`);
-    throw sortedError(diagnostics.list);
-  }
-  const file = join(SHIPPED_CONFIG, CONFIG_FILE);
-  return readSource(readOrThrow(file), file, templateReader(SHIPPED_CONFIG), checkTemplate);
-}
-
 /** Merges two documents. Each template is read, and each mistake placed, in the document that it comes from. */
-function inherit(own: Source, base: Source): { readonly root: unknown; readonly templates: TemplateLookup } {
+function inherit(own: Source, base: Base): { readonly root: unknown; readonly templates: TemplateLookup } {
   const root = withoutDisabled(extendDocument(base.root, own.root, own.diagnostics));
   const isInherited = (path: FieldPath): boolean =>
     valueAt(own.root, path) === undefined && valueAt(root, path) !== undefined;
-  own.diagnostics.inherit(base.diagnostics, isInherited);
+  own.diagnostics.inherit((path) => (isInherited(path) ? base.diagnosticsOf(path) : undefined));
   const of: TemplateLookup['of'] = (use, raw, path) => {
     if (!sourceFields(use).some((field) => isInherited([...path, field]))) return own.templates.of(use, raw, path);
     const template = base.templates.of(use, raw, path);
-    return { ...template, file: `${SHIPPED_DIRECTORY}/${template.file}`, inherited: true };
+    return { ...template, file: `${base.directory}/${template.file}`, inherited: true };
   };
   return { root, templates: { of } };
 }
 
-function brokenFile(file: string, mistakes: readonly SyntaxMistake[], lines: LineCounter): ConfigError {
-  return sortedError(
-    mistakes.map(({ offset, message }) => {
-      const { line, col } = lines.linePos(offset);
-      return { file, line: Math.max(1, line), column: Math.max(1, col), field: '', message };
-    }),
-  );
-}
-
 function throwAny(list: readonly ConfigDiagnostic[]): void {
   if (list.length > 0) throw sortedError(list);
-}
-
-function sortedError(list: readonly ConfigDiagnostic[]): ConfigError {
-  const byPlace = (a: ConfigDiagnostic, b: ConfigDiagnostic): number => a.line - b.line || a.column - b.column;
-  const files = [...new Set(list.map(({ file }) => file))];
-  return new ConfigError(files.flatMap((file) => list.filter((entry) => entry.file === file).sort(byPlace)));
 }
 
 /** zod passes over this name, and a resource or component that is not seen must not be lost silently. */

@@ -2,6 +2,7 @@ import { basename, dirname, join } from 'node:path';
 import { type Diagnostics, fieldName, type FieldPath, hintFor, type Place } from './diagnostics.js';
 import { excerptOf } from './excerpt.js';
 import type { ConfigDiagnostic, ModuleSpec, OutputKind, TemplateSource } from './render-config.js';
+import { ownValue } from './schema-issues.js';
 import { MODULE_FIELDS, noFilesInCluster, type RawSource, shown, TEMPLATE_FIELDS } from './schema.js';
 import { offsetInFile } from './template-place.js';
 
@@ -23,12 +24,21 @@ export interface TemplateMistake {
 /** The kind of text that a template writes, or `module`. */
 export type SourceKind = OutputKind | 'module';
 
-/** What is wrong with a template or module. Its imports are checked only if `modules` is given. */
-export type CheckTemplate = (
-  source: TemplateSource,
-  kind?: SourceKind,
-  modules?: readonly ModuleSpec[],
-) => readonly TemplateMistake[];
+/** The modules that code imports, the snippets that it renders and the groups whose cells it reads. Undefined: computed. */
+export interface References {
+  readonly modules: readonly string[];
+  readonly snippets: readonly (string | undefined)[];
+  readonly groups: readonly (string | undefined)[];
+}
+
+export const NO_REFERENCES: References = { modules: [], snippets: [], groups: [] };
+
+/** The compiler, which is a higher layer. */
+export interface CheckTemplate {
+  /** What is wrong with a template or module. Its imports are checked only if `modules` is given. */
+  (source: TemplateSource, kind?: SourceKind, modules?: readonly ModuleSpec[]): readonly TemplateMistake[];
+  readonly referencesOf?: (source: TemplateSource, kind?: SourceKind) => References;
+}
 
 /** What a template is called, and what it writes: a snippet writes what its caller does. */
 interface TemplateUse {
@@ -72,10 +82,24 @@ export class Templates {
     }
     const path = [...entry, file === undefined ? inlineField : fileField];
     const located = file === undefined ? this.#inline(use, text ?? '', path) : this.#fromFile(use, file, path);
-    const isTypeScript = raw.language ? raw.language === 'typescript' : use.kind === 'module' && file?.endsWith('.ts');
-    const source: TemplateSource = isTypeScript ? { ...located.source, language: 'typescript' } : located.source;
+    const source = { ...located.source, ...languageOf(use.kind, file, raw.language) };
     this.#found.push({ ...located, source, kind: use.kind, field: fieldName(path) });
     return source;
+  }
+
+  /** For an entry that is not validated yet. It reports no mistake. */
+  referencesOf(use: TemplateUse, entry: unknown): References {
+    const [inline, file] = sourceFields(use).map((field) => ownValue(entry, field));
+    const text = typeof file === 'string' ? ownValue(this.read?.(file), 'text') : inline;
+    if (typeof text !== 'string') return NO_REFERENCES;
+    const source = {
+      name: use.name,
+      text,
+      file: '',
+      firstLine: 1,
+      ...languageOf(use.kind, file, ownValue(entry, 'language')),
+    };
+    return this.check.referencesOf?.(source, use.kind) ?? NO_REFERENCES;
   }
 
   /** Checks every text that `of` has returned. This is a second pass, because imports need all modules. */
@@ -121,6 +145,15 @@ export class Templates {
       return [{ ...placeOf(source.text, at), message: `templates and modules cannot contain a ${found} character` }];
     return this.check(source, kind, modules);
   }
+}
+
+export function languageOf(
+  kind: SourceKind | undefined,
+  file: unknown,
+  language?: unknown,
+): Pick<TemplateSource, 'language'> {
+  const isTypeScript = language ? language === 'typescript' : typeof file === 'string' && file.endsWith('.ts');
+  return kind === 'module' && isTypeScript ? { language: 'typescript' } : {};
 }
 
 /** Line and column of an offset. */

@@ -42,6 +42,14 @@ export function compileTemplate(
   return { source, program: plain.text, tracedProgram: traced.text, tags, readsContext, quoted, imports };
 }
 
+/** The syntax tree of a template that compiles. Its globals are free variables in it. */
+export function templateTree(source: TemplateSource): AnyNode {
+  const frame = { source, bound: [], parameters: [], prelude: '' };
+  return parse(programOf(parseTemplate(source), frame, false).text, PARSER_OPTIONS);
+}
+
+const PARSER_OPTIONS = { ecmaVersion: 2022, sourceType: 'script', allowImportExportEverywhere: true } as const;
+
 /** Text that the template writes while `capture` runs its function is given back, and stands nowhere else. */
 const CAPTURE = 'const capture=__c((__f)=>{const __k=__o;__o="";try{__f();return __o;}finally{__o=__k;}});';
 
@@ -138,7 +146,7 @@ function analyze(
 
 function parsed(program: Program, reject: Reject): AnyNode {
   try {
-    return parse(program.text, { ecmaVersion: 2022, sourceType: 'script', allowImportExportEverywhere: true });
+    return parse(program.text, PARSER_OPTIONS);
   } catch (error) {
     return rejectSyntax(error, reject);
   }

@@ -121,7 +121,9 @@ describe('spec.extends', () => {
   });
 
   it('reports an unknown base, and nothing that follows from it', () => {
-    expect(() => load(HEAD.replace('shipped', '../base'))).toThrow(/^.*:4:12: spec.extends: .* is "shipped"$/);
+    expect(() => load(HEAD.replace('shipped', '../base'))).toThrow(
+      /^.*:4:12: spec.extends: .* expected one of shipped, shipped-0.1, shipped-0.2$/,
+    );
   });
 
   it('reads no template file that an object names', () => {

@@ -1,13 +1,13 @@
-// A configuration that replaces one shipped part with its text from a release must still serve everything.
+// A configuration that replaces a shipped part with its text from a release, or imports one, must still serve everything.
 import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { parse } from 'yaml';
 import { parseCheckedObject } from '../../src/app/load.js';
+import { readFrozen } from '../../src/config/frozen-config.js';
 import { API_VERSION, KIND } from '../../src/config/schema.js';
+import { compileModule } from '../../src/template/modules/compile-module.js';
 import { HAPROXY_CHECK, Workshop } from '../check/stand-in.js';
 import { RELEASES, whyNoRelease } from '../e2e/setup/released.js';
-import { PROJECT_ROOT, SHIPPED_CONFIG } from '../support/project.js';
+import { PROJECT_ROOT } from '../support/project.js';
 import { openRooted } from '../support/runtime-world.js';
 import { ec, pairOf } from '../support/x509-builder.js';
 import { gateway, gatewayClass, HTTP_LISTENER, httpRoute, prefixRule, stored } from './gateway-support.js';
@@ -21,12 +21,15 @@ const released = (file: string) =>
 
 type Section = Record<string, { file?: string; templateFile?: string }>;
 
+const releasedSpec = () => (parse(released('rendergate.yaml')) as { spec: Record<string, Section> }).spec;
+
+/** The parts that the frozen configuration has in a later version. */
 function changedParts(): [string, string, object][] {
-  const { spec } = parse(released('rendergate.yaml')) as { spec: Record<string, Section> };
+  const spec = releasedSpec();
   return ['modules', 'snippets', 'components', 'outputs'].flatMap((section) =>
     Object.entries(spec[section] ?? {}).flatMap(([name, entry]): [string, string, object][] => {
       const file = entry.file ?? entry.templateFile;
-      if (file === undefined || released(file) === readFileSync(join(SHIPPED_CONFIG, file), 'utf8')) return [];
+      if (file === undefined || released(file) === readFrozen().read(`shipped-0.1/${file}`).text) return [];
       return [[section, name, { [entry.file ? 'code' : 'template']: released(file) }]];
     }),
   );
@@ -63,22 +66,50 @@ const EXPECTED = [
   'name shop_edge_443',
 ];
 
-(hasRelease ? describe : describe.skip)(`an override from ${RELEASE}`, () => {
-  it.each(hasRelease ? changedParts() : [['', '', {}]])('of %s %s', async (section, name, entry) => {
-    const extraContext = { gateway: { service: { selector: { app: 'haproxy' } } } };
-    const watchedResources = { gateways: { enabled: true } };
-    const spec = { extends: 'shipped', extraContext, watchedResources, [section]: { [name]: entry } };
-    const config = parseCheckedObject({ apiVersion: API_VERSION, kind: KIND, metadata: { name: 'old' }, spec });
-    const workshop = new Workshop();
-    const world = await openRooted({ config, objects, checker: workshop.checker(HAPROXY_CHECK) });
-    try {
-      const { coordinator, host } = world.runtime;
-      expect([coordinator.problem, coordinator.quarantined]).toEqual([undefined, []]);
-      const text = (await host.request('acceptedFiles', null)).map((file) => file.text).join('');
-      expect(EXPECTED.filter((part) => !text.includes(part))).toEqual([]);
-    } finally {
-      await world.close();
-      await workshop.close();
-    }
+async function filesOf(parts: object): Promise<string> {
+  const extraContext = { gateway: { service: { selector: { app: 'haproxy' } } } };
+  const spec = { extends: 'shipped', extraContext, watchedResources: { gateways: { enabled: true } }, ...parts };
+  const config = parseCheckedObject({ apiVersion: API_VERSION, kind: KIND, metadata: { name: 'old' }, spec });
+  expect(config.warnings).toEqual([expect.stringContaining('the frozen configuration of release 0.1')]);
+  const workshop = new Workshop();
+  const world = await openRooted({ config, objects, checker: workshop.checker(HAPROXY_CHECK) });
+  try {
+    const { coordinator, host } = world.runtime;
+    expect([coordinator.problem, coordinator.quarantined]).toEqual([undefined, []]);
+    const text = (await host.request('acceptedFiles', null)).map((file) => file.text).join('');
+    expect(EXPECTED.filter((part) => !text.includes(part))).toEqual([]);
+    return text;
+  } finally {
+    await world.close();
+    await workshop.close();
+  }
+}
+
+(hasRelease ? describe : describe.skip)(`a configuration from ${RELEASE}`, () => {
+  it.each(hasRelease ? changedParts() : [['', '', {}]])('that replaces %s %s', async (section, name, entry) => {
+    await filesOf({ [section]: { [name]: entry } });
+  });
+
+  it('that imports every export of every module', async () => {
+    const imports = Object.entries(releasedSpec().modules).flatMap(([module, { file }], at) =>
+      compileModule({ name: module, text: released(file), file, firstLine: 1 }).exports.map((name) => ({
+        local: `${name}${at}`,
+        declaration: `import { ${name} as ${name}${at} } from '${module}';`,
+      })),
+    );
+    const template = `<% ${imports.map(({ declaration }) => declaration).join('\n')} %>
+      defined: <%= [${imports.map(({ local }) => local).join()}].filter((value) => value !== undefined).length %>`;
+    expect(imports.length).toBeGreaterThan(100);
+    const text = await filesOf({ outputs: { 'exports.txt': { kind: 'text', template } } });
+    expect(text).toContain(`defined: ${imports.length}`);
+  });
+
+  it('that copies a component under its own name, with its imports and cells', async () => {
+    const { templateFile, ...hosts } = releasedSpec().components['hosts'];
+    const text = await filesOf({
+      components: { mine: { ...hosts, group: 'mine', template: released(templateFile) } },
+      outputs: { 'mine.map': { kind: 'map', template: "# mine\n<%~ group('mine') %>" } },
+    });
+    expect(text).toMatch(/# mine\n(.+\n)*?main\.test /);
   });
 });

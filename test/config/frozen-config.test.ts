@@ -1,0 +1,128 @@
+import { describe, expect, it } from '@jest/globals';
+import { compileMistakes, parseCheckedObject } from '../../src/app/load.js';
+import { internalUses, describeUse } from '../../src/config/internal-uses.js';
+import { API_VERSION, KIND } from '../../src/config/schema.js';
+import { Templates } from '../../src/config/templates.js';
+import { referencesOf } from '../../src/template/references.js';
+
+const load = (spec) =>
+  parseCheckedObject({ apiVersion: API_VERSION, kind: KIND, spec: { extends: 'shipped', ...spec } });
+const isFrozen = ({ components }) => components.some(({ template }) => template.file.startsWith('deploy/frozen/'));
+const output = (template) => ({ outputs: { mine: { kind: 'text', template } } });
+const component = (fields) => ({
+  components: { mine: { source: 'services', group: 'backends', template: '', ...fields } },
+});
+
+describe('extends: shipped', () => {
+  it.each([
+    ['settings', { extraContext: { nbthread: 2 }, watchedResources: { gateways: { enabled: false } } }],
+    ['text in a shipped group', component({ template: '<% const all = [shared]; %># mine' })],
+    ['the text of a shipped group', { outputs: { mine: { kind: 'map', template: "<%~ group('hosts') %>" } } }],
+    [
+      'parts of its own',
+      {
+        modules: { mine: { code: "import { sha256 } from 'rendergate'; export const a = 1;" } },
+        snippets: { mine: { template: "<% import { a } from 'mine' %>snippet('cors-rules')" } },
+        ...output("<%~ snippet('mine') %><% // import { x } from 'cors' %>"),
+      },
+    ],
+  ])('is the current configuration for %s', (_name, spec) => {
+    const config = load(spec);
+    expect([isFrozen(config), config.warnings]).toEqual([false, undefined]);
+  });
+
+  it.each([
+    ['spec.modules.cors overrides a shipped part,', { modules: { cors: { code: '' } } }],
+    ['spec.snippets.backend-cors overrides a shipped part,', { snippets: { 'backend-cors': { template: '' } } }],
+    ['spec.components.hosts overrides a shipped part,', { components: { hosts: { effects: ['recordEvent'] } } }],
+    [
+      'spec.components.canary removes a shipped part (and 1 more),',
+      { components: { canary: null }, outputs: { 'canary.map': null } },
+    ],
+    ['spec.modules.mine imports the shipped module "cors",', { modules: { mine: { code: "import './cors.js';" } } }],
+    ['spec.outputs.mine renders the shipped snippet "gateway-global",', output("<%~ snippet('gateway-global') %>")],
+    ['spec.outputs.mine renders a snippet whose name is computed,', output('<%~ snippet(extraContext.name) %>')],
+    ['spec.outputs.mine uses the cells of the shipped group "routing",', output("<%= count('routing', 'x') %>")],
+    ['spec.components.mine uses the cells of the shipped group "routing",', component({ consumes: ['routing'] })],
+    ['spec.components.mine uses the cells of the shipped group "backends",', component({ effects: ['publishValue'] })],
+    [
+      'spec.watchedResources.services.quarantineFallbacks names the shipped module "quarantine-fallbacks",',
+      {
+        watchedResources: {
+          services: { quarantineFallbacks: { module: 'quarantine-fallbacks', function: 'noFallbacks' } },
+        },
+      },
+    ],
+  ])('is the frozen one, with a warning: %s', (cause, spec) => {
+    const config = load(spec);
+    expect(isFrozen(config)).toBe(true);
+    expect(config.warnings).toEqual([expect.stringContaining(`${cause} so the frozen configuration`)]);
+  });
+});
+
+describe('an explicit release', () => {
+  it('is followed without a warning', () => {
+    const frozen = load({ extends: 'shipped-0.1' });
+    const current = load({ extends: 'shipped-0.2', components: { hosts: { template: '' } } });
+    expect([frozen, current].map((config) => [isFrozen(config), config.warnings])).toEqual([
+      [true, undefined],
+      [false, undefined],
+    ]);
+  });
+
+  it('changes no watch, setting or applied kind', () => {
+    const rest = ({ watchedResources, extraContext, apply, check }) => ({
+      watches: watchedResources.map((watch) => ({ ...watch, quarantineFallbacks: 'quarantineFallbacks' in watch })),
+      extraContext,
+      apply,
+      check,
+    });
+    expect(rest(load({ extends: 'shipped-0.1' }))).toEqual(rest(load({})));
+  });
+});
+
+describe('a part that only the current release has', () => {
+  const current = { spec: { snippets: { timeouts: {}, 'extra-global': {} }, modules: { 'ingress/plan': {} } } };
+  const usesOf = (spec) => {
+    const templates = new Templates(undefined, undefined, compileMistakes, undefined);
+    const uses = internalUses({ spec }, templates, { frozen: {}, current });
+    return [uses.frozen.map(describeUse), uses.current.map(describeUse)];
+  };
+  const snippet = (name) => ({ snippets: { [name]: { template: '' } } });
+
+  it('needs that release', () => {
+    expect(usesOf({ ...snippet('extra-global'), ...output("<% import 'ingress/plan' %>") })).toEqual([
+      [],
+      [
+        'spec.snippets.extra-global overrides a shipped part',
+        'spec.outputs.mine imports the shipped module "ingress/plan"',
+      ],
+    ]);
+  });
+
+  it("is not replaced by a document's own snippet of that name", () => {
+    expect(usesOf({ ...snippet('timeouts'), ...output("<%~ snippet('timeouts') %>") })).toEqual([
+      ['spec.snippets.timeouts has the name of a newer shipped part'],
+      [],
+    ]);
+  });
+
+  it('needs neither release if it is an extension point that the document renders itself', () => {
+    expect(usesOf({ ...snippet('extra-global'), ...output("<%~ snippet('extra-global') %>") })).toEqual([[], []]);
+  });
+});
+
+describe('the references of a template', () => {
+  it.each([
+    ["snippet(`a`); values('b', 'c'); shared.select('d', 'e', 'f')", ['a'], ['b', 'd']],
+    ["shared.publish('a', 'b', 1); item.count(x); ({ values: 1 })", [], []],
+    ['const { values, a: [count = 1] } = item; values(count); [].map((snippet) => snippet(x))', [], []],
+    ['for (const count of []) count(x); function snippet(values) { values(x) } snippet(x)', [], []],
+    ['{ const count = 1; } count(x)', [], [undefined]],
+    ['const render = snippet; f({ shared }); f(() => values)', [undefined], [undefined, undefined]],
+    ["shared['select']('a'); snippet(`a${b}`)", [undefined], [undefined]],
+  ])('%s', (code, snippets, groups) => {
+    const source = { name: 'a', text: `<% ${code} %>`, file: '', firstLine: 1 };
+    expect(referencesOf(source)).toEqual({ modules: [], snippets, groups });
+  });
+});
