@@ -2,6 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { ApiClient } from '../src/cluster/client/api-client.js';
+import { isController } from '../src/config/controller-resources.js';
 import type { WatchedResource } from '../src/config/render-config.js';
 import type { StoredObject } from '../src/store/canonical.js';
 import { plainStore, type PlainStore, renderPlain } from './baseline.js';
@@ -22,8 +23,10 @@ async function main(): Promise<void> {
   const { host, plan, config } = templateWorld();
   const client = new ApiClient({ kubeconfig: process.argv[2] });
   const folder = mkdtempSync(join(tmpdir(), 'rendergate-bench-bare-'));
+  // The cluster has no Gateway API, and nothing in rendergate's own namespace.
+  const resources = config.watchedResources.filter((resource) => !resource.optional && !isController(resource));
   const started = performance.now();
-  const stores = await Promise.all(config.watchedResources.map((resource) => listed(client, resource)));
+  const stores = await Promise.all(resources.map((resource) => listed(client, resource)));
   for (const { name, text } of renderPlain(host, plan, new Map(stores))) {
     const path = join(folder, name);
     mkdirSync(dirname(path), { recursive: true });

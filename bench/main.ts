@@ -3,18 +3,19 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { messageOf } from '../src/util/system-error.js';
 import { inNetworkNamespace } from './network-namespace.js';
+import { withReportOnly } from './report-only.js';
 import { SUITES, type Suite } from './suites.js';
-import { type Row, skipped, tableOf } from './table.js';
+import { isFailed, type Row, skipped, tableOf } from './table.js';
 
 const HELP = `usage: npm run bench -- [--json] [--only NAME] [--report-only]
 
   --json         print a JSON list of rows {name, value, unit, bound, ok, note} and nothing else;
-                 a row that did not run has ok: null and skipped: true
+                 a row that did not run has ok: null and skipped: true, and a report-only row has its reason in reportOnly
   --only NAME    measure and print one row, or one suite: ${Object.keys(SUITES).join(', ')}
   --report-only  exit with 0 whatever the bounds say
   --list         print the names of all rows
 
-Exit code: 0 when every row keeps its bound, 1 when one does not, 2 when a benchmark could not run.
+Exit code: 0 when every row keeps its bound or is report-only, 1 when one misses it, 2 when a benchmark could not run.
 `;
 
 interface Options {
@@ -30,11 +31,11 @@ async function main(): Promise<number> {
   for (const [name, suite] of Object.entries(SUITES)) {
     if (!isWanted(name, suite, options)) continue;
     if (!options.json) process.stderr.write(`bench: ${suite.rows.join(', ')} ...\n`);
-    rows.push(...(await runSuite(name, suite)));
+    rows.push(...(await runSuite(name, suite)).map(withReportOnly));
   }
   const shown = rows.filter((row) => options.only === undefined || options.only in SUITES || row.name === options.only);
   process.stdout.write(options.json ? `${JSON.stringify(shown, undefined, 2)}\n` : tableOf(shown));
-  return options.reportOnly || shown.every((row) => row.ok !== false) ? 0 : 1;
+  return options.reportOnly || !shown.some(isFailed) ? 0 : 1;
 }
 
 function readOptions(): Options | number {

@@ -8,6 +8,8 @@ export interface Row {
   /** null: the row did not run. */
   readonly ok: boolean | null;
   readonly skipped?: true;
+  /** Why a missed bound does not fail the run. */
+  readonly reportOnly?: string;
   /** State of the JIT, what stands in which process, and what was measured beside it. */
   readonly note: string;
 }
@@ -35,21 +37,38 @@ export function skipped(name: string, why: string): Row {
   return { name, value: null, unit: '', bound: null, ok: null, skipped: true, note: why };
 }
 
+export function isFailed({ ok, reportOnly }: Row): boolean {
+  return ok === false && reportOnly === undefined;
+}
+
+function verdictOf({ bound, ok, reportOnly }: Row): string {
+  if (ok === null) return 'skipped';
+  if (bound === null) return 'reported';
+  if (reportOnly !== undefined) return `${ok ? 'ok' : 'missed'} (report-only)`;
+  return ok ? 'ok' : 'FAILED';
+}
+
 function rounded(value: number): number {
   return Number(value.toPrecision(4));
 }
 
-/** The rows as text, one line each, and the failed ones counted at the end. */
+/** The rows as text, one line each, then the reasons of report-only rows and the totals. */
 export function tableOf(rows: readonly Row[]): string {
-  const cells = rows.map(({ name, value, unit, bound, ok, note }) => {
-    const verdict = ok === null ? 'skipped' : bound === null ? 'reported' : ok ? 'ok' : 'FAILED';
-    return [name, String(value ?? '-'), unit, bound ?? '', verdict, note];
-  });
+  const cells = rows.map((row) => [
+    row.name,
+    String(row.value ?? '-'),
+    row.unit,
+    row.bound ?? '',
+    verdictOf(row),
+    row.note,
+  ]);
   const all = [['name', 'value', 'unit', 'bound', 'ok', 'note'], ...cells];
   const widths = [0, 1, 2, 3, 4].map((column) => Math.max(...all.map((line) => line[column]?.length ?? 0)));
   const lines = all.map((line) =>
     line.map((cell, column) => (column === 1 ? cell.padStart(widths[1] ?? 0) : cell.padEnd(widths[column] ?? 0))),
   );
-  const count = (ok: Row['ok']): number => rows.filter((row) => row.ok === ok).length;
-  return `${lines.map((line) => line.join('  ').trimEnd()).join('\n')}\n\n${rows.length} rows, ${count(false)} failed, ${count(null)} skipped\n`;
+  const reasons = rows.flatMap(({ name, reportOnly }) => (reportOnly ? [`${name} is report-only: ${reportOnly}`] : []));
+  const [failed, notRun] = [rows.filter(isFailed), rows.filter((row) => row.skipped)];
+  const totals = `${rows.length} rows, ${failed.length} failed, ${notRun.length} skipped`;
+  return [...lines.map((line) => line.join('  ').trimEnd()), '', ...reasons, totals, ''].join('\n');
 }
