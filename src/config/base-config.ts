@@ -6,7 +6,7 @@ import { describeUse, EXTENSION_POINTS, hasParts, internalUses, type Use } from 
 import { CONFIG_FILE, readOrThrow, templateReader } from './read-files.js';
 import type { RenderConfig } from './render-config.js';
 import { valueAt } from './schema-issues.js';
-import { SHIPPED, shown } from './schema.js';
+import { EXTENDABLE, SHIPPED, shown } from './schema.js';
 import { readSource, sortedError, type Source } from './source-document.js';
 import { type CheckTemplate, languageOf, type ReadTemplate } from './templates.js';
 
@@ -21,8 +21,6 @@ export interface Base extends Source {
   readonly warning?: string;
 }
 
-const NAMES: readonly string[] = [SHIPPED, FROZEN, CURRENT];
-
 /**
  * The document that `spec.extends` names, if any. `shipped` is the current one, unless the extending document depends on
  * internal parts of release 0.1. Throws ConfigError.
@@ -31,8 +29,8 @@ export function baseOf(own: Source, check: CheckTemplate): Base | undefined {
   const { root, diagnostics } = own;
   const name = valueAt(root, ['spec', 'extends']);
   if (name === undefined) return undefined;
-  if (typeof name !== 'string' || !NAMES.includes(name)) {
-    const hint = hintFor(typeof name === 'string' ? name : '', NAMES);
+  if (typeof name !== 'string' || !EXTENDABLE.some((one) => one === name)) {
+    const hint = hintFor(typeof name === 'string' ? name : '', EXTENDABLE);
     diagnostics.add(['spec', 'extends'], `${shown(name)} cannot be extended${hint}`);
     throw sortedError(diagnostics.list);
   }

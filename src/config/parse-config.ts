@@ -8,6 +8,7 @@ import { withoutDisabled } from './disabled-resources.js';
 import { checkContextNames, extendDocument, withoutRemovals } from './extend.js';
 import { gatewayWarning } from './inherited-spec.js';
 import { expandDirectories } from './module-directories.js';
+import { withOwnership } from './ownership.js';
 import { parseRepairing } from './parse-repairing.js';
 import {
   type ComponentSpec,
@@ -80,7 +81,7 @@ function parseSource(own: Source, checkTemplate: CheckTemplate): RenderConfig {
     ...complete(config, templates),
     ...(own.directories?.length ? { moduleDirectories: own.directories } : {}),
   };
-  const loaded = base ? withReplacedModules(merged, base) : merged;
+  const loaded = withOwnership(base ? withReplacedModules(merged, base) : merged, own.root, base?.root, diagnostics);
   if (base !== undefined) checkContextNames(base.root, loaded, diagnostics);
   // A module that could not be read would make every import of it look wrong.
   const modules = diagnostics.list.some(({ field }) => field.startsWith('spec.modules')) ? undefined : loaded.modules;
