@@ -16,15 +16,16 @@ import { conflictFaults, type DeclarationFault, type HasLost, missingFaults } fr
 import { TreeDraft } from '../output/tree-draft.js';
 
 /**
- * The backends and profiles that all groups declare together (decision 0023, "Output and supported effects"): persistent, so
- * that a change costs what it touches. Losers stay in their index, where the next one takes a winner's place.
+ * The backends and profiles of all groups (decision 0023, "Output and supported effects"). It is persistent, so the
+ * cost of a change does not depend on its size. Losing declarations stay indexed, and take over when the winner is
+ * removed.
  */
 export interface BackendPlan {
-  /** Declarations that may come into force, by name: the first in canonical order is. */
+  /** The eligible declarations by name. The first in canonical order wins, and is said to be in force. */
   readonly backends: ContributionIndex;
-  /** Declarations of profiles: a cell for each, a key for each different text; more than one is a conflict. */
+  /** A cell for each profile, with a key for each distinct text. More than one key is a conflict. */
   readonly profiles: ContributionIndex;
-  /** Who needs a profile: a cell for each, the backends in force that name it as keys, '' for its own sake. */
+  /** A cell for each needed profile. Its keys are the winning backends that use it, and '' if it is standalone. */
   readonly needs: ContributionIndex;
   readonly backendTexts: ChunkTree;
   readonly profileTexts: ChunkTree;
@@ -38,18 +39,17 @@ export const NO_BACKENDS: BackendPlan = {
   profileTexts: undefined,
 };
 
-/** What the plan asks of the session it belongs to. */
 export interface PlanHost {
   /** The winner of a publication. */
   winner(group: string, cell: string, key: string): Contribution | undefined;
-  /** What the instance declares by its last run. */
+  /** What the instance declared in its last run. */
   declared(owner: string): DeclaredPlan | undefined;
-  /** The input has another answer: `backendKey`, `profileKey`. */
+  /** Marks the readers of a `backendKey` or `profileKey` as dirty. */
   tell(input: string): void;
   readonly hasLost: HasLost;
 }
 
-/** A render of which all have run: its plan can be asked, too. */
+/** A render whose instances have all run, so that its backend plan can be read. */
 export interface PlannedRender extends ReadableRender {
   readonly backendPlan: Pick<PlanDraft, 'isInForce' | 'backends' | 'profiles'>;
 }
@@ -60,7 +60,7 @@ interface Due {
   readonly after: DeclaredPlan | undefined;
 }
 
-/** A backend that has another declaration in force than before the session. */
+/** A backend whose winning declaration has changed in this session. */
 export interface BackendMove {
   readonly before: Contribution | undefined;
   readonly after: Contribution | undefined;
@@ -68,17 +68,17 @@ export interface BackendMove {
 
 const NOTHING: DeclaredPlan = { backends: [], profiles: [], standalone: [] };
 
-/** A session's private copy of the plan. What instances declare is noted while they run and settled when all have. */
+/** A session's private copy of the plan. It collects declarations while instances run, and applies them in `settle`. */
 export class PlanDraft {
   readonly #due = new Map<string, Due>();
-  /** By instance that has gained or lost a publication: its group. */
+  /** The group of each instance that has won or lost a publication. */
   readonly #owners = new Map<string, string>();
-  /** Profiles that were declared or needed otherwise since they were last found in order. */
+  /** The profiles whose declarations or users have changed since they were last found valid. */
   readonly #unsettled = new Set<string>();
-  /** By name: what was in force before this session, and at its last settlement. */
+  /** By backend: the winner before this session, and after the last `settle`. */
   readonly #moves = new Map<string, { readonly first: Contribution | undefined; last: Contribution | undefined }>();
   readonly #moved = new Set<string>();
-  /** By profile: the text that was told of last. */
+  /** By profile: its text after the last `settle`. */
   readonly #told = new Map<string, string | undefined>();
   #backends: Contributions | undefined;
   #profiles: Contributions | undefined;
@@ -86,7 +86,7 @@ export class PlanDraft {
   readonly #backendTexts: TreeDraft;
   readonly #profileTexts: TreeDraft;
 
-  /** Nobody has seen anything of the plan yet: no move is of interest. */
+  /** True until a cold render first settles. The plan has no readers before that, so changes need no tracking. */
   #isUnseen: boolean;
 
   constructor(
@@ -111,17 +111,17 @@ export class PlanDraft {
     return (this.#needs ??= contributionsOver(this.base.needs));
   }
 
-  /** Sections of profiles and of backends, each by its head. */
+  /** The sections of the profiles and of the backends, keyed by their headers. */
   get trees(): { readonly profiles: ChunkTree; readonly backends: ChunkTree } {
     return { profiles: this.#profileTexts.tree, backends: this.#backendTexts.tree };
   }
 
-  /** Backends that have changed hands or text in this session. */
+  /** The backends whose owner or text has changed in this session. */
   get moves(): readonly BackendMove[] {
     return [...this.#moves.values()].map(({ first, last }) => ({ before: first, after: last }));
   }
 
-  /** Whether a profile that others may need says something else than before this session. */
+  /** Whether the text of an existing profile has changed in this session. */
   get hasOtherProfiles(): boolean {
     return [...this.#told].some(([name, text]) => {
       const before = firstIn(this.base.profiles.entries, name)?.key;
@@ -134,24 +134,20 @@ export class PlanDraft {
     return winner?.owner === owner && winner.call === call;
   };
 
-  // --- While instances run
-
   install(group: string, owner: string, before: DeclaredPlan | undefined, after: DeclaredPlan | undefined): void {
     if (before === undefined && after === undefined) return;
     const held = this.#due.get(owner);
     this.#due.set(owner, { group, before: held === undefined ? before : held.before, after });
   }
 
-  /** A publication has another winner: backends that wait for it may come into force, or have to go. */
+  /** Notes a publication's new winner, which can make a `backendWhenAny` backend eligible or ineligible. */
   followPublication(group: string, { before, after }: WinnerChange): void {
     for (const winner of [before, after]) if (winner !== undefined) this.#owners.set(winner.owner, group);
   }
 
-  // --- When all have run
-
   /**
-   * Brings the winners up to date, and what they need. Gives what is wrong with the plan; it is asked again then, when the
-   * objects at fault have been changed. Names of backends that have another declaration in force go to `onMoved`.
+   * Updates the winning backends and their profiles, and calls `onMoved` for each backend whose winner changed. Returns
+   * the plan's faults. It is called again after the objects at fault have been replaced.
    */
   settle(onMoved: (backend: string) => void): readonly DeclarationFault[] {
     for (const [owner, group] of this.#owners) {
@@ -167,7 +163,7 @@ export class PlanDraft {
     }
     this.#moved.clear();
     const faults = [...this.#unsettled].sort().flatMap((name) => this.#settleProfile(name));
-    // Texts that name backends may be put together now, and a fault may then take one of these away.
+    // Texts may now resolve their backend references, and a fault may still remove one of those backends.
     this.#isUnseen = false;
     return faults;
   }

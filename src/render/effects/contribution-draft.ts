@@ -16,11 +16,11 @@ export function contributionsOver(base: ContributionIndex): Contributions {
   return base.entries.size === 0 ? new FreshContributions() : new ContributionDraft(base);
 }
 
-/** Over an index with entries: a private copy of its tree; the base is never written. */
+/** A private copy of a non-empty index. The base is never modified. */
 class ContributionDraft implements Contributions {
   readonly #entries: BTree<Contribution>;
   #counts: ImmutableMap<string, number>;
-  /** Winners looked up so far, by cell and key: looking one up in the tree costs more than most templates. */
+  /** Caches winners by cell and key, because a lookup in the tree costs more than most templates. */
   readonly #winners = new Map<string, Contribution | undefined>();
   readonly mixed = new Map<string, Contribution>();
 
@@ -79,7 +79,7 @@ class ContributionDraft implements Contributions {
     const place = cell + SEPARATOR + key;
     const after = winnerIn(this.#entries, cell, key);
     this.#winners.set(place, after);
-    // Those with a rank stand first: what is without one comes behind them, or was the winner until now.
+    // Ranked entries sort first, so an unranked one either was just added behind them or was the previous winner.
     if (isRanked(after) === true && (touched.rank === '' || before?.rank === '')) this.mixed.set(place, touched);
     if (before === undefined && after !== undefined) this.#counts = this.#counts.set(cell, this.count(cell) + 1);
     if (before !== undefined && after === undefined) this.#uncount(cell);
@@ -92,7 +92,7 @@ class ContributionDraft implements Contributions {
   }
 }
 
-/** Of each key that is touched a contribution that touches it: one without a rank, if there is one. */
+/** One contribution for each changed key, preferring an unranked one. */
 function touchedKeys(before: readonly Contribution[], after: readonly Contribution[]): Contribution[] {
   const touched = new Map<string, Contribution>();
   const note = (contribution: Contribution): void => {
@@ -104,7 +104,7 @@ function touchedKeys(before: readonly Contribution[], after: readonly Contributi
   return [...touched.values()];
 }
 
-/** Whether both have one place in the order, and say the same. */
+/** Whether both have the same position in the index and the same value. */
 function sameAt(left: Contribution, right: Contribution | undefined): boolean {
   if (left === right) return true;
   return right !== undefined && left.owner === right.owner && left.call === right.call && sameContribution(left, right);

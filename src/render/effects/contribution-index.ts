@@ -2,7 +2,7 @@ import { Map as ImmutableMap } from 'immutable';
 import { type BTree, emptyTree, SEPARATOR } from '../../store/snapshot.js';
 import type { Contribution } from './contribution.js';
 
-/** What changed in one (cell, key): its winner's text before and after; undefined where there is none. */
+/** The winner of one cell and key, before and after a change. */
 export interface WinnerChange {
   readonly cell: string;
   readonly key: string;
@@ -25,7 +25,7 @@ export function emptyIndex(): ContributionIndex {
   return { entries: emptyTree(), counts: ImmutableMap() };
 }
 
-/** A session's contributions to one group: what a private copy of the base's index is asked and told. */
+/** A session's mutable view of one ContributionIndex. */
 export interface Contributions {
   /** Number of keys in the cell. */
   count(cell: string): number;
@@ -37,9 +37,9 @@ export interface Contributions {
   /** All contributions to one key, the winner first. */
   contenders(cell: string, key: string): readonly Contribution[];
   has(contribution: Contribution): boolean;
-  /** Of each key that may have contributions with a rank and others without, by its place, one of them. */
+  /** By cell and key: one contribution of each key that may have both ranked and unranked ones. */
   readonly mixed: Map<string, Contribution>;
-  /** Replaces what an owner contributes; returns each key whose winner is now another, or has another text. */
+  /** Replaces an owner's contributions. Returns the keys whose winner or value has changed. */
   replace(before: readonly Contribution[], after: readonly Contribution[]): readonly WinnerChange[];
   toIndex(): ContributionIndex;
 }

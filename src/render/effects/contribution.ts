@@ -3,8 +3,8 @@ import { type JsonBudget, makesJson, sameJson } from '../../store/json-value.js'
 import { SEPARATOR } from '../../store/snapshot.js';
 
 /**
- * A keyed contribution of one instance: a structured publication, or a line for `shared.unique`. Owner and call stand in
- * it, so that indexes hold the very object that the instance's result holds.
+ * A keyed contribution of one instance: a publication, or a line for `shared.unique`. It includes its owner and call
+ * index, so that the instance's result and the indexes can share the same object.
  */
 export class Contribution {
   #readKey: string | undefined;
@@ -12,24 +12,24 @@ export class Contribution {
   constructor(
     /** Key of the instance. */
     readonly owner: string,
-    /** Its place among the publications, or unique lines, of the instance, from 0. */
+    /** Its index among the instance's publications or unique lines. */
     readonly call: number,
     readonly cell: string,
     readonly key: string,
     /** Smallest non-empty rank wins; '' when unranked. */
     readonly rank: string,
-    /** Deep-frozen canonical JSON value; of a unique contribution its text. */
+    /** A deep-frozen canonical JSON value, or the text of a unique line. */
     readonly value: unknown,
-    /** What stands for the value where it is compared, if it is no plain JSON. */
+    /** The text to compare, if the value is not plain JSON. */
     private readonly given?: string,
   ) {}
 
-  /** The read of it, where it is the winner in its group: all who make that read hold the same string. */
+  /** The input key for reading it. It is cached, so that all readers share one string. */
   readKey(group: string): string {
     return (this.#readKey ??= selectKey(group, this.cell, this.key));
   }
 
-  /** Whether it is one of this key that says just this; then it is charged to the budget as a copy of the value would be. */
+  /** Whether it equals these arguments. If so, the budget is charged as if the value had been copied. */
   isMadeOf(cell: string, key: string, rank: string, value: unknown, budget: JsonBudget): boolean {
     return this.cell === cell && this.key === key && this.rank === rank && makesJson(value, this.value, budget);
   }
@@ -49,24 +49,24 @@ export function sameContribution(a: Contribution, b: Contribution): boolean {
   return a.cell === b.cell && a.key === b.key && a.rank === b.rank && sameText(a, b);
 }
 
-/** Whether both are there and say the same, or neither is there. */
+/** Whether both have the same value, or both are undefined. */
 export function sameText(a: Contribution | undefined, b: Contribution | undefined): boolean {
   return a === b || (a !== undefined && b !== undefined && a.says(b));
 }
 
-/** Whether a key's winner is still the same one, with a rank or without as before, and says the same. */
+/** Whether the owner, the value and the presence of a rank are all unchanged. */
 export function sameWinner(a: Contribution | undefined, b: Contribution | undefined): boolean {
   return a?.owner === b?.owner && isRanked(a) === isRanked(b) && sameText(a, b);
 }
 
-/** Whether it has a rank: all publications of a key do, or none does. Undefined where there is none. */
+/** Either all publications of a key have a rank, or none may. */
 export function isRanked(contribution: Contribution | undefined): boolean | undefined {
   return contribution && contribution.rank !== '';
 }
 
 /**
- * Where it stands in its group's order, in which the first of a cell and key wins: ranked before unranked (`0rank` sorts
- * before `1`), the smaller rank, then canonical owner and call order.
+ * The sort key in the index, where the first entry of a cell and key wins: ranked before unranked (`0rank` sorts before
+ * `1`), then by rank, owner and call index.
  */
 export function entryKey({ cell, key, rank, owner, call }: Contribution): string {
   const ordered = rank === '' ? '1' : `0${rank}`;

@@ -2,28 +2,28 @@ import { shown, TemplateFault } from '../../template/faults.js';
 import type { PublishedKeys } from '../../template/template-io.js';
 import { Contribution } from './contribution.js';
 
-/** What an instance declares of the backend plan (decision 0023, `backendPlan`). */
+/** The backends and profiles that one instance declares (decision 0023, `backendPlan`). */
 export interface DeclaredPlan {
-  /** Cell BACKENDS, key the backend's name, value a DeclaredBackend. */
+  /** The cell is BACKENDS, the key the backend's name, and the value a DeclaredBackend. */
   readonly backends: readonly Contribution[];
-  /** Cell the profile's name, key its section: declarations of one profile have one key, or contradict each other. */
+  /** The cell is the profile's name and the key its text, so two keys in one cell are a conflict. */
   readonly profiles: readonly Contribution[];
-  /** Cell the name of a profile that no backend of this instance names: it is written for its own sake. */
+  /** The profiles that no backend of this instance uses. They are always written. The cell is the profile's name. */
   readonly standalone: readonly Contribution[];
 }
 
 export interface DeclaredBackend {
-  /** The named `defaults` section that it takes its settings from; '' for none. */
+  /** The named `defaults` section that it inherits from, or '' for none. */
   readonly profile: string;
   /** Text of its section. */
   readonly text: string;
-  /** In the plan only while the instance owns a winner among these publications. */
+  /** If set, the backend is eligible only while its instance wins one of these publications. */
   readonly when?: PublishedKeys;
 }
 
 export const BACKENDS = 'backend';
 
-/** How the sections begin; their chunks have these as keys. */
+/** The section headers, which are also the keys of the sections' chunks. */
 export const backendHead = (name: string): string => `backend ${name}`;
 export const profileHead = (name: string): string => `defaults ${name}`;
 
@@ -31,14 +31,14 @@ export function declaredBackend({ value }: Contribution): DeclaredBackend {
   return value as DeclaredBackend;
 }
 
-/** What a backend in force needs: its profile, in that one's cell. */
+/** The entry in `BackendPlan.needs` for a winning backend's profile. */
 export function needOf(backend: Contribution | undefined): readonly Contribution[] {
   if (backend === undefined) return [];
   const { profile } = declaredBackend(backend);
   return profile === '' ? [] : [new Contribution(backend.owner, 0, profile, backend.key, '', null, '')];
 }
 
-/** What HAProxy takes for the name of a section. */
+/** The section names that HAProxy accepts. */
 const SECTION_NAME = /^[A-Za-z0-9_.:-]{1,255}$/;
 
 /** Collects the declarations of one instance. */
@@ -56,7 +56,7 @@ export class PlanDeclarations {
     this.#profiles.push({ name, text });
   }
 
-  /** Gives its place among the backends that the instance declares. */
+  /** `call` is the backend's index among the instance's declarations. */
   backend(record: unknown, text: string, when: PublishedKeys | undefined): { name: string; call: number } {
     const { name, profile } = fieldsOf(when === undefined ? 'backend' : 'backendWhenAny', record, ['name', 'profile']);
     const call = this.#backends.length;
@@ -69,7 +69,7 @@ export class PlanDeclarations {
     return { name, call };
   }
 
-  /** Throws TemplateFault where a backend waits for a publication that the instance does not make. */
+  /** Throws TemplateFault if a backend depends on a publication that the instance does not make. */
   all(publications: readonly Contribution[]): DeclaredPlan {
     const used = new Set(this.#backends.map((backend) => declaredBackend(backend).profile));
     for (const backend of this.#backends) refuseMissing(backend, publications);
@@ -102,7 +102,7 @@ function sectionOf(head: string, from: string, text: string): string {
   return `${head}${from === '' ? '' : ` from ${from}`}\n${text}${end}`;
 }
 
-/** The fields as names of sections; the first is needed, others are '' where they are left out. */
+/** Validates the fields as section names. The first is required, and the others default to ''. */
 function fieldsOf<F extends string>(call: string, record: unknown, fields: readonly F[]): Readonly<Record<F, string>> {
   if (typeof record !== 'object' || record === null)
     throw new TemplateFault(`${call}() takes an object with ${fields.join(' and ')} first`);

@@ -6,17 +6,17 @@ import type { EffectNews, ObjectEvent, StatusNews } from '../protocol/messages.j
 import type { ObjectRef } from '../protocol/objects.js';
 
 /**
- * Results of the instances that have something to say in the cluster, a status patch or Events: by object, then component.
- * Persistent, so that two renders, however far apart, are compared in the time of their differences.
+ * The results of the instances that have a status patch or Events, by object and then component. It is persistent, so
+ * the time to compare two renders depends only on their differences.
  */
 export type EffectIndex = BTree<InstanceResult>;
 
 export const NO_EFFECTS: EffectIndex = emptyTree();
 
-// sorted-btree is CommonJS: a function arrives as the default of the default.
+// sorted-btree is CommonJS, so its default export is nested.
 const compareTrees = differences.default;
 
-/** A session's private copy of the index; copied when first written. */
+/** A session's copy-on-write view of the index. */
 export class EffectDraft {
   #own: EffectIndex | undefined;
 
@@ -40,7 +40,7 @@ function hasEffects({ status, events }: InstanceResult): boolean {
   return status !== undefined || events.length > 0;
 }
 
-/** Without the component a prefix of all that is said of the object. */
+/** The component comes last, so that all entries of an object share a prefix. */
 function effectKey({ source, namespace, name, component }: InstanceId): string {
   return [source, namespace, name, component].join(SEPARATOR);
 }
@@ -50,7 +50,7 @@ export function refOf(key: string): ObjectRef {
   return { alias, namespace, name };
 }
 
-/** What the cluster is to be told of the step from one render to another; from none: of all that there is. */
+/** The changed statuses and new Events between two renders. Without `before`, it returns all of them. */
 export function effectNews(
   before: EffectIndex | undefined,
   after: EffectIndex,
@@ -90,8 +90,8 @@ function objectPrefix({ alias, namespace, name }: ObjectRef): string {
 }
 
 /**
- * Of several components that patch one object's status the first in canonical order has it, whole: variants of two owners
- * would tell two stories. The next one takes its place when it is gone.
+ * If several components patch an object's status, the first in canonical order wins as a whole. Merging their variants
+ * could give a contradictory status.
  */
 function statusOf(index: EffectIndex, prefix: string): string | undefined {
   let key = prefix;

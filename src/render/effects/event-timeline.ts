@@ -3,7 +3,7 @@ import type { EffectNews, Expiry, ObjectEvent } from '../protocol/messages.js';
 import type { ObjectRef } from '../protocol/objects.js';
 import { type EffectIndex, effectNews, refOf } from './effect-index.js';
 
-/** Holds back scheduled Events until they apply. It visits the whole index only when one has become due. */
+/** Delays scheduled Events until they apply. It visits the whole index only when one has become due. */
 export class EventTimeline {
   /** Events that applied at `time` have been reported, and no other starts before `next`. */
   #accepted = { time: -Infinity, next: Infinity };

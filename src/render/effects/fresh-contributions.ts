@@ -8,13 +8,13 @@ import type { ContributionIndex, Contributions, WinnerChange } from './contribut
 type Contenders = Contribution[];
 
 /**
- * A group's contributions in a session that began with none, as in every cold render: plain Maps, which cost a fraction
- * of an ordered tree. The tree is made of them once, after the commit.
+ * The contributions to an index that was empty, as in every cold render. Plain Maps cost a fraction of an ordered tree,
+ * so the tree is built only once, after the commit.
  */
 export class FreshContributions implements Contributions {
   /** Winners by cell and key. */
   readonly #cells = new Map<string, Map<string, Contribution>>();
-  /** By cell and key, where there are several. */
+  /** The keys with several contributions, by cell and key. */
   readonly #contended = new Map<string, Contenders>();
   /** Winners of a cell in key order, until the cell changes. */
   readonly #ordered = new Map<string, readonly Contribution[]>();
@@ -51,7 +51,7 @@ export class FreshContributions implements Contributions {
   }
 
   replace(before: readonly Contribution[], after: readonly Contribution[]): readonly WinnerChange[] {
-    // Nearly every instance of a cold render.
+    // The fast path, for nearly every instance of a cold render.
     if (before.length === 0) return this.#insertAll(after);
     const first = new Map<string, Map<string, Contribution | undefined>>();
     const note = ({ cell, key }: Contribution): void => {
@@ -77,7 +77,7 @@ export class FreshContributions implements Contributions {
       const before = this.winner(cell, key);
       const after = this.#insert(contribution, before);
       this.#ordered.delete(cell);
-      // What the instance itself has put in before is no winner that anybody has seen.
+      // If an earlier contribution of this same call was the winner, merge both changes into one.
       const own = before?.owner === owner ? changes.findIndex((change) => change.after === before) : -1;
       const seen = own < 0 ? before : changes[own]?.before;
       if (own >= 0) changes.splice(own, 1);
@@ -98,7 +98,7 @@ export class FreshContributions implements Contributions {
     return changes;
   }
 
-  /** Gives the winner, which `before` was until now. */
+  /** Returns the new winner. `before` is the current one. */
   #insert(contribution: Contribution, before: Contribution | undefined): Contribution {
     const { cell, key } = contribution;
     if (before !== undefined) return this.#contend(contribution, before);
@@ -112,7 +112,7 @@ export class FreshContributions implements Contributions {
     const { cell, key } = contribution;
     if (isRanked(contribution) !== isRanked(before)) this.mixed.set(cell + SEPARATOR + key, contribution);
     const contenders = this.#contended.get(cell + SEPARATOR + key) ?? [before];
-    // From the end: a cold render comes by in canonical order.
+    // Search from the end, because a cold render inserts in canonical order.
     const place = entryKey(contribution);
     contenders.splice(contenders.findLastIndex((other) => entryKey(other) < place) + 1, 0, contribution);
     this.#settle(cell, key, contenders);
@@ -134,7 +134,7 @@ export class FreshContributions implements Contributions {
     else this.#contended.delete(place);
   }
 
-  /** An index that is made when somebody looks at it; nothing may be replaced any more. */
+  /** The index is built lazily, so `replace` must not be called afterwards. */
   toIndex(): ContributionIndex {
     const made = once(() => this.#made());
     return {

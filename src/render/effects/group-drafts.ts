@@ -6,13 +6,13 @@ import { EMPTY_GROUP, GroupDraft, type GroupState } from './group-state.js';
 import { mentionsOf } from './mentions.js';
 import type { DeclarationFault, HasLost } from './plan-faults.js';
 
-/** The groups of a session: those of its base, and drafts of those that it has written to. */
+/** The groups of a session: the base's state of each, or a draft once the session has written to it. */
 export class GroupDrafts {
   readonly #drafts = new Map<string, GroupDraft>();
 
   constructor(
     private readonly base: ReadonlyMap<string, GroupState>,
-    /** Undefined where no component declares a backend. */
+    /** Undefined if no component declares backends. */
     private readonly isInForce: IsInForce | undefined,
   ) {}
 
@@ -41,7 +41,7 @@ export class GroupDrafts {
     return this.#drafts.get(group) ?? this.#base(group);
   }
 
-  /** The group to write to. */
+  /** Creates the group's draft on first use. */
   draft(group: string): GroupDraft {
     const held = this.#drafts.get(group);
     if (held !== undefined) return held;
@@ -50,12 +50,12 @@ export class GroupDrafts {
     return draft;
   }
 
-  /** Publications of these groups that do not go together. */
+  /** The rank conflicts in the selected groups. */
   rankFaults(isMeant: (group: string) => boolean, hasLost: HasLost): readonly DeclarationFault[] {
     return [...this.#drafts].flatMap(([group, draft]) => (isMeant(group) ? draft.rankFaults(group, hasLost) : []));
   }
 
-  /** Another declaration of the backend is in force. */
+  /** Rewrites the chunks that refer to a backend whose winner has changed. */
   followBackend(name: string): void {
     for (const group of new Set([...this.base.keys(), ...this.#drafts.keys()])) {
       const { mentions } = this.#drafts.get(group) ?? this.#base(group);

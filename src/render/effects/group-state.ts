@@ -28,7 +28,7 @@ export const EMPTY_GROUP: GroupState = {
   mentions: NO_MENTIONS,
 };
 
-/** A session's private copy of a group; parts are copied when first written. */
+/** A session's copy-on-write view of a group. */
 export class GroupDraft {
   readonly #texts: TreeDraft;
   readonly #uniqueTexts: TreeDraft;
@@ -69,7 +69,6 @@ export class GroupDraft {
     return this.publications.replace(before.publications, after.publications);
   }
 
-  /** `group`: its name. */
   rankFaults(group: string, hasLost: HasLost): readonly DeclarationFault[] {
     const publications = this.#publications;
     if (publications === undefined || publications.mixed.size === 0) return [];
@@ -98,7 +97,7 @@ export class GroupDraft {
     return this.#mentions ?? this.base.mentions;
   }
 
-  /** Another declaration of the backend is in force: chunks that name it are written again. */
+  /** Rewrites the chunks that refer to a backend whose winner has changed. */
   followBackend(name: string): void {
     for (const { tree, key, text, owner } of mentionsOf(this.mentions, name))
       this.#draftOf(tree).set(key, { text, owner });

@@ -2,13 +2,13 @@ import { type BTree, emptyTree, SEPARATOR } from '../../store/snapshot.js';
 import { referencesIn } from '../../template/backend-name.js';
 import type { Written } from '../output/tree-draft.js';
 
-/** A chunk that names backends, as it was written. */
+/** A chunk that refers to backends, with the references still unresolved. */
 export interface Mention extends Written {
   readonly tree: 'texts' | 'uniqueTexts';
   readonly key: string;
 }
 
-/** A group's chunks that name backends by what `backend()` gave: by backend, tree and key. Persistent. */
+/** A persistent index of a group's chunks that contain results of `backend()`, by backend, tree and key. */
 export type Mentions = BTree<Mention>;
 
 export const NO_MENTIONS: Mentions = emptyTree();
@@ -17,7 +17,7 @@ export function mentionsOf(mentions: Mentions, backend: string): readonly Mentio
   return mentions.getRange(backend + SEPARATOR, `${backend}\u0001`).map((pair) => pair[1]);
 }
 
-/** Takes in that a chunk was replaced; gives the mentions as they are then. A session writes to a clone of its own. */
+/** Updates the index for a replaced chunk. `own` returns the session's private copy, and is called only if needed. */
 export function moveMentions(
   own: () => Mentions,
   { tree, key }: Pick<Mention, 'tree' | 'key'>,

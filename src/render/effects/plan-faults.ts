@@ -3,26 +3,26 @@ import { type ContributionIndex, type Contributions, firstIn } from './contribut
 import { backendHead, BACKENDS, declaredBackend, profileHead } from './declared-plan.js';
 import { objectLabel, parseInstanceKey, profileKey } from '../protocol/keys.js';
 
-/** Why an instance has failed although it ran: what it gives does not go with what others do. */
+/** The fault of an instance that ran, but whose declaration conflicts with others or lacks a profile. */
 export interface DeclarationFault {
-  /** Key of the instance, whose object is at fault. */
+  /** The key of the instance. */
   readonly owner: string;
-  /** Key of the input that has another answer when it may have been mended. */
+  /** The input whose change may resolve the fault. */
   readonly input: string;
-  /** What it has given: a section of the backend plan, by its head, or a publication, by its call. */
+  /** The declaration: a section of the backend plan by its header, or a publication by its call index. */
   readonly given: { readonly section: string } | { readonly publication: number };
   readonly reason: string;
 }
 
 /**
- * Whether the instance's object was put aside for what this input tells, when there still was a render before. A cold one
- * knows by that who stands: whoever was refused for the sake of others takes nothing from them by a restart.
+ * Whether the instance's object is quarantined for a conflict over this input. A cold render uses this to keep the
+ * previous winner, so that a restart does not hand the key to the loser.
  */
 export type HasLost = (owner: string, input: string) => boolean;
 
 /**
- * A profile that is declared in several ways. What was in force before stays, else what comes first in canonical order:
- * whoever declares it otherwise is at fault, so that a newcomer takes nothing from others.
+ * The faults for a profile with conflicting declarations. The previous declaration wins, or else the first in canonical
+ * order, so that a new object cannot displace an existing one.
  */
 export function conflictFaults(
   profiles: Contributions,
@@ -46,8 +46,8 @@ function earliest(ways: readonly Contribution[]): Contribution | undefined {
 }
 
 /**
- * Backends that need a profile which nobody declares. All are told of that would come next and lack one too: else each
- * render would find one more.
+ * The faults of backends whose profile is not declared. It includes the runners-up that also lack their profile, or
+ * each render would find only the next one.
  */
 export function missingFaults(
   { backends, profiles }: { readonly backends: Contributions; readonly profiles: Contributions },

@@ -4,9 +4,9 @@ import { objectLabel, parseInstanceKey, rankingKey } from '../protocol/keys.js';
 import type { DeclarationFault, HasLost } from './plan-faults.js';
 
 /**
- * Publications of which some have a rank and others, of the same cell and key, have none: no order is told between them. As
- * the key was published before the session, so it stays, and with a rank where it was not: whoever publishes it otherwise is
- * at fault, so that a newcomer takes nothing from others.
+ * The faults for keys that have both ranked and unranked publications, between which there is no order. The form that
+ * the key had before this session wins, so that a new object cannot displace an existing one. For a new key, the ranked
+ * form wins.
  */
 export function rankFaults(
   group: string,
@@ -27,7 +27,7 @@ export function rankFaults(
         publications.mixed.delete(place);
         return [];
       }
-      // Without those who contradict themselves there may be nothing wrong with the rest.
+      // Blame the instances that use both forms first. Without them, the conflict may be gone.
       const torn = others.filter(({ owner }) => all.some((one) => one.owner === owner && isRanked(one) === isKept));
       return (torn.length > 0 ? torn : others).map((one) => ({
         ...{ owner: one.owner, input, given: { publication: one.call } },

@@ -21,7 +21,7 @@ export function statusText(value: unknown): string {
   return text;
 }
 
-/** Who reads it on the other side does so level by level: text without end, or without bottom, stops here. */
+/** Copies the value and limits its size and depth, because the main thread processes it recursively. */
 function detached(value: unknown): unknown {
   try {
     const copy = jsonValue(value, { left: MAX_CHARACTERS });

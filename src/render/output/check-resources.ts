@@ -13,8 +13,8 @@ import { blamedPiece, ownPiecesOfLine, piecesOfLine } from './tracer.js';
 const NO_READER = { input: () => undefined };
 
 /**
- * The documents that an instance of kind `resources` wrote are looked at when it has run, so that what can't be applied is
- * a fault of its object: denied in a review, in quarantine when it is stored. Throws TemplateFault with the template's line.
+ * Validates the documents of an instance of kind `resources` right after it runs. An invalid document is then a fault
+ * of its object, which is denied or quarantined. Throws TemplateFault with the template's line.
  */
 export function checkInstanceResources(
   context: RenderContext,
@@ -35,7 +35,7 @@ export function checkInstanceResources(
   throw placed(fault, spec.template, pieces, `line ${fault.line + 1} of its resources`);
 }
 
-/** The same for an output's own text; `line` (from 0) is where it begins among the own text of its template. */
+/** Validates an output's own text. `line` is where the text starts in the template's own output, counted from 0. */
 export function checkOutputResources(
   context: RenderContext,
   render: ReadableRender,

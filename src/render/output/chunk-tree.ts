@@ -1,15 +1,15 @@
 import { hash, randomBytes } from 'node:crypto';
 
-/** Subtrees of so many chunks are hashed as one: calling the hash costs more than a few hundred bytes for it. */
+/** Subtrees up to this size are hashed in one call, because a call costs more than hashing a few hundred bytes. */
 const HASHED_TOGETHER = 8;
 
-/** Goes into every hash: whoever does not know it can't look for other chunks with the same sum. */
+/** Keys every hash, so that a tenant cannot search for chunks with a colliding sum. */
 const SECRET = randomBytes(32).toString('hex');
 
 /**
- * A persistent ordered tree of text chunks (docs/architecture.md#rendering): AVL by key, each node with the totals of its subtree. Replacing one
- * chunk copies the path to it and shares the rest, so an unchanged output is known by the identity of its root and a line
- * is found without touching the text of others. Our own because only here subtrees carry totals (docs/performance.md).
+ * A persistent AVL tree of text chunks, ordered by key, with subtree totals in each node. Replacing a chunk copies only
+ * the path to it. So an unchanged output has the same root, and a line is found without reading other chunks. Library
+ * trees do not keep such totals.
  */
 export class ChunkNode {
   readonly height: number;
@@ -35,7 +35,7 @@ export class ChunkNode {
     this.size = 1 + (left?.size ?? 0) + (right?.size ?? 0);
   }
 
-  /** Line breaks in its own text, which ends with one; counted when somebody looks for a line. */
+  /** The line breaks in this chunk, which ends with one. They are counted lazily. */
   get ownLines(): number {
     return (this.#ownLines ??= countLines(this.text));
   }
@@ -45,7 +45,7 @@ export class ChunkNode {
     return (this.#lines ??= this.ownLines + (this.left?.lines ?? 0) + (this.right?.lines ?? 0));
   }
 
-  /** The same chunk over other subtrees: its own text is not hashed again. */
+  /** Copies a chunk with new children, keeping the hash of its text. */
   static over(chunk: Chunk, left: ChunkTree, right: ChunkTree): ChunkNode {
     const made = new ChunkNode(chunk.key, chunk.text, chunk.owner, left, right);
     if (chunk instanceof ChunkNode) made.#ownHash = chunk.#ownHash;
@@ -53,8 +53,8 @@ export class ChunkNode {
   }
 
   /**
-   * Sum of keyed hashes over keys and texts of the subtree (Bellare and Micciancio 1997, AdHash): after a change only what
-   * has changed is hashed. Good in this process alone.
+   * The sum of keyed hashes over the subtree's keys and texts (AdHash, Bellare and Micciancio 1997), so that only
+   * changed chunks are hashed again. It is valid only within this thread.
    */
   get digest(): bigint {
     return (this.#digest ??=
@@ -72,13 +72,13 @@ export class ChunkNode {
     return `${key.length} ${text.length} ${key}${text}`;
   }
 
-  /** Begins otherwise than that of a chunk alone. */
+  /** The parentheses keep a subtree's hash input distinct from a single chunk's. */
   #source(): string {
     const { left, right } = this;
     return `(${left === undefined ? '' : left.#source()}${this.#ownSource()}${right === undefined ? '' : right.#source()})`;
   }
 
-  /** Text of the whole subtree; it is kept. */
+  /** The text of the whole subtree, cached. */
   get flatText(): string {
     return (this.#text ??= joined(this));
   }
@@ -106,7 +106,7 @@ export function withChunk(tree: ChunkTree, chunk: Chunk): ChunkNode {
   return right === tree.right ? tree : balanced(tree, tree.left, right);
 }
 
-/** A tree of these chunks, which are in the order of their keys: each node is made once, and none is moved. */
+/** Builds a balanced tree in linear time from chunks that are sorted by key. */
 export function treeOf(chunks: readonly Chunk[], from = 0, to = chunks.length): ChunkTree {
   const middle = (from + to) >> 1;
   const chunk = chunks[middle];
@@ -174,8 +174,8 @@ function countLines(text: string): number {
 }
 
 /**
- * Largest subtree whose flat text is kept. The text of each chunk is held once more for it, and after one change flat
- * text is made of one new block and some hundred old ones instead of thousands of chunks.
+ * The largest subtree whose flat text is cached. That doubles the memory for text, but after a change the output is
+ * joined from one new block and a few hundred cached ones, instead of thousands of chunks.
  */
 const BLOCK_SIZE = 64;
 
@@ -204,7 +204,7 @@ function collectEach(tree: ChunkTree, into: string[]): void {
   collectEach(tree.right, into);
 }
 
-/** The chunk that holds line `line` (from 0) of the tree's text, and the number of that line inside it (from 0). */
+/** The chunk that contains a line, and the line's number within it. Both count from 0. */
 export function chunkAtLine(
   tree: ChunkTree,
   line: number,
@@ -234,7 +234,7 @@ export function chunkOf(tree: ChunkTree, key: string): Chunk | undefined {
   return current;
 }
 
-/** Lines before the chunk of this key, and its own; undefined when there is none. */
+/** The number of lines before the chunk with this key, and within it. */
 export function linesBefore(
   tree: ChunkTree,
   key: string,
@@ -251,8 +251,8 @@ export function linesBefore(
 }
 
 /**
- * Equal digests mean equal keys and text; the same in a tree of another shape has another digest, which costs a repeated
- * check and never a wrong one.
+ * Equal digests mean equal keys and text. The same chunks in a tree of another shape can have another digest, which
+ * only costs a repeated check.
  */
 export function treeDigest(tree: ChunkTree): string {
   return sumOf(tree).toString(16);

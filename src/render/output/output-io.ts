@@ -5,7 +5,7 @@ import type { PlanPart, TemplateIo } from '../../template/template-io.js';
 import type { RenderPlan } from '../session/plan.js';
 import { type ReadableRender, TrackedReads } from '../session/tracked-reads.js';
 
-/** Name under which an output mounts a part of the backend plan; no group's begins so. */
+/** The name under which an output mounts a part of the backend plan. No group name starts with `?`. */
 export const planMount = (part: PlanPart): string => `?${part}`;
 
 /** Marks the place of a mounted group in an output's text. NUL can't come from a template or a value. */
@@ -16,7 +16,7 @@ export class OutputIo extends TrackedReads implements TemplateIo {
   readonly mounted: string[] = [];
   /** Demand-driven groups whose publications were read. */
   readonly asked: string[] = [];
-  /** The one that is not up to date: what was written without it is worth nothing. */
+  /** A demand-driven group that was read before it was up to date. The template's output must then be discarded. */
   awaited: string | undefined;
 
   constructor(
@@ -72,7 +72,7 @@ export class OutputIo extends TrackedReads implements TemplateIo {
     throw new TemplateFault('an output declares no backend; backend() belongs in a component, backends() mounts them');
   }
 
-  /** Where the plan's sections of one kind go. */
+  /** Mounts the plan's profiles or backends. */
   mountPlan(part: PlanPart): SafeText {
     if (this.kind !== 'haproxy')
       throw new TemplateFault(`${part}() writes sections for HAProxy, this output is of kind ${this.kind}`);

@@ -12,7 +12,7 @@ interface Listed {
 
 /** Lists the files of outputs for publishing. Unchanged files of directory outputs are not visited. */
 export class OutputLister {
-  /** The last two: the Secrets ask for their difference after the directory has moved on. */
+  /** The last two listings, because the Secret publisher asks for its difference after the directory publisher. */
   #recent: readonly Listed[] = [];
 
   /** `all` includes rendered resources. The listing is complete if `since` is unknown, as after a worker restart. */

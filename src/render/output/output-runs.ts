@@ -1,21 +1,21 @@
 import type { OutputRun } from '../session/render-state.js';
 
-/** The runs of output templates that a session knows: its own, and those of its base that still hold. */
+/** Caches the runs of output templates: those of this session, and those of the base that are still valid. */
 export class OutputRuns {
   readonly #own = new Map<string, OutputRun>();
 
   constructor(
     private readonly base: ReadonlyMap<string, OutputRun>,
-    /** Inputs that have changed since the base; grows while the session goes on. */
+    /** The inputs that have changed since the base. The session keeps adding to it. */
     private readonly touched: ReadonlySet<string>,
   ) {}
 
-  /** An input has changed: what has read it in this session counts for nothing any more. */
+  /** Discards this session's runs that read a changed input. */
   touch(key: string): void {
     for (const [output, { reads }] of this.#own) if (reads.includes(key)) this.#own.delete(output);
   }
 
-  /** The last run of an output's template, if it would write the same now. */
+  /** The last run of an output's template, if none of its inputs has changed. */
   held(output: string): OutputRun | undefined {
     const own = this.#own.get(output);
     if (own !== undefined) return own;
@@ -27,7 +27,7 @@ export class OutputRuns {
     this.#own.set(output, run);
   }
 
-  /** Those of this session, and of the base those that still hold where this session made none. */
+  /** The valid run of each output. */
   all(): ReadonlyMap<string, OutputRun> {
     const runs = new Map(this.#own);
     for (const output of this.base.keys()) {

@@ -3,7 +3,7 @@ import type { OutputSpec } from '../../config/render-config.js';
 import { chunkAtLine, chunkOf, type ChunkTree, collectText, ownerOf, treeDigest } from './chunk-tree.js';
 import type { FlatFile } from '../protocol/outputs.js';
 
-/** A stretch of an output: text of its own template, with its SHA-256, or a mounted group or part of the backend plan. */
+/** A part of an output: text of its own template with its SHA-256, or a mounted group or part of the backend plan. */
 export type OutputPiece = TextPiece | { readonly kind: 'group'; readonly tree: ChunkTree };
 
 export interface TextPiece {
@@ -16,20 +16,20 @@ export function textPiece(text: string): TextPiece {
   return { kind: 'text', text, digest: hash('sha256', text) };
 }
 
-/** One rendered output, kept as chunks until somebody needs it flat (docs/architecture.md#rendering). */
+/** One rendered output, kept as chunks until its full text is needed. */
 export type OutputTree =
   | { readonly kind: 'file'; readonly spec: OutputSpec; readonly pieces: readonly OutputPiece[] }
-  /** Each chunk is a file: its key the name, its text the content. */
+  /** Each chunk is a file, keyed by its name. */
   | { readonly kind: 'directory'; readonly spec: OutputSpec; readonly files: ChunkTree };
 
 export type Outputs = ReadonlyMap<string, OutputTree>;
 
-/** Whether two outputs are known equal by the identity of their parts, without reading text that did not change. */
+/** Compares outputs by the identity of their parts, without reading their text. Equal text may compare as different. */
 export function sameOutputs(left: Outputs, right: Outputs): boolean {
   return left.size === right.size && [...left].every(([name, tree]) => sameTree(tree, right.get(name)));
 }
 
-/** The same of what a checker gets. */
+/** Like `sameOutputs`, but only for the files that are checked. */
 export function sameChecked(left: Outputs, right: Outputs): boolean {
   return [...left].every(([name, tree]) => isResources(tree) || sameTree(tree, right.get(name)));
 }
@@ -49,8 +49,8 @@ function samePiece(left: OutputPiece, right: OutputPiece | undefined): boolean {
 }
 
 /**
- * SHA-256 over names and contents of all files that a checker gets: the part of a verdict's key that says what was
- * checked. Rendered resources are the API server's to judge.
+ * A SHA-256 of the names and contents of the checked files, for the key of a verdict. Rendered resources are left out,
+ * because the API server validates those.
  */
 export function outputsDigest(outputs: Outputs): string {
   const parts = [...outputs]
@@ -62,14 +62,14 @@ export function outputsDigest(outputs: Outputs): string {
   return hash('sha256', JSON.stringify(parts));
 }
 
-/** With a mark: a text may read like what the digest of a tree is made from. */
+/** The `*` keeps a tree's digest distinct from that of a text. */
 function pieceDigest(piece: OutputPiece): string {
   return piece.kind === 'group' ? `*${treeDigest(piece.tree)}` : piece.digest;
 }
 
 /**
- * The same over the files as they are flat: where no subtree has a digest yet, as after a cold render, this costs a tenth.
- * The two are never equal: where the files are those of the render before, its digest is theirs.
+ * Like `outputsDigest`, but over the flat text. It costs a tenth while no subtree has a digest, as after a cold render.
+ * The two digests never match, so a render with unchanged files must reuse its predecessor's.
  */
 export function flatDigest(outputs: Outputs): string {
   const digest = createHash('sha256');
@@ -94,7 +94,7 @@ function isResources({ spec }: OutputTree): boolean {
   return spec.kind === 'resources';
 }
 
-/** Files, flat, in the order of the configuration: `all`, or those that HAProxy gets to see. */
+/** The full text of the files, in the order of the configuration. `haproxy` leaves out rendered resources. */
 export function flatFiles(outputs: Outputs, which: 'all' | 'haproxy' = 'all'): readonly FlatFile[] {
   return filesOf(outputs, which).map(({ name, texts, sensitive }) => ({ name, text: texts().join(''), sensitive }));
 }
@@ -104,7 +104,7 @@ export function fileDigest(pieces: readonly OutputPiece[]): string {
   return hash('sha256', pieces.map(pieceDigest).join(' '));
 }
 
-/** Texts of the files of these names, in that order, each in pieces of any size. */
+/** The texts of the named files, in that order, each in pieces of any size. */
 export function textsOfFiles(outputs: Outputs, names: readonly string[]): readonly (readonly string[])[] {
   return names.map((name) => {
     for (const tree of outputs.values()) {
@@ -147,12 +147,14 @@ function textsOf(pieces: readonly OutputPiece[]): readonly string[] {
   return texts;
 }
 
-/** Who wrote a line: an instance (with the line's number inside its chunk, from 0), or the output's own template. */
+/**
+ * What wrote a line: an instance, or the output's own template. An instance's `line` counts from 0 within its chunk.
+ */
 export type LineOwner =
   | {
       readonly kind: 'instance';
       readonly owner: string;
-      /** Of its chunk: the owner's, unless it was given to a call. */
+      /** The chunk's key. It equals `owner`, unless the text was passed to a call such as `backend()`. */
       readonly key: string;
       readonly line: number;
       readonly text: string;

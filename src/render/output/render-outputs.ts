@@ -27,8 +27,8 @@ export interface OutputSession extends ReadableRender {
 }
 
 /**
- * Brings every output template up to date and puts the mounted groups in. Throws RenderFailure, and RenderSuspended with what
- * all of them need: then those run again that need it, and no others.
+ * Brings every output template up to date and inserts the mounted groups. Throws RenderFailure, or RenderSuspended with
+ * the needs of all outputs. Only the suspended ones run again on the next call.
  */
 export function renderOutputs(session: OutputSession): Outputs {
   const { config } = session.context.plan;
@@ -61,7 +61,10 @@ function renderOutput(session: OutputSession, spec: OutputSpec, mounted: Set<str
   return { kind: 'file', spec, pieces: run.parts.flatMap((part) => piecesOf(session, part, mounted)) };
 }
 
-/** The base's run, if the template would write the same now. What it had asked for is looked at in its order, up to a change. */
+/**
+ * The previous run, if it is still valid. Its demand-driven groups are updated in the order in which it read them,
+ * stopping at the first that invalidates it.
+ */
 function heldRun(session: OutputSession, output: string): OutputRun | undefined {
   const run = session.outputRuns.held(output);
   for (const group of run?.asked ?? []) {
@@ -71,7 +74,7 @@ function heldRun(session: OutputSession, output: string): OutputRun | undefined 
   return run;
 }
 
-/** A template that reads a demand-driven group ends there, and runs again when the group is up to date. */
+/** A template stops when it reads a stale demand-driven group, and runs again once that group is up to date. */
 function runTemplate(session: OutputSession, spec: OutputSpec, template: TemplateSource): OutputRun {
   for (;;) {
     const attempt = tryTemplate(session, spec, template);
@@ -80,7 +83,7 @@ function runTemplate(session: OutputSession, spec: OutputSpec, template: Templat
   }
 }
 
-/** The run, or the group that has to be brought up to date first. */
+/** Returns the run, or the name of the group that has to be brought up to date first. */
 function tryTemplate(session: OutputSession, spec: OutputSpec, template: TemplateSource): OutputRun | string {
   const { kind, requires = [] } = spec;
   const reads = new Set<string>();
@@ -98,7 +101,7 @@ function tryTemplate(session: OutputSession, spec: OutputSpec, template: Templat
     const { host, plan } = session.context;
     const isPrivate = mayBePrivate(plan.config, [...reads]);
     const fault = faultOf(error, host.throwerOf(error, template), undefined, undefined, isPrivate);
-    // By what the fault names: it may be a snippet.
+    // Keyed by the template that the fault names, which may be a snippet.
     session.failedReads.set(fault.place?.template ?? spec.name, [...reads]);
     throw new RenderFailure([fault]);
   }
@@ -118,7 +121,7 @@ function checkOwnResources(
   }
 }
 
-/** A group's chunks end with a newline, so the one behind its tag goes; else each mount would leave an empty line. */
+/** Drops the newline after each mount, because a group's chunks already end with one. */
 function partsOf(text: string, mounted: readonly string[]): OutputRun['parts'] {
   return splitAtMarks(text).flatMap((part, at, all): OutputRun['parts'] => {
     if (at % 2 === 1) return [{ kind: 'mount', group: mounted[Number(part)] ?? '' }];
@@ -143,19 +146,19 @@ function piecesOf(
   return mountedPieces(texts, uniqueTexts);
 }
 
-/** What has no text leaves no piece: an output that mounts it now and did not before is still the same. */
+/** An empty tree leaves no piece, so mounting it does not change the output. */
 function mountedPieces(...trees: readonly ChunkTree[]): readonly OutputPiece[] {
   return trees.flatMap((tree) => (tree === undefined ? [] : { kind: 'group', tree }));
 }
 
-/** Text that names backends follows the plan, although its template does not run again for it. */
+/** Resolves the text's backend references against the current plan, without running its template again. */
 function namedPiece({ backendPlan }: OutputSession, piece: TextPiece): readonly TextPiece[] {
   const text = withBackendNames(piece.text, backendPlan.isInForce);
   if (text === piece.text) return [piece];
   return text === '' ? [] : [textPiece(text)];
 }
 
-/** A group that writes text nobody mounts is a mistake that would else show as a missing part of the configuration. */
+/** Text that no output mounts would otherwise be missing from the configuration without an error. */
 function refuseUnmounted(session: OutputSession, mounted: ReadonlySet<string>): void {
   const faults: RenderFault[] = [];
   for (const name of session.context.plan.groups.keys()) {

@@ -10,7 +10,7 @@ type Writer = Pick<RenderedResource, 'from' | 'source'>;
 /** Nodes are shared between renders, so only what has changed is parsed again. */
 const parsed = new WeakMap<ChunkNode, readonly ResourceDocument[]>();
 
-/** All resources of the outputs of kind `resources`, in their order. They were looked at when they were rendered. */
+/** The resources of all outputs of kind `resources`, in order. They were validated when they were rendered. */
 export function renderedResources(outputs: Outputs, allowed: ApplySettings): readonly RenderedResource[] {
   const resources: RenderedResource[] = [];
   for (const tree of outputs.values()) {

@@ -4,7 +4,7 @@ import { JsonTooLarge, jsonValue } from '../../store/json-value.js';
 import { shown } from '../../template/faults.js';
 import type { ResourceDocument } from '../protocol/outputs.js';
 
-/** A document that can't be applied, and the line of the text (from 0) that is at fault. */
+/** A document that cannot be applied. `line` counts from 0. */
 export class ResourceFault extends Error {
   override readonly name = 'ResourceFault';
   readonly code = 'RESOURCE_INVALID';
@@ -12,7 +12,7 @@ export class ResourceFault extends Error {
   constructor(
     readonly line: number,
     readonly reason: string,
-    /** What stands there, to find its field in the source object. */
+    /** The bad value, used to find its field in the source object. */
     readonly value?: string,
   ) {
     super(reason);
@@ -20,23 +20,23 @@ export class ResourceFault extends Error {
 }
 
 const MIB = 1024 * 1024;
-/** What the API server lets the values of one ConfigMap or Secret take together, bytes, base64 taken off. */
+/** The API server's limit for all values of a ConfigMap or Secret, in decoded bytes. */
 const MAX_VALUES = MIB;
-/** What etcd takes in one request, bytes: no object of any kind is larger. */
+/** etcd's request limit in bytes, which bounds an object of any kind. */
 const MAX_OBJECT = 1.5 * MIB;
-/** Characters to which a document may grow by its aliases: room for a Secret, whose values take a third more as base64. */
+/** The limit in characters after expanding YAML aliases. It leaves room for a full Secret in base64. */
 const MAX_READ = 2 * MIB;
 
 interface Part {
   readonly text: string;
-  /** Line, from 0, of the whole text on which it begins. */
+  /** Its first line within the whole text, counted from 0. */
   readonly firstLine: number;
 }
 
 /**
- * The documents of one text: what one instance wrote, or an output's own text between two groups. Each begins with `---`,
- * so that nothing of one text goes on in the next. Empty documents are passed over. Throws ResourceFault for the first
- * document that is no object of an allowed kind, name and namespace.
+ * Parses the documents that one instance wrote, or an output's own text between two groups. Each must start with `---`,
+ * so that one text cannot continue another's document. Empty documents are skipped. Throws ResourceFault for the first
+ * one that is not an object of an allowed kind, name and namespace.
  */
 export function readDocuments(text: string, allowed: ApplySettings): readonly ResourceDocument[] {
   const [before, ...documents] = partsOf(text);
@@ -49,7 +49,7 @@ export function readDocuments(text: string, allowed: ApplySettings): readonly Re
   });
 }
 
-/** At the beginning of a line the mark ends a document, even inside of a quoted or literal text. */
+/** In YAML, `---` at the start of a line ends a document, even inside a quoted or literal string. */
 function partsOf(text: string): readonly Part[] {
   const parts: string[][] = [[]];
   for (const line of text.split('\n')) {
@@ -66,7 +66,7 @@ function partsOf(text: string): readonly Part[] {
 
 function parsed({ text, firstLine }: Part): unknown {
   try {
-    // Without dates and merge keys: what comes out is JSON.
+    // The core schema has no dates or merge keys, so the result is JSON.
     return jsonValue(load(text, { schema: CORE_SCHEMA }), { left: MAX_READ });
   } catch (error) {
     if (error instanceof YAMLException) {
@@ -82,10 +82,10 @@ const TOO_LARGE = 'the object takes more than 1.5 MiB as JSON, which the API ser
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** Why the API server would refuse the object for its size; undefined: it would not. */
+/** Why the API server would reject the object for its size, if it would. */
 function excess(value: Fields, text: string): string | undefined {
   const bytes = Buffer.byteLength(text);
-  // Values never take more than the text that they stand in.
+  // The values cannot be larger than the JSON that contains them.
   if (bytes <= MAX_VALUES) return undefined;
   const { apiVersion, kind } = value;
   if (apiVersion !== 'v1' || (kind !== 'ConfigMap' && kind !== 'Secret'))
@@ -94,7 +94,7 @@ function excess(value: Fields, text: string): string | undefined {
   return `the values of the ${kind} take more than 1 MiB, which the API server refuses`;
 }
 
-/** Of a ConfigMap or Secret, as the API server counts: without keys; a key's `stringData` takes the place of its `data`. */
+/** The size of a ConfigMap or Secret as the API server counts it: values only, with `stringData` overriding `data`. */
 function valueBytes({ kind, data, binaryData, stringData }: Fields): number {
   const encoded = kind === 'Secret' ? data : binaryData;
   const plain = kind === 'Secret' ? stringData : data;
@@ -139,7 +139,7 @@ function notAllowed(apiVersion: string, kind: string, { kinds }: ApplySettings):
   return `${shown(kind)} of ${shown(apiVersion)} is not among spec.apply.kinds (${names === '' ? 'none' : names})`;
 }
 
-/** What else stands in `metadata` is the API server's, or says which of two objects is meant. */
+/** The metadata that a template may set. The other fields belong to the API server, or select a revision. */
 const METADATA: ReadonlySet<string> = new Set([
   'name',
   'namespace',
@@ -164,7 +164,7 @@ function refuseFields(metadata: Fields, refuse: (field: string, reason: string, 
 
 const NAME = /^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$/;
 
-/** Of rendergate itself are a ConfigMap, Secrets, a Lease: a template must not write over them. */
+/** Keeps templates from overwriting rendergate's own ConfigMap, Secrets and Lease. */
 function refuseName(name: string, refuse: (field: string, reason: string, of?: unknown) => never): void {
   if (!NAME.test(name))
     refuse('name', `${shown(name)} is not a valid name of lowercase letters, digits, "-" and "."`, name);

@@ -6,16 +6,16 @@ export interface Written {
   readonly owner: string;
 }
 
-/** Chunks that a session writes: they wait until the tree is looked at, and a tree that had none before is built at once. */
+/** Buffers a session's writes to a chunk tree until it is read. A tree that was empty is then built in one pass. */
 export class TreeDraft {
   #tree: ChunkTree;
-  /** The first chunks of a tree that had none, as long as they come in the order of their keys: nearly all of a cold render. */
+  /** The fast path of a cold render: the chunks of an empty tree, as long as they arrive in key order. */
   #first: Chunk[] = [];
   readonly #waiting = new Map<string, Written | undefined>();
 
   constructor(
     base: ChunkTree,
-    /** Decides on the backends that texts name; undefined where they name none. */
+    /** Resolves backend references. Undefined if the texts have none. */
     private readonly isInForce?: IsInForce,
   ) {
     this.#tree = base;

@@ -4,18 +4,15 @@ import { collectGarbage } from '../../util/heap-tuning.js';
 import { RenderStopped } from '../stages/template-fault.js';
 
 const MIB = 1024 * 1024;
-/** So much of the limit may be in use after a collection: with more the next one would follow at once. */
+/** The share of the limit that may be in use after a collection. Above it, the next collection would follow at once. */
 const COLLECTED = 0.9;
 
-/**
- * Notes how much heap the thread uses, and ends the render with a clear message before the engine would end the thread
- * (docs/architecture.md#threads). Throws RenderStopped.
- */
+/** Reports the heap use, and throws RenderStopped with a clear message before V8 would kill the thread. */
 export function stopOverLimit(progress: ProgressBuffer, limitBytes: number): void {
   let used = getHeapStatistics().used_heap_size;
   progress.heap(used / MIB);
   if (used <= limitBytes) return;
-  // What a render before has left counts until it is collected, and is no fault of this one.
+  // Garbage from earlier renders must not count against this one.
   collectGarbage();
   used = getHeapStatistics().used_heap_size;
   if (used <= limitBytes * COLLECTED) return;

@@ -4,12 +4,12 @@ import type { ObjectEdit } from '../../store/object-store.js';
 import { findKey } from '../protocol/keys.js';
 import type { Need } from '../protocol/need.js';
 
-/** How a read ends that can't be answered now. */
+/** Abandons the run until the main thread has fetched what is needed. */
 type Suspend = (needs: readonly Need[]) => never;
 
 /**
- * What a session sees of on-demand stores: their references are pinned with all other snapshots, and a body that was read
- * stays as it is until the session ends.
+ * A session's view of on-demand stores. Their snapshots hold only references. A body that has been read stays pinned
+ * until the session ends.
  */
 export class PinnedBodies {
   readonly #read = new Map<StoredObject, StoredObject>();
@@ -20,7 +20,7 @@ export class PinnedBodies {
     private readonly cache: BodyCache,
   ) {}
 
-  /** The objects with their bodies; suspends with all that are missing. */
+  /** Replaces references with bodies. Suspends once for all that are missing. */
   whole(alias: string, objects: readonly StoredObject[], suspend: Suspend): readonly StoredObject[] {
     if (!this.aliases.has(alias)) return objects;
     const needs: Need[] = [];
@@ -36,7 +36,7 @@ export class PinnedBodies {
     return needs.length > 0 ? suspend(needs) : Object.freeze(whole);
   }
 
-  /** An object under review, or an older one that is served in its place, is whole already. */
+  /** An object under review, or the accepted revision of a quarantined one, is already a body. */
   #bodyOf(key: string, object: StoredObject): StoredObject | undefined {
     if (!isReference(object)) return object;
     const body = this.#read.get(object) ?? this.cache.read(key, object);
@@ -45,8 +45,8 @@ export class PinnedBodies {
   }
 
   /**
-   * Objects that had become another version, or were gone, when their bodies were read: the session goes on with them as they
-   * are now, so that reference and body are never of two versions.
+   * Edits for the objects that had changed or were deleted by the time their bodies were fetched. The session applies
+   * them, so that a reference and its body always have the same version.
    */
   takeMoved(): readonly { readonly alias: string; readonly edit: ObjectEdit }[] {
     const moved = [...this.#asked].flatMap(([key, { alias, reference }]) => {

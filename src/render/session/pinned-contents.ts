@@ -1,10 +1,10 @@
 import type { Map as PersistentMap } from 'immutable';
 import { type HttpContent, type HttpStore, sameHttpContent } from '../../store/http-store.js';
 
-/** Contents of URLs by the key of their read. */
+/** The contents of URLs, by input key. */
 export type HttpContents = PersistentMap<string, HttpContent>;
 
-/** What a session sees of URLs: each content stays as it was read first, whatever the store learns meanwhile. */
+/** A session's view of `http.fetch`. Each content stays as it was first read, even if the store is updated. */
 export class PinnedContents {
   /** Keys whose content is new in this session. */
   readonly fresh = new Set<string>();
@@ -21,7 +21,7 @@ export class PinnedContents {
     return this.#all;
   }
 
-  /** Undefined: the main thread has to be asked. */
+  /** Undefined if the main thread has to fetch it first. */
   read(key: string): HttpContent | undefined {
     const pinned = this.#all.get(key);
     if (pinned !== undefined) return pinned;
@@ -30,7 +30,7 @@ export class PinnedContents {
     return content;
   }
 
-  /** Takes over what the store has of these keys by now; gives those that were read and are another content. */
+  /** Updates these keys from the store. Returns those that had been read and whose content has changed. */
   follow(keys: readonly string[]): readonly string[] {
     return keys.filter((key) => {
       const before = this.#all.get(key);

@@ -5,8 +5,8 @@ import type { RenderPlan } from './plan.js';
 import type { ObjectRef } from '../protocol/objects.js';
 
 /**
- * What a session sees of the stores. Of an alias whose objects may be derived there are two sides: what is stored, and the
- * view that everybody but the owners sees, which follows when the owners are up to date.
+ * A session's view of the stores. A derivable alias has two snapshots: the stored objects under its `rawAlias`, and the
+ * derived view, which DerivedViews updates.
  */
 export class PinnedSnapshots {
   readonly all: Map<string, ObjectSnapshot>;
@@ -18,14 +18,14 @@ export class PinnedSnapshots {
     this.all = new Map(base);
   }
 
-  /** Throws where there is no such alias. */
+  /** Throws if the alias does not exist. */
   of(alias: string): ObjectSnapshot {
     const snapshot = this.all.get(alias);
     if (snapshot === undefined) throw new Error(`no store is called ${alias}`);
     return snapshot;
   }
 
-  /** Both sides of the alias. */
+  /** Sets both snapshots of the alias. */
   pin(snapshot: ObjectSnapshot): void {
     const { alias } = snapshot;
     this.all.set(alias, snapshot);
@@ -44,7 +44,7 @@ export class PinnedSnapshots {
     for (const { namespace, name } of this.#stored(alias).identities()) yield { alias, namespace, name };
   }
 
-  /** The stored side with the edits in; those that change nothing are passed over. Returns the others as changes. */
+  /** Applies edits to the stored objects, and returns those that changed something. */
   edit(alias: string, edits: readonly ObjectEdit[]): readonly StoreChange[] {
     const before = this.#stored(alias);
     const changes: StoreChange[] = [];
@@ -66,7 +66,6 @@ export class PinnedSnapshots {
     return inputsOfChange(side === change.alias ? change : { ...change, alias: side }, this.of(side).paths);
   }
 
-  /** The alias as it is stored, whatever has been derived of it. */
   #stored(alias: string): ObjectSnapshot {
     return this.of(this.#storedSide(alias));
   }

@@ -9,41 +9,38 @@ export interface GatedComponent {
   readonly paths: readonly Path[];
 }
 
-/** What a configuration fixes for every render: which component runs for which source, in which wave. */
+/** What the configuration determines for every render: which component runs for which source, and in which wave. */
 export interface RenderPlan extends GroupPlan {
   readonly config: RenderConfig;
   readonly components: ReadonlyMap<string, ComponentSpec>;
   readonly bySource: ReadonlyMap<string, readonly ComponentSpec[]>;
-  /** By alias: components that run for every object of it. */
+  /** By alias: the components that run for every object. */
   readonly always: ReadonlyMap<string, readonly ComponentSpec[]>;
-  /** By alias: components that run for those of its objects that have one of their paths. */
+  /** By alias: the components that run only for objects with one of their paths. */
   readonly gated: ReadonlyMap<string, readonly GatedComponent[]>;
-  /** Aliases of which the stores have references only. */
+  /** The aliases whose stores hold only references. */
   readonly onDemand: ReadonlySet<string>;
-  /** Aliases that the cluster may not know. */
+  /** The aliases of resources that may be absent from the cluster. */
   readonly optional: readonly string[];
-  /** By component: those of them without which it is stripped. */
+  /** By component: the optional aliases that it requires. */
   readonly needs: ReadonlyMap<string, readonly string[]>;
-  /** Components whose sources come and go: a bindings template gives them, or their group is demand-driven. */
+  /** The components whose sources can change, because they have a bindings template or a demand-driven group. */
   readonly bound: readonly ComponentSpec[];
-  /** Those of them that have `whenAnyPathExists`, by name. */
+  /** The bound components with `whenAnyPathExists`, by name. */
   readonly boundGates: ReadonlyMap<string, GatedComponent>;
-  /** By alias: the component that derives its objects, where the configuration itself says so. */
+  /** By alias: the component that derives its objects, unless a bindings template chooses that. */
   readonly owners: ReadonlyMap<string, ComponentSpec>;
-  /**
-   * Aliases whose objects a component may derive: their snapshots have a stored side besides the view that everybody else
-   * sees.
-   */
+  /** The aliases whose objects a component may derive. Each has a stored snapshot besides the derived view. */
   readonly derivable: ReadonlySet<string>;
   /** Whether a component declares backends. */
   readonly hasBackendPlan: boolean;
-  /** Groups with a component whose backends may wait for its publications. */
+  /** The groups with a component whose backends may depend on its publications (`backendWhenAny`). */
   readonly groupsWaitedFor: ReadonlySet<string>;
   /** Directory outputs by group and cell: each winner of that cell is a file. */
   readonly directories: ReadonlyMap<string, ReadonlyMap<string, OutputSpec>>;
 }
 
-/** The configuration has been checked: groups exist and do not consume each other in a circle. */
+/** Assumes a validated configuration: all groups exist, and they consume each other without a cycle. */
 export function planRender(config: RenderConfig): RenderPlan {
   const plan = planGroups(config.components);
   const optional = optionalAliases(config);
@@ -81,23 +78,23 @@ function needsOf({ name, requires }: ComponentSpec, optional: readonly string[])
   return needs.length === 0 ? [] : [[name, needs]];
 }
 
-/** Whether the component has a derived view of its sources. */
+/** Whether the component derives the objects of its sources. */
 export function isOwner({ effects }: ComponentSpec): boolean {
   return effects.includes('deriveResource');
 }
 
-/** Whether the component publishes one object as it is stored and runs no template (decision 0023). */
+/** Whether the component publishes one stored object without running a template (decision 0023). */
 export function isProjection({ mode }: ComponentSpec): boolean {
   return mode === 'resourceProjection';
 }
 
-/** Where a bindings template chooses the sources of an owner, it may be any of them. */
+/** If a bindings template chooses the sources of a deriving component, any source may be derived. */
 function derivableAliases(config: RenderConfig, owners: readonly ComponentSpec[]): ReadonlySet<string> {
   const isAny = owners.some(({ bindings }) => bindings !== undefined);
   return new Set(isAny ? sourceAliases(config) : owners.flatMap(({ sources }) => sources));
 }
 
-/** Aliases whose objects components may run for. */
+/** The aliases that can be a component's source. */
 export function sourceAliases({ watchedResources }: RenderConfig): readonly string[] {
   const sources = watchedResources.filter((resource) => !isController(resource) && !isOnDemand(resource));
   return sources.map(({ alias }) => alias);
@@ -107,7 +104,7 @@ function isOnDemand({ store }: WatchedResource): boolean {
   return store === 'onDemand';
 }
 
-/** Whether the component does without instances, since it requires what the API server does not know. */
+/** Whether the component has no instances, because it requires an absent resource. */
 export function isStripped({ needs }: RenderPlan, component: string, absent: ReadonlySet<string>): boolean {
   return absent.size > 0 && needs.get(component)?.some((alias) => absent.has(alias)) === true;
 }

@@ -1,12 +1,12 @@
 import type { RenderConfig } from '../../config/render-config.js';
 import { aliasOf, parseInputKey } from '../protocol/keys.js';
 
-/** What others publish, and what a URL gives, may be secret all the same. */
+/** Publications and fetched content may contain secrets too. */
 const PERHAPS_SECRET: ReadonlySet<string> = new Set(['select', 'values', 'http']);
 
 /**
- * Whether one of these reads may have given a Secret's content. Messages about what a template has made of it go to people
- * who may change an Ingress, and not read Secrets: then they show no values.
+ * Whether one of these reads may have returned a Secret's content. If so, faults show no values, because they go to
+ * users who may edit an Ingress without being allowed to read Secrets.
  */
 export function mayBePrivate({ watchedResources }: RenderConfig, reads: readonly string[]): boolean {
   return reads.some((input) => {

@@ -8,11 +8,11 @@ import type { ProgressBuffer } from '../protocol/progress.js';
 export interface RenderContext {
   readonly plan: RenderPlan;
   readonly host: TemplateHost;
-  /** What URLs had to say. */
+  /** The contents of fetched URLs. */
   readonly contents: HttpStore;
   /** Bodies of objects in on-demand stores. */
   readonly bodies: BodyCache;
   readonly progress: ProgressBuffer;
-  /** Heap use above which a render ends with a clear message instead of the thread's death; bytes. */
+  /** Above this heap use, a render fails with a clear message before the thread would crash. */
   readonly softHeapBytes: number;
 }

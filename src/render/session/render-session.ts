@@ -42,9 +42,9 @@ import type { GroupWinnerChange } from './selection-invalidation.js';
 import { SessionResults } from './session-results.js';
 
 /**
- * One render's private state over a committed one (decision 0023, "Render transaction"). `apply` takes changes in, `run`
- * brings every instance up to date, wave by wave, `outputs` puts the files together; `toState` makes the next
- * committed state. Whoever drops the session instead leaves no trace.
+ * One render's private changes on top of a committed state (decision 0023, "Render transaction"). `applyEdits` takes
+ * changes, `run` brings the instances up to date, `outputs` assembles the files, and `toState` returns the next
+ * committed state. A session that is dropped leaves no trace.
  */
 export class RenderSession {
   #graph: GraphSession | undefined;
@@ -61,7 +61,7 @@ export class RenderSession {
   readonly #views: DerivedViews;
   readonly #activation: Activation;
   #context: RenderConfig['extraContext'];
-  /** Whether anybody can have read a binding or a derived view in this session. */
+  /** Whether an instance may have read a binding or a derived view in this session. */
   #isViewed = false;
 
   constructor(
@@ -93,7 +93,7 @@ export class RenderSession {
     });
   }
 
-  /** One for all of them: a session is made for every review. */
+  /** One object serves all stages, because every review creates a session. */
   #stagesHost(): BindingsHost & ViewsHost & ActivationHost {
     return {
       templates: this.context.host,
@@ -113,7 +113,7 @@ export class RenderSession {
     };
   }
 
-  /** Made when it is used first: whoever only reads what is committed needs none, and a graph may yet have to be built. */
+  /** Created on first use. Reading committed results needs no graph, and the base's graph may not be built yet. */
   get graph(): GraphSession {
     return (this.#graph ??= new GraphSession(this.base.generation, this.#policy(), (key) => this.#marked(key)));
   }
@@ -140,8 +140,6 @@ export class RenderSession {
     if (isInstanceKey(key)) return this.#runner.compute(key, reader, before as InstanceResult | undefined);
     return isSignatureKey(key) ? this.#activation.compute(key, reader) : this.#bindings.compute(key, reader);
   }
-
-  // --- Reads of instances and outputs
 
   snapshot(alias: string): ObjectSnapshot {
     return this.#snapshots.of(alias);
@@ -187,8 +185,6 @@ export class RenderSession {
     return this.#results.files.get(output);
   }
 
-  // --- What has happened so far
-
   get changed(): ReadonlyMap<string, ChangedInstance> {
     return this.#results.changed;
   }
@@ -201,17 +197,17 @@ export class RenderSession {
     return this.#runner.executedKeys;
   }
 
-  /** What instances, by key, and outputs, by name, that threw had read until then. */
+  /** The inputs that failed instances (by key) and failed outputs (by name) had read. */
   get failedReads(): Map<string, readonly string[]> {
     return this.#runner.failedReads;
   }
 
-  /** The instance that runs, or ran when the render was stopped. */
+  /** The instance that is running, or was when the render was interrupted. */
   get running(): PlannedInstance | undefined {
     return this.#runner.running;
   }
 
-  /** How long it has run, in milliseconds; 0 when there is none. */
+  /** How long that instance has been running, or 0. */
   get runningMs(): number {
     return this.running === undefined ? 0 : performance.now() - this.#runner.runningSince;
   }
@@ -221,24 +217,22 @@ export class RenderSession {
     return this.#touched;
   }
 
-  /** Reads of publications, bindings and derived views that have another answer than before; each is told once. */
+  /** The reads of publications, bindings and derived views that have changed since the last call. */
   takeChangedSelections(): ReadonlySet<string> {
     return this.#results.takeChangedSelections();
   }
 
-  /** What it has read at URLs. */
+  /** The contents of the URLs that it has read. */
   get contents(): HttpContents {
     return this.#contents.all;
   }
 
-  /** Keys of those that are other contents than in the base, or new. */
+  /** The keys of the contents that are new or have changed since the base. */
   get freshContents(): ReadonlySet<string> {
     return this.#contents.fresh;
   }
 
-  // --- Changes
-
-  /** Takes edits of one alias over the pinned snapshot; those that change nothing are passed over. */
+  /** Applies edits to the pinned snapshot of one alias. Those that change nothing are ignored. */
   applyEdits(alias: string, edits: readonly ObjectEdit[]): void {
     const isDerivable = this.#snapshots.isDerivable(alias);
     for (const change of this.#snapshots.edit(alias, edits)) {
@@ -248,28 +242,27 @@ export class RenderSession {
     }
   }
 
-  /** `extraContext` is another than in the base: bindings templates run again. */
+  /** Takes the host's changed `extraContext`, which reruns the bindings templates. */
   followContext(): void {
     this.#context = this.context.host.extraContext;
     this.#touch(CONTEXT_KEY);
   }
 
-  /** The store has other contents under these keys; whoever has read one runs again. */
+  /** Takes these URLs' contents from the store, and invalidates the readers of those that changed. */
   followContents(keys: readonly string[]): void {
     for (const key of this.#contents.follow(keys)) this.#touch(key);
   }
 
-  /** The API server knows other optional resources than in the base. */
   followAbsence(absent: ReadonlySet<string>): void {
     this.#bindings.followAbsence(absent);
   }
 
-  /** Somebody has an object of it, so the API server knows the resource. */
+  /** Marks an optional resource as present, because an object of it exists. */
   appear(alias: string): void {
     if (this.absent.has(alias)) this.followAbsence(new Set([...this.absent].filter((other) => other !== alias)));
   }
 
-  /** A cold start: pins the snapshot and asks for every instance of it. */
+  /** For a cold render: pins the snapshot and queues all of its instances. */
   enumerate(snapshot: ObjectSnapshot): void {
     const { alias } = snapshot;
     const { plan } = this.context;
@@ -301,13 +294,13 @@ export class RenderSession {
     this.#install({ instance, before, after: undefined });
   }
 
-  // --- Execution
-
   /**
-   * Brings all pending instances up to date. Throws RenderFailure with every fault of the first wave that has any (the
-   * session can go on after its cause was taken away), RenderStopped when cancelled or out of heap, and RenderSuspended when
-   * all of a wave has run that can without answers of the main thread: the next call goes on from there. A later wave may read
-   * what this one publishes, so it waits.
+   * Brings all pending instances up to date. Throws:
+   * - RenderFailure, with every fault of the first wave that has any. The session can continue once the cause is
+   * removed.
+   * - RenderStopped, if it is cancelled or out of heap.
+   * - RenderSuspended, if a wave needs data from the main thread. The next call resumes that wave. Later waves wait,
+   * because they may read what it publishes.
    */
   run(): void {
     this.context.progress.stage('instances');
@@ -332,7 +325,7 @@ export class RenderSession {
     this.#results.endWave(number);
   }
 
-  /** Instances whose declarations do not go with those of others have failed, although they ran. */
+  /** Fails the instances whose declarations conflict with those of others. */
   #refuse(faults: readonly DeclarationFault[]): void {
     if (faults.length === 0) return;
     const { failedReads } = this.#runner;
@@ -347,7 +340,9 @@ export class RenderSession {
     );
   }
 
-  /** `run` where no outputs are made: what those of the base had asked for is brought up to date, too. */
+  /**
+   * Like `run`, for callers that do not render outputs. It also updates the demand-driven groups that the base needed.
+   */
   runWithoutOutputs(): void {
     this.run();
     this.demand.askAgain();
@@ -363,7 +358,7 @@ export class RenderSession {
     this.#results.install(change);
   };
 
-  /** What the owner of the object's alias came to. */
+  /** The result of the instance that derives the object. */
   #ownerResult(ref: ObjectRef): InstanceResult | undefined {
     const key = this.#ownerKey(ref);
     return key === undefined ? undefined : (this.graph.valueOf(key) as InstanceResult | undefined);
@@ -374,13 +369,13 @@ export class RenderSession {
     return component === undefined ? undefined : instanceKey({ component, source: alias, namespace, name });
   }
 
-  /** What the object's derived view was made of: a change of one of these may mend who stumbled over the view. */
+  /** The inputs of the object's derived view. A change to one may repair an instance that failed on that view. */
   ownerReads(ref: ObjectRef): readonly string[] {
     const key = this.#snapshots.isDerivable(ref.alias) ? this.#ownerKey(ref) : undefined;
     return key === undefined ? NO_READS : this.graph.frameOf(key);
   }
 
-  /** Over an empty base nobody has read a binding or a view before both are settled: there is nobody to tell. */
+  /** In a cold render, bindings and views have no readers until both are settled. */
   #tell(input: string): void {
     if (this.#isViewed || this.base.generation.number > 0) this.#results.tell(input);
   }
@@ -391,9 +386,7 @@ export class RenderSession {
     this.graph.touch(key);
   }
 
-  // --- The end
-
-  /** Puts the files together; of the output templates, those run that read something else than before. */
+  /** Assembles the files. An output template runs only if one of its inputs has changed. */
   outputs(): Outputs {
     this.context.progress.stage('outputs');
     this.#results.beginOutputs();

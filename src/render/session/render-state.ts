@@ -15,45 +15,45 @@ import { type Outputs, outputsDigest, type TextPiece } from '../output/output-tr
 import type { ObjectRef } from '../protocol/objects.js';
 
 /**
- * One committed render: the graph, the snapshots it was made from, the groups' indexes and the outputs. All parts are
- * persistent and change together, as one assignment of this record (decision 0023, "Render transaction").
+ * One committed render: the graph, its input snapshots, the groups' indexes and the outputs. All parts are persistent,
+ * so a commit is one assignment of this record (decision 0023, "Render transaction").
  */
 export interface RenderState {
   readonly generation: Generation;
   /** Active instances of components with `whenAnyPathExists`. */
   readonly gatedInstances: number;
   /**
-   * By alias: what the render saw, quarantined objects replaced. Of an alias with a derived view that view, and what is
-   * stored under its `rawAlias`.
+   * By alias: the objects that were rendered, with quarantined ones replaced. A derivable alias holds the derived view,
+   * and its `rawAlias` the stored objects.
    */
   readonly snapshots: ReadonlyMap<string, ObjectSnapshot>;
-  /** What it has read at URLs. */
+  /** The contents of the URLs that it read. */
   readonly contents: HttpContents;
   readonly groups: ReadonlyMap<string, GroupState>;
   readonly backendPlan: BackendPlan;
-  /** Directory outputs: by output name, one chunk a file. */
+  /** The directory outputs by name, with one chunk for each file. */
   readonly files: ReadonlyMap<string, ChunkTree>;
-  /** By component: what its bindings template came to. */
+  /** By component: the result of its bindings template. */
   readonly bindings: ReadonlyMap<string, BindingRows>;
-  /** Aliases of optional resources that the API server did not know. */
+  /** The aliases of the optional resources that were absent. */
   readonly absent: ReadonlySet<string>;
-  /** `extraContext` that it was made with. */
+  /** The `extraContext` that it was rendered with. */
   readonly context: RenderConfig['extraContext'] | undefined;
   readonly outputs: Outputs;
   /** By output: the last run of its template. */
   readonly outputRuns: ReadonlyMap<string, OutputRun>;
-  /** What instances have to say in the cluster: status patches and Events. */
+  /** The status patches and Events of all instances. */
   readonly effects: EffectIndex;
-  /** Of an empty state, whose indexes can't tell who stood before it. */
+  /** For an empty state, whose indexes cannot show who won earlier conflicts. */
   readonly hasLost: HasLost;
 }
 
-/** Where the indexes tell. */
+/** For a committed state, whose indexes show the winners. */
 export const NOBODY_LOST: HasLost = () => false;
 
-/** What an output's own template wrote; it runs again only when something that it read has changed. */
+/** The result of an output's own template. It is reused until one of its inputs changes. */
 export interface OutputRun {
-  /** Its own text, and in between the groups that it mounts. */
+  /** Its own text, interleaved with the groups that it mounts. */
   readonly parts: readonly (TextPiece | { readonly kind: 'mount'; readonly group: string })[];
   /** Keys of the inputs that it read. */
   readonly reads: readonly string[];
@@ -80,17 +80,17 @@ export function emptyState(absent: ReadonlySet<string> = new Set(), hasLost: Has
   };
 }
 
-/** Whether an instance or an output of the render has read the content of this key. */
+/** Whether an instance or an output has read the URL with this key. */
 export function readsContent({ generation, outputRuns }: RenderState, key: string): boolean {
   return generation.ids.get(key) !== undefined || [...outputRuns.values()].some(({ reads }) => reads.includes(key));
 }
 
-/** The object as it was stored, whatever has been derived of it. */
+/** The stored object, without derived changes. */
 export function storedIn({ snapshots }: RenderState, { alias, namespace, name }: ObjectRef): StoredObject | undefined {
   return (snapshots.get(rawAlias(alias)) ?? snapshots.get(alias))?.find(namespace, name);
 }
 
-/** Builds the parts that are made when somebody looks at them. */
+/** Builds the parts of the state that are otherwise built lazily. */
 export function completeState({ generation, groups, backendPlan, outputs }: RenderState): void {
   void generation.nodes;
   outputsDigest(outputs);

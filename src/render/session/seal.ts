@@ -1,19 +1,19 @@
 import type { RenderState } from './render-state.js';
 
-/** The exact roots of a committed render's graph, group indexes and backend plan, held and compared by identity. */
+/** The roots of a committed render's graph, group indexes and backend plan. They are compared by identity. */
 type Sealed = readonly unknown[];
 
 const SEALS = new WeakMap<RenderState, Sealed>();
 
-/** Seals the state as it is now (decision 0023, "Output and supported effects": "a process-local seal"). */
+/** Records the state's current roots (decision 0023, "Output and supported effects": "a process-local seal"). */
 export function sealed(state: RenderState): RenderState {
   SEALS.set(state, Object.freeze(rootsOf(state)));
   return state;
 }
 
 /**
- * Whether the state is one that `sealed` has seen, with every root in its place. Nothing is read of them, so it costs the same
- * however large they are, and equal content is no excuse: only a commit makes a root.
+ * Whether the state was sealed and still has the same roots. The cost does not depend on their size. A root with equal
+ * content does not count, because only a commit may create one.
  */
 export function isSealed(state: RenderState): boolean {
   const seal = SEALS.get(state);

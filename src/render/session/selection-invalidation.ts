@@ -4,19 +4,18 @@ import { countKey, rankingKey, selectKey, selectValuesKey } from '../protocol/ke
 
 export type GroupWinnerChange = WinnerChange & { readonly group: string };
 
-/** What the news need of the session they belong to. */
 export interface InvalidationHost {
   winner(group: string, cell: string, key: string): Contribution | undefined;
   touch(key: string): void;
 }
 
 /**
- * Tells the readers of publications what a whole wave has changed. In between a key may have had a winner that nobody was
- * to see, and a cell one key less and one more: neither is a change (decision 0023, `shared.Count`).
+ * Invalidates the readers of publications at the end of a wave. Only the net change counts, not a winner or a count
+ * that existed partway through the wave (decision 0023, `shared.Count`).
  */
 export class SelectionInvalidation {
   readonly winnerChanges: GroupWinnerChange[] = [];
-  /** By wave: keys whose winner has moved, with the winner that later waves were told of last. */
+  /** By wave: the keys whose winner has changed, each with the winner that later waves last saw. */
   readonly #unsettled: Map<string, Omit<GroupWinnerChange, 'after'>>[];
   #changed = new Set<string>();
 
@@ -48,14 +47,14 @@ export class SelectionInvalidation {
     this.#unsettled[wave]?.clear();
   }
 
-  /** Reads that have another answer than before; each is told once. */
+  /** The inputs that were invalidated since the last call. */
   takeChanged(): ReadonlySet<string> {
     const changed = this.#changed;
     this.#changed = new Set();
     return changed;
   }
 
-  /** The read that has this key has another answer. */
+  /** Marks the readers of an input as dirty. */
   tell(key: string): void {
     this.#changed.add(key);
     this.host.touch(key);

@@ -12,20 +12,19 @@ import type { RenderState } from './render-state.js';
 import { type GroupWinnerChange, SelectionInvalidation } from './selection-invalidation.js';
 
 /**
- * What the instances of a session have come to: the text and the publications of groups, files, effects. Of another winner
- * than before the readers are told when the wave of its group is over.
+ * Collects the results of a session's instances: the groups' texts and publications, files and effects. The readers of
+ * a changed publication are invalidated when its group's wave ends.
  */
 export class SessionResults {
-  /** Over an empty base none is kept: all there is has changed. */
+  /** Stays empty in a cold render, where everything is new. */
   readonly changed = new Map<string, ChangedInstance>();
   readonly groups: GroupDrafts;
   readonly effects: EffectDraft;
   readonly backendPlan: PlanDraft;
   readonly files: Map<string, ChunkTree>;
   readonly #news: SelectionInvalidation;
-  /** Over an empty base nobody has read anything before this session. */
   readonly #isCold: boolean;
-  /** The latest wave that has begun in this session; the outputs come after all. */
+  /** The latest wave that has begun in this session. The outputs count as the last. */
   #reached = 0;
 
   constructor(
@@ -58,12 +57,11 @@ export class SessionResults {
     this.#reached = Math.max(this.#reached, number);
   }
 
-  /** They read what every wave has published. */
   beginOutputs(): void {
     this.#reached = Infinity;
   }
 
-  /** All of the wave have run: what is wrong with their publications. */
+  /** The rank conflicts among a completed wave's publications. */
   rankFaults(wave: number): readonly DeclarationFault[] {
     return this.groups.rankFaults((group) => this.plan.groups.get(group)?.wave === wave, this.base.hasLost);
   }
@@ -89,7 +87,7 @@ export class SessionResults {
     this.changed.set(key, first === undefined ? change : { ...change, before: first.before });
   }
 
-  /** Writes the directory output that shows the publication. */
+  /** Passes a changed winner on to the backend plan, to its readers and to the directory output of its cell. */
   #note(group: string, change: WinnerChange): void {
     if (this.plan.groupsWaitedFor.has(group)) this.backendPlan.followPublication(group, change);
     const wave = this.plan.groups.get(group)?.wave ?? 0;
@@ -105,22 +103,22 @@ export class SessionResults {
     this.files.set(directory.name, next);
   }
 
-  /** When all waves are over: which backends are in force. Gives what is wrong with the plan. */
+  /** After all waves: selects the winning backends, and returns the plan's faults. */
   settlePlan(): readonly DeclarationFault[] {
     return this.backendPlan.settle((backend) => this.groups.followBackend(backend));
   }
 
-  /** Over an empty base nobody can have read what a wave publishes before a later one, or the outputs, have begun. */
+  /** In a cold render, a wave's publications have no readers until a later wave or the outputs begin. */
   #isUnread(wave: number): boolean {
     return this.#isCold && wave >= this.#reached;
   }
 
-  /** Whoever made the read gets another answer now. */
+  /** Marks the readers of an input as dirty. */
   tell(input: string): void {
     this.#news.tell(input);
   }
 
-  /** Reads of publications, bindings and derived views that have another answer than before; each is told once. */
+  /** The reads of publications, bindings and derived views that have changed since the last call. */
   takeChangedSelections(): ReadonlySet<string> {
     return this.#news.takeChanged();
   }

@@ -20,28 +20,28 @@ import {
 import { type Need, RenderSuspended } from '../protocol/need.js';
 import type { PinnedBodies } from './pinned-bodies.js';
 
-/** What a running render lets its instances read. */
+/** What templates can read from a render. */
 export interface ReadableRender {
   snapshot(alias: string): ObjectSnapshot;
   winner(group: string, cell: string, key: string): Contribution | undefined;
   winners(group: string, cell: string): readonly Contribution[];
   count(group: string, cell: string): number;
   props(component: string, alias: string): unknown;
-  /** What was read at a URL; undefined: not known in this thread. */
+  /** The content of a URL, or undefined if this thread does not have it yet. */
   content(key: string): HttpContent | undefined;
-  /** Bodies of on-demand stores; undefined where the configuration has none. */
+  /** Undefined if the configuration has no on-demand store. */
   readonly bodies: PinnedBodies | undefined;
-  /** Aliases of optional resources that the API server does not know. */
+  /** The aliases of the optional resources that are absent. */
   readonly absent: ReadonlySet<string>;
   /** Name of the component that derives the objects of the alias. */
   owner(alias: string): string | undefined;
-  /** Whether the publications of the group can be read: a demand-driven one may have to be asked for. */
+  /** Whether the group's publications are up to date. A demand-driven group may have to be requested first. */
   isSettled(group: string): boolean;
 }
 
-/** Tracked reads that components and outputs share: each records the exact input, found or not. */
+/** The reads that components and outputs share. Each records its exact input, even if it finds nothing. */
 export abstract class TrackedReads {
-  /** Set for good by the first read that could not be answered: a template may catch the error. */
+  /** The first read that needed the main thread. It is kept here because a template may catch the error. */
   suspension: RenderSuspended | undefined;
 
   constructor(

@@ -6,50 +6,49 @@ import { parseSignatureKey, signatureKeyOf } from '../protocol/keys.js';
 import type { GatedComponent } from '../session/plan.js';
 import { Subject } from './planned-instance.js';
 
-/** What activation asks of the session it belongs to. */
 export interface ActivationHost {
   graph(): GraphSession;
   snapshot(alias: string): ObjectSnapshot;
-  /** The component has had no instance of the object. */
+  /** Queues the component's first instance for the object. */
   awaitNew(component: string, subject: Subject): void;
   retireInstance(key: string): void;
-  /** Components with `whenAnyPathExists` that run for objects of the alias. */
+  /** The components with `whenAnyPathExists` that have this alias as a source. */
   gated(alias: string): readonly GatedComponent[];
-  /** Observes what decides which these are. */
+  /** Records a dependency on the result of `gated`. */
   readGates(alias: string, reader: Reader): void;
 }
 
 /**
- * Which components with `whenAnyPathExists` have an instance for which object (decision 0023, "Activation signatures").
- * One query for each object of a source that has such components gives their names, in canonical order; an object that
- * changes and keeps its signature neither creates nor retires anything.
+ * Creates and retires the instances of components with `whenAnyPathExists` (decision 0023, "Activation signatures").
+ * Each source object has one query, its signature, which lists the components whose paths it has, in canonical order. A
+ * change that keeps the signature creates and retires nothing.
  */
 export class Activation {
-  /** Active instances that this session has come to have beyond those of its base. */
+  /** The net number of instances that this session has activated. */
   gained = 0;
-  /** Objects whose signatures have to be brought up to date, by their queries. */
+  /** The objects whose signatures are dirty, by query key. */
   readonly #due = new Map<string, Subject>();
   #hasSettled = false;
 
   constructor(private readonly host: ActivationHost) {}
 
-  /** Something that the signature depends on has changed. */
+  /** Marks a signature as dirty. */
   mark(key: string): void {
     this.#due.set(key, Subject.of(parseSignatureKey(key)));
   }
 
-  /** The object is there for the first time. */
+  /** Queues the signature of a new object. */
   markObject(subject: Subject): void {
     if (this.#isGated(subject)) this.#due.set(signatureKeyOf(subject.part), subject);
   }
 
-  /** Other components may be active for the object, or none. */
+  /** Call this when the set of gated components for the object's alias has changed. */
   regate(subject: Subject): void {
     if (this.#isGated(subject)) this.markObject(subject);
     else this.#retire(subject);
   }
 
-  /** The object is gone, and what was active of it. */
+  /** Retires the signature and the active instances of a deleted object. */
   retireObject(subject: Subject): void {
     if (this.#isGated(subject)) this.#retire(subject);
   }
@@ -65,11 +64,11 @@ export class Activation {
     this.host.graph().retire(key);
   }
 
-  /** Brings the signatures up to date, and creates and retires instances as they say. */
+  /** Evaluates the dirty signatures, and creates and retires instances to match. */
   settle(): void {
     const graph = this.host.graph();
     for (const [key, subject] of this.#due) {
-      // Over an empty base there is no signature before: none has to be looked for.
+      // The first pass of a cold render has no previous signatures, so it can skip the lookup.
       const { value, before, changed } = this.#hasSettled ? graph.evaluate(key) : graph.evaluateNew(key);
       if (changed) this.#move(subject, (before ?? NONE) as readonly string[], value as readonly string[]);
     }

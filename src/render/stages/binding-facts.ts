@@ -5,8 +5,8 @@ import type { TemplateCall } from '../../template/template-io.js';
 import type { RenderPlan } from '../session/plan.js';
 
 /**
- * What a bindings template sees besides `extraContext` (decision 0023, "Component identity and inputs"): made for it alone,
- * and the same in every render of a configuration but for the resources that the cluster does not know.
+ * What a bindings template can read besides `extraContext` (decision 0023, "Component identity and inputs"). It depends
+ * only on the configuration and on which optional resources are absent.
  */
 export function bindingFacts(
   plan: RenderPlan,
@@ -16,7 +16,6 @@ export function bindingFacts(
   return deepFrozen({ plan: planOf(plan, absent), paths: pathsOf(config), settings: settingsOf(config) });
 }
 
-/** Names of what the configuration has, and of no objects. */
 function planOf({ config, groups }: RenderPlan, absent: ReadonlySet<string>): object {
   return {
     resources: config.watchedResources
@@ -27,7 +26,9 @@ function planOf({ config, groups }: RenderPlan, absent: ReadonlySet<string>): ob
   };
 }
 
-/** HAProxy runs in the directory of its files, so their names are paths. Rendered resources become no files. */
+/**
+ * HAProxy runs in the output directory, so a file's name is also its path. Outputs of kind `resources` are not files.
+ */
 function pathsOf({ outputs }: RenderConfig): object {
   const files = outputs.filter(({ kind, content }) => kind !== 'resources' && content.from === 'template');
   return {
@@ -38,7 +39,7 @@ function pathsOf({ outputs }: RenderConfig): object {
   };
 }
 
-/** The checker's command is left out: what stands in its arguments may be nobody's business. */
+/** Omits the checker's command, because its arguments may be confidential. */
 function settingsOf({ check, admission, render }: RenderConfig): object {
   const { timeoutMs, memoryMiB, concurrency } = check;
   return { check: { timeoutMs, memoryMiB, concurrency }, admission: { ...admission }, render: { ...render } };

@@ -11,17 +11,17 @@ import { faultOf, placedAt, RenderFailure } from './template-fault.js';
 
 export const NO_PROPS = Object.freeze({});
 
-/** What a bindings template has rendered: deep-frozen props by alias. */
+/** The result of a bindings template: deep-frozen props by alias. */
 export class BindingRows {
   static readonly NONE = new BindingRows({});
-  /** Canonical JSON of all rows: equal text is equal rows. */
+  /** Canonical JSON of all rows, for comparison. */
   readonly text: string;
 
   constructor(private readonly rows: Readonly<Record<string, unknown>>) {
     this.text = JSON.stringify(rows);
   }
 
-  /** Of a component that has no bindings template. */
+  /** The rows of a component without a bindings template. */
   static plain(sources: readonly string[]): BindingRows {
     return new BindingRows(Object.fromEntries(sources.map((alias) => [alias, NO_PROPS])));
   }
@@ -41,8 +41,8 @@ export class BindingRows {
 }
 
 /**
- * Runs the component's bindings template and takes its text apart. It sees nothing but stable inputs: `extraContext` and
- * what the configuration says. Throws RenderFailure, at the line of the template that wrote what is wrong.
+ * Runs a component's bindings template and parses its output. The template can read only `extraContext` and the
+ * configuration. Throws RenderFailure with the template line that wrote the invalid text.
  */
 export function renderBindings(
   plan: RenderPlan,
@@ -72,7 +72,7 @@ function reasonOf({ name }: ComponentSpec, reason: string): string {
   return `the bindings of component ${name}: ${reason}`;
 }
 
-/** A fault of the text that a template wrote, at an offset of it. */
+/** A fault at an offset in the template's output. */
 class BindingFault extends TemplateFault {
   constructor(
     readonly offset: number,
@@ -118,7 +118,7 @@ function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-/** Where in the template's own text the text at the offset was written; pieces tell lines of the template's file. */
+/** Maps an output offset to a position in the template. Pieces count lines from the start of the file instead. */
 function placeOfOffset(
   pieces: readonly TracePiece[],
   offset: number,

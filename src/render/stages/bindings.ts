@@ -17,38 +17,35 @@ import type { RenderState } from '../session/render-state.js';
 import type { TemplateHost } from '../../template/template-host.js';
 import { RenderFailure } from './template-fault.js';
 
-/** What the binding plan asks of the session it belongs to. */
 export interface BindingsHost {
   readonly templates: TemplateHost;
   /** `extraContext` of this render. */
   context(): RenderConfig['extraContext'];
   graph(): GraphSession;
-  /** Tells whoever observed the input. */
+  /** Marks the readers of an input as dirty. */
   tell(input: string): void;
-  /** Every object of the alias. */
   objects(alias: string): Iterable<ObjectRef>;
   awaitInstance(key: string): void;
   retireInstance(key: string): void;
-  /** Other components with `whenAnyPathExists` run for objects of the alias. */
+  /** Call this when the set of components with `whenAnyPathExists` for the alias has changed. */
   regate(alias: string): void;
 }
 
 const NONE: readonly never[] = Object.freeze([]);
 const NO_KEYS: ReadonlySet<string> = new Set();
-/** A resource projection has one instance for an alias: it looks for its object itself. */
+/** A resource projection has one instance for each alias, which looks up its object itself. */
 const NO_OBJECT = { namespace: '', name: '' };
 
 /**
- * Which components run for which aliases, and with which props (decision 0023, "Component identity and inputs"). A bindings
- * template is one query; each of its rows is an input of the instances it is for, so that those alone run again whose own
- * props have changed. A row that goes retires its instances as the deletion of their objects would; so does the definition
- * of an optional resource for those that require it.
+ * Tracks which components run for which aliases, and with which props (decision 0023, "Component identity and inputs").
+ * A bindings template is one query. Each of its rows is a separate input, so only the instances whose props changed run
+ * again. Removing a row retires its instances, and so does the absence of a resource that the component requires.
  */
 export class Bindings {
   #rows: ReadonlyMap<string, BindingRows>;
   #due: ReadonlySet<string> = NO_KEYS;
   readonly #gates: ReadonlyMap<string, GatedComponent>;
-  /** Aliases that the API server does not know. */
+  /** The aliases of the optional resources that are absent. */
   #absent: ReadonlySet<string>;
 
   constructor(
@@ -67,7 +64,9 @@ export class Bindings {
     return this.#absent;
   }
 
-  /** Other optional resources are missing than before: what requires them goes as if its objects had, or comes back. */
+  /**
+   * Retires the instances that require a resource which is now absent, and queues those whose resource has appeared.
+   */
   followAbsence(absent: ReadonlySet<string>): void {
     const before = this.#absent;
     this.#absent = absent;
@@ -77,7 +76,7 @@ export class Bindings {
     for (const name of this.plan.needs.keys()) {
       const spec = this.plan.components.get(name);
       if (spec === undefined || isStripped(this.plan, name, before) === this.#isStripped(name)) continue;
-      // What is bound has been told: its query gives it no sources while it is stripped.
+      // A bound component was invalidated above. Its query returns no rows while it is stripped.
       if (this.plan.bound.includes(spec)) continue;
       for (const alias of spec.sources) this.#moveSource(spec, alias, !this.#isStripped(name));
     }
@@ -99,7 +98,7 @@ export class Bindings {
     return this.#rows.get(component)?.props(alias) ?? NO_PROPS;
   }
 
-  /** Components that run for every object of the alias. */
+  /** The components that run for every object of the alias. */
   always(alias: string): readonly ComponentSpec[] {
     const fixed = this.#unstripped(this.plan.always.get(alias) ?? NONE);
     if (this.plan.bound.length === 0) return fixed;
@@ -107,7 +106,7 @@ export class Bindings {
     return [...fixed, ...bound];
   }
 
-  /** Components that run for those objects of the alias that have one of their paths, in canonical order. */
+  /** The components that run only for objects with one of their paths, in canonical order. */
   gated(alias: string): readonly GatedComponent[] {
     const fixed = this.#unstripped(this.plan.gated.get(alias) ?? NONE);
     if (this.#gates.size === 0) return fixed;
@@ -129,12 +128,12 @@ export class Bindings {
     this.#due = new Set([...this.#due, key]);
   }
 
-  /** An output asks for the demand-driven group: its components get their sources, if they have none yet. */
+  /** Queues the bindings of a demand-driven group that an output needs, unless they are evaluated already. */
   wake(group: string): void {
     for (const { name } of this.#membersOf(group)) if (!this.#rows.has(name)) this.mark(bindingsKey(name));
   }
 
-  /** No output asks for it any more: its instances go, and their results with them. */
+  /** Retires the instances of a demand-driven group that no output needs any more. */
   sleep(group: string): void {
     for (const { name } of this.#membersOf(group)) {
       if (!this.#rows.has(name)) continue;
@@ -152,14 +151,14 @@ export class Bindings {
     return this.plan.bound.filter((component) => component.group === group);
   }
 
-  /** Observes what decides which gated components an object's signature is about. */
+  /** Records a dependency on the result of `gated`, if that can change. */
   readGates(alias: string, reader: Reader): void {
     if (this.#gates.size > 0 || this.plan.needs.size > 0) reader.input(gatesKey(alias));
   }
 
   /**
-   * Renders the templates whose context has changed, and creates and retires instances as they say. Throws RenderFailure with
-   * the faults of all of them.
+   * Evaluates the dirty bindings templates, and creates and retires instances to match. Throws RenderFailure with the
+   * faults of all of them.
    */
   settle(): void {
     if (this.#due.size === 0) return;
@@ -202,7 +201,7 @@ export class Bindings {
     }
   }
 
-  /** The component runs for objects of the alias from now on, or does not any more. */
+  /** Creates or retires the component's instances for the alias. */
   #moveSource(spec: ComponentSpec, alias: string, isBound: boolean): void {
     if (spec.whenAnyPathExists !== undefined) {
       this.host.tell(gatesKey(alias));
@@ -216,7 +215,7 @@ export class Bindings {
     }
   }
 
-  /** The configuration's own check can't see the sources that a template gives. */
+  /** Validating the configuration cannot catch this, because a bindings template chooses its sources at render time. */
   #refuseSecondOwners(): void {
     const faults: RenderFault[] = [];
     for (const alias of this.plan.derivable) {

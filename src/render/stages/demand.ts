@@ -2,21 +2,20 @@ import type { Activation } from './activation.js';
 import type { Bindings } from './bindings.js';
 import type { RenderPlan } from '../session/plan.js';
 
-/** Parts of the session that demand-driven groups belong to. */
 export interface DemandParts {
   readonly bindings: Bindings;
   readonly activation: Activation;
   runWave(number: number): void;
-  /** Tells who has read what the wave published. */
+  /** Invalidates the readers of what the wave published. */
   endWave(number: number): void;
 }
 
 /**
- * Demand-driven groups (decision 0023, "Exact resource projection"): they are brought up to date when an output asks for
- * them, and exist only as long as one does.
+ * Runs the demand-driven groups (decision 0023, "Exact resource projection"). Such a group is brought up to date when
+ * an output reads it, and has instances only as long as one does.
  */
 export class Demand {
-  /** Asked for, and up to date since the session's last changes. */
+  /** The groups that were requested and brought up to date since `begin`. */
   readonly #settled = new Set<string>();
 
   constructor(
@@ -24,17 +23,17 @@ export class Demand {
     private readonly parts: DemandParts,
   ) {}
 
-  /** There may have been changes. */
+  /** Call this when inputs may have changed. */
   begin(): void {
     this.#settled.clear();
   }
 
-  /** Whether the group is up to date; one that is not demand-driven always is when outputs are made. */
+  /** Whether the group is up to date. Other groups than demand-driven ones always are when the outputs run. */
   isSettled(group: string): boolean {
     return this.#settled.has(group) || this.plan.groups.get(group)?.chain === undefined;
   }
 
-  /** Brings the group and what it consumes up to date. Throws RenderFailure and RenderSuspended. */
+  /** Brings the group and those that it consumes up to date. Throws RenderFailure or RenderSuspended. */
   ask(group: string): void {
     if (this.isSettled(group)) return;
     for (const name of this.plan.groups.get(group)?.chain ?? []) {
@@ -52,12 +51,12 @@ export class Demand {
     this.parts.runWave(this.#waveOf(group));
   }
 
-  /** Where no outputs are made: what the last ones asked for is all that is known. */
+  /** For a run without outputs: updates the groups that the previous outputs needed. */
   askAgain(): void {
     for (const group of this.#awake()) this.ask(group);
   }
 
-  /** All outputs are there: what none of them has asked for is given up. */
+  /** After the outputs have run, retires the groups that none of them needed. */
   end(): void {
     const { bindings, activation } = this.parts;
     for (const group of this.#awake()) {

@@ -3,10 +3,11 @@ import { rawAlias } from '../protocol/keys.js';
 import type { ObjectRef } from '../protocol/objects.js';
 import { childPath } from '../../util/field-path.js';
 
-/** More than a person reads. */
 const MOST = 20;
 
-/** Paths of the fields in which an object's derived view differs from what is stored; names only, values may be secret. */
+/**
+ * The paths at which an object's derived view differs from the stored object. Values are omitted: they may be secret.
+ */
 export function derivedFields(stored: unknown, derived: unknown): readonly string[] {
   const found: string[] = [];
   compare(stored, derived, '', found);
@@ -23,7 +24,7 @@ function compare(stored: unknown, derived: unknown, path: string, found: string[
     compare(own(stored, key), own(derived, key), childPath(path, key, false), found);
 }
 
-/** The component that has derived this field of the object: it is not so in the stored one. */
+/** The component that derived this field, or undefined if the field is as stored. */
 export function deriverOf(render: ReadableRender, ref: ObjectRef, field: string): string | undefined {
   const { alias, namespace, name } = ref;
   const owner = render.owner(alias);

@@ -4,23 +4,22 @@ import type { StoredObject } from '../../store/canonical.js';
 import { identityKey, inputsOfChange, rawAlias } from '../protocol/keys.js';
 import type { ObjectRef } from '../protocol/objects.js';
 
-/** What the derived views ask of the session they belong to. */
 export interface ViewsHost {
   snapshot(alias: string): ObjectSnapshot;
-  /** What the owner of the object's alias has made of it; undefined when it has none, or leaves it as it is. */
+  /** The derived object, or undefined if the alias has no deriving component or that changed nothing. */
   derived(ref: ObjectRef): StoredObject | undefined;
   moveView(view: ObjectSnapshot): void;
-  /** Tells whoever observed the input. */
+  /** Marks the readers of an input as dirty. */
   tell(input: string): void;
 }
 
 /**
- * The view of derivable aliases that everybody but their owners sees: of each object what its owner has derived, else the
- * stored one; index keys follow. It moves once in a run, when all owners are up to date, and only where bytes differ, so
- * that an owner which comes to the same result dirties nobody (decision 0023, "Derived resource stage").
+ * Maintains the snapshots in which derived objects replace stored ones (decision 0023, "Derived resource stage"). All
+ * templates read these, except the deriving components. A view is updated once in each run, after those components, and
+ * only where the content differs, so an unchanged result invalidates nothing.
  */
 export class DerivedViews {
-  /** By alias: objects that are stored otherwise than before, or derived so. */
+  /** By alias: the objects whose stored or derived form has changed. */
   readonly #due = new Map<string, Map<string, ObjectRef>>();
 
   constructor(private readonly host: ViewsHost) {}

@@ -10,13 +10,16 @@ import type { InstanceResult } from './instance-result.js';
 import type { RenderPlan } from '../session/plan.js';
 import { DERIVE_WAVE, type PlannedInstance } from './planned-instance.js';
 
-/** The object as the instance sees it: the derived view, or what is stored where it is the one that derives. */
+/** The instance's `item`: the derived object, or the stored one for the component that derives it. */
 export function itemOf(render: ReadableRender, { wave, subject }: PlannedInstance): StoredObject | undefined {
   const { alias } = subject.ref;
   return subject.itemIn(render.snapshot(wave === DERIVE_WAVE ? rawAlias(alias) : alias));
 }
 
-/** What an instance's template is called with, its own inputs recorded. `before`: what its last run came to, whose parts may serve again. */
+/**
+ * Prepares the arguments of an instance's template, and records them as inputs. `before` is its previous result, whose
+ * unchanged contributions are reused.
+ */
 export function instanceCall(
   render: ReadableRender,
   reader: Pick<Reader, 'input'>,

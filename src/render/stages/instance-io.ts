@@ -15,11 +15,11 @@ import { statusText } from '../effects/status-patch.js';
 import { type ReadableRender, TrackedReads } from '../session/tracked-reads.js';
 
 const CONTROL = /[\u0000-\u001f\u007f-\u009f\u2028\u2029]/;
-/** An object that gives occasion to thousands of events would flood the log; the rest is counted. */
+/** Keeps one object from flooding the log. Further Events are only counted. */
 const MAX_EVENTS = 100;
 /** Scheduled Events have their own limit, because few of them apply at any time. */
 const MAX_SCHEDULED_EVENTS = 10_000;
-/** The API server takes 1,024 characters for the note of an Event. */
+/** The API server's limit for the note of an Event. */
 const MAX_MESSAGE = 1_024;
 const NONE: readonly never[] = Object.freeze([]);
 const FILE_NAME = /^[A-Za-z0-9][A-Za-z0-9._-]{0,250}$/;
@@ -31,7 +31,7 @@ type Given = Pick<Contribution, 'cell' | 'key' | 'rank' | 'value'>;
 
 /** Reads and effects of one component instance. */
 export class InstanceIo extends TrackedReads implements TemplateIo {
-  /** Lists are made when something is put in: most instances have none. */
+  /** These are allocated on first use, because most instances need none. */
   #uniques: Contribution[] | undefined;
   #publications: Contribution[] | undefined;
   #events: LogicalEvent[] | undefined;
@@ -48,9 +48,9 @@ export class InstanceIo extends TrackedReads implements TemplateIo {
     reader: Pick<Reader, 'input'>,
     protected readonly plan: RenderPlan,
     private readonly component: ComponentSpec,
-    /** Key of the instance, which owns what it contributes. */
+    /** The key of the instance. */
     private readonly owner: string,
-    /** What its last run came to. */
+    /** The instance's previous result. */
     private readonly before: InstanceResult = EMPTY_RESULT,
   ) {
     super(render, reader);
@@ -79,7 +79,7 @@ export class InstanceIo extends TrackedReads implements TemplateIo {
     this.#contribute((this.#uniques ??= []), this.before.uniques, { cell, key, rank: '', value: line }, line);
   }
 
-  /** What the run before has contributed in the same place serves again where it says the same. */
+  /** Reuses the previous run's contribution at the same position if it is equal, which avoids a copy. */
   #contribute(list: Contribution[], before: readonly Contribution[], given: Given, text?: string): void {
     const known = before[list.length];
     list.push(
@@ -108,7 +108,7 @@ export class InstanceIo extends TrackedReads implements TemplateIo {
     return new Contribution(this.owner, call, cell, key, rank, kept, json);
   }
 
-  /** A frozen copy, canonical and charged to what the instance may contribute. */
+  /** Makes a frozen canonical copy, and charges it to the instance's size limit. */
   protected counted(value: unknown): unknown {
     try {
       return jsonValue(value, this.#charged);
@@ -169,7 +169,7 @@ export class InstanceIo extends TrackedReads implements TemplateIo {
     return (this.#declarations ??= new PlanDeclarations(this.owner));
   }
 
-  /** The effect makes an instance one of another kind: OwnerIo. */
+  /** Always throws. A component that declares the effect gets an OwnerIo instead. */
   derive(_patch: unknown): unknown {
     return this.#needs('deriveResource', 'derive');
   }
@@ -195,7 +195,10 @@ export class InstanceIo extends TrackedReads implements TemplateIo {
     throw new TemplateFault(`component ${this.component.name} calls ${call} without declaring the effect ${effect}`);
   }
 
-  /** The result; only publications and a backend plan go together (decision 0023). */
+  /**
+   * Text, unique lines and publications exclude each other. Only publications can go with a backend plan (decision
+   * 0023).
+   */
   result(written: string): InstanceResult {
     const text = written.trim() === '' ? '' : written.endsWith('\n') ? written : `${written}\n`;
     const uniques = settled(this.#uniques, this.before.uniques);
@@ -205,7 +208,7 @@ export class InstanceIo extends TrackedReads implements TemplateIo {
     if (Number(text !== '') + Number(uniques.length > 0) + others > 1)
       this.#refuseMixing(text, uniques, publications, declared);
     const events = this.#allEvents();
-    // Most have none, and no property for it.
+    // Most results omit `status` and `declared`, which saves memory.
     const status = this.#status;
     const result = { text, uniques, publications, events, derived: undefined };
     if (status === undefined && declared === undefined) return result;
@@ -236,7 +239,9 @@ export class InstanceIo extends TrackedReads implements TemplateIo {
   }
 }
 
-/** The list of the run before, where it holds the same ones; else a copy, for one that has grown keeps room for more. */
+/**
+ * Returns the previous list if it is unchanged. Otherwise a copy, because an array that has grown keeps spare capacity.
+ */
 function settled(list: readonly Contribution[] = NONE, before: readonly Contribution[]): readonly Contribution[] {
   const isSame = list.length === before.length && list.every((made, at) => made === before[at]);
   return isSame ? before : list.slice();

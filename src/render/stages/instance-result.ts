@@ -21,17 +21,17 @@ export interface InstanceResult {
   readonly uniques: readonly Contribution[];
   readonly publications: readonly Contribution[];
   readonly events: readonly LogicalEvent[];
-  /** Patch of the source object's status as canonical JSON. */
+  /** A patch for the source object's status, as canonical JSON. */
   readonly status?: string;
   /** Backends and profiles that it declares (`backendPlan`). */
   readonly declared?: DeclaredPlan;
-  /** The object as everybody else sees it (`deriveResource`); undefined: as it is stored. */
+  /** The object that other templates see instead of the stored one (`deriveResource`). */
   readonly derived: StoredObject | undefined;
 }
 
 export const EMPTY_RESULT: InstanceResult = { text: '', uniques: [], publications: [], events: [], derived: undefined };
 
-/** Equal in every byte and effect: then nothing that consumes the instance has to run. */
+/** Whether text and effects are equal, in which case no consumer of the instance has to run. */
 export function sameResult(left: InstanceResult, right: InstanceResult): boolean {
   return (
     left.text === right.text &&
@@ -56,7 +56,7 @@ function sameList<T>(left: readonly T[], right: readonly T[], same: (a: T, b: T)
   return left === right || (left.length === right.length && left.every((entry, at) => same(entry, right[at] as T)));
 }
 
-/** Events that an instance records now and did not before; one that was Normal and is a Warning now is new. */
+/** The Events in `after` that are not in `before`. A change of type makes an Event new. */
 export function eventsAdded(
   before: InstanceResult | undefined,
   after: InstanceResult | undefined,
@@ -88,7 +88,7 @@ function sameEvent(a: LogicalEvent, b: LogicalEvent): boolean {
   );
 }
 
-/** Backends that the instance declares, or names by what `backend()` gave. */
+/** The backends that the instance declares, or refers to through the result of `backend()`. */
 export function backendsOf({ text, uniques, publications, declared }: InstanceResult): readonly string[] {
   const texts = [text, ...[...uniques, ...publications].map((made) => made.text)];
   const named = texts.flatMap(referencesIn).map(({ name }) => name);

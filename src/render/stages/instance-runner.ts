@@ -20,26 +20,26 @@ import { faultOf, RenderFailure, RenderStopped } from './template-fault.js';
 /** Reading the heap's size takes about 2 us; an instance writes at most 1 MiB by default. */
 const HEAP_CHECK_EVERY = 64;
 
-/** The session whose instances run. */
+/** The parts of the session that the runner uses. */
 export interface RunningRender extends ProjectingRender {
   readonly graph: GraphSession;
   ownerReads(ref: ObjectRef): readonly string[];
 }
 
-/** Why instances of a wave did not come to an end. */
+/** Why instances of a wave did not complete. */
 interface WaveEnds {
   readonly faults: RenderFault[];
   readonly needs: Need[];
 }
 
-/** Runs the instances of a session, wave by wave, and counts. */
+/** Runs the instances of a session, one wave at a time, and reports progress. */
 export class InstanceRunner {
   readonly executedKeys: string[] = [];
-  /** What instances that threw had read until then. */
+  /** By instance key: the inputs that a failed instance had read. */
   readonly failedReads = new Map<string, readonly string[]>();
-  /** The instance that runs, or ran when the render was stopped. */
+  /** The instance that is running, or was when the render was interrupted. */
   running: PlannedInstance | undefined;
-  /** `performance.now()` when it began. */
+  /** A `performance.now()` time. */
   runningSince = 0;
   #done = 0;
 
@@ -50,9 +50,9 @@ export class InstanceRunner {
   ) {}
 
   /**
-   * Installs each result at once: nobody in a wave reads what the wave publishes. Throws RenderFailure with every fault, or
-   * RenderSuspended with all that instances need from the main thread; the others' results are in. Faults wait for the
-   * answers: who is put aside must not depend on what this thread happens to know.
+   * Installs each result at once, which is safe because no instance reads its own wave's publications. After the whole
+   * wave, throws RenderSuspended with everything needed from the main thread, or else RenderFailure with every fault.
+   * Suspension comes first, so that what is quarantined does not depend on what this thread has cached.
    */
   run(wave: PendingWave, install: (change: ChangedInstance) => void): void {
     const ends: WaveEnds = { faults: [], needs: [] };
@@ -60,7 +60,7 @@ export class InstanceRunner {
       const change = this.#runInstance(instance, ends);
       if (change !== undefined) install(change);
     }
-    // What takes too much time or memory from here on is nobody's own doing.
+    // From here on, a timeout or heap overflow is not attributed to an instance.
     this.running = undefined;
     this.context.progress.rest();
     if (ends.needs.length > 0) throw new RenderSuspended(distinct(ends.needs));
@@ -87,7 +87,7 @@ export class InstanceRunner {
 
   #fail(instance: PlannedInstance, error: unknown, faults: RenderFault[]): void {
     const own = error instanceof RenderFailure ? error.faults : [this.#fault(instance, error)];
-    // A projection is no instance of the objects that it fails for.
+    // A projection's fault names a matching object, so its key differs from the projection's own.
     for (const fault of own) {
       const key = fault.instance === undefined ? instance.key : instanceKey(fault.instance);
       this.failedReads.set(key, this.render.graph.failedReads);
@@ -121,7 +121,7 @@ export class InstanceRunner {
     const { alias: source, namespace, name } = subject.ref;
     const compiled = this.context.host.throwerOf(error, spec.template);
     const { config } = this.context.plan;
-    // What was derived from a Secret is not the object's own.
+    // A derived object may contain data from a Secret, which messages must not show.
     const isOwn = !mayBePrivate(config, this.render.ownerReads(subject.ref));
     const item = itemOf(this.render, isOwn ? instance : { ...instance, wave: DERIVE_WAVE });
     const isPrivate = !isOwn || mayBePrivate(config, this.render.graph.failedReads);

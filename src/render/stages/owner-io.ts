@@ -7,7 +7,7 @@ import { InstanceIo } from './instance-io.js';
 import type { InstanceResult } from './instance-result.js';
 import { rawAlias } from '../protocol/keys.js';
 
-/** Fields that make an object the one that it is. */
+/** The fields that a patch must not change. */
 const IDENTITY = [
   ['apiVersion'],
   ['kind'],
@@ -16,18 +16,18 @@ const IDENTITY = [
   ['metadata', 'uid'],
 ] as const;
 
-/** As deep as an object may be when it is taken in. */
+/** The same limit as for stored objects. */
 const MAX_DEPTH = 64;
 
 /**
- * Reads and effects of an instance that derives its object (decision 0023, "Derived resource stage"): it reads the stores as
- * they are, and of what is derived only its own chain of patches.
+ * Reads and effects of an instance that derives its object (decision 0023, "Derived resource stage"). It reads stored
+ * objects, and sees no derived data except its own patches.
  */
 export class OwnerIo extends InstanceIo {
   #derived: StoredObject | undefined;
   #item: StoredObject | undefined;
 
-  /** The stored object, to which the first patch applies. */
+  /** Sets the stored object, to which the first patch applies. */
   of(item: StoredObject | undefined): this {
     this.#item = item;
     return this;
@@ -59,7 +59,7 @@ export class OwnerIo extends InstanceIo {
       if (valuesAt(before, path)[0] === valuesAt(after, path)[0]) continue;
       throw new TemplateFault(`derive() can't change ${path.join('.')}: it identifies the object`);
     }
-    // A patch may take back what another has changed.
+    // A later patch may undo an earlier one.
     this.#derived = sameContent(after, this.#item) ? undefined : after;
     return after;
   }

@@ -9,11 +9,11 @@ import {
   type Subject,
 } from './planned-instance.js';
 
-/** By wave: instances that have to be brought up to date. */
+/** The instances that have to be evaluated, by wave. */
 export class PendingInstances {
-  /** How many there have been. */
+  /** The total ever queued, for progress reports. */
   known = 0;
-  /** Owners of derived views, which run before all waves. */
+  /** The instances that derive objects. They run before all waves. */
   readonly owners = new PendingWave();
   readonly waves: readonly PendingWave[];
 
@@ -25,14 +25,14 @@ export class PendingInstances {
     this.#add(plannedInstance(this.plan, parseInstanceKey(key), key));
   }
 
-  /** The component has had no instance of the object. */
+  /** Queues the component's first instance for the object. */
   awaitNew(component: string, subject: Subject): void {
     const planned = plannedComponent(this.plan, component);
     this.#wave(planned.wave)?.addFirst(planned, subject);
     this.known++;
   }
 
-  /** The same for all objects of an alias, which are in canonical order, in a render over an empty base. */
+  /** Queues the first instances for all objects of an alias in a cold render. `subjects` must be in canonical order. */
   awaitAllNew(component: string, alias: string, subjects: readonly Subject[]): void {
     const planned = plannedComponent(this.plan, component);
     this.#wave(planned.wave)?.addAll({ ...planned, alias, subjects });
@@ -43,7 +43,7 @@ export class PendingInstances {
     if (this.#wave(instance.wave)?.add(instance) === true) this.known++;
   }
 
-  /** One that did not come to an end. */
+  /** Queues an instance again that failed or was suspended. */
   putBack(instance: PlannedInstance): void {
     this.#wave(instance.wave)?.add(instance);
   }

@@ -1,17 +1,20 @@
 import { SEPARATOR } from '../../store/snapshot.js';
 import { newInstance, type PlannedComponent, type PlannedInstance, type Subject } from './planned-instance.js';
 
-/** A component's first instances of all objects of one alias, which are in canonical order. */
+/** A component's first instances for the objects of one alias. */
 export interface FirstInstances extends PlannedComponent {
   readonly alias: string;
   readonly subjects: readonly Subject[];
 }
 
-/** Instances that may run in any order and have to be brought up to date. */
+/** The queue of one wave. Its instances do not depend on each other. */
 export class PendingWave {
-  /** As long as there are no others: nobody has to find one by its key, and each is made when its turn comes. */
+  /**
+   * The fast path of a cold render: sorted batches whose instances are created on demand, until a lookup by key is
+   * needed.
+   */
   #first: FirstInstances[] = [];
-  /** The same of components that have them for some objects only, which come one by one. */
+  /** Like `#batches`, but for gated components, whose objects arrive one by one and unsorted. */
   #some: (FirstInstances & { readonly subjects: Subject[] })[] = [];
   readonly #byKey = new Map<string, PlannedInstance>();
 
@@ -23,7 +26,7 @@ export class PendingWave {
     this.#first.push(instances);
   }
 
-  /** A component's first instance of an object. */
+  /** Queues a component's first instance for an object. */
   addFirst(component: PlannedComponent, subject: Subject): void {
     if (this.#byKey.size > 0) return void this.add(newInstance(component, subject));
     const { spec, wave } = component;
@@ -33,7 +36,7 @@ export class PendingWave {
     else held.subjects.push(subject);
   }
 
-  /** False when it was there already. */
+  /** Returns false if the instance is already queued. */
   add(instance: PlannedInstance): boolean {
     const { key } = instance;
     if (this.#indexed().has(key)) return false;
@@ -45,7 +48,7 @@ export class PendingWave {
     this.#indexed().delete(key);
   }
 
-  /** All of them, in canonical order; none is left. */
+  /** Empties the queue, in canonical order. */
   take(): Iterable<PlannedInstance> {
     if (this.#byKey.size === 0) return this.#takeFirst();
     const all = [...this.#indexed().values()];

@@ -15,13 +15,13 @@ import { isOwner, isProjection, type RenderPlan } from '../session/plan.js';
 import type { ObjectRef } from '../protocol/objects.js';
 
 /**
- * The object that instances are of. All components of a cold render share one, with the item that was looked up and the
- * key of its read (decision 0023, "Cold source transactions").
+ * The source object of an instance. In a cold render all components share one Subject for each object, so the object is
+ * looked up and its key built only once (decision 0023, "Cold source transactions").
  */
 export class Subject {
   /** What templates see as `renderSubject`. */
   readonly ref: ObjectRef;
-  /** What all keys that are about it end with. */
+  /** The suffix of every graph key for this object. */
   readonly part: string;
   readonly findKey: string;
   #snapshot: ObjectSnapshot | undefined;
@@ -55,7 +55,7 @@ export class Subject {
     return subjects;
   }
 
-  /** Key of the read of the object as it is stored, where its alias has a derived view. */
+  /** The input key of the stored object, for an alias with a derived view. */
   get storedKey(): string {
     const { alias, namespace, name } = this.ref;
     return findKey(rawAlias(alias), namespace, name);
@@ -70,20 +70,20 @@ export class Subject {
   }
 }
 
-/** Owners of derived views run before all waves. */
+/** The components that derive objects run before all waves. */
 export const DERIVE_WAVE = -1;
 
-/** A component instance as a render's work knows it: nobody has to take its key apart again. */
+/** An instance with its key already parsed. */
 export interface PlannedInstance {
   readonly key: string;
   readonly spec: ComponentSpec;
   readonly wave: number;
   readonly subject: Subject;
-  /** It has no result yet: where nothing is committed, none has to be looked for. */
+  /** Whether it is known to have no previous result, so that the lookup can be skipped. */
   readonly isNew: boolean;
 }
 
-/** An instance whose result differs from the one before this session. */
+/** An instance whose result has changed in this session. */
 export interface ChangedInstance {
   readonly instance: PlannedInstance;
   readonly before: InstanceResult | undefined;
@@ -93,19 +93,19 @@ export interface ChangedInstance {
 /** A component, and the wave that its instances run in. */
 export type PlannedComponent = Pick<PlannedInstance, 'spec' | 'wave'>;
 
-/** Throws where the configuration has no such component. */
+/** Throws if the component does not exist. */
 export function plannedInstance(plan: RenderPlan, id: InstanceId, key: string): PlannedInstance {
   const part = key.slice(id.component.length);
   const subject = new Subject(id.source, id.namespace, id.name, undefined, undefined, part);
   return { key, ...plannedComponent(plan, id.component), subject, isNew: false };
 }
 
-/** The component's instance of an object of which it has had none. */
+/** The component's first instance for an object. */
 export function newInstance({ spec, wave }: PlannedComponent, subject: Subject): PlannedInstance {
   return { key: spec.name + subject.part, spec, wave, subject, isNew: true };
 }
 
-/** Key of the query that an owner's contributions come from: a resource projection has one for all objects of its alias. */
+/** The query that produced an owner's contributions. A resource projection has one query for its whole alias. */
 export function queryOf({ components }: RenderPlan, owner: string): string {
   const { component, source } = parseInstanceKey(owner);
   const spec = components.get(component);
@@ -113,7 +113,7 @@ export function queryOf({ components }: RenderPlan, owner: string): string {
   return instanceKey({ component, source, namespace: '', name: '' });
 }
 
-/** Throws where the configuration has none of this name. */
+/** Throws if the component does not exist. */
 export function plannedComponent(plan: RenderPlan, name: string): PlannedComponent {
   const spec = plan.components.get(name);
   if (spec === undefined) throw new Error(`no component is called ${name}`);

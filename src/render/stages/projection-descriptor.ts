@@ -1,22 +1,19 @@
 import type { ComponentSpec } from '../../config/render-config.js';
 import type { RenderPlan } from '../session/plan.js';
 
-/** What the bindings of a resource projection say: which object it looks for, and where it publishes it (decision 0023). */
+/** The props of a resource projection: which object to look up, and where to publish it (decision 0023). */
 export interface ProjectionDescriptor {
-  /** The whole key vector: a value for each path of the alias's `indexBy`. */
+  /** A value for each path of the alias's `indexBy`. */
   readonly get: readonly string[];
   readonly cell: string;
   readonly key: string;
-  /** Of several publications of a key the one with the smallest rank wins. */
+  /** Among the publications of a key, the smallest rank wins. */
   readonly rank?: string;
 }
 
 const FIELDS: readonly string[] = ['get', 'cell', 'key', 'rank'];
 
-/**
- * Why it is none, or not written in the one way that a descriptor has (order of fields and blanks aside); undefined when
- * nothing is wrong with it.
- */
+/** Why the props are not a valid descriptor in canonical form, or undefined if they are. */
 export function descriptorMistake(
   { config, directories }: RenderPlan,
   { group }: ComponentSpec,
@@ -39,7 +36,7 @@ export function descriptorMistake(
     : `has a cell whose values are the files of ${output.name}; an object cannot be published there`;
 }
 
-/** Texts of descriptors become parts of keys. */
+/** These strings become parts of graph keys, so they must not contain control characters. */
 function isText(value: unknown): value is string {
   return typeof value === 'string' && !/[\u0000-\u001f\u007f-\u009f\u2028\u2029]/.test(value);
 }

@@ -11,14 +11,13 @@ import type { ProjectionDescriptor } from './projection-descriptor.js';
 import type { RenderState } from '../session/render-state.js';
 import { RenderFailure } from './template-fault.js';
 
-/** The render that a projection is part of, and the one that it is made from. */
 export interface ProjectingRender extends ReadableRender {
   readonly base: RenderState;
 }
 
 /**
- * Publishes the one object that has the descriptor's key vector, whole and as it is stored, or nothing where there is none
- * (decision 0023, "Exact resource projection"). Throws RenderFailure where there are several.
+ * Publishes the stored object that matches the descriptor's index key, if there is one (decision 0023, "Exact resource
+ * projection"). Throws RenderFailure if several match.
  */
 export function projectResource(
   render: ProjectingRender,
@@ -43,8 +42,8 @@ export function projectResource(
 }
 
 /**
- * Who had the key before keeps it, else the oldest object; the others are at fault. Where several had it before, the
- * descriptor is.
+ * The object that matched before keeps the key, or else the oldest one, and the others get a fault. If several matched
+ * before, the fault is the descriptor's.
  */
 function severalMatches(
   { spec, subject }: PlannedInstance,
@@ -80,7 +79,7 @@ function byAge(left: StoredObject, right: StoredObject): number {
   return a < b ? -1 : Number(a > b);
 }
 
-/** RFC 3339 in UTC, so that texts sort as times do; '' where no API server has stored the object. */
+/** RFC 3339 in UTC, which sorts as text. It is '' for an object that no API server has stored. */
 function createdAt({ metadata }: StoredObject): string {
   return String((metadata as { readonly creationTimestamp?: unknown } | undefined)?.creationTimestamp ?? '');
 }

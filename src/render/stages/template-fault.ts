@@ -7,7 +7,7 @@ import type { FaultDetails, RenderFault } from '../protocol/render-fault.js';
 import { type InstanceId, objectLabel } from '../protocol/keys.js';
 import { largestField } from './largest-field.js';
 
-/** A render that can't go on because of its data or templates: every fault of the wave, never only the first. */
+/** A render failed because of its objects or templates. It carries every fault of the wave. */
 export class RenderFailure extends Error {
   override readonly name = 'RenderFailure';
   readonly code = 'RENDER_FAILED';
@@ -17,7 +17,7 @@ export class RenderFailure extends Error {
   }
 }
 
-/** The render was told to end, or ran out of heap: nothing of it is kept. */
+/** The render was cancelled or ran out of heap, and is discarded. */
 export class RenderStopped extends Error {
   override readonly name = 'RenderStopped';
   readonly code = 'RENDER_STOPPED';
@@ -31,8 +31,8 @@ export class RenderStopped extends Error {
 }
 
 /**
- * Makes a fault of whatever a template threw: place, excerpt, and the source field that the value at fault came from.
- * `isPrivate`: a value may be a Secret's, so only one that stands in the item itself is shown.
+ * Turns what a template threw into a fault with a position, an excerpt and the source field of the bad value. With
+ * `isPrivate`, a value may come from a Secret, so it is shown only if it is in the item itself.
  */
 export function faultOf(
   error: unknown,
@@ -80,7 +80,7 @@ function valueOfField(item: unknown, field: string): unknown {
   return value;
 }
 
-/** A SyntaxError of a running template quotes the text that JSON.parse, RegExp or BigInt could not read: perhaps a Secret's. */
+/** A runtime SyntaxError quotes the input of JSON.parse, RegExp or BigInt, which may come from a Secret. */
 function withoutValue(error: Error): string {
   return error.name === 'SyntaxError'
     ? 'invalid JSON, regular expression or number (the text is hidden because it may come from a Secret)'
@@ -111,7 +111,7 @@ function ofTemplateFault(
   };
 }
 
-/** Place and excerpt for a fault at a line and column of the template's own text. */
+/** The position and excerpt of a fault. `place` is relative to the template, not to its file. */
 export function placedAt(
   source: TemplateSource | undefined,
   place: { line: number; column: number } | undefined,
@@ -127,7 +127,7 @@ function oneLine(text: string): string {
   return text.replace(/\s+/g, ' ').trim().slice(0, 400);
 }
 
-/** Path of the first string in the object that is, or else contains, the value; undefined when there is none. */
+/** The path of the first string in the object that equals the value, or else of the first that contains it. */
 export function fieldWithValue(item: unknown, value: string): string | undefined {
   if (value === '') return undefined;
   let containing: string | undefined;
@@ -144,7 +144,7 @@ export function fieldWithValue(item: unknown, value: string): string | undefined
   return containing;
 }
 
-/** The same value may be a name in `metadata` by accident: what a person set comes first. */
+/** Searches the fields that users set first, because the value may match other metadata by accident. */
 function mostLikelyFirst(item: unknown): readonly (readonly [path: string, part: unknown])[] {
   if (typeof item !== 'object' || item === null) return [];
   const { metadata, ...rest } = item as { readonly metadata?: { readonly annotations?: unknown } };
@@ -165,7 +165,7 @@ export function findString(
   return undefined;
 }
 
-/** Identity of a fault: object, template line and text, so that it is the same wherever its output moves (docs/architecture.md#admission). */
+/** Identifies a fault by object, template line and text, so that the id stays the same when output lines move. */
 export function faultId(fault: RenderFault): string {
   const { instance, place, reason, field } = fault;
   const object = instance === undefined ? '' : objectLabel(instance.source, instance.namespace, instance.name);
