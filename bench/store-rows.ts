@@ -48,7 +48,7 @@ function pinner(size: number): () => void {
       const snapshot = stores.store('secrets').snapshot();
       const found = snapshot.find('team-7', 'tls-107');
       if (found === undefined) throw new Error('the Secret is not there');
-      new PinnedBodies(aliases, bodies).whole('secrets', [found], () => {
+      new PinnedBodies(aliases, bodies).withBodies('secrets', [found], () => {
         throw new Error('the body is not there');
       });
     }

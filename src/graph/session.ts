@@ -12,7 +12,7 @@ export interface GraphPolicy {
    * Computes the query of this key. Must be a pure function of what it reads through `reader`; parts of the value `before` may
    * stand in the new one, where they are equal.
    */
-  compute(key: string, reader: Reader, before: unknown): unknown;
+  readonly compute: (key: string, reader: Reader, before: unknown) => unknown;
   /** Whether two results are the same value, effects included: then consumers stay green (early cut-off). */
   equal(left: unknown, right: unknown): boolean;
   /** No query reads another one: then runs over an empty generation are only noted, and the graph is built of them later. */
@@ -85,12 +85,6 @@ export class GraphSession {
   frameOf(key: string): readonly string[] {
     this.#build();
     return (this.#draft.byKey(key)?.frame ?? []).map((id) => this.#draft.node(id).key);
-  }
-
-  isMarked(key: string): boolean {
-    this.#build();
-    const id = this.#draft.idOf(key);
-    return id !== undefined && this.#marks.has(id);
   }
 
   /** The input has changed: the queries that observed it become dirty. An input nobody observed costs nothing. */

@@ -62,7 +62,7 @@ export class HttpInputs {
   readonly #behind = new Set<WatchedUrl>();
   readonly #timers = new Map<WatchedUrl, NodeJS.Timeout>();
   readonly #first = new Map<WatchedUrl, Promise<void>>();
-  readonly #said = new LogDeduplicator();
+  readonly #logged = new LogDeduplicator();
   /** Made with the first URL: most configurations have none, and the library takes a fifth of a start. */
   #agent: Promise<Agent> | undefined;
   readonly #lines = new Map<string, OriginLine>();
@@ -85,7 +85,7 @@ export class HttpInputs {
   async provide(needs: readonly HttpNeed[], signal: AbortSignal): Promise<readonly HttpAnswer[] | undefined> {
     const urls = needs.map((need) => this.#urlOf(need));
     for (const url of urls) url.waiting++;
-    const isThere = await unlessAborted(Promise.all(urls.map((url) => this.#first.get(url))), signal);
+    const isThere = await unlessAborted(Promise.all(urls.flatMap((url) => this.#first.get(url) ?? [])), signal);
     for (const url of urls) url.waiting--;
     return isThere ? urls.map((url) => this.#answer(url)) : undefined;
   }
@@ -127,7 +127,7 @@ export class HttpInputs {
     const problem = this.#noRoom;
     const effect = 'objects that need another URL are denied, or quarantined until usage is below the limit';
     const fix = 'check which templates build URLs from object fields, and which objects use the most';
-    if (this.#said.isNews(NO_ROOM, problem)) this.options.log.warn({ problem, effect, fix }, 'too many URLs are read');
+    if (this.#logged.isNew(NO_ROOM, problem)) this.options.log.warn({ problem, effect, fix }, 'too many URLs are read');
   }
 
   get #noRoom(): string {
@@ -217,12 +217,12 @@ export class HttpInputs {
     this.#letIn(url);
     this.#timers.delete(url);
     this.#behind.delete(url);
-    this.#said.over(url.need.key);
+    this.#logged.clear(url.need.key);
     if (++this.#forgotten % MAX_NOTED === 0) this.options.onChange([]);
   }
 
   #letIn(url: WatchedUrl): void {
-    if (this.#beyond.delete(url) && this.#beyond.size === 0) this.#said.over(NO_ROOM);
+    if (this.#beyond.delete(url) && this.#beyond.size === 0) this.#logged.clear(NO_ROOM);
   }
 
   async #ask(url: WatchedUrl, isFirst = false): Promise<void> {
@@ -272,14 +272,15 @@ export class HttpInputs {
     onFetch?.(fetched.kind);
     const url = describeNeed(need);
     if (fetched.kind !== 'failed') {
-      if (this.#said.over(need.key)) log.info({ url }, 'a URL is reachable again');
+      if (this.#logged.clear(need.key)) log.info({ url }, 'a URL is reachable again');
       return;
     }
     const effect =
       (untried ?? content)?.text === undefined
         ? 'http.fetch() returns undefined for it'
         : 'its last content stays in use';
-    if (this.#said.isNews(need.key, fetched.why)) log.warn({ url, problem: fetched.why, effect }, 'cannot fetch a URL');
+    if (this.#logged.isNew(need.key, fetched.why))
+      log.warn({ url, problem: fetched.why, effect }, 'cannot fetch a URL');
   }
 }
 

@@ -28,5 +28,5 @@ export interface HealthCheck {
   readonly name: string;
   check(): HealthResult | Promise<HealthResult>;
   /** For `/readyz/<name>?own`: what this replica knows by itself. A check that asks other replicas gives them this. */
-  own?(): HealthResult;
+  readonly own?: () => HealthResult;
 }

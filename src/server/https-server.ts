@@ -54,8 +54,6 @@ export interface RunningServer {
   setTls(tls: CertificatePair): void;
   /** The same for the CAs of callers, where they are checked; open connections end with their next answer. */
   setClientCa(ca: string): void;
-  /** Readiness fails and answers carry `Connection: close`; everything is still served. */
-  startDraining(): void;
   /** Takes no new connections, waits for requests in flight, then ends every socket. Never rejects; may be repeated. */
   close(): Promise<void>;
 }
@@ -97,7 +95,6 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
     healthPort: health.healthPort,
     setTls: (tls) => main.renew({ tls }),
     setClientCa: (clientCa) => main.renew({ clientCa }),
-    startDraining: () => drain.start(),
     close: () => (closed ??= closeBoth(main, health, options.drainMs)),
   };
 }

@@ -6,10 +6,10 @@ import { messageOf } from '../util/system-error.js';
 export interface WatchedFiles<T> {
   readonly files: readonly string[];
   /** Throws while what the files hold can't be used. */
-  load(): T;
-  isSame(one: T, other: T): boolean;
+  readonly load: () => T;
+  readonly isSame: (one: T, other: T) => boolean;
   /** Takes a new value into use; throws for one that can't be. */
-  onChange(next: T): void;
+  readonly onChange: (next: T) => void;
   /** The value in use, so that a change between loading and watching is not missed; by default what the files hold now. */
   readonly served?: T | undefined;
   /** `TLS certificate`: begins the log's lines. */

@@ -37,7 +37,7 @@ function addDropped(root: Map<string, Dropped | true>, path: Path): void {
     const held = level.get(step);
     if (held === true) return;
     if (index === path.length - 1) level.set(step, true);
-    else level.set(step, (level = new Map(held) as Map<string, Dropped | true>));
+    else level.set(step, (level = new Map<string, Dropped | true>(held)));
   });
 }
 

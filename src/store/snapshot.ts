@@ -51,10 +51,6 @@ export class ObjectSnapshot {
     return this.root.alias;
   }
 
-  get revision(): number {
-    return this.root.revision;
-  }
-
   get size(): number {
     return this.root.objects.size;
   }

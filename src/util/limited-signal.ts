@@ -2,7 +2,7 @@
  * A signal that aborts with the caller's, or after `ms`. Call `lift` to release it. AbortSignal.any over
  * AbortSignal.timeout is unsafe on Node 20, where the timeout's signal can be garbage collected before it fires.
  */
-export function limitOf(caller: AbortSignal, ms: number): { readonly signal: AbortSignal; lift(): void } {
+export function limitOf(caller: AbortSignal, ms: number): { readonly signal: AbortSignal; readonly lift: () => void } {
   const limit = new AbortController();
   const stop = (): void => limit.abort();
   const timer = setTimeout(stop, Math.max(0, ms));
@@ -21,7 +21,10 @@ export function limitOf(caller: AbortSignal, ms: number): { readonly signal: Abo
  * A signal that aborts with any source. Call `lift` to release it. On Node 20, AbortSignal.any leaks on long-lived
  * signals.
  */
-export function firstOf(...sources: readonly AbortSignal[]): { readonly signal: AbortSignal; lift(): void } {
+export function firstOf(...sources: readonly AbortSignal[]): {
+  readonly signal: AbortSignal;
+  readonly lift: () => void;
+} {
   const first = new AbortController();
   const stop = (): void => first.abort();
   if (sources.some((source) => source.aborted)) stop();

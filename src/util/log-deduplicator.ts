@@ -3,19 +3,24 @@ export class LogDeduplicator {
   readonly #problems = new Map<string, string>();
 
   /** Records the problem, and returns whether it differs from the topic's previous one. */
-  isNews(topic: string, problem: string): boolean {
+  isNew(topic: string, problem: string): boolean {
     if (this.#problems.get(topic) === problem) return false;
     this.#problems.set(topic, problem);
     return true;
   }
 
   /** The topic's current problem. */
-  standing(topic: string): string | undefined {
+  current(topic: string): string | undefined {
     return this.#problems.get(topic);
   }
 
   /** Clears the topic's problem, and returns whether there was one. */
-  over(topic: string): boolean {
+  clear(topic: string): boolean {
     return this.#problems.delete(topic);
   }
+
+  /* eslint-disable @typescript-eslint/unbound-method -- former names, called on the instance */
+  readonly isNews = this.isNew;
+  readonly standing = this.current;
+  readonly over = this.clear;
 }

@@ -30,19 +30,19 @@ export const MUTANTS: readonly Mutant[] = [
   {
     what: 'a second object with the key of a projection takes the place of the first',
     file: 'render/stages/projection.js',
-    find: 'standing.length === 1 ? standing : ',
+    find: 'incumbents.length === 1 ? incumbents : ',
     replace: '',
   },
   {
     what: 'a demand-driven group stays when no output asks for it any more',
     file: 'render/stages/demand.js',
-    find: 'bindings.sleep(group);',
+    find: 'bindings.deactivateGroup(group);',
     replace: '',
   },
   {
     what: 'an output keeps its text although a demand-driven group says something else',
     file: 'render/output/render-outputs.js',
-    find: 'if (session.outputRuns.held(output) === undefined)',
+    find: 'if (session.outputRuns.reusable(output) === undefined)',
     replace: 'if (false)',
   },
   {
@@ -121,7 +121,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     what: 'who has a rank takes a key from those that have none',
     file: 'render/effects/rank-faults.js',
-    find: 'isRanked(standing) ?? true',
+    find: 'isRanked(incumbent) ?? true',
     replace: 'true',
   },
   {
@@ -175,7 +175,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     what: 'a count is told although it is the same in the end',
     file: 'render/session/selection-invalidation.js',
-    find: 'if (more !== 0)',
+    find: 'if (difference !== 0)',
     replace: '',
   },
   {
@@ -241,7 +241,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     what: 'who reads an object is not told that it is derived otherwise',
     file: 'render/stages/derived-views.js',
-    find: 'this.host.tell(key);',
+    find: 'this.host.invalidate(key);',
     replace: 'void key;',
   },
   {
@@ -277,7 +277,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     what: 'a change of props is not told',
     file: 'render/stages/bindings.js',
-    find: 'this.host.tell(bindingKey(component, alias));',
+    find: 'this.host.invalidate(bindingKey(component, alias));',
     replace: '',
   },
   {
@@ -289,7 +289,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     what: 'the signatures of objects go on without a component that is bound to them now',
     file: 'render/stages/bindings.js',
-    find: 'this.host.tell(gatesKey(alias));',
+    find: 'this.host.invalidate(gatesKey(alias));',
     replace: '',
   },
   {

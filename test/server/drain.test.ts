@@ -37,7 +37,7 @@ describe('draining (B19)', () => {
     const agent = new Agent({ keepAlive: true });
     expect((await send(running, { body: '{}', agent })).headers.connection).toBe('keep-alive');
     expect(await readiness(running)).toEqual({ status: 200, text: '[+]shutdown ok\nreadyz check passed\n' });
-    running.server.startDraining();
+    running.health.drain.start();
     expect(await readiness(running)).toEqual({
       status: 500,
       text: '[-]shutdown failed: the process is shutting down\nreadyz check failed\n',

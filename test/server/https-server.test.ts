@@ -418,7 +418,7 @@ describe('ports', () => {
     expect(await ready()).toBe(500);
     const server = await startServer({ ...options, port: 0 });
     expect(await ready()).toBe(200);
-    server.startDraining();
+    health.drain.start();
     expect(await ready()).toBe(500);
     await server.close();
   });

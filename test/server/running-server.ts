@@ -14,7 +14,7 @@ import type { ReviewCall, ReviewReply } from '../../src/server/contract.js';
 import { developmentCertificate } from '../../src/server/development-certificate.js';
 import type { IssuedCertificate } from '../../src/cluster/certificates/issue-certificate.js';
 import { startHealthServer, startServer } from '../../src/server/https-server.js';
-import type { RunningServer, ServerOptions } from '../../src/server/https-server.js';
+import type { HealthServer, RunningServer, ServerOptions } from '../../src/server/https-server.js';
 import { createMetrics } from '../../src/server/metrics.js';
 import type { Metrics } from '../../src/server/metrics.js';
 
@@ -32,6 +32,7 @@ export interface Endpoint {
 
 export interface TestServer extends Endpoint {
   readonly server: RunningServer;
+  readonly health: HealthServer;
   readonly tls: IssuedCertificate;
   readonly metrics: Metrics;
   readonly log: readonly Record<string, unknown>[];
@@ -92,7 +93,7 @@ export async function startTestServer(
     throw error;
   });
   const url = `https://127.0.0.1:${server.port}`;
-  return { server, tls, metrics, log, url, healthUrl: `http://127.0.0.1:${server.healthPort}`, calls };
+  return { server, health, tls, metrics, log, url, healthUrl: `http://127.0.0.1:${server.healthPort}`, calls };
 }
 
 export interface Answer {

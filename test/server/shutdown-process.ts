@@ -25,17 +25,18 @@ async function review({ body }: ReviewCall): Promise<ReviewReply> {
 
 const log = pino({}, pino.destination({ dest: 2, sync: true }));
 const both = { host: '127.0.0.1', live: [], ready: [], metrics: createMetrics(), log };
+const health = await startHealthServer({ ...both, healthPort: 0 });
 const server = await startServer({
   ...both,
   port: 0,
-  health: await startHealthServer({ ...both, healthPort: 0 }),
+  health,
   tls: await developmentCertificate(directory, []),
   maxBodyBytes: 1024,
   review,
   drainMs: 60_000,
 });
 const steps = {
-  startDraining: () => server.startDraining(),
+  startDraining: () => health.drain.start(),
   propagationMs: Number(propagationMs),
   close: () => (mode === 'fail' ? Promise.reject(new Error('cannot close')) : server.close()),
 };

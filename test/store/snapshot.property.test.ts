@@ -99,17 +99,17 @@ describe('snapshots of a store', () => {
     fc.assert(
       fc.property(steps, fc.nat(60), (history, from) => {
         const store = new ObjectStore('things', ['$.zone', '$.hosts[*]'], 32);
-        let pinned = store.snapshot();
+        let [pinned, revision] = [store.snapshot(), store.revision];
         history.forEach((step, at) => {
           if (step.do === 'put') store.upsert(stored(step.namespace, step.name, step.content));
           else if (step.do === 'remove') store.remove(step.namespace, step.name);
-          if (at === history.length - from) pinned = store.snapshot();
+          if (at === history.length - from) [pinned, revision] = [store.snapshot(), store.revision];
         });
-        const reading = store.changesSince(pinned.revision);
-        if (reading.kind === 'gap') return expect(store.revision - pinned.revision).toBeGreaterThan(32);
+        const reading = store.changesSince(revision);
+        if (reading.kind === 'gap') return expect(store.revision - revision).toBeGreaterThan(32);
         const edits = reading.changes.map(({ namespace, name, after }) => ({ namespace, name, object: after }));
         expect(overlay(pinned, edits).list()).toEqual(store.snapshot().list());
-        expect(reading.changes).toHaveLength(store.revision - pinned.revision);
+        expect(reading.changes).toHaveLength(store.revision - revision);
       }),
       { numRuns: 60 },
     );

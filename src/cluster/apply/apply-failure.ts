@@ -1,6 +1,6 @@
 import { messageOf } from '../../util/system-error.js';
 import { ApiError, hasStatus, isApplyConflict, isStaleWrite } from '../client/api-error.js';
-import { isPassing } from '../client/retried-call.js';
+import { isTransient } from '../client/retried-call.js';
 
 export interface ApplyFailure {
   /** `configmaps edge/web`. */
@@ -21,7 +21,7 @@ export interface ApplyFailure {
 
 export function explain(error: unknown, isSensitive: boolean): Pick<ApplyFailure, 'reason' | 'message'> {
   const message = messageOf(error);
-  if (isPassing(error)) return { reason: 'unavailable', message };
+  if (isTransient(error)) return { reason: 'unavailable', message };
   const status = error instanceof ApiError ? error.status : 0;
   if (isApplyConflict(error))
     return {

@@ -23,8 +23,6 @@ export interface OwnedRecord {
 export interface OwnedSetOptions {
   readonly client: Pick<ApiClient, 'answer'>;
   readonly namespace: string;
-  /** Name of the ConfigMap. Default: `rendergate-applied`. */
-  readonly name?: string;
 }
 
 interface StoredSet {
@@ -32,6 +30,7 @@ interface StoredSet {
   readonly binaryData?: Readonly<Record<string, string>>;
 }
 
+const CONFIG_MAP = 'rendergate-applied';
 const FORMAT = 'rendergate.dev/owned/v1';
 const FIELD = 'owned.json.gz';
 /** An annotation that is unique to each write. It identifies a write whose response was lost. */
@@ -45,13 +44,10 @@ const MAX_BYTES = 1024 * 1024 - 4096;
  * cannot overwrite its successor's record.
  */
 export class OwnedSet {
-  readonly #name: string;
   #resourceVersion: string | undefined;
   #stored = '';
 
-  constructor(private readonly options: OwnedSetOptions) {
-    this.#name = options.name ?? 'rendergate-applied';
-  }
+  constructor(private readonly options: OwnedSetOptions) {}
 
   /** Throws if the record is unreadable. Nothing may be applied without it. */
   async read(signal: AbortSignal): Promise<OwnedRecord> {
@@ -77,7 +73,7 @@ export class OwnedSet {
   }
 
   async #get(signal: AbortSignal): Promise<StoredSet | undefined> {
-    const call = { path: this.#path(this.#name), signal };
+    const call = { path: this.#path(CONFIG_MAP), signal };
     return (await retriedCall<StoredSet>(this.options.client, call).catch(ignoreMissing))?.value;
   }
 
@@ -86,12 +82,12 @@ export class OwnedSet {
     const labels = { 'app.kubernetes.io/managed-by': 'rendergate' };
     const annotations = { [WRITE_ID]: randomUUID() };
     const revision = version === undefined ? {} : { resourceVersion: version };
-    const metadata = { name: this.#name, labels, annotations, ...revision };
+    const metadata = { name: CONFIG_MAP, labels, annotations, ...revision };
     const body = { apiVersion: 'v1', kind: 'ConfigMap', metadata, binaryData: { [FIELD]: packed } };
     const call = {
       ...(version === undefined
         ? ({ method: 'POST', path: this.#path() } as const)
-        : ({ method: 'PUT', path: this.#path(this.#name) } as const)),
+        : ({ method: 'PUT', path: this.#path(CONFIG_MAP) } as const)),
       ...{ query: { fieldManager: FIELD_MANAGER }, body, signal },
     };
     const stored = await this.#send(call, annotations[WRITE_ID]);

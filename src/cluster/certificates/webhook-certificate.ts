@@ -1,8 +1,8 @@
 import type { Logger } from 'pino';
 import type { ApiClient } from '../client/api-client.js';
 import { ApiError } from '../client/api-error.js';
-import { Backoff } from '../../util/backoff.js';
 import { Notifier } from '../../util/notifier.js';
+import { runSyncLoop } from '../../util/sync-loop.js';
 import { type CertificatePair, certificateWarnings, checkPair } from './certificate-pair.js';
 import { Rotation, type RotationStep } from './certificate-rotation.js';
 import { followObject } from '../watch/follow-object.js';
@@ -94,9 +94,9 @@ export class WebhookCertificate {
   get whyNone(): string {
     const { isListed, problem } = this.#reflector;
     if (!isListed) return `Secret ${this.#secretName} is not read yet: ${problem ?? 'it is being listed'}`;
-    const unusable = this.#stored === undefined ? undefined : this.#logged.standing('content');
-    const standing = this.#logged.standing('write') ?? unusable;
-    return `Secret ${this.#secretName}: ${standing ?? 'the leader creates it; a replica can become leader once it has listed all resources'}`;
+    const unusable = this.#stored === undefined ? undefined : this.#logged.current('content');
+    const cause = this.#logged.current('write') ?? unusable;
+    return `Secret ${this.#secretName}: ${cause ?? 'the leader creates it; a replica can become leader once it has listed all resources'}`;
   }
 
   /** The CAs to trust, as PEM. If the Secret has no ca.crt, it is empty and the system's CAs apply. */
@@ -125,13 +125,13 @@ export class WebhookCertificate {
     if (stored === undefined) return this.#logMissing();
     const content = contentOf(stored);
     const problem = this.#problemOf(stored, content) ?? this.#activate(content);
-    if (problem === undefined) this.#logged.over('content');
-    else if (this.#logged.isNews('content', problem)) this.#logUnusable(stored, problem);
+    if (problem === undefined) this.#logged.clear('content');
+    else if (this.#logged.isNew('content', problem)) this.#logUnusable(stored, problem);
   }
 
   #logMissing(): void {
     const { log } = this.#options;
-    if (!this.#logged.isNews('content', 'missing')) return;
+    if (!this.#logged.isNew('content', 'missing')) return;
     const fields = { secret: this.#secretName, next: 'the leader creates one' };
     if (this.#served === undefined) log.info(fields, 'waiting for the TLS Secret');
     else log.warn(fields, 'the TLS Secret was deleted: its last good pair stays in use');
@@ -201,18 +201,8 @@ export class WebhookCertificate {
     // The loopback names are for `kubectl port-forward`, and for an API server on the same machine.
     const names = [name, `${name}.cluster.local`, `${service}.${namespace}`, service, 'localhost', '127.0.0.1', '::1'];
     const rotation = new Rotation({ names, calledName: name, lifetimeMs, propagationMs });
-    const backoff = new Backoff();
-    while (!signal.aborted) {
-      let waitMs: number;
-      try {
-        waitMs = await this.#step(rotation, signal);
-        backoff.reset();
-      } catch (error) {
-        if (signal.aborted) return;
-        waitMs = this.#failed(error, backoff);
-      }
-      await this.#changed.wait(Math.min(waitMs, RECHECK_MS), signal);
-    }
+    const sync = async (): Promise<number> => Math.min(await this.#step(rotation, signal), RECHECK_MS);
+    await runSyncLoop({ changed: this.#changed, sync, onError: (error) => this.#logFailure(error) }, signal);
   }
 
   /** Returns the delay until the next step. A change of the Secret ends it early. */
@@ -220,7 +210,7 @@ export class WebhookCertificate {
     const stored = this.#stored;
     if (!this.#reflector.isListed) return RECHECK_MS;
     if (stored !== undefined && ownerOf(stored) !== 'rendergate') return this.#logExternal(stored);
-    this.#logged.over('owner');
+    this.#logged.clear('owner');
     const { client, clock, configuration } = this.#options;
     const step = await rotation.step({
       stored: stored === undefined ? undefined : contentOf(stored),
@@ -235,7 +225,7 @@ export class WebhookCertificate {
     if (step.kind === 'wait') return this.#logWait(step);
     signal.throwIfAborted();
     await this.#write(stored, step.content, signal);
-    this.#logged.over('write');
+    this.#logged.clear('write');
     this.#options.log.info({ secret: this.#secretName, step: step.what }, 'TLS Secret written');
     // The watch event for this write triggers the next step.
     return RECHECK_MS;
@@ -243,7 +233,7 @@ export class WebhookCertificate {
 
   #logExternal(stored: TlsSecret): number {
     const owner = ownerOf(stored);
-    if (this.#logged.isNews('owner', owner)) {
+    if (this.#logged.isNew('owner', owner)) {
       const by = owner === 'cert-manager' ? 'cert-manager' : 'another client (the rendergate label is missing)';
       const fix = 'to have rendergate issue and renew the certificate, delete the Secret';
       this.#options.log.info(
@@ -256,8 +246,8 @@ export class WebhookCertificate {
 
   #logWait({ ms, untrusted }: RotationStep & { readonly kind: 'wait' }): number {
     const { log, configuration } = this.#options;
-    if (untrusted === undefined) this.#logged.over('untrusted');
-    else if (this.#logged.isNews('untrusted', 'yes'))
+    if (untrusted === undefined) this.#logged.clear('untrusted');
+    else if (this.#logged.isNew('untrusted', 'yes'))
       log.info({ configuration }, 'the new certificate is used when the webhook configuration trusts its CA');
     return ms;
   }
@@ -279,18 +269,16 @@ export class WebhookCertificate {
     await client.json({ method: 'PATCH', path: `${path}/${name}`, query, body, contentType, signal });
   }
 
-  #failed(error: unknown, backoff: Backoff): number {
-    const waitMs = backoff.next();
+  #logFailure(error: unknown): void {
     const problem = messageOf(error);
     const { log, configuration } = this.#options;
     const status = error instanceof ApiError ? error.status : undefined;
     const fix = `give the service account create on Secrets in its namespace, get, list, watch and patch on ${this.#secretName}, and get on the ValidatingWebhookConfiguration ${configuration}`;
     const isRefused = status === 403;
     if (status === 409) log.debug({ problem }, 'the TLS Secret was updated concurrently: reading it again');
-    else if (this.#logged.isNews('write', isRefused ? `${problem}; ${fix}` : problem)) {
+    else if (this.#logged.isNew('write', isRefused ? `${problem}; ${fix}` : problem)) {
       const effect = this.#served === undefined ? 'there is no TLS certificate' : 'the TLS certificate is not renewed';
       log.error({ problem, effect, ...(isRefused ? { fix } : {}) }, 'cannot update the TLS Secret');
     }
-    return waitMs;
   }
 }

@@ -1,3 +1,5 @@
+import { isRecord } from '../../util/is-record.js';
+
 export const APPLY_PATCH = 'application/apply-patch+yaml';
 
 /** Legal in a JSON string, but a YAML parser rejects them or takes them for a line break or a byte order mark. */
@@ -10,7 +12,7 @@ type Fields = Readonly<Record<string, unknown>>;
 /** The text of a server-side apply: JSON that means the same to the API server, which parses it as YAML. */
 export function applyBody(object: unknown): string {
   // The server's JSON parser also replaces an unpaired surrogate with U+FFFD.
-  return JSON.stringify(isMapping(object) ? withoutStringData(object) : object)
+  return JSON.stringify(isRecord(object) ? withoutStringData(object) : object)
     .replace(LONE_SURROGATE, (escape) => (escape === '\\\\' ? escape : '\ufffd'))
     .replace(UNSAFE_IN_YAML, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }
@@ -23,7 +25,7 @@ function withoutStringData(object: Fields): Fields {
   const { stringData, ...rest } = object;
   const data = rest['data'] ?? {};
   const isSecret = rest['apiVersion'] === 'v1' && rest['kind'] === 'Secret';
-  if (!isSecret || !isMapping(stringData) || !isMapping(data)) return object;
+  if (!isSecret || !isRecord(stringData) || !isRecord(data)) return object;
   const encoded: [string, string][] = [];
   for (const [key, value] of Object.entries(stringData)) {
     const text = value ?? '';
@@ -31,8 +33,4 @@ function withoutStringData(object: Fields): Fields {
     encoded.push([key, Buffer.from(text).toString('base64')]);
   }
   return { ...rest, data: { ...data, ...Object.fromEntries(encoded) } };
-}
-
-function isMapping(value: unknown): value is Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

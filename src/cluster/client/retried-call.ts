@@ -13,7 +13,7 @@ export interface RetryTimes {
 const TIMES: RetryTimes = { tries: 4, firstMs: 250, maxMs: 10_000 };
 
 /** Whether a retry may succeed: after a 429, a 5xx or no response. */
-export function isPassing(error: unknown): boolean {
+export function isTransient(error: unknown): boolean {
   return !(error instanceof ApiError) || error.status === 429 || error.status >= 500;
 }
 
@@ -38,7 +38,7 @@ export async function retriedCall<T>(
       return { ...(await client.answer<T>(call)), isRepeat: tried > 1 };
     } catch (error) {
       call.signal.throwIfAborted();
-      if (!isPassing(error) || tried >= tries) throw error;
+      if (!isTransient(error) || tried >= tries) throw error;
       const retryAfterMs = error instanceof ApiError ? error.retryAfterMs : undefined;
       const waitMs = retryAfterMs ?? backoffMs({ firstMs, maxMs, jitter: true }, tried);
       await delay(Math.min(waitMs, maxMs), undefined, { signal: call.signal });

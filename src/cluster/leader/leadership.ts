@@ -3,6 +3,7 @@ import type { ApiCall, ApiClient } from '../client/api-client.js';
 import { ApiError, hasStatus } from '../client/api-error.js';
 import { microTime } from '../client/micro-time.js';
 import { messageOf } from '../../util/system-error.js';
+import { Notifier } from '../../util/notifier.js';
 
 export interface LeadershipTiming {
   /** Other processes take the Lease when it has not changed for this long. */
@@ -116,9 +117,10 @@ export class Leadership {
 
   async #run(): Promise<void> {
     const { signal } = this.#closing;
+    const timer = new Notifier();
     while (!signal.aborted) {
       await this.#try();
-      await pause(this.#timing.retryMs * (1 + JITTER * Math.random()), signal);
+      await timer.wait(this.#timing.retryMs * (1 + JITTER * Math.random()), signal);
     }
   }
 
@@ -315,18 +317,4 @@ export class Leadership {
   get #label(): string {
     return `${this.options.namespace}/${this.options.name}`;
   }
-}
-
-/** Resolves when the time is over or the signal aborts. */
-function pause(ms: number, signal: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    const done = (): void => {
-      clearTimeout(timer);
-      signal.removeEventListener('abort', done);
-      resolve();
-    };
-    const timer = setTimeout(done, ms);
-    signal.addEventListener('abort', done);
-    if (signal.aborted) done();
-  });
 }

@@ -4,12 +4,12 @@ import type { Logger } from 'pino';
 import type { ApiClient } from '../client/api-client.js';
 import { hasStatus } from '../client/api-error.js';
 import { FIELD_MANAGER } from '../apply/applied-object.js';
-import { Backoff } from '../../util/backoff.js';
 import { Notifier } from '../../util/notifier.js';
 import { retriedCall } from '../client/retried-call.js';
 import { LogDeduplicator } from '../../util/log-deduplicator.js';
 import { messageOf } from '../../util/system-error.js';
 import { MAX_TIMER_MS } from '../../util/max-timer.js';
+import { runSyncLoop } from '../../util/sync-loop.js';
 
 const zip = promisify(gzip);
 const unzip = promisify(gunzip);
@@ -78,26 +78,15 @@ export class SharedRecord<T> {
 
   /** Writes each new value until the term ends. Never rejects. */
   async lead(term: AbortSignal): Promise<void> {
-    const backoff = new Backoff();
     // Another leader may have written since the last term.
     this.#stored = undefined;
-    for (let waitMs = MAX_TIMER_MS; !term.aborted;) {
-      await this.#changed.wait(waitMs, term);
-      if (!term.aborted) waitMs = await this.#keep(backoff, term);
-    }
-  }
-
-  /** Gives the milliseconds to wait. */
-  async #keep(backoff: Backoff, term: AbortSignal): Promise<number> {
-    try {
+    await this.#changed.wait(MAX_TIMER_MS, term);
+    const sync = async (): Promise<number> => {
       await this.#write(term);
-      backoff.reset();
-      this.#logged.over('failure');
+      this.#logged.clear('failure');
       return MAX_TIMER_MS;
-    } catch (error) {
-      if (!term.aborted) this.#failed(messageOf(error));
-      return backoff.next();
-    }
+    };
+    await runSyncLoop({ changed: this.#changed, sync, onError: (error) => this.#failed(messageOf(error)) }, term);
   }
 
   async #write(signal: AbortSignal): Promise<void> {
@@ -130,7 +119,7 @@ export class SharedRecord<T> {
       const packed = await zip(json);
       if (packed.length <= MAX_BYTES) return packed;
       value = shrink?.(value);
-      if (value !== undefined && this.#logged.isNews('size', name))
+      if (value !== undefined && this.#logged.isNew('size', name))
         log.warn({ secret: name, effect: 'its largest entries are left out' }, `the record of ${title} is too large`);
     }
     return undefined;
@@ -148,7 +137,7 @@ export class SharedRecord<T> {
 
   #failed(problem: string): void {
     const { title, name, log } = this.options;
-    if (!this.#logged.isNews('failure', problem)) return;
+    if (!this.#logged.isNew('failure', problem)) return;
     const effect = 'a replica that starts now loads an outdated record';
     log.warn({ secret: name, problem, effect }, `cannot write the record of ${title}`);
   }

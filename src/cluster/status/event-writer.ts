@@ -127,7 +127,7 @@ export class EventWriter {
     try {
       const result = await this.#write(name, pending, term);
       backoff.reset();
-      this.#logged.over('failure');
+      this.#logged.clear('failure');
       pending.occurrences -= occurrences;
       return pending.occurrences > 0 ? 0 : this.#finish(name, result);
     } catch (error) {
@@ -225,7 +225,8 @@ export class EventWriter {
     const status = error instanceof ApiError ? error.status : undefined;
     const problem = messageOf(error);
     // The namespace is deleted or terminating.
-    if (status === 404 || (status === 403 && problem.includes('being terminated'))) return this.#finish(name, 'dropped');
+    if (status === 404 || (status === 403 && problem.includes('being terminated')))
+      return this.#finish(name, 'dropped');
     this.#report(problem, status);
     const isRetried = status === undefined || status === 409 || status === 429 || status >= 500;
     if (!isRetried || ++pending.tries >= MAX_TRIES) return this.#finish(name, 'failed');
@@ -236,7 +237,7 @@ export class EventWriter {
   }
 
   #report(problem: string, status: number | undefined): void {
-    if (!this.#logged.isNews('failure', status === 403 ? 'forbidden' : problem)) return;
+    if (!this.#logged.isNew('failure', status === 403 ? 'forbidden' : problem)) return;
     const fix = status === 403 ? { fix: 'give the service account create and patch on events.events.k8s.io' } : {};
     this.options.log.warn({ problem, effect: 'the information is only in this log', ...fix }, 'Event not written');
   }

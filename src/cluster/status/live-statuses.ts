@@ -1,6 +1,7 @@
 import { refKey } from '../../render/protocol/keys.js';
 import type { ListedPart, ObjectChange, ObjectRef } from '../../render/protocol/objects.js';
-import { type Fields, isFields, ownedNames } from './status-fields.js';
+import { isRecord } from '../../util/is-record.js';
+import { type Fields, ownedNames } from './status-fields.js';
 
 /** The last known status of an object on the API server. */
 export interface LiveStatus {
@@ -84,7 +85,7 @@ export class LiveStatuses {
 
   /** Records an object, unless a newer revision is known. */
   #record(ref: ObjectRef, object: unknown): void {
-    if (!isFields(object)) return;
+    if (!isRecord(object)) return;
     const { metadata = {}, status = {} } = object as ApiObject;
     const { uid = '', resourceVersion: version = '', generation, managedFields = [] } = metadata;
     const known = this.#statuses.get(refKey(ref));

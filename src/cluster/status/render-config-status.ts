@@ -1,8 +1,8 @@
 import type { Logger } from 'pino';
 import type { ApiClient } from '../client/api-client.js';
 import { hasStatus, isStaleWrite } from '../client/api-error.js';
-import { Backoff } from '../../util/backoff.js';
 import { Notifier } from '../../util/notifier.js';
+import { runSyncLoop } from '../../util/sync-loop.js';
 import { EventWriter } from './event-writer.js';
 import { LogDeduplicator } from '../../util/log-deduplicator.js';
 import { messageOf } from '../../util/system-error.js';
@@ -86,18 +86,12 @@ export class RenderConfigStatus {
   /** Keeps the status up to date until the term ends. Never rejects. */
   async lead(term: AbortSignal): Promise<void> {
     void this.#events.lead(term);
-    const backoff = new Backoff();
-    while (!term.aborted) {
-      let waitMs = MAX_TIMER_MS;
-      try {
-        await this.#sync(term);
-        this.#logged.over('failure');
-        backoff.reset();
-      } catch (error) {
-        if (!term.aborted) waitMs = this.#failed(error, backoff);
-      }
-      await this.#changed.wait(waitMs, term);
-    }
+    const sync = async (): Promise<number> => {
+      await this.#sync(term);
+      this.#logged.clear('failure');
+      return MAX_TIMER_MS;
+    };
+    await runSyncLoop({ changed: this.#changed, sync, onError: (error) => this.#logFailure(error) }, term);
   }
 
   async #sync(term: AbortSignal): Promise<void> {
@@ -149,9 +143,9 @@ export class RenderConfigStatus {
     this.#events.tell([{ ...event, note: main.message }], 'occurred');
   }
 
-  #failed(error: unknown, backoff: Backoff): number {
+  #logFailure(error: unknown): void {
     const problem = messageOf(error);
-    if (this.#logged.isNews('failure', problem)) {
+    if (this.#logged.isNew('failure', problem)) {
       const isForbidden = hasStatus(error, 403);
       const fix = 'give the service account patch on renderconfigs/status';
       this.options.log.error(
@@ -159,7 +153,6 @@ export class RenderConfigStatus {
         'cannot write the status of the RenderConfig',
       );
     }
-    return backoff.next();
   }
 }
 

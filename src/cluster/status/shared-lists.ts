@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { StatusList, StatusLists } from '../../config/render-config.js';
-import { entriesOf, type Fields, hasSameKeys, isFields } from './status-fields.js';
+import { isRecord } from '../../util/is-record.js';
+import { entriesOf, type Fields, hasSameKeys } from './status-fields.js';
 
 type Owner = NonNullable<StatusList['owner']>;
 
@@ -72,7 +73,7 @@ interface Replacement {
 function replaceInPlace(live: unknown, own: readonly Fields[], { keys, isForeign, update }: Replacement): unknown[] {
   const unplaced = [...own];
   const placed = (Array.isArray(live) ? live : []).flatMap((before: unknown) => {
-    if (!isFields(before) || isForeign(before)) return [before];
+    if (!isRecord(before) || isForeign(before)) return [before];
     const at = unplaced.findIndex((entry) => hasSameKeys(entry, before, keys));
     return at < 0 ? [] : unplaced.splice(at, 1).map((entry) => update?.(entry, before) ?? entry);
   });

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { StatusLists } from '../../config/render-config.js';
+import { isRecord } from '../../util/is-record.js';
 
 /** The fields of a status or of a status patch. */
 export type Fields = Readonly<Record<string, unknown>>;
@@ -9,10 +10,12 @@ export type Fields = Readonly<Record<string, unknown>>;
  * Other lists must be equal. If the server merges one of those too, the cost is a write that changes nothing.
  */
 export function containsFields(live: unknown, wanted: unknown): boolean {
-  if (isFields(wanted))
-    return isFields(live) && Object.entries(wanted).every(([key, value]) => containsFields(live[key], value));
+  if (isRecord(wanted))
+    return isRecord(live) && Object.entries(wanted).every(([key, value]) => containsFields(live[key], value));
   if (!areConditions(wanted)) return isDeepStrictEqual(live, wanted);
-  return Array.isArray(live) && wanted.every((condition) => containsFields(conditionOf(live, condition['type']), condition));
+  return (
+    Array.isArray(live) && wanted.every((condition) => containsFields(conditionOf(live, condition['type']), condition))
+  );
 }
 
 /**
@@ -29,7 +32,7 @@ export function withTransitionTimes(wanted: Fields, live: Fields, now: string, l
 }
 
 export function entriesOf(list: unknown): readonly Fields[] {
-  return Array.isArray(list) ? list.filter(isFields) : [];
+  return Array.isArray(list) ? list.filter(isRecord) : [];
 }
 
 export function hasSameKeys(left: Fields, right: Fields, keys: readonly string[]): boolean {
@@ -40,9 +43,9 @@ function addTimes(wanted: unknown, live: unknown, now: string): unknown {
   if (areConditions(wanted)) return wanted.map((condition) => withTransitionTime(condition, live, now));
   if (Array.isArray(wanted))
     return wanted.map((entry, at) => addTimes(entry, Array.isArray(live) ? (live as unknown[])[at] : undefined, now));
-  if (!isFields(wanted)) return wanted;
+  if (!isRecord(wanted)) return wanted;
   return Object.fromEntries(
-    Object.entries(wanted).map(([key, value]) => [key, addTimes(value, isFields(live) ? live[key] : undefined, now)]),
+    Object.entries(wanted).map(([key, value]) => [key, addTimes(value, isRecord(live) ? live[key] : undefined, now)]),
   );
 }
 
@@ -60,34 +63,30 @@ function withTransitionTime(condition: Fields, live: unknown, now: string): Fiel
 export function ownsExactly(owned: unknown, wanted: Fields): boolean {
   const names = ownedNames(owned);
   const entries = Object.entries(wanted);
-  if (!isFields(owned) || names.length !== entries.length) return false;
+  if (!isRecord(owned) || names.length !== entries.length) return false;
   return entries.every(([key, value]) => names.includes(key) && ownsValue(owned[`f:${key}`], value));
 }
 
 function ownsValue(owned: unknown, value: unknown): boolean {
-  if (isFields(value)) return ownsExactly(owned, value);
+  if (isRecord(value)) return ownsExactly(owned, value);
   if (!areConditions(value)) return true;
-  return isFields(owned) && Object.keys(owned).filter((key) => key.startsWith('k:')).length === value.length;
+  return isRecord(owned) && Object.keys(owned).filter((key) => key.startsWith('k:')).length === value.length;
 }
 
 /** The field names at one level of a FieldsV1. */
 export function ownedNames(owned: unknown): readonly string[] {
-  if (!isFields(owned)) return [];
+  if (!isRecord(owned)) return [];
   return Object.keys(owned).flatMap((key) => (key.startsWith('f:') ? key.slice(2) : []));
-}
-
-export function isFields(value: unknown): value is Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 function areConditions(value: unknown): value is readonly Fields[] {
   return (
     Array.isArray(value) &&
     value.length > 0 &&
-    value.every((entry) => isFields(entry) && typeof entry['type'] === 'string' && 'status' in entry)
+    value.every((entry) => isRecord(entry) && typeof entry['type'] === 'string' && 'status' in entry)
   );
 }
 
 function conditionOf(list: readonly unknown[], type: unknown): Fields | undefined {
-  return list.find((entry): entry is Fields => isFields(entry) && entry['type'] === type);
+  return list.find((entry): entry is Fields => isRecord(entry) && entry['type'] === type);
 }

@@ -1,9 +1,10 @@
 import { hash } from 'node:crypto';
 import type { StatusLists } from '../../config/render-config.js';
 import type { ApiError } from '../client/api-error.js';
+import { isRecord } from '../../util/is-record.js';
 import type { LiveStatus } from './live-statuses.js';
 import { SharedLists } from './shared-lists.js';
-import { type Fields, containsFields, isFields, ownsExactly, withTransitionTimes } from './status-fields.js';
+import { type Fields, containsFields, ownsExactly, withTransitionTimes } from './status-fields.js';
 
 /** Digests of what we wanted and of what the API server stored for it, which may differ by defaults. */
 export interface Written {
@@ -25,7 +26,7 @@ export class StatusUpdate {
   ) {
     const current: unknown = JSON.parse(live.text);
     this.#shared = new SharedLists(lists);
-    this.#current = isFields(current) ? current : {};
+    this.#current = isRecord(current) ? current : {};
     this.#wantedWithTimes = withTransitionTimes(wanted ?? {}, this.#current, timestamp(), lists);
   }
 
@@ -34,7 +35,8 @@ export class StatusUpdate {
     const isRepeated = last !== undefined && last.wanted === this.#wantedDigest;
     if (isRepeated && last.stored === digest(this.live.text)) return false;
     const exclusive = this.#shared.omit(this.#wantedWithTimes);
-    if (!this.#shared.match(this.#wantedWithTimes, this.#current) || !containsFields(this.#current, exclusive)) return true;
+    if (!this.#shared.match(this.#wantedWithTimes, this.#current) || !containsFields(this.#current, exclusive))
+      return true;
     if (last !== undefined && Object.keys(exclusive).length > 0) return !isRepeated;
     return !ownsExactly(this.#shared.omit(JSON.parse(this.live.owned ?? '{}') as Fields, 'f:'), exclusive);
   }
@@ -61,7 +63,7 @@ export class StatusUpdate {
 
   /** Uses the response to the write, since the watch may already show another client's later change. */
   written(answer: unknown): Written {
-    const status = isFields(answer) ? answer['status'] : undefined;
+    const status = isRecord(answer) ? answer['status'] : undefined;
     return { wanted: this.#wantedDigest, stored: digest(JSON.stringify(status ?? {})) };
   }
 

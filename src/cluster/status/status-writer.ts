@@ -176,7 +176,7 @@ export class StatusWriter {
     try {
       const { answer, isContested } = await this.#apply(update, term);
       const restores = this.#record(key, update.written(answer));
-      this.#logged.over('failure');
+      this.#logged.clear('failure');
       if (isContested) this.#wait(key, CONFLICT_PAUSE_MS, 0);
       else if (restores >= IMMEDIATE_RESTORES) this.#backOff(key);
       else this.#waits.delete(key);
@@ -264,7 +264,7 @@ export class StatusWriter {
     const resource = this.#targets.get(ref.alias)?.resource ?? ref.alias;
     const isForbidden = hasStatus(error, 403);
     if (!isLast && !isForbidden) return this.options.log.debug({ object: labelOf(ref), problem }, 'status not written');
-    if (!this.#logged.isNews('failure', isForbidden ? 'forbidden' : problem)) return;
+    if (!this.#logged.isNew('failure', isForbidden ? 'forbidden' : problem)) return;
     const fix = isForbidden ? { fix: `give the service account patch on ${resource}/status` } : {};
     const effect = `its status is unchanged; retrying in ${LONG_RETRY_MS / 60_000} minutes, or when it changes`;
     this.options.log.error({ object: labelOf(ref), problem, effect, ...fix }, 'status not written');

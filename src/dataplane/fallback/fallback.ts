@@ -55,11 +55,6 @@ export class Fallback {
     this.#enqueue({ files: undefined, term });
   }
 
-  /** Resolves when the updates so far have been attempted. */
-  idle(): Promise<void> {
-    return this.#work;
-  }
-
   #enqueue(update: Update): void {
     clearTimeout(this.#retry);
     this.#pending = update;

@@ -22,7 +22,7 @@ export async function resolvedServerState(masterSocket: string, signal: AbortSig
  * kept: a change of either makes a different server. Weights, maintenance flags and check results are replaced by
  * neutral values.
  */
-export function onlyResolvedAddresses(dump: string): string {
+function onlyResolvedAddresses(dump: string): string {
   if (!dump.startsWith(EMPTY_STATE)) throw new Error('unexpected answer to "show servers state"');
   let state = EMPTY_STATE;
   for (const line of dump.split('\n')) {

@@ -45,7 +45,7 @@ export interface PlanHost {
   /** What the instance declared in its last run. */
   declared(owner: string): DeclaredPlan | undefined;
   /** Marks the readers of a `backendKey` or `profileKey` as dirty. */
-  tell(input: string): void;
+  invalidate(input: string): void;
   readonly hasLost: HasLost;
 }
 
@@ -54,7 +54,7 @@ export interface PlannedRender extends ReadableRender {
   readonly backendPlan: Pick<PlanDraft, 'isInForce' | 'backends' | 'profiles'>;
 }
 
-interface Due {
+interface PendingChange {
   readonly group: string;
   readonly before: DeclaredPlan | undefined;
   readonly after: DeclaredPlan | undefined;
@@ -70,7 +70,7 @@ const NOTHING: DeclaredPlan = { backends: [], profiles: [], standalone: [] };
 
 /** A session's private copy of the plan. It collects declarations while instances run, and applies them in `settle`. */
 export class PlanDraft {
-  readonly #due = new Map<string, Due>();
+  readonly #pending = new Map<string, PendingChange>();
   /** The group of each instance that has won or lost a publication. */
   readonly #owners = new Map<string, string>();
   /** The profiles whose declarations or users have changed since they were last found valid. */
@@ -79,7 +79,7 @@ export class PlanDraft {
   readonly #moves = new Map<string, { readonly first: Contribution | undefined; last: Contribution | undefined }>();
   readonly #moved = new Set<string>();
   /** By profile: its text after the last `settle`. */
-  readonly #told = new Map<string, string | undefined>();
+  readonly #lastProfileTexts = new Map<string, string | undefined>();
   #backends: Contributions | undefined;
   #profiles: Contributions | undefined;
   #needs: Contributions | undefined;
@@ -87,14 +87,14 @@ export class PlanDraft {
   readonly #profileTexts: TreeDraft;
 
   /** True until a cold render first settles. The plan has no readers before that, so changes need no tracking. */
-  #isUnseen: boolean;
+  #isUnread: boolean;
 
   constructor(
     private readonly base: BackendPlan,
     isCold: boolean,
     private readonly host: PlanHost,
   ) {
-    this.#isUnseen = isCold;
+    this.#isUnread = isCold;
     this.#backendTexts = new TreeDraft(base.backendTexts);
     this.#profileTexts = new TreeDraft(base.profileTexts);
   }
@@ -107,7 +107,7 @@ export class PlanDraft {
     return (this.#profiles ??= contributionsOver(this.base.profiles));
   }
 
-  get #needers(): Contributions {
+  get #needsDraft(): Contributions {
     return (this.#needs ??= contributionsOver(this.base.needs));
   }
 
@@ -123,7 +123,7 @@ export class PlanDraft {
 
   /** Whether the text of an existing profile has changed in this session. */
   get hasOtherProfiles(): boolean {
-    return [...this.#told].some(([name, text]) => {
+    return [...this.#lastProfileTexts].some(([name, text]) => {
       const before = firstIn(this.base.profiles.entries, name)?.key;
       return before !== undefined && text !== undefined && before !== text;
     });
@@ -136,8 +136,8 @@ export class PlanDraft {
 
   install(group: string, owner: string, before: DeclaredPlan | undefined, after: DeclaredPlan | undefined): void {
     if (before === undefined && after === undefined) return;
-    const held = this.#due.get(owner);
-    this.#due.set(owner, { group, before: held === undefined ? before : held.before, after });
+    const previous = this.#pending.get(owner);
+    this.#pending.set(owner, { group, before: previous === undefined ? before : previous.before, after });
   }
 
   /** Notes a publication's new winner, which can make a `backendWhenAny` backend eligible or ineligible. */
@@ -151,27 +151,27 @@ export class PlanDraft {
    */
   settle(onMoved: (backend: string) => void): readonly DeclarationFault[] {
     for (const [owner, group] of this.#owners) {
-      const declared = this.#due.has(owner) ? undefined : this.host.declared(owner);
+      const declared = this.#pending.has(owner) ? undefined : this.host.declared(owner);
       if (declared !== undefined) this.install(group, owner, declared, declared);
     }
-    for (const [owner, due] of this.#due) this.#replace(owner, due);
+    for (const [owner, due] of this.#pending) this.#replace(owner, due);
     this.#owners.clear();
-    this.#due.clear();
+    this.#pending.clear();
     for (const name of this.#moved) {
-      this.#tellOfMove(name);
+      this.#invalidateBackend(name);
       onMoved(name);
     }
     this.#moved.clear();
     const faults = [...this.#unsettled].sort().flatMap((name) => this.#settleProfile(name));
     // Texts may now resolve their backend references, and a fault may still remove one of those backends.
-    this.#isUnseen = false;
+    this.#isUnread = false;
     return faults;
   }
 
-  #replace(owner: string, { group, before = NOTHING, after = NOTHING }: Due): void {
-    const held = before.backends.filter((backend) => !isConditional(backend) || this.backends.has(backend));
+  #replace(owner: string, { group, before = NOTHING, after = NOTHING }: PendingChange): void {
+    const previous = before.backends.filter((backend) => !isConditional(backend) || this.backends.has(backend));
     const eligible = after.backends.filter((backend) => this.#isEligible(group, owner, backend));
-    for (const change of this.backends.replace(held, eligible)) this.#moveBackend(change);
+    for (const change of this.backends.replace(previous, eligible)) this.#moveBackend(change);
     for (const { cell } of this.profiles.replace(before.profiles, after.profiles)) this.#unsettled.add(cell);
     this.#replaceNeeds(before.standalone, after.standalone);
   }
@@ -185,42 +185,44 @@ export class PlanDraft {
     this.#replaceNeeds(needOf(before), needOf(after));
     const written = after === undefined ? undefined : { text: declaredBackend(after).text, owner: after.owner };
     this.#backendTexts.set(backendHead(name), written);
-    if (this.#isUnseen) return;
+    if (this.#isUnread) return;
     this.#moved.add(name);
     if (!this.#moves.has(name)) this.#moves.set(name, { first: before, last: before });
   }
 
   #replaceNeeds(before: readonly Contribution[], after: readonly Contribution[]): void {
     if (before.length + after.length === 0) return;
-    for (const { cell } of this.#needers.replace(before, after)) this.#unsettled.add(cell);
+    for (const { cell } of this.#needsDraft.replace(before, after)) this.#unsettled.add(cell);
   }
 
-  #tellOfMove(name: string): void {
+  #invalidateBackend(name: string): void {
     const move = this.#moves.get(name);
     const now = this.backends.winner(BACKENDS, name);
     if (move === undefined || sameWinner(move.last, now)) return;
     move.last = now;
-    this.host.tell(backendKey(name));
+    this.host.invalidate(backendKey(name));
   }
 
   #settleProfile(name: string): readonly DeclarationFault[] {
     if (this.profiles.count(name) > 1)
       return conflictFaults(this.profiles, name, this.base.profiles, this.host.hasLost);
     const profile = this.profiles.first(name);
-    const isNeeded = this.#needers.count(name) > 0;
-    this.#tellOfProfile(name, profile);
-    if (profile === undefined && isNeeded) return missingFaults(this, this.#needers.winners(name));
+    const isNeeded = this.#needsDraft.count(name) > 0;
+    this.#invalidateProfile(name, profile);
+    if (profile === undefined && isNeeded) return missingFaults(this, this.#needsDraft.winners(name));
     const written = profile !== undefined && isNeeded ? { text: profile.key, owner: profile.owner } : undefined;
     this.#profileTexts.set(profileHead(name), written);
     this.#unsettled.delete(name);
     return [];
   }
 
-  #tellOfProfile(name: string, now: Contribution | undefined): void {
-    if (this.#isUnseen) return;
-    const last = this.#told.has(name) ? this.#told.get(name) : firstIn(this.base.profiles.entries, name)?.key;
-    this.#told.set(name, now?.key);
-    if (last !== now?.key) this.host.tell(profileKey(name));
+  #invalidateProfile(name: string, now: Contribution | undefined): void {
+    if (this.#isUnread) return;
+    const last = this.#lastProfileTexts.has(name)
+      ? this.#lastProfileTexts.get(name)
+      : firstIn(this.base.profiles.entries, name)?.key;
+    this.#lastProfileTexts.set(name, now?.key);
+    if (last !== now?.key) this.host.invalidate(profileKey(name));
   }
 
   toPlan(): BackendPlan {

@@ -39,8 +39,8 @@ class ContributionDraft implements Contributions {
 
   winner(cell: string, key: string): Contribution | undefined {
     const place = cell + SEPARATOR + key;
-    const held = this.#winners.get(place);
-    if (held !== undefined || this.#winners.has(place)) return held;
+    const cached = this.#winners.get(place);
+    if (cached !== undefined || this.#winners.has(place)) return cached;
     const found = winnerIn(this.#entries, cell, key);
     this.#winners.set(place, found);
     return found;

@@ -21,7 +21,7 @@ export class Contribution {
     /** A deep-frozen canonical JSON value, or the text of a unique line. */
     readonly value: unknown,
     /** The text to compare, if the value is not plain JSON. */
-    private readonly given?: string,
+    private readonly comparedText?: string,
   ) {}
 
   /** The input key for reading it. It is cached, so that all readers share one string. */
@@ -30,17 +30,17 @@ export class Contribution {
   }
 
   /** Whether it equals these arguments. If so, the budget is charged as if the value had been copied. */
-  isMadeOf(cell: string, key: string, rank: string, value: unknown, budget: JsonBudget): boolean {
+  equalsCall(cell: string, key: string, rank: string, value: unknown, budget: JsonBudget): boolean {
     return this.cell === cell && this.key === key && this.rank === rank && makesJson(value, this.value, budget);
   }
 
   /** The text, or canonical JSON of the value. */
   get text(): string {
-    return this.given ?? JSON.stringify(this.value);
+    return this.comparedText ?? JSON.stringify(this.value);
   }
 
-  says(other: Contribution): boolean {
-    const isPlain = this.given === undefined && other.given === undefined;
+  hasSameValue(other: Contribution): boolean {
+    const isPlain = this.comparedText === undefined && other.comparedText === undefined;
     return isPlain ? sameJson(this.value, other.value) : this.text === other.text;
   }
 }
@@ -51,7 +51,7 @@ export function sameContribution(a: Contribution, b: Contribution): boolean {
 
 /** Whether both have the same value, or both are undefined. */
 export function sameText(a: Contribution | undefined, b: Contribution | undefined): boolean {
-  return a === b || (a !== undefined && b !== undefined && a.says(b));
+  return a === b || (a !== undefined && b !== undefined && a.hasSameValue(b));
 }
 
 /** Whether the owner, the value and the presence of a rank are all unchanged. */

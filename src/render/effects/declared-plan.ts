@@ -110,7 +110,7 @@ function fieldsOf<F extends string>(call: string, record: unknown, fields: reado
   if (unknown !== undefined)
     throw new TemplateFault(`${call}() has no field ${shown(unknown)}, only ${fields.join(' and ')}`);
   const named = fields.map((field, at) => {
-    const value = (record as Readonly<Record<string, unknown>>)[field] ?? '';
+    const value: unknown = (record as Readonly<Record<string, unknown>>)[field] ?? '';
     if (at > 0 && value === '') return [field, ''];
     if (typeof value === 'string' && SECTION_NAME.test(value)) return [field, value];
     throw new TemplateFault(

@@ -62,7 +62,7 @@ export function effectNews(
   const note = (key: string, was: InstanceResult | undefined, is: InstanceResult | undefined): void => {
     const ref = refOf(key);
     if (was?.status !== is?.status) objects.set(objectPrefix(ref), ref);
-    for (const event of eventsAdded(was, is)) events.push({ ...ref, ...identified(uidOf(ref)), ...event });
+    for (const event of eventsAdded(was, is)) events.push({ ...ref, ...uidField(uidOf(ref)), ...event });
   };
   compareTrees<string, InstanceResult, never>(
     old,
@@ -81,7 +81,7 @@ function statusNews(ref: ObjectRef, was: string | undefined, is: string | undefi
   return was === is ? [] : [{ ...ref, patch: is }];
 }
 
-function identified(uid: string | undefined): { readonly uid?: string } {
+function uidField(uid: string | undefined): { readonly uid?: string } {
   return uid === undefined ? {} : { uid };
 }
 

@@ -115,17 +115,17 @@ export class FreshContributions implements Contributions {
     // Search from the end, because a cold render inserts in canonical order.
     const place = entryKey(contribution);
     contenders.splice(contenders.findLastIndex((other) => entryKey(other) < place) + 1, 0, contribution);
-    this.#settle(cell, key, contenders);
+    this.#setContenders(cell, key, contenders);
     const [winner = contribution] = contenders;
     return winner;
   }
 
   #remove({ cell, key, owner, call }: Contribution): void {
     const left = this.contenders(cell, key).filter((held) => held.owner !== owner || held.call !== call);
-    this.#settle(cell, key, left);
+    this.#setContenders(cell, key, left);
   }
 
-  #settle(cell: string, key: string, contenders: Contenders): void {
+  #setContenders(cell: string, key: string, contenders: Contenders): void {
     const [winner] = contenders;
     if (winner === undefined) this.#cells.get(cell)?.delete(key);
     else this.#cells.get(cell)?.set(key, winner);
@@ -136,18 +136,18 @@ export class FreshContributions implements Contributions {
 
   /** The index is built lazily, so `replace` must not be called afterwards. */
   toIndex(): ContributionIndex {
-    const made = once(() => this.#made());
+    const built = once(() => this.#buildIndex());
     return {
       get entries() {
-        return made().entries;
+        return built().entries;
       },
       get counts() {
-        return made().counts;
+        return built().counts;
       },
     };
   }
 
-  #made(): ContributionIndex {
+  #buildIndex(): ContributionIndex {
     const entries = emptyTree<Contribution>();
     const counts = new Map<string, number>();
     for (const [cell, keys] of sortedEntries(this.#cells)) {

@@ -43,16 +43,16 @@ export class GroupDrafts {
 
   /** Creates the group's draft on first use. */
   draft(group: string): GroupDraft {
-    const held = this.#drafts.get(group);
-    if (held !== undefined) return held;
+    const existing = this.#drafts.get(group);
+    if (existing !== undefined) return existing;
     const draft = new GroupDraft(this.#base(group), this.isInForce);
     this.#drafts.set(group, draft);
     return draft;
   }
 
   /** The rank conflicts in the selected groups. */
-  rankFaults(isMeant: (group: string) => boolean, hasLost: HasLost): readonly DeclarationFault[] {
-    return [...this.#drafts].flatMap(([group, draft]) => (isMeant(group) ? draft.rankFaults(group, hasLost) : []));
+  rankFaults(isSelected: (group: string) => boolean, hasLost: HasLost): readonly DeclarationFault[] {
+    return [...this.#drafts].flatMap(([group, draft]) => (isSelected(group) ? draft.rankFaults(group, hasLost) : []));
   }
 
   /** Rewrites the chunks that refer to a backend whose winner has changed. */

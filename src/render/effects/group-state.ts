@@ -1,6 +1,6 @@
 import type { IsInForce } from '../../template/backend-name.js';
 import type { ChunkTree } from '../output/chunk-tree.js';
-import { type Mention, type Mentions, mentionsOf, moveMentions, NO_MENTIONS } from './mentions.js';
+import { type Mention, type Mentions, mentionsOf, updateMentions, NO_MENTIONS } from './mentions.js';
 import { TreeDraft, type Written } from '../output/tree-draft.js';
 import { type Contributions, type ContributionIndex, emptyIndex, type WinnerChange } from './contribution-index.js';
 import { contributionsOver } from './contribution-draft.js';
@@ -79,14 +79,14 @@ export class GroupDraft {
     for (const change of this.#uniqueDraft.replace(before.uniques, after.uniques)) {
       const { cell, key, after: winner } = change;
       const written = winner === undefined ? undefined : { text: String(winner.value), owner: winner.owner };
-      this.#write('uniqueTexts', cell + SEPARATOR + key, String(change.before?.value ?? ''), written);
+      this.#write('uniqueTexts', cell + SEPARATOR + key, (change.before?.value ?? '') as string, written);
     }
   }
 
   #write(tree: Mention['tree'], key: string, before: string, after: Written | undefined): void {
     this.#draftOf(tree).set(key, after);
     if (this.isInForce !== undefined)
-      moveMentions(() => (this.#mentions ??= this.base.mentions.clone()), { tree, key }, before, after);
+      updateMentions(() => (this.#mentions ??= this.base.mentions.clone()), { tree, key }, before, after);
   }
 
   #draftOf(tree: Mention['tree']): TreeDraft {

@@ -18,7 +18,7 @@ export function mentionsOf(mentions: Mentions, backend: string): readonly Mentio
 }
 
 /** Updates the index for a replaced chunk. `own` returns the session's private copy, and is called only if needed. */
-export function moveMentions(
+export function updateMentions(
   own: () => Mentions,
   { tree, key }: Pick<Mention, 'tree' | 'key'>,
   before: string,

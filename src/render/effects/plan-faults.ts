@@ -31,18 +31,20 @@ export function conflictFaults(
   hasLost: HasLost,
 ): readonly DeclarationFault[] {
   const input = profileKey(name);
-  const ways = profiles.winners(name);
-  const held = firstIn(before.entries, name)?.key;
-  const standing = ways.filter(({ key }) => profiles.contenders(name, key).some(({ owner }) => !hasLost(owner, input)));
-  const kept = ways.find(({ key }) => key === held) ?? earliest(standing) ?? earliest(ways);
-  const others = ways.filter((way) => way !== kept).flatMap(({ key }) => profiles.contenders(name, key));
+  const variants = profiles.winners(name);
+  const previous = firstIn(before.entries, name)?.key;
+  const eligible = variants.filter(({ key }) =>
+    profiles.contenders(name, key).some(({ owner }) => !hasLost(owner, input)),
+  );
+  const kept = variants.find(({ key }) => key === previous) ?? earliest(eligible) ?? earliest(variants);
+  const others = variants.filter((variant) => variant !== kept).flatMap(({ key }) => profiles.contenders(name, key));
   const reason = `declares the profile ${name} differently from ${labelOf(kept)}; make the settings equal, or use different names`;
   const given = { section: profileHead(name) };
   return others.map(({ owner }) => ({ owner, input, given, reason }));
 }
 
-function earliest(ways: readonly Contribution[]): Contribution | undefined {
-  return [...ways].sort((a, b) => (a.owner < b.owner ? -1 : 1))[0];
+function earliest(variants: readonly Contribution[]): Contribution | undefined {
+  return [...variants].sort((a, b) => (a.owner < b.owner ? -1 : 1))[0];
 }
 
 /**
@@ -55,8 +57,8 @@ export function missingFaults(
 ): readonly DeclarationFault[] {
   return needs.flatMap(({ key: name }) => {
     const contenders = backends.contenders(BACKENDS, name);
-    const sound = contenders.findIndex((backend) => isSound(backend, profiles));
-    return contenders.slice(0, sound < 0 ? undefined : sound).map((backend) => {
+    const firstValid = contenders.findIndex((backend) => hasProfile(backend, profiles));
+    return contenders.slice(0, firstValid < 0 ? undefined : firstValid).map((backend) => {
       const { profile } = declaredBackend(backend);
       const reason = `backend ${name} takes its settings from the profile ${profile}, which nothing declares`;
       return { owner: backend.owner, input: profileKey(profile), given: { section: backendHead(name) }, reason };
@@ -64,7 +66,7 @@ export function missingFaults(
   });
 }
 
-function isSound(backend: Contribution, profiles: Contributions): boolean {
+function hasProfile(backend: Contribution, profiles: Contributions): boolean {
   const { profile } = declaredBackend(backend);
   return profile === '' || profiles.count(profile) > 0;
 }

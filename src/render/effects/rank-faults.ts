@@ -19,19 +19,21 @@ export function rankFaults(
     .flatMap(([place, { cell, key }]) => {
       const input = rankingKey(group, cell, key);
       const all = publications.contenders(cell, key);
-      const standing = winnerIn(before.entries, cell, key) ?? all.find(({ owner }) => !hasLost(owner, input));
-      const isKept = isRanked(standing) ?? true;
-      const [kept] = all.filter((one) => isRanked(one) === isKept);
-      const others = all.filter((one) => isRanked(one) !== isKept);
+      const incumbent = winnerIn(before.entries, cell, key) ?? all.find(({ owner }) => !hasLost(owner, input));
+      const keepsRanked = isRanked(incumbent) ?? true;
+      const [kept] = all.filter((one) => isRanked(one) === keepsRanked);
+      const others = all.filter((one) => isRanked(one) !== keepsRanked);
       if (kept === undefined || others.length === 0) {
         publications.mixed.delete(place);
         return [];
       }
       // Blame the instances that use both forms first. Without them, the conflict may be gone.
-      const torn = others.filter(({ owner }) => all.some((one) => one.owner === owner && isRanked(one) === isKept));
-      return (torn.length > 0 ? torn : others).map((one) => ({
+      const inconsistent = others.filter(({ owner }) =>
+        all.some((one) => one.owner === owner && isRanked(one) === keepsRanked),
+      );
+      return (inconsistent.length > 0 ? inconsistent : others).map((one) => ({
         ...{ owner: one.owner, input, given: { publication: one.call } },
-        reason: reasonOf(one, torn.length > 0 ? one : kept),
+        reason: reasonOf(one, inconsistent.length > 0 ? one : kept),
       }));
     });
 }

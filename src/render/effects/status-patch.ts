@@ -2,6 +2,7 @@ import { refuseDeepNesting } from '../../store/canonical.js';
 import { JsonTooLarge, jsonValue } from '../../store/json-value.js';
 import { shown, TemplateFault } from '../../template/faults.js';
 import { STATUS_VARIANTS } from '../protocol/status.js';
+import { isRecord } from '../../util/is-record.js';
 
 /** For all variants together. The largest status of a Gateway needs about half of it, and one variant has to fit in etcd. */
 const MAX_CHARACTERS = 1_048_576;
@@ -33,8 +34,4 @@ function detached(value: unknown): unknown {
       throw new TemplateFault('status() got a value that contains itself, or is too deep');
     throw new TemplateFault(`status(): ${error instanceof Error ? error.message : 'no JSON'}`);
   }
-}
-
-function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

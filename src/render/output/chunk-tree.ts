@@ -4,7 +4,7 @@ import { hash, randomBytes } from 'node:crypto';
 const HASHED_TOGETHER = 8;
 
 /** Keys every hash, so that a tenant cannot search for chunks with a colliding sum. */
-const SECRET = randomBytes(32).toString('hex');
+const HASH_KEY = randomBytes(32).toString('hex');
 
 /**
  * A persistent AVL tree of text chunks, ordered by key, with subtree totals in each node. Replacing a chunk copies only
@@ -139,7 +139,7 @@ function leftmost(tree: ChunkNode): ChunkNode {
 const HASH_BITS = 128;
 
 function hashed(source: string): bigint {
-  return BigInt(`0x${hash('sha256', SECRET + source).slice(0, HASH_BITS / 4)}`);
+  return BigInt(`0x${hash('sha256', HASH_KEY + source).slice(0, HASH_BITS / 4)}`);
 }
 
 function sumOf(tree: ChunkTree): bigint {

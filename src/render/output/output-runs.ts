@@ -16,7 +16,7 @@ export class OutputRuns {
   }
 
   /** The last run of an output's template, if none of its inputs has changed. */
-  held(output: string): OutputRun | undefined {
+  reusable(output: string): OutputRun | undefined {
     const own = this.#own.get(output);
     if (own !== undefined) return own;
     const run = this.base.get(output);
@@ -31,8 +31,8 @@ export class OutputRuns {
   all(): ReadonlyMap<string, OutputRun> {
     const runs = new Map(this.#own);
     for (const output of this.base.keys()) {
-      const held = runs.has(output) ? undefined : this.held(output);
-      if (held !== undefined) runs.set(output, held);
+      const reusable = runs.has(output) ? undefined : this.reusable(output);
+      if (reusable !== undefined) runs.set(output, reusable);
     }
     return runs;
   }

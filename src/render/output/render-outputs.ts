@@ -56,7 +56,7 @@ function renderOutput(session: OutputSession, spec: OutputSpec, mounted: Set<str
     session.demand.ask(content.group);
     return { kind: 'directory', spec, files: session.fileTree(name) };
   }
-  const run = heldRun(session, name) ?? runTemplate(session, spec, content.template);
+  const run = reusableRun(session, name) ?? runTemplate(session, spec, content.template);
   session.outputRuns.keep(name, run);
   return { kind: 'file', spec, pieces: run.parts.flatMap((part) => piecesOf(session, part, mounted)) };
 }
@@ -65,11 +65,11 @@ function renderOutput(session: OutputSession, spec: OutputSpec, mounted: Set<str
  * The previous run, if it is still valid. Its demand-driven groups are updated in the order in which it read them,
  * stopping at the first that invalidates it.
  */
-function heldRun(session: OutputSession, output: string): OutputRun | undefined {
-  const run = session.outputRuns.held(output);
+function reusableRun(session: OutputSession, output: string): OutputRun | undefined {
+  const run = session.outputRuns.reusable(output);
   for (const group of run?.asked ?? []) {
     session.demand.ask(group);
-    if (session.outputRuns.held(output) === undefined) return undefined;
+    if (session.outputRuns.reusable(output) === undefined) return undefined;
   }
   return run;
 }
@@ -136,7 +136,7 @@ function piecesOf(
   part: OutputRun['parts'][number],
   mounted: Set<string>,
 ): readonly OutputPiece[] {
-  if (part.kind === 'text') return namedPiece(session, part);
+  if (part.kind === 'text') return resolvedPiece(session, part);
   mounted.add(part.group);
   const { profiles, backends } = session.backendPlan.trees;
   if (part.group === planMount('profiles')) return mountedPieces(profiles);
@@ -152,7 +152,7 @@ function mountedPieces(...trees: readonly ChunkTree[]): readonly OutputPiece[] {
 }
 
 /** Resolves the text's backend references against the current plan, without running its template again. */
-function namedPiece({ backendPlan }: OutputSession, piece: TextPiece): readonly TextPiece[] {
+function resolvedPiece({ backendPlan }: OutputSession, piece: TextPiece): readonly TextPiece[] {
   const text = withBackendNames(piece.text, backendPlan.isInForce);
   if (text === piece.text) return [piece];
   return text === '' ? [] : [textPiece(text)];

@@ -35,8 +35,8 @@ function eachNode(tree: ChunkTree, see: (node: ChunkNode) => void): void {
 }
 
 function documentsOf(node: ChunkNode, allowed: ApplySettings): readonly ResourceDocument[] {
-  const held = parsed.get(node);
-  if (held !== undefined) return held;
+  const cached = parsed.get(node);
+  if (cached !== undefined) return cached;
   const documents = readDocuments(node.text, allowed);
   parsed.set(node, documents);
   return documents;

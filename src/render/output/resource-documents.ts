@@ -3,6 +3,7 @@ import type { ApplySettings } from '../../config/render-config.js';
 import { JsonTooLarge, jsonValue } from '../../store/json-value.js';
 import { shown } from '../../template/faults.js';
 import type { ResourceDocument } from '../protocol/outputs.js';
+import { isRecord } from '../../util/is-record.js';
 
 /** A document that cannot be applied. `line` counts from 0. */
 export class ResourceFault extends Error {
@@ -83,7 +84,7 @@ const TOO_LARGE = 'the object takes more than 1.5 MiB as JSON, which the API ser
 type Fields = Readonly<Record<string, unknown>>;
 
 /** Why the API server would reject the object for its size, if it would. */
-function excess(value: Fields, text: string): string | undefined {
+function sizeProblem(value: Fields, text: string): string | undefined {
   const bytes = Buffer.byteLength(text);
   // The values cannot be larger than the JSON that contains them.
   if (bytes <= MAX_VALUES) return undefined;
@@ -129,8 +130,8 @@ function documentOf(part: Part, value: unknown, allowed: ApplySettings): Resourc
   if (namespace !== undefined && (typeof namespace !== 'string' || !allowed.namespaces.includes(namespace)))
     return refuse('namespace', `the namespace ${shownValue(namespace)} is not among spec.apply.namespaces`, namespace);
   const text = JSON.stringify(value);
-  const tooMuch = excess(value, text);
-  if (tooMuch !== undefined) throw new ResourceFault(part.firstLine, tooMuch);
+  const problem = sizeProblem(value, text);
+  if (problem !== undefined) throw new ResourceFault(part.firstLine, problem);
   return { apiVersion, kind, resource: known.resource, namespace, name, text };
 }
 
@@ -169,10 +170,6 @@ function refuseName(name: string, refuse: (field: string, reason: string, of?: u
   if (!NAME.test(name))
     refuse('name', `${shown(name)} is not a valid name of lowercase letters, digits, "-" and "."`, name);
   if (/^rendergate(-|$)/.test(name)) refuse('name', `names such as ${shown(name)} are reserved for rendergate`, name);
-}
-
-function isRecord(value: unknown): value is Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 function shownValue(value: unknown): string {

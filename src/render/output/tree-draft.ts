@@ -10,7 +10,7 @@ export interface Written {
 export class TreeDraft {
   #tree: ChunkTree;
   /** The fast path of a cold render: the chunks of an empty tree, as long as they arrive in key order. */
-  #first: Chunk[] = [];
+  #sorted: Chunk[] = [];
   readonly #waiting = new Map<string, Written | undefined>();
 
   constructor(
@@ -23,40 +23,40 @@ export class TreeDraft {
 
   /** Replaces the chunk of this key, or removes it. */
   set(key: string, chunk: Written | undefined): void {
-    if (chunk !== undefined && this.#isNext(key)) this.#first.push({ key, text: chunk.text, owner: chunk.owner });
+    if (chunk !== undefined && this.#isNext(key)) this.#sorted.push({ key, text: chunk.text, owner: chunk.owner });
     else this.#waiting.set(key, chunk);
   }
 
   #isNext(key: string): boolean {
     if (this.#tree !== undefined || this.#waiting.size > 0) return false;
-    const last = this.#first.at(-1);
+    const last = this.#sorted.at(-1);
     return last === undefined || last.key < key;
   }
 
   get tree(): ChunkTree {
-    if (this.#first.length + this.#waiting.size === 0) return this.#tree;
+    if (this.#sorted.length + this.#waiting.size === 0) return this.#tree;
     if (this.#tree === undefined) this.#tree = this.#builtTree();
-    else for (const [key, chunk] of this.#waiting) this.#tree = written(this.#tree, key, this.#named(chunk));
-    this.#first = [];
+    else for (const [key, chunk] of this.#waiting) this.#tree = written(this.#tree, key, this.#resolved(chunk));
+    this.#sorted = [];
     this.#waiting.clear();
     return this.#tree;
   }
 
   #builtTree(): ChunkTree {
-    if (this.#waiting.size === 0 && this.isInForce === undefined) return treeOf(this.#first);
-    if (this.#waiting.size === 0) return treeOf(this.#first.flatMap((chunk) => this.#chunk(chunk.key, chunk)));
-    const all = new Map<string, Written | undefined>(this.#first.map((chunk) => [chunk.key, chunk]));
+    if (this.#waiting.size === 0 && this.isInForce === undefined) return treeOf(this.#sorted);
+    if (this.#waiting.size === 0) return treeOf(this.#sorted.flatMap((chunk) => this.#chunk(chunk.key, chunk)));
+    const all = new Map<string, Written | undefined>(this.#sorted.map((chunk) => [chunk.key, chunk]));
     for (const [key, chunk] of this.#waiting) all.set(key, chunk);
     const chunks = [...all].flatMap(([key, chunk]) => this.#chunk(key, chunk));
     return treeOf(chunks.sort((a, b) => (a.key < b.key ? -1 : 1)));
   }
 
   #chunk(key: string, written: Written | undefined): readonly Chunk[] {
-    const chunk = this.#named(written);
+    const chunk = this.#resolved(written);
     return chunk === undefined ? [] : [{ key, text: chunk.text, owner: chunk.owner }];
   }
 
-  #named(chunk: Written | undefined): Written | undefined {
+  #resolved(chunk: Written | undefined): Written | undefined {
     if (chunk === undefined || this.isInForce === undefined) return chunk;
     const text = withBackendNames(chunk.text, this.isInForce);
     return text === '' ? undefined : { text, owner: chunk.owner };

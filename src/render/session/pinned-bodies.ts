@@ -13,7 +13,7 @@ type Suspend = (needs: readonly Need[]) => never;
  */
 export class PinnedBodies {
   readonly #read = new Map<StoredObject, StoredObject>();
-  readonly #asked = new Map<string, { readonly alias: string; readonly reference: StoredObject }>();
+  readonly #requested = new Map<string, { readonly alias: string; readonly reference: StoredObject }>();
 
   constructor(
     private readonly aliases: ReadonlySet<string>,
@@ -21,19 +21,19 @@ export class PinnedBodies {
   ) {}
 
   /** Replaces references with bodies. Suspends once for all that are missing. */
-  whole(alias: string, objects: readonly StoredObject[], suspend: Suspend): readonly StoredObject[] {
+  withBodies(alias: string, objects: readonly StoredObject[], suspend: Suspend): readonly StoredObject[] {
     if (!this.aliases.has(alias)) return objects;
     const needs: Need[] = [];
-    const whole = objects.map((object) => {
+    const withBodies = objects.map((object) => {
       const { namespace, name } = identityOf(object);
       const key = findKey(alias, namespace, name);
       const body = this.#bodyOf(key, object);
       if (body !== undefined) return body;
-      this.#asked.set(key, { alias, reference: object });
+      this.#requested.set(key, { alias, reference: object });
       needs.push({ kind: 'object', key, alias, namespace, name });
       return object;
     });
-    return needs.length > 0 ? suspend(needs) : Object.freeze(whole);
+    return needs.length > 0 ? suspend(needs) : Object.freeze(withBodies);
   }
 
   /** An object under review, or the accepted revision of a quarantined one, is already a body. */
@@ -48,13 +48,13 @@ export class PinnedBodies {
    * Edits for the objects that had changed or were deleted by the time their bodies were fetched. The session applies
    * them, so that a reference and its body always have the same version.
    */
-  takeMoved(): readonly { readonly alias: string; readonly edit: ObjectEdit }[] {
-    const moved = [...this.#asked].flatMap(([key, { alias, reference }]) => {
+  takeChanged(): readonly { readonly alias: string; readonly edit: ObjectEdit }[] {
+    const changed = [...this.#requested].flatMap(([key, { alias, reference }]) => {
       const newest = this.cache.newest(key);
       if (newest === undefined || isOlder(newest.reference, reference)) return [];
       return [{ alias, edit: { ...identityOf(reference), object: newest.reference } }];
     });
-    this.#asked.clear();
-    return moved;
+    this.#requested.clear();
+    return changed;
   }
 }

@@ -32,7 +32,7 @@ export class PinnedSnapshots {
     if (this.isDerivable(alias)) this.all.set(rawAlias(alias), snapshot);
   }
 
-  moveView(view: ObjectSnapshot): void {
+  setView(view: ObjectSnapshot): void {
     this.all.set(view.alias, view);
   }
 

@@ -1,19 +1,18 @@
 import type { RenderConfig } from '../../config/render-config.js';
-import { type GraphPolicy, type Reader, GraphSession } from '../../graph/session.js';
+import type { GraphSession } from '../../graph/session.js';
 import type { ObjectEdit, StoreChange } from '../../store/object-store.js';
 import type { HttpContent } from '../../store/http-store.js';
 import type { ObjectSnapshot } from '../../store/snapshot.js';
-import { Activation, type ActivationHost, sameSignature } from '../stages/activation.js';
+import { Activation, type ActivationHost } from '../stages/activation.js';
 import type { PlanDraft } from '../effects/backend-plan.js';
 import { Bindings, type BindingsHost } from '../stages/bindings.js';
-import { BindingRows } from '../stages/binding-rows.js';
 import type { ChunkTree } from '../output/chunk-tree.js';
 import type { Contribution } from '../effects/contribution.js';
 import { Demand } from '../stages/demand.js';
 import { DerivedViews, type ViewsHost } from '../stages/derived-views.js';
-import { type InstanceResult, sameResult } from '../stages/instance-result.js';
+import type { InstanceResult } from '../stages/instance-result.js';
 import { InstanceRunner } from '../stages/instance-runner.js';
-import { CONTEXT_KEY, instanceKey, isInstanceKey, isSignatureKey, parseInstanceKey } from '../protocol/keys.js';
+import { CONTEXT_KEY, instanceKey, parseInstanceKey } from '../protocol/keys.js';
 import type { Outputs } from '../output/output-tree.js';
 import { OutputRuns } from '../output/output-runs.js';
 import { PendingInstances } from '../stages/pending-instances.js';
@@ -40,6 +39,7 @@ import { RenderFailure } from '../stages/template-fault.js';
 import { placeOfGiven } from '../output/tracer.js';
 import type { GroupWinnerChange } from './selection-invalidation.js';
 import { SessionResults } from './session-results.js';
+import { openStageGraph } from './stage-graph.js';
 
 /**
  * One render's private changes on top of a committed state (decision 0023, "Render transaction"). `applyEdits` takes
@@ -62,7 +62,7 @@ export class RenderSession {
   readonly #activation: Activation;
   #context: RenderConfig['extraContext'];
   /** Whether an instance may have read a binding or a derived view in this session. */
-  #isViewed = false;
+  #hasViewReaders = false;
 
   constructor(
     readonly context: RenderContext,
@@ -99,15 +99,15 @@ export class RenderSession {
       templates: this.context.host,
       context: () => this.#context,
       graph: () => this.graph,
-      tell: (input) => this.#tell(input),
-      awaitInstance: (key) => this.#pending.await(key),
-      awaitNew: (component, subject) => this.#pending.awaitNew(component, subject),
+      invalidate: (input) => this.#invalidate(input),
+      enqueueInstance: (key) => this.#pending.enqueue(key),
+      enqueueNew: (component, subject) => this.#pending.enqueueNew(component, subject),
       retireInstance: (key) => this.#retire(key),
       snapshot: (alias) => this.snapshot(alias),
       objects: (alias) => this.#snapshots.objects(alias),
       regate: (alias) => [...this.#snapshots.objects(alias)].forEach((ref) => this.#activation.regate(Subject.of(ref))),
       derived: (ref) => this.#ownerResult(ref)?.derived,
-      moveView: (view) => this.#snapshots.moveView(view),
+      setView: (view) => this.#snapshots.setView(view),
       gated: (alias) => this.#bindings.gated(alias),
       readGates: (alias, reader) => this.#bindings.readGates(alias, reader),
     };
@@ -115,30 +115,8 @@ export class RenderSession {
 
   /** Created on first use. Reading committed results needs no graph, and the base's graph may not be built yet. */
   get graph(): GraphSession {
-    return (this.#graph ??= new GraphSession(this.base.generation, this.#policy(), (key) => this.#marked(key)));
-  }
-
-  #marked(key: string): void {
-    if (isInstanceKey(key)) this.#pending.await(key);
-    else if (isSignatureKey(key)) this.#activation.mark(key);
-    else this.#bindings.mark(key);
-  }
-
-  #policy(): GraphPolicy {
-    return {
-      inputsOnly: true,
-      compute: (key, reader, before) => this.#compute(key, reader, before),
-      equal: (left, right) => {
-        if (Array.isArray(left)) return sameSignature(left as readonly string[], right as readonly string[]);
-        if (left instanceof BindingRows) return left.text === (right as BindingRows).text;
-        return sameResult(left as InstanceResult, right as InstanceResult);
-      },
-    };
-  }
-
-  #compute(key: string, reader: Reader, before: unknown): unknown {
-    if (isInstanceKey(key)) return this.#runner.compute(key, reader, before as InstanceResult | undefined);
-    return isSignatureKey(key) ? this.#activation.compute(key, reader) : this.#bindings.compute(key, reader);
+    this.#graph ??= openStageGraph(this.base.generation, this.#runner, this.#pending, this.#activation, this.#bindings);
+    return this.#graph;
   }
 
   snapshot(alias: string): ObjectSnapshot {
@@ -270,7 +248,7 @@ export class RenderSession {
     if (!plan.bySource.has(alias)) return;
     const subjects = Subject.allOf(snapshot);
     for (const subject of subjects) this.#activation.markObject(subject);
-    for (const { name } of this.#bindings.always(alias)) this.#pending.awaitAllNew(name, alias, subjects);
+    for (const { name } of this.#bindings.always(alias)) this.#pending.enqueueAllNew(name, alias, subjects);
   }
 
   #followSource(change: StoreChange): void {
@@ -281,7 +259,7 @@ export class RenderSession {
     for (const component of this.#bindings.always(source)) {
       const key = instanceKey({ component: component.name, source, namespace, name });
       if (change.after === undefined) this.#retire(key);
-      else this.#pending.await(key);
+      else this.#pending.enqueue(key);
     }
   }
 
@@ -297,20 +275,20 @@ export class RenderSession {
   /**
    * Brings all pending instances up to date. Throws:
    * - RenderFailure, with every fault of the first wave that has any. The session can continue once the cause is
-   * removed.
+   *   removed.
    * - RenderStopped, if it is cancelled or out of heap.
    * - RenderSuspended, if a wave needs data from the main thread. The next call resumes that wave. Later waves wait,
-   * because they may read what it publishes.
+   *   because they may read what it publishes.
    */
   run(): void {
     this.context.progress.stage('instances');
     const { owners } = this.#pending;
-    for (const { alias, edit } of this.bodies?.takeMoved() ?? []) this.applyEdits(alias, [edit]);
+    for (const { alias, edit } of this.bodies?.takeChanged() ?? []) this.applyEdits(alias, [edit]);
     this.demand.begin();
     this.#bindings.settle();
     if (owners.size > 0) this.#runner.run(owners, this.#install);
     this.#views.settle();
-    this.#isViewed = true;
+    this.#hasViewReaders = true;
     this.#activation.settle();
     for (let number = 0; number < this.context.plan.steadyWaves; number++) this.#runWave(number);
     this.#refuse(this.#results.settlePlan());
@@ -340,9 +318,7 @@ export class RenderSession {
     );
   }
 
-  /**
-   * Like `run`, for callers that do not render outputs. It also updates the demand-driven groups that the base needed.
-   */
+  /** `run` for callers that render no outputs. It also updates the demand-driven groups that the base needed. */
   runWithoutOutputs(): void {
     this.run();
     this.demand.askAgain();
@@ -376,8 +352,8 @@ export class RenderSession {
   }
 
   /** In a cold render, bindings and views have no readers until both are settled. */
-  #tell(input: string): void {
-    if (this.#isViewed || this.base.generation.number > 0) this.#results.tell(input);
+  #invalidate(input: string): void {
+    if (this.#hasViewReaders || this.base.generation.number > 0) this.#results.invalidate(input);
   }
 
   #touch(key: string): void {

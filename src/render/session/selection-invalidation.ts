@@ -3,6 +3,7 @@ import type { WinnerChange } from '../effects/contribution-index.js';
 import { countKey, rankingKey, selectKey, selectValuesKey } from '../protocol/keys.js';
 
 export type GroupWinnerChange = WinnerChange & { readonly group: string };
+type PreviousWinner = Omit<GroupWinnerChange, 'after'>;
 
 export interface InvalidationHost {
   winner(group: string, cell: string, key: string): Contribution | undefined;
@@ -16,14 +17,14 @@ export interface InvalidationHost {
 export class SelectionInvalidation {
   readonly winnerChanges: GroupWinnerChange[] = [];
   /** By wave: the keys whose winner has changed, each with the winner that later waves last saw. */
-  readonly #unsettled: Map<string, Omit<GroupWinnerChange, 'after'>>[];
+  readonly #unsettled: Map<string, PreviousWinner>[];
   #changed = new Set<string>();
 
   constructor(
     waves: number,
     private readonly host: InvalidationHost,
   ) {
-    this.#unsettled = Array.from({ length: waves }, () => new Map());
+    this.#unsettled = Array.from({ length: waves }, () => new Map<string, PreviousWinner>());
   }
 
   note(wave: number, group: string, { cell, key, before }: WinnerChange): void {
@@ -38,12 +39,12 @@ export class SelectionInvalidation {
       const counted = countKey(group, cell);
       counts.set(counted, (counts.get(counted) ?? 0) + Number(after !== undefined) - Number(before !== undefined));
       if (!sameWinner(before, after)) this.winnerChanges.push({ group, cell, key, before, after });
-      if (isRanked(before) !== isRanked(after)) this.tell(rankingKey(group, cell, key));
+      if (isRanked(before) !== isRanked(after)) this.invalidate(rankingKey(group, cell, key));
       if (sameText(before, after)) continue;
-      this.tell(selectKey(group, cell, key));
-      this.tell(selectValuesKey(group, cell));
+      this.invalidate(selectKey(group, cell, key));
+      this.invalidate(selectValuesKey(group, cell));
     }
-    for (const [key, more] of counts) if (more !== 0) this.tell(key);
+    for (const [key, difference] of counts) if (difference !== 0) this.invalidate(key);
     this.#unsettled[wave]?.clear();
   }
 
@@ -55,7 +56,7 @@ export class SelectionInvalidation {
   }
 
   /** Marks the readers of an input as dirty. */
-  tell(key: string): void {
+  invalidate(key: string): void {
     this.#changed.add(key);
     this.host.touch(key);
   }

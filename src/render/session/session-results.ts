@@ -22,7 +22,7 @@ export class SessionResults {
   readonly effects: EffectDraft;
   readonly backendPlan: PlanDraft;
   readonly files: Map<string, ChunkTree>;
-  readonly #news: SelectionInvalidation;
+  readonly #selections: SelectionInvalidation;
   readonly #isCold: boolean;
   /** The latest wave that has begun in this session. The outputs count as the last. */
   #reached = 0;
@@ -37,20 +37,20 @@ export class SessionResults {
     this.backendPlan = new PlanDraft(base.backendPlan, this.#isCold, {
       winner: (group, cell, key) => this.groups.winner(group, cell, key),
       declared,
-      tell: (input) => this.tell(input),
+      invalidate: (input) => this.invalidate(input),
       hasLost: base.hasLost,
     });
     this.groups = new GroupDrafts(base.groups, plan.hasBackendPlan ? this.backendPlan.isInForce : undefined);
     this.effects = new EffectDraft(base.effects);
     this.files = new Map(base.files);
-    this.#news = new SelectionInvalidation(plan.waves, {
+    this.#selections = new SelectionInvalidation(plan.waves, {
       winner: (group, cell, key) => this.groups.winner(group, cell, key),
       touch,
     });
   }
 
   get winnerChanges(): readonly GroupWinnerChange[] {
-    return this.#news.winnerChanges;
+    return this.#selections.winnerChanges;
   }
 
   beginWave(number: number): void {
@@ -67,7 +67,7 @@ export class SessionResults {
   }
 
   endWave(number: number): void {
-    this.#news.settle(number);
+    this.#selections.settle(number);
   }
 
   install(change: ChangedInstance): void {
@@ -91,7 +91,7 @@ export class SessionResults {
   #note(group: string, change: WinnerChange): void {
     if (this.plan.groupsWaitedFor.has(group)) this.backendPlan.followPublication(group, change);
     const wave = this.plan.groups.get(group)?.wave ?? 0;
-    if (!this.#isUnread(wave)) this.#news.note(wave, group, change);
+    if (!this.#isUnread(wave)) this.#selections.note(wave, group, change);
     const { cell, key, after } = change;
     const directory = this.plan.directories.get(group)?.get(cell);
     if (directory === undefined) return;
@@ -114,12 +114,12 @@ export class SessionResults {
   }
 
   /** Marks the readers of an input as dirty. */
-  tell(input: string): void {
-    this.#news.tell(input);
+  invalidate(input: string): void {
+    this.#selections.invalidate(input);
   }
 
   /** The reads of publications, bindings and derived views that have changed since the last call. */
   takeChangedSelections(): ReadonlySet<string> {
-    return this.#news.takeChanged();
+    return this.#selections.takeChanged();
   }
 }

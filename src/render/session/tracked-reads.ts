@@ -51,7 +51,7 @@ export abstract class TrackedReads {
 
   list(alias: string): readonly unknown[] {
     this.reader.input(listKey(alias));
-    return this.#whole(alias, this.render.snapshot(alias).list());
+    return this.#withBodies(alias, this.render.snapshot(alias).list());
   }
 
   get(alias: string, prefix: readonly string[]): readonly unknown[] {
@@ -62,17 +62,17 @@ export abstract class TrackedReads {
       );
     }
     this.reader.input(prefix.length === 0 ? listKey(alias) : getKey(alias, prefix));
-    return this.#whole(alias, this.render.snapshot(alias).get(prefix));
+    return this.#withBodies(alias, this.render.snapshot(alias).get(prefix));
   }
 
   find(alias: string, namespace: string, name: string): unknown {
     this.reader.input(findKey(alias, namespace, name));
     const found = this.render.snapshot(alias).find(namespace, name);
-    return found === undefined || this.render.bodies === undefined ? found : this.#whole(alias, [found])[0];
+    return found === undefined || this.render.bodies === undefined ? found : this.#withBodies(alias, [found])[0];
   }
 
-  #whole(alias: string, objects: readonly StoredObject[]): readonly StoredObject[] {
-    return this.render.bodies?.whole(alias, objects, (needs) => this.suspend(needs)) ?? objects;
+  #withBodies(alias: string, objects: readonly StoredObject[]): readonly StoredObject[] {
+    return this.render.bodies?.withBodies(alias, objects, (needs) => this.suspend(needs)) ?? objects;
   }
 
   isPresent(alias: string): boolean {

@@ -10,7 +10,7 @@ export interface ActivationHost {
   graph(): GraphSession;
   snapshot(alias: string): ObjectSnapshot;
   /** Queues the component's first instance for the object. */
-  awaitNew(component: string, subject: Subject): void;
+  enqueueNew(component: string, subject: Subject): void;
   retireInstance(key: string): void;
   /** The components with `whenAnyPathExists` that have this alias as a source. */
   gated(alias: string): readonly GatedComponent[];
@@ -27,19 +27,19 @@ export class Activation {
   /** The net number of instances that this session has activated. */
   gained = 0;
   /** The objects whose signatures are dirty, by query key. */
-  readonly #due = new Map<string, Subject>();
+  readonly #dirty = new Map<string, Subject>();
   #hasSettled = false;
 
   constructor(private readonly host: ActivationHost) {}
 
   /** Marks a signature as dirty. */
   mark(key: string): void {
-    this.#due.set(key, Subject.of(parseSignatureKey(key)));
+    this.#dirty.set(key, Subject.of(parseSignatureKey(key)));
   }
 
   /** Queues the signature of a new object. */
   markObject(subject: Subject): void {
-    if (this.#isGated(subject)) this.#due.set(signatureKeyOf(subject.part), subject);
+    if (this.#isGated(subject)) this.#dirty.set(signatureKeyOf(subject.part), subject);
   }
 
   /** Call this when the set of gated components for the object's alias has changed. */
@@ -60,24 +60,24 @@ export class Activation {
   #retire(subject: Subject): void {
     const key = signatureKeyOf(subject.part);
     this.#move(subject, (this.host.graph().valueOf(key) ?? NONE) as readonly string[], NONE);
-    this.#due.delete(key);
+    this.#dirty.delete(key);
     this.host.graph().retire(key);
   }
 
   /** Evaluates the dirty signatures, and creates and retires instances to match. */
   settle(): void {
     const graph = this.host.graph();
-    for (const [key, subject] of this.#due) {
+    for (const [key, subject] of this.#dirty) {
       // The first pass of a cold render has no previous signatures, so it can skip the lookup.
       const { value, before, changed } = this.#hasSettled ? graph.evaluate(key) : graph.evaluateNew(key);
       if (changed) this.#move(subject, (before ?? NONE) as readonly string[], value as readonly string[]);
     }
-    this.#due.clear();
+    this.#dirty.clear();
     this.#hasSettled = true;
   }
 
   compute(key: string, reader: Reader): readonly string[] {
-    const subject = this.#due.get(key) ?? Subject.of(parseSignatureKey(key));
+    const subject = this.#dirty.get(key) ?? Subject.of(parseSignatureKey(key));
     const { alias } = subject.ref;
     reader.input(subject.findKey);
     this.host.readGates(alias, reader);
@@ -88,7 +88,7 @@ export class Activation {
     if (before.length + after.length === 0) return;
     this.gained += after.length - before.length;
     for (const component of before) if (!after.includes(component)) this.host.retireInstance(component + subject.part);
-    for (const component of after) if (!before.includes(component)) this.host.awaitNew(component, subject);
+    for (const component of after) if (!before.includes(component)) this.host.enqueueNew(component, subject);
   }
 }
 

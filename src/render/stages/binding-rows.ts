@@ -4,9 +4,10 @@ import { strictJson, StrictJsonError } from '../../store/strict-json.js';
 import { TemplateFault } from '../../template/faults.js';
 import type { TemplateHost } from '../../template/template-host.js';
 import type { TemplateIo, TracePiece } from '../../template/template-io.js';
+import { isRecord } from '../../util/is-record.js';
 import { bindingFacts } from './binding-facts.js';
 import { isProjection, type RenderPlan, sourceAliases } from '../session/plan.js';
-import { descriptorMistake } from './projection-descriptor.js';
+import { descriptorProblem } from './projection-descriptor.js';
 import { faultOf, placedAt, RenderFailure } from './template-fault.js';
 
 export const NO_PROPS = Object.freeze({});
@@ -53,7 +54,7 @@ export function renderBindings(
   absent: ReadonlySet<string>,
 ): BindingRows {
   const call = { ...bindingFacts(plan, absent), extraContext };
-  const io = { ...NOTHING_ELSE, isPresent: (alias: string) => !absent.has(alias) };
+  const io = { ...REFUSING_IO, isPresent: (alias: string) => !absent.has(alias) };
   let text = '';
   try {
     text = host.run(bindings, 'json', call, io);
@@ -98,8 +99,8 @@ function rowsOf(text: string, plan: RenderPlan, spec: ComponentSpec): Readonly<R
       );
     }
     if (!isRecord(props)) throw new BindingFault(at, `the props for ${alias} are not an object; write {} for none`);
-    const mistake = isProjection(spec) ? descriptorMistake(plan, spec, alias, props) : undefined;
-    if (mistake !== undefined) throw new BindingFault(at, `the descriptor for ${alias} ${mistake}`);
+    const problem = isProjection(spec) ? descriptorProblem(plan, spec, alias, props) : undefined;
+    if (problem !== undefined) throw new BindingFault(at, `the descriptor for ${alias} ${problem}`);
   }
   return rows;
 }
@@ -112,10 +113,6 @@ function parsed(text: string, maxCharacters: number): unknown {
     if (!(error instanceof JsonTooLarge)) throw error;
     throw new TemplateFault(`its text has more than ${maxCharacters} characters; the limit is render.maxInstanceBytes`);
   }
-}
-
-function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 /** Maps an output offset to a position in the template. Pieces count lines from the start of the file instead. */
@@ -139,7 +136,7 @@ function refuse(): never {
   );
 }
 
-const NOTHING_ELSE: Omit<TemplateIo, 'isPresent'> = {
+const REFUSING_IO: Omit<TemplateIo, 'isPresent'> = {
   list: refuse,
   get: refuse,
   find: refuse,

@@ -23,9 +23,9 @@ export interface BindingsHost {
   context(): RenderConfig['extraContext'];
   graph(): GraphSession;
   /** Marks the readers of an input as dirty. */
-  tell(input: string): void;
+  invalidate(input: string): void;
   objects(alias: string): Iterable<ObjectRef>;
-  awaitInstance(key: string): void;
+  enqueueInstance(key: string): void;
   retireInstance(key: string): void;
   /** Call this when the set of components with `whenAnyPathExists` for the alias has changed. */
   regate(alias: string): void;
@@ -43,7 +43,7 @@ const NO_OBJECT = { namespace: '', name: '' };
  */
 export class Bindings {
   #rows: ReadonlyMap<string, BindingRows>;
-  #due: ReadonlySet<string> = NO_KEYS;
+  #dirty: ReadonlySet<string> = NO_KEYS;
   readonly #gates: ReadonlyMap<string, GatedComponent>;
   /** The aliases of the optional resources that are absent. */
   #absent: ReadonlySet<string>;
@@ -71,14 +71,14 @@ export class Bindings {
     const before = this.#absent;
     this.#absent = absent;
     for (const alias of this.plan.optional) {
-      if (before.has(alias) !== absent.has(alias)) this.host.tell(presenceKey(alias));
+      if (before.has(alias) !== absent.has(alias)) this.host.invalidate(presenceKey(alias));
     }
     for (const name of this.plan.needs.keys()) {
       const spec = this.plan.components.get(name);
       if (spec === undefined || isStripped(this.plan, name, before) === this.#isStripped(name)) continue;
       // A bound component was invalidated above. Its query returns no rows while it is stripped.
       if (this.plan.bound.includes(spec)) continue;
-      for (const alias of spec.sources) this.#moveSource(spec, alias, !this.#isStripped(name));
+      for (const alias of spec.sources) this.#setSource(spec, alias, !this.#isStripped(name));
     }
   }
 
@@ -125,25 +125,25 @@ export class Bindings {
   }
 
   mark(key: string): void {
-    this.#due = new Set([...this.#due, key]);
+    this.#dirty = new Set([...this.#dirty, key]);
   }
 
   /** Queues the bindings of a demand-driven group that an output needs, unless they are evaluated already. */
-  wake(group: string): void {
+  activateGroup(group: string): void {
     for (const { name } of this.#membersOf(group)) if (!this.#rows.has(name)) this.mark(bindingsKey(name));
   }
 
   /** Retires the instances of a demand-driven group that no output needs any more. */
-  sleep(group: string): void {
+  deactivateGroup(group: string): void {
     for (const { name } of this.#membersOf(group)) {
       if (!this.#rows.has(name)) continue;
       this.host.graph().retire(bindingsKey(name));
-      this.#move(name, BindingRows.NONE);
+      this.#setRows(name, BindingRows.NONE);
       this.#rows = new Map([...this.#rows].filter(([component]) => component !== name));
     }
   }
 
-  isAwake(group: string): boolean {
+  isGroupActive(group: string): boolean {
     return this.#membersOf(group).some(({ name }) => this.#rows.has(name));
   }
 
@@ -161,17 +161,17 @@ export class Bindings {
    * faults of all of them.
    */
   settle(): void {
-    if (this.#due.size === 0) return;
-    const faults = [...this.#due].sort().flatMap((key) => this.#evaluate(key));
+    if (this.#dirty.size === 0) return;
+    const faults = [...this.#dirty].sort().flatMap((key) => this.#evaluate(key));
     if (faults.length > 0) throw new RenderFailure(faults);
-    this.#due = NO_KEYS;
+    this.#dirty = NO_KEYS;
     this.#refuseSecondOwners();
   }
 
   #evaluate(key: string): readonly RenderFault[] {
     try {
       const { value, changed } = this.host.graph().evaluate(key);
-      if (changed) this.#move(parseBindingsKey(key), value as BindingRows);
+      if (changed) this.#setRows(parseBindingsKey(key), value as BindingRows);
       return NONE;
     } catch (error) {
       if (error instanceof RenderFailure) return error.faults;
@@ -189,28 +189,28 @@ export class Bindings {
     return renderBindings(this.plan, this.host.templates, spec, spec.bindings, this.host.context(), this.#absent);
   }
 
-  #move(component: string, after: BindingRows): void {
+  #setRows(component: string, after: BindingRows): void {
     const spec = this.plan.components.get(component);
     const before = this.#rows.get(component) ?? BindingRows.NONE;
     this.#rows = new Map([...this.#rows, [component, after]]);
     for (const alias of new Set([...before.aliases, ...after.aliases])) {
       if (spec === undefined || before.textOf(alias) === after.textOf(alias)) continue;
-      this.host.tell(bindingKey(component, alias));
+      this.host.invalidate(bindingKey(component, alias));
       if (before.textOf(alias) !== undefined && after.textOf(alias) !== undefined) continue;
-      this.#moveSource(spec, alias, after.textOf(alias) !== undefined);
+      this.#setSource(spec, alias, after.textOf(alias) !== undefined);
     }
   }
 
   /** Creates or retires the component's instances for the alias. */
-  #moveSource(spec: ComponentSpec, alias: string, isBound: boolean): void {
+  #setSource(spec: ComponentSpec, alias: string, isBound: boolean): void {
     if (spec.whenAnyPathExists !== undefined) {
-      this.host.tell(gatesKey(alias));
+      this.host.invalidate(gatesKey(alias));
       return this.host.regate(alias);
     }
     const subjects = isProjection(spec) ? [NO_OBJECT] : this.host.objects(alias);
     for (const { namespace, name } of subjects) {
       const key = instanceKey({ component: spec.name, source: alias, namespace, name });
-      if (isBound) this.host.awaitInstance(key);
+      if (isBound) this.host.enqueueInstance(key);
       else this.host.retireInstance(key);
     }
   }

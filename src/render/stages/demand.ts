@@ -45,7 +45,7 @@ export class Demand {
 
   #run(group: string): void {
     const { bindings, activation } = this.parts;
-    bindings.wake(group);
+    bindings.activateGroup(group);
     bindings.settle();
     activation.settle();
     this.parts.runWave(this.#waveOf(group));
@@ -53,23 +53,23 @@ export class Demand {
 
   /** For a run without outputs: updates the groups that the previous outputs needed. */
   askAgain(): void {
-    for (const group of this.#awake()) this.ask(group);
+    for (const group of this.#activeGroups()) this.ask(group);
   }
 
   /** After the outputs have run, retires the groups that none of them needed. */
   end(): void {
     const { bindings, activation } = this.parts;
-    for (const group of this.#awake()) {
+    for (const group of this.#activeGroups()) {
       if (this.#settled.has(group)) continue;
-      bindings.sleep(group);
+      bindings.deactivateGroup(group);
       activation.settle();
       this.parts.endWave(this.#waveOf(group));
     }
   }
 
-  #awake(): readonly string[] {
+  #activeGroups(): readonly string[] {
     const driven = [...this.plan.groups.values()].filter(({ chain }) => chain !== undefined);
-    return driven.map(({ name }) => name).filter((group) => this.parts.bindings.isAwake(group));
+    return driven.map(({ name }) => name).filter((group) => this.parts.bindings.isGroupActive(group));
   }
 
   #waveOf(group: string): number {

@@ -2,8 +2,9 @@ import type { ReadableRender } from '../session/tracked-reads.js';
 import { rawAlias } from '../protocol/keys.js';
 import type { ObjectRef } from '../protocol/objects.js';
 import { childPath } from '../../util/field-path.js';
+import { isRecord } from '../../util/is-record.js';
 
-const MOST = 20;
+const MAX_FIELDS = 20;
 
 /**
  * The paths at which an object's derived view differs from the stored object. Values are omitted: they may be secret.
@@ -11,7 +12,7 @@ const MOST = 20;
 export function derivedFields(stored: unknown, derived: unknown): readonly string[] {
   const found: string[] = [];
   compare(stored, derived, '', found);
-  return found.length > MOST ? [...found.slice(0, MOST), `and ${found.length - MOST} more`] : found;
+  return found.length > MAX_FIELDS ? [...found.slice(0, MAX_FIELDS), `and ${found.length - MAX_FIELDS} more`] : found;
 }
 
 function compare(stored: unknown, derived: unknown, path: string, found: string[]): void {
@@ -39,10 +40,6 @@ export function deriverOf(render: ReadableRender, ref: ObjectRef, field: string)
 
 function isWithin(field: string, path: string): boolean {
   return field === path || (field.startsWith(path) && /^[.[]/.test(field.slice(path.length)));
-}
-
-function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 function own(owner: Readonly<Record<string, unknown>>, key: string): unknown {

@@ -8,9 +8,9 @@ export interface ViewsHost {
   snapshot(alias: string): ObjectSnapshot;
   /** The derived object, or undefined if the alias has no deriving component or that changed nothing. */
   derived(ref: ObjectRef): StoredObject | undefined;
-  moveView(view: ObjectSnapshot): void;
+  setView(view: ObjectSnapshot): void;
   /** Marks the readers of an input as dirty. */
-  tell(input: string): void;
+  invalidate(input: string): void;
 }
 
 /**
@@ -20,28 +20,28 @@ export interface ViewsHost {
  */
 export class DerivedViews {
   /** By alias: the objects whose stored or derived form has changed. */
-  readonly #due = new Map<string, Map<string, ObjectRef>>();
+  readonly #dirty = new Map<string, Map<string, ObjectRef>>();
 
   constructor(private readonly host: ViewsHost) {}
 
   note({ alias, namespace, name }: ObjectRef): void {
-    const refs = this.#due.get(alias) ?? new Map<string, ObjectRef>();
-    if (refs.size === 0) this.#due.set(alias, refs);
+    const refs = this.#dirty.get(alias) ?? new Map<string, ObjectRef>();
+    if (refs.size === 0) this.#dirty.set(alias, refs);
     refs.set(identityKey(alias, namespace, name), { alias, namespace, name });
   }
 
   settle(): void {
-    for (const [alias, refs] of this.#due) this.#move(alias, [...refs.values()]);
-    this.#due.clear();
+    for (const [alias, refs] of this.#dirty) this.#update(alias, [...refs.values()]);
+    this.#dirty.clear();
   }
 
-  #move(alias: string, refs: readonly ObjectRef[]): void {
+  #update(alias: string, refs: readonly ObjectRef[]): void {
     const view = this.host.snapshot(alias);
     const changes = refs.flatMap((ref) => this.#changeOf(ref, view) ?? []);
     if (changes.length === 0) return;
     const edits = changes.map(({ namespace, name, after }) => ({ namespace, name, object: after }));
-    this.host.moveView(overlay(view, edits));
-    for (const change of changes) for (const key of inputsOfChange(change, view.paths)) this.host.tell(key);
+    this.host.setView(overlay(view, edits));
+    for (const change of changes) for (const key of inputsOfChange(change, view.paths)) this.host.invalidate(key);
   }
 
   #changeOf(ref: ObjectRef, view: ObjectSnapshot): StoreChange | undefined {

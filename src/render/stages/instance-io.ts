@@ -57,7 +57,7 @@ export class InstanceIo extends TrackedReads implements TemplateIo {
   }
 
   publish(cell: string, key: string, value: unknown, rank: string | undefined): void {
-    this.#needs('publishValue', 'shared.publish');
+    this.#requireEffect('publishValue', 'shared.publish');
     if (value === undefined || typeof value === 'function')
       throw new TemplateFault(`shared.publish("${cell}", ...) got ${typeof value}; publish null or nothing`);
     const isFile = this.plan.directories.get(this.component.group)?.has(cell) === true;
@@ -71,7 +71,8 @@ export class InstanceIo extends TrackedReads implements TemplateIo {
     const files = (this.#files ??= new Map<string, string>());
     if (files.get(key) !== text) this.#fileLength += text.length;
     files.set(key, text);
-    if (this.#fileLength <= FILES_FACTOR * this.plan.config.render.maxInstanceBytes) this.#charged.left += text.length;
+    if (this.#fileLength <= FILES_FACTOR * this.plan.config.render.maxInstanceBytes)
+      this.#sizeBudget.left += text.length;
   }
 
   unique(cell: string, key: string, text: string): void {
@@ -83,48 +84,48 @@ export class InstanceIo extends TrackedReads implements TemplateIo {
   #contribute(list: Contribution[], before: readonly Contribution[], given: Given, text?: string): void {
     const known = before[list.length];
     list.push(
-      known !== undefined && this.#saysAgain(known, given) ? known : this.#contributed(list.length, given, text),
+      known !== undefined && this.#isUnchanged(known, given) ? known : this.#newContribution(list.length, given, text),
     );
   }
 
-  #saysAgain(known: Contribution, { cell, key, rank, value }: Given): boolean {
-    const budget = this.#charged;
+  #isUnchanged(known: Contribution, { cell, key, rank, value }: Given): boolean {
+    const budget = this.#sizeBudget;
     if (budget.keeps !== undefined) return false;
     try {
-      return known.isMadeOf(cell, key, rank, value, budget);
+      return known.equalsCall(cell, key, rank, value, budget);
     } catch (error) {
-      throw this.#refusalOf(error, value);
+      throw this.#asSizeFault(error, value);
     }
   }
 
-  #contributed(call: number, { cell, key, rank, value }: Given, text: string | undefined): Contribution {
+  #newContribution(call: number, { cell, key, rank, value }: Given, text: string | undefined): Contribution {
     refuseControl(cell);
     refuseControl(key);
     if (rank !== '') refuseControl(rank);
-    const kept = this.counted(value);
-    const budget = this.#charged;
+    const kept = this.chargedCopy(value);
+    const budget = this.#sizeBudget;
     const json = budget.kept === true ? jsonWithNames(kept) : text;
     budget.kept = false;
     return new Contribution(this.owner, call, cell, key, rank, kept, json);
   }
 
   /** Makes a frozen canonical copy, and charges it to the instance's size limit. */
-  protected counted(value: unknown): unknown {
+  protected chargedCopy(value: unknown): unknown {
     try {
-      return jsonValue(value, this.#charged);
+      return jsonValue(value, this.#sizeBudget);
     } catch (error) {
-      throw this.#refusalOf(error, value);
+      throw this.#asSizeFault(error, value);
     }
   }
 
-  #refusalOf(error: unknown, value: unknown): unknown {
+  #asSizeFault(error: unknown, value: unknown): unknown {
     if (!(error instanceof JsonTooLarge)) return error;
     const limit = this.plan.config.render.maxInstanceBytes;
     const earlier = (this.#publications ?? this.#uniques ?? []).map((one) => [one.key, one.value]);
     return new SizeFault('contributes', limit, [...stringsIn(value, limit), ...stringsIn(earlier, limit)]);
   }
 
-  get #charged(): JsonBudget {
+  get #sizeBudget(): JsonBudget {
     return (this.#budget ??= this.#newBudget());
   }
 
@@ -134,7 +135,7 @@ export class InstanceIo extends TrackedReads implements TemplateIo {
   }
 
   event(type: 'Normal' | 'Warning', reason: string, message: string, { schedule, denial }: EventOptions = {}): void {
-    this.#needs('recordEvent', 'event');
+    this.#requireEffect('recordEvent', 'event');
     const events = (this.#events ??= []);
     const event = { type, reason, message: message.slice(0, MAX_MESSAGE), ...(denial && { denial }) };
     // Other events must not crowd out a denial.
@@ -147,7 +148,7 @@ export class InstanceIo extends TrackedReads implements TemplateIo {
   }
 
   status(patch: unknown): void {
-    this.#needs('statusPatch', 'status');
+    this.#requireEffect('statusPatch', 'status');
     if (this.#status !== undefined)
       throw new TemplateFault(
         `component ${this.component.name} calls status() twice; put all variants of the patch into one call`,
@@ -156,13 +157,13 @@ export class InstanceIo extends TrackedReads implements TemplateIo {
   }
 
   profile(record: unknown, text: string): void {
-    this.#needs('backendPlan', 'profile');
-    this.#plan.profile(record, this.counted(text) as string);
+    this.#requireEffect('backendPlan', 'profile');
+    this.#plan.profile(record, this.chargedCopy(text) as string);
   }
 
   backend(record: unknown, text: string, when: PublishedKeys | undefined): SafeText {
-    this.#needs('backendPlan', when === undefined ? 'backend' : 'backendWhenAny');
-    return backendName({ owner: this.owner, ...this.#plan.backend(record, this.counted(text) as string, when) });
+    this.#requireEffect('backendPlan', when === undefined ? 'backend' : 'backendWhenAny');
+    return backendName({ owner: this.owner, ...this.#plan.backend(record, this.chargedCopy(text) as string, when) });
   }
 
   get #plan(): PlanDeclarations {
@@ -171,7 +172,7 @@ export class InstanceIo extends TrackedReads implements TemplateIo {
 
   /** Always throws. A component that declares the effect gets an OwnerIo instead. */
   derive(_patch: unknown): unknown {
-    return this.#needs('deriveResource', 'derive');
+    return this.#requireEffect('deriveResource', 'derive');
   }
 
   mount(group: string): SafeText {
@@ -190,7 +191,7 @@ export class InstanceIo extends TrackedReads implements TemplateIo {
     throw new TemplateFault(`component ${name} reads the group ${shown(group)} without naming it in consumes`);
   }
 
-  #needs(effect: ComponentEffect, call: string): void {
+  #requireEffect(effect: ComponentEffect, call: string): void {
     if (this.component.effects.includes(effect)) return;
     throw new TemplateFault(`component ${this.component.name} calls ${call} without declaring the effect ${effect}`);
   }
@@ -201,8 +202,8 @@ export class InstanceIo extends TrackedReads implements TemplateIo {
    */
   result(written: string): InstanceResult {
     const text = written.trim() === '' ? '' : written.endsWith('\n') ? written : `${written}\n`;
-    const uniques = settled(this.#uniques, this.before.uniques);
-    const publications = settled(this.#publications, this.before.publications);
+    const uniques = compacted(this.#uniques, this.before.uniques);
+    const publications = compacted(this.#publications, this.before.publications);
     const declared = this.#declarations?.all(publications);
     const others = Number(declared !== undefined || publications.length > 0);
     if (Number(text !== '') + Number(uniques.length > 0) + others > 1)
@@ -242,8 +243,8 @@ export class InstanceIo extends TrackedReads implements TemplateIo {
 /**
  * Returns the previous list if it is unchanged. Otherwise a copy, because an array that has grown keeps spare capacity.
  */
-function settled(list: readonly Contribution[] = NONE, before: readonly Contribution[]): readonly Contribution[] {
-  const isSame = list.length === before.length && list.every((made, at) => made === before[at]);
+function compacted(list: readonly Contribution[] = NONE, before: readonly Contribution[]): readonly Contribution[] {
+  const isSame = list.length === before.length && list.every((entry, at) => entry === before[at]);
   return isSame ? before : list.slice();
 }
 

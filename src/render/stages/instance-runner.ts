@@ -27,7 +27,7 @@ export interface RunningRender extends ProjectingRender {
 }
 
 /** Why instances of a wave did not complete. */
-interface WaveEnds {
+interface WaveProblems {
   readonly faults: RenderFault[];
   readonly needs: Need[];
 }
@@ -55,19 +55,19 @@ export class InstanceRunner {
    * Suspension comes first, so that what is quarantined does not depend on what this thread has cached.
    */
   run(wave: PendingWave, install: (change: ChangedInstance) => void): void {
-    const ends: WaveEnds = { faults: [], needs: [] };
+    const problems: WaveProblems = { faults: [], needs: [] };
     for (const instance of wave.take()) {
-      const change = this.#runInstance(instance, ends);
+      const change = this.#runInstance(instance, problems);
       if (change !== undefined) install(change);
     }
     // From here on, a timeout or heap overflow is not attributed to an instance.
     this.running = undefined;
     this.context.progress.rest();
-    if (ends.needs.length > 0) throw new RenderSuspended(distinct(ends.needs));
-    if (ends.faults.length > 0) throw new RenderFailure(ends.faults);
+    if (problems.needs.length > 0) throw new RenderSuspended(distinct(problems.needs));
+    if (problems.faults.length > 0) throw new RenderFailure(problems.faults);
   }
 
-  #runInstance(instance: PlannedInstance, { faults, needs }: WaveEnds): ChangedInstance | undefined {
+  #runInstance(instance: PlannedInstance, { faults, needs }: WaveProblems): ChangedInstance | undefined {
     this.#beforeInstance(instance);
     const { key, isNew } = instance;
     const { graph } = this.render;
@@ -78,7 +78,7 @@ export class InstanceRunner {
       return { instance, before: before as InstanceResult | undefined, after: value as InstanceResult };
     } catch (error) {
       if (error instanceof RenderStopped) throw error;
-      this.pending.putBack(instance);
+      this.pending.requeue(instance);
       if (error instanceof RenderSuspended) needs.push(...error.needs);
       else this.#fail(instance, error, faults);
       return undefined;

@@ -53,7 +53,7 @@ export class OwnerIo extends InstanceIo {
     if (typeof patch !== 'object' || patch === null || Array.isArray(patch))
       throw new TemplateFault('derive() takes an object: a JSON Merge Patch (RFC 7386) for item');
     const before = this.#derived ?? this.#item ?? {};
-    const after = mergePatch(before, this.counted(patch)) as StoredObject;
+    const after = mergePatch(before, this.chargedCopy(patch)) as StoredObject;
     refuseDepth(after, 0);
     for (const path of IDENTITY) {
       if (valuesAt(before, path)[0] === valuesAt(after, path)[0]) continue;

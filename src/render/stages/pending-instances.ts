@@ -21,19 +21,19 @@ export class PendingInstances {
     this.waves = Array.from({ length: plan.waves }, () => new PendingWave());
   }
 
-  await(key: string): void {
+  enqueue(key: string): void {
     this.#add(plannedInstance(this.plan, parseInstanceKey(key), key));
   }
 
   /** Queues the component's first instance for the object. */
-  awaitNew(component: string, subject: Subject): void {
+  enqueueNew(component: string, subject: Subject): void {
     const planned = plannedComponent(this.plan, component);
     this.#wave(planned.wave)?.addFirst(planned, subject);
     this.known++;
   }
 
   /** Queues the first instances for all objects of an alias in a cold render. `subjects` must be in canonical order. */
-  awaitAllNew(component: string, alias: string, subjects: readonly Subject[]): void {
+  enqueueAllNew(component: string, alias: string, subjects: readonly Subject[]): void {
     const planned = plannedComponent(this.plan, component);
     this.#wave(planned.wave)?.addAll({ ...planned, alias, subjects });
     this.known += subjects.length;
@@ -44,7 +44,7 @@ export class PendingInstances {
   }
 
   /** Queues an instance again that failed or was suspended. */
-  putBack(instance: PlannedInstance): void {
+  requeue(instance: PlannedInstance): void {
     this.#wave(instance.wave)?.add(instance);
   }
 

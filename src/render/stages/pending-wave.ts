@@ -13,17 +13,20 @@ export class PendingWave {
    * The fast path of a cold render: sorted batches whose instances are created on demand, until a lookup by key is
    * needed.
    */
-  #first: FirstInstances[] = [];
+  #batches: FirstInstances[] = [];
   /** Like `#batches`, but for gated components, whose objects arrive one by one and unsorted. */
-  #some: (FirstInstances & { readonly subjects: Subject[] })[] = [];
+  #gatedBatches: (FirstInstances & { readonly subjects: Subject[] })[] = [];
   readonly #byKey = new Map<string, PlannedInstance>();
 
   get size(): number {
-    return [...this.#first, ...this.#some].reduce((sum, { subjects }) => sum + subjects.length, this.#byKey.size);
+    return [...this.#batches, ...this.#gatedBatches].reduce(
+      (sum, { subjects }) => sum + subjects.length,
+      this.#byKey.size,
+    );
   }
 
   addAll(instances: FirstInstances): void {
-    this.#first.push(instances);
+    this.#batches.push(instances);
   }
 
   /** Queues a component's first instance for an object. */
@@ -31,9 +34,9 @@ export class PendingWave {
     if (this.#byKey.size > 0) return void this.add(newInstance(component, subject));
     const { spec, wave } = component;
     const { alias } = subject.ref;
-    const held = this.#some.find((some) => some.spec === spec && some.alias === alias);
-    if (held === undefined) this.#some.push({ spec, wave, alias, subjects: [subject] });
-    else held.subjects.push(subject);
+    const batch = this.#gatedBatches.find((some) => some.spec === spec && some.alias === alias);
+    if (batch === undefined) this.#gatedBatches.push({ spec, wave, alias, subjects: [subject] });
+    else batch.subjects.push(subject);
   }
 
   /** Returns false if the instance is already queued. */
@@ -50,23 +53,23 @@ export class PendingWave {
 
   /** Empties the queue, in canonical order. */
   take(): Iterable<PlannedInstance> {
-    if (this.#byKey.size === 0) return this.#takeFirst();
+    if (this.#byKey.size === 0) return this.#takeBatches();
     const all = [...this.#indexed().values()];
     this.#byKey.clear();
     return all.sort((a, b) => (a.key < b.key ? -1 : 1));
   }
 
   #indexed(): Map<string, PlannedInstance> {
-    if (this.#first.length + this.#some.length > 0)
-      for (const instance of this.#takeFirst()) this.#byKey.set(instance.key, instance);
+    if (this.#batches.length + this.#gatedBatches.length > 0)
+      for (const instance of this.#takeBatches()) this.#byKey.set(instance.key, instance);
     return this.#byKey;
   }
 
-  #takeFirst(): Iterable<PlannedInstance> {
-    for (const { subjects } of this.#some) subjects.sort((a, b) => (a.part < b.part ? -1 : 1));
-    const all = [...this.#first, ...this.#some].sort((a, b) => (placeOf(a) < placeOf(b) ? -1 : 1));
-    this.#first = [];
-    this.#some = [];
+  #takeBatches(): Iterable<PlannedInstance> {
+    for (const { subjects } of this.#gatedBatches) subjects.sort((a, b) => (a.part < b.part ? -1 : 1));
+    const all = [...this.#batches, ...this.#gatedBatches].sort((a, b) => (sortKey(a) < sortKey(b) ? -1 : 1));
+    this.#batches = [];
+    this.#gatedBatches = [];
     return instancesOf(all);
   }
 }
@@ -75,6 +78,6 @@ function* instancesOf(all: readonly FirstInstances[]): Iterable<PlannedInstance>
   for (const first of all) for (const subject of first.subjects) yield newInstance(first, subject);
 }
 
-function placeOf({ spec, alias }: FirstInstances): string {
+function sortKey({ spec, alias }: FirstInstances): string {
   return spec.name + SEPARATOR + alias;
 }

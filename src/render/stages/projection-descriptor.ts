@@ -14,7 +14,7 @@ export interface ProjectionDescriptor {
 const FIELDS: readonly string[] = ['get', 'cell', 'key', 'rank'];
 
 /** Why the props are not a valid descriptor in canonical form, or undefined if they are. */
-export function descriptorMistake(
+export function descriptorProblem(
   { config, directories }: RenderPlan,
   { group }: ComponentSpec,
   alias: string,

@@ -57,13 +57,13 @@ function severalMatches(
     return objectLabel(source, namespace, name);
   };
   const known = new Set(before.map(labelOf));
-  const standing = matches.filter((object) => known.has(labelOf(object)));
+  const incumbents = matches.filter((object) => known.has(labelOf(object)));
   const which = `with the key ${JSON.stringify(get)}, of which component ${spec.name} publishes exactly one`;
-  if (standing.length > 1) {
-    const reason = `${standing.map(labelOf).join(' and ')} are both objects ${which}; give it a key that one object has`;
+  if (incumbents.length > 1) {
+    const reason = `${incumbents.map(labelOf).join(' and ')} are both objects ${which}; give it a key that one object has`;
     return new RenderFailure([{ instance: undefined, reason }]);
   }
-  const [first] = standing.length === 1 ? standing : [...matches].sort(byAge);
+  const [first] = incumbents.length === 1 ? incumbents : [...matches].sort(byAge);
   return new RenderFailure(
     matches
       .filter((object) => object !== first)
@@ -81,5 +81,5 @@ function byAge(left: StoredObject, right: StoredObject): number {
 
 /** RFC 3339 in UTC, which sorts as text. It is '' for an object that no API server has stored. */
 function createdAt({ metadata }: StoredObject): string {
-  return String((metadata as { readonly creationTimestamp?: unknown } | undefined)?.creationTimestamp ?? '');
+  return String((metadata as { readonly creationTimestamp?: string | number } | undefined)?.creationTimestamp ?? '');
 }

@@ -100,11 +100,11 @@ function ofTemplateFault(
   const expression =
     tag !== undefined && field === undefined && tag.code !== '' ? `<%= ${oneLine(tag.code).slice(0, 80)} %>: ` : '';
   const hides = isPrivate && error.value !== undefined && field === undefined;
-  const said = hides ? error.reason.replace(shown(error.value), '(not shown)') : error.reason;
+  const reason = hides ? error.reason.replace(shown(error.value), '(not shown)') : error.reason;
   const bound = /render\.maxInstanceBytes/.test(error.reason) ? { bound: 'size' as const } : {};
   return {
     instance,
-    reason: oneLine(expression + said),
+    reason: oneLine(expression + reason),
     ...(field === undefined ? {} : { field }),
     ...placedAt(error.place?.source ?? compiled?.source, place),
     ...bound,
@@ -131,14 +131,14 @@ function oneLine(text: string): string {
 export function fieldWithValue(item: unknown, value: string): string | undefined {
   if (value === '') return undefined;
   let containing: string | undefined;
-  const isIt = (text: string, path: string): boolean => {
+  const isExact = (text: string, path: string): boolean => {
     if (text === value) return true;
     // `metadata.uid` and the like contain short values by accident.
     if (containing === undefined && value.length > 2 && text.includes(value)) containing = path;
     return false;
   };
   for (const [path, part] of mostLikelyFirst(item)) {
-    const exact = findString(part, path, isIt);
+    const exact = findString(part, path, isExact);
     if (exact !== undefined) return exact;
   }
   return containing;

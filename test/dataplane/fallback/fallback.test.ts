@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises';
 import { describe, expect, it, jest } from '@jest/globals';
 import { Fallback, fallbackSecret, type FallbackStore } from '../../../src/dataplane/fallback/fallback.js';
 import { until } from '../../support/until.js';
@@ -16,10 +17,10 @@ describe('the fallback', () => {
   it('writes only the newest output, and nothing after the term has ended', async () => {
     const { fallback, term, saved } = setUp();
     for (const text of ['a', 'b']) fallback.save(files(text), term.signal);
-    await fallback.idle();
+    await setImmediate();
     fallback.save(files('c'), term.signal);
     term.abort();
-    await fallback.idle();
+    await setImmediate();
     expect(saved()).toEqual(['b']);
   });
 
@@ -35,7 +36,7 @@ describe('the fallback', () => {
     const { fallback, term, clear } = setUp();
     for (const { signal } of [term, term, new AbortController()]) {
       fallback.clear(signal);
-      await fallback.idle();
+      await setImmediate();
     }
     expect(clear).toHaveBeenCalledTimes(2);
   });
