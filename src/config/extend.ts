@@ -17,9 +17,7 @@ const ALTERNATIVES: readonly (readonly string[])[] = [
 /** Merges a document into the one it extends. The result is not validated yet. */
 export function extendDocument(base: unknown, document: unknown, diagnostics: Diagnostics): Mapping {
   // A section whose content is commented out is null in YAML. That must not remove what it inherits.
-  const sections = entriesOf(ownValue(document, 'spec')).filter(
-    ([name, value]) => value !== null && name !== 'extends',
-  );
+  const sections = entriesOf(ownValue(document, 'spec')).filter(([, value]) => value !== null);
   const spec = merge(inheritedSpec(base, document), Object.fromEntries(sections), (inherited, override, section) => {
     // A null origin means "with default settings", not a removal.
     if (section === 'http') return override;

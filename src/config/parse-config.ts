@@ -217,10 +217,9 @@ function templateOf(
 
 function httpOf(http: ConfigDocument['spec']['http']): RenderConfig['http'] {
   if (http === undefined) return undefined;
-  const origins = Object.entries(http.origins).map(([origin, { interval: intervalMs, credentials }]) => [
-    origin,
-    { intervalMs, credentials },
-  ]);
+  const origins = Object.entries(http.origins).map(
+    ([origin, { interval: intervalMs, credentials }]) => [origin, { intervalMs, credentials }] as const,
+  );
   return { origins: Object.fromEntries(origins), timeoutMs: http.timeout, maxBytes: http.maxBytes };
 }
 

@@ -54,18 +54,26 @@ function linesOf(text: string): LineCounter {
 
 /**
  * Offset of what nests too deeply, found without any recursion: the parser takes 20 s for a MiB of `[`, and `- - - ...`
- * ends the process. Block levels need a longer indentation each, so lines alone can't nest far.
+ * ends the process. A thousand levels of indentation overflow its stack or not, depending on the JIT.
  */
 function findDeepNesting(text: string): number | undefined {
   let offset = 0;
   let open = 0;
   /** How much was open within each bracket when it began: a comma ends what is more. */
   let brackets: number[] = [];
+  /** The indentation of each enclosing block, and of the current line. */
+  const indents: number[] = [];
   for (const token of new Lexer().lex(text)) {
+    const isIndicator = token === '-' || token === '?' || token === ':';
+    if (isIndicator && open === 0) {
+      const indent = text.slice(text.lastIndexOf('\n', offset) + 1, offset + 1).search(/[^ ]/);
+      while ((indents.at(-1) ?? -1) >= indent) indents.pop();
+      open = indents.push(indent) - 1;
+    }
     if (token === '[' || token === '{') brackets.push(++open);
     else if (token === ']' || token === '}') open = (brackets.pop() ?? 1) - 1;
     else if (token === ',') open = brackets.at(-1) ?? open;
-    else if (token === '-' || token === '?' || token === ':') open++;
+    else if (isIndicator) open++;
     else if (token === FLOW_ERROR) brackets = [];
     else if (brackets.length === 0 && /^[\r\n]/.test(token)) open = 0;
     if (open > MAX_OPEN) return offset;

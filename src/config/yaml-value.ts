@@ -113,7 +113,7 @@ class ValueReader {
   }
 
   #nameOf({ key }: Pair, map: YAMLMap, path: FieldPath): string | undefined {
-    if (isScalar(key) && key.value !== null) {
+    if (isScalar<string | number | boolean | null>(key) && key.value !== null) {
       this.#name(key);
       return String(key.value);
     }

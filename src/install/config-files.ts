@@ -1,18 +1,8 @@
 import { basename, dirname, join, posix } from 'node:path';
-import { CONFIG_FILE, configFileOf } from '../config/load-config.js';
 import { isModuleFile } from '../config/module-directories.js';
-import { listFiles, readOrThrow } from '../config/read-files.js';
+import { listFiles } from '../config/read-files.js';
 import { type RenderConfig, templatesOf } from '../config/render-config.js';
 import type { ConfigFile } from './manifest.js';
-
-/**
- * The files that a loaded configuration came from: `path` is what it was loaded from. The document is called
- * `rendergate.yaml`, whatever its name was; templates keep their paths, sorted. Throws ConfigError.
- */
-export function configFiles(path: string, config: RenderConfig): ConfigFile[] {
-  const file = configFileOf(path);
-  return [{ path: CONFIG_FILE, text: readOrThrow(file) }, ...templateFiles(file, config)];
-}
 
 /** The files to watch for a loaded configuration. Its module directories are listed now, so an added file is among them. */
 export function watchedPaths(document: string, config: RenderConfig | undefined): string[] {

@@ -251,7 +251,7 @@ function itemsOf(value: Mapping): readonly unknown[] | undefined {
   const kind = own(value, 'kind');
   if (typeof kind !== 'string' || !kind.endsWith('List')) return undefined;
   const items = own(value, 'items');
-  if (Array.isArray(items)) return items;
+  if (Array.isArray(items)) return items as unknown[];
   return kind === 'List' && items === undefined ? [] : undefined;
 }
 

@@ -47,5 +47,5 @@ export function createCompartment(): TemplateCompartment {
   const globals = Object.fromEntries(ALLOWED_GLOBALS.map((name) => [name, own[name]]));
   // Else a template could keep state between calls there.
   harden(own);
-  return { evaluate: (program) => compartment.evaluate(program), globals };
+  return { evaluate: (program): unknown => compartment.evaluate(program), globals };
 }

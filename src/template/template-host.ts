@@ -310,7 +310,8 @@ export class TemplateHost {
       accessors[isController(resource) ? controllerName(resource) : alias] = withFrozenFunctions({
         list: () => this.#now.list(alias),
         get: (...prefix: readonly unknown[]) => this.#now.get(alias, prefix.map(String)),
-        find: (namespace: unknown, name: unknown) => this.#now.find(alias, String(namespace ?? ''), String(name)),
+        find: (namespace: string | undefined, name: unknown) =>
+          this.#now.find(alias, String(namespace ?? ''), String(name)),
       });
     }
     return Object.freeze(accessors);
@@ -318,7 +319,7 @@ export class TemplateHost {
 
   #shared(): object {
     return withFrozenFunctions({
-      publish: (cell: unknown, key: unknown, value: unknown, options?: { readonly rank?: unknown }) => {
+      publish: (cell: unknown, key: unknown, value: unknown, options?: { readonly rank?: string | number }) => {
         const rank = options?.rank === undefined ? undefined : String(options.rank);
         this.#now.publish(String(cell), String(key), value, rank);
         this.#trace?.give('publish', value, this.#callOf(typeof value === 'string' ? value : ''));

@@ -6,7 +6,7 @@ import { inlineDocument } from '../../src/config/inline-config.js';
 import { loadConfig } from '../../src/config/load-config.js';
 import { parseConfigObject } from '../../src/config/parse-config.js';
 import type { RenderConfig } from '../../src/config/render-config.js';
-import { configFiles } from '../../src/install/config-files.js';
+import { configFiles } from '../support/config-files.js';
 import { SHIPPED_CONFIG } from '../support/project.js';
 import { makeScratch } from '../support/scratch.js';
 
@@ -28,7 +28,7 @@ const extend = (...lines: string[]): RenderConfig => load(document(...lines));
 const hostsOf = ({ components }: RenderConfig) => components.find(({ name }) => name === 'hosts');
 
 function withoutPlaces(config: RenderConfig): unknown {
-  const places = ['file', 'firstLine', 'inherited'];
+  const places = ['file', 'firstLine', 'inherited', 'isDeclared', 'moduleDirectories'];
   return JSON.parse(JSON.stringify(config, (key, value: unknown) => (places.includes(key) ? undefined : value)));
 }
 

@@ -7,9 +7,10 @@ import { compileMistakes, loadCheckedConfig, parseCheckedObject } from '../../sr
 import { inlineDocument } from '../../src/config/inline-config.js';
 import { parseConfig } from '../../src/config/parse-config.js';
 import { memoryReader } from '../../src/config/read-files.js';
-import { configFiles, watchedPaths } from '../../src/install/config-files.js';
+import { watchedPaths } from '../../src/install/config-files.js';
 import { keyOf, pathOf } from '../../src/install/config-map.js';
 import { compiledModule } from '../../src/template/compile-all.js';
+import { configFiles } from '../support/config-files.js';
 
 const root = mkdtempSync(join(tmpdir(), 'module-directories-'));
 afterAll(() => rmSync(root, { recursive: true }));

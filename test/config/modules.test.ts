@@ -7,7 +7,7 @@ import { reviewScope } from '../../src/app/review-scope.js';
 import { inlineDocument } from '../../src/config/inline-config.js';
 import { ConfigError, type RenderConfig } from '../../src/config/render-config.js';
 import { API_VERSION, KIND } from '../../src/config/schema.js';
-import { configFiles } from '../../src/install/config-files.js';
+import { configFiles } from '../support/config-files.js';
 import { makeScratch } from '../support/scratch.js';
 
 const HEAD = { apiVersion: API_VERSION, kind: KIND, metadata: { name: 'test' } };

@@ -135,7 +135,7 @@ describe('hostile text', () => {
     ['names in braces, a line each', `a: {${'a:\n '.repeat(200_000)}}`, 'nests deeper'],
     ['brackets that a line ends', `- [\n${'- '.repeat(500_000)}`, 'nests deeper'],
     ['2 MiB of anything', 'a'.repeat(2 * 1024 * 1024), 'is larger than'],
-    ['stairs', Array.from({ length: 1_000 }, (_, at) => `${' '.repeat(at)}a:`).join('\n'), 'nests'],
+    ['stairs', Array.from({ length: 1_000 }, (_, at) => `${' '.repeat(at)}a:`).join('\n'), 'nests deeper'],
   ])('%s ends with a message', (_, text, words) => {
     expect(mistakesOf(text)[0]?.message).toContain(words);
   });

@@ -4,7 +4,7 @@ import { afterAll, describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { loadConfig } from '../../src/config/load-config.js';
 import type { RenderConfig } from '../../src/config/render-config.js';
-import { configFiles } from '../../src/install/config-files.js';
+import { configFiles } from '../support/config-files.js';
 import { checkDigest, configMap, ConfigTooLargeError, keyOf } from '../../src/install/config-map.js';
 import { SHIPPED_CONFIG } from '../support/project.js';
 import { makeScratch } from '../support/scratch.js';

@@ -1,6 +1,6 @@
 import { loadConfig } from '../../src/config/load-config.js';
 import type { RenderConfig, WatchedResource } from '../../src/config/render-config.js';
-import { configFiles } from '../../src/install/config-files.js';
+import { configFiles } from '../support/config-files.js';
 import { installation } from '../../src/install/install.js';
 import type { InstallOptions, Manifest } from '../../src/install/manifest.js';
 import { parseValues } from '../../src/install/values.js';

@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { findTestFiles, readTestFile } from '../../../src/tools/validate/test-file.js';
 import { loadConfig } from '../../../src/config/load-config.js';
-import { configFiles } from '../../../src/install/config-files.js';
+import { configFiles } from '../../support/config-files.js';
 import { ANNOTATION_ROWS } from '../../../scripts/generate/annotations-page.js';
 import { SHIPPED_CONFIG } from '../../support/project.js';
 import { rendergate } from '../../cli/run-cli.js';
