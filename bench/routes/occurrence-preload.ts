@@ -1,5 +1,5 @@
 // Loaded into the server with --import. Logs each new maximum of the occurrences that are published and have no receipt.
-import { ACKNOWLEDGED, PUBLISHED } from '../../src/reconcile/occurrence.js';
+import { ACKNOWLEDGED, PUBLISHED } from '../../src/reconcile/rollout/applier.js';
 
 const inFlight = new Set<unknown>();
 let maximum = 0;

@@ -1,6 +1,8 @@
 import type { Checker, CheckOutcome } from '../check/checker.js';
 import type { PlannedCheck, ScopePolicy } from '../check/scope-policy.js';
 import type { CheckFinding } from '../render/protocol/finding.js';
+import { refKey } from '../render/protocol/keys.js';
+import type { ObjectRef } from '../render/protocol/objects.js';
 import { type VerdictCache, verdictKey } from '../check/verdict-cache.js';
 import type { RenderHandles } from '../render/host/render-handles.js';
 import type { RenderHost } from '../render/host/render-host.js';
@@ -12,8 +14,8 @@ interface PlannedRender {
 }
 
 export interface CheckJob extends PlannedRender {
-  /** `ingresses shop/web` as the trace names it: who is blamed leaves a shared check first. */
-  readonly label: string;
+  /** The reviewed object. If a shared check blames it, its review is checked alone. */
+  readonly object: ObjectRef;
   readonly shareable: boolean;
   readonly signal: AbortSignal;
 }
@@ -161,8 +163,8 @@ export class CheckBatcher {
     findings: readonly CheckFinding[],
   ): Promise<void> {
     const traced = await this.host.request('trace', { render, findings, scope: plan.scope });
-    const blamed = new Set(traced.flatMap(({ object }) => (object === undefined ? [] : [labelOf(object)])));
-    const guilty = members.filter((member) => blamed.has(member.label));
+    const blamed = new Set(traced.flatMap(({ object }) => (object === undefined ? [] : [refKey(object)])));
+    const guilty = members.filter((member) => blamed.has(refKey(member.object)));
     const leaving = guilty.length > 0 ? guilty : members.slice(0, Math.ceil(members.length / 2));
     for (const member of leaving) member.alone = true;
   }
@@ -188,8 +190,4 @@ function anyLeft(members: readonly CheckJob[]): AbortSignal {
   for (const member of members) member.signal.addEventListener('abort', stop);
   stop();
   return controller.signal;
-}
-
-function labelOf(object: { readonly alias: string; readonly namespace: string; readonly name: string }): string {
-  return `${object.alias} ${object.namespace === '' ? '' : `${object.namespace}/`}${object.name}`;
 }

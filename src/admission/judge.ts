@@ -4,6 +4,7 @@ import { isWidened, type PlannedCheck, type ScopePolicy } from '../check/scope-p
 import type { ObjectRef } from '../render/protocol/objects.js';
 import type { ReviewCourse, ReviewRender, ReviewReply } from '../render/protocol/messages.js';
 import { limitOf, unlessAborted } from '../util/limited-signal.js';
+import { instanceLabel, isInstanceOf } from '../render/protocol/keys.js';
 import { describeNeed } from '../render/protocol/need.js';
 import { lateFault } from '../render/protocol/render-fault.js';
 import type { RenderHandles } from '../render/host/render-handles.js';
@@ -36,7 +37,7 @@ export interface JudgeCall {
   readonly deadline: number;
   readonly signal: AbortSignal;
   /** Owns the review's renders. */
-  readonly handles?: RenderHandles;
+  readonly handles: RenderHandles;
   /** Other tenants' objects whose latent faults the change exposes. */
   readonly leaveOut?: readonly ObjectRef[];
 }
@@ -158,12 +159,10 @@ export class Judge {
   }
 
   /** A review that killed the thread by the reviewed object's own instance is not tried again. A deletion brings nothing that could. */
-  #threadLost({ reviewed }: JudgeCall, { isAtWork }: ThreadLost): Judgement {
-    const { bad, host } = this.options;
-    const own = isAtWork && host.lastLost?.endsWith(` of ${reviewed.label}`) === true;
-    if (!own || reviewed.operation === 'DELETE') return LOST;
+  #threadLost({ reviewed }: JudgeCall, { running }: ThreadLost): Judgement {
+    if (!isInstanceOf(running, reviewed.change) || reviewed.operation === 'DELETE') return LOST;
     const reason = `rendering it crashed the render thread (out of memory or stack): the object is too large or complex\n${BOUND_FIX}`;
-    bad.remember(reviewed.change, reason);
+    this.options.bad.remember(reviewed.change, reason);
     return withoutWork(denied('too-much', `${reviewed.label}: ${reason}`));
   }
 
@@ -209,17 +208,18 @@ export class Judge {
       const warning = `timed out finding the objects that depend on ${reviewed.label}`;
       return { decision: { kind: 'allowed', reason: 'deletion' }, warnings: warningLines([warning]) };
     }
+    const { instance } = render;
+    const at = instance === undefined ? 'its outputs' : instanceLabel(instance);
     const hadFullTime = render.renderMs >= settings.renderTimeoutMs * 0.9;
     if (!render.own || !hadFullTime) {
       const fix =
         'retry; if it persists, raise admission.renderTimeout and CPU, or look at the template of that instance';
-      const message = unjudgedMessage(`the render timed out (at ${render.instance || 'its outputs'})`, fix);
+      const message = unjudgedMessage(`the render timed out (at ${at})`, fix);
       return { decision: unjudged('render-timeout', message, 504), warnings: [] };
     }
-    const [component = ''] = render.instance.split(' of ');
-    if (reply.own?.faults.includes(lateFault(component)) === true)
+    if (instance !== undefined && reply.own?.faults.includes(lateFault(instance.component)) === true)
       return sameFault(reviewed, reply.own.reason, reply.own);
-    const reason = `rendering it takes longer than ${settings.renderTimeoutMs} ms (at ${render.instance})\n${BOUND_FIX}`;
+    const reason = `rendering it takes longer than ${settings.renderTimeoutMs} ms (at ${at})\n${BOUND_FIX}`;
     bad.remember(reviewed.change, reason);
     return { decision: denied('too-slow', `${reviewed.label}: ${reason}`), warnings: [] };
   }
@@ -305,7 +305,7 @@ export class Judge {
         plan,
         render: render.render,
         digest: render.digest,
-        label: reviewed.label,
+        object: reviewed.change,
         shareable: render.shareable && !reviewed.dryRun,
         signal: limit.signal,
       });

@@ -17,7 +17,7 @@ import type { Fallback } from '../dataplane/fallback/fallback.js';
 import { type PublishTarget, withTargets } from '../dataplane/publish/publish-targets.js';
 import { createPublisher } from '../dataplane/publish/publish-directory.js';
 import type { Reloader } from '../dataplane/reload/reload.js';
-import type { Applier, ApplyReport } from '../reconcile/resource-loop.js';
+import type { Applier, ApplyReport } from '../reconcile/rollout/applier.js';
 import { type ObjectRef, type QuarantineRecord, verdictIn } from '../render/protocol/objects.js';
 import { HttpInputs, type UrlBounds } from '../http/http-inputs.js';
 import { RenderHost } from '../render/host/render-host.js';
@@ -38,7 +38,6 @@ export interface RuntimeOptions {
   /** Brings rendered resources into the cluster. */
   readonly applier?: Applier | undefined;
   readonly onApply?: (report: ApplyReport) => void;
-  readonly onApplied?: (revision: number) => void;
   /** Told what has become of the objects, for the cluster. */
   readonly outcome?: OutcomeSink;
   /** Where quarantined objects are kept; by default beside the output. */
@@ -100,10 +99,10 @@ export function createRuntime(options: RuntimeOptions): Runtime {
     absent: () => cluster.absent,
     provide: (needs, signal) => answerNeeds(needs, { cluster, inputs: options.urls ?? inputs }, signal),
     quarantine: state.read,
-    onRetries: () => coordinator.retries.start(),
-    onRestart: (reason, instance, reconciles) => {
+    onRetries: () => coordinator.retryQuarantined(),
+    onRestart: ({ reason, progress: { instance }, reconciling }) => {
       log.error({ reason, instance, ...AFTER_LOSS }, 'render thread lost');
-      coordinator.threadLost(instance, reconciles);
+      coordinator.threadLost(reconciling);
       options.onThreadLost?.(reason, instance);
     },
   });
@@ -148,7 +147,6 @@ export function createRuntime(options: RuntimeOptions): Runtime {
     reloader: options.reloader,
     applier: options.applier,
     onApply: options.onApply,
-    onApplied: options.onApplied,
     resyncMs: config.apply.resyncMs,
     restored: state.read()?.entries.filter(mayBeRetried) ?? [],
     isElected: options.isElected === true,

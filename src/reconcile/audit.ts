@@ -6,8 +6,8 @@ import type { Fallback } from '../dataplane/fallback/fallback.js';
 import type { RenderHost } from '../render/host/render-host.js';
 import { AdaptiveTimeout } from '../util/adaptive-timeout.js';
 import { messageOf } from '../util/system-error.js';
+import type { Checked } from './check-render.js';
 import type { Role } from './role.js';
-import type { Checked } from './settle.js';
 
 export interface AuditOptions {
   readonly host: Pick<RenderHost, 'request' | 'rooted'>;

@@ -2,13 +2,14 @@ import type { CheckScope } from '../render/protocol/check-scope.js';
 import type { CheckFinding } from '../render/protocol/finding.js';
 import type { RenderHost } from '../render/host/render-host.js';
 import type { TracedFault } from '../render/protocol/messages.js';
+import { refKey } from '../render/protocol/keys.js';
 import type { BlamedObject, ObjectRef } from '../render/protocol/objects.js';
 
 /** Stored among the faults of an object that passed a scoped check and failed a full one. */
 export const FOUND_BY_AUDIT = 'audit';
 
 /**
- * Objects that the source map makes responsible for what the checker refused (docs/architecture.md#reconcile).
+ * The objects that wrote the lines which the checker refused (docs/architecture.md#reconcile).
  * With the checker's `version`, they get a verdict, and only a check releases them.
  */
 export async function blameByLine(
@@ -27,15 +28,15 @@ export async function blameByLine(
   for (const fault of traced) {
     if (fault.object === undefined) continue;
     const { alias, namespace, name } = fault.object;
-    const key = `${alias} ${namespace}/${name}`;
-    const held = blamed.get(key);
-    const evidence = [...(held?.verdict?.evidence ?? []), ...(fault.evidence === undefined ? [] : [fault.evidence])];
+    const key = refKey(fault.object);
+    const earlier = blamed.get(key);
+    const evidence = [...(earlier?.verdict?.evidence ?? []), ...(fault.evidence === undefined ? [] : [fault.evidence])];
     blamed.set(key, {
       alias,
       namespace,
       name,
-      faults: [...(held?.faults ?? []), fault.id],
-      reason: held?.reason ?? describe(fault),
+      faults: [...(earlier?.faults ?? []), fault.id],
+      reason: earlier?.reason ?? describe(fault),
       verdict: version === undefined ? undefined : { evidence, checker: version },
     });
   }
@@ -48,9 +49,9 @@ export function foundByAudit(objects: readonly BlamedObject[]): BlamedObject[] {
 
 /** For a refusal that names no line of these objects. */
 export function blameUnplaced(refs: readonly ObjectRef[], findings: readonly CheckFinding[]): BlamedObject[] {
-  const said = findings[0]?.text ?? '';
-  const reason = `the checker refuses the configuration with it: ${said}`;
-  return refs.map((ref) => ({ ...ref, faults: [`unplaced ${said}`], reason, verdict: { evidence: [] } }));
+  const cause = findings[0]?.text ?? '';
+  const reason = `the checker refuses the configuration with it: ${cause}`;
+  return refs.map((ref) => ({ ...ref, faults: [`unplaced ${cause}`], reason, verdict: { evidence: [] } }));
 }
 
 /** For changes that are checked in the background instead of in this cycle. */
@@ -65,12 +66,12 @@ function describe(fault: TracedFault): string {
 }
 
 /**
- * Where no line leads to an object: the fewest suspects without which the rest passes, provided that holding back more
- * never makes it fail. Halving finds them one after the other, beginning with the oldest that matters. `suspects` come
- * newest first; `tryWithout` holds these back and tells whether the rest passes. After `maxTries` those that could not be
- * told apart any more are returned together, so that the rest passes in any case. Nobody, if it does not pass without all.
+ * Finds the fewest suspects without which the check passes, assuming that quarantining more never makes it fail. `suspects`
+ * come newest first, and the oldest culprit is found first. `tryWithout` quarantines objects and returns whether the rest
+ * passes. After `maxTries`, the remaining suspects are all returned, so that the rest passes in any case. Returns none if the
+ * check fails even without all suspects.
  */
-export async function blameByHalving(
+export async function bisect(
   suspects: readonly ObjectRef[],
   maxTries: number,
   tryWithout: (objects: readonly ObjectRef[]) => Promise<boolean>,
@@ -81,20 +82,20 @@ export async function blameByHalving(
     return tryWithout(objects);
   };
   if (suspects.length === 0 || !(await passesWithout(suspects))) return [];
-  let guilty: readonly ObjectRef[] = [];
+  let culprits: readonly ObjectRef[] = [];
   for (let rest = suspects; rest.length > 0; rest = rest.slice(0, -1)) {
-    // The rest passes without the guilty and `high` of them, and fails without the guilty and `low` of them.
+    // The check passes without the culprits and the first `high` of the rest, and fails with only the first `low` left out.
     let low = 0;
     let high = rest.length;
     while (high - low > 1 && tries < maxTries) {
       const middle = (low + high) >> 1;
-      if (await passesWithout([...guilty, ...rest.slice(0, middle)])) high = middle;
+      if (await passesWithout([...culprits, ...rest.slice(0, middle)])) high = middle;
       else low = middle;
     }
     rest = rest.slice(0, high);
-    if (high - low > 1 || tries >= maxTries) return [...guilty, ...rest];
-    guilty = [...guilty, ...rest.slice(-1)];
-    if (high > 1 && (await passesWithout(guilty))) return guilty;
+    if (high - low > 1 || tries >= maxTries) return [...culprits, ...rest];
+    culprits = [...culprits, ...rest.slice(-1)];
+    if (high > 1 && (await passesWithout(culprits))) return culprits;
   }
-  return guilty;
+  return culprits;
 }

@@ -2,8 +2,8 @@ import type { Logger } from 'pino';
 import type { RenderHost } from '../render/host/render-host.js';
 
 /**
- * A cold render has no time-out, so one that never returns would go unseen: once it passes the time that a warm render may
- * take, one warning says how far it is (decision 0029, 1).
+ * A cold render has no timeout, so an endless one would go unnoticed. Logs one warning with its progress when it exceeds
+ * the timeout of warm renders (decision 0029, 1).
  */
 export class ColdWatch {
   #timer: NodeJS.Timeout | undefined;
@@ -23,10 +23,6 @@ export class ColdWatch {
   }
 
   end(): void {
-    clearTimeout(this.#timer);
-  }
-
-  close(): void {
     clearTimeout(this.#timer);
   }
 

@@ -7,26 +7,25 @@ export interface Acceptance {
   readonly effects: EffectNews;
   /** All objects in quarantine now. */
   readonly quarantined: readonly QuarantineEntry[];
-  /** Those that are new in it, or for another reason. */
+  /** Those that are newly quarantined, or whose reason has changed. */
   readonly came: readonly QuarantineEntry[];
   readonly left: readonly QuarantineEntry[];
-  /** Its resources have to be in the cluster before any success may be told: `deployed` says when (decision 0024). */
+  /** Success may be reported only after its resources are applied, which `deployed` announces (decision 0024). */
   readonly awaitsResources: boolean;
-  /** False: another replica publishes, and tells of it. */
+  /** If false, another replica publishes and reports. */
   readonly isLeader: boolean;
 }
 
 /**
- * Who tells the cluster what has become of its objects: status and Events. The coordinator calls in the
- * order of what happens, and waits for nobody; no call may throw.
+ * Reports statuses and Events to the cluster. Calls arrive in the order of events. They are not awaited and must not throw.
  */
 export interface OutcomeSink {
   accepted(acceptance: Acceptance): void;
-  /** Nothing was accepted, and nobody put aside for it; `suspects` have changed since the accepted root. */
+  /** Nothing was accepted or quarantined. `suspects` have changed since the accepted root. */
   refused(suspects: readonly ObjectRef[], problem: string): void;
   /**
-   * What was accepted last is published, HAProxy has taken it where that is known, and its resources are in the cluster.
-   * Only in a leader's terms. With `pending`, this holds for all but that many of the newest acceptances.
+   * The last accepted render is published, HAProxy runs it as far as is known, and its resources are applied. Only a leader
+   * calls this. With `pending`, it holds for all but that many of the newest acceptances.
    */
   deployed(pending?: number): void;
   notDeployed(problem: string): void;

@@ -1,25 +1,24 @@
 import type { Logger } from 'pino';
-import { objectLabel } from '../render/protocol/keys.js';
+import { objectLabel, refKey } from '../render/protocol/keys.js';
 import { quarantineEffect, type QuarantineEntry } from '../render/protocol/objects.js';
 
-/** Says once what came into quarantine and what left it. */
+/** Logs each object once when it enters or leaves quarantine. */
 export class QuarantineReport {
   #entries: readonly QuarantineEntry[] = [];
 
   constructor(private readonly log: Pick<Logger, 'info' | 'warn'>) {}
 
-  /** As last told. */
   get entries(): readonly QuarantineEntry[] {
     return this.#entries;
   }
 
-  /** Gives what has changed. */
-  tell(now: readonly QuarantineEntry[]): { readonly came: QuarantineEntry[]; readonly left: QuarantineEntry[] } {
+  /** Returns the difference from the previous entries. */
+  update(now: readonly QuarantineEntry[]): { readonly came: QuarantineEntry[]; readonly left: QuarantineEntry[] } {
     const before = new Set(this.#entries.map(entryKey));
-    // Held for another reason by now, it has not left.
-    const after = new Set(now.map(label));
+    // An object whose reason has changed has not left.
+    const after = new Set(now.map(refKey));
     const came = now.filter((candidate) => !before.has(entryKey(candidate)));
-    const left = this.#entries.filter((candidate) => !after.has(label(candidate)));
+    const left = this.#entries.filter((candidate) => !after.has(refKey(candidate)));
     for (const entry of came) {
       const effect = quarantineEffect(entry);
       this.log.warn({ object: label(entry), reason: entry.reason, effect }, 'object quarantined');
@@ -31,7 +30,7 @@ export class QuarantineReport {
 }
 
 function entryKey(entry: QuarantineEntry): string {
-  return `${label(entry)} ${entry.reason} ${entry.effect ?? ''}`;
+  return `${refKey(entry)} ${entry.reason} ${entry.effect ?? ''}`;
 }
 
 function label({ alias, namespace, name }: QuarantineEntry): string {

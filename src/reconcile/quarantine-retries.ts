@@ -1,23 +1,19 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Logger } from 'pino';
-import { type Checker, type CheckOutcome, versionOf } from '../check/checker.js';
+import { versionOf } from '../check/checker.js';
 import type { PlannedCheck, ScopePolicy } from '../check/scope-policy.js';
-import { type VerdictCache, verdictKey } from '../check/verdict-cache.js';
-import type { RenderHost } from '../render/host/render-host.js';
 import { refKey } from '../render/protocol/keys.js';
 import type { BlamedObject, ObjectRef } from '../render/protocol/objects.js';
 import type { RetryReply } from '../render/protocol/retries.js';
-import { Backoff } from '../util/backoff.js';
 import { messageOf } from '../util/system-error.js';
 import { blameByLine, blameUnplaced, FOUND_BY_AUDIT, foundByAudit } from './blame.js';
+import { type CheckOptions, checkRender } from './check-render.js';
+import { RetryTimer } from './retry-timer.js';
 
-export interface RetryOptions {
-  readonly host: RenderHost;
-  readonly checker: Checker;
-  readonly verdicts: VerdictCache;
+export interface RetryOptions extends CheckOptions {
   readonly policy: Pick<ScopePolicy, 'plan'>;
   readonly log: Pick<Logger, 'warn'>;
-  /** Asks for a cycle, which releases objects and reports new reasons. */
+  /** Requests a cycle, which releases objects and reports new reasons. */
   readonly onResult: () => void;
 }
 
@@ -36,8 +32,7 @@ export class QuarantineRetries {
   #pause: AbortController | undefined;
   /** Callers of `settled`. There are no pauses while one waits. */
   #waiting = 0;
-  #resume: NodeJS.Timeout | undefined;
-  readonly #backoff = new Backoff();
+  readonly #retryTimer = new RetryTimer(() => this.start());
   readonly #closing = new AbortController();
 
   constructor(private readonly options: RetryOptions) {}
@@ -49,11 +44,17 @@ export class QuarantineRetries {
   /** The render thread has objects to retry. */
   start(): void {
     this.#isWanted = true;
-    if (this.#closing.signal.aborted || this.#resume !== undefined) return;
+    if (this.#closing.signal.aborted || this.#retryTimer.isPending) return;
     this.#running ??= this.#run().finally(() => (this.#running = undefined));
   }
 
-  /** The objects that the next cycle is to render at their stored revisions. */
+  /** Has the next cycle render these objects at their stored revisions. Returns them. */
+  release(objects: readonly ObjectRef[]): readonly ObjectRef[] {
+    this.#released.push(...objects);
+    if (objects.length > 0) this.options.onResult();
+    return objects;
+  }
+
   takeReleased(): readonly ObjectRef[] {
     return this.#released.splice(0);
   }
@@ -68,7 +69,7 @@ export class QuarantineRetries {
 
   async close(): Promise<void> {
     this.#closing.abort();
-    clearTimeout(this.#resume);
+    this.#retryTimer.cancel();
     await this.settled();
   }
 
@@ -84,15 +85,15 @@ export class QuarantineRetries {
         const started = performance.now();
         await this.#retry(batch);
         batch = [];
-        this.#backoff.reset();
-        await this.#rest((performance.now() - started) * PAUSE_FACTOR);
+        this.#retryTimer.schedule({ succeeded: true });
+        await this.#pauseFor((performance.now() - started) * PAUSE_FACTOR);
       }
     } catch (error) {
       this.#postpone(batch, error);
     }
   }
 
-  async #rest(ms: number): Promise<void> {
+  async #pauseFor(ms: number): Promise<void> {
     if (this.#waiting > 0) return;
     const { signal } = (this.#pause = new AbortController());
     await delay(ms, undefined, { signal, ref: false }).catch(() => undefined);
@@ -105,10 +106,7 @@ export class QuarantineRetries {
     log.warn({ cause: messageOf(error).split('\n')[0], effect }, 'quarantine retry incomplete');
     // A new render thread queues all of them anyway.
     void host.request('requeueRetries', { objects }).catch(() => undefined);
-    this.#resume = setTimeout(() => {
-      this.#resume = undefined;
-      this.start();
-    }, this.#backoff.next()).unref();
+    this.#retryTimer.schedule({ retry: 'backoff' });
   }
 
   async #retry(objects: readonly ObjectRef[]): Promise<void> {
@@ -122,22 +120,20 @@ export class QuarantineRetries {
     }
   }
 
-  /** Returns the objects that it has decided, which includes a single one in any case. */
+  /** Returns the objects that got a verdict. A single object always gets one. */
   async #attempt(objects: readonly ObjectRef[]): Promise<readonly ObjectRef[]> {
     const { host, checker } = this.options;
     const version = await versionOf(checker);
-    const reply = await host.renderRetry({ objects, checker: version }, this.#closing.signal);
-    if (reply.kind === 'suspended') throw new Error('an input did not answer');
-    // A cycle finds template faults without a check, and decides between objects that conflict.
-    if (reply.kind === 'failed') return this.#release(objects.length === 1 ? objects : reply.objects);
-    try {
-      return reply.unchanged.length > 0 ? reply.unchanged : await this.#judge(objects, reply, version);
-    } finally {
-      host.tell('release', { render: reply.render });
-    }
+    return host.withRenders(async (handles) => {
+      const reply = await host.renderRetry({ objects, checker: version }, this.#closing.signal, handles);
+      if (reply.kind === 'suspended') throw new Error('an input did not answer');
+      // A cycle finds template faults without a check, and decides between objects that conflict.
+      if (reply.kind === 'failed') return this.release(objects.length === 1 ? objects : reply.objects);
+      return reply.unchanged.length > 0 ? reply.unchanged : this.#check(objects, reply, version);
+    });
   }
 
-  async #judge(
+  async #check(
     objects: readonly ObjectRef[],
     { render, digest, faults }: RetryReply & { kind: 'rendered' },
     version: string,
@@ -147,31 +143,16 @@ export class QuarantineRetries {
     // A scoped check has missed such a fault before.
     const needsFull = faults.includes(FOUND_BY_AUDIT);
     const plan: PlannedCheck = needsFull ? { scope: 'full', reason: 'audit-quarantine' } : await policy.plan(render);
-    const outcome = await this.#check(render, digest, plan);
+    const request = { plan, lane: 'retry', signal: this.#closing.signal } as const;
+    const { outcome } = await checkRender(this.options, { render, digest }, request);
     if (outcome.kind === 'unavailable') throw new Error(outcome.message);
-    if (outcome.kind === 'passed') return this.#release(objects);
+    if (outcome.kind === 'passed') return this.release(objects);
     const blamed = await blameByLine(host, render, outcome.findings, plan.scope, version);
     let own = blamed.filter((object) => keys.has(refKey(object)));
     if (own.length === 0 && objects.length > 1) return [];
-    if (own.length === 0 && blamed.length > 0) return this.#release(objects);
+    if (own.length === 0 && blamed.length > 0) return this.release(objects);
     if (own.length === 0) own = blameUnplaced(objects, outcome.findings);
     return this.#refuse(needsFull ? foundByAudit(own) : own);
-  }
-
-  async #check(render: number, digest: string, plan: PlannedCheck): Promise<CheckOutcome> {
-    const { host, checker, verdicts } = this.options;
-    const key = verdictKey(checker, digest, plan);
-    const files = () => host.request('checkFiles', { render, scope: plan.scope });
-    const outcome =
-      verdicts.get(key) ?? (await checker.check({ files, lane: 'retry', plan, signal: this.#closing.signal }));
-    verdicts.put(key, outcome);
-    return outcome;
-  }
-
-  #release(objects: readonly ObjectRef[]): readonly ObjectRef[] {
-    this.#released.push(...objects);
-    if (objects.length > 0) this.options.onResult();
-    return objects;
   }
 
   async #refuse(objects: readonly BlamedObject[]): Promise<readonly ObjectRef[]> {

@@ -1,19 +1,19 @@
-/** What a cycle works as, for as long as its signal is not aborted. */
+/** Whether a cycle runs as the leader or as a follower. A role ends when its signal aborts. */
 export interface Role {
-  /** Publishes and tells; a follower (decision 0023's Warmer) only keeps its graph warm. */
+  /** The leader publishes and reports. A follower (decision 0023's Warmer) only keeps its graph warm. */
   readonly leads: boolean;
   /** Aborts with the leadership term, or when the program ends (decision 0029, 1). */
   readonly signal: AbortSignal;
 }
 
-/** The role of this replica: without an election it always leads, with one it leads in the terms that it is given. */
+/** The role of this replica. Without leader election it always leads. */
 export class Roles {
   #current: Role;
 
   constructor(
     isElected: boolean,
     private readonly closing: AbortSignal,
-    private readonly onChange: (role: Role) => void,
+    private readonly onChange: () => void,
   ) {
     this.#current = { leads: !isElected, signal: closing };
   }
@@ -22,7 +22,7 @@ export class Roles {
     return this.#current;
   }
 
-  /** Leads until the term aborts; by then `onChange` has told of the follower's role that comes after it. */
+  /** Leads until the term aborts, and then follows. `onChange` is called synchronously for both changes. */
   lead(term: AbortSignal): void {
     if (term.aborted || this.closing.aborted) return;
     const leader = { leads: true, signal: AbortSignal.any([term, this.closing]) };
@@ -34,6 +34,6 @@ export class Roles {
 
   #change(role: Role): void {
     this.#current = role;
-    this.onChange(role);
+    this.onChange();
   }
 }

@@ -1,44 +1,32 @@
-import { type Checker, type CheckFile, type CheckOutcome, versionOf } from '../check/checker.js';
+import { type CheckOutcome, versionOf } from '../check/checker.js';
 import type { PlannedCheck, ScopePolicy } from '../check/scope-policy.js';
-import { type VerdictCache, verdictKey } from '../check/verdict-cache.js';
 import type { ReconcileReply } from '../render/protocol/messages.js';
 import type { BlamedObject, ObjectRef, QuarantineEntry } from '../render/protocol/objects.js';
 import { refKey } from '../render/protocol/keys.js';
-import type { RenderHost } from '../render/host/render-host.js';
-import { blameByHalving, blameByLine, blameUnplaced, deferred, FOUND_BY_AUDIT, foundByAudit } from './blame.js';
+import { bisect, blameByLine, blameUnplaced, deferred, FOUND_BY_AUDIT, foundByAudit } from './blame.js';
+import { type Checked, type CheckOptions, checkRender } from './check-render.js';
 
 export type Rendered = ReconcileReply & { readonly kind: 'rendered' };
 
-export interface Checked {
-  readonly plan: PlannedCheck;
-  readonly outcome: CheckOutcome;
-  /** Available until the render is released. */
-  readonly files: () => Promise<readonly CheckFile[]>;
-}
-
-/** What is left of a render when the objects that the checker refuses are held back. */
+/** The result of checking a render and quarantining what the checker refuses. */
 export type Settled =
   | { readonly kind: 'passed'; readonly rendered: Rendered; readonly checked?: Checked }
-  /** `again`, here and below: another cycle may get further, since somebody was put aside, for instance. */
+  /** `again`, here and below: another cycle may get further, for example because an object was quarantined. */
   | { readonly kind: 'refused'; readonly message: string; readonly again?: 'now' }
   | { readonly kind: 'unavailable'; readonly message: string }
   | { readonly kind: 'failed'; readonly message: string; readonly again?: 'now' | 'later' | undefined }
   | { readonly kind: 'cancelled' };
 
-export interface SettleOptions {
-  readonly host: RenderHost;
-  readonly checker: Checker;
-  readonly verdicts: VerdictCache;
+export interface SettleOptions extends CheckOptions {
   readonly policy: Pick<ScopePolicy, 'plan' | 'doubt'>;
   /** The quarantine of the accepted root. */
   readonly quarantined: readonly QuarantineEntry[];
-  /** Renders what is stored, less what is held back. */
+  /** Renders the stored objects with the current quarantine. Earlier renders are invalid afterwards. */
   readonly render: () => Promise<ReconcileReply>;
-  /** Aborts when nobody wants to know any more. */
   readonly signal: AbortSignal;
 }
 
-/** docs/architecture.md#reconcile: after so many checks in one cycle the accepted output stays and the state is reported. */
+/** After this many checks, a cycle reports its state and leaves the rest to the next one. */
 const MAX_CHECKS = 16;
 
 /**
@@ -52,7 +40,7 @@ interface Attempt extends SettleOptions {
   readonly recovery?: 'audit-failed' | 'audit-quarantine';
 }
 
-/** Checks a render, and renders again without whom the checker's findings blame, until it passes (docs/architecture.md#reconcile, quarantine). */
+/** Checks a render, quarantines the objects at fault and renders again, until the check passes (docs/architecture.md#reconcile). */
 export async function settle(first: Rendered, options: SettleOptions): Promise<Settled> {
   const settled = options.policy.doubt === 'audit-failed' ? undefined : await settleByLine(first, options);
   if (settled !== undefined && settled.kind !== 'passed') return settled;
@@ -65,8 +53,8 @@ export async function settle(first: Rendered, options: SettleOptions): Promise<S
 
 /** A scoped check would pass such an object again, so only a full one can end its quarantine. */
 function releasesAuditFault(rendered: Rendered, { quarantined }: SettleOptions): boolean {
-  const held = new Set(rendered.quarantined.map(refKey));
-  return quarantined.some((entry) => entry.faults.includes(FOUND_BY_AUDIT) && !held.has(refKey(entry)));
+  const remaining = new Set(rendered.quarantined.map(refKey));
+  return quarantined.some((entry) => entry.faults.includes(FOUND_BY_AUDIT) && !remaining.has(refKey(entry)));
 }
 
 async function settleByLine(first: Rendered, options: Attempt): Promise<Settled> {
@@ -77,27 +65,19 @@ async function settleByLine(first: Rendered, options: Attempt): Promise<Settled>
     const checked = await check(rendered, options);
     const { outcome, plan } = checked;
     if (outcome.kind === 'passed') return { kind: 'passed', rendered, checked };
-    if (outcome.kind === 'unavailable') return released(rendered, options, outcome);
-    const blamed = await blameByLine(
-      host,
-      rendered.render,
-      outcome.findings,
-      plan.scope,
-      await versionOf(options.checker),
-    );
+    if (outcome.kind === 'unavailable') return outcome;
+    const version = await versionOf(options.checker);
+    const blamed = await blameByLine(host, rendered.render, outcome.findings, plan.scope, version);
     const isContent = await host.request('refuseContents', { render: rendered.render, blamed });
-    if (!isContent && blamed.length === 0) return settleByHalving(rendered, outcome, MAX_CHECKS - checks - 1, options);
-    const next = await renderWithout(
-      isContent ? [] : [...blamed, ...(await toDefer(blamed, checks + 1, options))],
-      options,
-    );
-    host.tell('release', { render: rendered.render });
+    if (!isContent && blamed.length === 0) return settleByBisection(outcome, MAX_CHECKS - checks - 1, options);
+    const objects = isContent ? [] : [...blamed, ...(await toDefer(blamed, checks + 1, options))];
+    const next = await renderWithout(objects, options);
     if (next.kind === 'failed') return next;
     rendered = next;
   }
-  // Giving up here would keep everybody else waiting.
+  // Waiting for the next change would block the valid changes of other tenants.
   const message = `the checker still refuses the configuration after ${MAX_CHECKS} tries; continuing in the next cycle`;
-  return released(rendered, options, { kind: 'refused', message, again: 'now' });
+  return { kind: 'refused', message, again: 'now' };
 }
 
 /** Without an accepted root, deferring would take objects out of service that HAProxy still serves. */
@@ -113,22 +93,10 @@ async function toDefer(blamed: readonly BlamedObject[], refusals: number, option
   return deferred(changed.filter((ref) => !keys.has(refKey(ref)) && blamed.some((other) => isRelated(ref, other))));
 }
 
-/** A render that does not come to be accepted is kept for nobody. */
-function released<T extends Settled>(rendered: Rendered, { host }: SettleOptions, settled: T): T {
-  host.tell('release', { render: rendered.render });
-  return settled;
-}
-
-async function check({ render, digest }: Rendered, options: Attempt): Promise<Checked> {
-  const { host, checker, verdicts, policy, recovery, signal } = options;
-  const plan: PlannedCheck = recovery === undefined ? await policy.plan(render) : { scope: 'full', reason: recovery };
-  const key = verdictKey(checker, digest, plan);
-  let fetched: Promise<readonly CheckFile[]> | undefined;
-  const files = (): Promise<readonly CheckFile[]> =>
-    (fetched ??= host.request('checkFiles', { render, scope: plan.scope }));
-  const outcome = verdicts.get(key) ?? (await checker.check({ files, lane: 'reconcile', plan, signal }));
-  verdicts.put(key, outcome);
-  return { plan, outcome, files };
+async function check(rendered: Rendered, options: Attempt): Promise<Checked> {
+  const { policy, recovery: reason, signal } = options;
+  const plan: PlannedCheck = reason === undefined ? await policy.plan(rendered.render) : { scope: 'full', reason };
+  return checkRender(options, rendered, { plan, lane: 'reconcile', signal });
 }
 
 async function renderWithout(
@@ -143,44 +111,41 @@ async function renderWithout(
   return { kind: 'failed', message: reply.message, again: reply.again };
 }
 
-/** No line of the output leads to an object. */
-async function settleByHalving(
-  rendered: Rendered,
+/** For a refusal that the source map cannot trace to an object. */
+async function settleByBisection(
   { findings }: CheckOutcome & { kind: 'refused' },
   triesLeft: number,
   options: Attempt,
 ): Promise<Settled> {
   const { host, signal } = options;
-  const said = findings[0]?.text ?? '';
-  host.tell('release', { render: rendered.render });
+  const cause = findings[0]?.text ?? '';
   const unverified = options.recovery === undefined ? null : await host.request('auditSuspects', null);
   const suspects = unverified ?? (await host.request('suspects', null));
-  // No verdict is none on those who were held back: it ends the search.
-  const unanswered: Settled[] = [];
-  const guilty = await blameByHalving(suspects, Math.max(1, triesLeft - 3), async (refs) => {
-    if (unanswered.length > 0) return false;
+  // Stop bisecting if the checker is unavailable or a render has to be repeated: neither shows who is at fault.
+  const inconclusive: Settled[] = [];
+  const culprits = await bisect(suspects, Math.max(1, triesLeft - 3), async (refs) => {
+    if (inconclusive.length > 0) return false;
     const tried = await renderWithout(blameUnplaced(refs, findings), options);
     const outcome = tried.kind === 'rendered' ? (await check(tried, options)).outcome : tried;
-    if (tried.kind === 'rendered') host.tell('release', { render: tried.render });
     await host.request('unquarantine', { objects: refs });
     if (outcome.kind === 'unavailable' || (outcome.kind === 'failed' && outcome.again !== undefined))
-      unanswered.push(outcome);
+      inconclusive.push(outcome);
     return outcome.kind === 'passed';
   });
-  // What was cancelled has failed nobody: the next cycle looks again.
+  // A cancelled check proves nothing. The next cycle bisects again.
   if (signal.aborted) return { kind: 'cancelled' };
-  if (unanswered[0] !== undefined) return unanswered[0];
-  if (guilty.length === 0)
+  if (inconclusive[0] !== undefined) return inconclusive[0];
+  if (culprits.length === 0)
     return {
       kind: 'refused',
-      message: `the checker refuses the configuration, and the error cannot be traced to an object: ${said}`,
+      message: `the checker refuses the configuration, and the error cannot be traced to an object: ${cause}`,
     };
   // Bisection may have run out of checks before it could tell them apart.
-  const blamed = blameUnplaced(guilty, findings).map((one) => ({ ...one, isDeferred: guilty.length > 1 }));
+  const blamed = blameUnplaced(culprits, findings).map((one) => ({ ...one, isDeferred: culprits.length > 1 }));
   const clean = await renderWithout(blamed, options);
   if (clean.kind === 'failed') return clean;
   const checked = await check(clean, options);
   const { outcome } = checked;
   if (outcome.kind === 'passed') return { kind: 'passed', rendered: clean, checked };
-  return released(clean, options, outcome.kind === 'unavailable' ? outcome : { kind: 'refused', message: said });
+  return outcome.kind === 'unavailable' ? outcome : { kind: 'refused', message: cause };
 }

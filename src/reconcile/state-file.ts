@@ -5,9 +5,8 @@ import { makeFolder } from '../util/make-folder.js';
 import { systemErrorCode } from '../util/system-error.js';
 
 /**
- * The JSON value last written, or undefined when there is none. A file that holds no JSON is moved aside to
- * `<file>.corrupt`, with a warning, and counts as missing: losing what was remembered is no reason not to start.
- * Never throws. The warning never shows the content, which may come from Secrets.
+ * Returns the stored JSON value, or undefined. Never throws, because lost state must not prevent a start: a file that is not
+ * JSON is renamed to `<file>.corrupt` with a warning. The warning omits the content, which may come from Secrets.
  */
 export function readState(file: string, log?: Logger): unknown {
   let text: string;
@@ -21,25 +20,25 @@ export function readState(file: string, log?: Logger): unknown {
   try {
     return JSON.parse(text) as unknown;
   } catch {
-    log?.warn({ file, movedTo: moveAside(file) }, 'State file is not JSON: starting without it');
+    log?.warn({ file, movedTo: renameCorrupt(file) }, 'State file is not JSON: starting without it');
     return undefined;
   }
 }
 
-/** Undefined when it cannot be moved; the next writing replaces it then. */
-function moveAside(file: string): string | undefined {
-  const aside = `${file}.corrupt`;
+/** Returns the new path. If renaming fails, the next write replaces the file. */
+function renameCorrupt(file: string): string | undefined {
+  const target = `${file}.corrupt`;
   try {
-    renameSync(file, aside);
-    return aside;
+    renameSync(file, target);
+    return target;
   } catch {
     return undefined;
   }
 }
 
 /**
- * Replaces the file by the value's JSON, mode 0600, on the disk before it returns (6 ms for 3 MB). Killed at any point,
- * the file is the old one or the new one. False when it could not be written: a warning tells why, and the old one stays.
+ * Replaces the file atomically and durably (6 ms for 3 MB), with mode 0600. On failure, logs a warning, keeps the old file and
+ * returns false.
  */
 export function writeState(file: string, state: unknown, log?: Logger): boolean {
   const next = `${file}.tmp`;
@@ -48,7 +47,7 @@ export function writeState(file: string, state: unknown, log?: Logger): boolean 
     rmSync(next, { force: true });
     writeNew(next, JSON.stringify(state));
     renameSync(next, file);
-    syncNames(dirname(file));
+    syncDirectory(dirname(file));
     return true;
   } catch (error) {
     const effect = 'a restart loads the last saved state';
@@ -67,7 +66,7 @@ function writeNew(path: string, text: string): void {
 }
 
 /** A renamed file survives a power loss only once its directory is on the disk. */
-function syncNames(directory: string): void {
+function syncDirectory(directory: string): void {
   withOpened(openSync(directory, 'r'), fsyncSync);
 }
 
@@ -83,6 +82,6 @@ function removeQuietly(path: string): void {
   try {
     rmSync(path, { force: true });
   } catch {
-    // Nothing more can be done about it; the next writing removes it first.
+    // The next write removes it.
   }
 }

@@ -1,10 +1,10 @@
 /**
- * Coalesces triggers: however many arrive while a cycle runs or while it is quiet for less than the debounce, one cycle
- * follows, at once if one of them was forced (decision 0024: intake goes on while an occurrence is in flight).
+ * Coalesces requests for a cycle. Any number of them during a cycle or during the debounce lead to one more cycle, without
+ * delay if one of them was forced (decision 0024: intake continues while an occurrence is in flight).
  */
 export class Trigger {
   #wanted = false;
-  /** One of those that came while a cycle ran wants no debounce. */
+  /** A request during the running cycle skips the debounce. */
   #forced = false;
   #running: Promise<void> | undefined;
   #timer: NodeJS.Timeout | undefined;
@@ -15,7 +15,7 @@ export class Trigger {
     private readonly debounceMs: number,
   ) {}
 
-  /** Asks for a cycle after the debounce, or at once. */
+  /** Requests a cycle after the debounce, or at once. */
   fire(now = false): void {
     if (this.#closed) return;
     this.#wanted = true;
@@ -28,7 +28,7 @@ export class Trigger {
     this.#timer = setTimeout(() => this.#run(), now ? 0 : this.debounceMs);
   }
 
-  /** Starts what is waiting at once; resolves when no cycle is wanted or running. */
+  /** Skips the debounce, and resolves when no cycle is requested or running. */
   async settled(): Promise<void> {
     while ((this.#wanted && !this.#closed) || this.#running !== undefined) {
       if (this.#running === undefined) {

@@ -52,7 +52,7 @@ async function jobOf(name: string, spec: object, more: Partial<CheckJob> = {}): 
     plan,
     digest,
     shareable,
-    label: `sites shop/${name}`,
+    object: { alias: 'sites', namespace: 'shop', name },
     signal: caller.signal,
     ...more,
   };
@@ -119,7 +119,7 @@ describe('reviews that wait for the checker', () => {
     const good = Array.from({ length: 9 }, (_, at) => [`g${at}`, { line: `line ${at}` }] as const);
     const waiting = await jobs(...good.slice(0, 4), ['bad', { line: 'refused' }], ...good.slice(4));
     const results = await Promise.all(waiting.map((job) => batcher.check(job)));
-    expect(kinds(results)).toEqual(waiting.map(({ label }) => (label.endsWith('bad') ? 'refused' : 'passed')));
+    expect(kinds(results)).toEqual(waiting.map(({ object }) => (object.name === 'bad' ? 'refused' : 'passed')));
     expect(checker.runs).toBe(3);
   });
 

@@ -131,10 +131,10 @@ describe('backpressure', () => {
     shop.runtime.coordinator.start();
     await until(() => shop.reports.length === 1);
     expect(published()).toBe('one\n');
-    for (const line of ['two', 'three', 'four']) shop.runtime.coordinator.change([site('a', { line })]);
+    const revisions = ['two', 'three', 'four'].map((line) => shop.runtime.coordinator.change([site('a', { line })]));
     // Taken in, by the thread too, and not rendered.
     await shop.runtime.host.request('status', null);
-    expect([shop.runtime.coordinator.revision, shop.reports.length, published()]).toEqual([3, 1, 'one\n']);
+    expect([revisions, shop.reports.length, published()]).toEqual([[1, 2, 3], 1, 'one\n']);
     applier.isHeld = false;
     applier.end();
     await shop.runtime.coordinator.settled();
@@ -151,6 +151,22 @@ describe('backpressure', () => {
     applier.failures = [];
     await shop.store(gone('sites', 'shop', 'a'));
     expect([applier.calls, shop.applied, shop.runtime.coordinator.problem]).toEqual([[['of-a'], []], [1], undefined]);
+  });
+
+  it('logs the same failure once, and reports each apply', async () => {
+    applier.failures = [failure('conflict')];
+    const shop = await opened();
+    await shop.runtime.coordinator.cycle();
+    applier.failures = [];
+    await shop.runtime.coordinator.cycle();
+    expect(shop.applies.map(({ outcome }) => outcome)).toEqual(['failed', 'failed', 'applied']);
+    const logged = shop.log.map(({ msg }) => msg).filter((msg) => msg.startsWith('resource'));
+    expect(logged).toEqual(['resource not applied', 'resources failed', 'resources applied']);
+  });
+
+  it('ends with a failed receipt if the applier throws', async () => {
+    const shop = await opened({ applier: { apply: () => Promise.reject(new Error('a bug')) } });
+    expect(shop.applies).toMatchObject([{ outcome: 'failed', failures: [{ message: 'a bug' }] }]);
   });
 
   it('tries by itself what failed for a passing reason', async () => {

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 
-import { blameByHalving, blameByLine } from '../../src/reconcile/blame.js';
+import { bisect, blameByLine } from '../../src/reconcile/blame.js';
 import type { ObjectRef } from '../../src/render/protocol/objects.js';
 import type { RenderHost } from '../../src/render/host/render-host.js';
 import { component, output, renderConfig, site } from '../support/render-config.js';
@@ -11,7 +11,7 @@ function suspects(count: number): readonly ObjectRef[] {
   return Array.from({ length: count }, (_, at) => ({ alias: 'sites', namespace: 'shop', name: `n${at}` }));
 }
 
-/** Passes when all of these are held back. */
+/** Passes when all of these are quarantined. */
 function guiltyAre(names: readonly string[]): {
   tries: number;
   tryWithout(refs: readonly ObjectRef[]): Promise<boolean>;
@@ -27,14 +27,14 @@ function guiltyAre(names: readonly string[]): {
 }
 
 async function blamed(count: number, names: readonly string[], maxTries = 1_000): Promise<readonly string[]> {
-  const refs = await blameByHalving(suspects(count), maxTries, guiltyAre(names).tryWithout);
+  const refs = await bisect(suspects(count), maxTries, guiltyAre(names).tryWithout);
   return refs.map(({ name }) => name).sort();
 }
 
 describe('blame by halving', () => {
   it('finds one guilty object among a thousand in a dozen tries', async () => {
     const judge = guiltyAre(['n700']);
-    expect(await blameByHalving(suspects(1_000), 16, judge.tryWithout)).toEqual([
+    expect(await bisect(suspects(1_000), 16, judge.tryWithout)).toEqual([
       { alias: 'sites', namespace: 'shop', name: 'n700' },
     ]);
     expect(judge.tries).toBeLessThanOrEqual(13);
@@ -64,7 +64,7 @@ describe('blame by halving', () => {
         fc.integer({ min: 1, max: 12 }),
         async (at, maxTries) => {
           const judge = guiltyAre(at.map((index) => `n${index}`));
-          const refs = await blameByHalving(suspects(30), maxTries, judge.tryWithout);
+          const refs = await bisect(suspects(30), maxTries, judge.tryWithout);
           expect(judge.tries).toBeLessThanOrEqual(maxTries + 1);
           expect(await judge.tryWithout(refs)).toBe(true);
         },

@@ -85,12 +85,4 @@ describe('the warning of a cold render', () => {
     }
     expect(lines[0]).toMatchObject({ message: 'a full render takes longer than render.timeout', done: 40 });
   });
-
-  it('does not come after closing', () => {
-    const { watch, lines } = open();
-    watch.begin();
-    watch.close();
-    jest.advanceTimersByTime(90_000);
-    expect(lines).toEqual([]);
-  });
 });

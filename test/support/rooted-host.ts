@@ -1,7 +1,11 @@
 import type { RenderConfig } from '../../src/config/render-config.js';
 import type { ReviewRender } from '../../src/render/protocol/messages.js';
 import type { ObjectChange } from '../../src/render/protocol/objects.js';
+import { RenderHandles } from '../../src/render/host/render-handles.js';
 import { RenderHost } from '../../src/render/host/render-host.js';
+
+/** For renders that last until the host is closed. */
+export const KEPT = new RenderHandles(() => undefined);
 
 /** A render host with a real thread whose first render of these objects is accepted. */
 export async function rootedHost(config: RenderConfig, objects: readonly ObjectChange[] = []): Promise<RenderHost> {

@@ -7,7 +7,7 @@ import { acceptsOf, EmbeddedCluster } from '../../src/manifests/embedded-cluster
 import type { RenderConfig } from '../../src/config/render-config.js';
 import type { ReconcileReport } from '../../src/reconcile/coordinator.js';
 import { createReloader, type Reloader, type ReloadTarget } from '../../src/dataplane/reload/reload.js';
-import type { Applier, ApplyReport } from '../../src/reconcile/resource-loop.js';
+import type { Applier, ApplyReport } from '../../src/reconcile/rollout/applier.js';
 import type { ObjectChange } from '../../src/render/protocol/objects.js';
 import { ScriptedChecker } from './scripted-checker.js';
 
@@ -67,7 +67,6 @@ export function openWorld(options: WorldOptions): World {
   const reports: ReconcileReport[] = [];
   const log: WorldLine[] = [];
   const applies: ApplyReport[] = [];
-  const applied: number[] = [];
   const logger = pino({ base: null }, { write: (line: string) => void log.push(JSON.parse(line) as WorldLine) });
   const runtime = createRuntime({
     config,
@@ -79,7 +78,6 @@ export function openWorld(options: WorldOptions): World {
     reloader: reload === undefined ? options.reloader : createReloader({ target: reload, log: logger }),
     applier,
     onApply: (report) => applies.push(report),
-    onApplied: (revision) => applied.push(revision),
     ...(outcome === undefined ? {} : { outcome }),
     fallback: options.fallback,
     onCheck: (...check) => options.onCheck?.(...check),
@@ -95,7 +93,9 @@ export function openWorld(options: WorldOptions): World {
     reports,
     log,
     applies,
-    applied,
+    get applied() {
+      return log.filter(({ msg }) => msg === 'resources applied').map(({ revision }) => Number(revision));
+    },
     store: async (...changes) => {
       cluster.apply(changes);
       runtime.admission.shown(changes, runtime.coordinator.change(changes));

@@ -1,6 +1,6 @@
 import type { ApplyFailure } from '../../src/cluster/apply/apply-failure.js';
 import type { ApplyResult } from '../../src/cluster/apply/resource-applier.js';
-import type { Applier } from '../../src/reconcile/resource-loop.js';
+import type { Applier } from '../../src/reconcile/rollout/applier.js';
 import type { RenderedResource } from '../../src/render/protocol/outputs.js';
 
 export function failure(reason: ApplyFailure['reason']): ApplyFailure {

@@ -1,6 +1,6 @@
 import type { ObjectChange } from '../protocol/objects.js';
 
-/** Characters of one message: where the thread's heap has no room, one that is larger than the heap ends the whole process. */
+/** Characters per message. A message that does not fit in the thread's heap would crash the whole process. */
 const PORTION = 4 * 1024 * 1024;
 
 export function portions(changes: readonly ObjectChange[]): readonly (readonly ObjectChange[])[] {

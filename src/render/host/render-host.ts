@@ -1,10 +1,12 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import type { RenderConfig } from '../../config/render-config.js';
+import { Backoff } from '../../util/backoff.js';
 import { limitOf, unlessAborted } from '../../util/limited-signal.js';
+import type { InstanceId } from '../protocol/keys.js';
 import type { RetryReply } from '../protocol/retries.js';
 import type { Answer, ContentVerdicts, Need } from '../protocol/need.js';
 import type { RenderProgress } from '../protocol/progress.js';
-import type { NewsName, ReconcileReply, RequestName, ReviewReply, ThreadApi } from '../protocol/messages.js';
+import type { NotificationName, ReconcileReply, RequestName, ReviewReply, ThreadApi } from '../protocol/messages.js';
 import type { ObjectChange, StoredQuarantine } from '../protocol/objects.js';
 import { portions } from './portions.js';
 import { RenderHandles } from './render-handles.js';
@@ -12,50 +14,52 @@ import { RenderThread } from './render-thread.js';
 
 export interface RenderHostOptions {
   readonly config: RenderConfig;
-  /** All stored objects, for a thread that starts: the host keeps none itself. */
+  /** All stored objects, for a new thread. The host keeps no copy. */
   readonly objects: () => readonly ObjectChange[] | Promise<readonly ObjectChange[]>;
-  /**
-   * Answers what renders need; a remote that fails is an answer, too. Undefined when the signal aborts before. Never rejects.
-   */
+  /** Fetches what suspended renders need. A failed fetch is an answer too. Undefined if the signal aborts. Never rejects. */
   readonly provide?: (needs: readonly Need[], signal: AbortSignal) => Promise<readonly Answer[] | undefined>;
   /** Aliases of optional resources that the cluster does not know. */
   readonly absent?: () => readonly string[];
-  /** What has become of contents of URLs that renders were given. */
+  /** Reports which URL contents were accepted or refused. */
   readonly onContents?: (verdicts: ContentVerdicts) => void;
   /** After a render was accepted, quarantined objects wait for a retry. */
   readonly onRetries?: () => void;
   readonly quarantine?: () => StoredQuarantine | undefined;
-  /**
-   * A thread was lost; its successor is cold and fed again already. `reconciles`: the instance was that of a stored object, not of
-   * one that is reviewed.
-   */
-  readonly onRestart?: (reason: string, instance: string, reconciles: boolean) => void;
+  /** A thread was lost and is being replaced by a cold one. */
+  readonly onRestart?: (loss: ThreadLoss) => void;
 }
 
-/** A render that can be cancelled stops at its next instance, long before that. More than a shutdown waits for it. */
+export interface ThreadLoss {
+  readonly reason: string;
+  readonly progress: RenderProgress;
+  /** The instance that a reconcile render was running. Undefined in a review, whose object is not stored. */
+  readonly reconciling: InstanceId | undefined;
+}
+
+/** Requests that create or release a render are made only through `RenderHandles`. */
+type Unowned<Name> = Exclude<Name, 'reconcile' | 'review' | 'renderRetry' | 'combine' | 'release'>;
+
+/** How long a cancelled cold render gets to reach its next instance. Longer than a shutdown waits for it. */
 const CANCEL_MS = 3_000;
+const CANCELLED: ReconcileReply = { kind: 'stopped', why: 'cancelled', message: 'the render was cancelled' };
 /** Each answer can lead a template to another input. */
 const MAX_RETRY_ROUNDS = 32;
-const FIRST_PAUSE_MS = 1_000;
-const LONGEST_PAUSE_MS = 30_000;
 
 /**
- * Owns the render thread and replaces it when it dies, and keeps the **cold gate** (decision 0029): until a render has been
+ * Owns the render thread and replaces it when it dies. Also implements the cold gate (decision 0029): until a render is
  * accepted, reviews wait here instead of starting a cold render of their own.
  */
 export class RenderHost {
   #thread: RenderThread;
   #rooted = false;
   readonly #closing = new AbortController();
-  /** Between threads that are lost before a render of theirs was accepted: each costs as much as a start. */
-  #pauseMs = FIRST_PAUSE_MS;
-  /** What the last lost thread was rendering: `backends of ingresses shop/web`. */
-  #lastLost: string | undefined;
+  /** Delays the restart of threads that die before their first accepted render, because each costs a cold render. */
+  readonly #restarts = new Backoff({ firstMs: 1_000, maxMs: 30_000 });
   #losses = 0;
   #firstCheckSince: number | undefined;
   #coldSince = performance.now();
-  /** While a new thread, or its objects, are on their way: what is asked of it meanwhile waits, or it would render without them. */
-  #feeding: Promise<unknown> | undefined;
+  /** Set until a new thread has started and has its objects. Requests wait for it, or they would see empty stores. */
+  #loading: Promise<unknown> | undefined;
   readonly #waiters = new Set<() => void>();
 
   constructor(private readonly options: RenderHostOptions) {
@@ -72,11 +76,7 @@ export class RenderHost {
     return this.#thread.rendersCold;
   }
 
-  get lastLost(): string | undefined {
-    return this.#lastLost;
-  }
-
-  /** Threads lost so far: a render that was made before the last loss is gone. */
+  /** The number of lost threads. A loss invalidates all renders. */
   get losses(): number {
     return this.#losses;
   }
@@ -85,7 +85,7 @@ export class RenderHost {
     return this.#thread.progress;
   }
 
-  /** Milliseconds since this host became cold; meaningless once it is rooted. */
+  /** Milliseconds without an accepted root. Meaningless once there is one. */
   get coldForMs(): number {
     return performance.now() - this.#coldSince;
   }
@@ -101,19 +101,24 @@ export class RenderHost {
     return check.finally(() => (this.#firstCheckSince = undefined));
   }
 
-  request<Name extends RequestName>(name: Name, body: ThreadApi[Name][0]): Promise<ThreadApi[Name][1]> {
-    if (this.#feeding === undefined) return this.#thread.request(name, body);
-    return this.#feeding.then(() => this.request(name, body));
+  request<Name extends Unowned<RequestName>>(name: Name, body: ThreadApi[Name][0]): Promise<ThreadApi[Name][1]> {
+    return this.#request(name, body);
   }
 
-  tell<Name extends NewsName>(name: Name, body: ThreadApi[Name][0]): void {
-    if (this.#feeding === undefined) this.#thread.tell(name, body);
-    else void this.#feeding.then(() => this.tell(name, body));
+  tell<Name extends Unowned<NotificationName>>(name: Name, body: ThreadApi[Name][0]): void {
+    if (this.#loading === undefined) this.#thread.tell(name, body);
+    else void this.#loading.then(() => this.tell(name, body));
+  }
+
+  #request<Name extends RequestName>(name: Name, body: ThreadApi[Name][0]): Promise<ThreadApi[Name][1]> {
+    if (this.#loading === undefined) return this.#thread.request(name, body);
+    return this.#loading.then(() => this.#request(name, body));
   }
 
   /** Runs `work`, and releases the renders that were made with its handles when it resolves or rejects. */
   async withRenders<T>(work: (handles: RenderHandles) => Promise<T>): Promise<T> {
-    const handles = new RenderHandles((render) => this.tell('release', { render }));
+    // A new thread ignores the handles of a lost one.
+    const handles = new RenderHandles((render) => this.#thread.tell('release', { render }));
     try {
       return await work(handles);
     } finally {
@@ -122,73 +127,57 @@ export class RenderHost {
   }
 
   /**
-   * One reconcile render, which ends early when the signal aborts (decision 0029, 1): at its next instance. A cold one has
-   * no time-out unless the body says so; if no next instance comes, its thread is ended and a new one takes its place.
-   * Throws ThreadLost.
+   * Runs one reconcile render. When the signal aborts, it stops at its next instance (decision 0029, 1). A cold render has
+   * no timeout by default, so its thread is replaced if it does not stop. Throws ThreadLost.
    */
   async reconcile(
     body: ThreadApi['reconcile'][0],
     signal: AbortSignal,
-    handles?: RenderHandles,
+    handles: RenderHandles,
   ): Promise<ReconcileReply> {
-    await this.#fed(signal);
-    if (signal.aborted) return { kind: 'stopped', why: 'cancelled', message: 'the render was cancelled' };
+    while (this.#loading !== undefined && (await unlessAborted(this.#loading, signal)));
+    if (signal.aborted) return CANCELLED;
     const thread = this.#thread;
-    let ending: NodeJS.Timeout | undefined;
+    let killTimer: NodeJS.Timeout | undefined;
     const cancel = (): void => {
       thread.cancel();
-      ending = setTimeout(() => this.#rooted || this.#end(thread), CANCEL_MS);
+      killTimer = setTimeout(() => this.#rooted || this.#kill(thread), CANCEL_MS);
     };
     signal.addEventListener('abort', cancel);
     try {
-      const reply = await this.#reconciled(thread, body, signal);
-      if (reply.kind === 'rendered') handles?.add(reply.render);
+      let reply = await thread.request('reconcile', body);
+      while (reply.kind === 'suspended') {
+        if (!(await this.#supply(thread, reply.needs, signal))) {
+          thread.tell('abandon', {});
+          return CANCELLED;
+        }
+        reply = await thread.request('reconcile', { ...body, resumes: true });
+      }
+      if (reply.kind === 'rendered') handles.add(reply.render);
       return reply;
     } finally {
-      clearTimeout(ending);
+      clearTimeout(killTimer);
       signal.removeEventListener('abort', cancel);
     }
   }
 
-  /** Resolves when the thread has its objects, or the signal aborts. */
-  async #fed(signal: AbortSignal): Promise<void> {
-    while (this.#feeding !== undefined && (await unlessAborted(this.#feeding, signal)));
-  }
-
-  /** The render goes on in its open session as often as it is suspended. */
-  async #reconciled(
-    thread: RenderThread,
-    body: ThreadApi['reconcile'][0],
-    signal: AbortSignal,
-  ): Promise<ReconcileReply> {
-    let reply = await thread.request('reconcile', body);
-    while (reply.kind === 'suspended') {
-      if (!(await this.#supply(thread, reply.needs, signal))) {
-        thread.tell('abandon', {});
-        return { kind: 'stopped', why: 'cancelled', message: 'the render was cancelled' };
-      }
-      reply = await thread.request('reconcile', { ...body, resumes: true });
-    }
-    return reply;
-  }
-
-  /** Renders a review; one that still is suspended when its time is up stays so, and is forgotten. Throws ThreadLost. */
-  async review(body: ThreadApi['review'][0], signal: AbortSignal, handles?: RenderHandles): Promise<ReviewReply> {
-    if (this.#feeding !== undefined) await this.#feeding;
+  /** Renders a review. If its inputs do not arrive in time, it is abandoned and returned as suspended. Throws ThreadLost. */
+  async review(body: ThreadApi['review'][0], signal: AbortSignal, handles: RenderHandles): Promise<ReviewReply> {
+    if (this.#loading !== undefined) await this.#loading;
     const thread = this.#thread;
     let reply = await thread.request('review', body);
     while (reply.render.kind === 'suspended') {
       const { needs, review } = reply.render;
       const limit = limitOf(signal, body.expiresAt - Date.now());
-      const isThere = await this.#supply(thread, needs, limit.signal);
+      const isSupplied = await this.#supply(thread, needs, limit.signal);
       limit.lift();
-      if (!isThere) {
+      if (!isSupplied) {
         thread.tell('abandon', { review });
         return reply;
       }
       reply = await thread.request('review', { ...body, resumes: review });
     }
-    if (reply.render.kind === 'rendered') handles?.add(reply.render.render);
+    if (reply.render.kind === 'rendered') handles.add(reply.render.render);
     return reply;
   }
 
@@ -196,20 +185,20 @@ export class RenderHost {
   async renderRetry(
     body: ThreadApi['renderRetry'][0],
     signal: AbortSignal,
-    handles?: RenderHandles,
+    handles: RenderHandles,
   ): Promise<RetryReply> {
-    let reply = await this.request('renderRetry', body);
+    let reply = await this.#request('renderRetry', body);
     for (let round = 0; reply.kind === 'suspended' && round < MAX_RETRY_ROUNDS; round++) {
       if (!(await this.#supply(this.#thread, reply.needs, signal))) break;
-      reply = await this.request('renderRetry', body);
+      reply = await this.#request('renderRetry', body);
     }
-    if (reply.kind === 'rendered') handles?.add(reply.render);
+    if (reply.kind === 'rendered') handles.add(reply.render);
     return reply;
   }
 
   /** Renders the changes of several reviews together, unless they depend on each other. Throws ThreadLost. */
   async combine(body: ThreadApi['combine'][0], handles: RenderHandles): Promise<ThreadApi['combine'][1]> {
-    const reply = await this.request('combine', body);
+    const reply = await this.#request('combine', body);
     if (reply.render !== undefined) handles.add(reply.render);
     return reply;
   }
@@ -221,7 +210,7 @@ export class RenderHost {
     return true;
   }
 
-  #end(thread: RenderThread): void {
+  #kill(thread: RenderThread): void {
     void thread.terminate().then(() => {
       if (thread === this.#thread) this.#replace('it did not end a render that was cancelled', 0);
     });
@@ -232,8 +221,8 @@ export class RenderHost {
   }
 
   /**
-   * The render passed its check: it is the accepted root, and the gate opens. Undefined: it is not, since it has read contents
-   * that nobody had accepted, and what it has seen with them has moved; another render comes to it.
+   * Makes a checked render the accepted root, and opens the cold gate. Returns undefined instead if the render read new URL
+   * contents whose readers' inputs have changed since. Another render is needed then.
    */
   async accept(render: number): Promise<StoredQuarantine | undefined> {
     const accepted = await this.#thread.request('accept', { render });
@@ -241,13 +230,13 @@ export class RenderHost {
     this.options.onContents?.(accepted.contents);
     if (accepted.hasRetries) this.options.onRetries?.();
     this.#rooted = true;
-    this.#pauseMs = FIRST_PAUSE_MS;
+    this.#restarts.reset();
     for (const wake of this.#waiters) wake();
     this.#waiters.clear();
     return accepted.quarantine;
   }
 
-  /** Resolves true when there is a root, false when the time is up or the caller has gone. */
+  /** Resolves to true once there is an accepted root, or to false on timeout or abort. */
   waitForRoot(timeoutMs: number, signal: AbortSignal): Promise<boolean> {
     if (this.#rooted) return Promise.resolve(true);
     if (timeoutMs <= 0 || signal.aborted) return Promise.resolve(false);
@@ -273,59 +262,50 @@ export class RenderHost {
   #start(): RenderThread {
     const thread = new RenderThread(this.options.config, (reason) => this.#replace(reason));
     const objects = this.options.objects();
-    if ('then' in objects) this.#feedLater(thread, objects);
-    else void this.#feed(thread, objects).catch(() => undefined); // a thread that dies while it is fed is replaced like any other
+    if ('then' in objects) this.#loadLater(thread, objects);
+    else void this.#load(thread, objects).catch(() => undefined); // If the thread dies, #replace runs.
     return thread;
   }
 
-  #feedLater(thread: RenderThread, objects: Promise<readonly ObjectChange[]>): void {
-    const feeding = objects
+  #loadLater(thread: RenderThread, objects: Promise<readonly ObjectChange[]>): void {
+    const loading = objects
       .then((changes) => {
-        void this.#feed(thread, changes).catch(() => undefined);
+        void this.#load(thread, changes).catch(() => undefined);
       })
-      .catch(() => undefined) // only when the cluster was closed
+      .catch(() => undefined) // The cluster was closed.
       .finally(() => {
-        if (this.#feeding === feeding) this.#feeding = undefined;
+        if (this.#loading === loading) this.#loading = undefined;
       });
-    this.#feeding = feeding;
+    this.#loading = loading;
   }
 
-  /** Sent at once: a render that is asked for next must find both. */
-  async #feed(thread: RenderThread, changes: readonly ObjectChange[]): Promise<void> {
-    const fed: Promise<unknown>[] = portions(changes).map((portion) => thread.request('store', { changes: portion }));
+  /** Sends everything synchronously, so that the next render finds both the objects and the quarantine. */
+  async #load(thread: RenderThread, changes: readonly ObjectChange[]): Promise<void> {
+    const sent: Promise<unknown>[] = portions(changes).map((portion) => thread.request('store', { changes: portion }));
     for (const alias of this.options.absent?.() ?? [])
-      fed.push(thread.request('store', { changes: [], relist: { alias, isAbsent: true } }));
+      sent.push(thread.request('store', { changes: [], relist: { alias, isAbsent: true } }));
     const stored = this.options.quarantine?.();
-    if (stored !== undefined) fed.push(thread.request('restore', stored));
-    await Promise.all(fed);
+    if (stored !== undefined) sent.push(thread.request('restore', stored));
+    await Promise.all(sent);
   }
 
-  #replace(reason: string, afterMs = this.#rooted ? 0 : this.#nextPause()): void {
+  #replace(reason: string, afterMs = this.#rooted ? 0 : this.#restarts.next()): void {
     if (this.#closing.signal.aborted) return;
     const { progress, reconciles } = this.#thread;
-    const { instance } = progress;
-    this.#lastLost = instance;
     this.#losses++;
     if (afterMs === 0) this.#thread = this.#start();
     else this.#startLater(afterMs);
     this.#rooted = false;
     this.#coldSince = performance.now();
-    this.options.onRestart?.(reason, instance, reconciles);
-  }
-
-  #nextPause(): number {
-    const pause = this.#pauseMs;
-    this.#pauseMs = Math.min(2 * pause, LONGEST_PAUSE_MS);
-    return pause;
+    this.options.onRestart?.({ reason, progress, reconciling: reconciles ? progress.running : undefined });
   }
 
   #startLater(afterMs: number): void {
-    const starting = wait(afterMs, undefined, { signal: this.#closing.signal, ref: false })
+    this.#loading = wait(afterMs, undefined, { signal: this.#closing.signal, ref: false })
       .then(() => {
-        this.#feeding = undefined;
+        this.#loading = undefined;
         this.#thread = this.#start();
       })
-      .catch(() => (this.#feeding = undefined)); // only when the host was closed
-    this.#feeding = starting;
+      .catch(() => (this.#loading = undefined)); // The host was closed.
   }
 }

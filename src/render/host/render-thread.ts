@@ -1,20 +1,21 @@
 import { Worker } from 'node:worker_threads';
 import type { RenderConfig } from '../../config/render-config.js';
 import { compileAll } from '../../template/compile-all.js';
+import type { InstanceId } from '../protocol/keys.js';
 import { WakeSignal } from '../protocol/wake-signal.js';
 import { ProgressBuffer, type RenderProgress } from '../protocol/progress.js';
-import type { NewsName, ReplyMessage, RequestMessage, RequestName, ThreadApi } from '../protocol/messages.js';
+import type { NotificationName, ReplyMessage, RequestMessage, RequestName, ThreadApi } from '../protocol/messages.js';
 import type { ThreadData } from '../protocol/thread-data.js';
 
-/** The thread ended (out of memory, terminated) before it could answer. */
+/** The thread exited before it answered, because it ran out of memory or was terminated. */
 export class ThreadLost extends Error {
   override readonly name = 'ThreadLost';
   readonly code = 'RENDER_THREAD_LOST';
 
   constructor(
     message: string,
-    /** It ended while it worked on this very request; the others only waited. */
-    readonly isAtWork = false,
+    /** The instance that was running. Undefined for the requests that were only waiting. */
+    readonly running?: InstanceId,
   ) {
     super(message);
   }
@@ -25,19 +26,19 @@ interface Waiting {
   reject(error: Error): void;
 }
 
-/** Stacks of deeply nested templates need no more; a larger one only costs memory. */
+/** Enough for deeply nested templates. */
 const STACK_MIB = 4;
 
 /**
- * The main thread's end of one render thread. Requests are answered in order; a thread that dies rejects what is under way
- * with ThreadLost and takes its stores with it: whoever owns it starts another and feeds it again (docs/architecture.md#threads).
+ * The main thread's connection to one render thread. Requests are answered in order. If the thread dies, pending requests
+ * reject with ThreadLost, and the owner has to start and load a new one (docs/architecture.md#threads).
  */
 export class RenderThread {
   readonly #worker: Worker;
   readonly #progress = new ProgressBuffer();
   readonly #wakeSignal = new WakeSignal();
-  /** What it is told with the next request, or at the end of this turn. */
-  #news: { readonly name: NewsName; readonly body: unknown }[] = [];
+  /** Sent with the next request, or at the end of this turn of the event loop. */
+  #notifications: { readonly name: NotificationName; readonly body: unknown }[] = [];
   readonly #waiting = new Map<number, Waiting>();
   readonly #exited: Promise<void>;
   #next = 0;
@@ -55,8 +56,8 @@ export class RenderThread {
       progress: this.#progress.shared,
       wakeSignal: this.#wakeSignal.shared,
     };
-    // More room for young objects than the engine's own would speed a cold render up, but what moves out of it at once could
-    // then pass the limit by more than the engine allows a thread that ends, and end the process.
+    // A larger young generation would speed up cold renders. But promoting it at once could exceed the heap limit by more than
+    // V8 allows a terminating thread, and crash the process.
     const resourceLimits = { maxOldGenerationSizeMb: config.render.heapMiB, stackSizeMb: STACK_MIB };
     this.#worker = new Worker(threadFile(), { workerData, resourceLimits, stdout: false, stderr: false });
     this.#worker.on('message', (reply: string | ReplyMessage) =>
@@ -75,7 +76,7 @@ export class RenderThread {
     return this.#progress.read();
   }
 
-  /** Whether it is at work on a reconcile render, or was when it was lost. */
+  /** Whether a reconcile render is running, or was when the thread died. */
   get reconciles(): boolean {
     return this.#progress.reconciles;
   }
@@ -93,22 +94,21 @@ export class RenderThread {
     const id = ++this.#next;
     if (name === 'reconcile') this.#reconcile = id;
     return new Promise((resolve, reject) => {
-      this.#waiting.set(id, { resolve: resolve as (body: unknown) => void, reject });
+      this.#waiting.set(id, { resolve, reject });
       this.#send({ id, name, body });
     });
   }
 
-  /** Without an answer. The thread hears of it before the next request; lost with the thread. */
-  tell<Name extends NewsName>(name: Name, body: ThreadApi[Name][0]): void {
+  /** Sends a notification, which the thread handles before the next request. */
+  tell<Name extends NotificationName>(name: Name, body: ThreadApi[Name][0]): void {
     if (this.#lost !== undefined) return;
-    // To wake a thread takes its time: whoever waits for what is done in this turn comes first.
-    if (this.#news.push({ name, body }) === 1) setImmediate(() => this.#send());
+    // Waking the thread is slow, so the responses of this turn go out first.
+    if (this.#notifications.push({ name, body }) === 1) setImmediate(() => this.#send());
   }
 
-  /** All in one message, in order. */
   #send(...requests: readonly RequestMessage[]): void {
-    const messages: readonly RequestMessage[] = [...this.#news, ...requests];
-    this.#news = [];
+    const messages: readonly RequestMessage[] = [...this.#notifications, ...requests];
+    this.#notifications = [];
     if (messages.length === 0 || this.#lost !== undefined) return;
     this.#worker.postMessage(JSON.stringify(messages));
     this.#wakeSignal.notify();
@@ -137,13 +137,14 @@ export class RenderThread {
     const first = this.#lost === undefined;
     this.#lost ??= new ThreadLost(`the render thread was lost: ${reason}`);
     const { message } = this.#lost;
-    for (const [id, waiting] of this.#waiting) waiting.reject(new ThreadLost(message, id === this.#progress.atWork));
+    for (const [id, waiting] of this.#waiting)
+      waiting.reject(new ThreadLost(message, id === this.#progress.currentRequest ? this.progress.running : undefined));
     this.#waiting.clear();
     if (first) this.onLost(reason);
   }
 }
 
-/** thread-main.ts as the build bundles it: beside the bundled program, and below dist/ for everybody else. */
+/** The bundle of thread-main.ts. It is in dist/bin, whether this module runs bundled, compiled or from source. */
 function threadFile(): URL {
   const folder = import.meta.url.replace(/(?:\/dist)?\/(?:src\/render\/host|bin)\/[^/]*$/, '/dist/bin/');
   return new URL('render-thread.js', folder);

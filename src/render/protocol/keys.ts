@@ -3,6 +3,7 @@ import { SEPARATOR } from '../../store/snapshot.js';
 import { indexVectors } from '../../store/key-index.js';
 import type { StoreChange } from '../../store/object-store.js';
 import type { Path } from '../../store/json-path.js';
+import type { ObjectRef } from './objects.js';
 
 /**
  * Keys of graph nodes. Parts are joined by NUL, which no part may hold, so two reads never share a key and instance keys
@@ -148,6 +149,24 @@ export function instanceKey(id: InstanceId): string {
 export function parseInstanceKey(key: string): InstanceId {
   const [component = '', source = '', namespace = '', name = ''] = key.split(SEPARATOR);
   return { component, source, namespace, name };
+}
+
+/** The object that the instance runs for. */
+export function objectOfInstance({ source: alias, namespace, name }: InstanceId): ObjectRef {
+  return { alias, namespace, name };
+}
+
+export function instanceKeyOf(component: string, { alias, namespace, name }: ObjectRef): string {
+  return component + objectPart(alias, namespace, name);
+}
+
+export function isInstanceOf(id: InstanceId | undefined, ref: ObjectRef): boolean {
+  return id !== undefined && refKey(objectOfInstance(id)) === refKey(ref);
+}
+
+/** `backends of ingresses shop/web`, for messages only. */
+export function instanceLabel({ component, source, namespace, name }: InstanceId): string {
+  return `${component} of ${objectLabel(source, namespace, name)}`;
 }
 
 /** `ingresses shop/web`, or `ingressclasses haproxy` where there is no namespace; of a resource projection the alias. */

@@ -10,6 +10,7 @@ import type { FlatFile, RenderedResource } from './outputs.js';
 import type { TracedFault } from './traced-fault.js';
 import type { InspectionApi } from './inspection.js';
 import type { ProfileApi } from './profile.js';
+import type { InstanceId } from './keys.js';
 import type { Listing } from './listing.js';
 import type { RetryApi } from './retries.js';
 import type {
@@ -147,7 +148,7 @@ export type ReviewRender =
   | ({
       readonly kind: 'timeout';
       readonly own: boolean;
-      readonly instance: string;
+      readonly instance: InstanceId | undefined;
       readonly executed: number;
     } & ReviewCourse)
   | ({
@@ -291,7 +292,7 @@ export interface ThreadApi extends AuditApi, InspectionApi, ProfileApi, RetryApi
 export type RequestName = keyof ThreadApi;
 
 /** What the thread can be told without waiting for an answer. */
-export type NewsName = 'remember' | 'forget' | 'release' | 'supply' | 'abandon';
+export type NotificationName = 'remember' | 'forget' | 'release' | 'supply' | 'abandon';
 
 export interface RequestMessage {
   /** Undefined: nobody waits for an answer. */

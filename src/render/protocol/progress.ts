@@ -1,20 +1,18 @@
-import { objectLabel, parseInstanceKey } from './keys.js';
+import { type InstanceId, instanceLabel, parseInstanceKey } from './keys.js';
 
-/**
- * The shared buffer through which the main thread sees a busy render thread (docs/architecture.md#threads). Words are written by the render
- * thread alone, but for the cancel word.
- */
 export interface RenderProgress {
   readonly stage: RenderStage;
   /** Instances done and known so far in this render. */
   readonly done: number;
   readonly known: number;
   readonly heapMiB: number;
-  /** The instance that runs, `backends of ingresses shop/web`, or ran last where it is a review's. */
+  /** The running instance. In a review, the one that ran last. */
+  readonly running?: InstanceId | undefined;
+  /** The label of `running`, for messages only. */
   readonly instance: string;
 }
 
-export const RENDER_STAGES = ['idle', 'loading', 'instances', 'outputs', 'holding', 'fetching'] as const;
+const RENDER_STAGES = ['idle', 'loading', 'instances', 'outputs', 'holding', 'fetching'] as const;
 export type RenderStage = (typeof RENDER_STAGES)[number];
 
 const WORDS = {
@@ -28,12 +26,16 @@ const WORDS = {
   request: 7,
   cold: 8,
 } as const;
-/** No reconcile render is running: reviews are not cancelled so. */
+/** No reconcile render is running. The cancel word does not affect reviews. */
 const NO_RENDER = 0;
 const KEY_OFFSET = 64;
-/** Component (63) + alias (63) + namespace (63) + name (253), and some more. */
+/** Component (63) + alias (63) + namespace (63) + name (253), and a margin. */
 const KEY_BYTES = 512;
 
+/**
+ * Shared memory through which the main thread observes a busy render thread (docs/architecture.md#threads). The main thread
+ * writes only the cancel word.
+ */
 export class ProgressBuffer {
   readonly #words: Int32Array;
   readonly #key: Buffer;
@@ -45,12 +47,14 @@ export class ProgressBuffer {
 
   read(): RenderProgress {
     const length = Math.min(Atomics.load(this.#words, WORDS.keyLength), KEY_BYTES);
+    const running = length === 0 ? undefined : parseInstanceKey(this.#key.toString('utf8', 0, length));
     return {
       stage: RENDER_STAGES[Atomics.load(this.#words, WORDS.stage)] ?? 'idle',
       done: Atomics.load(this.#words, WORDS.done),
       known: Atomics.load(this.#words, WORDS.known),
       heapMiB: Atomics.load(this.#words, WORDS.heap),
-      instance: labelOf(this.#key.toString('utf8', 0, length)),
+      running,
+      instance: running === undefined ? '' : instanceLabel(running),
     };
   }
 
@@ -67,26 +71,26 @@ export class ProgressBuffer {
     Atomics.store(this.#words, WORDS.heap, Math.round(mebibytes));
   }
 
-  /** The request that the thread works on, 0 for none: what it dies of is this one's doing. */
+  /** Records the current request, or 0 for none, so that a crash can be attributed to it. */
   request(id: number): void {
     Atomics.store(this.#words, WORDS.request, id);
   }
 
-  get atWork(): number {
+  get currentRequest(): number {
     return Atomics.load(this.#words, WORDS.request);
   }
 
-  /** Takes the instance's key as it is: who reads it makes a label of it, thousands of times less often. */
+  /** Stores the raw key. Reads are rare, so they do the decoding. */
   instance(key: string): void {
     Atomics.store(this.#words, WORDS.keyLength, this.#key.write(key, 'utf8'));
   }
 
-  /** No instance runs. That of a review stays named: what comes of it is the change's doing all the same. */
+  /** No instance is running. A review keeps its last one, because the change is also responsible for the work that follows. */
   rest(): void {
     if (this.reconciles) Atomics.store(this.#words, WORDS.keyLength, 0);
   }
 
-  /** A reconcile render begins; its number tells it from the others that could be cancelled. */
+  /** Starts a reconcile render. `cancel` identifies it by this number. */
   begin(render = Atomics.load(this.#words, WORDS.cancel) + 1): void {
     this.instance('');
     Atomics.store(this.#words, WORDS.render, render);
@@ -106,14 +110,14 @@ export class ProgressBuffer {
     Atomics.store(this.#words, WORDS.render, NO_RENDER);
   }
 
-  /** Whether a reconcile render is running: what runs otherwise does so for reviews. */
+  /** Whether a reconcile render is running. */
   get reconciles(): boolean {
     return Atomics.load(this.#words, WORDS.render) !== NO_RENDER;
   }
 
   /**
-   * Asks this reconcile render, by default the running one, to end between two instances. It need not have begun; other
-   * renders are never concerned, so a word that comes too late does no harm.
+   * Asks this reconcile render, by default the running one, to stop between two instances. It need not have started. A late
+   * call is harmless, because it does not affect other renders.
    */
   cancel(render = Atomics.load(this.#words, WORDS.render)): void {
     Atomics.store(this.#words, WORDS.cancel, render);
@@ -123,9 +127,4 @@ export class ProgressBuffer {
     const render = Atomics.load(this.#words, WORDS.render);
     return render !== NO_RENDER && render === Atomics.load(this.#words, WORDS.cancel);
   }
-}
-
-function labelOf(key: string): string {
-  const { component, source, namespace, name } = parseInstanceKey(key);
-  return key === '' ? '' : `${component} of ${objectLabel(source, namespace, name)}`;
 }

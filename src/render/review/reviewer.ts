@@ -2,7 +2,7 @@ import { IngestError } from '../../store/canonical.js';
 import type { ObjectEdit } from '../../store/object-store.js';
 import { TemplateFault } from '../../template/faults.js';
 import type { RenderFault } from '../protocol/render-fault.js';
-import { inputsOfChange, instanceKey, objectLabel, rawAlias, refKey } from '../protocol/keys.js';
+import { inputsOfChange, instanceKey, isInstanceOf, rawAlias, refKey } from '../protocol/keys.js';
 import { PendingOverlay, type ReviewedSession } from './pending-overlay.js';
 import { RenderSuspended } from '../protocol/need.js';
 import { OpenReview } from './open-review.js';
@@ -281,8 +281,8 @@ export class Reviewer {
   }
 
   #ended(error: unknown, session: RenderSession, change: ObjectChange): object {
-    const { instance } = this.renderer.context.progress.read();
-    const own = instance.endsWith(` of ${objectLabel(change.alias, change.namespace, change.name)}`);
+    const { running: instance } = this.renderer.context.progress.read();
+    const own = isInstanceOf(instance, change);
     if (error instanceof RenderFailure) {
       const faults = error.faults.map((fault) => tracedFault(session, fault));
       return { kind: 'fault', faults, latent: latentFaults(session, change, faults) };

@@ -22,7 +22,7 @@ interface Restarts {
 function hostOf(config: RenderConfig, objects: readonly ObjectChange[]): Restarts {
   let told: (instance: string) => void = () => undefined;
   const restarted = new Promise<string>((resolve) => (told = resolve));
-  host = new RenderHost({ config, objects: () => objects, onRestart: (_, instance) => told(instance) });
+  host = new RenderHost({ config, objects: () => objects, onRestart: ({ progress }) => told(progress.instance) });
   return { host, restarted };
 }
 
@@ -77,10 +77,10 @@ describe('a render thread that runs out of memory', () => {
       expiresAt: Date.now() + 60_000,
     });
     const status = running.request('status', null);
-    await expect(review).rejects.toMatchObject({ name: 'ThreadLost', isAtWork: true });
-    await expect(status).rejects.toMatchObject({ name: 'ThreadLost', isAtWork: false });
+    const instance = { component: 'site', source: 'sites', namespace: 'shop', name: 'c' };
+    await expect(review).rejects.toMatchObject({ name: 'ThreadLost', running: instance });
+    await expect(status).rejects.toMatchObject({ name: 'ThreadLost', running: undefined });
     expect(await restarted).toBe('site of sites shop/c');
-    expect(running.lastLost).toBe('site of sites shop/c');
     expect(running.rooted).toBe(false);
     expect(await rooted(running)).toBe('one\ntwo\n');
     expect(await running.waitForRoot(0, NEVER)).toBe(true);

@@ -5,6 +5,8 @@ import { RenderThread, ThreadLost } from '../../../src/render/host/render-thread
 import { component, type ConfigParts, gone, output, renderConfig, site } from '../../support/render-config.js';
 import { until } from '../../support/until.js';
 
+const SITE_A = { component: 'site', source: 'sites', namespace: 'shop', name: 'a' };
+
 let thread: RenderThread | undefined;
 afterEach(() => thread?.terminate());
 
@@ -65,7 +67,7 @@ describe('a review that does not come to an end', () => {
     expect(replies).toMatchObject([
       { kind: 'rendered', executed: 1 },
       null,
-      { kind: 'timeout', own: true, instance: 'site of sites shop/a' },
+      { kind: 'timeout', own: true, instance: SITE_A },
       { kind: 'rendered', executed: 1, leansOnLedger: false },
       null,
       'one\n',
@@ -83,7 +85,7 @@ describe('a review that does not come to an end', () => {
     expect(await stuckReview(running, site('a', spec))).toMatchObject({
       kind: 'timeout',
       own: true,
-      instance: 'site of sites shop/a',
+      instance: SITE_A,
     });
     expect(await running.request('acceptedFiles', null)).toMatchObject([{ text: 'one\ntwo\n' }]);
     expect(await reviewOf(running, site('a', { line: 'changed' }))).toMatchObject({ kind: 'rendered', executed: 1 });

@@ -2,6 +2,7 @@ import { afterEach, describe, expect, it } from '@jest/globals';
 
 import type { ComponentSpec } from '../../../src/config/render-config.js';
 import { openWorld, type World } from '../../support/runtime-world.js';
+import { KEPT } from '../../support/rooted-host.js';
 import { component, gone, output, renderConfig, site } from '../../support/render-config.js';
 import type { ObjectChange } from '../../../src/render/protocol/objects.js';
 import { RenderHost } from '../../../src/render/host/render-host.js';
@@ -51,7 +52,7 @@ async function render(
   asked = [];
   changes.forEach((change) => server.set(change.name, change));
   await host.request('store', { changes });
-  const reply = await host.reconcile({ timeoutMs: 5_000 }, NEVER);
+  const reply = await host.reconcile({ timeoutMs: 5_000 }, NEVER, KEPT);
   if (reply.kind !== 'rendered') throw new Error(JSON.stringify(reply));
   await host.accept(reply.render);
   const [file] = await host.request('acceptedFiles', null);
@@ -111,10 +112,10 @@ describe('a store on demand', () => {
     await render();
     asked = [];
     const body = { without: [], change: secret('a', 'new'), timeoutMs: 1_000, expiresAt: Date.now() + 60_000 };
-    const { render: reply } = await host.review(body, NEVER);
+    const { render: reply } = await host.review(body, NEVER, KEPT);
     expect(reply).toMatchObject({ kind: 'rendered', executed: 1, unchanged: false });
     expect(asked).toEqual([]);
-    expect(await host.review({ ...body, change: secret('a', 'A1') }, NEVER)).toMatchObject({
+    expect(await host.review({ ...body, change: secret('a', 'A1') }, NEVER, KEPT)).toMatchObject({
       render: { unchanged: true },
     });
   });
@@ -125,7 +126,7 @@ describe('a store on demand', () => {
     const bad = secret('a', 'bad', 2);
     server.set('a', bad);
     await host.request('store', { changes: [bad] });
-    expect(await host.reconcile({ timeoutMs: 5_000 }, NEVER)).toMatchObject({ kind: 'rendered', executed: 1 });
+    expect(await host.reconcile({ timeoutMs: 5_000 }, NEVER, KEPT)).toMatchObject({ kind: 'rendered', executed: 1 });
     const ref = { alias: 'switches', namespace: 'shop', name: 'a' };
     await host.request('quarantine', { objects: [{ ...ref, faults: ['x'], reason: 'x' }] });
     expect(await render()).toMatchObject({ executed: 1, asked: '', text: 'A1\n' });

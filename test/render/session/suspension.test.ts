@@ -5,6 +5,7 @@ import type { Answer, HttpNeed, Need } from '../../../src/render/protocol/need.j
 import type { ReconcileReply, ReviewRender } from '../../../src/render/protocol/messages.js';
 import type { ObjectChange } from '../../../src/render/protocol/objects.js';
 import { RenderHost } from '../../../src/render/host/render-host.js';
+import { KEPT } from '../../support/rooted-host.js';
 import { component, output, renderConfig, site } from '../../support/render-config.js';
 
 const HTTP: HttpSettings = {
@@ -54,7 +55,7 @@ function configOf(text: string, more: Partial<RenderConfig> = {}): RenderConfig 
 }
 
 async function reconcile(signal = NEVER): Promise<ReconcileReply> {
-  const reply = await host.reconcile({ timeoutMs: 5_000 }, signal);
+  const reply = await host.reconcile({ timeoutMs: 5_000 }, signal, KEPT);
   if (reply.kind === 'rendered') await host.accept(reply.render);
   return reply;
 }
@@ -65,7 +66,7 @@ async function written(): Promise<string> {
 
 async function review(change: ObjectChange, signal = NEVER): Promise<ReviewRender> {
   const body = { without: [], change, timeoutMs: 10_000, expiresAt: Date.now() + 60_000 };
-  return (await host.review(body, signal)).render;
+  return (await host.review(body, signal, KEPT)).render;
 }
 
 /** Resolves when its signal aborts. */
