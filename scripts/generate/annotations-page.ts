@@ -8,7 +8,7 @@ import { loadModule } from './load-module.js';
 const { ANNOTATIONS, PREFIX } = loadModule<typeof Table>('annotation-table');
 
 export const ANNOTATION_ROWS: Annotation[] = Object.values(ANNOTATIONS).sort((a, b) => (a.name < b.name ? -1 : 1));
-export const ANNOTATIONS_PAGE = join(PROJECT_ROOT, 'docs/annotations.md');
+export const ANNOTATIONS_PAGE = join(PROJECT_ROOT, 'docs/reference/annotations.md');
 
 export function annotationsPage(): string {
   return `# Annotations
@@ -18,7 +18,7 @@ export function annotationsPage(): string {
 Set these in \`metadata.annotations\` of an Ingress. Each applies to all of its paths. Values are strings, so quote numbers and booleans.
 
 An invalid value is denied. An unknown annotation with the prefix \`${PREFIX}\` is ignored with a [warning](routing.md#warnings).
-For the annotations of other controllers, see [Moving from ingress-nginx](ingress-nginx.md).
+For the annotations of other controllers, see [ingress-nginx compatibility](ingress-nginx.md).
 
 ${ANNOTATION_ROWS.map(section).join('\n')}`;
 }

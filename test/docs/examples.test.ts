@@ -29,8 +29,6 @@ it.each(WITH_COMMANDS)('the commands in %s work as printed', (page) =>
 
 it.each(yamlExamples('RenderConfig'))('the RenderConfig in $name renders and passes the check', async ({ text }) => {
   save(scratch.path, 'rendergate.yaml', text);
-  // docs/guides/configure.md leaves this template to the reader.
-  save(scratch.path, 'my-backends.eta', read('deploy/haproxy/templates/backends.eta'));
   const args = ['render', '--config', 'rendergate.yaml', '--resources', 'deploy/demo/manifests', '-o', 'out'];
   const { code, stderr } = await rendergate(args, { cwd: scratch.path });
   expect(code === 0 ? 'rendered' : `exit code ${code}: ${stderr}`).toBe('rendered');

@@ -36,6 +36,7 @@ function localLinks(page: string): string[] {
 function sourceText(directory: string): string {
   return readdirSync(join(PROJECT_ROOT, directory), { recursive: true, encoding: 'utf8' })
     .filter((name) => /\.(ts|js|eta|yaml|json|tpl|txt|md|sh)$/.test(name))
+    .filter((name) => !name.startsWith('frozen/')) // An exact copy of an earlier release.
     .map((name) => read(join(directory, name)))
     .join('\n');
 }
@@ -64,8 +65,8 @@ describe('references', () => {
   });
 });
 
-it('docs/cli.md is up to date (npm run manifests)', () => {
-  expect(read('docs/cli.md')).toBe(cliReference());
+it('docs/reference/cli.md is up to date (npm run manifests)', () => {
+  expect(read('docs/reference/cli.md')).toBe(cliReference());
 });
 
 it('docs/reference/verdicts.md explains the reason codes of rejections', () => {

@@ -41,7 +41,7 @@ export function captures(text: string, pattern: RegExp): string[] {
 /** The YAML blocks that are not files of a tutorial. Those without a `kind` are chart values. */
 export function yamlExamples(type: 'RenderConfig' | 'values'): { name: string; text: string }[] {
   // test/deploy/annotations.test.ts renders the examples of that page.
-  return PAGES.filter((page) => page !== 'docs/annotations.md').flatMap((page) =>
+  return PAGES.filter((page) => page !== 'docs/reference/annotations.md').flatMap((page) =>
     codeBlocks(page)
       .filter(({ language, title }) => language === 'yaml' && title === undefined)
       .map(({ text }, index) => ({ name: `${page} #${index + 1}`, text }))

@@ -65,7 +65,7 @@ function methods(source: string, heading: string, path: string): Completion[] {
 }
 
 function annotations(): Completion[] {
-  const sections = readFileSync(join(packageRoot(), 'docs/annotations.md'), 'utf8').split(/^## .*/m);
+  const sections = readFileSync(join(packageRoot(), 'docs/reference/annotations.md'), 'utf8').split(/^## .*/m);
   return sections.flatMap((section) => {
     const [, description = '', key, example] = /([^]*?)```yaml\n(\S+): (.*)/.exec(section) ?? [];
     const info = description
