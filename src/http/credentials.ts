@@ -7,11 +7,11 @@ import { CredentialsError } from './fetch-text.js';
 const PRINTABLE = /^[\x20-\x7e]{1,8192}$/;
 
 /**
- * Credentials by origin, from files that the configuration names in a directory which the operator gives. Read for each
- * request, since a mounted Secret changes in place. Nobody but the request sees them.
+ * The credentials of each origin, from the files that the configuration names. They are read for each request, because
+ * a mounted Secret changes in place, and are passed only to that request.
  */
 export class Credentials {
-  /** Digests go into messages and memory of the render thread: without this key nobody can try values against them. */
+  /** Digests reach the render thread and its messages. The key prevents testing guesses against them. */
   readonly #key = randomBytes(32);
 
   constructor(
@@ -19,7 +19,7 @@ export class Credentials {
     private readonly settings: HttpSettings,
   ) {}
 
-  /** Value of the header Authorization; undefined for an origin without one. Throws CredentialsError. */
+  /** The Authorization header for an origin, if it has credentials. Throws CredentialsError. */
   of(origin: string): string | undefined {
     const file = this.settings.origins[origin]?.credentials;
     if (file === undefined) return undefined;
@@ -28,7 +28,7 @@ export class Credentials {
     return value;
   }
 
-  /** Tells credentials from others; '' for none. Throws CredentialsError. */
+  /** Identifies the credentials without revealing them. It is '' if there are none. Throws CredentialsError. */
   digest(origin: string): string {
     const value = this.of(origin);
     return value === undefined ? '' : createHmac('sha256', this.#key).update(value).digest('hex');

@@ -3,7 +3,7 @@ import { systemErrorCode } from '../util/system-error.js';
 import type { HttpSettings } from '../config/render-config.js';
 import { limitOf, within } from '../util/limited-signal.js';
 
-/** What a request came to. A failure says nothing of the content, the others do. */
+/** The result of a request. Only `failed` leaves the content unknown. */
 export type Fetched =
   | { readonly kind: 'text'; readonly text: string; readonly validators: Validators }
   /** 404 or 410: there is nothing at this URL. */
@@ -12,13 +12,13 @@ export type Fetched =
   | {
       readonly kind: 'failed';
       readonly why: string;
-      /** 401 or 403: the credentials, or their absence, are to blame. */
+      /** The status was 401 or 403. */
       readonly isDenied?: boolean;
     };
 
-/** What a server tells the versions of a page by; sent back to it, so that it need not send an unchanged text again. */
+/** The values for a conditional request. */
 export interface Validators {
-  /** The page that they are of: the URL that the last redirect led to. Undefined where there are none. */
+  /** The URL that they belong to, after redirects. Undefined if there are no validators. */
   readonly page?: string;
   readonly etag?: string | undefined;
   readonly lastModified?: string | undefined;
@@ -28,7 +28,7 @@ export interface FetchCall {
   readonly url: string;
   readonly headers: Readonly<Record<string, string>>;
   readonly validators: Validators;
-  /** Value of the header Authorization for an origin. Throws where it should have one and it can't be read. */
+  /** The Authorization header for an origin. Throws if its credentials cannot be read. */
   readonly authorization: (origin: string) => string | undefined;
   readonly signal: AbortSignal;
 }
@@ -37,8 +37,8 @@ const MAX_REDIRECTS = 5;
 const REDIRECTS: ReadonlySet<number> = new Set([301, 302, 303, 307, 308]);
 
 /**
- * Reads a text over HTTP. Each redirect is held against the same list of origins as the first URL, and gets the credentials of
- * its own origin only. Never rejects; what it says holds nothing that was sent.
+ * Fetches a text. Each redirect must lead to an allowed origin, and gets only that origin's credentials. Never rejects,
+ * and its messages contain no data of the request.
  */
 export async function fetchText(agent: Dispatcher, settings: HttpSettings, call: FetchCall): Promise<Fetched> {
   const limit = limitOf(call.signal, settings.timeoutMs);
@@ -60,7 +60,7 @@ async function follow(agent: Dispatcher, settings: HttpSettings, call: FetchCall
     const answer = await send(agent, url, call);
     if (answer.statusCode === 304 && call.validators.page === url.href) {
       await answer.body.dump();
-      // What may not be stored any more has to be looked at itself.
+      // With `no-store`, the cached text must not be reused, so fetch it in full.
       return isStorable(answer) ? { kind: 'unchanged' } : await follow(agent, settings, { ...call, validators: {} });
     }
     const { location } = answer.headers;
@@ -90,7 +90,7 @@ function send(agent: Dispatcher, url: URL, call: FetchCall): Promise<Dispatcher.
   return within(call.signal, answer);
 }
 
-/** A redirect may lead to another page than last time: an older one would call itself unchanged since the newer one. */
+/** A redirect may lead to another page than last time. An older page would wrongly answer 304 to these validators. */
 function conditionsFor(url: URL, { page, etag, lastModified }: Validators): Readonly<Record<string, string>> {
   if (page !== url.href) return {};
   return {
@@ -112,7 +112,7 @@ async function read(answer: Dispatcher.ResponseData, url: URL, maxBytes: number)
   for await (const chunk of body as AsyncIterable<Uint8Array>) {
     chunks.push(chunk);
     bytes += chunk.length;
-    // To leave the loop closes the connection.
+    // Leaving the loop closes the connection.
     if (bytes > maxBytes) return failed(`it is longer than ${maxBytes} bytes (spec.http.maxBytes)`);
   }
   if (encoding !== 'identity') return failed('the response is compressed, which was not requested');
@@ -143,7 +143,7 @@ function causeOf(error: unknown): string {
   return typeof code === 'string' ? `the connection failed (${code})` : 'the connection failed';
 }
 
-/** The credentials of an origin can't be read; the message says nothing of them. */
+/** The message never contains the credentials. */
 export class CredentialsError extends Error {
   override readonly name = 'CredentialsError';
   readonly code = 'HTTP_CREDENTIALS';

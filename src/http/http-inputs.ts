@@ -16,9 +16,9 @@ export interface HttpInputsOptions {
   readonly settings: HttpSettings;
   /** Directory of the files that `spec.http.origins` names. */
   readonly credentials: string;
-  /** Hands news to the render thread and asks for a render. */
+  /** Passes changed contents to the render thread and requests a render. */
   readonly onChange: (answers: readonly HttpAnswer[]) => void;
-  /** Whether any render still reads the content; if not, the render thread has forgotten it. */
+  /** Whether any render still reads the content. If not, the render thread has dropped it. */
   readonly holds: (key: string) => Promise<boolean>;
   readonly log: Logger;
   readonly onFetch?: ((result: Fetched['kind']) => void) | undefined;
@@ -26,44 +26,44 @@ export interface HttpInputsOptions {
 }
 
 export interface UrlBounds {
-  /** URLs that are asked; readers of further ones fail until there is room. More than that is somebody who makes URLs up. */
+  /** The limit on fetched URLs. Readers of further ones fail until there is room. */
   readonly most: number;
-  /** Length of all texts beyond which no further URL is read. Those that are read may grow: their readers need the news. */
+  /** The total text length above which no new URL is fetched. Known URLs may still grow, so that they stay current. */
   readonly mostText: number;
-  /** Milliseconds after which it is looked at the latest whether anybody still reads a URL. */
+  /** The longest interval between checks of whether a URL is still read. */
   readonly lookMs: number;
 }
 
 const MIB = 1024 * 1024;
-/** The render thread has the texts, too: together an eighth of the 2 GiB that an installed server has. */
+/** The render thread holds a copy too. Together that is an eighth of an installed server's 2 GiB. */
 const BOUNDS: UrlBounds = { most: 10_000, mostText: 128 * MIB, lookMs: 20_000 };
-/** The render thread notes what is forgotten until its next render, which is asked for after so many. */
+/** The render thread remembers dropped URLs until its next render, so one is requested after this many. */
 const MAX_NOTED = 1_000;
-/** Of the time for an answer, so much may pass until there is a connection. */
+/** The share of the request timeout that connecting may take. */
 const CONNECT_SHARE = 0.75;
-/** What `LogDeduplicator` knows the lack of room by; no key of a URL is like it. */
+/** The log topic for reaching the limits. No URL has this key. */
 const NO_ROOM = '';
-/** After a failure it is asked again sooner than after an answer, and then ever later up to the interval. */
+/** After a failure, the delay starts here and doubles up to the origin's interval. */
 const FIRST_RETRY_MS = 1_000;
 
 /**
- * The main thread's side of `http.fetch` (decision 0023, "HTTP stores"): asks each URL when a render needs it first, and again
- * at the interval of its origin for as long as anybody reads it. What fails keeps its last content. What only reviews have
- * read is forgotten soon after them.
+ * The main thread's side of `http.fetch` (decision 0023, "HTTP stores"). It fetches a URL when a render first needs it,
+ * and again at its origin's interval as long as it is read. After a failure, the last content stays. A URL that only
+ * reviews have read is dropped soon after them.
  */
 export class HttpInputs {
   readonly #urls = new Map<string, WatchedUrl>();
-  /** Those of them that there is no room for. */
+  /** The URLs that are not fetched because of the limits. */
   readonly #beyond = new Set<WatchedUrl>();
-  /** Of all that are kept. */
+  /** The total length of all retained texts. */
   #textLength = 0;
   #forgotten = 0;
-  /** The render thread has another content than the newest one, which may be worth another try. */
+  /** The URLs whose newest content the render thread does not have yet, or has refused and may retry. */
   readonly #behind = new Set<WatchedUrl>();
   readonly #timers = new Map<WatchedUrl, NodeJS.Timeout>();
   readonly #first = new Map<WatchedUrl, Promise<void>>();
   readonly #logged = new LogDeduplicator();
-  /** Made with the first URL: most configurations have none, and the library takes a fifth of a start. */
+  /** Created on first use: most configurations fetch nothing, and loading undici takes a fifth of the startup time. */
   #agent: Promise<Agent> | undefined;
   readonly #lines = new Map<string, OriginLine>();
   readonly #credentials: Credentials;
@@ -73,14 +73,14 @@ export class HttpInputs {
 
   constructor(private readonly options: HttpInputsOptions) {
     this.#bounds = { ...BOUNDS, ...options.bounds };
-    // Each request under way listens.
+    // Each request in flight adds a listener.
     setMaxListeners(0, this.#closing.signal);
     this.#credentials = new Credentials(options.credentials, options.settings);
   }
 
   /**
-   * Contents of these URLs, or undefined when the signal aborts before all are there; they are asked for to the end then, so
-   * that the next who needs them has them at once. Never rejects.
+   * The contents of these URLs, or undefined if the signal aborts first. The requests then continue, so that the next
+   * caller need not wait. Never rejects.
    */
   async provide(needs: readonly HttpNeed[], signal: AbortSignal): Promise<readonly HttpAnswer[] | undefined> {
     const urls = needs.map((need) => this.#urlOf(need));
@@ -144,7 +144,10 @@ export class HttpInputs {
     return { kind: 'http', key: url.need.key, content };
   }
 
-  /** A render was accepted. One content that was held back gets another try now, alone, so that it can be told apart. */
+  /**
+   * Call this when a render is accepted. Then one untried content is offered, alone, so that a failure can be
+   * attributed.
+   */
   settled({ accepted, refused }: ContentVerdicts): void {
     for (const { key, version } of accepted) this.#change(this.#urls.get(key), (url) => url.accept(version));
     for (const { key, version } of refused) this.#refuse(this.#urls.get(key), version);
@@ -154,7 +157,7 @@ export class HttpInputs {
     }
   }
 
-  /** Keeps count of the texts that are kept. */
+  /** Applies a change to a URL, and updates the total text length. */
   #change(url: WatchedUrl | undefined, change: (url: WatchedUrl) => void): void {
     if (url === undefined) return;
     const before = url.textLength;
@@ -183,8 +186,6 @@ export class HttpInputs {
     await (await this.#agent)?.destroy();
   }
 
-  // --- Revalidation
-
   #lookLater(url: WatchedUrl): void {
     if (this.#closing.signal.aborted) return;
     const delayMs = Math.min(spread(this.#bounds.lookMs), url.dueAt - performance.now());
@@ -204,7 +205,9 @@ export class HttpInputs {
     this.#lookLater(url);
   }
 
-  /** A render that has got it since the last look, or gets it meanwhile, may not have been seen. */
+  /**
+   * A render that got the content since the last check, or gets it during this one, may not be visible to `holds` yet.
+   */
   async #isRead(url: WatchedUrl): Promise<boolean> {
     const wasWanted = url.isWanted;
     url.isWanted = false;
@@ -228,7 +231,7 @@ export class HttpInputs {
   async #ask(url: WatchedUrl, isFirst = false): Promise<void> {
     const { origin } = new URL(url.need.url);
     const { fetched, authority } = await this.#lineTo(origin).ask(() => this.#fetch(url, origin), isFirst);
-    // What others were sent meanwhile may have left no room.
+    // Other responses may have reached the text limit in the meantime.
     if (isFirst && this.#isFull && url.need.isVital !== true) return this.#holdOff(url);
     this.#change(url, () => url.take(fetched, authority, ++this.#lastVersion));
     this.#tell(url, fetched);
@@ -284,7 +287,7 @@ export class HttpInputs {
   }
 }
 
-/** Not all at once, and not all replicas together. */
+/** Adds 10% of jitter either way, so that URLs and replicas do not fetch at the same time. */
 function spread(delayMs: number): number {
   return delayMs * (0.9 + Math.random() / 5);
 }

@@ -1,30 +1,29 @@
 import PQueue from 'p-queue';
 import type { Fetched } from './fetch-text.js';
 
-/** Requests that an origin gets at once. */
+/** For each origin. */
 export const AT_ONCE = 16;
 
 export interface Asked {
   readonly fetched: Fetched;
-  /** Digest of the credentials that it was asked with. */
+  /** The digest of the credentials that were sent. */
   readonly authority: string;
 }
 
-/** The line of those who ask one origin. Nobody waits in it who asks another. */
+/** The request queue of one origin, so that a slow origin does not delay the others. */
 export class OriginLine {
   readonly #queue = new PQueue({ concurrency: AT_ONCE });
-  /** Connections that have not come about since there was an answer. */
+  /** Failed connections since the last successful response. */
   #misses = 0;
   #failure: Asked | undefined;
 
-  /** A connection has not come about. */
   missed(): void {
     this.#misses++;
   }
 
   /**
-   * Asks when it is its turn. Who waited while a whole round got no connection shares in that failure: a first render needs all
-   * answers, and would wait for one time-out after the other.
+   * Queues a request. If a whole batch fails to connect while it waits, it returns that failure without being sent.
+   * Otherwise a first render, which needs every response, would wait for one timeout after another.
    */
   ask(request: () => Promise<Asked>, isUrgent: boolean): Promise<Asked> {
     const missedBefore = this.#misses;

@@ -2,21 +2,21 @@ import type { HttpNeed } from '../render/protocol/need.js';
 import { type HttpContent, NO_CONTENT, sameHttpContent } from '../store/http-store.js';
 import type { Fetched, Validators } from './fetch-text.js';
 
-/** A content that keeps a render from being accepted so often stays out until it changes: others may have been to blame. */
+/** A content is retried because something else may have caused its refusal. After this many, it has to change first. */
 const MAX_REFUSALS = 3;
-/** Versions that a render may still be accepted with. */
+/** How many recent versions are kept, because a render of any of them may still be accepted. */
 const MAX_KNOWN = 4;
 const NO_VALIDATORS: Validators = {};
 
-/** What is known of one URL: its newest content, the accepted one, and the one that the render thread has. */
+/** The state of one URL: its newest content, the accepted one, and the one that the render thread has. */
 export class WatchedUrl {
-  /** Requests in a row that failed. */
+  /** Consecutive failed requests. */
   failures = 0;
-  /** When it is to be asked again, by `performance.now()`. */
+  /** The `performance.now()` time of the next request. */
   dueAt = Number.POSITIVE_INFINITY;
-  /** Renders that wait for its first answer. */
+  /** The number of renders that wait for its first response. */
   waiting = 0;
-  /** A render has asked for it since somebody looked whether it is still read: it may not have been seen yet. */
+  /** Whether a render has requested it since the last check for readers. */
   isWanted = true;
   #validators = NO_VALIDATORS;
   #authority = '';
@@ -28,7 +28,10 @@ export class WatchedUrl {
 
   constructor(readonly need: HttpNeed) {}
 
-  /** What a render gets that needs it: rather what was accepted than what is still to be tried. Undefined: nobody has answered. */
+  /**
+   * The content for a render: the accepted one, or else the newest unless it was refused. Undefined before any
+   * response.
+   */
   get content(): HttpContent | undefined {
     if (this.#accepted !== undefined || this.#newest === undefined) return this.#accepted;
     return this.#refusals === 0 ? this.#newest : NO_CONTENT;
@@ -39,12 +42,12 @@ export class WatchedUrl {
     return content;
   }
 
-  /** What may be sent along: other credentials may see another text of the same version. */
+  /** Validators apply only to the same credentials, because others may get a different text for the same version. */
   validatorsFor(authority: string): Validators {
     return authority === this.#authority ? this.#validators : NO_VALIDATORS;
   }
 
-  /** Takes in an answer. Most failures keep what there is; an equal text is no other content. */
+  /** Records a result. Most failures keep the current content, and an equal text is not a new version. */
   take(fetched: Fetched, authority: string, version: number): void {
     this.failures = fetched.kind === 'failed' ? this.failures + 1 : 0;
     if (fetched.kind === 'unchanged' || (fetched.kind === 'failed' && this.#outlives(fetched, authority))) return;
@@ -58,12 +61,12 @@ export class WatchedUrl {
     this.#known = [...this.#known.slice(1 - MAX_KNOWN), content];
   }
 
-  /** What others were given is not for credentials that are refused. */
+  /** If new credentials are denied, the content that the old ones fetched is dropped. */
   #outlives({ isDenied = false }: Fetched & { readonly kind: 'failed' }, authority: string): boolean {
     return this.#newest !== undefined && (!isDenied || authority === this.#authority);
   }
 
-  /** Nothing older can be accepted after it. */
+  /** Also drops the older versions, which can no longer be accepted. */
   accept(version: number): void {
     const accepted = this.#known.find((content) => content.version === version);
     if (accepted === undefined) return;
@@ -71,7 +74,7 @@ export class WatchedUrl {
     this.#known = this.#known.slice(this.#known.indexOf(accepted));
   }
 
-  /** Length of all texts that are kept of it. */
+  /** The total length of its retained texts. */
   get textLength(): number {
     const kept = new Set([this.#accepted, ...this.#known]);
     return [...kept].reduce((sum, content) => sum + (content?.text?.length ?? 0), 0);
@@ -83,7 +86,7 @@ export class WatchedUrl {
     this.#given = this.#accepted ?? NO_CONTENT;
   }
 
-  /** The newest content, where the thread has another one and it is worth a try. */
+  /** The newest content, if the render thread has another and this one has not been refused too often. */
   get untried(): HttpContent | undefined {
     const isNews = this.#given !== undefined && this.#given !== this.#newest;
     return isNews && this.#refusals < MAX_REFUSALS ? this.#newest : undefined;

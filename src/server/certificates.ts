@@ -13,21 +13,21 @@ export { developmentCertificate } from './development-certificate.js';
 export interface CertificateFiles {
   readonly certFile: string;
   readonly keyFile: string;
-  /** The CAs that vouch for it; by default `ca.crt` beside the certificate, where cert-manager puts it. */
+  /** The certificate's CAs. The default is `ca.crt` beside the certificate, where cert-manager puts it. */
   readonly caFile?: string | undefined;
 }
 
 export interface LoadedCertificate extends CertificatePair {
-  /** PEM; empty where no file names any: then the system's CAs count. */
+  /** PEM. Without a CA file it is empty, and the system's CAs apply. */
   readonly ca: string;
 }
 
-/** The message says which file, what is wrong with it, and what to do; it never quotes a file. */
+/** The message names the file, the problem and the fix, and never quotes the content. */
 export class CertificateError extends Error {
   readonly code = 'certificate';
 }
 
-/** Reads a pair that a server can use, and its CAs. Throws CertificateError. */
+/** Reads and validates a pair and its CAs. Throws CertificateError. */
 export function loadCertificate(files: CertificateFiles): LoadedCertificate {
   const { certFile, keyFile } = files;
   const pair = { cert: readPem('certificate', certFile), key: readPem('key', keyFile) };
@@ -37,7 +37,7 @@ export function loadCertificate(files: CertificateFiles): LoadedCertificate {
   throw new CertificateError(message(outcome.which, file, outcome.problem));
 }
 
-/** Only a file that was asked for has to be there and to hold one. */
+/** The default file may be missing or empty. An explicit one must contain a certificate. */
 function readAuthorities({ certFile, caFile }: CertificateFiles): string {
   const file = caFile ?? join(dirname(certFile), 'ca.crt');
   const found = certificatesIn(readOrEmpty(file));
@@ -69,12 +69,14 @@ function message(which: string, file: string, problem: string): string {
 }
 
 export interface CertificateWatchOptions {
-  /** The pair in use, so that a change between loading and watching is not missed; by default what the files hold now. */
+  /**
+   * The pair in use, so that a change before the watch starts is not missed. The default is the files' current content.
+   */
   readonly served?: LoadedCertificate;
   readonly rereadMs?: number;
 }
 
-/** Calls `onChange` with each new usable pair, also when its CAs alone have changed (watched-files.ts). */
+/** Calls `onChange` with each new usable pair, also if only its CAs have changed. */
 export function watchCertificate(
   files: CertificateFiles,
   onChange: (next: LoadedCertificate) => void,

@@ -32,9 +32,9 @@ export interface CheckerServerOptions {
 export interface CheckerLimits {
   readonly bodyBytes: number;
   readonly files: number;
-  /** Requests that may wait for a place; one client never has more than its own lanes let through. */
+  /** How many requests may wait for a slot. A single client's own lanes keep it below this. */
   readonly waiting: number;
-  /** From the moment there is a place to the last byte of the body. */
+  /** The time to receive the body, counted from when the request gets a slot. */
   readonly bodyMs: number;
   readonly connections: number;
 }
@@ -44,17 +44,17 @@ function limitsOf({ settings, limits }: CheckerServerOptions): CheckerLimits {
   return { bodyBytes: bytes, files, waiting: 16, bodyMs: ms, connections: 64, ...limits };
 }
 
-/** After the time limit of a run: killing it and removing its directory. */
+/** The time to kill a run that has timed out and to remove its directory. */
 const AFTER_RUN_MS = 5_000;
 const HEADERS_MS = 5_000;
 const JSON_TYPE = 'application/json';
 
 export interface CheckerServer {
-  /** Takes no new requests, waits for the runs under way, kills what is left, removes the socket. May be repeated. */
+  /** Stops accepting requests, waits for the running checks, kills the rest and removes the socket. Idempotent. */
   close(): Promise<void>;
 }
 
-/** Serves checks on a Unix socket (check/check-protocol.ts). Rejects if somebody else serves there. */
+/** Serves checks on a Unix socket (check/check-protocol.ts). Rejects if another process already serves it. */
 export async function startCheckerServer(options: CheckerServerOptions): Promise<CheckerServer> {
   const desk = new CheckerDesk(options, limitsOf(options));
   const removeSocket = await listenOnSocket(desk.server, options.socket);
@@ -76,12 +76,12 @@ class CheckerDesk {
     private readonly limits: CheckerLimits,
   ) {
     const { concurrency, timeoutMs } = options.settings;
-    // One lane: whoever asks has lanes of its own.
+    // One lane is enough, because each client has lanes of its own.
     this.#places = new CheckPools(new Lanes(concurrency, concurrency));
     this.#budget = new BodyBudget((concurrency + CHECK_POOLS.length - 1) * limits.bodyBytes);
     const waitMs = limits.waiting * timeoutMs;
     this.server = createServer(
-      // A body waits on the wire for its place, which counts as slow sending.
+      // A body stays unread while its request waits for a slot, and Node counts that time as slow sending.
       { headersTimeout: HEADERS_MS, requestTimeout: HEADERS_MS + waitMs + limits.bodyMs, keepAliveTimeout: HEADERS_MS },
       (req, res) => this.#route(req, res),
     );
@@ -125,7 +125,7 @@ class CheckerDesk {
     }
   }
 
-  /** The body is read only when there is a place: until then it stays with the sender. */
+  /** The body is read only once the request has a slot, so waiting requests take no memory here. */
   async #check(req: IncomingMessage, res: ServerResponse): Promise<void> {
     const length = Number(req.headers['content-length']);
     if (!Number.isInteger(length)) return refuse(req, res, 411, 'send a Content-Length');

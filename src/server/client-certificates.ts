@@ -8,13 +8,12 @@ import { CertificateError } from './certificates.js';
 import { type FileWatch, watchFiles } from './watched-files.js';
 
 export interface ClientCheck {
-  /** PEM of the CAs, one after the other, that callers' certificates are signed by. */
+  /** The CAs of the client certificates, as concatenated PEM. */
   readonly ca: string;
-  /** Common names of those who may call; empty: whoever has a certificate of the CA. */
+  /** The allowed common names. If empty, any certificate from these CAs is allowed. */
   readonly names: readonly string[];
 }
 
-/** Why a caller gets no review. */
 export interface CallerRefusal {
   readonly status: 401 | 403;
   readonly message: string;
@@ -22,7 +21,7 @@ export interface CallerRefusal {
 
 const CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----/g;
 
-/** Reads the CAs of callers. Throws CertificateError; nothing of the file is quoted. */
+/** Reads the client CAs. Throws CertificateError, which never quotes the content. */
 export function loadClientCa(file: string): string {
   const refuse = (problem: string): never => {
     throw new CertificateError(
@@ -36,7 +35,7 @@ export function loadClientCa(file: string): string {
     refuse(`it cannot be read (${codeOf(error)})`);
   }
   const blocks = text.match(CERTIFICATE) ?? [];
-  // Half a bundle would lock out callers without a word.
+  // A partly written bundle would silently lock out some callers.
   if (blocks.length === 0 || blocks.length !== text.split('-----BEGIN').length - 1)
     refuse('it must contain only complete CERTIFICATE PEM blocks, at least one');
   blocks.forEach((block, at) => {
@@ -54,7 +53,7 @@ function problemOf(block: string): string | undefined {
   }
 }
 
-/** Calls `onChange` with the new CAs whenever the file changes and they can be used (watched-files.ts). */
+/** Calls `onChange` whenever the file has new, valid content. */
 export function watchClientCa(
   file: string,
   onChange: (ca: string) => void,
@@ -67,17 +66,17 @@ export function watchClientCa(
 }
 
 /**
- * Decides who may ask for a review. The handshake never fails for want of a certificate: probes and siblings have none, and
- * an answer in words helps more than a broken connection.
+ * Authorizes the callers of /validate. A missing certificate does not fail the handshake, because probes and siblings
+ * have none, and an error message is more useful than a broken connection.
  */
 export class CallerGate {
-  /** The CAs that a connection was verified by, as the number of their change. */
+  /** The version of the CA bundle that verified each connection. */
   readonly #verifiedBy = new WeakMap<Socket, number>();
   #changes = 0;
 
   constructor(
     private readonly names: readonly string[],
-    /** Longest time between the beginning of a handshake and its end, milliseconds. */
+    /** The handshake timeout. */
     private readonly handshakeMs: number,
   ) {}
 
@@ -85,10 +84,10 @@ export class CallerGate {
     this.#verifiedBy.set(socket, this.#changes);
   }
 
-  /** Connections that were verified by the CAs of before end with their next answer. */
+  /** Makes the connections that the previous CAs verified close after their next response. */
   caChanged(): void {
     this.#changes += 1;
-    // A handshake that has begun goes on with the former ones.
+    // A handshake in progress still uses the previous CAs.
     setTimeout(() => (this.#changes += 1), this.handshakeMs).unref();
   }
 
@@ -96,9 +95,9 @@ export class CallerGate {
     return this.#verifiedBy.get(socket) !== this.#changes;
   }
 
-  /** Undefined for a caller who may. */
+  /** Undefined if the caller is allowed. */
   refusal(socket: Socket): CallerRefusal | undefined {
-    // `authorized` alone is true for a resumed session in which no certificate was ever shown.
+    // `authorized` is also true for a resumed session that never presented a certificate.
     const certificate = socket instanceof TLSSocket ? socket.getPeerX509Certificate() : undefined;
     if (!(socket instanceof TLSSocket) || certificate === undefined) return unauthorized('none was presented');
     if (!socket.authorized) return unauthorized(`the one presented is not accepted (${reasonOf(socket)})`);
@@ -107,7 +106,7 @@ export class CallerGate {
   }
 
   #isNamed(socket: TLSSocket): boolean {
-    // The types leave out that a subject may have several.
+    // Contrary to its type, CN is an array if the subject has several.
     const name: unknown = socket.getPeerCertificate().subject.CN;
     return typeof name === 'string' && this.names.includes(name);
   }

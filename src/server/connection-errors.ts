@@ -8,8 +8,8 @@ import type { Logger } from 'pino';
 import type { ConnectionErrorKind, Metrics } from './metrics.js';
 
 /**
- * Counts what goes wrong below a request (broken handshakes, malformed HTTP, slow senders) and answers where an answer
- * can still be read. Log level debug: whoever can open a connection must not be able to fill the log.
+ * Counts connection-level errors (failed handshakes, malformed HTTP, slow senders) and responds where possible. They
+ * are logged at debug level, so that a client cannot fill the log.
  */
 export function handleConnectionErrors(server: HttpServer | HttpsServer, metrics: Metrics, log: Logger): void {
   const established = new WeakSet<Duplex>();

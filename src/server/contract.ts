@@ -1,11 +1,11 @@
-/** What the HTTPS server needs from the rest of the program. It knows nothing of rendering. */
+/** One request to /validate. The server itself knows nothing about rendering. */
 
 export interface ReviewCall {
   /** The raw body, decoded as UTF-8. */
   readonly body: string;
   /** Value of `?timeout=` as sent, or undefined. */
   readonly timeout: string | undefined;
-  /** `performance.now()` when the request's headers had arrived: deadlines count from here. */
+  /** The `performance.now()` time at which the headers arrived. Deadlines count from here. */
   readonly receivedAt: number;
   /** Aborted when the caller's connection goes away. */
   readonly signal: AbortSignal;
@@ -27,6 +27,6 @@ export type HealthResult =
 export interface HealthCheck {
   readonly name: string;
   check(): HealthResult | Promise<HealthResult>;
-  /** For `/readyz/<name>?own`: what this replica knows by itself. A check that asks other replicas gives them this. */
+  /** For `/readyz/<name>?own`: the result without probing other replicas. Siblings ask for this. */
   readonly own?: () => HealthResult;
 }

@@ -9,15 +9,13 @@ import { makeFolder } from '../util/make-folder.js';
 const FILES = { cert: 'tls.crt', key: 'tls.key', ca: 'ca.crt' } as const;
 const ALWAYS = ['localhost', '127.0.0.1', '::1'];
 const DAY_MS = 24 * 60 * 60 * 1000;
-/** Room to renew before anybody sees an expired certificate. */
 const RENEW_BEFORE_MS = 7 * DAY_MS;
 const LIFETIME_MS = 365 * DAY_MS;
 
 /**
- * A certificate for development and tests in `directory` (`tls.crt`, `tls.key` with mode 0600, `ca.crt`), valid for
- * localhost, its addresses and `names` (DNS names or IP addresses). What is there is reused while it parses, belongs
- * together, covers the names and is valid for 7 more days. The CA's key is never stored: nobody can sign with it later.
- * Throws what the file system throws when the directory can't be written.
+ * Keeps a certificate for development and tests in `directory`, valid for localhost and `names` (DNS names or IP
+ * addresses). The existing one is reused if it is consistent, covers the names and is valid for 7 more days. The CA's
+ * key is never stored. Throws if the directory is not writable.
  */
 export async function developmentCertificate(directory: string, names: readonly string[]): Promise<IssuedCertificate> {
   const wanted = [...new Set([...ALWAYS, ...names])];
@@ -29,7 +27,7 @@ export async function developmentCertificate(directory: string, names: readonly 
     lifetimeMs: LIFETIME_MS,
   });
   makeFolder(directory);
-  // A crash between the files leaves parts that do not belong together, which the next start finds and replaces.
+  // A crash between these writes leaves mismatched files, which the next start detects and replaces.
   await writeAtomically(join(directory, FILES.key), fresh.key, 0o600);
   await writeAtomically(join(directory, FILES.cert), fresh.cert, 0o644);
   await writeAtomically(join(directory, FILES.ca), fresh.ca, 0o644);
@@ -64,7 +62,7 @@ function isUsable(stored: IssuedCertificate, names: readonly string[]): boolean 
 async function writeAtomically(path: string, text: string, mode: number): Promise<void> {
   const temporary = `${path}.${randomBytes(4).toString('hex')}.tmp`;
   try {
-    // `wx`: the mode counts only for a file that is new.
+    // `wx`, because the mode applies only to a new file.
     const file = await open(temporary, 'wx', mode);
     try {
       await file.writeFile(text);

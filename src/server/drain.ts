@@ -2,15 +2,15 @@ import type { ServerResponse } from 'node:http';
 
 import type { HealthCheck } from './contract.js';
 
-/** The requests in flight and whether the server is about to end. */
+/** Tracks the requests in flight, and whether the server is shutting down. */
 export interface Drain {
-  /** Follows an answer until it is finished or its connection is gone. */
+  /** Tracks a response until it finishes or its connection closes. */
   track(res: ServerResponse): void;
-  /** From now on each answer, those under way too, carries `Connection: close`, and the check fails. */
+  /** Fails the readiness check, and adds `Connection: close` to every response whose headers are not sent yet. */
   start(): void;
-  /** Resolves when no request is in flight, at the latest after `ms`. */
+  /** Resolves when no request is in flight, or after `ms`. */
   settled(ms: number): Promise<void>;
-  /** Named as the kube-apiserver's. */
+  /** It has the same name as the kube-apiserver's check. */
   readonly check: HealthCheck;
 }
 

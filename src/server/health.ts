@@ -9,16 +9,16 @@ export interface HealthReport {
 
 export interface HealthQuery {
   readonly verbose: boolean;
-  /** Names of checks that shall not count. */
+  /** The names of checks to skip. */
   readonly exclude: readonly string[];
 }
 
-/** A check that does not answer within this has failed, milliseconds. The default timeout of a kubelet probe is 1 s. */
+/** Just below the default timeout of a kubelet probe, which is 1 s. */
 const CHECK_TIMEOUT_MS = 900;
 
 /**
- * All checks of one endpoint (`livez` or `readyz`): the lines of kube-apiserver's healthz.go, except that reasons are
- * printed, since ours hold nothing secret. Never rejects: a check that throws or hangs has failed.
+ * Runs all checks of `livez` or `readyz`. The format is that of the kube-apiserver's healthz.go, except that reasons
+ * are printed, since ours contain no secrets. Never rejects: a check that throws or hangs has failed.
  */
 export async function rootReport(
   endpoint: string,
@@ -35,8 +35,8 @@ export async function rootReport(
 }
 
 /**
- * One check alone, for `/readyz/<name>`: exactly `ok`, or `ok: <note>`. Siblings read a noted answer of `render-graph`,
- * and a failure, as "no graph" (decision 0029); they ask for `/readyz/render-graph?own`.
+ * Runs one check, for `/readyz/<name>`. Success is exactly `ok` or `ok: <note>`. Siblings depend on this format: for
+ * `render-graph`, they read a note or a failure as "no graph" (decision 0029).
  */
 export async function singleReport(check: HealthCheck, timeoutMs = CHECK_TIMEOUT_MS): Promise<HealthReport> {
   const result = await run(check, timeoutMs);
@@ -80,7 +80,6 @@ function exclusionWarning(unknown: readonly string[]): readonly string[] {
   return [`warn: some health checks cannot be excluded: no matches for ${names}\n`];
 }
 
-/** An entry is one line, whatever its text holds. */
 function oneLine(text: string): string {
   return text.replace(/[\p{Cc}\u2028\u2029]+/gu, ' ').trim();
 }

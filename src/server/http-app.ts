@@ -14,19 +14,19 @@ import { refuse, sendText, statusDocument } from './status-reply.js';
 
 export interface AppOptions {
   readonly live: readonly HealthCheck[];
-  /** Read at each request: while a process starts they are others. */
+  /** Read on each request, because the checks change during startup. */
   readonly ready: readonly HealthCheck[];
   readonly metrics: Metrics;
   readonly log: Logger;
-  /** Of `rendergate follow`: what its HAProxy runs, for the server that publishes. Read at each request; becomes JSON. */
+  /** In `rendergate follow`: the JSON for /occurrence, which reports what its HAProxy runs. */
   readonly occurrence?: (() => object) | undefined;
   /** Absent on the plain port, which answers health and metrics only. */
   readonly validate?: {
     readonly review: ReviewHandler;
     readonly maxBodyBytes: number;
-    /** `performance.now()` when this request's headers were in. */
+    /** The `performance.now()` time at which the request's headers arrived. */
     receivedAt(req: IncomingMessage): number;
-    /** Why this caller gets no review; undefined if it may have one. */
+    /** Undefined if the caller is allowed. */
     refusal?(req: IncomingMessage): CallerRefusal | undefined;
   };
 }
@@ -34,7 +34,7 @@ export interface AppOptions {
 const JSON_TYPE = 'application/json';
 const TEXT_TYPE = 'text/plain; charset=utf-8';
 
-/** The routes of one port. Every answer is whole and of a known type, errors included; none shows a stack trace. */
+/** The routes of one port. Every response has a known content type, and none contains a stack trace. */
 export function createApp(options: AppOptions): Express {
   const app = express();
   app.disable('x-powered-by');
@@ -54,9 +54,9 @@ export function createApp(options: AppOptions): Express {
   return app;
 }
 
-/** Largest bodies that may be held at once: far more than the API server has under way, far less than a container has. */
+/** The memory for all request bodies, in bodies of the maximum size. Normal load needs far less. */
 const LARGEST_BODIES = 16;
-/** As many of them as are kept free for small ones. */
+/** The part of that which is reserved for small bodies. */
 const KEPT_FOR_SMALL = 4;
 
 function mountValidate(app: Express, validate: NonNullable<AppOptions['validate']>): void {
@@ -95,7 +95,7 @@ async function answerReview(
   }
 }
 
-/** Only the media type counts: parameters such as charset are tolerated (P1). */
+/** Parameters such as charset are ignored. */
 function isJson(req: Request): boolean {
   const type = req.headers['content-type']?.split(';', 1)[0]?.trim().toLowerCase();
   const encoding = req.headers['content-encoding'] ?? 'identity';
@@ -156,7 +156,7 @@ function mountOccurrence(app: Express, occurrence: () => object): void {
   app.all('/occurrence', getOnly);
 }
 
-/** For the methods that the route before did not take; an unknown name below a health path stays a 404. */
+/** Answers 405 to other methods. A GET that no route took stays a 404. */
 function getOnly(req: Request, res: Response, next: NextFunction): void {
   if (req.method === 'GET' || req.method === 'HEAD') return next();
   methodNotAllowed(req, res, 'GET, HEAD');
@@ -167,7 +167,7 @@ function methodNotAllowed(req: Request, res: Response, allow: string): void {
   refuse(req, res, 405, `${req.method} is not allowed here; allowed: ${allow}`);
 }
 
-/** Express knows an error handler by its four parameters. Requests that express itself can't read carry a 4xx status. */
+/** Express recognizes an error handler by its four parameters. Its errors for unreadable requests have a 4xx status. */
 function errorHandler(log: Logger) {
   return (error: unknown, req: Request, res: Response, _next: NextFunction): void => {
     const code = clientStatusOf(error);

@@ -26,14 +26,16 @@ export interface ServerTimeouts {
 }
 
 export interface ServerOptions {
-  /** Undefined: all addresses, of IPv6 too where there is IPv6. */
+  /** Undefined means all addresses, including IPv6 if it is available. */
   readonly host: string | undefined;
   /** 0 takes a free port. */
   readonly port: number;
-  /** The plain port, which is open already: it takes over `ready` once HTTPS answers, and ends with the server. */
+  /**
+   * The plain port, which is already open. It gets the `ready` checks once HTTPS listens, and closes with this server.
+   */
   readonly health: HealthServer;
   readonly tls: CertificatePair;
-  /** Callers of /validate need a client certificate then; probes and siblings do not. */
+  /** If set, /validate requires a client certificate. Probes and siblings do not need one. */
   readonly clients?: ClientCheck | undefined;
   readonly maxBodyBytes: number;
   readonly review: ReviewHandler;
@@ -50,37 +52,39 @@ export interface ServerOptions {
 export interface RunningServer {
   readonly port: number;
   readonly healthPort: number;
-  /** New handshakes get this pair; open connections stay. Throws, and keeps the old pair, if it can't be used. */
+  /** Uses this pair for new handshakes. If it is invalid, throws and keeps the old one. */
   setTls(tls: CertificatePair): void;
-  /** The same for the CAs of callers, where they are checked; open connections end with their next answer. */
+  /** Like `setTls`, for the client CAs. Open connections close after their next response. */
   setClientCa(ca: string): void;
-  /** Takes no new connections, waits for requests in flight, then ends every socket. Never rejects; may be repeated. */
+  /**
+   * Stops accepting connections, waits for requests in flight, and closes every socket. Idempotent, and never rejects.
+   */
   close(): Promise<void>;
 }
 
 /**
- * The API server reuses an idle connection for up to 90 s: ours must live longer, else a call meets a closing socket.
- * Node 20 wants headersTimeout <= requestTimeout (it swaps them otherwise) and does not count idle time in either.
+ * The API server reuses an idle connection for up to 90 s. The keep-alive must be longer, or a request could meet a
+ * closing socket. Node 20 needs headersTimeout <= requestTimeout, and counts idle time in neither.
  */
 const TIMEOUTS: ServerTimeouts = { keepAliveMs: 125_000, headersMs: 20_000, requestMs: 30_000 };
 const HANDSHAKE_TIMEOUT_MS = 10_000;
-/** After the last request: time for a connection whose request is just arriving to have it answered. */
+/** A grace period after the last request, for one that is just arriving on an open connection. */
 const LATE_REQUEST_MS = 100;
 
-/** The plain port of a process, which may be open long before there is anything to serve, or without that. */
+/** The plain HTTP port for probes and metrics. It opens before the HTTPS port, and some commands have only this one. */
 export interface HealthServer {
   readonly healthPort: number;
-  /** Whether the process is about to end; its check `shutdown` is one of /readyz. */
+  /** Its `shutdown` check is part of /readyz. */
   readonly drain: Drain;
-  /** From now on /readyz asks these; the port stays open. */
+  /** Replaces the checks of /readyz. */
   setReady(ready: readonly HealthCheck[]): void;
-  /** Ends every socket. May be repeated. */
+  /** Closes every socket. Idempotent. */
   close(): Promise<void>;
 }
 
 /**
- * Listens for HTTPS. Only then /readyz on the plain port asks the checks given here, so that it is never healthy before TLS
- * answers (B20). Rejects if the port is taken; the plain port is the caller's to close then.
+ * Listens for HTTPS, and only then passes the readiness checks to the plain port, so that the replica is never Ready
+ * before TLS works. Rejects if the port is in use, and the caller must then close the plain port.
  */
 export async function startServer(options: ServerOptions): Promise<RunningServer> {
   const { health } = options;
@@ -99,7 +103,7 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
   };
 }
 
-/** Listens on the plain port. Rejects if it is taken; 0 takes a free one. */
+/** Listens on the plain port, or on a free one for 0. Rejects if the port is in use. */
 export async function startHealthServer(
   options: Probes & Pick<ServerOptions, 'host'> & Pick<AppOptions, 'occurrence'> & { readonly healthPort: number },
 ): Promise<HealthServer> {
@@ -130,14 +134,14 @@ export async function startHealthServer(
 
 interface Listener<S extends HttpServer> {
   readonly server: S;
-  /** Every TCP connection, those in the middle of a handshake too (http's own list has only those after it). */
+  /** Every TCP connection. Node's own list omits those that are still in the handshake. */
   readonly sockets: ReadonlySet<Socket>;
 }
 
 type Probes = Pick<ServerOptions, 'live' | 'ready' | 'metrics' | 'log'>;
 
 interface MainListener extends Listener<HttpsServer> {
-  /** Throws, and keeps what there was, if it can't be used. */
+  /** If the new values are invalid, throws and keeps the old ones. */
   renew(next: Partial<Secrets>): void;
 }
 
@@ -181,7 +185,7 @@ function createMainServer(options: ServerOptions, probes: Probes, drain: Drain):
   return { ...prepare(server, onRequest, options), renew };
 }
 
-/** `checkContinue` comes instead of `request` when a sender asks first whether its body is wanted (curl above 1 MiB). */
+/** Node emits `checkContinue` instead of `request` for `Expect: 100-continue`, which curl sends above 1 MiB. */
 function prepare<S extends HttpServer>(server: S, onRequest: RequestListener, { metrics, log }: Probes): Listener<S> {
   const sockets = new Set<Socket>();
   server.on('connection', (socket: Socket) => {
@@ -203,7 +207,7 @@ function timeoutOptions({ keepAliveMs, headersMs, requestMs }: ServerTimeouts) {
     keepAliveTimeout: keepAliveMs,
     headersTimeout: headersMs,
     requestTimeout: requestMs,
-    // Node looks for late senders at this interval only; its default of 30 s would double the time out.
+    // Node checks for timeouts only at this interval. Its default of 30 s would double them.
     connectionsCheckingInterval: Math.min(1000, headersMs),
   };
 }
@@ -213,7 +217,9 @@ interface Secrets {
   readonly clientCa: string | undefined;
 }
 
-/** Without tickets where callers are checked: a resumed session would bring back what another CA has said of it. */
+/**
+ * Session tickets are off with client certificates, because a resumed session would keep the verdict of a replaced CA.
+ */
 function contextOptions({ tls: { cert, key }, clientCa }: Secrets): SecureContextOptions {
   const clients = clientCa === undefined ? {} : { ca: clientCa, secureOptions: constants.SSL_OP_NO_TICKET };
   return { cert, key, minVersion: 'TLSv1.2', ...clients };
@@ -242,7 +248,7 @@ function listenFailure(host = 'any address', port: number, error: NodeJS.ErrnoEx
   return `cannot listen on ${host} port ${port}: ${why}; nothing is served; choose another address or stop the process that uses it`;
 }
 
-/** The probes answer until the reviews are through. */
+/** The plain port stays open until the reviews have finished. */
 async function closeBoth(main: Listener<HttpServer>, health: HealthServer, drainMs: number): Promise<void> {
   const { drain } = health;
   drain.start();

@@ -12,12 +12,12 @@ export interface ReconcileRun {
   readonly seconds: number;
 }
 
-/** Levels that change with the data; those left out keep their value. */
+/** Gauge values. Omitted ones are unchanged. */
 export interface Levels {
   readonly quarantinedObjects?: number;
   readonly instances?: number;
   readonly graphNodes?: number;
-  /** Objects by alias. The list is the whole of it: an alias that is not named is dropped. */
+  /** The number of objects by alias. It replaces all earlier values. */
   readonly storedObjects?: ReadonlyMap<string, number>;
   /** Progress of the cold render, in component instances; both 0 when none runs. */
   readonly coldRender?: { readonly done: number; readonly known: number };
@@ -29,14 +29,14 @@ export interface Levels {
   readonly queueLength?: number;
 }
 
-/** One occurrence of rendered resources that was handled. */
+/** The result of applying one occurrence's resources. */
 export interface ApplyRun {
   readonly outcome: 'applied' | 'failed' | 'held';
   readonly applied: number;
   readonly pruned: number;
   /** `reason` is a short machine word. */
   readonly failures: readonly { readonly reason: string }[];
-  /** Undefined where nobody waited. */
+  /** Undefined if no render waited for it. */
   readonly waitSeconds: number | undefined;
 }
 
@@ -53,26 +53,26 @@ const CONDITIONS = {
   rendergate_proxy_stale: '1 while this proxy cannot fetch or load the published configuration.',
 } as const;
 
-/** No label ever carries an object's name or a tenant's text: unknown words become `other`. */
+/** Labels have bounded values, and unknown words become `other`. Only the expiry gauge names objects. */
 export interface Metrics {
   readonly registry: Registry;
   recordReview(record: ReviewRecord): void;
   recordReconcile(run: ReconcileRun): void;
   recordApply(run: ApplyRun): void;
-  /** One checker process that ended (a cached verdict is none). */
+  /** A finished checker process. Cached verdicts are not recorded. */
   recordCheckerRun(lane: CheckLane, outcome: CheckOutcome, plan?: PlannedCheck): void;
   recordRequest(route: Route, status: number): void;
   recordConnectionError(kind: ConnectionErrorKind): void;
-  /** A status or an Event that was written to the cluster, or was not: `written`, `failed`, ... */
+  /** An attempt to write a status or an Event. `result` is `written`, `failed` and so on. */
   recordClusterWrite(what: 'status' | 'event', result: string): void;
-  /** A URL that templates read was asked for. */
+  /** A request for `http.fetch`. */
   recordFetch(result: 'text' | 'none' | 'unchanged' | 'failed'): void;
   setLevels(levels: Levels): void;
   /** Exports a condition of this process; `holds` is called at each scrape. */
   addCondition(name: keyof typeof CONDITIONS, holds: () => boolean): void;
 }
 
-/** Seconds. 0.5 is the mark from which the API server traces a call (R9), 10 its default timeout for a webhook. */
+/** The API server traces a call from 0.5 s on, and its default webhook timeout is 10 s. */
 const SECONDS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
 /** A cold reconcile render may take minutes. */
 const RECONCILE_SECONDS = [0.01, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 180, 600];
@@ -80,10 +80,10 @@ const INSTANCES = [0, 1, 2, 5, 10, 25, 100, 1000];
 
 const OPERATIONS: ReadonlySet<string> = new Set(['CREATE', 'UPDATE', 'DELETE', 'CONNECT']);
 
-/** Each word is a time series of every metric that carries it: far more than we have, few enough to store. */
+/** Bounds the time series for each label. rendergate uses far fewer words. */
 const MAX_WORDS = 64;
 
-/** A registry of its own with the process's default metrics and ours. */
+/** A private registry with the default process metrics and rendergate's own. */
 export function createMetrics(): Metrics {
   const registry = new Registry();
   collectDefaultMetrics({ register: registry });
@@ -342,7 +342,7 @@ function boundedWords(): (word: string) => string {
   };
 }
 
-/** A time that a caller failed to measure counts as none; NaN would end the observation with an exception. */
+/** An unmeasured time counts as 0, because observing NaN throws. */
 function seconds(ms: number): number {
   return Number.isFinite(ms) ? Math.max(0, ms) / 1000 : 0;
 }

@@ -1,8 +1,8 @@
 import type { IncomingMessage } from 'node:http';
 
 /**
- * `too-large`: reading stopped at the limit and the rest is still on the wire. `crowded`: so many bodies are held that
- * there is no room for this one. `aborted`: the sender went away.
+ * `too-large`: reading stopped at the size limit. `crowded`: the budget for all bodies is used up. `aborted`: the
+ * client disconnected.
  */
 export type BodyOutcome = { readonly kind: 'read'; readonly text: string; readonly bytes: number } | Unread;
 
@@ -16,8 +16,8 @@ interface Unread {
 const SMALL_BODY_BYTES = 256 * 1024;
 
 /**
- * Bytes of all bodies held at once: a limit for each request alone would let many connections fill the memory. Of `most`,
- * `forSmall` are out of reach for bodies above 256 KiB, so that a few large ones that stall turn no other review away.
+ * Limits the bytes of all buffered bodies, since a limit per request would let many connections fill the memory.
+ * `forSmall` of them are reserved for small bodies, so that a few stalled large ones cannot block other reviews.
  */
 export class BodyBudget {
   #held = 0;
@@ -27,7 +27,7 @@ export class BodyBudget {
     private readonly forSmall = 0,
   ) {}
 
-  /** `size` is that of the body so far, with these bytes. */
+  /** `size` is the body's size so far, including these bytes. */
   take(bytes: number, size = bytes): boolean {
     const most = size > SMALL_BODY_BYTES ? this.most - this.forSmall : this.most;
     if (this.#held + bytes > most) return false;
@@ -40,12 +40,12 @@ export class BodyBudget {
   }
 }
 
-/** Whether the declared length alone is over the limit: nothing needs to be read then. */
+/** Whether Content-Length is over the limit, so that the body need not be read. */
 export function declaresTooMuch(req: IncomingMessage, maxBytes: number): boolean {
   return Number(req.headers['content-length'] ?? 0) > maxBytes;
 }
 
-/** As readBytes, and decodes it as UTF-8 (a malformed byte becomes U+FFFD, and the review judges the text). */
+/** Like `readBytes`, but decodes UTF-8. A malformed byte becomes U+FFFD. */
 export async function readBody(req: IncomingMessage, maxBytes: number, budget: BodyBudget): Promise<BodyOutcome> {
   const outcome = await readBytes(req, maxBytes, budget);
   if (outcome.kind !== 'read') return outcome;
@@ -53,8 +53,8 @@ export async function readBody(req: IncomingMessage, maxBytes: number, budget: B
 }
 
 /**
- * Reads a body of at most `maxBytes`. What it read stays taken from the budget until the caller gives it back. Never
- * rejects. Express's own parsers read an oversize body to its end before they answer; this one stops.
+ * Reads a body of at most `maxBytes`. The caller must give its size back to the budget. Never rejects. Express's own
+ * parsers would read an oversized body to its end before responding.
  */
 export function readBytes(req: IncomingMessage, maxBytes: number, budget: BodyBudget): Promise<BytesOutcome> {
   return new Promise((resolve) => {
@@ -84,8 +84,8 @@ export function readBytes(req: IncomingMessage, maxBytes: number, budget: BodyBu
     };
     const onEnd = (): void => finish({ kind: 'read', bytes: joined(chunks, size) });
     const onGone = (): void => finish({ kind: 'aborted' });
-    // An aborted request emits `error` (ECONNRESET) and then `close`. The listener stays, since a paused request can
-    // still fail after its refusal, and an error that nobody hears ends the process.
+    // An aborted request emits `error` (ECONNRESET) and then `close`. This listener is never removed: a paused request
+    // can still fail after its refusal, and an unhandled error would end the process.
     req.on('error', onGone);
     req.on('close', onGone);
     req.on('end', onEnd);

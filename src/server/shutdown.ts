@@ -1,14 +1,14 @@
 import type { Logger } from 'pino';
 
 export interface ShutdownSteps {
-  /** Readiness fails from here on; everything is still served. */
+  /** Makes readiness fail, while requests are still served. */
   startDraining(): void;
   /**
-   * How long serving goes on after that, milliseconds: until every node has taken this replica out of its Service.
-   * 0 where nobody balances between replicas.
+   * How long to keep serving after that, until every node has removed this replica from its Service. 0 if there is no
+   * load balancing.
    */
   readonly propagationMs: number;
-  /** Ends serving when the requests in flight are through, and whatever else has to end in order. */
+  /** Waits for the requests in flight, and then stops everything. */
   close(): Promise<void>;
 }
 
@@ -16,8 +16,8 @@ const SIGNALS = { SIGTERM: 15, SIGINT: 2 } as const;
 type Signal = keyof typeof SIGNALS;
 
 /**
- * For process 1 of a container, which the system ends by no signal that it has no handler for: until `installShutdown`, as
- * while it waits for a first configuration, its Pod would take the whole grace period to go.
+ * Exits on SIGTERM or SIGINT until `installShutdown` takes over. Process 1 of a container ignores signals that it does
+ * not handle, so a Pod that waits for its first configuration would otherwise use its whole grace period.
  */
 export function endAtSignals(): void {
   for (const signal of ['SIGTERM', 'SIGINT'] as const)
@@ -27,9 +27,9 @@ export function endAtSignals(): void {
 }
 
 /**
- * Ends the process on SIGTERM or SIGINT without a failed call (B19): readiness fails, serving goes on for the
- * propagation time, the rest is drained, exit 0 (1 if `close` rejects). A second signal exits at once with 128 + its
- * number. Returns a function that takes the handlers away again.
+ * Shuts down gracefully on SIGTERM or SIGINT: fails readiness, serves for the propagation time, drains, and exits with
+ * 0, or with 1 if `close` rejects. A second signal exits at once with 128 plus its number. Returns a function that
+ * removes the handlers.
  */
 export function installShutdown(steps: ShutdownSteps, log: Logger): () => void {
   let begun = false;
@@ -50,7 +50,7 @@ export function installShutdown(steps: ShutdownSteps, log: Logger): () => void {
   };
 }
 
-/** The exit code. Never rejects. */
+/** Returns the exit code. Never rejects. */
 async function shutDown(steps: ShutdownSteps, log: Logger): Promise<0 | 1> {
   try {
     steps.startDraining();

@@ -1,8 +1,8 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 
 /**
- * How long a refused sender may still read its answer before the connection is cut, milliseconds. Closing a socket
- * that holds unread bytes resets it, and a reset can overtake the answer; Go's net/http waits the same 500 ms.
+ * The time for a refused client to read the response. Closing a socket with unread data resets it, and the reset can
+ * overtake the response. Go's net/http also waits 500 ms.
  */
 const LINGER_MS = 500;
 
@@ -25,7 +25,7 @@ export function statusDocument(code: number, message: string): string {
   return JSON.stringify({ kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Failure', message, reason, code });
 }
 
-/** Writes a whole answer with its exact type; express would add a charset to it. */
+/** Writes a complete response with exactly this content type. Express would add a charset. */
 export function sendText(res: ServerResponse, code: number, type: string, text: string): void {
   if (res.headersSent || res.destroyed) return;
   writeHead(res, code, type, text);
@@ -33,8 +33,7 @@ export function sendText(res: ServerResponse, code: number, type: string, text: 
 }
 
 /**
- * Answers without reading what is left of the request's body. If there is any, the connection ends with the answer:
- * the whole answer is written at once, the socket is closed after a short while.
+ * Responds without reading the rest of the request body. If some is left, the connection is closed after `LINGER_MS`.
  */
 export function refuse(req: IncomingMessage, res: ServerResponse, code: number, message: string): void {
   const text = statusDocument(code, message);

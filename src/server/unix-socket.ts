@@ -2,22 +2,21 @@ import { chmodSync, lstatSync, rmSync } from 'node:fs';
 import type { Server } from 'node:http';
 import { connect } from 'node:net';
 
-/** The message says which socket, what is wrong, and what to do. */
+/** The message names the socket, the problem and the fix. */
 export class SocketPathError extends Error {
   override readonly name = 'SocketPathError';
   readonly code = 'USAGE';
 }
 
-/** Owner and group may connect: the folder gives the socket its group (in a Pod fsGroup, with the set-group-ID bit). */
+/** The owner and the group may connect. The socket inherits its directory's group, which in a Pod is the fsGroup. */
 const MODE = 0o660;
-/** Linux keeps a socket's path in 108 bytes, and Node cuts a longer one without a word. */
+/** Linux limits a socket's path to 108 bytes, and Node silently truncates a longer one. */
 const LONGEST_PATH = 107;
 
 const SILENCE_MS = 500;
 
 /**
- * Listens on a Unix socket; what a killed process left at the path is replaced. Gives the function that removes the socket.
- * Throws SocketPathError.
+ * Listens on a Unix socket, replacing a stale one. Returns a function that removes the socket. Throws SocketPathError.
  */
 export async function listenOnSocket(server: Server, path: string): Promise<() => void> {
   if (Buffer.byteLength(path) > LONGEST_PATH)
@@ -53,8 +52,8 @@ async function removeAbandonedSocket(path: string): Promise<void> {
 }
 
 /**
- * Whether somebody is behind it. That connecting works tells nothing where the network is closed (deploy/no-network.pl pretends
- * that it does), so something is sent, too.
+ * Whether a process serves the socket. It sends a request, because under deploy/no-network.pl every connect seems to
+ * succeed.
  */
 function answers(path: string): Promise<boolean> {
   return new Promise((resolve) => {
@@ -64,7 +63,7 @@ function answers(path: string): Promise<boolean> {
       resolve(answer);
     };
     socket.once('error', end(false));
-    // Whatever comes, and silence as well: somebody has the connection.
+    // Any outcome other than an error, even silence, means that a process holds the connection.
     socket.once('data', end(true));
     socket.once('end', end(true));
     socket.setTimeout(SILENCE_MS, end(true));

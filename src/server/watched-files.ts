@@ -5,14 +5,17 @@ import { messageOf } from '../util/system-error.js';
 
 export interface WatchedFiles<T> {
   readonly files: readonly string[];
-  /** Throws while what the files hold can't be used. */
+  /** Throws if the content is invalid. */
   readonly load: () => T;
   readonly isSame: (one: T, other: T) => boolean;
-  /** Takes a new value into use; throws for one that can't be. */
+  /** Puts a new value into use, or throws if that is not possible. */
   readonly onChange: (next: T) => void;
-  /** The value in use, so that a change between loading and watching is not missed; by default what the files hold now. */
+  /**
+   * The value in use, so that a change before the watch starts is not missed. The default is the files' current
+   * content.
+   */
   readonly served?: T | undefined;
-  /** `TLS certificate`: begins the log's lines. */
+  /** The subject of the log messages, such as `TLS certificate`. */
   readonly what: string;
   readonly log: Logger;
   readonly rereadMs?: number | undefined;
@@ -22,15 +25,15 @@ export interface FileWatch {
   close(): void;
 }
 
-/** Whatever the file system did not tell us is seen after this, milliseconds (controller-runtime's certwatcher: 10 s). */
+/** Polling catches missed file system events. controller-runtime's certwatcher uses the same interval. */
 const REREAD_MS = 10_000;
-/** One replacement makes several events; a read between them would only find halves. */
+/** One replacement causes several events, and a read between them could see a partial update. */
 const SETTLE_MS = 50;
 
 /**
- * Calls `onChange` with each new usable value. It watches the folders, since a mounted Secret is replaced by swapping a
- * symlink in them, and reads again every 10 s. After a bad read, or if `onChange` throws, the last good value stays in
- * use; each problem is logged once.
+ * Calls `onChange` with each new valid value. It watches the directories, because a mounted Secret is replaced by
+ * swapping a symlink, and also polls. After a bad read, or if `onChange` throws, the last good value stays in use. Each
+ * problem is logged once.
  */
 export function watchFiles<T>(options: WatchedFiles<T>): FileWatch {
   return rereadFiles({ ...options, reread: createReread(options) });
@@ -88,7 +91,7 @@ function loadOrUndefined<T>(load: () => T): T | undefined {
   }
 }
 
-/** A folder that can't be watched (missing, removed, no inotify left) is covered by the timed re-read. */
+/** Polling covers a directory that cannot be watched, because it is missing or inotify is exhausted. */
 function watchFolder(folder: string, onEvent: () => void, log: Logger): () => void {
   const onFailure = (error: unknown): void =>
     log.debug({ folder, err: error }, 'cannot watch the directory; polling instead');

@@ -3,8 +3,8 @@ import { dirname } from 'node:path';
 import { systemErrorCode } from './system-error.js';
 
 /**
- * Makes the folder, and those above it that are missing; one that is there is left as it is. In the place of mkdir's
- * `recursive`, which on Node 20 never ends where a folder can't be made although the one above it is there, as below /proc.
+ * Like `mkdir -p`. On Node 20, mkdir's `recursive` option loops forever if a directory cannot be created although its
+ * parent exists, as below /proc.
  */
 export function makeFolder(path: string): void {
   try {

@@ -8,47 +8,50 @@ import { type EndpointSlice, endpointSlices, originOf } from '../../cluster/clie
 import { inPool } from '../../util/pool.js';
 import { messageOf } from '../../util/system-error.js';
 
-/** What `rendergate follow` answers at `/occurrence`. It goes over plain HTTP: nothing in it is secret. */
+/** The response of `rendergate follow` at `/occurrence`. It is sent over plain HTTP, so it must contain no secrets. */
 export interface FollowerReport {
-  /** Taken last, whether HAProxy runs it or not; undefined before the first, and while it is being applied. */
+  /** The last one received, even if HAProxy refused it. Undefined before the first, and while one is being applied. */
   readonly occurrence?: string | undefined;
-  /** Of that occurrence, as its index has it. */
+  /** The digest of that occurrence's index. */
   readonly digest?: string | undefined;
   /** Replaces `digest` while a newer occurrence is being applied. */
   readonly previous?: string | undefined;
   /** A reload for that newer occurrence is scheduled or under way. */
   readonly reloading?: boolean | undefined;
-  /** Why HAProxy does not run it; undefined when it does. */
+  /** Why HAProxy does not run it, if so. */
   readonly problem?: string | undefined;
-  /** Of the HAProxy there; undefined where it is not reloaded through its socket, which tells it. */
+  /** HAProxy's version. It is known only if HAProxy is reloaded through its socket. */
   readonly version?: string | undefined;
 }
 
 export interface FollowersOptions {
   readonly client: Pick<ApiClient, 'json'>;
   readonly namespace: string;
-  /** A Service over the port that `rendergate follow` answers on; its EndpointSlices tell address and port. */
+  /** The Service whose EndpointSlices give the addresses and the port of `rendergate follow`. */
   readonly service: string;
-  /** Of each request, milliseconds; 2,000 by default. */
+  /** The timeout of each request, 2 s by default. */
   readonly limitMs?: number;
 }
 
-/** One HAProxy and the occurrence that was asked about: it runs it, has refused it, is reloading, has yet to take it, or can't be asked. */
+/**
+ * Whether one HAProxy runs the awaited occurrence, has refused it, is reloading, has yet to fetch it, or is
+ * unreachable.
+ */
 export interface FollowerState {
   readonly kind: 'runs' | 'refuses' | 'reloads' | 'takes' | 'silent';
   /** For `runs`: the index of its digest among the awaited ones. */
   readonly position?: number;
-  /** One line with the Pod, the cause, what follows and what to do; empty where it runs. */
+  /** One line with the Pod, the cause, the effect and the fix. Empty for `runs`. */
   readonly problem: string;
   /** Of that HAProxy, where it is known. */
   readonly running?: { readonly pod: string; readonly version: string } | undefined;
 }
 
-/** Digests of the occurrences that count, oldest first. More may be published during a request. */
+/** The digests of the acceptable occurrences, oldest first. More may be published during a request. */
 type AwaitedDigests = () => readonly (string | undefined)[];
 
 interface Follower {
-  /** Of its Pod; else where it listens. */
+  /** The Pod's name, or else its address. */
   readonly name: string;
   readonly origin: string;
   readonly isServing: boolean;
@@ -56,7 +59,7 @@ interface Follower {
 
 const LIMIT_MS = 2_000;
 const AT_ONCE = 32;
-/** HAProxy's own words have 300 at most (message-filter.ts); Pod, effect and fix stand around them. */
+/** Room for 300 characters from HAProxy (message-filter.ts), plus the Pod, the effect and the fix. */
 const MOST_CHARACTERS = 700;
 const MOST_BODY_BYTES = 8 * 1024;
 
@@ -69,15 +72,15 @@ const reportSchema = z.object({
 });
 
 /**
- * Asks those who follow what is published whether their HAProxies run it. HAProxies that
- * serve decide (decision 0024): Pods that are Ready and not ending. So a dead node holds up nobody once the control plane
- * has noticed, after about 50 s, nor does a Pod that can't start. Where none serves, those count that answer: before the
- * first configuration there is nobody, and where no HAProxy can start with it they say why.
+ * Asks the followers whether their HAProxies run what is published. Only Pods that are Ready and not terminating count
+ * (decision 0024). So a Pod that cannot start blocks nothing, and a dead node blocks only until the control plane
+ * notices, after about 50 s. If no Pod is Ready, those that answer count, so that they can report why HAProxy does not
+ * start.
  */
 export class Followers {
   constructor(private readonly options: FollowersOptions) {}
 
-  /** Never rejects, and returns early when the signal aborts. Empty: nobody is there. */
+  /** Never rejects, and returns early when the signal aborts. The list is empty if there are no followers. */
   async ask(awaited: AwaitedDigests, signal: AbortSignal): Promise<readonly FollowerState[]> {
     const { namespace, service, limitMs = LIMIT_MS } = this.options;
     const limit = limitOf(signal, limitMs);
@@ -101,14 +104,14 @@ export class Followers {
   }
 }
 
-/** Pods without the port are of an older version: they follow, too, and can't say so. */
+/** Pods without the port run an older version, which follows but cannot report. */
 function followersIn({ ports, endpoints }: EndpointSlice): readonly Follower[] {
   const port = ports?.[0]?.port;
   if (port === undefined) return [];
   return (endpoints ?? []).flatMap(({ addresses: [address] = [], conditions = {}, targetRef }) => {
     if (address === undefined || conditions.terminating === true) return [];
     const origin = originOf('http', address, port);
-    // Unlike `ready` it tells of the Pod where the Service publishes addresses that are not ready, too.
+    // Unlike `ready`, `serving` is accurate even if the Service has `publishNotReadyAddresses`.
     const isServing = (conditions.serving ?? conditions.ready) !== false;
     return [{ name: targetRef?.name ?? new URL(origin).host, origin, isServing }];
   });
@@ -120,11 +123,11 @@ async function statesOf(
   limitMs: number,
   signal: AbortSignal,
 ): Promise<readonly FollowerState[]> {
-  // A pool for this question alone: nothing stays open.
+  // A new pool each time leaves no connection open.
   const agent = new Agent({ maxResponseSize: MOST_BODY_BYTES });
   const states: FollowerState[] = [];
   const shared = firstOf(signal);
-  // Each call listens to it: Node would take more than ten for a leak.
+  // Each request adds a listener, and Node warns of a leak above ten.
   setMaxListeners(0, shared.signal);
   try {
     await inPool([...followers.entries()], AT_ONCE, async ([at, follower]) => {
@@ -195,7 +198,7 @@ function textOf(error: unknown, limit: AbortSignal): string {
   return messageOf(error);
 }
 
-/** Whoever answers may say anything, and it goes to log, status and Events: one line without control characters. */
+/** The response is untrusted and goes into logs, statuses and Events, so it is reduced to one printable line. */
 function shown(text: string): string {
   return printableText(Buffer.from(text)).replace(/\s+/g, ' ').trim().slice(0, MOST_CHARACTERS);
 }

@@ -14,7 +14,7 @@ export interface OccurrenceFollowerOptions {
   readonly namespace: string;
   readonly secret: string;
   readonly log: Logger;
-  /** Puts a whole occurrence into force; one at a time. After a rejection it is called again. */
+  /** Applies a complete occurrence. Calls do not overlap, and a failed one is retried. */
   readonly apply: (publication: Publication, index: OccurrenceIndex) => Promise<void>;
 }
 
@@ -26,8 +26,8 @@ interface IndexSecret {
 }
 
 /**
- * Follows what a SecretPublisher publishes. Only whole occurrences are taken, checked by digest; while the API server or
- * the publisher is away, or what they say is no occurrence, the last one stays in force.
+ * Follows what a SecretPublisher publishes. It applies only complete occurrences, verified by digest. While the API
+ * server is unreachable or the Secrets are invalid, the last one stays in use.
  */
 export class OccurrenceFollower {
   #wanted: OccurrenceIndex | undefined;
@@ -40,7 +40,7 @@ export class OccurrenceFollower {
   readonly #closing = new AbortController();
   readonly #reflector: Reflector;
   #toTaken: () => void = () => undefined;
-  /** Resolves once the first occurrence is in force. */
+  /** Resolves once the first occurrence is applied. */
   readonly taken = new Promise<void>((resolve) => (this.#toTaken = resolve));
 
   constructor(private readonly options: OccurrenceFollowerOptions) {
@@ -52,12 +52,12 @@ export class OccurrenceFollower {
     });
   }
 
-  /** What is in force; undefined before the first. */
+  /** The last occurrence that was applied. */
   get running(): OccurrenceIndex | undefined {
     return this.#running;
   }
 
-  /** Why the newest is not in force, or can't be known; undefined while all is well. */
+  /** Why the newest occurrence is not applied or cannot be read, if so. */
   get problem(): string | undefined {
     return this.#problem ?? this.#reflector.problem;
   }
@@ -94,7 +94,7 @@ export class OccurrenceFollower {
       } catch (error) {
         if (signal.aborted) return;
         this.#failed(messageOf(error));
-        // The parts of a newer index are fetched at once, also when it comes during the wait.
+        // A newer index ends the wait at once.
         await this.#newer.wait(this.#backoff.next(), signal);
       }
     }

@@ -28,30 +28,30 @@ export interface Published {
 
 export interface Publisher {
   /**
-   * Makes the files the current release, all at once. Calls are done one after the other. Rejects with PublishError, and
-   * then `current` is what it was; so it does when the signal has aborted before the release could take effect.
+   * Atomically makes the files the current release. Calls are serialized. On a failure, or if the signal aborts before
+   * the switch, it rejects with PublishError and `current` is unchanged.
    */
   publish(publication: Publication, occurrence: string, signal?: AbortSignal): Promise<Published>;
-  /** Path of the release that `current` stands for; undefined before the first. */
+  /** The path of the release that `current` points to, if any. */
   current(): Promise<string | undefined>;
 }
 
-/** Nothing was published; what was published before is still in use. */
+/** Nothing was published, and the previous release is still in use. */
 export class PublishError extends Error {
   override readonly name = 'PublishError';
   readonly code = 'PUBLISH_FAILED';
 }
 
 /**
- * Publishes into a directory (docs/architecture.md#reconcile): `releases/<occurrence>/...`, and the symbolic link `current` to the newest, moved
- * by one rename. Killed at any point, `current` stands for a whole release; what is left half-done has a hidden name and
- * is removed at the next start. One publisher at a time has the directory.
+ * Publishes into `releases/<occurrence>/`, and switches the symbolic link `current` with one rename. After a crash at
+ * any point, `current` is a complete release. Partial work has a hidden name and is removed at the next start. Only one
+ * publisher may use the directory at a time.
  */
 export function createPublisher(options: PublisherOptions): Publisher {
   return new DirectoryPublisher(options);
 }
 
-/** Half-written releases, and releases half removed: never whole, so never under a name that anybody would use. */
+/** The prefixes of partly written and partly removed releases. */
 const STAGED = '.new-';
 const REMOVED = '.old-';
 const SPARES = '.spare';
@@ -66,7 +66,7 @@ class DirectoryPublisher implements Publisher {
   readonly #log: Logger | undefined;
   /** Names of releases, oldest first; undefined until the directory has been prepared. */
   #order: readonly string[] | undefined;
-  /** What the current release consists of, if this process wrote it. */
+  /** The files of the current release, if this process wrote it. */
   #manifest = new ReleaseManifest();
   #queue: Promise<unknown> = Promise.resolve();
 
@@ -109,7 +109,7 @@ class DirectoryPublisher implements Publisher {
   }
 
   async #publish(publication: Publication, occurrence: string, signal: AbortSignal | undefined): Promise<Published> {
-    // Somebody may have taken the directory away, or mounted another one there.
+    // The directory may have been removed, or another one mounted over it.
     const current = await this.current();
     if (current === undefined || current !== this.#manifest.path) this.#order = undefined;
     const order = (this.#order ??= await this.#prepare());
@@ -129,7 +129,7 @@ class DirectoryPublisher implements Publisher {
     this.#log?.warn({ directory: this.#directory, reason: explain(error), effect }, 'cannot prepare a spare directory');
   }
 
-  /** The release has its name only when it is whole. */
+  /** The release gets its final name only when it is complete. */
   async #write(path: string, publication: Publication, plan: ReleasePlan): Promise<WrittenRelease> {
     const staged = join(this.#releases, STAGED + basename(path));
     await rm(staged, { recursive: true, force: true });
@@ -146,7 +146,7 @@ class DirectoryPublisher implements Publisher {
     });
   }
 
-  /** A name is taken when a process before this one counted its occurrences from the same beginning. */
+  /** An earlier process may have used the same occurrence name. */
   async #freeName(occurrence: string): Promise<string> {
     let name = occurrence;
     const taken = (): Promise<unknown> => lstat(join(this.#releases, name)).catch(ignoreMissing);
@@ -154,7 +154,6 @@ class DirectoryPublisher implements Publisher {
     return name;
   }
 
-  /** The one moment at which the new release takes effect. */
   async #switchTo(name: string, signal: AbortSignal | undefined): Promise<void> {
     if (this.#durable) await syncDirectory(this.#releases);
     const next = join(this.#directory, NEXT_LINK);
@@ -166,7 +165,7 @@ class DirectoryPublisher implements Publisher {
     });
   }
 
-  /** After the switch nothing may fail any more: the release is in use. What could not be done is told and done next time. */
+  /** The release is already in use, so this must not fail. An error is logged, and the next publication tries again. */
   async #tidy(order: readonly string[]): Promise<readonly string[]> {
     const old = order.slice(0, -this.#keep);
     const kept = order.slice(-this.#keep);
@@ -185,7 +184,7 @@ class DirectoryPublisher implements Publisher {
     }
   }
 
-  /** Out of sight first: a release that lacks files must not look like one. */
+  /** Renames first, so that a partly deleted release cannot be taken for a complete one. */
   async #remove(name: string): Promise<void> {
     const removed = join(this.#releases, REMOVED + name);
     await rename(join(this.#releases, name), removed).catch(ignoreMissing);
@@ -193,7 +192,7 @@ class DirectoryPublisher implements Publisher {
     await rm(removed, { recursive: true, force: true });
   }
 
-  /** Makes the directories, removes what a killed publisher left, and finds the releases that are there. */
+  /** Creates the directories, removes the leftovers of a killed publisher, and lists the existing releases. */
   async #prepare(): Promise<readonly string[]> {
     makeFolder(this.#releases);
     await this.#refuseForeignCurrent();
@@ -231,7 +230,7 @@ class DirectoryPublisher implements Publisher {
 
 class ForeignEntry extends Error {}
 
-/** Whoever had it published may not publish any more. */
+/** The signal aborted, for example because the leader's term ended. */
 class Withdrawn extends Error {
   override readonly message = 'it was withdrawn';
 }
@@ -245,7 +244,7 @@ function faultOfOccurrence(occurrence: string): string | undefined {
   return fit ? undefined : 'the name of an occurrence has letters, digits, ".", "_" and "-" only';
 }
 
-/** Leaves nothing behind when the work fails. */
+/** Removes the path if the work fails. */
 async function orRemove<T>(path: string, work: () => Promise<T>): Promise<T> {
   try {
     return await work();

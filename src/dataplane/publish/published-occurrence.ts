@@ -7,7 +7,7 @@ import * as z from 'zod';
 export interface OccurrenceFile {
   readonly name: string;
   readonly text: string;
-  /** Readable for our own user only. */
+  /** Readable only by the owner. */
   readonly sensitive: boolean;
 }
 
@@ -16,7 +16,7 @@ export interface OccurrenceIndex {
   readonly occurrence: string;
   /** SHA-256 (hex) of each part, in their order. */
   readonly parts: readonly string[];
-  /** SHA-256 (hex) of all parts together: the same files have the same. */
+  /** A SHA-256 (hex) of the parts' digests, so equal files give the same value. */
   readonly digest: string;
   /**
    * Each part holds whole files or a slice of one file, so it can be parsed alone. Earlier releases of rendergate split
@@ -25,7 +25,7 @@ export interface OccurrenceIndex {
   readonly aligned: boolean;
 }
 
-/** A Secret's values are 1 MiB at most, all together (Kubernetes' MaxSecretSize): a part that can't be compressed fits, too. */
+/** A Secret holds at most 1 MiB, so even an incompressible part fits. */
 export const PART_BYTES = { least: 64 * 1024, average: 256 * 1024, most: 768 * 1024 } as const;
 /** Followers refuse a longer index. */
 const MAX_PARTS = 1_000;
@@ -57,12 +57,12 @@ export function parseFiles(json: string): readonly OccurrenceFile[] {
   }
 }
 
-/** As a Secret holds it. */
+/** Compresses a part for its Secret. */
 export function packPart(part: Buffer): Promise<Buffer> {
   return promisify(gzip)(part);
 }
 
-/** Throws when it is not the part with this digest. */
+/** Throws if the part does not have this digest. */
 export async function unpackPart(packed: Buffer, digest: string): Promise<Buffer> {
   const part = await promisify(gunzip)(packed, { maxOutputLength: PART_BYTES.most }).catch(() => undefined);
   if (part === undefined || (await digestOf(part)) !== digest)
@@ -74,7 +74,7 @@ export function indexText({ occurrence, parts, aligned }: OccurrenceIndex): stri
   return JSON.stringify({ occurrence, parts, aligned });
 }
 
-/** Throws when it is no index of ours. */
+/** Throws if the text is not a valid index. */
 export function parseIndex(text: string): OccurrenceIndex {
   const { occurrence, parts, aligned } = indexSchema.parse(JSON.parse(text));
   return indexOf(occurrence, parts, aligned);
@@ -84,12 +84,12 @@ function indexOf(occurrence: string, parts: readonly string[], aligned: boolean)
   return { occurrence, parts, aligned, digest: hash('sha256', parts.join()) };
 }
 
-/** Parts are named after what they hold: one that is there is the same one. */
+/** Parts are named by content, so an existing one never has to be rewritten. */
 export function partName(secret: string, digest: string): string {
   return `${secret}-${digest}`;
 }
 
-/** Not on this thread, which has reviews to answer between two parts. */
+/** Hashes on the thread pool, so that reviews are not delayed. */
 async function digestOf(part: Buffer): Promise<string> {
   return Buffer.from(await webcrypto.subtle.digest('SHA-256', part)).toString('hex');
 }

@@ -27,7 +27,6 @@ interface IndexSecret {
 }
 
 interface SecretList {
-  /** Null where there are none. */
   readonly items: readonly { readonly metadata: Metadata }[] | null;
 }
 
@@ -42,9 +41,9 @@ interface Inventory {
 const RELIST_MS = 60_000;
 
 /**
- * Publishes occurrences as Secrets, for HAProxies in other Pods: first the parts, then
- * the index, so that an index never names what is not there. Parts that are there already are not written again. Those of
- * the occurrence before stay, since a follower may be reading them; older ones are removed.
+ * Publishes occurrences as Secrets, for HAProxies in other Pods. It writes the missing parts first and then the index,
+ * so that an index never names a missing part. The previous occurrence's parts stay, since a follower may be reading
+ * them. Older ones are removed.
  */
 export class SecretPublisher {
   readonly #encoder = new OccurrenceEncoder();
@@ -54,15 +53,12 @@ export class SecretPublisher {
 
   constructor(private readonly options: SecretPublisherOptions) {}
 
-  /** Of the occurrence that was published last; undefined before the first. */
+  /** The digest of the last published occurrence. */
   get digest(): string | undefined {
     return this.#index?.digest;
   }
 
-  /**
-   * Rejects when the index was not written; then followers keep what they have. So it does when the signal (the leader's
-   * term) has aborted before.
-   */
+  /** Rejects if the index was not written, also because the signal aborted. Followers then keep their configuration. */
   publish(publication: Publication, occurrence: string, signal?: AbortSignal): Promise<{ readonly path: string }> {
     const result = this.#queue.then(() => this.#publish(publication, occurrence, signal));
     this.#queue = result.catch(() => undefined);
@@ -94,7 +90,7 @@ export class SecretPublisher {
     }
   }
 
-  /** Whether what was published last is there, whole. While nobody can say, it counts as there. */
+  /** Whether the last publication still exists completely. Returns true if that cannot be determined. */
   async stands(signal: AbortSignal): Promise<boolean> {
     const index = this.#index;
     if (index === undefined) return false;
@@ -129,16 +125,16 @@ export class SecretPublisher {
       const body = { ...this.#secret({ name }), immutable: true, data };
       await this.#call({ method: 'POST', path: this.#path(), body }, signal).catch(async (error: unknown) => {
         if (!hasStatus(error, 409)) throw error;
-        // One that has come meanwhile is named after its content, and immutable: it is the same part. But a quota that others
-        // use at the same time refuses with this status, too, and then there is none.
+        // A part that already exists is the same one, because parts are immutable and named by content. But a
+        // concurrent update of a ResourceQuota also causes a 409, so verify that it exists.
         await this.#call({ path: this.#path(name) }, signal);
       });
     }
   }
 
   /**
-   * The revision is compared with what was held before the first part: of two leaders whose terms follow one another, the
-   * earlier one's late write is refused, and with it parts that the other may have removed.
+   * Uses the resourceVersion from before the first part was written. That rejects a former leader's late write, whose
+   * parts the new leader may have removed.
    */
   #writeIndex(
     index: OccurrenceIndex,
@@ -162,7 +158,7 @@ export class SecretPublisher {
   }
 
   async #remove(names: readonly string[], index: OccurrenceIndex, signal: AbortSignal | undefined): Promise<void> {
-    // Who has published since, while this process stood still, may use again what is old here.
+    // Another leader may have published while this process was paused, and may use these parts again.
     if (names.length === 0 || !(await this.#isInForce(index, signal))) return;
     await this.#delete(names, signal);
   }
@@ -172,7 +168,7 @@ export class SecretPublisher {
       await this.#call({ method: 'DELETE', path: this.#path(name) }, signal).catch(ignoreMissing);
   }
 
-  /** Of the index and of all parts, without their content. */
+  /** The names of the index and of all parts. */
   async #names(signal: AbortSignal | undefined): Promise<readonly string[]> {
     const query = { labelSelector: `${PUBLISHED_LABEL}=${this.options.secret}` };
     const accept = 'application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1';
@@ -180,7 +176,7 @@ export class SecretPublisher {
     return items?.map(({ metadata }) => metadata.name) ?? [];
   }
 
-  /** What is published is in force all the same. */
+  /** The publication has succeeded despite this failure. */
   #notRemoved(error: unknown, signal: AbortSignal | undefined): void {
     this.#inventory = undefined;
     signal?.throwIfAborted();
@@ -194,7 +190,6 @@ export class SecretPublisher {
     return inForce !== undefined && indexText(inForce) === indexText(index);
   }
 
-  /** No call begins, or goes on, when the leader's term is over. */
   #call<T>(call: ApiCall, signal: AbortSignal | undefined): Promise<T> {
     return this.options.client.json<T>({ ...call, ...(signal === undefined ? {} : { signal }) });
   }
@@ -219,7 +214,7 @@ function versionOf(held: IndexSecret | undefined): { readonly resourceVersion?: 
   return version === undefined ? {} : { resourceVersion: version };
 }
 
-/** Undefined for what is no index of ours: it is written over. */
+/** Undefined for an invalid index, which is then overwritten. */
 function indexOf(held: IndexSecret | undefined): OccurrenceIndex | undefined {
   try {
     return parseIndex(Buffer.from(held?.data?.['index.json'] ?? '', 'base64').toString('utf8'));

@@ -4,7 +4,7 @@ import type { MasterTarget } from './master-socket.js';
 import { type CutConnections, openConnections } from './old-workers.js';
 import { MAX_TIMER_MS } from '../../util/max-timer.js';
 
-/** A worker is asked this long before its deadline. Afterwards it is gone. */
+/** A worker is queried this long before its deadline, because it is gone afterwards. */
 const LEAD_MS = 1_000;
 const UNIT_MS: Readonly<Record<string, number>> = { us: 0.001, ms: 1, s: 1e3, m: 60e3, h: 3_600e3, d: 86_400e3 };
 

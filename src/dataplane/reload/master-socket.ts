@@ -2,37 +2,37 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { BoundedOutput } from '../../check/bounded-output.js';
 
-/** A HAProxy in master-worker mode. */
+/** An HAProxy in master-worker mode. */
 export interface MasterTarget {
   /** Path of its master's Unix socket. */
   readonly socket: string;
-  /** What it reads its configuration from. */
+  /** The directory that it loads its configuration from. */
   readonly directory: string;
 }
 
-/** The processes of a HAProxy in master-worker mode, as `show proc` lists them (2.6 and newer). */
+/** The processes of an HAProxy in master-worker mode, as `show proc` lists them (2.6 and newer). */
 export interface MasterState {
-  /** Process number of the master: it keeps it over reloads, and has another one when HAProxy was started anew. */
+  /** The master's PID, which a reload does not change. */
   readonly pid: number;
   /** Reloads since the master was started, those that failed included. */
   readonly reloads: number;
-  /** Reloads that failed since the last one that did not. */
+  /** Failed reloads since the last successful one. */
   readonly failed: number;
-  /** Process numbers of the workers that take new connections. */
+  /** The PIDs of the workers that accept new connections. */
   readonly workers: readonly number[];
-  /** Version of those workers: `2.6.12-1+deb12u4`; undefined when there is none. */
+  /** The version of those workers, such as `2.6.12-1+deb12u4`. */
   readonly version: string | undefined;
-  /** Process numbers of workers that only serve what was open at an earlier reload, the youngest first. */
+  /** The PIDs of the workers that only finish connections from before a reload, youngest first. */
   readonly oldWorkers: readonly number[];
 }
 
-/** Kept of an answer: what counts stands at its beginning, the rest is dropped. */
+/** The rest of a response is dropped. */
 const ANSWER_LIMIT_BYTES = 64 * 1024;
 
 /**
- * Sends one command to a master's Unix socket and resolves with the answer: '' when the master closes without one, as it
- * does while it loads. Rejects when the connection cannot be made (`ENOENT`, `ECONNREFUSED`, `EACCES`), and when the
- * signal is aborted. The end of our side is the end of the session: without it the master waits for more commands.
+ * Sends one command to a master's socket and returns the response. It is empty if the master closes without one, as it
+ * does while loading. Rejects if the connection fails or the signal aborts. The socket is half-closed after the
+ * command, or the master would wait for more.
  */
 export async function askMaster(
   path: string,
@@ -42,7 +42,7 @@ export async function askMaster(
 ): Promise<Buffer> {
   signal.throwIfAborted();
   const socket = connect({ path });
-  // Not as an option of the socket, which would stay with the signal for good: one question follows the other.
+  // The socket's own `signal` option would leave a listener on the signal after every command.
   const abort = (): void => void socket.destroy(new Error('given up'));
   signal.addEventListener('abort', abort, { once: true });
   try {
@@ -64,7 +64,7 @@ export async function askMaster(
 const MASTER = /^(\d+)\s+master\s+(\d+)\s+\[failed: (\d+)\]/m;
 const WORKER = /^(\d+)\s+worker\s+(\d+)\s+\S+\s+(\S+)/gm;
 
-/** Undefined when this is no answer to `show proc`. */
+/** Undefined if the text is not a response to `show proc`. */
 export function parseProcesses(answer: string): MasterState | undefined {
   const master = MASTER.exec(answer);
   if (master === null) return undefined;

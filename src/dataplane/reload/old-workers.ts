@@ -9,14 +9,14 @@ export interface CutConnections {
   readonly cause: 'old-worker-limit' | 'hard-stop-after';
 }
 
-/** Enough for any download, also where memory would do for more. */
+/** The limit even if memory would allow more. It is enough for any download. */
 const MOST = 40;
 
 /**
- * Each reload leaves a worker to the connections that are open then, and one of them keeps it. Where more are left than
- * memory has room for the oldest end, with what they still have, before all connections end with HAProxy. HAProxy's own
- * mworker-max-reloads counts reloads and not workers, so that a busy minute would end the only download there is.
- * `oldWorkers`: their process numbers, the youngest first. Never rejects: the next reload tries again.
+ * Each reload leaves an old worker, which lives as long as one of its connections. This ends the oldest ones that do
+ * not fit in memory, before HAProxy is killed with all its connections. HAProxy's own mworker-max-reloads counts
+ * reloads instead of workers, so a busy minute would end even a single download. `oldWorkers` are PIDs, youngest first.
+ * Never rejects: the next reload tries again.
  */
 export async function endOldWorkers(
   { socket, directory }: MasterTarget,
@@ -32,12 +32,12 @@ export async function endOldWorkers(
     const most = await mostOldWorkers(directory, memory, parseWorkerInfo(info.toString()));
     for (const worker of oldWorkers.slice(most)) {
       const connections = await openConnections(socket, worker, signal);
-      // The master has no other way to end one of them. `exit` is for experts since it could be the worker that serves.
+      // The master has no other way to end one worker. The command needs expert mode.
       await askMaster(socket, `expert-mode on; @!${worker} debug dev exit 0`, signal);
       if (connections > 0) cuts.push({ worker, connections, cause: 'old-worker-limit' });
     }
   } catch {
-    // HAProxy has been reloaded, and that is what counts.
+    // The reload itself has succeeded.
   }
   return cuts;
 }
@@ -48,13 +48,13 @@ export async function openConnections(socket: string, worker: number, signal: Ab
   return Number(/^CurrConns: (\d+)/m.exec(info.toString())?.[1] ?? 0);
 }
 
-/** Half of HAProxy's memory is theirs: the other half is for the worker that serves and the one that a reload starts. */
+/** Old workers get half of HAProxy's memory. The rest is for the current worker and the one that a reload starts. */
 export async function mostOldWorkers(directory: string, memory: number, worker: WorkerInfo): Promise<number> {
   const fitting = Math.floor(memory / 2 / (await workerBytes(directory, worker)));
   return Math.min(Math.max(fitting, 1), MOST);
 }
 
-/** HAProxy may have a container of its own beside ours: then its manifest says how much that has. */
+/** If HAProxy has its own container, the manifest passes that container's limit in HAPROXY_MEMORY. */
 function haproxyMemory(): number {
   return Number(process.env['HAPROXY_MEMORY']) || containerMemory();
 }

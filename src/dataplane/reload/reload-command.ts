@@ -3,12 +3,12 @@ import { findProgram } from '../../check/find-program.js';
 import { runProgram, type RunEnd } from '../../check/run-program.js';
 import { ReloadError, ReloadTimeoutError, UNKNOWN_EFFECT } from './reload-error.js';
 
-/** The end of the output says why. */
+/** Only the end of the output is shown, where the cause usually is. */
 const SHOWN_CHARACTERS = 300;
 
 /**
- * Runs the command (its words, no shell) without input and with an empty environment, and kills it after `timeoutMs`.
- * Exit code 0 means reloaded; anything else rejects with ReloadError, which shows the end of the output on one line.
+ * Runs the command without a shell, input or environment, and kills it after `timeoutMs`. Unless it exits with 0,
+ * rejects with a ReloadError that includes the end of its output.
  */
 export async function reloadByCommand(
   command: readonly string[],

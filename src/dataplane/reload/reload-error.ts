@@ -2,7 +2,7 @@ import { systemErrorCode } from '../../util/system-error.js';
 
 const EFFECT = 'HAProxy still runs the previous configuration';
 
-/** The published configuration is not in use: `reason` says why, `effect` what follows, `fix` what to do. One line. */
+/** The published configuration is not in use. The message gives the reason, the effect and the fix on one line. */
 export class ReloadError extends Error {
   override readonly name = 'ReloadError';
   readonly code = 'RELOAD_FAILED';
@@ -23,7 +23,7 @@ export class ReloadTimeoutError extends ReloadError {
   }
 }
 
-/** Nobody knows what became of a reload that was asked for and never reported. */
+/** For a reload that was requested but whose outcome is unknown. */
 export const UNKNOWN_EFFECT = 'HAProxy may still run the previous configuration';
 
 const UNREACHABLE: ReadonlyMap<string, readonly [reason: string, fix: string]> = new Map([

@@ -9,11 +9,11 @@ export interface FollowersReloaderOptions {
   readonly followers: Pick<Followers, 'ask'>;
   /** Digest of the occurrence that is published now. */
   readonly published: () => string | undefined;
-  /** Minimum time for a follower to fetch it, 30 s by default. It grows when followers need longer. */
+  /** The minimum timeout for a follower to fetch it, 30 s by default. It grows when followers need longer. */
   readonly timeoutMs?: number;
-  /** Time for a follower that does not answer, 5 s by default. */
+  /** How long to wait for a follower that does not answer, 5 s by default. */
   readonly lateMs?: number;
-  /** Told at the end of each reload which version of HAProxy serves in which Pod, where that is known. */
+  /** Called after each reload with the HAProxy version of each Pod that reports one. */
   readonly onRunning?: (version: string, pod: string) => void;
   readonly log: Pick<Logger, 'info' | 'warn'>;
 }
@@ -25,9 +25,9 @@ const LATE_MS = 5_000;
 const POLLING = { firstMs: 100, maxMs: 1_000 };
 
 /**
- * HAProxies in other Pods reload by themselves when something is published (`rendergate follow`). A reload here is to learn
- * that all of them run it, so that the apply gate, the statuses and the log know what they know of a HAProxy beside the
- * server (decision 0024). Where nobody follows yet, what is published counts as in use, and the log says so.
+ * HAProxies in other Pods reload themselves after each publication (`rendergate follow`). So a reload here only waits
+ * until all of them run it, and applying and statuses work as they do with a local HAProxy (decision 0024). Without any
+ * follower, the publication counts as deployed, with a warning.
  */
 export class FollowersReloader implements Reloader {
   #waiting: Promise<void> | undefined;
@@ -102,7 +102,7 @@ export class FollowersReloader implements Reloader {
   }
 }
 
-/** The first that says most; the same as long as nothing changes, so that it is told once. */
+/** The most informative problem. The choice is stable, so that an unchanged problem is logged once. */
 function problemOf(others: readonly FollowerState[]): string {
   const kinds = ['refuses', 'takes', 'silent'];
   const [first] = [...others].sort((a, b) => kinds.indexOf(a.kind) - kinds.indexOf(b.kind));

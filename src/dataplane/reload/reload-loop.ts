@@ -86,7 +86,7 @@ export class ReloadLoop {
     this.onAttempt(attempt);
   }
 
-  /** An HAProxy that restarts may come up with its fallback configuration, and no further change need ever come. */
+  /** A restarted HAProxy may run its fallback configuration, and there may be no further change to trigger a reload. */
   #probeLater(occurrence: string, signal: AbortSignal): void {
     const probe = async (): Promise<void> => {
       const needsReload = await this.reloader.needsReload?.(signal);

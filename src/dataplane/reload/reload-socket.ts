@@ -8,12 +8,12 @@ import { askMaster, type MasterState, type MasterTarget, parseProcesses } from '
 import { type CutConnections, endOldWorkers } from './old-workers.js';
 import { ReloadError, ReloadTimeoutError, UNKNOWN_EFFECT, unreachable } from './reload-error.js';
 
-/** A master that loads leaves the question in its queue, so this counts only while it has gone away. */
+/** A loading master queues the command, so polling matters only while the master is away. */
 const POLL_MS = 50;
 
-/** From 3.1 on a master answers while it loads: it may just have been started. */
+/** From 3.1 on, a master answers while it is loading, for example just after its start. */
 const IS_LOADING = /^Success=0\s+--\s+Another reload is still in progress/;
-/** To a socket without the right, from 3.1 on to each question. */
+/** The response on a socket with too low a level. From 3.1 on, every command gets it. */
 const DENIED = 'Permission denied';
 
 const SEE_LOG = "see HAProxy's own log for the cause";
@@ -27,11 +27,11 @@ export interface ReloadListeners {
 }
 
 /**
- * Asks a HAProxy master (2.6 or newer) to reload, and looks whether it did: 2.6 begins anew as the same process and
- * closes the connection without a word; from 2.7 on it answers `Success=1` or `Success=0` with the messages of its start.
- * Where the configuration is not taken, the master counts a failed reload and the old workers go on. Resolves with the
- * version of the new workers; rejects with ReloadError, after `timeoutMs` at the latest. Either way `onRunning` is told
- * before that which version serves, if the master said it.
+ * Asks an HAProxy master (2.6 or newer) to reload, and verifies the result. 2.6 re-executes itself and closes the
+ * connection without a response. From 2.7 on, it answers `Success=1` or `Success=0` with its startup messages. If the
+ * configuration is rejected, the master counts a failed reload and the old workers continue.
+ * Resolves with the version of the new workers, or rejects with ReloadError within `timeoutMs`. In both cases it first
+ * calls `onRunning` with the running version, if that is known.
  */
 export async function reloadBySocket(
   target: MasterTarget,
@@ -41,7 +41,7 @@ export async function reloadBySocket(
 ): Promise<string | undefined> {
   const stop = new AbortController();
   const abort = (): void => stop.abort();
-  // Not AbortSignal.any: on Node 20 each call stays with the long-lived signal for good.
+  // On Node 20, AbortSignal.any would leak on the long-lived signal.
   if (signal.aborted) abort();
   signal.addEventListener('abort', abort, { once: true });
   const timer = setTimeout(abort, timeoutMs);
@@ -61,10 +61,10 @@ export async function reloadBySocket(
 
 /** One reload of one master. */
 class MasterTalk {
-  /** Of the workers that serve, as the master said last. */
+  /** The version of the current workers, as the master last reported it. */
   version: string | undefined;
   #asked = false;
-  /** Why the master could not be asked last, if it could not. */
+  /** The error of the last `show proc`, if it failed. */
   #trouble: unknown;
 
   constructor(
@@ -99,7 +99,9 @@ class MasterTalk {
     }
   }
 
-  /** A master that somebody else makes load just now has no answer yet; another program has one that is none. */
+  /**
+   * An empty response means that the master is busy with another reload. Any other unknown one is from another program.
+   */
   async #stateBefore(): Promise<MasterState> {
     for (;;) {
       const answer = await askMaster(this.#path, 'show proc', this.signal).catch((error: unknown) => {
@@ -127,7 +129,7 @@ class MasterTalk {
     }
   }
 
-  /** A master can be away for a while: it begins anew, or a supervisor starts another one. */
+  /** The master may be unreachable for a while, as it re-executes or a supervisor restarts it. */
   async #stateAfter(): Promise<MasterState | undefined> {
     try {
       const answer = await askMaster(this.#path, 'show proc', this.signal);
@@ -156,12 +158,12 @@ class MasterTalk {
   }
 }
 
-/** A new master may run the fallback configuration. In a container it can have the same process number as before. */
+/** A new master may run the fallback configuration. In a container it can have the same PID as before. */
 function hasRestarted(before: MasterState, now: MasterState): boolean {
   return now.pid !== before.pid || now.reloads < before.reloads;
 }
 
-/** Anything but silence and success is a refusal: `Success=0` and the start's messages, or `Permission denied`. */
+/** Any response other than success or none is a refusal: `Success=0` with startup messages, or `Permission denied`. */
 function refuseFailure(answer: Buffer): void {
   const text = printableText(answer).trim();
   if (text === '' || /^Success=1\b/.test(text)) return;
@@ -176,7 +178,7 @@ function denied(text: string): ReloadError {
   return new ReloadError(`its master refuses the command: ${shown(text.split('\n')[0] ?? '')}`, fix);
 }
 
-/** HAProxy's own words only: it quotes lines of the configuration, which may hold secrets. */
+/** Keeps only HAProxy's own words, because it quotes configuration lines, which may contain secrets. */
 function shown(text: string): string {
   return filterMessage(text, { lines: [], fileNamed: () => undefined, sensitive: false, foreign: false });
 }

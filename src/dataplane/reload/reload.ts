@@ -10,7 +10,7 @@ import { reloadBySocket } from './reload-socket.js';
 
 export { ReloadError } from './reload-error.js';
 
-/** How the HAProxy is reached: its master, or the words of a command, which no shell gets to see. */
+/** HAProxy's master socket, or a command that is run without a shell. */
 export type ReloadTarget = MasterTarget | { readonly command: readonly string[] };
 
 export interface ReloaderOptions {
@@ -18,7 +18,7 @@ export interface ReloaderOptions {
   /** Minimum timeout of one reload, 30 s by default. It grows when HAProxy needs longer to load. */
   readonly timeoutMs?: number;
   readonly log: Pick<Logger, 'info'>;
-  /** Told with each reload through the socket, also one that fails, which version of HAProxy serves: `2.6.12-1+deb12u4`. */
+  /** Called with the running HAProxy's version after each reload through the socket, even a failed one. */
   readonly onRunning?: (version: string) => void;
   readonly onCut?: (cut: CutConnections) => void;
   /** A problem that did not prevent the reload. */

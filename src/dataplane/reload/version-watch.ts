@@ -1,19 +1,19 @@
 import type { Logger } from 'pino';
 
 /**
- * Compares the checker's version with that of the HAProxy that serves (docs/architecture.md#reconcile): with another release branch (`2.6`,
- * `2.8`) a verdict may not hold. Each running version that differs is told once, and once for each Pod.
+ * Warns if the checker and the running HAProxy are of different release branches, such as 2.6 and 2.8, because their
+ * verdicts may then differ. It warns once for each Pod and version.
  */
 export class VersionWatch {
   readonly #told = new Set<string>();
 
   constructor(
-    /** First line of the checker's `-v`; undefined when it does not say. */
+    /** The first line of the checker's `-v`, if available. */
     private readonly probe: () => Promise<string | undefined>,
     private readonly log: Pick<Logger, 'warn'>,
   ) {}
 
-  /** `running` is `2.6.12-1+deb12u4`; `pod` is where, undefined for the HAProxy beside this server. Never rejects. */
+  /** `running` is like `2.6.12-1+deb12u4`. `pod` is undefined for a local HAProxy. Never rejects. */
   async compare(running: string, pod?: string): Promise<void> {
     const checker = branchOf((await this.probe().catch(() => undefined)) ?? '');
     const served = branchOf(running);
