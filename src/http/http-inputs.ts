@@ -9,7 +9,7 @@ import { type ContentVerdicts, describeNeed, type HttpAnswer, type HttpNeed } fr
 import { NO_CONTENT } from '../store/http-store.js';
 import { Credentials } from './credentials.js';
 import { CredentialsError, type Fetched, fetchText } from './fetch-text.js';
-import { type Asked, AT_ONCE, OriginLine } from './origin-line.js';
+import { type FetchResult, CONCURRENT_REQUESTS, OriginQueue } from './origin-queue.js';
 import { WatchedUrl } from './watched-url.js';
 
 export interface HttpInputsOptions {
@@ -31,14 +31,14 @@ export interface UrlBounds {
   /** The total text length above which no new URL is fetched. Known URLs may still grow, so that they stay current. */
   readonly mostText: number;
   /** The longest interval between checks of whether a URL is still read. */
-  readonly lookMs: number;
+  readonly pollMs: number;
 }
 
 const MIB = 1024 * 1024;
 /** The render thread holds a copy too. Together that is an eighth of an installed server's 2 GiB. */
-const BOUNDS: UrlBounds = { most: 10_000, mostText: 128 * MIB, lookMs: 20_000 };
+const BOUNDS: UrlBounds = { most: 10_000, mostText: 128 * MIB, pollMs: 20_000 };
 /** The render thread remembers dropped URLs until its next render, so one is requested after this many. */
-const MAX_NOTED = 1_000;
+const DROPS_PER_RENDER = 1_000;
 /** The share of the request timeout that connecting may take. */
 const CONNECT_SHARE = 0.75;
 /** The log topic for reaching the limits. No URL has this key. */
@@ -54,7 +54,7 @@ const FIRST_RETRY_MS = 1_000;
 export class HttpInputs {
   readonly #urls = new Map<string, WatchedUrl>();
   /** The URLs that are not fetched because of the limits. */
-  readonly #beyond = new Set<WatchedUrl>();
+  readonly #overLimit = new Set<WatchedUrl>();
   /** The total length of all retained texts. */
   #textLength = 0;
   #forgotten = 0;
@@ -65,7 +65,7 @@ export class HttpInputs {
   readonly #logged = new LogDeduplicator();
   /** Created on first use: most configurations fetch nothing, and loading undici takes a fifth of the startup time. */
   #agent: Promise<Agent> | undefined;
-  readonly #lines = new Map<string, OriginLine>();
+  readonly #queues = new Map<string, OriginQueue>();
   readonly #credentials: Credentials;
   readonly #closing = new AbortController();
   #lastVersion = NO_CONTENT.version;
@@ -85,9 +85,9 @@ export class HttpInputs {
   async provide(needs: readonly HttpNeed[], signal: AbortSignal): Promise<readonly HttpAnswer[] | undefined> {
     const urls = needs.map((need) => this.#urlOf(need));
     for (const url of urls) url.waiting++;
-    const isThere = await unlessAborted(Promise.all(urls.flatMap((url) => this.#first.get(url) ?? [])), signal);
+    const isComplete = await unlessAborted(Promise.all(urls.flatMap((url) => this.#first.get(url) ?? [])), signal);
     for (const url of urls) url.waiting--;
-    return isThere ? urls.map((url) => this.#answer(url)) : undefined;
+    return isComplete ? urls.map((url) => this.#answer(url)) : undefined;
   }
 
   #urlOf(need: HttpNeed): WatchedUrl {
@@ -99,14 +99,14 @@ export class HttpInputs {
     if (hasRoom) {
       this.#begin(url);
     } else {
-      this.#holdOff(url);
-      this.#lookLater(url);
+      this.#rejectOverLimit(url);
+      this.#schedulePoll(url);
     }
     return url;
   }
 
   get #hasRoom(): boolean {
-    return this.#urls.size - this.#beyond.size < this.#bounds.most && !this.#isFull;
+    return this.#urls.size - this.#overLimit.size < this.#bounds.most && !this.#isFull;
   }
 
   get #isFull(): boolean {
@@ -114,16 +114,16 @@ export class HttpInputs {
   }
 
   #begin(url: WatchedUrl): void {
-    const asked = this.#ask(url, true).then(() => {
+    const asked = this.#refresh(url, true).then(() => {
       this.#first.delete(url);
       this.#offer(url);
-      this.#lookLater(url);
+      this.#schedulePoll(url);
     });
     this.#first.set(url, asked);
   }
 
-  #holdOff(url: WatchedUrl): void {
-    this.#beyond.add(url);
+  #rejectOverLimit(url: WatchedUrl): void {
+    this.#overLimit.add(url);
     const problem = this.#noRoom;
     const effect = 'objects that need another URL are denied, or quarantined until usage is below the limit';
     const fix = 'check which templates build URLs from object fields, and which objects use the most';
@@ -138,7 +138,7 @@ export class HttpInputs {
 
   #answer(url: WatchedUrl): HttpAnswer {
     url.isWanted = true;
-    const content = this.#beyond.has(url) ? { ...NO_CONTENT, problem: this.#noRoom } : (url.content ?? NO_CONTENT);
+    const content = this.#overLimit.has(url) ? { ...NO_CONTENT, problem: this.#noRoom } : (url.content ?? NO_CONTENT);
     url.give(content);
     if (url.untried !== undefined) this.#behind.add(url);
     return { kind: 'http', key: url.need.key, content };
@@ -186,23 +186,23 @@ export class HttpInputs {
     await (await this.#agent)?.destroy();
   }
 
-  #lookLater(url: WatchedUrl): void {
+  #schedulePoll(url: WatchedUrl): void {
     if (this.#closing.signal.aborted) return;
-    const delayMs = Math.min(spread(this.#bounds.lookMs), url.dueAt - performance.now());
-    this.#timers.set(url, setTimeout(() => void this.#look(url), Math.max(0, delayMs)).unref());
+    const delayMs = Math.min(withJitter(this.#bounds.pollMs), url.dueAt - performance.now());
+    this.#timers.set(url, setTimeout(() => void this.#poll(url), Math.max(0, delayMs)).unref());
   }
 
-  async #look(url: WatchedUrl): Promise<void> {
+  async #poll(url: WatchedUrl): Promise<void> {
     if (!(await this.#isRead(url))) return this.#forget(url);
-    if (this.#beyond.has(url) && this.#hasRoom) {
-      this.#letIn(url);
+    if (this.#overLimit.has(url) && this.#hasRoom) {
+      this.#clearOverLimit(url);
       return this.#begin(url);
     }
     if (url.dueAt <= performance.now()) {
-      await this.#ask(url);
+      await this.#refresh(url);
       this.#offer(url);
     }
-    this.#lookLater(url);
+    this.#schedulePoll(url);
   }
 
   /**
@@ -217,36 +217,36 @@ export class HttpInputs {
   #forget(url: WatchedUrl): void {
     this.#urls.delete(url.need.key);
     this.#textLength -= url.textLength;
-    this.#letIn(url);
+    this.#clearOverLimit(url);
     this.#timers.delete(url);
     this.#behind.delete(url);
     this.#logged.clear(url.need.key);
-    if (++this.#forgotten % MAX_NOTED === 0) this.options.onChange([]);
+    if (++this.#forgotten % DROPS_PER_RENDER === 0) this.options.onChange([]);
   }
 
-  #letIn(url: WatchedUrl): void {
-    if (this.#beyond.delete(url) && this.#beyond.size === 0) this.#logged.clear(NO_ROOM);
+  #clearOverLimit(url: WatchedUrl): void {
+    if (this.#overLimit.delete(url) && this.#overLimit.size === 0) this.#logged.clear(NO_ROOM);
   }
 
-  async #ask(url: WatchedUrl, isFirst = false): Promise<void> {
+  async #refresh(url: WatchedUrl, isFirst = false): Promise<void> {
     const { origin } = new URL(url.need.url);
-    const { fetched, authority } = await this.#lineTo(origin).ask(() => this.#fetch(url, origin), isFirst);
+    const { fetched, authority } = await this.#queueOf(origin).ask(() => this.#fetch(url, origin), isFirst);
     // Other responses may have reached the text limit in the meantime.
-    if (isFirst && this.#isFull && url.need.isVital !== true) return this.#holdOff(url);
+    if (isFirst && this.#isFull && url.need.isVital !== true) return this.#rejectOverLimit(url);
     this.#change(url, () => url.take(fetched, authority, ++this.#lastVersion));
-    this.#tell(url, fetched);
+    this.#report(url, fetched);
     const intervalMs = this.options.settings.origins[origin]?.intervalMs ?? FIRST_RETRY_MS;
     const retry = { firstMs: FIRST_RETRY_MS, maxMs: intervalMs };
-    url.dueAt = performance.now() + spread(url.failures === 0 ? intervalMs : backoffMs(retry, url.failures));
+    url.dueAt = performance.now() + withJitter(url.failures === 0 ? intervalMs : backoffMs(retry, url.failures));
   }
 
-  #lineTo(origin: string): OriginLine {
-    const line = this.#lines.get(origin) ?? new OriginLine();
-    this.#lines.set(origin, line);
-    return line;
+  #queueOf(origin: string): OriginQueue {
+    const queue = this.#queues.get(origin) ?? new OriginQueue();
+    this.#queues.set(origin, queue);
+    return queue;
   }
 
-  async #fetch(url: WatchedUrl, origin: string): Promise<Asked> {
+  async #fetch(url: WatchedUrl, origin: string): Promise<FetchResult> {
     try {
       const authority = this.#credentials.digest(origin);
       const agent = await (this.#agent ??= this.#openAgent());
@@ -265,11 +265,11 @@ export class HttpInputs {
   async #openAgent(): Promise<Agent> {
     const { Agent } = (await import('undici')).default;
     const connectTimeout = this.options.settings.timeoutMs * CONNECT_SHARE;
-    const agent = new Agent({ connections: AT_ONCE, connect: { timeout: connectTimeout } });
-    return agent.on('connectionError', ({ origin }) => this.#lineTo(origin).missed());
+    const agent = new Agent({ connections: CONCURRENT_REQUESTS, connect: { timeout: connectTimeout } });
+    return agent.on('connectionError', ({ origin }) => this.#queueOf(origin).connectFailed());
   }
 
-  #tell({ need, content, untried }: WatchedUrl, fetched: Fetched): void {
+  #report({ need, content, untried }: WatchedUrl, fetched: Fetched): void {
     const { log, onFetch } = this.options;
     if (this.#closing.signal.aborted) return;
     onFetch?.(fetched.kind);
@@ -288,6 +288,6 @@ export class HttpInputs {
 }
 
 /** Adds 10% of jitter either way, so that URLs and replicas do not fetch at the same time. */
-function spread(delayMs: number): number {
+function withJitter(delayMs: number): number {
   return delayMs * (0.9 + Math.random() / 5);
 }

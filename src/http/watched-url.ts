@@ -50,7 +50,7 @@ export class WatchedUrl {
   /** Records a result. Most failures keep the current content, and an equal text is not a new version. */
   take(fetched: Fetched, authority: string, version: number): void {
     this.failures = fetched.kind === 'failed' ? this.failures + 1 : 0;
-    if (fetched.kind === 'unchanged' || (fetched.kind === 'failed' && this.#outlives(fetched, authority))) return;
+    if (fetched.kind === 'unchanged' || (fetched.kind === 'failed' && this.#keepsContent(fetched, authority))) return;
     this.#validators = fetched.kind === 'text' ? fetched.validators : NO_VALIDATORS;
     this.#authority = authority;
     const text = fetched.kind === 'text' ? { text: fetched.text } : {};
@@ -62,7 +62,7 @@ export class WatchedUrl {
   }
 
   /** If new credentials are denied, the content that the old ones fetched is dropped. */
-  #outlives({ isDenied = false }: Fetched & { readonly kind: 'failed' }, authority: string): boolean {
+  #keepsContent({ isDenied = false }: Fetched & { readonly kind: 'failed' }, authority: string): boolean {
     return this.#newest !== undefined && (!isDenied || authority === this.#authority);
   }
 
@@ -88,7 +88,7 @@ export class WatchedUrl {
 
   /** The newest content, if the render thread has another and this one has not been refused too often. */
   get untried(): HttpContent | undefined {
-    const isNews = this.#given !== undefined && this.#given !== this.#newest;
-    return isNews && this.#refusals < MAX_REFUSALS ? this.#newest : undefined;
+    const isPending = this.#given !== undefined && this.#given !== this.#newest;
+    return isPending && this.#refusals < MAX_REFUSALS ? this.#newest : undefined;
   }
 }

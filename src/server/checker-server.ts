@@ -56,15 +56,15 @@ export interface CheckerServer {
 
 /** Serves checks on a Unix socket (check/check-protocol.ts). Rejects if another process already serves it. */
 export async function startCheckerServer(options: CheckerServerOptions): Promise<CheckerServer> {
-  const desk = new CheckerDesk(options, limitsOf(options));
-  const removeSocket = await listenOnSocket(desk.server, options.socket);
+  const service = new CheckService(options, limitsOf(options));
+  const removeSocket = await listenOnSocket(service.server, options.socket);
   let closed: Promise<void> | undefined;
-  return { close: () => (closed ??= desk.close().finally(removeSocket)) };
+  return { close: () => (closed ??= service.close().finally(removeSocket)) };
 }
 
-class CheckerDesk {
+class CheckService {
   readonly server: Server;
-  readonly #places: CheckPools;
+  readonly #slots: CheckPools;
   readonly #budget: BodyBudget;
   readonly #drain: Drain = createDrain();
   readonly #watchers = new Set<ServerResponse>();
@@ -77,7 +77,7 @@ class CheckerDesk {
   ) {
     const { concurrency, timeoutMs } = options.settings;
     // One lane is enough, because each client has lanes of its own.
-    this.#places = new CheckPools(new Lanes(concurrency, concurrency));
+    this.#slots = new CheckPools(new Lanes(concurrency, concurrency));
     this.#budget = new BodyBudget((concurrency + CHECK_POOLS.length - 1) * limits.bodyBytes);
     const waitMs = limits.waiting * timeoutMs;
     this.server = createServer(
@@ -137,16 +137,16 @@ class CheckerDesk {
     res.once('close', () => gone.abort());
     this.#pending += 1;
     const pool = decodePool(req.headers[POOL_HEADER]);
-    const release = await this.#places.enter(pool, 'admission', gone.signal);
+    const release = await this.#slots.enter(pool, 'admission', gone.signal);
     try {
-      if (release !== undefined) await this.#checkInPlace(req, res, gone.signal, pool);
+      if (release !== undefined) await this.#checkInSlot(req, res, gone.signal, pool);
     } finally {
       release?.();
       this.#pending -= 1;
     }
   }
 
-  async #checkInPlace(req: IncomingMessage, res: ServerResponse, gone: AbortSignal, pool: CheckPool): Promise<void> {
+  async #checkInSlot(req: IncomingMessage, res: ServerResponse, gone: AbortSignal, pool: CheckPool): Promise<void> {
     const { runner, log } = this.options;
     const timer = setTimeout(() => req.destroy(), this.limits.bodyMs);
     const body = await readBytes(req, this.limits.bodyBytes, this.#budget);

@@ -72,7 +72,7 @@ export function watchClientCa(
 export class CallerGate {
   /** The version of the CA bundle that verified each connection. */
   readonly #verifiedBy = new WeakMap<Socket, number>();
-  #changes = 0;
+  #caVersion = 0;
 
   constructor(
     private readonly names: readonly string[],
@@ -81,18 +81,18 @@ export class CallerGate {
   ) {}
 
   connected(socket: Socket): void {
-    this.#verifiedBy.set(socket, this.#changes);
+    this.#verifiedBy.set(socket, this.#caVersion);
   }
 
   /** Makes the connections that the previous CAs verified close after their next response. */
   caChanged(): void {
-    this.#changes += 1;
+    this.#caVersion += 1;
     // A handshake in progress still uses the previous CAs.
-    setTimeout(() => (this.#changes += 1), this.handshakeMs).unref();
+    setTimeout(() => (this.#caVersion += 1), this.handshakeMs).unref();
   }
 
   isStale(socket: Socket): boolean {
-    return this.#verifiedBy.get(socket) !== this.#changes;
+    return this.#verifiedBy.get(socket) !== this.#caVersion;
   }
 
   /** Undefined if the caller is allowed. */

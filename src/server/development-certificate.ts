@@ -7,7 +7,7 @@ import { type IssuedCertificate, issueCertificate } from '../cluster/certificate
 import { makeFolder } from '../util/make-folder.js';
 
 const FILES = { cert: 'tls.crt', key: 'tls.key', ca: 'ca.crt' } as const;
-const ALWAYS = ['localhost', '127.0.0.1', '::1'];
+const LOOPBACK_NAMES = ['localhost', '127.0.0.1', '::1'];
 const DAY_MS = 24 * 60 * 60 * 1000;
 const RENEW_BEFORE_MS = 7 * DAY_MS;
 const LIFETIME_MS = 365 * DAY_MS;
@@ -18,7 +18,7 @@ const LIFETIME_MS = 365 * DAY_MS;
  * key is never stored. Throws if the directory is not writable.
  */
 export async function developmentCertificate(directory: string, names: readonly string[]): Promise<IssuedCertificate> {
-  const wanted = [...new Set([...ALWAYS, ...names])];
+  const wanted = [...new Set([...LOOPBACK_NAMES, ...names])];
   const stored = await readStored(directory);
   if (stored !== undefined && isUsable(stored, wanted)) return stored;
   const fresh = await issueCertificate({

@@ -55,12 +55,15 @@ export function createApp(options: AppOptions): Express {
 }
 
 /** The memory for all request bodies, in bodies of the maximum size. Normal load needs far less. */
-const LARGEST_BODIES = 16;
+const MAX_BUFFERED_BODIES = 16;
 /** The part of that which is reserved for small bodies. */
-const KEPT_FOR_SMALL = 4;
+const RESERVED_FOR_SMALL = 4;
 
 function mountValidate(app: Express, validate: NonNullable<AppOptions['validate']>): void {
-  const budget = new BodyBudget(LARGEST_BODIES * validate.maxBodyBytes, KEPT_FOR_SMALL * validate.maxBodyBytes);
+  const budget = new BodyBudget(
+    MAX_BUFFERED_BODIES * validate.maxBodyBytes,
+    RESERVED_FOR_SMALL * validate.maxBodyBytes,
+  );
   app.post('/validate', (req, res) => answerReview(req, res, validate, budget));
   app.all('/validate', (req, res) => methodNotAllowed(req, res, 'POST'));
 }

@@ -23,14 +23,14 @@ export class BodyBudget {
   #held = 0;
 
   constructor(
-    private readonly most: number,
+    private readonly max: number,
     private readonly forSmall = 0,
   ) {}
 
   /** `size` is the body's size so far, including these bytes. */
   take(bytes: number, size = bytes): boolean {
-    const most = size > SMALL_BODY_BYTES ? this.most - this.forSmall : this.most;
-    if (this.#held + bytes > most) return false;
+    const max = size > SMALL_BODY_BYTES ? this.max - this.forSmall : this.max;
+    if (this.#held + bytes > max) return false;
     this.#held += bytes;
     return true;
   }

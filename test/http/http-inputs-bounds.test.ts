@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import pino from 'pino';
 
 import { HttpInputs, type HttpInputsOptions } from '../../src/http/http-inputs.js';
-import { AT_ONCE, OriginLine } from '../../src/http/origin-line.js';
+import { CONCURRENT_REQUESTS, OriginQueue } from '../../src/http/origin-queue.js';
 import type { HttpAnswer, HttpNeed } from '../../src/render/protocol/need.js';
 import { until } from '../support/until.js';
 import { SilentServer } from './silent-server.js';
@@ -71,14 +71,14 @@ describe('an origin that can not be connected to', () => {
 
 it('what a render waits for goes before what is only asked again', async () => {
   open({});
-  const line = new OriginLine();
+  const line = new OriginQueue();
   const order: string[] = [];
   const ask = (name: string, isUrgent = false): Promise<unknown> =>
     line.ask(() => {
       order.push(name);
       return Promise.resolve({ fetched: { kind: 'none' }, authority: '' });
     }, isUrgent);
-  const running = Array.from({ length: AT_ONCE }, () => 'under way');
+  const running = Array.from({ length: CONCURRENT_REQUESTS }, () => 'under way');
   await Promise.all([...running.map((name) => ask(name)), ask('again'), ask('first', true)]);
   expect(order).toEqual([...running, 'first', 'again']);
 });
@@ -110,7 +110,7 @@ describe('when texts take all the memory that they may', () => {
 });
 
 it('when much was forgotten a render is asked for, after which the render thread needs no notes of it', async () => {
-  open({ isRead: false, bounds: { most: 10, lookMs: 1 } });
+  open({ isRead: false, bounds: { most: 10, pollMs: 1 } });
   await inputs.provide(needs(server.origin, 1_000), signal);
   await until(() => news.length > 0);
   expect(news).toEqual([[]]);

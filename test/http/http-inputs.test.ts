@@ -186,7 +186,7 @@ it('a text is not for other credentials than those that it was given to, when th
 });
 
 describe('beyond the limit', () => {
-  const urlBounds = { most: 2, lookMs: 20 };
+  const urlBounds = { most: 2, pollMs: 20 };
 
   it('a URL is a fault of who needs it, and of nobody else, until there is room', async () => {
     server.answers.set('/x', 'one').set('/y', 'why').set('/z', 'last');
@@ -213,7 +213,7 @@ describe('beyond the limit', () => {
 describe('a review', () => {
   it('leaves nothing behind for long of what only it has read', async () => {
     server.answers.set('/x', 'one');
-    await open([site('a', { line: 'plain' })], { intervalMs: 3_600_000 }, { urlBounds: { most: 1, lookMs: 1 } });
+    await open([site('a', { line: 'plain' })], { intervalMs: 3_600_000 }, { urlBounds: { most: 1, pollMs: 1 } });
     await until(async () => {
       await post(world, 'b', { list: 'x' });
       return server.log.length > 1;

@@ -58,10 +58,10 @@ interface Follower {
 }
 
 const LIMIT_MS = 2_000;
-const AT_ONCE = 32;
+const CONCURRENT_REQUESTS = 32;
 /** Room for 300 characters from HAProxy (message-filter.ts), plus the Pod, the effect and the fix. */
-const MOST_CHARACTERS = 700;
-const MOST_BODY_BYTES = 8 * 1024;
+const MAX_CHARACTERS = 700;
+const MAX_BODY_BYTES = 8 * 1024;
 
 const reportSchema = z.object({
   digest: z.string().optional(),
@@ -124,13 +124,13 @@ async function statesOf(
   signal: AbortSignal,
 ): Promise<readonly FollowerState[]> {
   // A new pool each time leaves no connection open.
-  const agent = new Agent({ maxResponseSize: MOST_BODY_BYTES });
+  const agent = new Agent({ maxResponseSize: MAX_BODY_BYTES });
   const states: FollowerState[] = [];
   const shared = firstOf(signal);
   // Each request adds a listener, and Node warns of a leak above ten.
   setMaxListeners(0, shared.signal);
   try {
-    await inPool([...followers.entries()], AT_ONCE, async ([at, follower]) => {
+    await inPool([...followers.entries()], CONCURRENT_REQUESTS, async ([at, follower]) => {
       const limit = limitOf(shared.signal, limitMs);
       states[at] = await stateOf(agent, follower, awaited, limit.signal).finally(limit.lift);
     });
@@ -200,5 +200,5 @@ function textOf(error: unknown, limit: AbortSignal): string {
 
 /** The response is untrusted and goes into logs, statuses and Events, so it is reduced to one printable line. */
 function shown(text: string): string {
-  return printableText(Buffer.from(text)).replace(/\s+/g, ' ').trim().slice(0, MOST_CHARACTERS);
+  return printableText(Buffer.from(text)).replace(/\s+/g, ' ').trim().slice(0, MAX_CHARACTERS);
 }

@@ -39,16 +39,16 @@ export class OccurrenceFollower {
   readonly #newer = new Notifier();
   readonly #closing = new AbortController();
   readonly #reflector: Reflector;
-  #toTaken: () => void = () => undefined;
+  #resolveTaken: () => void = () => undefined;
   /** Resolves once the first occurrence is applied. */
-  readonly taken = new Promise<void>((resolve) => (this.#toTaken = resolve));
+  readonly taken = new Promise<void>((resolve) => (this.#resolveTaken = resolve));
 
   constructor(private readonly options: OccurrenceFollowerOptions) {
     const { client, namespace, secret, log } = options;
     this.#reflector = followObject<IndexSecret>({
       ...{ client, log, untilListed: 'there is no configuration yet' },
       object: { apiVersion: 'v1', kind: 'Secret', resource: 'secrets', name: secret, namespace },
-      onObject: (object) => this.#seen(object),
+      onObject: (object) => this.#onIndex(object),
     });
   }
 
@@ -72,7 +72,7 @@ export class OccurrenceFollower {
     await this.#work;
   }
 
-  #seen(index: IndexSecret | undefined): void {
+  #onIndex(index: IndexSecret | undefined): void {
     if (index === undefined) return this.#failed('the index Secret does not exist');
     const before = this.#wanted;
     try {
@@ -81,16 +81,16 @@ export class OccurrenceFollower {
       return this.#failed(NO_INDEX);
     }
     if (before !== undefined && indexText(before) !== indexText(this.#wanted)) this.#newer.notify();
-    this.#work ??= this.#takeNewest().finally(() => (this.#work = undefined));
+    this.#work ??= this.#applyNewest().finally(() => (this.#work = undefined));
   }
 
-  async #takeNewest(): Promise<void> {
+  async #applyNewest(): Promise<void> {
     const { signal } = this.#closing;
     while (!signal.aborted && this.#wanted !== undefined && this.#wanted.digest !== this.#running?.digest) {
       const index = this.#wanted;
       try {
         await this.options.apply(await this.#decoder.decode(index), index);
-        this.#inForce(index);
+        this.#markApplied(index);
       } catch (error) {
         if (signal.aborted) return;
         this.#failed(messageOf(error));
@@ -98,10 +98,10 @@ export class OccurrenceFollower {
         await this.#newer.wait(this.#backoff.next(), signal);
       }
     }
-    if (this.#wanted !== undefined && this.#wanted.digest === this.#running?.digest) this.#inForce(this.#wanted);
+    if (this.#wanted !== undefined && this.#wanted.digest === this.#running?.digest) this.#markApplied(this.#wanted);
   }
 
-  #inForce(index: OccurrenceIndex): void {
+  #markApplied(index: OccurrenceIndex): void {
     if (this.#running?.digest !== index.digest)
       this.options.log.info(
         { occurrence: index.occurrence, digest: index.digest.slice(0, 16) },
@@ -110,7 +110,7 @@ export class OccurrenceFollower {
     this.#running = index;
     this.#problem = undefined;
     this.#backoff.reset();
-    this.#toTaken();
+    this.#resolveTaken();
   }
 
   async #part(digest: string, signal: AbortSignal): Promise<Buffer> {

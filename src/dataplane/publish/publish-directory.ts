@@ -13,10 +13,6 @@ import { SparePool } from './spare-pool.js';
 
 export interface PublisherOptions {
   readonly directory: string;
-  /** Releases that stay, the current one included. Default 3: a reader of the one before may still be at work. */
-  readonly keep?: number;
-  /** Wait for the disk, so that a power loss leaves a whole release too. Default true (3 MB: 6 ms instead of 4). */
-  readonly durable?: boolean;
   readonly log?: Logger;
 }
 
@@ -56,13 +52,13 @@ const STAGED = '.new-';
 const REMOVED = '.old-';
 const SPARES = '.spare';
 const NEXT_LINK = '.current-new';
+/** Including the current one. A process may still be reading an earlier release. */
+const KEPT_RELEASES = 3;
 
 class DirectoryPublisher implements Publisher {
   readonly #directory: string;
   readonly #releases: string;
   readonly #spares: SparePool;
-  readonly #keep: number;
-  readonly #durable: boolean;
   readonly #log: Logger | undefined;
   /** Names of releases, oldest first; undefined until the directory has been prepared. */
   #order: readonly string[] | undefined;
@@ -70,12 +66,10 @@ class DirectoryPublisher implements Publisher {
   #manifest = new ReleaseManifest();
   #queue: Promise<unknown> = Promise.resolve();
 
-  constructor({ directory, keep = 3, durable = true, log }: PublisherOptions) {
+  constructor({ directory, log }: PublisherOptions) {
     this.#directory = resolve(directory);
     this.#releases = join(this.#directory, 'releases');
-    this.#keep = Math.max(1, keep);
-    this.#spares = new SparePool(join(this.#directory, SPARES), this.#keep);
-    this.#durable = durable;
+    this.#spares = new SparePool(join(this.#directory, SPARES), KEPT_RELEASES);
     this.#log = log;
   }
 
@@ -134,13 +128,7 @@ class DirectoryPublisher implements Publisher {
     const staged = join(this.#releases, STAGED + basename(path));
     await rm(staged, { recursive: true, force: true });
     return orRemove(staged, async () => {
-      const release = await writeRelease(staged, {
-        publication,
-        plan,
-        current: this.#manifest,
-        spares: this.#spares,
-        durable: this.#durable,
-      });
+      const release = await writeRelease(staged, { publication, plan, current: this.#manifest, spares: this.#spares });
       await rename(staged, path);
       return release;
     });
@@ -155,7 +143,7 @@ class DirectoryPublisher implements Publisher {
   }
 
   async #switchTo(name: string, signal: AbortSignal | undefined): Promise<void> {
-    if (this.#durable) await syncDirectory(this.#releases);
+    await syncDirectory(this.#releases);
     const next = join(this.#directory, NEXT_LINK);
     await rm(next, { force: true });
     await symlink(join('releases', name), next);
@@ -167,10 +155,10 @@ class DirectoryPublisher implements Publisher {
 
   /** The release is already in use, so this must not fail. An error is logged, and the next publication tries again. */
   async #tidy(order: readonly string[]): Promise<readonly string[]> {
-    const old = order.slice(0, -this.#keep);
-    const kept = order.slice(-this.#keep);
+    const old = order.slice(0, -KEPT_RELEASES);
+    const kept = order.slice(-KEPT_RELEASES);
     try {
-      if (this.#durable) await syncDirectory(this.#directory);
+      await syncDirectory(this.#directory);
       const pins = await pinnedReleases(this.#directory);
       const pinned: string[] = [];
       for (const name of old) {

@@ -14,7 +14,6 @@ export interface ReleaseInput {
   readonly plan: ReleasePlan;
   readonly current: ReleaseManifest;
   readonly spares: SparePool;
-  readonly durable: boolean;
 }
 
 export interface WrittenRelease {
@@ -29,7 +28,7 @@ export interface WrittenRelease {
  * still missing are hard-linked from the current release, and the rest is written.
  */
 export async function writeRelease(directory: string, input: ReleaseInput): Promise<WrittenRelease> {
-  const { publication, plan, current, spares, durable } = input;
+  const { publication, plan, current, spares } = input;
   await mkdir(directory, { mode: 0o700 });
   const outdated = await spares.moveInto(directory, current, plan);
   const directories = await makeDirectories(directory, plan);
@@ -51,11 +50,9 @@ export async function writeRelease(directory: string, input: ReleaseInput): Prom
       if (!missing.has(file.name)) changes?.push({ name: file.name, text, sensitive: file.sensitive });
     }
   }
-  if (durable) {
-    // Syncing after all writes flushes the shared metadata once instead of once for each file.
-    await inParallel(written, ({ name }) => syncFile(join(directory, name)));
-    await inParallel(directories, (path) => syncDirectory(join(directory, path)));
-  }
+  // Syncing after all writes flushes the shared metadata once instead of once for each file.
+  await inParallel(written, ({ name }) => syncFile(join(directory, name)));
+  await inParallel(directories, (path) => syncDirectory(join(directory, path)));
   return { written, changes };
 }
 

@@ -74,16 +74,16 @@ export class SecretPublisher {
     const path = `secret ${namespace}/${secret}`;
     try {
       const { index, parts } = await this.#encoder.encode(publication, occurrence);
-      const held = await this.#held(signal);
-      const { names: there, listedAt } = await this.#takeInventory(held, signal);
-      await this.#writeParts(parts, new Set(there), signal);
-      const { metadata } = await this.#writeIndex(index, held, signal);
+      const stored = await this.#readIndex(signal);
+      const { names: existing, listedAt } = await this.#takeInventory(stored, signal);
+      await this.#writeParts(parts, new Set(existing), signal);
+      const { metadata } = await this.#writeIndex(index, stored, signal);
       this.#index = index;
-      const stay = new Set([secret, ...partNames(secret, index), ...partNames(secret, indexOf(held))]);
-      const old = there.filter((name) => !stay.has(name));
-      const names = new Set([...there.filter((name) => stay.has(name)), ...partNames(secret, index)]);
+      const keep = new Set([secret, ...partNames(secret, index), ...partNames(secret, indexOf(stored))]);
+      const old = existing.filter((name) => !keep.has(name));
+      const names = new Set([...existing.filter((name) => keep.has(name)), ...partNames(secret, index)]);
       this.#inventory = { names: [...names], listedAt, resourceVersion: metadata.resourceVersion };
-      await this.#remove(old, index, signal).catch((error: unknown) => this.#notRemoved(error, signal));
+      await this.#remove(old, index, signal).catch((error: unknown) => this.#logNotRemoved(error, signal));
       return { path };
     } catch (error) {
       throw new Error(`Cannot publish ${occurrence} to ${path}: ${explain(error, namespace)}`, { cause: error });
@@ -98,29 +98,29 @@ export class SecretPublisher {
       const names = new Set(await this.#names(signal));
       const isWhole = partNames(this.options.secret, index).every((name) => names.has(name));
       if (!isWhole) this.#inventory = undefined;
-      return isWhole && (await this.#isInForce(index, signal));
+      return isWhole && (await this.#isCurrent(index, signal));
     } catch {
       return true;
     }
   }
 
   /** Clears the inventory, so that the attempt after a failed publication lists again. */
-  async #takeInventory(held: IndexSecret | undefined, signal: AbortSignal | undefined): Promise<Inventory> {
+  async #takeInventory(stored: IndexSecret | undefined, signal: AbortSignal | undefined): Promise<Inventory> {
     const known = this.#inventory;
     this.#inventory = undefined;
     const now = performance.now();
-    const isOurs = known?.resourceVersion !== undefined && known.resourceVersion === held?.metadata.resourceVersion;
+    const isOurs = known?.resourceVersion !== undefined && known.resourceVersion === stored?.metadata.resourceVersion;
     return isOurs && now - known.listedAt < RELIST_MS ? known : { names: await this.#names(signal), listedAt: now };
   }
 
   async #writeParts(
     parts: EncodedOccurrence['parts'],
-    there: ReadonlySet<string>,
+    existing: ReadonlySet<string>,
     signal: AbortSignal | undefined,
   ): Promise<void> {
     for (const [digest, read] of parts) {
       const name = partName(this.options.secret, digest);
-      if (there.has(name)) continue;
+      if (existing.has(name)) continue;
       const data = { part: (await packPart(await read())).toString('base64') };
       const body = { ...this.#secret({ name }), immutable: true, data };
       await this.#call({ method: 'POST', path: this.#path(), body }, signal).catch(async (error: unknown) => {
@@ -138,17 +138,17 @@ export class SecretPublisher {
    */
   #writeIndex(
     index: OccurrenceIndex,
-    held: IndexSecret | undefined,
+    stored: IndexSecret | undefined,
     signal: AbortSignal | undefined,
   ): Promise<IndexSecret> {
     const { secret } = this.options;
     const data = { 'index.json': Buffer.from(indexText(index)).toString('base64') };
-    const body = { ...this.#secret({ name: secret, ...versionOf(held) }), data };
-    if (held === undefined) return this.#call({ method: 'POST', path: this.#path(), body }, signal);
+    const body = { ...this.#secret({ name: secret, ...versionOf(stored) }), data };
+    if (stored === undefined) return this.#call({ method: 'POST', path: this.#path(), body }, signal);
     return this.#call({ method: 'PUT', path: this.#path(secret), body }, signal);
   }
 
-  #held(signal: AbortSignal | undefined): Promise<IndexSecret | undefined> {
+  #readIndex(signal: AbortSignal | undefined): Promise<IndexSecret | undefined> {
     return this.#call<IndexSecret>({ path: this.#path(this.options.secret) }, signal).catch(ignoreMissing);
   }
 
@@ -159,7 +159,7 @@ export class SecretPublisher {
 
   async #remove(names: readonly string[], index: OccurrenceIndex, signal: AbortSignal | undefined): Promise<void> {
     // Another leader may have published while this process was paused, and may use these parts again.
-    if (names.length === 0 || !(await this.#isInForce(index, signal))) return;
+    if (names.length === 0 || !(await this.#isCurrent(index, signal))) return;
     await this.#delete(names, signal);
   }
 
@@ -177,7 +177,7 @@ export class SecretPublisher {
   }
 
   /** The publication has succeeded despite this failure. */
-  #notRemoved(error: unknown, signal: AbortSignal | undefined): void {
+  #logNotRemoved(error: unknown, signal: AbortSignal | undefined): void {
     this.#inventory = undefined;
     signal?.throwIfAborted();
     const { namespace, log } = this.options;
@@ -185,9 +185,9 @@ export class SecretPublisher {
     log.warn({ namespace, problem: explain(error, namespace), effect }, 'old published Secrets not removed');
   }
 
-  async #isInForce(index: OccurrenceIndex, signal: AbortSignal | undefined): Promise<boolean> {
-    const inForce = indexOf(await this.#held(signal));
-    return inForce !== undefined && indexText(inForce) === indexText(index);
+  async #isCurrent(index: OccurrenceIndex, signal: AbortSignal | undefined): Promise<boolean> {
+    const current = indexOf(await this.#readIndex(signal));
+    return current !== undefined && indexText(current) === indexText(index);
   }
 
   #call<T>(call: ApiCall, signal: AbortSignal | undefined): Promise<T> {
@@ -209,15 +209,15 @@ function partNames(secret: string, index: OccurrenceIndex | undefined): readonly
   return index?.parts.map((digest) => partName(secret, digest)) ?? [];
 }
 
-function versionOf(held: IndexSecret | undefined): { readonly resourceVersion?: string } {
-  const version = held?.metadata.resourceVersion;
+function versionOf(stored: IndexSecret | undefined): { readonly resourceVersion?: string } {
+  const version = stored?.metadata.resourceVersion;
   return version === undefined ? {} : { resourceVersion: version };
 }
 
 /** Undefined for an invalid index, which is then overwritten. */
-function indexOf(held: IndexSecret | undefined): OccurrenceIndex | undefined {
+function indexOf(stored: IndexSecret | undefined): OccurrenceIndex | undefined {
   try {
-    return parseIndex(Buffer.from(held?.data?.['index.json'] ?? '', 'base64').toString('utf8'));
+    return parseIndex(Buffer.from(stored?.data?.['index.json'] ?? '', 'base64').toString('utf8'));
   } catch {
     return undefined;
   }

@@ -10,7 +10,7 @@ export interface CutConnections {
 }
 
 /** The limit even if memory would allow more. It is enough for any download. */
-const MOST = 40;
+const MAX_OLD_WORKERS = 40;
 
 /**
  * Each reload leaves an old worker, which lives as long as one of its connections. This ends the oldest ones that do
@@ -51,7 +51,7 @@ export async function openConnections(socket: string, worker: number, signal: Ab
 /** Old workers get half of HAProxy's memory. The rest is for the current worker and the one that a reload starts. */
 export async function mostOldWorkers(directory: string, memory: number, worker: WorkerInfo): Promise<number> {
   const fitting = Math.floor(memory / 2 / (await workerBytes(directory, worker)));
-  return Math.min(Math.max(fitting, 1), MOST);
+  return Math.min(Math.max(fitting, 1), MAX_OLD_WORKERS);
 }
 
 /** If HAProxy has its own container, the manifest passes that container's limit in HAPROXY_MEMORY. */

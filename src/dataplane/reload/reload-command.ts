@@ -38,7 +38,7 @@ function errorOf(end: RunEnd, timeoutMs: number): ReloadError {
   const byHand = 'run the command by hand to see why';
   switch (end.kind) {
     case 'exited':
-      return new ReloadError(`the reload command exited with code ${end.code}${lastWords(end.output)}`, byHand);
+      return new ReloadError(`the reload command exited with code ${end.code}${outputTail(end.output)}`, byHand);
     case 'signalled':
       return new ReloadError(`the reload command was killed (${end.signal})`, byHand, UNKNOWN_EFFECT);
     case 'timeout':
@@ -51,7 +51,7 @@ function errorOf(end: RunEnd, timeoutMs: number): ReloadError {
   }
 }
 
-function lastWords(output: Buffer): string {
+function outputTail(output: Buffer): string {
   const text = printableText(output).replace(/\s+/g, ' ').trim();
   const shown = text.length > SHOWN_CHARACTERS ? `…${text.slice(1 - SHOWN_CHARACTERS)}` : text;
   return shown === '' ? '' : `: ${shown}`;

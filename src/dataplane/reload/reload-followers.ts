@@ -69,24 +69,24 @@ export class FollowersReloader implements Reloader {
       const others = states.filter(({ kind }) => kind !== 'runs');
       // A follower bounds its own reloads and reports their failure.
       if (others.some(({ kind }) => kind === 'reloads')) progressAt = now;
-      else if (now - progressAt >= this.#patienceMs(others)) {
-        this.#tellVersions(states);
-        return others.length === 0 ? this.#taken(states, now - began) : this.#notTaken(others);
+      else if (now - progressAt >= this.#timeoutFor(others)) {
+        this.#reportVersions(states);
+        return others.length === 0 ? this.#succeed(states, now - began) : this.#fail(others);
       }
       await delay(backoff.next(), undefined, { signal });
     }
   }
 
-  #patienceMs(others: readonly FollowerState[]): number {
+  #timeoutFor(others: readonly FollowerState[]): number {
     if (others.every(({ kind }) => kind === 'refuses')) return 0;
     return others.some(({ kind }) => kind === 'takes') ? this.#timeout.ms : (this.options.lateMs ?? LATE_MS);
   }
 
-  #tellVersions(states: readonly FollowerState[]): void {
+  #reportVersions(states: readonly FollowerState[]): void {
     for (const { running } of states) if (running !== undefined) this.options.onRunning?.(running.version, running.pod);
   }
 
-  #taken(states: readonly FollowerState[], ms: number): void {
+  #succeed(states: readonly FollowerState[], ms: number): void {
     const { log } = this.options;
     const followers = states.length;
     const slowest = Math.min(this.#awaited.length - 1, ...states.map(({ position = 0 }) => position));
@@ -96,7 +96,7 @@ export class FollowersReloader implements Reloader {
     else log.warn({ effect: 'the published configuration is treated as deployed' }, 'no HAProxy Pod is Ready yet');
   }
 
-  #notTaken(others: readonly FollowerState[]): never {
+  #fail(others: readonly FollowerState[]): never {
     if (others.some(({ kind }) => kind === 'takes')) this.#timeout.expired();
     throw new Error(problemOf(others));
   }

@@ -45,27 +45,27 @@ export async function reloadBySocket(
   if (signal.aborted) abort();
   signal.addEventListener('abort', abort, { once: true });
   const timer = setTimeout(abort, timeoutMs);
-  const talk = new MasterTalk(target, stop.signal, listeners);
+  const attempt = new MasterReload(target, stop.signal, listeners);
   try {
-    return await talk.reload();
+    return await attempt.reload();
   } catch (error) {
     if (!stop.signal.aborted) throw error;
-    throw signal.aborted ? givenUp() : talk.tooLate(timeoutMs);
+    throw signal.aborted ? canceledError() : attempt.timeoutError(timeoutMs);
   } finally {
     clearTimeout(timer);
     signal.removeEventListener('abort', abort);
     await finishReload(target);
-    if (talk.version !== undefined) listeners.onRunning?.(talk.version);
+    if (attempt.version !== undefined) listeners.onRunning?.(attempt.version);
   }
 }
 
 /** One reload of one master. */
-class MasterTalk {
+class MasterReload {
   /** The version of the current workers, as the master last reported it. */
   version: string | undefined;
-  #asked = false;
+  #isRequested = false;
   /** The error of the last `show proc`, if it failed. */
-  #trouble: unknown;
+  #lastError: unknown;
 
   constructor(
     private readonly target: MasterTarget,
@@ -82,7 +82,7 @@ class MasterTalk {
       const before = await this.#stateBefore();
       const problem = await prepareReload(this.target, this.signal);
       if (problem !== undefined) this.listeners.onWarning?.(problem);
-      this.#asked = true;
+      this.#isRequested = true;
       const answer = await askMaster(this.#path, 'reload', this.signal);
       if (!IS_LOADING.test(printableText(answer))) {
         refuseFailure(answer);
@@ -133,11 +133,11 @@ class MasterTalk {
   async #stateAfter(): Promise<MasterState | undefined> {
     try {
       const answer = await askMaster(this.#path, 'show proc', this.signal);
-      this.#trouble = undefined;
+      this.#lastError = undefined;
       return this.#stateIn(printableText(answer));
     } catch (error) {
       if (this.signal.aborted) throw error;
-      this.#trouble = error;
+      this.#lastError = error;
       return undefined;
     }
   }
@@ -148,11 +148,11 @@ class MasterTalk {
     return state;
   }
 
-  tooLate(timeoutMs: number): ReloadError {
-    if (!this.#asked)
+  timeoutError(timeoutMs: number): ReloadError {
+    if (!this.#isRequested)
       return new ReloadError(`its master did not answer within ${timeoutMs} ms: ${this.#path}`, SEE_LOG);
-    const gone = `its master disconnected and did not come back within ${timeoutMs} ms (${systemErrorCode(this.#trouble)})`;
-    if (this.#trouble !== undefined)
+    const gone = `its master disconnected and did not come back within ${timeoutMs} ms (${systemErrorCode(this.#lastError)})`;
+    if (this.#lastError !== undefined)
       return new ReloadError(gone, `start it with absolute paths (-C, -f), ${SEE_LOG}`, 'HAProxy may have exited');
     return new ReloadTimeoutError(`it did not finish loading within ${timeoutMs} ms`, SEE_LOG);
   }
@@ -169,8 +169,8 @@ function refuseFailure(answer: Buffer): void {
   if (text === '' || /^Success=1\b/.test(text)) return;
   if (!/^Success=0\b/.test(text)) throw denied(text);
   const alerts = splitMessages(answer).filter(({ severity }) => severity === 'alert');
-  const said = shown(alerts.map((alert) => alert.text).join('; '));
-  throw new ReloadError(`it rejected the published configuration${said === '' ? '' : `: ${said}`}`, SEE_LOG);
+  const detail = shown(alerts.map((alert) => alert.text).join('; '));
+  throw new ReloadError(`it rejected the published configuration${detail === '' ? '' : `: ${detail}`}`, SEE_LOG);
 }
 
 function denied(text: string): ReloadError {
@@ -188,6 +188,6 @@ function notTheMaster(path: string): ReloadError {
   return new ReloadError(`${path} is not an HAProxy master socket`, fix);
 }
 
-function givenUp(): ReloadError {
+function canceledError(): ReloadError {
   return new ReloadError('the reload was canceled', 'reload it manually if needed', UNKNOWN_EFFECT);
 }

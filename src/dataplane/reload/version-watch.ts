@@ -5,7 +5,7 @@ import type { Logger } from 'pino';
  * verdicts may then differ. It warns once for each Pod and version.
  */
 export class VersionWatch {
-  readonly #told = new Set<string>();
+  readonly #logged = new Set<string>();
 
   constructor(
     /** The first line of the checker's `-v`, if available. */
@@ -19,8 +19,8 @@ export class VersionWatch {
     const served = branchOf(running);
     if (checker === undefined || served === undefined || checker === served) return;
     const difference = `${pod ?? ''} ${served}`;
-    if (this.#told.has(difference)) return;
-    this.#told.add(difference);
+    if (this.#logged.has(difference)) return;
+    this.#logged.add(difference);
     this.log.warn(
       {
         ...{ pod, checker, running: served },

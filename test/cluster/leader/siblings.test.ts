@@ -8,6 +8,7 @@ import { developmentCertificate } from '../../../src/server/development-certific
 import { freePorts } from '../../support/free-ports.js';
 import { makeScratch } from '../../support/scratch.js';
 import { FakeApiServer, list, refusal } from '../fake-api-server.js';
+import { until } from '../../support/until.js';
 import { type Answer, COLD, GRAPH, says, type SiblingServer, startSibling, startSilence } from './sibling-server.js';
 
 const NAME = 'rendergate.infra.svc';
@@ -72,10 +73,6 @@ function slices(...all: readonly (readonly Endpoint[])[]): void {
     })),
   }));
   fake.lists.splice(0, Infinity, list(1, items));
-}
-
-async function until(condition: () => Promise<boolean>): Promise<void> {
-  while (!(await condition())) await new Promise((resolve) => setTimeout(resolve, 20));
 }
 
 describe('what is asked', () => {

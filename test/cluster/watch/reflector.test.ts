@@ -5,6 +5,7 @@ import { KubeCluster } from '../../../src/cluster/watch/kube-cluster.js';
 import type { WatchedResource } from '../../../src/config/render-config.js';
 import type { ListedPart, ObjectChange } from '../../../src/render/protocol/objects.js';
 import { event, FakeApiServer, list, object, refusal, watch, watchEnding } from '../fake-api-server.js';
+import { until } from '../../support/until.js';
 
 const INGRESSES: WatchedResource = {
   alias: 'ingresses',
@@ -39,7 +40,7 @@ afterEach(async () => {
 
 async function follow(resource: Partial<WatchedResource> = {}, tuning = {}): Promise<void> {
   const client = new ApiClient({ kubeconfig: fake.kubeconfig });
-  cluster = new KubeCluster(client, [{ ...INGRESSES, ...resource }], { silenceMs: 300, absentMs: 1, ...tuning });
+  cluster = new KubeCluster(client, [{ ...INGRESSES, ...resource }], { silenceMs: 600_000, absentMs: 1, ...tuning });
   const put = (changes: readonly ObjectChange[]): void => {
     for (const { name, text } of changes) {
       if (text === undefined) held.delete(name);
@@ -55,10 +56,6 @@ async function follow(resource: Partial<WatchedResource> = {}, tuning = {}): Pro
     changed: put,
   });
   await synced;
-}
-
-async function until(condition: () => boolean): Promise<void> {
-  while (!condition()) await new Promise((resolve) => setTimeout(resolve, 10));
 }
 
 describe('a list', () => {
@@ -162,7 +159,7 @@ describe('a watch', () => {
       watch(),
       watch(event('MODIFIED', object('a', 7, { n: 7 }))),
     );
-    await follow({ labelSelector: 'edge', fieldSelector: 'type=x,metadata.name=a' });
+    await follow({ labelSelector: 'edge', fieldSelector: 'type=x,metadata.name=a' }, { silenceMs: 300 });
     await until(() => held.get('a') === 7);
     expect(fake.calls).toEqual(['list', 'watch 5', 'watch 6', 'watch 6']);
     expect(probes).toEqual(Array(2).fill('limit=1&fieldSelector=metadata.name=a'));
@@ -171,7 +168,7 @@ describe('a watch', () => {
 
   it('that stays open ends a failure without any event', async () => {
     fake.watches.push(refusal(500), watch());
-    await follow({}, { silenceMs: 600_000 });
+    await follow();
     await until(() => log.join('').includes('refused with 500'));
     await until(() => cluster.problems.length === 0);
     expect(fake.calls).toEqual(['list', 'watch 5', 'watch 5']);

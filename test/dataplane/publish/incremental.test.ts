@@ -29,7 +29,7 @@ const expectPublished = (): void => expect(filesIn(current())).toEqual(Object.fr
 
 beforeEach(() => {
   scratch = makeScratch();
-  publisher = createPublisher({ directory: scratch.path, durable: false });
+  publisher = createPublisher({ directory: scratch.path });
   texts = new Map(Array.from({ length: 80 }, (_, at) => [`certs/${at}.pem`, `key ${at}`]));
   texts.set('haproxy.cfg', 'global');
 });

@@ -13,6 +13,7 @@ import {
   readlinkSync,
   rmSync,
   statSync,
+  utimesSync,
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -117,13 +118,14 @@ describe('publish', () => {
   });
 
   it('keeps the newest releases and never removes the current one', async () => {
-    const first = createPublisher({ directory, keep: 2 });
-    for (const name of ['1', '2', '3']) await first.publish([file('a', name)], name);
-    expect(entries()).toEqual(['current', 'releases', 'releases/2', 'releases/3']);
-    const second = createPublisher({ directory, keep: 1 });
-    await second.publish([file('a', '4')], '3');
-    expect(entries()).toEqual(['current', 'releases', 'releases/3.2']);
-    expect(published('a')).toBe('4');
+    const first = createPublisher({ directory });
+    for (const name of ['1', '2', '3', '4']) await first.publish([file('a', name)], name);
+    expect(entries()).toEqual(['current', 'releases', 'releases/2', 'releases/3', 'releases/4']);
+    // The current release counts as the newest, whatever its time says.
+    for (const [at, name] of ['4', '2', '3'].entries()) utimesSync(join(directory, 'releases', name), at, at);
+    await createPublisher({ directory }).publish([file('a', '5')], '4');
+    expect(entries()).toEqual(['current', 'releases', 'releases/3', 'releases/4', 'releases/4.2']);
+    expect(published('a')).toBe('5');
   });
 
   it('does calls one after the other', async () => {
@@ -147,7 +149,7 @@ describe('publish', () => {
   });
 
   it('publishes no files at all when there are none', async () => {
-    await createPublisher({ directory, durable: false }).publish([], 'none');
+    await createPublisher({ directory }).publish([], 'none');
     expect(readdirSync(join(directory, 'current'))).toEqual([]);
   });
 });

@@ -31,7 +31,7 @@ async function writePublication(
   const path = join(scratch.path, name);
   const plan = current.plan(await publication.list());
   const spares = new SparePool(join(scratch.path, 'spare'), 1);
-  const { written } = await writeRelease(path, { publication, plan, current, spares, durable: false });
+  const { written } = await writeRelease(path, { publication, plan, current, spares });
   current.commit(path, plan, written);
   return current;
 }

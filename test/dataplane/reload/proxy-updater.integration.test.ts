@@ -30,7 +30,7 @@ import { until } from '../../support/until.js';
   beforeEach(async () => {
     [scratch, term, registry, lines] = [makeScratch(), new AbortController(), new Registry(), []];
     ports = await freePorts(3);
-    publisher = createPublisher({ directory: scratch.path, durable: false });
+    publisher = createPublisher({ directory: scratch.path });
   });
   afterEach(async () => {
     term.abort();
