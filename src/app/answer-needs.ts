@@ -5,11 +5,11 @@ import type { Answer, HttpNeed, Need, ObjectAnswer, ObjectNeed } from '../render
 
 export interface AnswerSources {
   readonly cluster: Pick<Cluster, 'read'>;
-  /** Undefined where templates can't ask any URL. */
+  /** Undefined if templates may not fetch URLs. */
   readonly inputs: Pick<HttpInputs, 'provide'> | undefined;
 }
 
-/** Answers what renders need, each kind from where it comes. Undefined when the signal aborts before all are there. */
+/** Reads the objects and URLs that a render is waiting for. Undefined if the signal aborts first. */
 export async function answerNeeds(
   needs: readonly Need[],
   { cluster, inputs }: AnswerSources,

@@ -23,8 +23,9 @@ export interface CheckerOptions {
 const PROBE_MS = 20_000;
 
 /**
- * The checker in a container of its own (docs/architecture.md#admission): what HAProxy could be made to do with a configuration, it does where there
- * is no token, no key of the webhook and nobody else's process. Command and limits come from the own configuration.
+ * Runs the checker in its own container (docs/architecture.md#admission), so that a configuration which exploits
+ * HAProxy finds no token, webhook key or other process. The command and the limits come from the checker's own
+ * configuration.
  */
 export async function checker(options: CheckerOptions): Promise<void> {
   if (options.probe) return probe(options.socket);
@@ -69,7 +70,7 @@ function checkSettings(path: string, log: Logger): CheckSettings {
   }
 }
 
-/** `closed` below deploy/no-network.pl: then not even this machine can be asked. */
+/** `closed` under deploy/no-network.pl, which blocks even loopback. */
 function networkState(): Promise<'open' | 'closed'> {
   return new Promise((resolve) => {
     const socket = connect({ host: '127.0.0.1', port: 9 });

@@ -15,7 +15,8 @@ import type { Metrics } from '../server/metrics.js';
 import { ownName } from '../util/own-namespace.js';
 
 /**
- * What the cluster is told of its objects: their status, as components patch it, and Events, theirs and ours. Each replica follows everything; the leader writes.
+ * Reports to the cluster: the status patches and Events of components, and rendergate's own Events. Every replica
+ * tracks them, and the leader writes them.
  */
 export class ClusterReports implements OutcomeSink {
   readonly #resources: ReadonlyMap<string, WatchedResource>;
@@ -26,7 +27,7 @@ export class ClusterReports implements OutcomeSink {
     config: RenderConfig,
     private readonly statuses: StatusWriter,
     private readonly events: EventWriter,
-    /** This Pod, which Events that are about no object of a tenant are about; undefined outside of one. */
+    /** This Pod, for Events that concern no watched object. Undefined outside a Pod. */
     private readonly self: Regarding | undefined,
   ) {
     this.#resources = new Map(config.watchedResources.map((resource) => [resource.alias, resource]));
@@ -38,18 +39,18 @@ export class ClusterReports implements OutcomeSink {
     void this.events.lead(term);
   }
 
-  /** Sees what the stores get to see, status included. */
-  before({ listed, changed }: ClusterSink): ClusterSink {
+  /** Wraps the sink: the status writer sees every change, and irrelevant status changes do not reach the stores. */
+  before(sink: ClusterSink): ClusterSink {
     return {
       listed: (part, changes) => {
         this.statuses.listed(part, changes);
         this.#statusChanges.listed(part, changes);
-        listed(part, changes);
+        sink.listed(part, changes);
       },
       changed: (changes) => {
         this.statuses.changed(changes);
         const relevant = this.#statusChanges.filter(changes);
-        if (relevant.length > 0) changed(relevant);
+        if (relevant.length > 0) sink.changed(relevant);
       },
     };
   }
@@ -63,13 +64,13 @@ export class ClusterReports implements OutcomeSink {
       ...came.map((entry) => this.#quarantined(entry)),
       ...left.map((entry) => this.#event(entry, 'Normal', 'LeftQuarantine', 'the object is no longer quarantined')),
     ];
-    // What a first render finds may stand since long before it.
+    // The Events of a first render may describe conditions that are much older.
     this.events.tell(events, isLeader && !effects.whole ? 'occurred' : 'stands');
   }
 
   refused(suspects: readonly ObjectRef[], problem: string): void {
     this.statuses.refused(suspects);
-    this.#ofSelf('OutputRefused', problem);
+    this.#warnOnPod('OutputRefused', problem);
   }
 
   deployed(pending = 0): void {
@@ -78,7 +79,7 @@ export class ClusterReports implements OutcomeSink {
 
   notDeployed(problem: string): void {
     this.statuses.notDeployed();
-    this.#ofSelf('NotDeployed', problem);
+    this.#warnOnPod('NotDeployed', problem);
   }
 
   notApplied(failed: readonly FailedSource[]): void {
@@ -93,7 +94,7 @@ export class ClusterReports implements OutcomeSink {
     );
   }
 
-  /** Another manager had fields that a status patch sets. */
+  /** Another field manager owned fields that a status patch sets. */
   conflict(ref: ObjectRef, uid: string, problem: string): void {
     const note = `another client changed its status, and rendergate restored it: ${problem}`;
     this.events.tell([this.#event({ ...ref, uid }, 'Warning', 'StatusConflict', note)], 'occurred');
@@ -109,7 +110,7 @@ export class ClusterReports implements OutcomeSink {
     // More people may read Events than Secrets, and a reason may quote what is wrong.
     const reason =
       this.#resources.get(entry.alias)?.kind === 'Secret' ? 'see the rendergate log for the cause' : entry.reason;
-    // The same words however often it happens: then it is one Event that counts.
+    // A constant text lets repetitions count up one Event.
     const effect = `quarantined; ${entry.effect ?? 'its last accepted revision is served, if there is one'}`;
     return this.#event(entry, 'Warning', 'Quarantined', `${effect}: ${reason}`);
   }
@@ -125,7 +126,7 @@ export class ClusterReports implements OutcomeSink {
     return { regarding, type, reason, note };
   }
 
-  #ofSelf(reason: string, note: string): void {
+  #warnOnPod(reason: string, note: string): void {
     if (this.self === undefined) return;
     this.events.tell([{ regarding: this.self, type: 'Warning', reason, note }], 'occurred');
   }
@@ -134,13 +135,13 @@ export class ClusterReports implements OutcomeSink {
 export interface ReportOptions {
   readonly config: RenderConfig;
   readonly client: ApiClient | undefined;
-  /** Of this installation. */
+  /** The namespace of this installation. */
   readonly namespace: string;
   readonly metrics: Pick<Metrics, 'recordClusterWrite'>;
   readonly log: Logger;
 }
 
-/** Undefined where there is no cluster to tell anything. */
+/** Undefined without a cluster. */
 export async function openReports(options: ReportOptions): Promise<ClusterReports | undefined> {
   const { config, client, namespace, metrics, log } = options;
   if (client === undefined) return undefined;

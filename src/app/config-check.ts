@@ -69,7 +69,7 @@ async function compare(
 
 function hasNewTemplates(config: RenderConfig, known: readonly RenderConfig[]): boolean {
   const texts = new Set(known.flatMap(templatesOf).map(({ text }) => text));
-  return templatesOf(config).some(({ text }) => !texts.has(text));
+  return templatesOf(config).some(({ text, inherited }) => inherited !== true && !texts.has(text));
 }
 
 /** Uses the lane of reviews, so that publishing does not wait. It has no `close`, because the checker is shared. */

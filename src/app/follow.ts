@@ -27,7 +27,7 @@ export interface FollowOptions extends ReloadFlags {
   readonly logLevel: string;
 }
 
-/** Beside a HAProxy: keeps its directory at the occurrence that the leader published. */
+/** Runs beside HAProxy and keeps its directory at the occurrence that the leader published. */
 export async function follow(options: FollowOptions): Promise<void> {
   openFolder('--output', options.output);
   const log = pino({ level: options.logLevel, base: null });

@@ -13,16 +13,16 @@ import { UsageError } from '../util/usage-error.js';
 import { ownName, ownNamespace } from '../util/own-namespace.js';
 import { reviewScope } from './review-scope.js';
 
-export interface DutyFlags {
+export interface LeaderFlags {
   readonly namespace?: string;
   readonly service?: string;
   /** One of several replicas: only the one that holds the Lease publishes and writes. */
   readonly leaderElect?: boolean;
-  /** Seconds; 15 where none is given. */
+  /** Seconds. Default: 15. */
   readonly leaseDuration?: number;
   /** The certificate is kept in this Secret, and its CA in the webhook's registration. */
   readonly tlsSecret?: string;
-  /** Seconds; 300 where none is given. */
+  /** Seconds. Default: 300. */
   readonly tlsPropagation?: number;
   /** The ValidatingWebhookConfiguration to arm and maintain. With `tlsSecret` it defaults to `rendergate`. */
   readonly webhookConfiguration?: string;
@@ -31,16 +31,16 @@ export interface DutyFlags {
 type TermListener = (term: AbortSignal) => void;
 
 /**
- * What a replica does in the cluster besides reviewing: it is elected, and while it leads it keeps the certificate and
- * the registration of the webhook (docs/architecture.md#reconcile). Without an election it leads from the start.
+ * Runs the election and the leader's tasks: maintaining the certificate and the webhook registration
+ * (docs/architecture.md#reconcile). Without an election the replica leads from the start.
  */
 export class LeaderTasks {
   #term: AbortSignal | undefined;
   readonly #listeners: TermListener[] = [];
   readonly #closing = new AbortController();
-  /** Takes each new pair into use; throws for one that can't be. */
+  /** Installs a new certificate. Throws if it is unusable. */
   onPair: (pair: CertificatePair) => void = () => undefined;
-  /** Another configuration is in use: what is sent for review follows it. */
+  /** Updates the webhook rules when a configuration is activated. */
   onConfig: (config: RenderConfig) => void = () => undefined;
   /** Whether this replica has finished its first render. */
   canReview: () => boolean = () => false;
@@ -61,13 +61,13 @@ export class LeaderTasks {
     return [{ name: 'leadership', check: () => ({ ok: true, note: leadershipNote(leadership) }) }];
   }
 
-  /** Told of the running term, and of each that follows. */
+  /** Calls the listener for the current term and each later one. */
   eachTerm(listener: TermListener): void {
     this.#listeners.push(listener);
     if (this.#term !== undefined && !this.#term.aborted) listener(this.#term);
   }
 
-  /** The first certificate: a leader may have to make it. */
+  /** The first certificate, which a leader may have to issue. */
   get ready(): Promise<CertificatePair> {
     if (this.certificate === undefined) throw new Error('there is no certificate without --tls-secret');
     return this.certificate.ready;
@@ -80,7 +80,7 @@ export class LeaderTasks {
     this.leadership.start((term) => this.#begin(term));
   }
 
-  /** Ends the term and gives the Lease back. */
+  /** Ends the term and releases the Lease. */
   async close(): Promise<void> {
     this.#closing.abort();
     await this.leadership?.close();
@@ -94,14 +94,14 @@ export class LeaderTasks {
 }
 
 /** The ValidatingWebhookConfiguration that this server maintains, if any. */
-export function registrationName({ webhookConfiguration, tlsSecret }: DutyFlags): string | undefined {
+export function registrationName({ webhookConfiguration, tlsSecret }: LeaderFlags): string | undefined {
   return webhookConfiguration ?? (tlsSecret === undefined ? undefined : NAME);
 }
 
-/** Without a configuration the registered rules stay until there is one. Throws UsageError where flags do not go together. */
+/** Without a configuration, the registered rules stay until there is one. Throws UsageError for conflicting flags. */
 export async function openLeaderTasks(
   config: RenderConfig | undefined,
-  flags: DutyFlags,
+  flags: LeaderFlags,
   client: ApiClient | undefined,
   log: Logger,
 ): Promise<LeaderTasks> {
@@ -126,7 +126,7 @@ export async function openLeaderTasks(
   return leaderTasks;
 }
 
-/** Whoever can't lead can judge all the same, so it is never a reason not to be Ready. */
+/** A replica that cannot lead can still review, so this never affects readiness. */
 function leadershipNote({ isLeader, holder, problem }: Leadership): string {
   const role = isLeader ? 'leader' : holder === undefined ? 'follower, no leader known' : `follower of ${holder}`;
   return problem === undefined ? role : `${role}; the Lease is unreachable: ${problem}`;
@@ -134,7 +134,7 @@ function leadershipNote({ isLeader, holder, problem }: Leadership): string {
 
 async function leadershipIn(
   namespace: string,
-  { leaseDuration }: DutyFlags,
+  { leaseDuration }: LeaderFlags,
   client: ApiClient,
   log: Logger,
 ): Promise<Leadership> {
@@ -166,7 +166,7 @@ async function keepRegistered(
 async function keepCertificate(
   leaderTasks: LeaderTasks,
   registration: WebhookRegistration,
-  { service, tlsSecret: secret, tlsPropagation }: DutyFlags & { readonly tlsSecret: string },
+  { service, tlsSecret: secret, tlsPropagation }: LeaderFlags & { readonly tlsSecret: string },
   target: RegistrationTarget,
 ): Promise<void> {
   if (service === undefined) throw new UsageError('--tls-secret needs --service: the certificate is for its name');

@@ -26,8 +26,9 @@ const REARM_BELOW = 0.8;
 const MIB = 1024 * 1024;
 
 /**
- * Warns once when the process comes near its container's memory. The heap limit of the render thread counts neither
- * ArrayBuffers nor one giant allocation (docs/architecture.md#threads), so only the process as a whole shows what the kernel will kill it for.
+ * Warns once when the process nears its container's memory limit. The render thread's heap limit covers neither
+ * ArrayBuffers nor one huge allocation (docs/architecture.md#threads), so only the size of the process predicts an OOM
+ * kill.
  */
 export function watchMemory(options: MemoryWatchOptions): { close(): void } {
   const { log, limit = containerMemory(), used = () => process.memoryUsage.rss(), everyMs = 5_000 } = options;

@@ -8,15 +8,15 @@ import type { LeaderTasks } from './leader-tasks.js';
 
 /** Accepted revisions of quarantined objects, kept so that cold, restarted and follower renders agree (docs/architecture.md#reconcile). */
 export interface QuarantineStore {
-  /** What was written last, by this process or one before. */
-  read(): StoredQuarantine | undefined;
-  /** `isLeader`: for whoever comes after this process too. */
-  write(stored: StoredQuarantine, isLeader: boolean): void;
+  /** The last value that this process or an earlier one wrote. */
+  readonly read: () => StoredQuarantine | undefined;
+  /** Only the leader's value is persisted for later processes. */
+  readonly write: (stored: StoredQuarantine, isLeader: boolean) => void;
 }
 
 /**
- * For a thread that succeeds a lost one: what its own configuration has put aside, since one on trial may put other objects
- * aside. What is shared is for who has nothing yet.
+ * Restores the quarantine when a lost render thread is replaced. The configuration's own value goes before the shared
+ * one, because a configuration on trial may quarantine other objects.
  */
 export function quarantineInMemory(shared?: QuarantineStore): QuarantineStore {
   let last: StoredQuarantine | undefined;
@@ -29,7 +29,7 @@ export function quarantineInMemory(shared?: QuarantineStore): QuarantineStore {
   };
 }
 
-/** Beside the output. */
+/** Persists the quarantine in the output directory. */
 export function quarantineBeside(output: string, log: Logger): QuarantineStore {
   const file = join(output, 'quarantine.json');
   let last: StoredQuarantine | undefined;
@@ -38,7 +38,7 @@ export function quarantineBeside(output: string, log: Logger): QuarantineStore {
     read: () => last ?? (readState(file, log) as StoredQuarantine | undefined),
     write: (stored, isLeader) => {
       last = stored;
-      // A follower leaves the file to the leader, whose output it may stand beside.
+      // A follower may share the output directory with the leader, which owns the file.
       if (!isLeader) return;
       const text = JSON.stringify(stored);
       if (text !== saved && writeState(file, stored, log)) saved = text;
@@ -46,7 +46,10 @@ export function quarantineBeside(output: string, log: Logger): QuarantineStore {
   };
 }
 
-/** In a Secret that all replicas read when they start, and the leader writes. Their output ends with their Pod. */
+/**
+ * Persists the quarantine in a Secret, because the output directory does not outlive a Pod. Every replica reads it at
+ * startup.
+ */
 export async function quarantineInCluster(
   namespace: string,
   client: ApiClient,

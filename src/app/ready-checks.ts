@@ -11,15 +11,17 @@ export interface ReadyParts {
   readonly coordinator: Pick<Coordinator, 'problem' | 'quarantined'>;
   readonly audit?: Pick<Audit, 'problem'> | undefined;
   readonly cluster: Pick<Cluster, 'problems'>;
-  /** Tells its problem where it runs behind a socket. */
+  /** Only a remote checker reports a problem. */
   readonly checker?: Pick<Checker, 'problem'>;
   /** Undefined where there is one replica. */
   readonly siblings?: Pick<Siblings, 'ask'> | undefined;
 }
 
-/** The entries of /readyz, each time of the parts that are in use then; undefined: of a replica without a configuration. */
+/**
+ * The entries of /readyz. `partsInUse` is called for each request, and returns undefined if no configuration is in use.
+ */
 export function readyChecks(partsInUse: () => ReadyParts | undefined): HealthCheck[] {
-  const parts = (): ReadyParts => partsInUse() ?? NOTHING;
+  const parts = (): ReadyParts => partsInUse() ?? NO_CONFIG;
   return [
     { name: 'sources', check: () => sources(parts()) },
     { name: 'render-graph', check: () => renderGraph(parts()), own: () => ownGraph(parts()) },
@@ -28,8 +30,8 @@ export function readyChecks(partsInUse: () => ReadyParts | undefined): HealthChe
   ];
 }
 
-/** Its own entry says why. */
-const NOTHING: ReadyParts = {
+/** Stands in while no configuration is in use. The entry `render-config` gives the reason. */
+const NO_CONFIG: ReadyParts = {
   host: {
     rooted: false,
     rendersCold: false,
@@ -40,7 +42,7 @@ const NOTHING: ReadyParts = {
   cluster: { problems: [] },
 };
 
-/** Healthy all the same: a deny with cause and fix is better than a Service without an address. */
+/** Stay ready: a denial with cause and fix is better than a Service without endpoints. */
 function noted(note: string | undefined): HealthResult {
   return note === undefined ? { ok: true } : { ok: true, note };
 }
@@ -50,9 +52,8 @@ function sources({ cluster: { problems } }: ReadyParts): HealthResult {
 }
 
 /**
- * Decision 0029, 4: fails while this replica has no published graph and a Ready sibling reports one, or none can be ruled
- * out. When no sibling can validate it is healthy with a note: then this replica denies with cause and fix, which is better
- * than a Service without an address. Only the cold ask.
+ * A cold replica is unready if a Ready sibling can validate, or if that is unknown (decision 0029, 4). If no sibling
+ * can, it stays ready with a note, so that callers get a denial with cause and fix. A warm replica asks no sibling.
  */
 async function renderGraph(parts: ReadyParts): Promise<HealthResult> {
   const { siblings } = parts;

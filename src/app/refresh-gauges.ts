@@ -3,7 +3,7 @@ import type { Runtime } from './runtime.js';
 
 const NONE = { done: 0, known: 0 };
 
-/** Samples the levels of what is in use; undefined: of a replica without a configuration. */
+/** Updates the gauges from the runtime in use. `runtime` is undefined if no configuration is in use. */
 export async function refreshGauges(
   runtime: Pick<Runtime, 'host' | 'admission'> | undefined,
   metrics: Metrics,

@@ -1,10 +1,10 @@
 import type { ReviewRecord } from '../admission/review-record.js';
 
-/** Reviews in a row are told of together: so late at most, and so many at once at most. */
+/** A batch is reported after this delay, or when it reaches this size. */
 const DELAY_MS = 10;
-const MOST_WAITING = 64;
+const MAX_BATCH = 64;
 
-/** Tells log and metrics of answered reviews when their answers are on their way: no review waits for the report of another. */
+/** Batches the logs and metrics of reviews and writes them after the answers, so that no review waits for them. */
 export class ReviewReports {
   #waiting: ReviewRecord[] = [];
   #timer: NodeJS.Timeout | undefined;
@@ -14,7 +14,7 @@ export class ReviewReports {
   add(record: ReviewRecord): void {
     const waiting = this.#waiting.push(record);
     if (waiting === 1) this.#timer = setTimeout(() => this.flush(), DELAY_MS);
-    else if (waiting === MOST_WAITING) setImmediate(() => this.flush());
+    else if (waiting === MAX_BATCH) setImmediate(() => this.flush());
   }
 
   flush(): void {

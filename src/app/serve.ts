@@ -17,7 +17,7 @@ import { openConfigEvents } from './accepted/config-events.js';
 import { loadWithSource, type SourcedConfig } from './accepted/config-source.js';
 import { configCheck } from './config-check.js';
 import { mountedConfig } from './mounted-config.js';
-import { type LeaderTasks, type DutyFlags, openLeaderTasks, registrationName } from './leader-tasks.js';
+import { type LeaderTasks, type LeaderFlags, openLeaderTasks, registrationName } from './leader-tasks.js';
 import type { Iteration } from './iterations/iteration.js';
 import type { Iterations } from './iterations/iterations.js';
 import { parseCheckedObject } from './load.js';
@@ -41,13 +41,13 @@ import { ReviewReports } from './review-reports.js';
 import type { Runtime } from './runtime.js';
 
 export interface ServeOptions
-  extends ClusterOptions, SiblingFlags, PublishFlags, DutyFlags, ClientFlags, ConfigFlags, CertificateFlags {
+  extends ClusterOptions, SiblingFlags, PublishFlags, LeaderFlags, ClientFlags, ConfigFlags, CertificateFlags {
   readonly output: string;
   readonly host?: string;
   readonly healthPort: number;
   readonly propagation: number;
   readonly logLevel: string;
-  /** Unix socket of `rendergate checker`, which checks instead of a child of this process. */
+  /** Unix socket of `rendergate checker`. Without it, checks run in child processes. */
   readonly checkerSocket?: string;
   /** Folder of the files that `spec.http.origins` names. */
   readonly credentials?: string;
@@ -70,11 +70,11 @@ export interface Service {
 export async function serve(options: ServeOptions): Promise<void> {
   const log = pino({ level: options.logLevel, base: null });
   const opened: Opened = { watches: [] };
-  // First of all: process 1 of a container ignores signals that it has no handler for.
+  // Install this first: process 1 of a container ignores signals that have no handler.
   installShutdown(
     {
       startDraining: () => opened.health?.drain.start(),
-      // Until it serves no Service sends it anything.
+      // No Service routes to this replica before it listens.
       get propagationMs() {
         return opened.server === undefined ? 0 : options.propagation * 1000;
       },
@@ -101,14 +101,14 @@ function loadOrError(path: string): SourcedConfig | ConfigError {
 export interface ServiceExtra {
   readonly onReview?: (record: ReviewRecord) => void;
   readonly checker?: Checker;
-  /** Told of each part as it opens, for whoever may have to close them before all are open. */
+  /** Collects each part as it opens, so that a shutdown during startup can close it. */
   readonly opened?: Opened;
 }
 
 /**
- * Starts everything, and follows the file that the configuration comes from, or without one the RenderConfig that the options
- * name. The plain port answers from the beginning and says what is waited for; HTTPS follows with the certificate, before the
- * first render has ended, so that reviews meet the gate and not a closed port. Leaves nothing open when it rejects.
+ * Starts the server. It follows the file of `config`, or without one the RenderConfig that the options name. The health
+ * port opens first and reports what startup is waiting for. HTTPS opens as soon as there is a certificate, so reviews
+ * wait for the first render instead of meeting a closed port. Leaves nothing open if it rejects.
  */
 export function startService(
   config: RenderConfig | undefined,
@@ -169,7 +169,7 @@ async function openService(
     extra.onReview?.(record);
     reports.add(record);
   };
-  // Read only when HAProxy was reloaded, which comes after.
+  // The callback first runs after a reload, when `iterations` exists.
   const versions = new VersionWatch(() => checkerVersion(iterations.current), log);
   const publishing = await openPublishing(options, client, log, {
     registry: metrics.registry,
@@ -179,7 +179,7 @@ async function openService(
   const shared = {
     output: options.output,
     credentials: options.credentials,
-    onFetch: metrics.recordFetch,
+    onFetch: metrics.recordFetch.bind(metrics),
     checkerSocket: options.checkerSocket,
     ...publishing,
     fallback: await openFallback(options, client, log),
@@ -190,7 +190,7 @@ async function openService(
       // All objects have passed through this thread.
       if (report.kind === 'cold') setImmediate(tuneHeap);
     },
-    onApply: metrics.recordApply,
+    onApply: metrics.recordApply.bind(metrics),
     ...(extra.checker === undefined ? {} : { checker: extra.checker }),
   };
   const events = await openConfigEvents(client, namespace, metrics, log);
@@ -204,10 +204,10 @@ async function openService(
   health.setReady(startChecks(iterations, leaderTasks));
   leaderTasks.eachTerm((term) => leadIn(term, iterations, metrics));
   metrics.setLevels({ isLeader: !leaderTasks.isElected });
-  // Before it listens: that takes a certificate, a certificate a leader, and a leader a configuration that can be followed.
+  // Start before listening: HTTPS needs a certificate, which needs a leader, which needs a configuration.
   iterations.start();
-  // Not before: whoever can't list the objects would keep the others from publishing.
-  void iterations.mayStand.then(() => leaderTasks.start(() => !iterations.isUsable));
+  // A replica that cannot list the objects must not win the election and keep the others from publishing.
+  void iterations.electable.then(() => leaderTasks.start(() => !iterations.isUsable));
   const tls = ownTls ?? { ...(await leaderTasks.ready), caFile: undefined };
   const router = new ReviewRouter({
     parse: parseCheckedObject,
@@ -243,10 +243,10 @@ async function openService(
   }));
   leaderTasks.canReview = () => iterations.current?.runtime.host.rooted === true;
   leaderTasks.onPair = (pair) => server.setTls(pair);
-  // One that came between.
+  // The certificate may have changed while the server started.
   if (leaderTasks.certificate?.pair !== undefined) server.setTls(leaderTasks.certificate.pair);
   const levels = setInterval(() => void refreshGauges(iterations.current?.runtime, metrics), LEVELS_EVERY_MS).unref();
-  // Each by itself: if one fails, those before it are known.
+  // Push one at a time, so that the earlier ones are closed if one throws.
   opened.watches.push({ close: () => clearInterval(levels) });
   opened.watches.push(watchMemory({ log }));
   opened.watches.push(watchClients(options, clients, server, log));
@@ -284,7 +284,7 @@ function leadIn(term: AbortSignal, iterations: Iterations, metrics: Metrics): vo
   iterations.lead(term);
 }
 
-/** Replicas share what is in quarantine; a server of its own keeps it beside its output. */
+/** Replicas share the quarantine. A single server keeps it beside its output. */
 async function sharedQuarantine(
   { leaderElect, namespace }: ServeOptions,
   client: ApiClient | undefined,

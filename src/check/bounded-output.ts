@@ -10,7 +10,7 @@ export class BoundedOutput {
     private readonly limit: number,
   ) {
     stream.on('data', (chunk: Buffer) => this.keep(chunk));
-    // A pipe that breaks tells nothing that the process's end does not tell; unhandled it would end ours.
+    // The exit status reports the failure. An unhandled pipe error would end this process.
     stream.on('error', () => undefined);
   }
 

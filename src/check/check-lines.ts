@@ -5,7 +5,7 @@ import { redactUsers } from '../util/userlist-passwords.js';
 /** What HAProxy appends to a certificate's name to find its companions: `x.pem.key` is about `x.pem`. */
 const COMPANION = /\.(?:key|ocsp|issuer|sctl|dh|rsa|ecdsa|dsa)$/;
 
-/** Linux's PATH_MAX. A longer word is no path, and looking for its ends would take the square of its length. */
+/** Linux's PATH_MAX. A longer word is not a path, and trying its suffixes would take quadratic time. */
 const LONGEST_PATH = 4096;
 
 const SECTION = new RegExp(`^\\s*(?:${[...SECTION_KEYWORDS].join('|')})(?:\\s|$)`);
@@ -17,7 +17,7 @@ export interface Section {
   readonly end: number;
 }
 
-/** The checked files, by name and by line. Lines are counted from 1; those of a sensitive file are never given out. */
+/** The checked files, by name and by line. Lines count from 1. Those of a sensitive file are never returned. */
 export class CheckLines {
   private readonly files = new Map<string, CheckFile>();
   private readonly split = new Map<string, readonly string[]>();

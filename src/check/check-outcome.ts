@@ -10,9 +10,9 @@ import { haproxyInstallCommand } from './haproxy-location.js';
 export const ABORTED: Trouble = { reason: 'aborted', message: 'the check was canceled' };
 
 /**
- * What the end of a run says about the files. Only exit code 0 is `passed`; every other one is `refused`, unless the
- * checker itself says that it never got at the files or ran out of memory. What it printed is read and filtered here, beside
- * whoever shows it: a checker is not trusted to do that.
+ * Turns the end of a run into an outcome. Exit code 0 is `passed`. Any other is `refused`, unless the checker says that
+ * it could not read the files or ran out of memory. Its output is filtered here, because a remote checker is not
+ * trusted to do that.
  */
 export function outcomeOf(
   end: CheckEnd,

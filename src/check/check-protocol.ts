@@ -74,7 +74,7 @@ function* bodyParts(header: Buffer, files: readonly CheckFile[]): Generator<Buff
   for (const { text } of files) yield Buffer.from(text, 'utf8');
 }
 
-/** The files of a body, as views of it. A string says what is wrong, without a word of the body. */
+/** The files as views of the body, or an error message that quotes none of it. */
 export function decodeFiles(body: Buffer, maxFiles: number): readonly FileToWrite[] | string {
   const end = body.indexOf(LINE_END);
   if (end < 0) return 'the body has no header line';
@@ -109,7 +109,9 @@ export function decodeHello(line: Buffer): Hello | undefined {
 
 const ERROR_CODE = /^[A-Z][A-Z0-9_]{1,30}$/;
 
-/** Ends as they are sent: words of a checker's own stay with it, since whoever took it over could say anything. */
+/**
+ * The ends of a run on the wire. They carry no free-text reason, because a compromised checker could write anything.
+ */
 const ends = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('exited'), code: z.int().min(0).max(255), output: z.string() }),
   z.strictObject({ kind: z.literal('signalled'), signal: z.string().regex(/^(?:SIG[A-Z0-9]{1,12}|unknown)$/) }),
@@ -155,7 +157,7 @@ export function decodeAnswer(body: Buffer): Answer | undefined {
   return { identity, end: { ...end, output: Buffer.from(end.output, 'base64') } };
 }
 
-/** Undefined, which no shape takes, for what is no JSON. */
+/** Returns undefined for invalid JSON, which no schema accepts. */
 function jsonOf(text: Buffer): unknown {
   try {
     return JSON.parse(text.toString('utf8'));

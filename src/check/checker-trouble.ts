@@ -1,7 +1,7 @@
 import type { CheckFile } from './checker.js';
 import { printableText, splitMessages } from './checker-messages.js';
 
-/** HAProxy did not get at the files: a fault of the command or of the directory, not of what is in the files. */
+/** HAProxy could not read the files. The command or the directory is at fault, not their content. */
 const NOT_READ = /^(?:Could not change to directory|Cannot open configuration file)/i;
 
 const OUT_OF_MEMORY = /out of memory|not enough memory|cannot allocate memory/i;

@@ -2,7 +2,7 @@ import type { CheckFinding } from '../render/protocol/finding.js';
 import type { PlannedCheck } from './scope-policy.js';
 import { MAX_TIMER_MS } from '../util/max-timer.js';
 
-/** The contract between whoever needs a rendered configuration checked and whoever runs the checker. */
+/** The interface between a checker and its callers. */
 
 export interface CheckFile {
   /** Path relative to the configuration's directory. */
@@ -18,7 +18,10 @@ export type CheckLane = 'reconcile' | 'admission' | 'audit' | 'retry';
 export const NO_TIMEOUT = MAX_TIMER_MS;
 
 export interface CheckRequest {
-  /** Asked once, when there is a place for the run: flat text is made only where it is needed (docs/architecture.md#rendering). */
+  /**
+   * Called once, when the run has a slot, so that the text is built only if it is needed
+   * (docs/architecture.md#rendering).
+   */
   readonly files: () => Promise<readonly CheckFile[]>;
   readonly lane: CheckLane;
   /** How much of the output the files are, and why. Default: all of it. */
@@ -32,7 +35,7 @@ export interface CheckRequest {
 export type CheckOutcome =
   | { readonly kind: 'passed'; readonly warnings: readonly CheckFinding[]; readonly durationMs: number }
   | { readonly kind: 'refused'; readonly findings: readonly CheckFinding[]; readonly durationMs: number }
-  /** The checker said nothing about the files: never a verdict, never remembered. */
+  /** The checker gave no verdict. This outcome is never cached. */
   | {
       readonly kind: 'unavailable';
       readonly reason: 'killed' | 'timeout' | 'missing' | 'aborted' | 'failed';
@@ -46,7 +49,7 @@ export interface Checker {
   check(request: CheckRequest): Promise<CheckOutcome>;
   /** Names command, version and limits: part of every verdict's key. */
   readonly identity: string;
-  /** Why there is no checker at the moment, where that is known without asking one. */
+  /** Why the checker is unavailable, if that is known without running it. */
   readonly problem?: string | undefined;
   probeVersion?(): Promise<string | undefined>;
 }

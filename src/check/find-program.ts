@@ -2,7 +2,7 @@ import { accessSync, constants, statSync, type Stats } from 'node:fs';
 import { delimiter, join, resolve } from 'node:path';
 import { haproxyCache } from './haproxy-location.js';
 
-/** What became of a search; `problem` completes "the checker cannot run: ". */
+/** The result of a search. `problem` completes "the checker cannot run: ". */
 export type FoundProgram =
   { readonly kind: 'found'; readonly path: string } | { readonly kind: 'missing'; readonly problem: string };
 
@@ -28,7 +28,7 @@ function searchPath(path: string | undefined): readonly string[] {
   return [...folders, ...SYSTEM_FOLDERS, join(haproxyCache(), 'bin')];
 }
 
-/** Size and time of a file, which tell it from what replaces it; undefined where it cannot be seen. */
+/** The size and time of a file, to detect its replacement. Undefined if it cannot be read. */
 export function stampOf(path: string): string | undefined {
   const file = seen(path);
   return file === undefined ? undefined : `${file.size} bytes of ${file.mtimeMs}`;

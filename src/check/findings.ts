@@ -8,19 +8,18 @@ import { placeMessage, type PlacedMessage } from './message-place.js';
 /** Findings kept of one run: far more than a person reads or a blame needs, and a bound on the work of filtering. */
 const MOST_FINDINGS = 200;
 
-/** HAProxy's closing lines, which say only that something was said before. */
+/** HAProxy's summary lines, which only refer to earlier messages. */
 const SUMMARY = /^(?:Error\(s\) found in configuration file|Fatal errors found in configuration)/;
 
 /** Paths in a message: quoted, or words of their own. */
 const PATH = /'([^']+)'|"([^"]+)"|<([^<>]+)>|([^\s'"<>]+)/g;
 
 /**
- * Marks behind a path. Looked for from their beginning only: with a search from each of them a long run of full stops
- * takes the square of its length.
+ * Punctuation after a path. It matches only from the first mark, or a long run of full stops would take quadratic time.
  */
 const MARKS_BEHIND = /(?<![.,;:)\]])[.,;:)\]]+$/;
 
-/** Ways of naming a file that tell its content may be in the message. */
+/** Phrases which mean that the message may quote the file's content. */
 const FILE_PHRASE = /\bfile(?:name)?\s*:?\s+['"<]([^'"<>]+)['">]/gi;
 
 /**

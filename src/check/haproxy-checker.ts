@@ -3,7 +3,7 @@ import { LocalRunner, type LocalRunnerOptions } from './local-runner.js';
 
 export type { HaproxyChecker } from './laned-checker.js';
 
-/** The checker as a child of this process. `log` is told of every run that gave no verdict. */
+/** Runs checks in child processes. `log` is called for each run without a verdict. */
 export function createHaproxyChecker(options: LocalRunnerOptions): HaproxyChecker {
   return new LanedChecker(new LocalRunner(options), options.settings, options.log ?? (() => undefined));
 }

@@ -14,10 +14,10 @@ export interface HaproxyChecker extends Checker {
   close(): Promise<void>;
 }
 
-/** Told of every run that gave no verdict: a constant message and its fields. */
+/** Called for each run without a verdict, with a constant message and its fields. */
 export type CheckerLog = (message: string, fields: object) => void;
 
-/** Gives runs their place in the lanes and turns their ends into outcomes. `check` rejects only if the files can't be had. */
+/** Schedules runs in the lanes and turns their ends into outcomes. `check` rejects only if `files` does. */
 export class LanedChecker implements HaproxyChecker {
   private readonly pools: CheckPools;
   private readonly closing = new AbortController();
@@ -44,7 +44,7 @@ export class LanedChecker implements HaproxyChecker {
   }
 
   check(request: CheckRequest): Promise<CheckOutcome> {
-    // The first check sets the question going and does not wait for the answer: until then the identity has no version.
+    // The first check starts the version probe without waiting for it. Until it ends, the identity has no version.
     void this.probeVersion();
     const work = this.judge(request);
     this.underWay.add(work);
@@ -61,11 +61,11 @@ export class LanedChecker implements HaproxyChecker {
   private async judge(request: CheckRequest): Promise<CheckOutcome> {
     const { hindrance } = this.runner;
     if (hindrance !== undefined) return this.told(hindrance, [], 0);
-    const { signal, lift } = firstOf(request.signal, this.closing.signal);
+    const abort = firstOf(request.signal, this.closing.signal);
     try {
-      return await this.judgeInTurn({ ...request, signal });
+      return await this.judgeInTurn({ ...request, signal: abort.signal });
     } finally {
-      lift();
+      abort.lift();
     }
   }
 

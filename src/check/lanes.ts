@@ -2,7 +2,7 @@ import type { CheckLane } from './checker.js';
 
 type SharedLane = Exclude<CheckLane, 'audit' | 'retry'>;
 
-/** Gives the place back; calling it again does nothing. */
+/** Releases the slot. Calling it again does nothing. */
 export type Release = () => void;
 
 interface Waiter {
@@ -11,14 +11,14 @@ interface Waiter {
 
 interface Lane {
   running: number;
-  /** First come, first served; a Set so that one who gives up leaves in constant time. */
+  /** First come, first served. A Set lets an aborted waiter leave in constant time. */
   readonly waiting: Set<Waiter>;
 }
 
 /**
- * Places for checker processes: at most `concurrency` are taken at once, and at most `concurrency - 1` (but one) by
- * one lane, so that a burst of reviews never keeps the reconcile loop from checking, nor the other way round. When a
- * place comes free, the lane that was not served last goes first.
+ * Slots for checker processes. At most `concurrency` are taken at once, and one lane takes at most `concurrency - 1`
+ * (at least one), so reviews and the reconcile loop cannot starve each other. A free slot goes to the lane that was not
+ * served last.
  */
 export class Lanes {
   private readonly lanes: Readonly<Record<SharedLane, Lane>> = {
@@ -32,7 +32,7 @@ export class Lanes {
     private readonly perLane = Math.max(1, concurrency - 1),
   ) {}
 
-  /** Waits for a place. Undefined when the signal ended the wait: nothing is held then. */
+  /** Waits for a slot. Undefined if the signal ends the wait. */
   enter(lane: SharedLane, signal: AbortSignal): Promise<Release | undefined> {
     if (signal.aborted) return Promise.resolve(undefined);
     return new Promise((resolve) => {

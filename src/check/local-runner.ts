@@ -20,7 +20,7 @@ export interface LocalRunnerOptions {
   readonly settings: CheckSettings;
   /** Where the private directories are made; the system's temporary folder by default. */
   readonly workDirectory?: string;
-  /** Told of what could not be cleaned up: a constant message and its fields. */
+  /** Called when a cleanup fails, with a constant message and its fields. */
   readonly log?: (message: string, fields: object) => void;
 }
 
@@ -30,7 +30,7 @@ const NOBODY: RunAs = { uid: 65534, gid: 65534 };
 /** `haproxy -v` takes a few milliseconds. */
 const VERSION_TIMEOUT_MS = 2_000;
 
-/** The question to one file of the program for its version. */
+/** The version probe of one build of the program. */
 interface VersionProbe {
   readonly stamp: string | undefined;
   readonly answer: Promise<string | undefined>;
@@ -55,7 +55,7 @@ export class LocalRunner implements CheckRunner {
   private readonly closing = new AbortController();
   private readonly groups = new Set<number>();
   private readonly directories = new Set<string>();
-  /** Nothing is made before this is over, or it could be taken for left over. */
+  /** Runs wait for this cleanup, or it could remove their directories. */
   private readonly swept: Promise<void>;
   private probe: VersionProbe | undefined;
 
@@ -161,7 +161,7 @@ export class LocalRunner implements CheckRunner {
     return end.kind === 'exited' && end.code === 0 ? firstLine(end.output) : undefined;
   }
 
-  /** Nothing asynchronous happens any more here: kill and remove, so that no process and no key stays behind. */
+  /** Runs at exit, so it is synchronous. It must leave no process and no key behind. */
   private readonly onExit = (): void => {
     for (const group of this.groups) killGroup(group);
     for (const directory of this.directories) rmSync(directory, { recursive: true, force: true });

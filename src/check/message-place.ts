@@ -65,7 +65,9 @@ function withoutEnd(text: string): string {
   return text.slice(0, end);
 }
 
-/** A value that imitates HAProxy's wording must not move the blame to somebody else's line: HAProxy's words stand in no line of ours. */
+/**
+ * A value that imitates HAProxy's wording must not blame another tenant's line. A genuine phrase is in no checked line.
+ */
 function isQuotation(phrase: string, place: Place, lines: CheckLines): boolean {
   const line = lines.line(place.file, place.line);
   return line !== undefined && bare(line).includes(bare(phrase));

@@ -33,8 +33,8 @@ export class UnsafeNameError extends Error {
 const PREFIX = 'rendergate-check-';
 
 /**
- * Removes what processes left behind that were killed: it may hold private keys. A process with our own number, met
- * before we have made any, was another one; in a container all have the same.
+ * Removes the directories of killed processes, which may hold private keys. One with this process's id that predates
+ * its first check is from an earlier process: ids repeat in a container.
  */
 export async function removeAbandoned(parent: string, isOurs: boolean): Promise<void> {
   const names = await readdir(parent).catch(() => []);

@@ -28,12 +28,12 @@ export interface RemoteCheckerOptions {
   readonly graceMs?: number;
 }
 
-/** For laying out the files, killing a run that takes too long, and the way there and back. */
+/** Time to write the files, kill a run that times out, and transfer the request and the answer. */
 const GRACE_MS = 5_000;
 
 /**
- * The checker in another process, behind a Unix socket (docs/architecture.md#admission): lanes, verdicts and what may be shown of a message are
- * decided here as for a child. While it is away there are no verdicts; it is looked for until it is back.
+ * A checker behind a Unix socket (docs/architecture.md#admission). Lanes, verdicts and message filtering stay in this
+ * process. While the checker is disconnected there are no verdicts, and the client keeps reconnecting.
  */
 export function createRemoteChecker(options: RemoteCheckerOptions): HaproxyChecker {
   const watch = new RemoteWatch(options.socket, options.settings, options.log);
@@ -111,7 +111,7 @@ class RemoteRunner implements CheckRunner {
       const req = httpRequest(options, (res) => {
         readReply(res).then((reply) => {
           resolve(reply);
-          // A refusal comes before the body is through.
+          // The checker may refuse the request before the body is sent.
           req.destroy();
         }, reject);
       });
@@ -131,7 +131,7 @@ class RemoteRunner implements CheckRunner {
   private endOf({ end }: Answer): CheckEnd {
     if (end.kind === 'missing') return none('missing', NO_PROGRAM);
     if (end.kind === 'failed') return none('failed', NOT_RUN);
-    // Ended by the checker itself, which is going down: we have not given up.
+    // The checker aborted the run because it is shutting down. The caller did not.
     if (end.kind === 'aborted') return none('missing', away(this.options.socket, 'it is shutting down'));
     return end;
   }

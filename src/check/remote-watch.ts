@@ -1,30 +1,32 @@
 import { type ClientRequest, type IncomingMessage, request as httpRequest } from 'node:http';
 import type { Logger } from 'pino';
 import type { CheckSettings } from '../config/render-config.js';
+import { Backoff } from '../util/backoff.js';
 import { decodeHello, type Hello, MOST_HELLO_BYTES } from './check-protocol.js';
 import { errorCode } from './run-program.js';
 
-/** Between two looks for a checker that is away, milliseconds: it is on this machine, and asking costs little. */
-const RETRY_MS = { first: 50, most: 1_000 };
+/** The checker is on this machine, so frequent attempts are cheap. */
+const RECONNECT = { firstMs: 50, maxMs: 1_000 };
 const HELLO_WITHIN_MS = 5_000;
 const LINE_END = 0x0a;
 
 /**
- * Keeps one connection open to the checker, so that its end is known at once: another one that comes up may be of another
- * version, and no verdict of the former may stand for it.
+ * Keeps a connection to the checker open, to notice a restart at once. The new checker may be another version, for
+ * which the cached verdicts do not hold.
  */
 export class RemoteWatch {
   #hello: Hello | undefined;
   /** Identity of the checker that is connected, as its newest answer gives it. */
   #identity: string | undefined;
-  #away = 0;
+  #disconnections = 0;
   #problem: string | undefined = 'not connected yet';
-  #retryMs = RETRY_MS.first;
+  readonly #backoff = new Backoff(RECONNECT);
   #timer: NodeJS.Timeout | undefined;
   #request: ClientRequest | undefined;
   #isClosed = false;
-  /** One for all who wait: every check asks. */
-  #asked: { readonly version: Promise<string | undefined>; tell(version: string | undefined): void } | undefined;
+  /** One promise for all callers, because every check asks for the version. */
+  #pendingVersion:
+    { readonly version: Promise<string | undefined>; resolve(version: string | undefined): void } | undefined;
 
   constructor(
     private readonly socket: string,
@@ -34,36 +36,36 @@ export class RemoteWatch {
     this.#connect();
   }
 
-  /** While it is away no verdict is found or kept under a name that comes again. */
+  /** Each disconnection has its own identity, so no cached verdict matches it. */
   get identity(): string {
-    return this.#identity ?? `away ${this.#away}`;
+    return this.#identity ?? `away ${this.#disconnections}`;
   }
 
   get problem(): string | undefined {
     return this.#problem;
   }
 
-  /** An answer tells the newest identity: a program can be replaced under a checker that goes on. */
+  /** Takes the identity from an answer, because the program can be replaced while the checker runs. */
   heard(identity: string): void {
     if (this.#hello !== undefined) this.#identity = `remote ${identity}`;
   }
 
-  /** Of the checker that is connected; waits for one. Undefined if it does not say, or after `close`. */
+  /** Waits for a connection. Undefined if the checker reports no version, or after `close`. */
   version(): Promise<string | undefined> {
     if (this.#hello !== undefined || this.#isClosed) return Promise.resolve(this.#hello?.version);
-    if (this.#asked === undefined) {
-      let tell: (version: string | undefined) => void = () => undefined;
-      const version = new Promise<string | undefined>((resolve) => (tell = resolve));
-      this.#asked = { version, tell };
+    if (this.#pendingVersion === undefined) {
+      let settle: (version: string | undefined) => void = () => undefined;
+      const version = new Promise<string | undefined>((resolve) => (settle = resolve));
+      this.#pendingVersion = { version, resolve: settle };
     }
-    return this.#asked.version;
+    return this.#pendingVersion.version;
   }
 
   close(): void {
     this.#isClosed = true;
     clearTimeout(this.#timer);
     this.#request?.destroy();
-    this.#tell(undefined);
+    this.#resolveVersion(undefined);
   }
 
   #connect(): void {
@@ -87,26 +89,26 @@ export class RemoteWatch {
       this.#lost(reason);
     });
     req.end();
-    // Nobody waits for the checker to be found before the process may end.
+    // The connection must not keep the process alive.
     req.on('socket', (socket) => socket.unref());
   }
 
   #connected(hello: Hello): void {
     this.#hello = hello;
     this.#problem = undefined;
-    this.#retryMs = RETRY_MS.first;
+    this.#backoff.reset();
     this.heard(hello.identity);
     this.log.info({ socket: this.socket, version: hello.version ?? 'unknown' }, 'checker connected');
     this.#compareSettings(hello);
-    this.#tell(hello.version);
+    this.#resolveVersion(hello.version);
   }
 
   #lost(reason: string): void {
     if (this.#isClosed) return;
-    const wasThere = this.#hello !== undefined || this.#away === 0;
+    const wasThere = this.#hello !== undefined || this.#disconnections === 0;
     this.#hello = undefined;
     this.#identity = undefined;
-    this.#away += 1;
+    this.#disconnections += 1;
     this.#problem = `the checker is unavailable (${reason}): nothing is judged until it is back`;
     if (wasThere)
       this.log.warn(
@@ -118,11 +120,10 @@ export class RemoteWatch {
         },
         'checker unavailable',
       );
-    this.#timer = setTimeout(() => this.#connect(), this.#retryMs).unref();
-    this.#retryMs = Math.min(this.#retryMs * 2, RETRY_MS.most);
+    this.#timer = setTimeout(() => this.#connect(), this.#backoff.next()).unref();
   }
 
-  /** The checker runs what its own configuration says, never what somebody asks it to run. */
+  /** The checker uses its own settings, never those of a caller. */
   #compareSettings({ command, timeoutMs }: Hello): void {
     const same = JSON.stringify(command) === JSON.stringify(this.settings.command);
     if (same && timeoutMs === this.settings.timeoutMs) return;
@@ -135,14 +136,14 @@ export class RemoteWatch {
     );
   }
 
-  #tell(version: string | undefined): void {
-    this.#asked?.tell(version);
-    this.#asked = undefined;
+  #resolveVersion(version: string | undefined): void {
+    this.#pendingVersion?.resolve(version);
+    this.#pendingVersion = undefined;
   }
 }
 
-/** Told once, when the first line has come or cannot come any more. */
-function readHello(res: IncomingMessage, told: (hello: Hello | undefined) => void): void {
+/** Calls back once, when the first line is complete or too long. */
+function readHello(res: IncomingMessage, onHello: (hello: Hello | undefined) => void): void {
   let line: Buffer | undefined = Buffer.alloc(0);
   res.on('error', () => undefined);
   res.on('data', (chunk: Buffer) => {
@@ -153,6 +154,6 @@ function readHello(res: IncomingMessage, told: (hello: Hello | undefined) => voi
     if (end < 0 && line.length <= MOST_HELLO_BYTES) return;
     const hello = end < 0 || res.statusCode !== 200 ? undefined : decodeHello(line.subarray(0, end));
     line = undefined;
-    told(hello);
+    onHello(hello);
   });
 }

@@ -16,7 +16,7 @@ export interface ProgramRun {
   readonly signal: AbortSignal;
   /** Runs at low CPU priority. */
   readonly isBackground?: boolean;
-  /** Process groups under way, for whoever must kill them when this process ends. */
+  /** The running process groups, so that they can be killed at exit. */
   readonly groups: Set<number>;
 }
 
@@ -75,12 +75,12 @@ export function runProgram(run: ProgramRun): Promise<RunEnd> {
 
 /** Kills a process group; nothing happens when it is gone already. */
 export function killGroup(group: number | undefined): void {
-  // Never 0 or 1: these would mean our own group and everybody.
+  // Never 0 or 1, which would signal this process's group or every process.
   if (group === undefined || group <= 1) return;
   try {
     process.kill(-group, 'SIGKILL');
   } catch {
-    // No such group: everybody in it has ended.
+    // The group has already ended.
   }
 }
 
@@ -117,7 +117,7 @@ function supervise(run: ProgramRun, child: Child): Promise<RunEnd> {
     });
     child.once('error', (error) => resolve(startFailure(run, error)));
     child.once('exit', (code, signal) => {
-      // The pipes close only when the last process that holds them is gone: first the children.
+      // The pipes stay open while any process holds them, so kill the children first.
       killGroup(pid);
       void drained([stdout, stderr]).then(() =>
         resolve(stop.end() ?? exitOf(run, code, signal, stdout.bytes(), stderr.bytes())),
@@ -141,7 +141,7 @@ function exited(child: ChildProcess): Promise<void> {
 interface Stop {
   /** Why we ended the run, if we did. */
   end(): RunEnd | undefined;
-  disarm(): void;
+  readonly disarm: () => void;
 }
 
 /** Calls `kill` once: at the time limit or when the signal is aborted, whichever comes first. */

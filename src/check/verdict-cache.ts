@@ -5,8 +5,8 @@ import type { PlannedCheck } from './scope-policy.js';
 const MOST_VERDICTS = 256;
 
 /**
- * Verdicts by checker identity and content (docs/architecture.md#admission). Only what the checker said about the files is remembered: a killed,
- * late or missing checker has said nothing.
+ * Caches verdicts by checker identity and content (docs/architecture.md#admission). A run that was killed, timed out or
+ * did not start has no verdict.
  */
 export class VerdictCache {
   /** Least recently used first. */

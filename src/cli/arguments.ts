@@ -1,5 +1,5 @@
 import { InvalidArgumentError } from 'commander';
-import type { ObjectPlace } from '../app/startup/open-publishing.js';
+import type { NamespacedName } from '../app/startup/open-publishing.js';
 
 export function port(text: string): number {
   const value = Number(text);
@@ -41,8 +41,8 @@ export function objectName(text: string): string {
   return text;
 }
 
-/** An object of the own namespace by its name, or of another one. */
-export function objectPlace(text: string): ObjectPlace {
+/** `NAME` in rendergate's namespace, or `NAMESPACE/NAME`. */
+export function objectPlace(text: string): NamespacedName {
   const [name = '', namespace, ...more] = text.split('/').reverse();
   if (more.length > 0) throw new InvalidArgumentError('Expected NAME or NAMESPACE/NAME.');
   return { name: objectName(name), ...(namespace === undefined ? {} : { namespace: dnsLabel(namespace) }) };

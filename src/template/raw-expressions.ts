@@ -104,7 +104,7 @@ export function refuseReplacement(format: string): string | undefined {
  * and headers, and it would end the header that is written.
  */
 export function escapeValues(format: string): string {
-  return format.replace(/%(?:%|(?:\{([-+A-Z,]*)\})?)/g, (part, flags = '') => {
+  return format.replace(/%(?:%|(?:\{([-+A-Z,]*)\})?)/g, (part, flags: string = '') => {
     if (part === '%%' || flags.endsWith('+E')) return part;
     return `%{${flags}${flags === '' ? '' : ','}+E}`;
   });

@@ -5,7 +5,7 @@ import { configFileOf } from '../config/load-config.js';
 import { readOrThrow } from '../config/read-files.js';
 import { loadCommandConfig, requireChecked } from './command-config.js';
 
-interface ConfigOptions {
+export interface ConfigOptions {
   readonly config: string;
   readonly inline: boolean;
   readonly check: boolean;

@@ -1,7 +1,8 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from '@jest/globals';
 import { parseCheckedObject } from '../../src/app/load.js';
+import { loadConfig } from '../../src/config/load-config.js';
 import { SHIPPED_CONFIG } from '../support/project.js';
 import { makeScratch } from '../support/scratch.js';
 import { startServe } from '../support/server.js';
@@ -50,8 +51,8 @@ describe('a configuration that turns Gateway API off as a side effect', () => {
 
   it('is reported if it replaces haproxy.cfg, and not if it sets enabled itself', () => {
     const warnings = (spec: object): unknown => parseCheckedObject(document(spec)).warnings;
-    const template = readFileSync(join(SHIPPED_CONFIG, 'templates/haproxy.cfg.eta'), 'utf8');
-    const replaced = { outputs: { 'haproxy.cfg': { template } } };
+    const template = loadConfig(SHIPPED_CONFIG).outputs[0].content.template.text;
+    const replaced = { extends: 'shipped-0.2', outputs: { 'haproxy.cfg': { template } } };
     expect(warnings(replaced)).toEqual([expect.stringContaining('spec.outputs replaces haproxy.cfg')]);
     expect(warnings({ ...CLASH, watchedResources: { gateways: { enabled: false } } })).toBeUndefined();
     expect(warnings({})).toBeUndefined();

@@ -6,7 +6,7 @@ import { NAME } from '../../install/manifest.js';
 import { readState, writeState } from '../../reconcile/state-file.js';
 import { ownNamespace } from '../../util/own-namespace.js';
 import { messageOf } from '../../util/system-error.js';
-import type { DutyFlags, LeaderTasks } from '../leader-tasks.js';
+import type { LeaderFlags, LeaderTasks } from '../leader-tasks.js';
 import type { PublishFlags } from '../startup/open-publishing.js';
 import { CONFIG_SOURCE, type ConfigSource, parseConfigSource, type SourcedConfig } from './config-source.js';
 
@@ -47,7 +47,7 @@ export class AcceptedConfig {
 
 /** Replicas share a Secret, which the leader writes. A single server uses its output directory. */
 export async function openAcceptedConfig(
-  flags: DutyFlags & PublishFlags,
+  flags: LeaderFlags & PublishFlags,
   client: ApiClient | undefined,
   leaderTasks: Pick<LeaderTasks, 'eachTerm'>,
   log: Logger,

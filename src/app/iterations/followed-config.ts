@@ -9,9 +9,9 @@ import type { Iterations } from './iterations.js';
 import type { Cause } from './trial.js';
 
 export interface FollowOptions {
-  /** Opens an iteration that publishes only in terms which it is given. */
+  /** Opens an iteration, which publishes nothing before `lead`. */
   readonly open: (config: RenderConfig, generation: number) => Promise<Iteration>;
-  /** Told of each configuration that comes into use. */
+  /** Called when a configuration is activated. */
   readonly onInUse: (config: RenderConfig) => void;
   readonly accepted?: AcceptedConfig;
   /** Called once with the cause and effect of each rejection. */
@@ -28,26 +28,28 @@ export interface Problem {
 }
 
 /**
- * Follows a RenderConfig, wherever it comes from: each change is tried beside the iteration in use, and comes into its place
- * or is reported in log and /readyz, while the one in use stays.
+ * Follows a RenderConfig from any source. Each change is tried beside the iteration in use. If it fails, that iteration
+ * stays, and the log and /readyz report the problem.
  */
 export abstract class FollowedConfig implements Iterations {
   protected readonly swap: IterationSwap;
-  protected readonly said = new LogDeduplicator();
-  /** Why the newest configuration can't even be tried, whatever becomes of those before it. */
+  protected readonly logged = new LogDeduplicator();
+  /**
+   * Set if the newest configuration is invalid or missing. It takes precedence over the outcomes of older candidates.
+   */
   protected unusable: Problem | undefined;
   #problem: Problem | undefined;
-  protected stand: () => void = () => undefined;
-  readonly mayStand = new Promise<void>((resolve) => (this.stand = resolve));
+  protected markElectable: () => void = () => undefined;
+  readonly electable = new Promise<void>((resolve) => (this.markElectable = resolve));
 
   constructor(
-    /** What messages call it. */
+    /** The name of the configuration in messages. */
     protected readonly title: string,
     protected readonly options: FollowOptions,
-    /** Open already, for the first candidate. */
+    /** The iteration of the first candidate, if it is already open. */
     first?: Iteration,
   ) {
-    void first?.synced.then(() => this.stand());
+    void first?.synced.then(() => this.markElectable());
     this.swap = new IterationSwap({
       first,
       open: (candidate) => this.#open(candidate),
@@ -62,12 +64,12 @@ export abstract class FollowedConfig implements Iterations {
   }
 
   get whyNone(): string {
-    return `${this.title}: ${firstLine(this.standing?.message ?? 'its first render has not begun')}`;
+    return `${this.title}: ${firstLine(this.newestProblem?.message ?? 'its first render has not begun')}`;
   }
 
   /** Whether the newest configuration cannot be used. One that is still being tried is not rejected. */
   get isRejected(): boolean {
-    return this.standing !== undefined && isRejection(this.standing);
+    return this.newestProblem !== undefined && isRejection(this.newestProblem);
   }
 
   get isUsable(): boolean {
@@ -90,14 +92,14 @@ export abstract class FollowedConfig implements Iterations {
 
   async #open({ config, generation }: Candidate): Promise<Iteration> {
     const iteration = await this.options.open(config, generation);
-    void iteration.synced.then(() => this.stand());
+    void iteration.synced.then(() => this.markElectable());
     return iteration;
   }
 
-  /** Not ready only where there is nothing that reviews could be judged by, now or when its first render ends. */
+  /** Ready if a configuration can answer reviews now, or will after its first render. */
   #health(): HealthResult {
     const { generation } = this.swap;
-    const problem = this.standing;
+    const problem = this.newestProblem;
     if (
       generation === undefined &&
       (this.current === undefined || this.#problem?.kind === 'failing' || this.swap.triesFallback)
@@ -109,26 +111,26 @@ export abstract class FollowedConfig implements Iterations {
     return { ok: true, note: `${inUse}${which}: ${firstLine(problem.message)}` };
   }
 
-  /** The problem of the newest configuration stands, whatever becomes of the fallback. */
+  /** The outcome of the fallback does not replace the problem of the newest configuration. */
   #onFallback({ config }: Candidate, outcome: Outcome): void {
     const { log, onInUse } = this.options;
     if (outcome.kind === 'in-use') {
       onInUse(config);
       log.warn({ object: this.title }, 'the last accepted RenderConfig is in use');
       this.onFallbackInUse();
-    } else if (outcome.kind !== 'pending' && this.said.isNews('fallback', outcome.message))
+    } else if (outcome.kind !== 'pending' && this.logged.isNews('fallback', outcome.message))
       log.error({ problem: outcome.message }, 'the last accepted RenderConfig was not activated');
   }
 
   /** Reports the problem again, because its effect has changed. */
   protected onFallbackInUse(): void {
-    if (this.standing !== undefined && isRejection(this.standing)) this.tell(this.standing);
+    if (this.newestProblem !== undefined && isRejection(this.newestProblem)) this.logProblem(this.newestProblem);
   }
 
   protected onOutcome({ generation, config, source }: Candidate, outcome: Outcome): void {
     if (outcome.kind === 'in-use') {
       this.#problem = undefined;
-      this.said.over('problem');
+      this.logged.over('problem');
       if (source !== undefined) this.options.accepted?.save(source);
       this.options.onInUse(config);
       this.options.log.info({ object: this.title, generation }, 'the RenderConfig is in use');
@@ -138,19 +140,19 @@ export abstract class FollowedConfig implements Iterations {
   }
 
   /** Why the newest configuration is not in use; undefined when it is. */
-  protected get standing(): Problem | undefined {
+  protected get newestProblem(): Problem | undefined {
     return this.unusable ?? this.#problem;
   }
 
   protected report(problem: Problem): void {
     this.#problem = problem;
-    this.tell(problem);
+    this.logProblem(problem);
   }
 
-  /** Once, in the log. */
-  protected tell(problem: Problem): void {
+  /** Logs each problem once. */
+  protected logProblem(problem: Problem): void {
     const { generation, kind, message } = problem;
-    if (!this.said.isNews('problem', `${generation} ${message} ${this.swap.generation === FALLBACK}`)) return;
+    if (!this.logged.isNews('problem', `${generation} ${message} ${this.swap.generation === FALLBACK}`)) return;
     if (isRejection(problem)) this.options.onRejected?.(`${this.title} was not activated; ${this.effect}: ${message}`);
     const fix =
       kind === 'failing' ? 'resolve the reported problem, or correct the RenderConfig' : 'correct the RenderConfig';

@@ -11,16 +11,16 @@ import type { Candidate, Outcome } from './iteration-swap.js';
 import { loadWithSource, type SourcedConfig } from '../accepted/config-source.js';
 
 /**
- * Follows the file that the program was started with, and the template and module files that it names. Each content that can be used is
- * a generation, counted from the start; one that can't changes nothing.
+ * Follows the configuration file, its templates and its modules. Each valid version is a generation, counted from the
+ * start of the process. An invalid version leaves the configuration in use as it is.
  */
 export class FollowedFile extends FollowedConfig {
   #newest: Candidate | undefined;
-  /** Of the files when they were loaded last; undefined: they have to be loaded again. */
+  /** The stamps of the files at the last successful load. Undefined forces a reload. */
   #stamps: readonly string[] | undefined;
   #watch: FileWatch | undefined;
 
-  /** `path`: as `loadCheckedConfig` takes it; empty: there is no file to follow. Without `first` it is loaded again. */
+  /** An empty `path` means that there is no file to follow. Without `first`, `start` loads the file. */
   constructor(
     private readonly path: string,
     first: (SourcedConfig & { readonly iteration: Iteration }) | undefined,
@@ -41,10 +41,13 @@ export class FollowedFile extends FollowedConfig {
     await super.close();
   }
 
-  /** A first render that is held up by something else than its configuration goes on, and other entries of /readyz report it. */
+  /**
+   * A first render that is blocked by anything but its configuration continues. Other entries of /readyz report the
+   * cause.
+   */
   protected override onOutcome(candidate: Candidate, outcome: Outcome): void {
-    const isHeldUp = outcome.kind === 'failing' && outcome.cause !== 'config' && this.swap.generation === undefined;
-    if (!isHeldUp) super.onOutcome(candidate, outcome);
+    const isBlocked = outcome.kind === 'failing' && outcome.cause !== 'config' && this.swap.generation === undefined;
+    if (!isBlocked) super.onOutcome(candidate, outcome);
   }
 
   /** Another configuration may name other files. */
@@ -54,7 +57,7 @@ export class FollowedFile extends FollowedConfig {
     this.#watch = rereadFiles({ files, reread: () => this.#reread(), log: this.options.log });
   }
 
-  /** To load them takes as long as some reviews, so it is done for a change only, or while there is something to mend. */
+  /** Loading takes as long as several reviews, so it happens only after a change or while the files are invalid. */
   #reread(): void {
     const stamps = watchedPaths(configFileOf(this.path), this.#newest?.config).map(stampOf);
     if (isDeepStrictEqual(stamps, this.#stamps)) return;
@@ -65,10 +68,10 @@ export class FollowedFile extends FollowedConfig {
     } catch (error) {
       const message = messageOf(error);
       this.unusable = { generation: this.#nextGeneration, kind: 'invalid', message };
-      // No file says any more what is being tried. A first configuration has nothing in its place.
+      // The candidate no longer matches the files. A first candidate stays, because nothing else is in use.
       if (this.swap.generation !== undefined) this.swap.withdraw();
       this.swap.fallBack();
-      this.tell(this.unusable);
+      this.logProblem(this.unusable);
     }
   }
 
@@ -77,11 +80,11 @@ export class FollowedFile extends FollowedConfig {
   }
 
   #onConfig({ config, source }: SourcedConfig): void {
-    const isMended = this.unusable !== undefined;
-    if (isMended) this.said.over('problem');
+    const isFixed = this.unusable !== undefined;
+    if (isFixed) this.logged.over('problem');
     this.unusable = undefined;
     if (this.#newest !== undefined && isDeepStrictEqual(config, this.#newest.config)) {
-      if (isMended && this.swap.generation !== undefined) this.swap.offer(this.#newest);
+      if (isFixed && this.swap.generation !== undefined) this.swap.offer(this.#newest);
       return;
     }
     this.#newest = { config, source, generation: this.#nextGeneration, wasRefused: false };
@@ -90,7 +93,7 @@ export class FollowedFile extends FollowedConfig {
   }
 }
 
-/** Changes with the file, and when another takes its place; empty where there is none. */
+/** Changes when the file is modified or replaced. Empty if it is missing. */
 function stampOf(file: string): string {
   try {
     const { ino, size, ctimeMs } = statSync(file);

@@ -21,11 +21,11 @@ export interface FollowedObjectOptions extends FollowOptions {
   readonly name: string;
 }
 
-/** Follows a RenderConfig object, whose status and Events tell what becomes of it, too. */
+/** Follows a RenderConfig object, and reports the outcome in its status and Events. */
 export class FollowedObject extends FollowedConfig {
   readonly #status: RenderConfigStatus;
   readonly #watch: Reflector;
-  /** uid and generation that were looked at last. */
+  /** The uid and generation that were processed last. */
   #seen = '';
 
   constructor(options: FollowedObjectOptions) {
@@ -64,7 +64,7 @@ export class FollowedObject extends FollowedConfig {
     const { uid, generation } = object.metadata;
     if (this.#seen === `${uid} ${generation}`) return;
     this.#seen = `${uid} ${generation}`;
-    this.said.over('missing');
+    this.logged.over('missing');
     try {
       const config = parseCheckedObject(object);
       this.unusable = undefined;
@@ -80,24 +80,24 @@ export class FollowedObject extends FollowedConfig {
     this.swap.withdraw();
     this.unusable = { generation: undefined, kind: 'missing', message: 'there is no such object; apply one' };
     this.swap.fallBack();
-    this.stand();
-    if (!this.said.isNews('missing', '')) return;
+    this.markElectable();
+    if (!this.logged.isNews('missing', '')) return;
     const { effect } = this;
     const fix = 'apply a RenderConfig with this name; `rendergate config --inline` builds one from files';
     this.options.log.warn({ object: this.title, effect, fix }, 'there is no RenderConfig');
   }
 
   #onInvalid(generation: number, message: string): void {
-    // A first configuration has nothing in its place.
+    // A first candidate stays, because nothing else is in use.
     if (this.swap.generation !== undefined) this.swap.withdraw();
     this.unusable = { generation, kind: 'invalid', message };
     this.swap.fallBack();
-    this.tell(this.unusable);
-    this.stand();
-    this.#tellInvalid(generation, message);
+    this.logProblem(this.unusable);
+    this.markElectable();
+    this.#writeInvalidStatus(generation, message);
   }
 
-  #tellInvalid(generation: number, message: string): void {
+  #writeInvalidStatus(generation: number, message: string): void {
     const conditions: readonly Condition[] = [
       { type: 'Accepted', status: 'False', reason: 'Invalid', message },
       { type: 'Programmed', status: 'False', reason: 'Invalid', message: this.effect },
@@ -105,22 +105,23 @@ export class FollowedObject extends FollowedConfig {
     this.#status.tell({ generation, conditions });
   }
 
-  /** The leader has something to tell then, whether its objects are listed or not. */
+  /** Only a leader can write the problem to the status, so join the election even if the objects are not listed. */
   protected override report(problem: Problem): void {
     super.report(problem);
-    this.stand();
+    this.markElectable();
   }
 
   protected override onFallbackInUse(): void {
     super.onFallbackInUse();
-    if (this.unusable?.generation !== undefined) this.#tellInvalid(this.unusable.generation, this.unusable.message);
+    if (this.unusable?.generation !== undefined)
+      this.#writeInvalidStatus(this.unusable.generation, this.unusable.message);
   }
 
   protected override onOutcome(candidate: Candidate, outcome: Outcome): void {
     super.onOutcome(candidate, outcome);
-    // The object tells of its newest generation: this one is older, but may have come into use meanwhile.
+    // The status describes the newest, invalid generation. This older one may have changed its effect.
     if (this.unusable?.generation !== undefined)
-      return this.#tellInvalid(this.unusable.generation, this.unusable.message);
+      return this.#writeInvalidStatus(this.unusable.generation, this.unusable.message);
     const { generation } = candidate;
     this.#status.tell({ generation, conditions: [VALID, this.#programmed(generation, outcome)] });
   }
@@ -134,7 +135,7 @@ export class FollowedObject extends FollowedConfig {
   }
 }
 
-/** The reason by which a later process knows that it was given up. */
+/** A later process reads this reason to learn that the generation was refused. */
 const REFUSED = 'Refused';
 const VALID: Condition = {
   type: 'Accepted',
@@ -147,7 +148,7 @@ function condition(status: Condition['status'], reason: string, message: string)
   return { type: 'Programmed', status, reason, message };
 }
 
-/** As the status tells, which outlives the process that wrote it. */
+/** Read from the status, which outlives the process that wrote it. */
 function wasRefused({ metadata, status }: RenderConfigObject): boolean {
   const programmed = status?.conditions?.find(({ type }) => type === 'Programmed');
   return programmed?.reason === REFUSED && programmed.observedGeneration === metadata.generation;

@@ -1,10 +1,11 @@
 import { isDeepStrictEqual } from 'node:util';
+import { Backoff } from '../../util/backoff.js';
 import { Notifier } from '../../util/notifier.js';
 import type { RenderConfig } from '../../config/render-config.js';
 import { withSuspectSettings } from '../../config/suspect-settings.js';
 import type { ConfigSource, SourcedConfig } from '../accepted/config-source.js';
 import type { Iteration } from './iteration.js';
-import { type Cause, type Hindrance, tryIteration } from './trial.js';
+import { type Cause, type Blocker, tryIteration } from './trial.js';
 import { MAX_TIMER_MS } from '../../util/max-timer.js';
 
 /** The generation of the last accepted configuration, which an earlier process has stored. */
@@ -12,31 +13,31 @@ export const FALLBACK = 0;
 
 export interface Candidate extends SourcedConfig {
   readonly generation: number;
-  /** This generation was refused before, perhaps by a process that is gone: then nothing may be put aside for it. */
+  /** It was refused before, perhaps by an earlier process. Its trial may then quarantine no object. */
   readonly wasRefused: boolean;
 }
 
 export type Outcome =
   | { readonly kind: 'in-use' }
-  /** `failing`: it is not given up. */
+  /** `failing`: the trial continues. */
   | { readonly kind: 'pending' | 'failing' | 'refused'; readonly message: string; readonly cause?: Cause };
 
 export interface SwapOptions {
-  /** Open already, for the first candidate. */
+  /** The iteration of the first candidate, if it is already open. */
   readonly first?: Iteration | undefined;
-  /** Opens an iteration that publishes only in terms which it is given. */
+  /** Opens an iteration, which publishes nothing before `lead`. */
   readonly open: (candidate: Candidate) => Promise<Iteration>;
   /** The last accepted configuration, unless it has this source. Never rejects. */
   readonly lastAccepted?: (except: ConfigSource | undefined) => Promise<SourcedConfig | undefined>;
-  /** Told of each step of the newest candidate. */
+  /** Called at each step of the newest candidate. */
   readonly onOutcome: (candidate: Candidate, outcome: Outcome) => void;
 }
 
-/** What was refused is tried again, since the objects may have changed meanwhile; each try costs a cold render. */
-const RETRY_MS = { first: 10_000, most: 600_000 } as const;
+/** A refused candidate is retried because the objects may have changed. Each retry costs a cold render. */
+const RETRY = { firstMs: 10_000, maxMs: 600_000 };
 
-/** For each attempt at start, the causes for which it ends so that the other configuration can be tried. */
-const GIVES_WAY = {
+/** The causes that abort each kind of attempt at startup, so that the other configuration can be tried. */
+const ABORT_CAUSES = {
   /** The newest configuration, while the fallback is untried. */
   newest: ['config', 'blocked', 'objects'],
   /** The same, if it has another `check.command`, which may be why there is no verdict. */
@@ -48,13 +49,14 @@ const GIVES_WAY = {
   only: [],
 } as const satisfies Record<string, readonly Cause[]>;
 
-type Attempt = keyof typeof GIVES_WAY;
+type Attempt = keyof typeof ABORT_CAUSES;
 
 /**
- * Keeps one iteration in use and brings the newest candidate into its place: rendered cold and checked beside it, then
- * swapped in at once. One candidate at a time, never while the iteration in use is cold itself (decision 0029, 2); a newer
- * one ends a trial under way, but for a first render that gets on. What is refused leaves nothing behind. If the first
- * candidate does not pass, the last accepted configuration comes into use, and the candidate is tried beside it as any change.
+ * Keeps one iteration in use and replaces it with the newest candidate, once that has passed a cold render and a check
+ * beside it. Only one candidate is on trial at a time, and none while the iteration in use is cold (decision 0029, 2).
+ * A newer candidate aborts the running trial, unless that is a first render which is making progress. A refused
+ * candidate leaves no state behind. If the first candidate does not pass, the last accepted configuration is activated,
+ * and the candidate is retried beside it like any change.
  */
 export class IterationSwap {
   #current: Iteration | undefined;
@@ -66,12 +68,12 @@ export class IterationSwap {
   #hasFallbackFailed = false;
   #term: AbortSignal | undefined;
   #trial = new AbortController();
-  /** On trial, or the last that was. */
+  /** The candidate of the running or the last trial. */
   #tried: Candidate | undefined;
-  /** There is nothing in its place, and nothing in its way: whatever comes may be worse, and would begin anew. */
-  #mustEnd = false;
-  #retryMs: number = RETRY_MS.first;
-  /** Not while there is a trial of `current`, or the one before it has not said its last word yet. */
+  /** The trial is a first render that is making progress. A newer candidate would start over and might be worse. */
+  #mustFinish = false;
+  readonly #backoff = new Backoff(RETRY);
+  /** False while `current` is on trial, and until its predecessor has stopped publishing. */
   #mayPublish = false;
   readonly #retiring = new Set<Promise<void>>();
   readonly #closing = new AbortController();
@@ -83,7 +85,9 @@ export class IterationSwap {
     this.#running = this.#run();
   }
 
-  /** Judges reviews: the iteration in use, or before there is one the first candidate, whose cold gate they wait at. */
+  /**
+   * The iteration that answers reviews. Until one is in use it is the first candidate, and reviews wait for its root.
+   */
   get current(): Iteration | undefined {
     return this.#current;
   }
@@ -100,11 +104,11 @@ export class IterationSwap {
   /** The newest configuration. */
   offer(candidate: Candidate): void {
     this.#wanted = candidate;
-    this.#retryMs = RETRY_MS.first;
-    this.#endUnwanted();
-    if (this.#mustEnd && candidate !== this.#tried)
+    this.#backoff.reset();
+    this.#abortIfSuperseded();
+    if (this.#mustFinish && candidate !== this.#tried)
       this.options.onOutcome(candidate, { kind: 'pending', message: 'waiting for the first render to finish' });
-    // Back to what is in use: there is nothing to render.
+    // The change was reverted, so there is nothing to render.
     if (this.#inUse !== undefined && isSame(this.#inUse.config, candidate.config)) {
       this.#inUse = candidate;
       this.options.onOutcome(candidate, { kind: 'in-use' });
@@ -112,10 +116,10 @@ export class IterationSwap {
     this.#changed.notify();
   }
 
-  /** Nothing newer is to come into use. */
+  /** Drops the newest candidate. */
   withdraw(): void {
-    this.#wanted = this.#mustEnd && this.#tried?.generation !== FALLBACK ? this.#tried : undefined;
-    this.#endUnwanted();
+    this.#wanted = this.#mustFinish && this.#tried?.generation !== FALLBACK ? this.#tried : undefined;
+    this.#abortIfSuperseded();
   }
 
   /** The newest configuration cannot even be tried. If nothing is in use, the last accepted one is started. */
@@ -124,12 +128,12 @@ export class IterationSwap {
     if (this.#inUse === undefined) this.#changed.notify();
   }
 
-  #endUnwanted(): void {
+  #abortIfSuperseded(): void {
     if (this.#tried?.generation === FALLBACK) return;
-    if (this.#tried !== this.#wanted && !this.#mustEnd) this.#trial.abort();
+    if (this.#tried !== this.#wanted && !this.#mustFinish) this.#trial.abort();
   }
 
-  /** The iteration in use publishes until the term ends, and so does each that follows it. */
+  /** The iteration in use and its successors publish until the term ends. */
   lead(term: AbortSignal): void {
     this.#term = term;
     this.#leadCurrent();
@@ -162,9 +166,9 @@ export class IterationSwap {
       if (fallback === undefined) return this.#pause(wanted, signal);
     }
     if (fallback !== undefined && (await this.#attempt(fallback, 'fallback'))) return;
-    const isNews = fallback !== undefined && !this.#hasFallbackFailed;
-    if (isNews) this.#hasFallbackFailed = true;
-    else if (wanted === this.#wanted) await this.#backOff(signal);
+    const isFirstFailure = fallback !== undefined && !this.#hasFallbackFailed;
+    if (isFirstFailure) this.#hasFallbackFailed = true;
+    else if (wanted === this.#wanted) await this.#changed.wait(this.#backoff.next(), signal);
   }
 
   #attemptBefore(fallback: Candidate | undefined, { config }: Candidate): Attempt {
@@ -181,12 +185,7 @@ export class IterationSwap {
   }
 
   async #pause(refused: Candidate, signal: AbortSignal): Promise<void> {
-    if (this.#refused === refused && this.#wanted === refused) await this.#backOff(signal);
-  }
-
-  async #backOff(signal: AbortSignal): Promise<void> {
-    await this.#changed.wait(this.#retryMs, signal);
-    this.#retryMs = Math.min(this.#retryMs * 2, RETRY_MS.most);
+    if (this.#refused === refused && this.#wanted === refused) await this.#changed.wait(this.#backoff.next(), signal);
   }
 
   /** Whether the candidate is in use now. Never rejects. */
@@ -195,12 +194,12 @@ export class IterationSwap {
     const { signal } = trial;
     if (this.#closing.signal.aborted) return false;
     const old = this.#inUse === undefined ? undefined : this.#current;
-    const isPatient = old === undefined && !candidate.wasRefused;
+    const keepsTrying = old === undefined && !candidate.wasRefused;
     const hasFallback = attempt === 'newest' || attempt === 'newChecker';
     this.#tried = candidate;
-    this.#mustEnd = isPatient;
+    this.#mustFinish = keepsTrying;
     if (old !== undefined) {
-      await coldRenderEnds(old, signal);
+      await waitForColdRender(old, signal);
       if (signal.aborted) return false;
       old.onThreadLost = old.runtime.host.rooted ? () => trial.abort() : () => undefined;
     }
@@ -210,24 +209,24 @@ export class IterationSwap {
     if (old === undefined) {
       this.#current = next;
       // With a fallback, it must not publish before it is known to serve the same objects.
-      this.#mayPublish = isPatient && !hasFallback;
+      this.#mayPublish = keepsTrying && !hasFallback;
       this.#leadCurrent();
     }
     const atStart = hasFallback ? next.runtime.restored : candidate.wasRefused ? [] : undefined;
     const end = await tryIteration(next, {
       // Read when the trial ends: the iteration in use may quarantine more meanwhile.
-      get mayBeAside() {
+      get alreadyQuarantined() {
         return old?.runtime.coordinator.quarantined ?? atStart;
       },
-      isPatient,
+      keepsTrying,
       signal,
-      tell: (problem) => {
-        if (problem !== undefined) return this.#hindered(candidate, problem, attempt);
-        this.#mustEnd = isPatient;
+      onBlocker: (problem) => {
+        if (problem !== undefined) return this.#onBlocked(candidate, problem, attempt);
+        this.#mustFinish = keepsTrying;
         this.options.onOutcome(candidate, { kind: 'pending', message: pending(old) });
       },
     });
-    this.#mustEnd = false;
+    this.#mustFinish = false;
     if (end.kind === 'passed') {
       await this.#swapIn(next, candidate, old);
       return true;
@@ -235,12 +234,12 @@ export class IterationSwap {
     if (this.#current === next) this.#current = undefined;
     await next.close();
     // A tenant may have stored these objects while no replica ran. The trial beside the fallback decides whose fault it is.
-    const isUndecided = hasFallback && isPatient;
+    const isUndecided = hasFallback && keepsTrying;
     if (end.kind === 'refused' && !isUndecided) this.#refuse(candidate, end.message);
     return false;
   }
 
-  /** The iteration that was opened before the swap began, if it is this candidate's. */
+  /** The iteration of `SwapOptions.first`, if it belongs to this candidate. */
   async #first({ config }: Candidate): Promise<Iteration | undefined> {
     const first = this.#current;
     if (first?.config === config) return first;
@@ -259,36 +258,36 @@ export class IterationSwap {
     }
   }
 
-  #hindered(candidate: Candidate, { cause, message }: Hindrance, attempt: Attempt): void {
+  #onBlocked(candidate: Candidate, { cause, message }: Blocker, attempt: Attempt): void {
     const trial = this.#trial;
     const text = cause === 'config' ? withSuspectSettings(message, candidate.config, undefined) : message;
     this.options.onOutcome(candidate, { kind: 'failing', message: text, cause });
-    this.#mustEnd = false;
-    this.#endUnwanted();
-    if (GIVES_WAY[attempt].some((one) => one === cause)) {
+    this.#mustFinish = false;
+    this.#abortIfSuperseded();
+    if (ABORT_CAUSES[attempt].some((one) => one === cause)) {
       if (cause === 'config' && attempt !== 'fallback') this.#refused = candidate;
       trial.abort();
     }
     // The fallback may have been unreadable at start.
-    if (attempt === 'only' && cause === 'config' && performance.now() - this.#fallbackReadAt > RETRY_MS.first)
+    if (attempt === 'only' && cause === 'config' && performance.now() - this.#fallbackReadAt > RETRY.firstMs)
       void this.#fallbackFor(candidate).then((found) => found && this.#inUse === undefined && trial.abort());
   }
 
   #refuse(candidate: Candidate, problem: string): void {
     const message = withSuspectSettings(problem, candidate.config, this.#inUse?.config);
     if (candidate.generation !== FALLBACK) this.#refused = candidate;
-    this.#mustEnd = false;
+    this.#mustFinish = false;
     this.options.onOutcome(candidate, { kind: 'refused', message });
   }
 
-  /** From here on reviews are the next one's; those under way end where they began. */
+  /** Sends new reviews to `next`. Reviews in progress finish in `old`. */
   async #swapIn(next: Iteration, candidate: Candidate, old: Iteration | undefined): Promise<void> {
     this.#current = next;
     this.#inUse = candidate;
     next.activate();
     this.options.onOutcome(candidate, { kind: 'in-use' });
     if (old !== undefined) {
-      // Both publish to the same place: the next one begins when the last word of the old one is said.
+      // Both publish to the same place, so `old` has to stop before `next` starts.
       this.#mayPublish = false;
       await old.stop();
       const retired = old.retire().finally(() => this.#retiring.delete(retired));
@@ -305,10 +304,10 @@ export class IterationSwap {
 }
 
 /**
- * The cold render of the iteration in use has precedence over that of a candidate (decision 0029, 2), unless it comes to
- * nothing: then the candidate may be what mends it, such as a larger heap.
+ * The cold render of the iteration in use goes before a candidate's (decision 0029, 2). Stop waiting if it fails,
+ * because the candidate may be the fix, such as a larger heap.
  */
-async function coldRenderEnds(iteration: Iteration, signal: AbortSignal): Promise<void> {
+async function waitForColdRender(iteration: Iteration, signal: AbortSignal): Promise<void> {
   const { host, coordinator } = iteration.runtime;
   if (host.rooted || coordinator.renderProblem !== undefined) return;
   const failed = new AbortController();

@@ -11,20 +11,20 @@ import { createRuntime, type Runtime, type RuntimeOptions } from '../runtime.js'
 
 export interface IterationOptions extends RuntimeOptions {
   readonly cluster: Cluster;
-  /** What the cluster is told of its objects; undefined where there is no cluster. */
+  /** Writes statuses and Events. Undefined without a cluster. */
   readonly reports?: ClusterReports | undefined;
 }
 
 /**
- * One configuration at work: the objects that it watches, its render thread, its reconcile loop and its reviews. Another
- * configuration is another iteration, so that the two can stand beside each other while one takes the other's place.
+ * One running configuration: its watches, render thread, reconcile loop and reviews. Each configuration has its own
+ * iteration, so a new one can be tried while the old one serves.
  */
 export class Iteration {
-  #under = 0;
+  #activeReviews = 0;
   #isSynced = false;
   readonly #stopping = new AbortController();
   #onIdle: () => void = () => undefined;
-  /** For whoever waits for its first render. */
+  /** Set by the code that waits for the first render. */
   onReport: (report: ReconcileReport) => void = () => undefined;
   onThreadLost: (reason: string, instance: string) => void = () => undefined;
 
@@ -41,26 +41,26 @@ export class Iteration {
     void synced.then(() => (this.#isSynced = true));
   }
 
-  /** The classes and Gateways that are ours; nothing is known of them while a watch is behind. */
+  /** The classes and Gateways of this controller. Empty while a watch is behind. */
   get ownNames(): OwnNames {
     return this.#isSynced && this.cluster.problems.length === 0 ? this.owners.names : {};
   }
 
-  /** Begins to follow the objects and starts the thread. Nothing is rendered before `start`, or published before `lead`. */
+  /** Starts the watches and the render thread. Nothing is rendered before `start`, or published before `lead`. */
   static async open(options: IterationOptions): Promise<Iteration> {
     const { config, cluster, log, reports } = options;
-    // Before the thread starts: it is fed with what the first batch brought.
+    // Changes that arrive before the runtime exists are replayed to it.
     const early: ((runtime: Runtime) => void)[] = [];
-    let take = (deliver: (runtime: Runtime) => void): void => void early.push(deliver);
+    let dispatch = (deliver: (runtime: Runtime) => void): void => void early.push(deliver);
     const owners = new Owners(config);
     const sink: ClusterSink = {
       listed: (part, changes) => {
         owners.listed(part, changes);
-        take(({ coordinator }) => coordinator.relist(part, changes));
+        dispatch(({ coordinator }) => coordinator.relist(part, changes));
       },
       changed: (changes) => {
         owners.changed(changes);
-        take(({ admission, coordinator }) => admission.shown(changes, coordinator.change(changes)));
+        dispatch(({ admission, coordinator }) => admission.shown(changes, coordinator.change(changes)));
       },
     };
     const { synced } = await cluster.watch(log, reports?.before(sink) ?? sink);
@@ -80,48 +80,48 @@ export class Iteration {
         onThreadLost: (reason, instance) => iteration.onThreadLost(reason, instance),
       }),
     );
-    take = (deliver) => deliver(runtime);
-    early.forEach(take);
+    dispatch = (deliver) => deliver(runtime);
+    early.forEach(dispatch);
     const iteration = new Iteration(config, cluster, runtime, synced, reports, owners, quarantine);
     return iteration;
   }
 
-  /** The first render follows when all objects are there. */
+  /** Starts the first render once all objects are listed. */
   start(): void {
     void this.synced.then(() => this.runtime.coordinator.start());
   }
 
-  /** Its configuration has come into use. */
+  /** Called when the trial has passed. */
   activate(): void {
     this.quarantine?.activate();
   }
 
-  /** Judges a review; it may outlive the iteration's time in use. */
+  /** A review may finish after the iteration was replaced. */
   async review(call: ReviewHttpCall, decoded?: DecodedReview): Promise<{ status: number; body: string }> {
-    this.#under++;
+    this.#activeReviews++;
     try {
       return await this.runtime.admission.handle(call, decoded);
     } finally {
-      this.#under--;
-      if (this.#under === 0) this.#onIdle();
+      this.#activeReviews--;
+      if (this.#activeReviews === 0) this.#onIdle();
     }
   }
 
-  /** Publishes and tells the cluster of it, until the term or its own time ends. */
+  /** Publishes and writes to the cluster until the term ends or the iteration stops. */
   lead(term: AbortSignal): void {
     this.reports?.lead(AbortSignal.any([term, this.#stopping.signal]));
     this.runtime.coordinator.lead(term);
   }
 
-  /** Publishes no more, and resolves when nothing of it is under way; reviews go on. */
+  /** Stops publishing and waits for the reconcile loop to end. Reviews continue. */
   async stop(): Promise<void> {
     this.#stopping.abort();
     await this.runtime.coordinator.close();
   }
 
-  /** Ends after its last review. None may begin any more. */
+  /** Closes after the reviews in progress. The caller must send no new ones. */
   async retire(): Promise<void> {
-    if (this.#under > 0) await new Promise<void>((resolve) => (this.#onIdle = resolve));
+    if (this.#activeReviews > 0) await new Promise<void>((resolve) => (this.#onIdle = resolve));
     await this.close();
   }
 

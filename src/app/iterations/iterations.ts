@@ -1,19 +1,19 @@
 import type { HealthCheck } from '../../server/contract.js';
 import type { Iteration } from './iteration.js';
 
-/** The iteration in use, whatever its configuration comes from. */
+/** Provides the iteration in use, for a configuration from a file or from an object. */
 export interface Iterations {
-  /** Judges reviews; undefined while there is none. */
+  /** The iteration that answers reviews, if any. */
   readonly current: Iteration | undefined;
   /** False while no configuration is in use and none is about to be. */
   readonly isUsable: boolean;
-  /** Why there is none. */
+  /** Why no configuration is in use. */
   readonly whyNone: string;
-  /** Resolves when this replica may stand for election: it has listed its objects, or has something to report. */
-  readonly mayStand: Promise<void>;
+  /** Resolves when this replica may join the election: it has listed its objects, or has a problem to report. */
+  readonly electable: Promise<void>;
   /** Entries of /readyz. */
   readonly checks: readonly HealthCheck[];
-  /** Begins to work, and to follow what the configuration comes from. */
+  /** Starts the first trial and watches the source of the configuration. */
   start(): void;
   /** The iteration in use publishes until the term ends. */
   lead(term: AbortSignal): void;

@@ -5,8 +5,8 @@ import { ownNamespace } from '../../util/own-namespace.js';
 import type { RuntimeOptions } from '../runtime.js';
 
 /**
- * Rendered resources go into the cluster where there is one and the configuration names kinds: with kinds and without an
- * output, what was made before is pruned. Without a cluster they are published as files.
+ * Rendered resources are applied if there is a cluster and the configuration names their kinds. Kinds without an output
+ * still need the applier, to prune earlier resources. Without a cluster, resources are published as files.
  */
 export async function resourceApplier(
   { apply }: RenderConfig,

@@ -4,19 +4,19 @@ import type { RunningServer } from '../../server/https-server.js';
 import { UsageError } from '../../util/usage-error.js';
 
 export interface ClientFlags {
-  /** File with the CAs of callers: /validate needs a client certificate then. */
+  /** File with the CAs of callers. If it is set, /validate requires a client certificate. */
   readonly clientCa?: string;
-  /** Common names of those who may call. */
+  /** The common names that may call. */
   readonly clientName?: readonly string[];
 }
 
-/** Throws UsageError where flags do not go together, CertificateError for a file that can't be used. */
+/** Throws UsageError for conflicting flags, and CertificateError for an unusable file. */
 export function clientCheck({ clientCa: file, clientName: names = [] }: ClientFlags): ClientCheck | undefined {
   if (file === undefined && names.length > 0) throw new UsageError('--client-name needs --client-ca');
   return file === undefined ? undefined : { ca: loadClientCa(file), names };
 }
 
-/** Keeps the CAs as the file has them. */
+/** Reloads the CAs when the file changes. */
 export function watchClients(
   { clientCa: file }: ClientFlags,
   check: ClientCheck | undefined,

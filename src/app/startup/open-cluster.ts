@@ -14,7 +14,7 @@ export interface ClusterOptions {
   readonly kube?: boolean;
   readonly kubeconfig?: string;
   readonly context?: string;
-  /** Our own; default: the Pod's, or `rendergate`. */
+  /** The namespace of this installation. Default: the Pod's, or `rendergate`. */
   readonly namespace?: string;
   /** Seconds. */
   readonly apiTimeout?: number;
@@ -28,7 +28,10 @@ export interface OpenedCluster {
   readonly client: ApiClient | undefined;
 }
 
-/** The directory of `--resources`, or with `--kube` the API server. Throws UsageError for a mixture or a bad kubeconfig. */
+/**
+ * Opens the directory of `--resources`, or the API server of `--kube`. Throws UsageError for both, or for a bad
+ * kubeconfig.
+ */
 export async function openCluster(options: ClusterOptions): Promise<OpenedCluster> {
   const { resources, kubeconfig, context } = options;
   const own = ownNamespace(options.namespace);
@@ -69,7 +72,7 @@ export async function apiClient({ kubeconfig, context, apiTimeout }: ClusterOpti
   try {
     return new ApiClient({ kubeconfig, context, answerMs: apiTimeout === undefined ? undefined : apiTimeout * 1000 });
   } catch (error) {
-    // Of a file that is no YAML, the lines after the first show what it holds.
+    // The later lines of a YAML error quote the file, which holds credentials.
     const [reason] = messageOf(error).split('\n');
     const from = kubeconfig === undefined ? '' : `--kubeconfig ${kubeconfig}: `;
     throw new UsageError(`cannot connect to a cluster: ${from}${reason}`);

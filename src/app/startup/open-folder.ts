@@ -2,7 +2,7 @@ import { accessSync, constants } from 'node:fs';
 import { makeFolder } from '../../util/make-folder.js';
 import { UsageError } from '../../util/usage-error.js';
 
-/** Makes the folder that an option names, if it is not there, before any work is done for it. Throws UsageError. */
+/** Creates the directory of an option and checks that it is writable. Throws UsageError. */
 export function openFolder(option: string, path: string): void {
   try {
     makeFolder(path);

@@ -17,9 +17,9 @@ import { resourceApplier } from './open-applier.js';
 import type { RuntimeOptions } from '../runtime.js';
 
 export interface ConfigFlags {
-  /** File or folder that the configuration was loaded from; empty where it was made. */
+  /** The file or directory of the configuration. Empty if it was built in memory. */
   readonly config: string;
-  /** Name of a RenderConfig in the own namespace, in the place of a file. */
+  /** The name of a RenderConfig in this namespace, to use instead of a file. */
   readonly renderConfig?: string;
   readonly namespace?: string;
 }
@@ -38,8 +38,8 @@ export interface IterationParts {
 }
 
 /**
- * Follows the file that the configuration was loaded from, or without one the RenderConfig that the flags name. Throws
- * UsageError where flags do not go together, and without a fallback why the file could not be loaded or started.
+ * Follows the file of `first`, or without one the RenderConfig that the flags name. Throws UsageError for conflicting
+ * flags. If the file cannot be loaded or started and there is no fallback, throws that error.
  */
 export async function openIterations(
   first: SourcedConfig | Error | undefined,
@@ -58,7 +58,7 @@ export async function openIterations(
       ...applier,
       log: ofLog,
       reports,
-      onCheck: metrics.recordCheckerRun,
+      onCheck: metrics.recordCheckerRun.bind(metrics),
     });
     onOpen(iteration);
     return iteration;
@@ -100,7 +100,7 @@ function monitored(followed: FollowedConfig, metrics: Metrics): Iterations {
   return followed;
 }
 
-/** The RenderConfig that this server follows; undefined: it has a file. */
+/** The RenderConfig object that this server follows. Undefined if it follows a file. */
 export function followedName({
   renderConfig,
   namespace,

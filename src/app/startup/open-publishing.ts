@@ -9,20 +9,20 @@ import type { RuntimeOptions } from '../runtime.js';
 export interface PublishFlags extends ReloadFlags {
   readonly namespace?: string;
   /** Accepted configurations are published to this Secret too. */
-  readonly publishSecret?: ObjectPlace;
-  /** Service over those who follow the Secret: they say whether their HAProxies run it, in the place of a reload from here. */
-  readonly followers?: ObjectPlace;
+  readonly publishSecret?: NamespacedName;
+  /** The Service of the Secret's followers. They reload their own HAProxy and report what it runs. */
+  readonly followers?: NamespacedName;
 }
 
-export interface ObjectPlace {
-  /** Our own where none is given. */
+export interface NamespacedName {
+  /** Default: the namespace of this installation. */
   readonly namespace?: string;
   readonly name: string;
 }
 
 /**
- * Where accepted configurations go besides the output directory, and who says that HAProxy runs them. Throws UsageError
- * where flags do not go together.
+ * Opens the publish targets other than the output directory, and the reloader that confirms what HAProxy runs. Throws
+ * UsageError for conflicting flags.
  */
 export async function openPublishing(
   flags: PublishFlags,

@@ -24,7 +24,7 @@ export interface ReloadFlags {
 
 export interface ReloadObservers {
   readonly registry: Registry;
-  /** Told which version of HAProxy serves; `pod` is undefined for a local one. */
+  /** Called with the version of the running HAProxy. `pod` is undefined for a local one. */
   readonly onRunning: (version: string, pod?: string) => void;
 }
 
@@ -35,7 +35,7 @@ const CUT_FIXES: Readonly<Record<CutConnections['cause'], string>> = {
   'hard-stop-after': 'raise hard-stop-after if connections have to last longer',
 };
 
-/** Undefined where neither flag is given: somebody else reloads. Throws UsageError for both, and for a command without words. */
+/** Undefined without `--reload-socket` and `--reload-command`. Throws UsageError for both, or for an empty command. */
 export function openReloader(
   flags: ReloadFlags,
   log: Logger,

@@ -6,14 +6,14 @@ import { ownNamespace } from '../../util/own-namespace.js';
 
 export interface SiblingFlags {
   readonly namespace?: string;
-  /** Service of the replicas; undefined: there is only this one, and nobody is asked. */
+  /** The Service of the replicas. Undefined for a single server. */
   readonly service?: string;
   readonly port: number;
 }
 
 /**
- * Whom this replica asks while it is cold (decision 0029, 4); undefined without `--service`. Throws UsageError where they
- * can't be found.
+ * The replicas that this one asks while it is cold (decision 0029, 4). Undefined without `--service`. Throws UsageError
+ * if the flags do not allow finding them.
  */
 export async function openSiblings(
   flags: SiblingFlags,
@@ -34,7 +34,7 @@ export async function openSiblings(
   });
 }
 
-/** What the certificate has to be valid for, so that the API server and the siblings take it. */
+/** The names that the API server and the siblings expect in the certificate. */
 export function serverNames({ service, namespace }: Pick<SiblingFlags, 'service' | 'namespace'>): readonly string[] {
   return service === undefined ? [] : [serverName(service, ownNamespace(namespace))];
 }

@@ -6,7 +6,7 @@ import type { LeaderTasks } from '../leader-tasks.js';
 import type { Iterations } from '../iterations/iterations.js';
 import type { ReviewReports } from '../review-reports.js';
 
-/** What is open of a service: more and more while it starts, which takes as long as there is no certificate. */
+/** The parts of a service that are open so far. Startup can wait indefinitely for a certificate. */
 export interface Opened {
   client?: ApiClient | undefined;
   leaderTasks?: LeaderTasks;
@@ -19,26 +19,26 @@ export interface Opened {
   readonly watches: { close(): void }[];
 }
 
-/** Ends all of it in order, however far the start has come. */
+/** Closes the parts in order, however far startup has come. */
 export async function closeOpened(opened: Opened): Promise<void> {
   const { watches, server, reports, siblings, leaderTasks, iterations, client, health } = opened;
   for (const watch of watches) watch.close();
   await server?.close();
   reports?.flush();
   siblings?.close();
-  // While the API server can still be called.
+  // These two still need the API client.
   await leaderTasks?.close();
   await iterations?.close();
   await client?.close();
   await health?.close();
 }
 
-/** Of /readyz before there is anything to tell. */
+/** The entries of /readyz until the configuration is opened. */
 export const STARTING: readonly HealthCheck[] = [
   { name: 'start', check: () => ({ ok: false, reason: 'the process has just started; nothing is served yet' }) },
 ];
 
-/** Entries of /readyz until HTTPS is served: what it waits for, and what may be in the way of that. */
+/** The entries of /readyz until HTTPS is served: the missing certificate and its possible causes. */
 export function startChecks(iterations: Iterations, leaderTasks: LeaderTasks): readonly HealthCheck[] {
   const problems = (): readonly string[] => iterations.current?.cluster.problems ?? [];
   const certificate = (): string => leaderTasks.certificate?.whyNone ?? 'it is being loaded';

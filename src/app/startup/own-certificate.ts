@@ -15,17 +15,17 @@ export interface CertificateFlags extends Pick<SiblingFlags, 'service' | 'namesp
   readonly tlsCa?: string;
 }
 
-/** A certificate that is not kept in the cluster: of files that somebody else renews, or one for development. */
+/** A certificate from files that something else renews, or a development certificate. */
 export interface OwnCertificate extends CertificatePair {
-  /** PEM of the CAs that siblings are verified by, as it is now; empty: the system's. */
+  /** The current PEM of the CAs that verify siblings. Empty means the system's. */
   readonly ca: string;
   /** Path of the CA to trust for the development certificate. */
   readonly caFile: string | undefined;
-  /** Keeps the server at what the files hold. */
+  /** Updates the server when the files change. */
   follow(server: Pick<RunningServer, 'setTls'>): { close(): void };
 }
 
-/** Throws UsageError where flags do not go together, CertificateError for files that can't be used. */
+/** Throws UsageError for conflicting flags, and CertificateError for unusable files. */
 export async function ownCertificate(flags: CertificateFlags, log: Logger): Promise<OwnCertificate> {
   const { tlsCert: certFile, tlsKey: keyFile, tlsCa: caFile, certs } = flags;
   if ((certFile === undefined) !== (keyFile === undefined))
@@ -65,7 +65,7 @@ function certificateOfFiles(
   };
 }
 
-/** It is served all the same: whoever calls by another name may accept it. */
+/** The certificate is served anyway, because a caller that uses another name may accept it. */
 function warn({ cert }: CertificatePair, file: string, names: readonly string[], log: Logger): void {
   const warnings = certificateWarnings(cert, names, new Date());
   if (warnings.length === 0) return;

@@ -1,4 +1,5 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
+import type { BenchOptions } from '../../tools/bench/bench.js';
 import { examples } from '../examples.js';
 import { withGateways, withInputs } from '../input-options.js';
 
@@ -41,7 +42,7 @@ export function addBenchCommand(root: Command): void {
     .option('--compare <file>', 'compare with a report that was saved with --output json')
     .addOption(new Option('--output <format>', 'output format').choices(['text', 'json']).default('text'))
     .addHelpText('after', EXAMPLES)
-    .action(async (options, command: Command) => {
+    .action(async (options: BenchOptions, command: Command) => {
       const isGeneratedOnly =
         (options.ingresses ?? options.routes) !== undefined && command.getOptionValueSource('resources') === 'default';
       await (

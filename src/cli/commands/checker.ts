@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import type { CheckerOptions } from '../../app/checker.js';
 import { examples } from '../examples.js';
 import { withConfig, withLogLevel } from '../options.js';
 
@@ -16,5 +17,5 @@ export function addCheckerCommand(root: Command): void {
     .requiredOption('--socket <path>', 'Unix socket to listen on; its owner and group can connect')
     .option('--probe', 'exit with code 0 if a checker responds on the socket (for container probes)', false)
     .addHelpText('after', EXAMPLES)
-    .action(async (options) => (await import('../../app/checker.js')).checker(options));
+    .action(async (options: CheckerOptions) => (await import('../../app/checker.js')).checker(options));
 }

@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import type { ConfigOptions } from '../../tools/config.js';
 import { examples } from '../examples.js';
 import { withConfig } from '../options.js';
 
@@ -14,5 +15,5 @@ export function addConfigCommand(root: Command): void {
     .option('--inline', 'embed the files that it references, so that it can be applied to a cluster', false)
     .option('--check', 'render it without objects and run the checker', false)
     .addHelpText('after', EXAMPLES)
-    .action(async (options) => (await import('../../tools/config.js')).printConfig(options));
+    .action(async (options: ConfigOptions) => (await import('../../tools/config.js')).printConfig(options));
 }

@@ -1,4 +1,5 @@
 import { type Command, Option } from 'commander';
+import type { ExplainOptions } from '../../tools/explain.js';
 import { examples } from '../examples.js';
 import { withGateways, withInputs } from '../input-options.js';
 
@@ -14,5 +15,7 @@ export function addExplainCommand(root: Command): void {
     .argument('<object>', 'ALIAS/NAMESPACE/NAME, such as ingresses/shop/web, or ALIAS/NAME')
     .addOption(new Option('--output <format>', 'output format').choices(['text', 'json']).default('text'))
     .addHelpText('after', EXAMPLES)
-    .action(async (object, options) => (await import('../../tools/explain.js')).explain(object, options));
+    .action(async (object: string, options: ExplainOptions) =>
+      (await import('../../tools/explain.js')).explain(object, options),
+    );
 }

@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import type { FollowOptions } from '../../app/follow.js';
 import { examples } from '../examples.js';
 import { withHealthPort, withKubeconfig, withLogLevel, withReload } from '../options.js';
 
@@ -29,7 +30,7 @@ export function addFollowCommand(root: Command): void {
     )
     .option('--kube', "connect with kubectl's kubeconfig or the Pod's service account (the default)")
     .addHelpText('after', EXAMPLES)
-    .action(async (options) => (await import('../../app/follow.js')).follow(options));
+    .action(async (options: FollowOptions) => (await import('../../app/follow.js')).follow(options));
   withKubeconfig(follow);
   withReload(follow);
   withHealthPort(follow);

@@ -1,4 +1,5 @@
 import { type Command, InvalidArgumentError } from 'commander';
+import type { ManifestsOptions } from '../../tools/manifests.js';
 import { examples } from '../examples.js';
 import { objectName } from '../arguments.js';
 import { withConfig } from '../options.js';
@@ -32,7 +33,7 @@ export function addManifestsCommand(root: Command): void {
     .option('--no-check', 'do not run the checker on the configuration that --values and --config describe')
     .option('--uninstall', 'print the objects to pass to `kubectl delete -f -`', false)
     .addHelpText('after', EXAMPLES)
-    .action(async (options) => (await import('../../tools/manifests.js')).printManifests(options));
+    .action(async (options: ManifestsOptions) => (await import('../../tools/manifests.js')).printManifests(options));
 }
 
 function replicas(text: string): number {

@@ -1,4 +1,5 @@
 import { type Command, Option } from 'commander';
+import type { MigrateOptions } from '../../tools/migrate/migrate.js';
 import { examples } from '../examples.js';
 import { withInputs } from '../input-options.js';
 import { withKubeconfig } from '../options.js';
@@ -19,7 +20,7 @@ export function addMigrateCommand(root: Command): void {
   withKubeconfig(command)
     .addOption(new Option('--output <format>', 'output format').choices(['text', 'json']).default('text'))
     .addHelpText('after', EXAMPLES)
-    .action(async (options) => (await import('../../tools/migrate/migrate.js')).migrate(options));
+    .action(async (options: MigrateOptions) => (await import('../../tools/migrate/migrate.js')).migrate(options));
   for (const option of command.options) {
     if (['resources', 'namespace'].includes(option.name())) option.conflicts(['kube', 'kubeconfig', 'context']);
   }

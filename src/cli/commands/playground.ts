@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import type { PlaygroundOptions } from '../../tools/playground/playground.js';
 import { port } from '../arguments.js';
 import { examples } from '../examples.js';
 import { repeatable, withGateways } from '../input-options.js';
@@ -17,5 +18,7 @@ export function addPlaygroundCommand(root: Command): void {
     .option('--ingress-class <name>', 'add this IngressClass to the objects as the default; repeatable', repeatable)
     .option('--port <port>', 'port on 127.0.0.1; 0 picks a free port', port, 0)
     .addHelpText('after', EXAMPLES)
-    .action(async (options) => (await import('../../tools/playground/playground.js')).playground(options));
+    .action(async (options: PlaygroundOptions) =>
+      (await import('../../tools/playground/playground.js')).playground(options),
+    );
 }

@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import type { RenderOptions } from '../../tools/render.js';
 import { examples } from '../examples.js';
 import { withGateways, withInputs } from '../input-options.js';
 
@@ -12,5 +13,5 @@ export function addRenderCommand(root: Command): void {
     )
     .requiredOption('-o, --output <dir>', 'directory to write to')
     .addHelpText('after', EXAMPLES)
-    .action(async (options) => (await import('../../tools/render.js')).render(options));
+    .action(async (options: RenderOptions) => (await import('../../tools/render.js')).render(options));
 }

@@ -1,4 +1,5 @@
 import { type Command, Option } from 'commander';
+import type { ReviewOptions } from '../../tools/review/review.js';
 import { examples } from '../examples.js';
 import { repeatable, withGateways, withInputs } from '../input-options.js';
 
@@ -31,5 +32,5 @@ export function addReviewCommand(root: Command): void {
         .default('text'),
     )
     .addHelpText('after', EXAMPLES)
-    .action(async (options) => (await import('../../tools/review/review.js')).review(options));
+    .action(async (options: ReviewOptions) => (await import('../../tools/review/review.js')).review(options));
 }

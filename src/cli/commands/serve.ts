@@ -1,4 +1,5 @@
 import { type Command, Option } from 'commander';
+import type { ServeOptions } from '../../app/serve.js';
 import { examples } from '../examples.js';
 import { dnsLabel, leaseSeconds, objectName, objectPlace, port, seconds } from '../arguments.js';
 import { withConfig, withCredentials, withHealthPort, withKubeconfig, withLogLevel, withReload } from '../options.js';
@@ -18,7 +19,7 @@ export function addServeCommand(root: Command): void {
     .summary('Run the admission webhook and controller')
     .description('Serve the admission webhook over HTTPS and publish each configuration that passes the check.')
     .addHelpText('after', EXAMPLES)
-    .action(async (options) => (await import('../../app/serve.js')).serve(options));
+    .action(async (options: ServeOptions) => (await import('../../app/serve.js')).serve(options));
 
   addConfigurationOptions(serve.optionsGroup('Configuration:'));
   addClusterOptions(serve.optionsGroup('Cluster:'));

@@ -1,4 +1,5 @@
 import { type Command, Option } from 'commander';
+import type { ValidateOptions } from '../../tools/validate/validate.js';
 import { examples } from '../examples.js';
 import { withConfig } from '../options.js';
 
@@ -19,5 +20,5 @@ export function addValidateCommand(root: Command): void {
     .option('--update', 'write snapshots instead of comparing them')
     .addOption(new Option('--output <format>', 'output format').choices(['text', 'json', 'junit']).default('text'))
     .addHelpText('after', EXAMPLES)
-    .action(async (options) => (await import('../../tools/validate/validate.js')).validate(options));
+    .action(async (options: ValidateOptions) => (await import('../../tools/validate/validate.js')).validate(options));
 }

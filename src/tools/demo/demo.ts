@@ -36,11 +36,15 @@ const EARLY = {
   says: 'a review during the first, cold render, with half a second to wait',
 } as const;
 
+export interface DemoOptions {
+  readonly keepServing: boolean;
+}
+
 /**
  * The main job as a user would see it: a real webhook on the demo cluster, real reviews over HTTPS, real verdicts. Works in
  * a temporary folder; leaves nothing behind.
  */
-export async function demo(options: { readonly keepServing: boolean }): Promise<void> {
+export async function demo(options: DemoOptions): Promise<void> {
   if (!ensureHaproxy(console.error)) {
     process.exitCode = 2;
     return;

@@ -24,7 +24,9 @@ export function exportTest(baseline: Baseline, review: Review | undefined, edite
 }
 
 function renderTest({ files }: Baseline): object {
-  const outputs = files.filter(({ sensitive }) => !sensitive).map(({ name, text }) => [name, { equals: text }]);
+  const outputs = files
+    .filter(({ sensitive }) => !sensitive)
+    .map(({ name, text }) => [name, { equals: text }] as const);
   return { name: 'renders the objects', assert: { checker: 'passes', outputs: Object.fromEntries(outputs) } };
 }
 
@@ -45,7 +47,9 @@ function changeTest(baseline: Baseline, { object, operation, judgement, rendered
     const contains = marked('+');
     const lacks = marked('-').filter((line) => !output.text.includes(line));
     const matchers = Object.entries({ contains, lacks }).filter(([, texts]) => texts.length > 0);
-    return output.status === 'removed' || matchers.length === 0 ? [] : [[output.name, Object.fromEntries(matchers)]];
+    return output.status === 'removed' || matchers.length === 0
+      ? []
+      : [[output.name, Object.fromEntries(matchers)] as const];
   });
   const assert = { verdict: 'allowed', warnings, ...(outputs.length > 0 && { outputs: Object.fromEntries(outputs) }) };
   return { name, change, assert };

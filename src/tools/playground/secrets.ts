@@ -18,7 +18,7 @@ const PEM_KEYS: ReadonlyMap<string, keyof IssuedCertificate> = new Map([
  */
 export function withGeneratedSecrets(objects: readonly Manifest[]): Promise<Manifest[]> {
   const others = objects.filter(({ kind }) => kind !== 'Secret');
-  return Promise.all(objects.map((object) => (object.kind === 'Secret' ? substitute(object, others) : object)));
+  return Promise.all(objects.map(async (object) => (object.kind === 'Secret' ? substitute(object, others) : object)));
 }
 
 async function substitute(secret: Manifest, others: readonly Manifest[]): Promise<Manifest> {

@@ -20,7 +20,7 @@ export function editableFiles(path: string, config: RenderConfig): Workspace['fi
   const sources = templatesOf(config)
     .filter(({ file }) => file !== '' && file !== name && basename(file) !== CONFIG_FILE)
     .sort((a, b) => Number(isModuleFile(a.file)) - Number(isModuleFile(b.file)) || a.file.localeCompare(b.file));
-  return Object.fromEntries([[name, readOrThrow(document)], ...sources.map(({ file, text }) => [file, text])]);
+  return Object.fromEntries([[name, readOrThrow(document)], ...sources.map(({ file, text }) => [file, text] as const)]);
 }
 
 /** Parses the page's files and opens no path that they name. Limits come from `trusted`. Throws ConfigError. */

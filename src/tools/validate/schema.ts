@@ -20,7 +20,7 @@ function nonEmpty<Schema extends z.ZodType<object>>(schema: Schema): Schema {
 }
 
 function oneOrMore(item: z.ZodString): z.ZodType<string[]> {
-  return z.preprocess((value) => (Array.isArray(value) ? value : [value]), nonEmpty(z.array(item)));
+  return z.preprocess((value): unknown => (Array.isArray(value) ? value : [value]), nonEmpty(z.array(item)));
 }
 
 const text = z.string().min(1, 'must not be empty');

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
 import type { Iteration } from '../../../src/app/iterations/iteration.js';
-import { type Hindrance, tryIteration } from '../../../src/app/iterations/trial.js';
+import { type Blocker, tryIteration } from '../../../src/app/iterations/trial.js';
 
 beforeEach(() => void jest.useFakeTimers());
 afterEach(() => void jest.useRealTimers());
@@ -9,7 +9,7 @@ interface Parts {
   readonly host: object;
   readonly progress: { stage: string; done: number; instance: string };
   readonly cluster: { problems: string[]; failures: string[] };
-  readonly told: (Hindrance | undefined)[];
+  readonly told: (Blocker | undefined)[];
   /** All objects are listed. */
   sync(): void;
 }
@@ -23,11 +23,11 @@ async function duringTrial(act: (parts: Parts) => Promise<void>): Promise<void> 
   const synced = new Promise<void>((resolve) => (sync = resolve));
   const config = { render: { timeoutMs: 1_000 } };
   const iteration = { runtime: { host }, cluster, synced, config, start: () => undefined };
-  const told: (Hindrance | undefined)[] = [];
+  const told: (Blocker | undefined)[] = [];
   const end = new AbortController();
   const trial = tryIteration(iteration as unknown as Iteration, {
-    ...{ mayBeAside: undefined, isPatient: true, signal: end.signal },
-    tell: (problem) => told.push(problem),
+    ...{ alreadyQuarantined: undefined, keepsTrying: true, signal: end.signal },
+    onBlocker: (problem) => told.push(problem),
   });
   await act({ host, progress, cluster, told, sync });
   end.abort();

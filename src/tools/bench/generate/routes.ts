@@ -9,8 +9,13 @@ export interface RouteOptions {
   readonly sharedHostname?: boolean;
 }
 
-export function gatewayClass(controllerName = 'rendergate.dev/haproxy'): Manifest {
-  return { apiVersion: API_VERSION, kind: 'GatewayClass', metadata: { name: 'haproxy' }, spec: { controllerName } };
+export function gatewayClass(): Manifest {
+  return {
+    apiVersion: API_VERSION,
+    kind: 'GatewayClass',
+    metadata: { name: 'haproxy' },
+    spec: { controllerName: 'rendergate.dev/haproxy' },
+  };
 }
 
 /** One HTTP listener that accepts routes from all namespaces. */
