@@ -9,7 +9,7 @@ import { withPem } from './certificates.js';
 export const CASES = join(PROJECT_ROOT, 'test/golden/cases');
 export const PREFIXES = { rendergate: 'rendergate.dev/', nginx: 'nginx.ingress.kubernetes.io/' };
 
-type Fields = Record<string, any>;
+type Fields = Record<string, ReturnType<typeof parse>>;
 
 export interface GoldenCase {
   readonly name: string;

@@ -26,7 +26,7 @@ for (const name of names) {
       failed.add(name);
     }
     if (refusals.length > 0) throw new Error(refusals.join('\n  '));
-  } catch (error: any) {
+  } catch (error) {
     console.error(`${name}: ${error.message}`, ...(error.failures ?? []));
     failed.add(name);
   }

@@ -92,7 +92,7 @@ function eventText({ type, reason, message, denial }: ObjectEvent): string {
 
 const DETAILS = ['field', 'reason', 'value', 'expected', 'fix', 'ownChangesOnly', 'updatesOnly', 'keepPrevious'];
 
-function details(fault: Record<string, any>, indent = '  '): string {
+function details(fault: object, indent = '  '): string {
   return DETAILS.map((key) => (fault[key] ? `${indent}${key}: ${fault[key]}\n` : '')).join('');
 }
 

@@ -38,9 +38,9 @@ export class GoldenRenderer {
     const manifests = parseManifests(objects.map((object) => JSON.stringify(object)).join('\n---\n'), `${name}.yaml`);
     if (manifests.problems.length > 0) throw new Error(JSON.stringify(manifests.problems));
     const rendered = await executor.render({
-      objects: new Map(manifests.objects.map((one) => [`${one.kind} ${one.namespace}/${one.name}`, one as any])),
+      objects: new Map(manifests.objects.map((one) => [`${one.kind} ${one.namespace}/${one.name}`, one])),
       http: new Map(),
-      extraContext: mergePatch(executor.config.extraContext, extraContext) as any,
+      extraContext: mergePatch(executor.config.extraContext, extraContext),
     });
     const { passed, faults } = await executor.check(rendered);
     const quarantined = [];
