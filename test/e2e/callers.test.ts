@@ -9,7 +9,7 @@ import { type ServeProcess, startServe } from '../support/server.js';
 import { findAssets, HOW_TO_GET } from './setup/assets.js';
 import { type ControlPlane, startControlPlane } from './setup/control-plane.js';
 import { ingress, shopObjects } from './shop.js';
-import { webhookOf } from './webhook.js';
+import { registerWebhook, webhookOf } from './webhook.js';
 
 const assets = findAssets();
 const canRun = assets !== undefined && findHaproxy() !== undefined;
@@ -72,7 +72,7 @@ const base64 = (text: string): string => Buffer.from(text).toString('base64');
     const output = join(scratch.path, 'out');
     server = await startServe({ config: SHIPPED_CONFIG, output, args: ['--kubeconfig', plane.kubeconfig, ...more] });
     await server.published();
-    plane.mustKubectl(['apply', '-f', '-'], JSON.stringify(webhookOf(server)));
+    registerWebhook(plane, webhookOf(server));
   }
 
   const dryRun = (name: string): { readonly code: number; readonly text: string } =>

@@ -13,7 +13,7 @@ import { findAssets, HOW_TO_GET } from './setup/assets.js';
 import { type ControlPlane, startControlPlane } from './setup/control-plane.js';
 import { until } from './defined-answer.js';
 import { ingress, shopObjects } from './shop.js';
-import { webhookOf } from './webhook.js';
+import { registerWebhook, webhookOf } from './webhook.js';
 
 const assets = findAssets();
 const canRun = assets !== undefined && findHaproxy() !== undefined;
@@ -43,7 +43,7 @@ if (!canRun)
     const args = ['--kubeconfig', plane.kubeconfig, '--api-timeout', '2'];
     server = await startServe({ config: SHIPPED_CONFIG, output, args });
     await server.published();
-    plane.mustKubectl(['apply', '-f', '-'], JSON.stringify(webhookOf(server)));
+    registerWebhook(plane, webhookOf(server));
   });
 
   afterEach(async () => {

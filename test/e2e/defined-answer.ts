@@ -4,7 +4,7 @@ import { clumsyWords } from '../cases/always.js';
 import { ingress } from './shop.js';
 import type { Reply, Shop } from './shop.js';
 
-export { until } from '../support/until.js';
+export { eventually, until } from '../support/until.js';
 
 /** A verdict of whatever kind, in words that mean something. */
 export function expectDefined(reply: Reply): void {

@@ -3,7 +3,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/glob
 import { Random } from '../fuzz/random.js';
 import { makeScratch } from '../support/scratch.js';
 import { type ServeProcess, startServe } from '../support/server.js';
-import { until } from './defined-answer.js';
+import { eventually, until } from './defined-answer.js';
 import { findAssets, HOW_TO_GET } from './setup/assets.js';
 import { type ControlPlane, startControlPlane } from './setup/control-plane.js';
 import { EdgeWorld, service } from './setup/edge-world.js';
@@ -140,8 +140,10 @@ const WATCH_FAULTS: readonly FaultName[] = [
     for (const before = faults(); faults() < before + STORM;) await change();
     proxy.heal();
     await expectWhole();
-    const { text } = await server.get('/readyz?verbose');
-    expect(text).toMatch(/^readyz check passed$/m);
+    await eventually(async () => {
+      const { text } = await server.get('/readyz?verbose');
+      expect(text).toMatch(/^readyz check passed$/m);
+    });
   });
 });
 

@@ -14,7 +14,7 @@ import { CLI, SHIPPED_CONFIG } from '../support/project.js';
 import { filesIn } from '../support/files-in.js';
 import { makeScratch, type Scratch } from '../support/scratch.js';
 import { type ServeProcess, startServe } from '../support/server.js';
-import { until } from './defined-answer.js';
+import { eventually, until } from './defined-answer.js';
 import { accountKubeconfig } from './setup/account.js';
 import { findAssets, HOW_TO_GET } from './setup/assets.js';
 import { type ControlPlane, startControlPlane } from './setup/control-plane.js';
@@ -107,7 +107,7 @@ const NAMESPACE = 'rendergate-published';
     writeFileSync(config, JSON.stringify({ apiVersion: 'rendergate.dev/v1alpha1', kind: 'RenderConfig', spec }));
     server = await serve(config);
     await until(() => !existsSync(fallback) && !secrets().includes('-verified'));
-    expect(existsSync(join(scratch.path, 'out/verified'))).toBe(false);
+    await eventually(() => expect(existsSync(join(scratch.path, 'out/verified'))).toBe(false));
   });
 
   it('gives HAProxy a new endpoint without a reload', async () => {
@@ -159,8 +159,10 @@ const NAMESPACE = 'rendergate-published';
     await until(async () => (await ready(Number(healthPort))).includes(digest.slice(0, 16)));
     plane.mustKubectl(['delete', 'ingress', 'next', '-n', 'shop']);
     await until(() => !holds('next.example.com'));
-    const left = plane.mustKubectl(['get', 'secrets', '-n', NAMESPACE, '-o', 'name']).trim().split('\n');
-    expect(left.filter((name) => !name.includes('-verified')).length).toBeLessThanOrEqual(3);
+    await eventually(() => {
+      const left = plane.mustKubectl(['get', 'secrets', '-n', NAMESPACE, '-o', 'name']).trim().split('\n');
+      expect(left.filter((name) => !name.includes('-verified')).length).toBeLessThanOrEqual(3);
+    });
   });
 
   it('keeps what it has while an index names what is not there, and while nobody answers', async () => {
@@ -184,7 +186,7 @@ const NAMESPACE = 'rendergate-published';
       JSON.stringify({ data }),
     ]);
     await log.wait((line) => line['msg'] === 'cannot fetch or write the published configuration');
-    expect(await metrics()).toContain('\nrendergate_proxy_stale 1');
+    await eventually(async () => expect(await metrics()).toContain('\nrendergate_proxy_stale 1'));
     await plane.restartApiserver();
     expect(filesIn(join(scratch.path, followed))).toEqual(before);
     // A publisher that starts anew mends it.

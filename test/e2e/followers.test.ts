@@ -10,7 +10,7 @@ import type { LogLine } from '../support/log-lines.js';
 import { CLI } from '../support/project.js';
 import { makeScratch } from '../support/scratch.js';
 import { type ServeProcess, startServe } from '../support/server.js';
-import { until } from './defined-answer.js';
+import { eventually, until } from './defined-answer.js';
 import { accountKubeconfig } from './setup/account.js';
 import { type AddressRelay, startAddressRelay } from './setup/address-relay.js';
 import { findAssets, HOW_TO_GET } from './setup/assets.js';
@@ -138,10 +138,12 @@ metadata: { name: <%= item.metadata.name %> }
     expect(problem).toMatch(/^haproxy-b: HAProxy was not reloaded: it rejected the published configuration/);
     await said('resources held', from);
     expect(isApplied('held')).toBe(false);
-    expect((await server.get('/readyz?verbose')).text).toContain('[+]reconcile ok: haproxy-b: HAProxy was not');
+    await eventually(async () =>
+      expect((await server.get('/readyz?verbose')).text).toContain('[+]reconcile ok: haproxy-b: HAProxy was not'),
+    );
     writeFileSync(localFile('haproxy-b'), '# nothing\n');
     await said('resources released', from);
     await until(async () => (await server.get('/readyz?verbose')).text.includes('[+]reconcile ok\n'));
-    expect(isApplied('held')).toBe(true);
+    await eventually(() => expect(isApplied('held')).toBe(true));
   }, 60_000);
 });

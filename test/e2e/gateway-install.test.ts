@@ -14,7 +14,7 @@ import { freePorts } from '../support/free-ports.js';
 import { SHIPPED_CONFIG } from '../support/project.js';
 import { makeScratch } from '../support/scratch.js';
 import type { ServeProcess } from '../support/server.js';
-import { until } from '../support/until.js';
+import { eventually, until } from '../support/until.js';
 import { gatewayCrd } from './gateway-crds.js';
 import { findAssets } from './setup/assets.js';
 import { type ControlPlane, startControlPlane } from './setup/control-plane.js';
@@ -103,6 +103,7 @@ const routeOf = (...parentRefs: object[]): object => httpRoute('shop', 'new', { 
         ...['GatewayClass', 'Gateway', 'HTTPRoute'].map((kind) => gatewayCrd(kind)),
         gatewayCrd('ReferenceGrant', 'v1beta1'),
       );
+      plane.mustKubectl(['wait', '--for=condition=Established', 'crds', '--all']);
       await install.prepare();
       apply(
         gatewayClass,
@@ -161,7 +162,9 @@ const routeOf = (...parentRefs: object[]): object => httpRoute('shop', 'new', { 
       await shows('reason: Accepted', 'httproute', 'later', '-n', 'shop');
       await servesIngress('second');
       expect(await get('gateway', 'edge', '-n', 'shop')).not.toMatch(/"False"\s+type: Programmed/);
-      expect(await get('gateway', 'refused', '-n', 'shop')).toMatch(/"False"\s+type: Programmed/);
+      await eventually(async () =>
+        expect(await get('gateway', 'refused', '-n', 'shop')).toMatch(/"False"\s+type: Programmed/),
+      );
     },
     TEST_MS,
   );

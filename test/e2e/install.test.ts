@@ -7,6 +7,7 @@ import { rendergate } from '../cli/run-cli.js';
 import { installed, watching } from '../install/installed.js';
 import { PROJECT_ROOT } from '../support/project.js';
 import { makeScratch } from '../support/scratch.js';
+import { eventually } from '../support/until.js';
 import { findAssets, HOW_TO_GET } from './setup/assets.js';
 import { type ControlPlane, startControlPlane } from './setup/control-plane.js';
 import { ingress } from './shop.js';
@@ -109,7 +110,7 @@ const VERSIONS = 'jsonpath={range .items[*]}{.kind} {.metadata.name} {.metadata.
     });
   });
 
-  it('reads no Secrets of others where the configuration watches none', () => {
+  it('reads no Secrets of others where the configuration watches none', async () => {
     const [role] = installed(watching({ resource: 'services' })).filter(({ kind }) => kind === 'ClusterRole');
     plane.mustKubectl(['apply', '-f', '-'], JSON.stringify(role));
     const can = (secret: string, namespace: string): string =>
@@ -117,7 +118,7 @@ const VERSIONS = 'jsonpath={range .items[*]}{.kind} {.metadata.name} {.metadata.
         ...['auth', 'can-i', 'get', `secrets/${secret}`, '-n', namespace],
         '--as=system:serviceaccount:rendergate:rendergate',
       ]).text;
-    expect(can('rendergate-tls', 'shop')).toBe('no\n');
+    await eventually(() => expect(can('rendergate-tls', 'shop')).toBe('no\n'));
     expect(can('rendergate-credentials', 'rendergate')).toBe('no\n');
     expect(can('rendergate-tls', 'rendergate')).toBe('yes\n');
     plane.mustKubectl(['apply', '-f', '-'], install);

@@ -9,11 +9,11 @@ import type { LogLine } from '../support/log-lines.js';
 import { SHIPPED_CONFIG } from '../support/project.js';
 import { makeScratch } from '../support/scratch.js';
 import { type ServeProcess, startServe } from '../support/server.js';
-import { until } from './defined-answer.js';
+import { eventually, until } from './defined-answer.js';
 import { findAssets, HOW_TO_GET } from './setup/assets.js';
 import { type ControlPlane, startControlPlane } from './setup/control-plane.js';
-import { badIngress, ingress, shopObjects } from './shop.js';
-import { printedWebhook } from './webhook.js';
+import { ingress, shopObjects } from './shop.js';
+import { awaitRegistrations, printedWebhook, registerWebhook } from './webhook.js';
 
 const assets = findAssets();
 const canRun = assets !== undefined && findHaproxy() !== undefined;
@@ -53,13 +53,11 @@ const SCREEN = { lines: 24, columns: 120 };
       output: join(scratch.path, 'out'),
       args: ['--kubeconfig', plane.kubeconfig, '--namespace', 'rendergate', ...args],
     });
-  /** In force when it returns: API servers take a registration a moment after it was written. */
-  function register(): void {
-    plane.mustKubectl(['apply', '-f', '-'], JSON.stringify(printedWebhook(server)));
-    const probe = JSON.stringify(badIngress('probe'));
-    while (plane.kubectl(['create', '--dry-run=server', '-f', '-'], probe).code === 0);
+  const register = (): void => registerWebhook(plane, printedWebhook(server));
+  function unregister(): void {
+    plane.mustKubectl(['delete', 'validatingwebhookconfiguration', 'rendergate']);
+    awaitRegistrations(plane);
   }
-  const unregister = (): string => plane.mustKubectl(['delete', 'validatingwebhookconfiguration', 'rendergate']);
 
   type Parts = Parameters<typeof ingress>[1];
   const good = (name: string, parts: Parts = {}): KubernetesObject =>
@@ -125,10 +123,12 @@ const SCREEN = { lines: 24, columns: 120 };
     ).toBe(0);
     expect(kubectl(['delete', 'ingress', 'short', '-n', 'shop']).code).toBe(0);
     await until(() => !isServed('short.example.com'));
-    expect(reviews('shop/short').map(({ operation, verdict }) => `${String(operation)} ${String(verdict)}`)).toEqual([
-      'CREATE allowed',
-      'DELETE allowed',
-    ]);
+    await eventually(() =>
+      expect(reviews('shop/short').map(({ operation, verdict }) => `${String(operation)} ${String(verdict)}`)).toEqual([
+        'CREATE allowed',
+        'DELETE allowed',
+      ]),
+    );
   });
 
   it('label: an update that changes nothing of the output needs no checker', async () => {

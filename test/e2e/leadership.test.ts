@@ -10,7 +10,7 @@ import type { LogLine } from '../support/log-lines.js';
 import { SHIPPED_CONFIG } from '../support/project.js';
 import { makeScratch, type Scratch } from '../support/scratch.js';
 import { type ServeProcess, startServe } from '../support/server.js';
-import { until } from './defined-answer.js';
+import { eventually, until } from './defined-answer.js';
 import { findAssets, HOW_TO_GET } from './setup/assets.js';
 import { type ControlPlane, startControlPlane } from './setup/control-plane.js';
 import { badIngress, ingress, readReply, reviewOf, shopObjects } from './shop.js';
@@ -110,13 +110,15 @@ const NAMESPACE = 'rendergate';
         await until(async () => (await readReply(await follower.post(reviewOf(badIngress('bad'))))).allowed === false);
         await follower.log.wait((line) => isReconcile(line) && line['executed'] !== 0 && line['cold'] === false);
         expect(existsSync(follower.current)).toBe(false);
-        expect((await follower.get('/readyz?verbose')).text).toMatch(
-          /\[\+\]leadership ok: follower of \w+_[0-9a-f]{8}\n/,
+        await eventually(async () =>
+          expect((await follower.get('/readyz?verbose')).text).toMatch(
+            /\[\+\]leadership ok: follower of \w+_[0-9a-f]{8}\n/,
+          ),
         );
         expect((await follower.get('/metrics')).text).toContain('\nrendergate_leader 0\n');
       }
       expect((await leader.get('/readyz/leadership')).text).toBe('ok: leader');
-      expect((await leader.get('/metrics')).text).toContain('\nrendergate_leader 1\n');
+      await eventually(async () => expect((await leader.get('/metrics')).text).toContain('\nrendergate_leader 1\n'));
       expect(publishers()).toEqual([leader]);
       const identity = leader.log.lines.find(({ msg }) => msg === 'leading')?.['identity'];
       expect(leaseOf('rendergate')).toMatchObject({

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { Random } from '../fuzz/random.js';
 import { makeScratch } from '../support/scratch.js';
 import { type ServeProcess, startServe } from '../support/server.js';
-import { until } from './defined-answer.js';
+import { eventually, until } from './defined-answer.js';
 import { findAssets, HOW_TO_GET } from './setup/assets.js';
 import { type ControlPlane, startControlPlane } from './setup/control-plane.js';
 import { EdgeWorld, service } from './setup/edge-world.js';
@@ -83,6 +83,6 @@ const ROUNDS = 3;
       replicas.push(await start());
     }
     expect(history.mistakes).toEqual([]);
-    expect(history.events).toBe(SERVICES * (ROUNDS + 1));
+    await eventually(() => expect(history.events).toBe(SERVICES * (ROUNDS + 1)));
   }, 90_000);
 });

@@ -12,7 +12,7 @@ import { type AddressRelay, startAddressRelay } from './setup/address-relay.js';
 import { findAssets, HOW_TO_GET } from './setup/assets.js';
 import { type ControlPlane, startControlPlane } from './setup/control-plane.js';
 import { badIngress, ingress, readReply, reviewOf, shopObjects } from './shop.js';
-import { webhookOf } from './webhook.js';
+import { registerWebhook, webhookOf } from './webhook.js';
 
 const assets = findAssets();
 const canRun = assets !== undefined && findHaproxy() !== undefined && process.platform === 'linux';
@@ -116,8 +116,7 @@ const LATE = 'the first full render takes longer than render.timeout';
     return `${status} ${text}`;
   };
   const entryIs = (replica: ServeProcess, wanted: RegExp) => until(async () => wanted.test(await entryOf(replica)));
-  const callThrough = (replica: ServeProcess): string =>
-    plane.mustKubectl(['apply', '-f', '-'], JSON.stringify(webhookOf(replica)));
+  const callThrough = (replica: ServeProcess): void => registerWebhook(plane, webhookOf(replica));
   const labelled = (name: string) => ingress(name, { metadata: { labels: { test: 'readiness' } } });
   const apply = (object: object) => plane.kubectl(['apply', '-f', '-'], JSON.stringify(object));
 
@@ -184,7 +183,7 @@ const LATE = 'the first full render takes longer than render.timeout';
     expect(await probed()).toEqual(HOSTS);
 
     const [cold] = replicas as [ServeProcess];
-    plane.mustKubectl(['apply', '-f', '-'], JSON.stringify(webhookOf(cold, 1)));
+    registerWebhook(plane, webhookOf(cold, 1));
     const { code, message } = await create(labelled('early'));
     expect(code).toBe(503);
     for (const part of COLD_DENIAL) expect(message).toContain(part);

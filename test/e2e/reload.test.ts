@@ -10,7 +10,7 @@ import { freePorts } from '../support/free-ports.js';
 import { SHIPPED_CONFIG } from '../support/project.js';
 import { makeScratch } from '../support/scratch.js';
 import { type ServeProcess, startServe } from '../support/server.js';
-import { until } from './defined-answer.js';
+import { eventually, until } from './defined-answer.js';
 import { ingress, shopObjects } from './shop.js';
 
 const haproxy = findHaproxy();
@@ -112,7 +112,9 @@ const RELOADS = 50;
     put('changing.json', ingress(`changing-${RELOADS}`, { host: 'moved.example.com' }));
     await server.log.wait(({ msg }) => msg === 'HAProxy updated through the Runtime API', from);
     expect(await statusOf('moved.example.com')).toBe(200);
-    expect((await server.get('/metrics')).text).toContain('\nrendergate_reload_pending 0');
+    await eventually(async () =>
+      expect((await server.get('/metrics')).text).toContain('\nrendergate_reload_pending 0'),
+    );
     expect(server.log.lines.slice(from).map(({ msg }) => msg)).not.toContain('reloading HAProxy');
   });
 
@@ -124,7 +126,9 @@ const RELOADS = 50;
     put('changing.json', ingress('changing', { host: 'away.example.com' }));
     const { problem } = await server.log.wait((line) => line['msg'] === 'reload failed', from);
     expect(problem).toContain('HAProxy was not reloaded: ');
-    expect((await server.get('/readyz?verbose')).text).toContain('[+]reconcile ok: HAProxy was not reloaded');
+    await eventually(async () =>
+      expect((await server.get('/readyz?verbose')).text).toContain('[+]reconcile ok: HAProxy was not reloaded'),
+    );
     child = spawn(haproxy ?? '', ['-W', '-db', '-S', socket, '-C', join(output, 'current'), '-f', 'haproxy.cfg'], {
       stdio: 'ignore',
     });

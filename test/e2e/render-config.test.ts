@@ -17,7 +17,7 @@ import { until } from './defined-answer.js';
 import { findAssets, HOW_TO_GET } from './setup/assets.js';
 import { type ControlPlane, startControlPlane } from './setup/control-plane.js';
 import { badIngress, ingress, readReply, type Reply, reviewOf, shopObjects } from './shop.js';
-import { printedWebhook } from './webhook.js';
+import { awaitRegistrations, printedWebhook } from './webhook.js';
 
 const assets = findAssets();
 const canRun = assets !== undefined && findHaproxy() !== undefined;
@@ -109,8 +109,10 @@ const withComment = (text: string) => (spec: Document['spec']) => {
   const threads = (): number => readdirSync(`/proc/${server.pid}/task`).length;
   const register = (): void =>
     void plane.mustKubectl(['apply', '--server-side', '-f', '-'], JSON.stringify(printedWebhook(server)));
-  const unregister = (): void =>
-    void plane.mustKubectl(['delete', 'validatingwebhookconfiguration', 'rendergate', '--ignore-not-found']);
+  const unregister = (): void => {
+    plane.mustKubectl(['delete', 'validatingwebhookconfiguration', 'rendergate', '--ignore-not-found']);
+    awaitRegistrations(plane);
+  };
 
   beforeAll(async () => {
     if (assets !== undefined) plane = await startControlPlane(assets);

@@ -114,6 +114,7 @@ const PUBLISHED = 'rendergate-published';
   it('have one leader, which alone publishes', async () => {
     await until(async () => (await roles()).includes('leader'));
     expect([...(await roles())].sort()).toEqual(['follower', 'leader']);
+    await Promise.any(servers.map((server) => server.published()));
     const publications = servers.map((server) => server.log.lines.filter((line) => line['msg'] === 'published').length);
     expect(publications.filter((count) => count > 0)).toHaveLength(1);
   });

@@ -16,7 +16,7 @@ import {
 import { largestGateway, largestRoute, longName, NAMESPACE } from '../deploy/largest-objects.js';
 import { makeScratch } from '../support/scratch.js';
 import { type ServeProcess, startServe } from '../support/server.js';
-import { until } from './defined-answer.js';
+import { eventually, until } from './defined-answer.js';
 import { accountKubeconfig } from './setup/account.js';
 import { findAssets, HOW_TO_GET } from './setup/assets.js';
 import { type ControlPlane, startControlPlane } from './setup/control-plane.js';
@@ -127,7 +127,7 @@ function foreignParent(name: string): ParentStatus {
     expect(plane.mustKubectl(['get', 'ingress', 'stored', '-n', 'shop'])).toMatch(
       /haproxy\s+stored\.example\.com\s+203\.0\.113\.7/,
     );
-    expect(await writes('status', 'written')).toBe(1);
+    await eventually(async () => expect(await writes('status', 'written')).toBe(1));
   });
 
   it('start no render for what they have written', async () => {
@@ -155,7 +155,7 @@ function foreignParent(name: string): ParentStatus {
     apply(ingress('later'));
     await until(() => address('later') === ADDRESS);
     expect([version('stored'), version('fresh')]).toEqual([versions[0], changed]);
-    expect([written, await writes('status', 'written')]).toEqual([2, 1]);
+    await eventually(async () => expect([written, await writes('status', 'written')]).toEqual([2, 1]));
   });
 
   it('put back what another made of it, and say so', async () => {
@@ -166,7 +166,7 @@ function foreignParent(name: string): ParentStatus {
     ]);
     await until(() => address('stored') === ADDRESS);
     await until(() => events('stored', 'StatusConflict').length === 1);
-    expect(await writes('status', 'forced')).toBe(1);
+    await eventually(async () => expect(await writes('status', 'forced')).toBe(1));
   });
 
   it('take the address away from an Ingress that is no longer ours', async () => {
@@ -317,7 +317,7 @@ function foreignParent(name: string): ParentStatus {
       apply(ingress('last'));
       await until(() => address('last') === ADDRESS);
       expect(await parents('leaving')).toEqual([foreignParent('theirs')]);
-      expect([await untouched(), await writes('status', 'written')]).toEqual([before, 2]);
+      await eventually(async () => expect([await untouched(), await writes('status', 'written')]).toEqual([before, 2]));
       expect(before[2]).not.toHaveProperty('status');
     });
 

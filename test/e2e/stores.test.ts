@@ -9,7 +9,7 @@ import { until } from './defined-answer.js';
 import { accountKubeconfig } from './setup/account.js';
 import { findAssets, HOW_TO_GET } from './setup/assets.js';
 import { type ControlPlane, startControlPlane } from './setup/control-plane.js';
-import { printedWebhook } from './webhook.js';
+import { printedWebhook, registerWebhook } from './webhook.js';
 
 const assets = findAssets();
 if (assets === undefined)
@@ -97,7 +97,7 @@ const DEFINITION = {
       args: ['--kubeconfig', kubeconfig, '--namespace', 'rendergate'],
     });
     await server.published();
-    plane.mustKubectl(['apply', '-f', '-'], JSON.stringify(printedWebhook(server, config)));
+    registerWebhook(plane, printedWebhook(server, config));
   }, 120_000);
 
   afterAll(async () => {
@@ -182,7 +182,7 @@ const DEFINITION = {
     const clientConfig = { url: 'https://127.0.0.1:1/' };
     const webhooks = [{ ...entry, clientConfig, matchConditions: [{ name: 'selected', expression }] }];
     const registration = { ...printedWebhook(server, config), metadata: { name: 'nobody' }, webhooks };
-    plane.mustKubectl(['apply', '-f', '-'], JSON.stringify(registration));
+    registerWebhook(plane, registration);
     const objects = [
       map('a', { line: 'one' }, { app: 'web', 'example.org/tier': 'b' }),
       map('a', { line: 'two' }, { edge: 'x', app: '' }),

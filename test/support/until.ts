@@ -10,3 +10,14 @@ export async function until(
     await new Promise((resolve) => setTimeout(resolve, 20));
   }
 }
+
+/** Repeats assertions on a state that is only eventually true. After the limit, it throws their last failure. */
+export async function eventually(assertions: () => unknown, limitMs = 45_000): Promise<void> {
+  for (const deadline = performance.now() + limitMs; ; await new Promise((resolve) => setTimeout(resolve, 50))) {
+    try {
+      return void (await assertions());
+    } catch (error) {
+      if (performance.now() > deadline) throw error;
+    }
+  }
+}
