@@ -26,6 +26,12 @@ for (const entry of [modules, snippets, components, outputs].flatMap(Object.valu
   files[`${NAME}/${entry[field]}`] = released(entry[field]);
   entry[field] = `${NAME}/${entry[field]}`;
 }
+// The playground shows a source by its file, so none stays inline.
+for (const [name, { template, ...output }] of Object.entries(outputs)) {
+  if (template === undefined) continue;
+  outputs[name] = { ...output, templateFile: `${NAME}/templates/${name}.eta` };
+  files[outputs[name].templateFile] = template;
+}
 const fallbacks = Object.entries(watchedResources).map(([alias, { quarantineFallbacks }]) => [
   alias,
   { quarantineFallbacks },

@@ -510,21 +510,21 @@ spec:
       templateFile: shipped-0.1/templates/haproxy.cfg.eta
     hosts.map:
       kind: map
-      template: <%~ group('hosts') %>
+      templateFile: shipped-0.1/templates/hosts.map.eta
     paths.map:
       kind: map
-      template: <%~ group('paths') %>
+      templateFile: shipped-0.1/templates/paths.map.eta
     regex.map:
       kind: map
-      template: <%~ group('regex') %>
+      templateFile: shipped-0.1/templates/regex.map.eta
     canary.map:
       kind: map
-      template: <%~ group('canary') %>
+      templateFile: shipped-0.1/templates/canary.map.eta
     listeners.map:
       kind: map
       requires:
         - gateways
-      template: <%~ group('listener-map') %>
+      templateFile: shipped-0.1/templates/listeners.map.eta
     httproutes.map:
       kind: map
       requires:
@@ -10263,3 +10263,8 @@ shipped-0.1/templates/gateway-services.yaml.eta: |
   gatewaySettings(extraContext);
   %>
   <%~ group('gateway-services') -%>
+shipped-0.1/templates/hosts.map.eta: <%~ group('hosts') %>
+shipped-0.1/templates/paths.map.eta: <%~ group('paths') %>
+shipped-0.1/templates/regex.map.eta: <%~ group('regex') %>
+shipped-0.1/templates/canary.map.eta: <%~ group('canary') %>
+shipped-0.1/templates/listeners.map.eta: <%~ group('listener-map') %>

@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { compileMistakes, parseCheckedObject } from '../../src/app/load.js';
 import { internalUses, describeUse } from '../../src/config/internal-uses.js';
+import { templatesOf } from '../../src/config/render-config.js';
 import { API_VERSION, KIND } from '../../src/config/schema.js';
 import { Templates } from '../../src/config/templates.js';
 import { referencesOf } from '../../src/template/references.js';
@@ -68,6 +69,12 @@ describe('an explicit release', () => {
       [true, undefined],
       [false, undefined],
     ]);
+  });
+
+  it('has one text for each file name, which the playground relies on', () => {
+    const sources = templatesOf(load({ extends: 'shipped-0.1' }));
+    const texts = new Map(sources.map(({ file, text }) => [file, text]));
+    expect(sources.filter(({ file, text }) => texts.get(file) !== text)).toEqual([]);
   });
 
   it('changes no watch, setting or applied kind', () => {

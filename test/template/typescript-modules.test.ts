@@ -1,5 +1,7 @@
+import { execFileSync } from 'node:child_process';
 import { describe, expect, it } from '@jest/globals';
 import { compileModule } from '../../src/template/modules/compile-module.js';
+import { PROJECT_ROOT } from '../support/project.js';
 
 const compile = (text, language = 'typescript') =>
   compileModule({ name: 'app/plan (module)', file: 'plan.ts', firstLine: 1, text, language });
@@ -55,6 +57,15 @@ describe('a TypeScript module', () => {
     expect(mistake.place).toMatchObject({ line: 2, column: line.indexOf(at) + 1 });
     expect(mistake.reason).toContain(reason);
     expect(mistake.message).toContain(code);
+  });
+
+  it('still compiles after code that overflowed the parser', () => {
+    // In another process, because Jest ignores deletions from require.cache.
+    const script = `
+      import { eraseTypes } from './dist/src/template/modules/erase-types.js';
+      for (const text of ['('.repeat(100_000), 'a as 1;']) console.log(eraseTypes(text, (_, reason) => reason));`;
+    const output = execFileSync(process.execPath, ['--input-type=module', '-e', script], { cwd: PROJECT_ROOT });
+    expect(String(output)).toBe('the TypeScript parser failed; is the code nested too deeply?\na     ;\n');
   });
 
   it('is JavaScript unless it says otherwise', () => {
