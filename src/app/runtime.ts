@@ -33,31 +33,31 @@ export interface RuntimeOptions {
   readonly publishTo?: readonly PublishTarget[];
   /** Keeps the last fully checked output for proxies that start. */
   readonly fallback?: Pick<Fallback, 'save' | 'clear'> | undefined;
-  /** Told after each publication that HAProxy has to take it. */
+  /** Updates HAProxy after each publication. */
   readonly reloader?: Reloader | undefined;
-  /** Brings rendered resources into the cluster. */
+  /** Applies rendered resources to the cluster. */
   readonly applier?: Applier | undefined;
   readonly onApply?: (report: ApplyReport) => void;
-  /** Told what has become of the objects, for the cluster. */
+  /** Receives the outcome of each reconcile, for statuses and Events. */
   readonly outcome?: OutcomeSink;
   /** Where quarantined objects are kept; by default beside the output. */
   readonly quarantine?: QuarantineStore | undefined;
   readonly log: Logger;
-  /** Unix socket of a `rendergate checker` that is asked instead of a child of this process. */
+  /** Unix socket of a `rendergate checker`. Without it, checks run in child processes. */
   readonly checkerSocket?: string | undefined;
   /** Directory of the files with credentials that `spec.http.origins` names. */
   readonly credentials?: string | undefined;
-  /** A URL was asked; with how it ended. */
+  /** Called with the result of each fetch. */
   readonly onFetch?: ((result: 'text' | 'none' | 'unchanged' | 'failed') => void) | undefined;
-  /** Other bounds for the URLs that templates read than usual; for tests. */
+  /** Overrides the limits on the URLs that templates read. */
   readonly urlBounds?: Partial<UrlBounds> | undefined;
   /** Replaces the HTTP client that answers `http.fetch`. */
   readonly urls?: AnswerSources['inputs'];
   /** Replaces the configured checker. The runtime closes it. */
   readonly checker?: Checker;
-  /** True where the coordinator publishes only in terms of leadership that it is given. */
+  /** The coordinator publishes only during the terms passed to `lead`. */
   readonly isElected?: boolean;
-  /** Whether cold renders and their checks have a time-out, too. */
+  /** Cold renders and their checks have a timeout too, and there is no audit. */
   readonly boundsCold?: boolean;
   readonly onCheck?: (lane: CheckLane, outcome: CheckOutcome, plan?: PlannedCheck) => void;
   readonly onReview?: (record: ReviewRecord) => void;
@@ -66,7 +66,7 @@ export interface RuntimeOptions {
   readonly onThreadLost?: (reason: string, instance: string) => void;
 }
 
-/** Everything between the objects and the answers, wired together: what `serve`, `review`, `render` and the demo run. */
+/** The render thread, checker, reconcile loop and admission of one configuration. The server and every tool use it. */
 export interface Runtime {
   readonly host: RenderHost;
   readonly coordinator: Coordinator;
@@ -88,7 +88,7 @@ const AFTER_LOSS = {
 
 export function createRuntime(options: RuntimeOptions): Runtime {
   const { config, cluster, output, log } = options;
-  // What may fail comes first, while nothing is open that would have to be closed.
+  // Steps that can throw come first, while there is nothing to close.
   const isBeside = options.quarantine === undefined && output !== undefined;
   const state = isBeside ? quarantineBeside(output, log) : quarantineInMemory(options.quarantine);
   const inputs = options.urls === undefined ? openInputs(options, () => coordinator) : undefined;
@@ -170,7 +170,7 @@ export function createRuntime(options: RuntimeOptions): Runtime {
   };
 }
 
-/** Whoever reads URLs for templates; undefined where the configuration names none that may be read. */
+/** The HTTP client of templates. Undefined if the configuration allows no URL. */
 function openInputs(
   { config: { http: settings }, credentials = '', log, onFetch, urlBounds: bounds }: RuntimeOptions,
   coordinator: () => Coordinator,
@@ -211,14 +211,14 @@ function observedChecker(checker: Checker, { onCheck }: RuntimeOptions): Checker
 }
 
 /**
- * What has killed a thread would do it again: it waits until it has changed itself. What it had read died with the thread.
- * What the checker refused is retried in the background.
+ * An object that killed a render thread would do so again, and what it read is unknown, so it stays in quarantine until
+ * it changes. Objects that the checker refused are retried in the background instead.
  */
 function mayBeRetried(record: QuarantineRecord): boolean {
   return verdictIn(record) === undefined && !record.faults.some((fault) => fault.startsWith('thread '));
 }
 
-/** A render that can be cancelled stops at its next instance, long before that. */
+/** A cancelled render normally stops at its next instance, well within this time. */
 const STOP_MS = 2_000;
 
 async function closeAll(
@@ -228,7 +228,7 @@ async function closeAll(
   inputs: HttpInputs | undefined,
 ): Promise<void> {
   const stopped = coordinator.close();
-  // A template that never returns reads no cancel word: then ending the thread ends the render that waits for it.
+  // An endless template ignores cancellation. Closing the host ends its render.
   await Promise.race([stopped, delay(STOP_MS, undefined, { ref: false })]);
   await host.close();
   await inputs?.close();

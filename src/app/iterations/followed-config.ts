@@ -118,7 +118,7 @@ export abstract class FollowedConfig implements Iterations {
       onInUse(config);
       log.warn({ object: this.title }, 'the last accepted RenderConfig is in use');
       this.onFallbackInUse();
-    } else if (outcome.kind !== 'pending' && this.logged.isNews('fallback', outcome.message))
+    } else if (outcome.kind !== 'pending' && this.logged.isNew('fallback', outcome.message))
       log.error({ problem: outcome.message }, 'the last accepted RenderConfig was not activated');
   }
 
@@ -130,7 +130,7 @@ export abstract class FollowedConfig implements Iterations {
   protected onOutcome({ generation, config, source }: Candidate, outcome: Outcome): void {
     if (outcome.kind === 'in-use') {
       this.#problem = undefined;
-      this.logged.over('problem');
+      this.logged.clear('problem');
       if (source !== undefined) this.options.accepted?.save(source);
       this.options.onInUse(config);
       this.options.log.info({ object: this.title, generation }, 'the RenderConfig is in use');
@@ -152,7 +152,7 @@ export abstract class FollowedConfig implements Iterations {
   /** Logs each problem once. */
   protected logProblem(problem: Problem): void {
     const { generation, kind, message } = problem;
-    if (!this.logged.isNews('problem', `${generation} ${message} ${this.swap.generation === FALLBACK}`)) return;
+    if (!this.logged.isNew('problem', `${generation} ${message} ${this.swap.generation === FALLBACK}`)) return;
     if (isRejection(problem)) this.options.onRejected?.(`${this.title} was not activated; ${this.effect}: ${message}`);
     const fix =
       kind === 'failing' ? 'resolve the reported problem, or correct the RenderConfig' : 'correct the RenderConfig';

@@ -81,7 +81,7 @@ export class FollowedFile extends FollowedConfig {
 
   #onConfig({ config, source }: SourcedConfig): void {
     const isFixed = this.unusable !== undefined;
-    if (isFixed) this.logged.over('problem');
+    if (isFixed) this.logged.clear('problem');
     this.unusable = undefined;
     if (this.#newest !== undefined && isDeepStrictEqual(config, this.#newest.config)) {
       if (isFixed && this.swap.generation !== undefined) this.swap.offer(this.#newest);

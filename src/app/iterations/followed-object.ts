@@ -64,7 +64,7 @@ export class FollowedObject extends FollowedConfig {
     const { uid, generation } = object.metadata;
     if (this.#seen === `${uid} ${generation}`) return;
     this.#seen = `${uid} ${generation}`;
-    this.logged.over('missing');
+    this.logged.clear('missing');
     try {
       const config = parseCheckedObject(object);
       this.unusable = undefined;
@@ -81,7 +81,7 @@ export class FollowedObject extends FollowedConfig {
     this.unusable = { generation: undefined, kind: 'missing', message: 'there is no such object; apply one' };
     this.swap.fallBack();
     this.markElectable();
-    if (!this.logged.isNews('missing', '')) return;
+    if (!this.logged.isNew('missing', '')) return;
     const { effect } = this;
     const fix = 'apply a RenderConfig with this name; `rendergate config --inline` builds one from files';
     this.options.log.warn({ object: this.title, effect, fix }, 'there is no RenderConfig');

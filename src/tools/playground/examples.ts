@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { load } from 'js-yaml';
+import { parse } from 'yaml';
 import { loadConfig } from '../../config/load-config.js';
 import { packageRoot, SHIPPED_CONFIG } from '../../util/package-root.js';
 import type { Example, Workspace } from './api.js';
@@ -20,7 +20,7 @@ export function loadExamples(): Example[] {
     .sort()
     .map((name) => readFileSync(join(DEMO_OBJECTS, name), 'utf8'))
     .join('---\n');
-  const entries = load(readFileSync(join(DEMO_OBJECTS, '../playground.yaml'), 'utf8')) as readonly Entry[];
+  const entries = parse(readFileSync(join(DEMO_OBJECTS, '../playground.yaml'), 'utf8')) as readonly Entry[];
   return entries.map(
     ({ files = shipped, objects = demo, change, operation = 'apply', suggestions = [], ...about }) => ({
       ...about,

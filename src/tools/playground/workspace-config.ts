@@ -27,7 +27,10 @@ export function editableFiles(path: string, config: RenderConfig): Workspace['fi
 export function workspaceConfig(files: Workspace['files'], trusted: RenderConfig): RenderConfig {
   const texts = new Map(Object.entries(files));
   const [[name, document] = [CONFIG_FILE, '']] = texts;
-  const read = memoryReader(texts, 'is not open in the playground');
+  // A module directory must not pick up the inherited files, which are open only for the source map.
+  const shipped = new Set(templatesOf(trusted).flatMap(({ inherited, file }) => (inherited === true ? [file] : [])));
+  const own = [...texts].filter(([file]) => !shipped.has(file));
+  const read = memoryReader(own, 'is not open in the playground');
   const config = parseConfig(document, name, read, compileMistakes);
   if (![trusted.check.command, USUAL_COMMAND].some((command) => isDeepStrictEqual(command, config.check.command)))
     throw commandError(name, document);

@@ -65,6 +65,9 @@ spec:
         - { type: CORS, cors: { allowOrigins: ["https://*.example.com"], allowHeaders: ["*"], allowMethods: ["*"] } }
 `;
 
+const MODULE = 'lib/text/twice.ts';
+const MODULE_TEXT = 'type Text = string;\nexport const twice = (text: Text): Text => text.repeat(2);\n';
+
 const directory = mkdtempSync(join(tmpdir(), 'rendergate-playground-'));
 const [config, resources] = [join(directory, 'config'), join(directory, 'resources.yaml')];
 let child: ChildProcessWithoutNullStreams;
@@ -94,10 +97,17 @@ function appended(texts: Readonly<Record<string, string>>): Workspace {
 }
 
 beforeAll(async () => {
-  mkdirSync(config);
+  mkdirSync(join(config, 'lib/text'), { recursive: true });
+  writeFileSync(join(config, MODULE), MODULE_TEXT);
   writeFileSync(
     join(config, 'rendergate.yaml'),
-    'apiVersion: rendergate.dev/v1alpha1\nkind: RenderConfig\nspec: { extends: shipped }\n',
+    `apiVersion: rendergate.dev/v1alpha1
+kind: RenderConfig
+spec:
+  extends: shipped
+  modules: { own: { directory: . } }
+  outputs: { own.txt: { kind: text, template: "<% import { twice } from 'own/lib/text/twice' %><%= twice('a') %>" } }
+`,
   );
   writeFileSync(join(config, 'private.txt'), ON_DISK);
   writeFileSync(resources, RESOURCES);
@@ -156,6 +166,18 @@ describe('evaluation', () => {
       verdict: { allowed: true, warnings: [] },
       reload: { action: 'reload' },
     });
+  });
+
+  it('opens and edits the TypeScript modules of a directory, and places their mistakes', async () => {
+    const workspace = example('local');
+    expect(workspace.files[MODULE]).toBe(MODULE_TEXT);
+    const edited = (from: string, to: string): Promise<Evaluation> =>
+      evaluate({ ...workspace, files: { ...workspace.files, [MODULE]: MODULE_TEXT.replace(from, to) } });
+
+    const { diagnostics, outputs } = await edited('(2)', '(3)');
+    expect([diagnostics, outputs.find(({ name }) => name === 'own.txt')?.text.trim()]).toEqual([[], 'aaa']);
+    for (const mistake of ['(2 2)', '(-1)'])
+      expect((await edited('(2)', mistake)).diagnostics[0]).toMatchObject({ position: { file: MODULE, line: 2 } });
   });
 
   it('says what ran again and why, and which commands replace a reload', async () => {
