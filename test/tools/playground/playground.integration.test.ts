@@ -168,6 +168,10 @@ describe('evaluation', () => {
     });
   });
 
+  it('has the file that each example opens', () => {
+    for (const { workspace, openFile } of session.examples) expect(Object.keys(workspace.files)).toContain(openFile);
+  });
+
   it('opens and edits the TypeScript modules of a directory, and places their mistakes', async () => {
     const workspace = example('local');
     expect(workspace.files[MODULE]).toBe(MODULE_TEXT);
