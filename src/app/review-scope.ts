@@ -1,90 +1,81 @@
-import { isDeepStrictEqual } from 'node:util';
+import type { Family } from '../cluster/webhook/owner-index.js';
+import { isOwned, type OwnedResource } from '../cluster/webhook/owner-references.js';
 import type { ReviewScope } from '../cluster/webhook/webhook-registration.js';
 import { appliedResources } from '../config/controller-resources.js';
-import { loadConfig } from '../config/load-config.js';
-import type { RenderConfig, WatchedResource } from '../config/render-config.js';
+import { isSameKind } from '../config/ownership.js';
+import type { RenderConfig, TemplateSource } from '../config/render-config.js';
 import { singleWebhookMatch, webhookMatches } from '../install/webhook-rules.js';
-import { SHIPPED_CONFIG } from '../util/package-root.js';
-
-const INGRESS_ALIASES = ['ingresses', 'ingressclasses'];
-const GATEWAY_ALIASES = ['gatewayclasses', 'gateways'];
-/** Any use of `resources` other than plain access to another store. A false match only turns the bypass off. */
-const MAY_READ_INGRESSES = /\bresources\b(?!\.(?!ingress)\w)/;
-
-let shippedConfig: RenderConfig | undefined;
+import { parsePath } from '../store/json-path.js';
+import { storesRead } from '../template/store-reads.js';
 
 /** What a configuration needs the API server to send for review. */
 export function reviewScope(config: RenderConfig): ReviewScope {
   const resources = config.watchedResources.filter(({ review }) => review);
-  const { controller } = config.extraContext;
   return {
     resources,
-    controller: typeof controller === 'string' && selectsByClass(config) ? controller : undefined,
-    gateways: gatewayScope(config),
-    matches: (namespace, classes, gateways) => webhookMatches(resources, namespace, classes, gateways),
-    singleMatch: (gateways) => singleWebhookMatch(resources, gateways),
+    families: familiesOf(config),
+    applied: appliedResources(config),
+    matches: (namespace, owners) => webhookMatches(resources, namespace, owners),
+    singleMatch: (owners) => singleWebhookMatch(resources, owners),
   };
 }
 
-/**
- * Templates decide which Ingresses are served, and a custom one may ignore classes. So the class is only known to decide
- * while the shipped templates are the only ones that see Ingresses.
- */
-function selectsByClass(config: RenderConfig): boolean {
-  const shipped = (shippedConfig ??= loadConfig(SHIPPED_CONFIG));
-  const known = new Set(ingressTemplates(shipped));
-  return (
-    isDeepStrictEqual(ingressWatches(config), ingressWatches(shipped)) &&
-    keepsModules(config, shipped) &&
-    ingressTemplates(config).every((text) => known.has(text))
-  );
-}
-
-/** The class is only known to decide while shipped code handles Gateways and routes. */
-function gatewayScope(config: RenderConfig): ReviewScope['gateways'] {
+/** The resources with `ownership`, grouped by the classes that they lead to. */
+export function familiesOf(config: RenderConfig): Family[] {
   const { controller } = config.extraContext;
-  const resources = config.watchedResources.filter(({ alias }) => GATEWAY_ALIASES.includes(alias));
-  if (typeof controller !== 'string' || resources.length !== GATEWAY_ALIASES.length) return undefined;
-  const shipped = (shippedConfig ??= loadConfig(SHIPPED_CONFIG));
-  const modules = (config.modules ?? []).filter(({ name }) => /^(gateway|httproute)-/.test(name));
-  const isShipped = isDeepStrictEqual(gatewayTemplates(config), gatewayTemplates(shipped));
-  return isShipped && keepsModules({ ...config, modules }, shipped)
-    ? { controller, resources, applied: appliedResources(config) }
-    : undefined;
+  if (typeof controller !== 'string') return [];
+  const owned = config.watchedResources.filter(isOwned);
+  return owned
+    .filter(({ ownership }) => ownership.by === 'controller')
+    .map((classes) => {
+      const members = owned.filter(({ ownership }) => ownership.family === classes.alias);
+      return { controller, classes, members, canBypass: members.every((member) => followsOwnership(member, config)) };
+    });
 }
 
-function gatewayTemplates({ components }: RenderConfig): string[] {
-  return components
-    .filter(({ sources }) => [...GATEWAY_ALIASES, 'httproutes'].some((alias) => sources.includes(alias)))
-    .map(({ template }) => template.text.trim());
+/**
+ * Templates decide which objects are served, and a custom one may ignore `ownership`. An inherited declaration therefore
+ * holds only while no custom code can see the objects.
+ */
+function followsOwnership(watched: OwnedResource, config: RenderConfig): boolean {
+  const { by, isDeclared } = watched.ownership;
+  if (by === 'shared') return true;
+  if (hidesOwner(watched) || !reviewsNewClasses(watched)) return false;
+  const aliases = config.watchedResources.filter((other) => isSameKind(other, watched)).map(({ alias }) => alias);
+  return isDeclared === true || (aliases.length === 1 && !customCodeSees(watched.alias, config));
 }
 
-/** Added modules do not matter: shipped code does not import them, and they see only what a custom template passes. */
-function keepsModules({ modules = [] }: RenderConfig, shipped: RenderConfig): boolean {
-  return modules.every(({ name, source }) => {
-    const original = shipped.modules?.find((module) => module.name === name);
-    return original === undefined || original.source.text.trim() === source.text.trim();
-  });
+/** Whether the stores lack a field that names the owner. */
+function hidesOwner({ ownership, ignoreFields, store }: OwnedResource): boolean {
+  const paths = ownership.paths.map(parsePath);
+  const overlaps = (ignored: string): boolean =>
+    paths.some((path) => parsePath(ignored).every((step, at) => at >= path.length || step === path[at]));
+  return store === 'onDemand' || ignoreFields.some(overlaps);
 }
 
-/** Selectors on Ingresses are left out: they only narrow what is served. */
-function ingressWatches({ watchedResources }: RenderConfig): Partial<WatchedResource>[] {
-  return watchedResources.flatMap((watched): Partial<WatchedResource>[] => {
-    const { alias, kind, ignoreFields } = watched;
-    if (kind === 'Ingress') return [{ alias, ignoreFields }];
-    return kind === 'IngressClass' ? [watched] : [];
-  });
+/** Objects of an unknown class fail open. That is safe because an outage blocks the creation of a class of ours. */
+function reviewsNewClasses({ ownership, review, labelSelector, fieldSelector }: OwnedResource): boolean {
+  if (ownership.by !== 'controller' || ownership.failOpen) return true;
+  return review && labelSelector === undefined && fieldSelector === undefined;
 }
 
-/** The text of every template that may see an Ingress or an IngressClass. */
-function ingressTemplates({ components, snippets, outputs }: RenderConfig): string[] {
-  const bySource = components
-    .filter(
-      ({ sources, bindings }) => bindings !== undefined || sources.some((alias) => INGRESS_ALIASES.includes(alias)),
-    )
-    .flatMap(({ template, bindings }) => (bindings === undefined ? [template] : [template, bindings]));
-  const byLookup = [...components, ...snippets, ...outputs.map(({ content }) => content)]
-    .flatMap((part) => ('template' in part ? [part.template] : []))
-    .filter(({ text }) => MAY_READ_INGRESSES.test(text));
-  return [...bySource, ...byLookup].map(({ text }) => text.trim());
+/** Added modules do not count: shipped code does not import them, and they see only what a custom template passes. */
+function customCodeSees(alias: string, { modules = [], components, snippets, outputs }: RenderConfig): boolean {
+  const isCustom = ({ inherited, text }: TemplateSource): boolean => inherited !== true && text !== '';
+  const mayRead = (template: TemplateSource): boolean => {
+    const read = storesRead(template);
+    return read === 'any' || read.includes(alias);
+  };
+  const templates = [...components, ...snippets, ...outputs.map(({ content }) => content)].flatMap((part) =>
+    'template' in part ? [part.template] : [],
+  );
+  return (
+    modules.some(({ source, replaces }) => replaces !== undefined && replaces.text.trim() !== source.text.trim()) ||
+    components.some(
+      ({ sources, bindings, template }) =>
+        (bindings !== undefined && bindings.inherited !== true) ||
+        ((bindings !== undefined || sources.includes(alias)) && template.inherited !== true),
+    ) ||
+    templates.filter(isCustom).some(mayRead)
+  );
 }

@@ -23,7 +23,7 @@ import type { Iterations } from './iterations/iterations.js';
 import { parseCheckedObject } from './load.js';
 import { watchMemory } from './memory-watch.js';
 import { watchFailurePolicies } from './outage/failure-policies.js';
-import { webhookOf } from './outage/webhook-of.js';
+import { webhookOf } from '../install/webhook-rules.js';
 import { clientCheck, type ClientFlags, watchClients } from './startup/open-clients.js';
 import { type ClusterOptions, openCluster } from './startup/open-cluster.js';
 import { openFallback } from './startup/open-fallback.js';

@@ -2,17 +2,19 @@ import { type Decision, denied, unjudged } from '../admission/decision.js';
 import { UsageError } from '../util/usage-error.js';
 import type { InputOptions } from './options.js';
 import { acceptsOf } from '../manifests/embedded-cluster.js';
-import { gatewayKindOf, withoutSupporting } from '../manifests/gateway-kinds.js';
+import { withoutSupporting } from '../manifests/gateway-kinds.js';
 import { placesOf } from '../manifests/manifest-set.js';
 import type { Mapping } from '../manifests/manifest.js';
+import { ownersOf, watchOf } from '../cluster/webhook/owner-references.js';
 import { CLUSTER_SCOPED } from '../config/cluster-scoped.js';
 import { isSameKind } from '../config/ownership.js';
-import type { RenderConfig } from '../config/render-config.js';
+import type { RenderConfig, WatchedResource } from '../config/render-config.js';
 import { ownValue, valueAt } from '../config/schema-issues.js';
 import { API_VERSION, KIND } from '../config/schema.js';
 import { selectionOf } from '../config/selection.js';
 import type { ObjectChange } from '../render/protocol/objects.js';
 import { whyReplaced } from './gateway/gateways.js';
+import { type InputConfig, isExcluded } from './gateway/opt-in.js';
 import { isIngressClass } from './ingress-classes.js';
 import { type InputObject, readInput, withDefaultNamespace } from './read-input.js';
 import { isSupportingObject } from './resources.js';
@@ -25,6 +27,8 @@ export interface ChangedObject extends InputObject {
   readonly rejection: Decision | undefined;
   /** Why the webhook does not look at the object's content. */
   readonly skipped: string | undefined;
+  /** Lower ranks are reviewed first, because an object would pass unchecked before its class or parent exists. */
+  readonly rank: number;
 }
 
 export interface Changes {
@@ -32,7 +36,7 @@ export interface Changes {
   readonly objects: readonly ChangedObject[];
   /** Namespaces and ConfigMaps, which the API server would store without a review. */
   readonly supporting: readonly ObjectChange[];
-  /** Includes those that get no verdict. */
+  /** The objects of the kinds that `configForInput` has excluded. */
   readonly gatewayObjects: readonly InputObject[];
 }
 
@@ -48,7 +52,7 @@ const NOT_WATCHED = 'kind is not watched';
  * Reads and validates the `-f` arguments. Records the objects that get no verdict in the summary.
  * Throws UsageError if an argument has an unreadable manifest, or if there is no manifest at all.
  */
-export function changedObjects(options: ChangeOptions, config: RenderConfig, summary: Summary): Changes {
+export function changedObjects(options: ChangeOptions, config: InputConfig, summary: Summary): Changes {
   const watched = [...withoutSupporting(config.watchedResources), RENDER_CONFIG];
   const inputs = options.filename.map((path) => {
     const input = readInput(path, { flag: '-f', watched, namespace: options.namespace });
@@ -70,6 +74,7 @@ export function changedObjects(options: ChangeOptions, config: RenderConfig, sum
         ...object,
         rejection: validate(object, watched, options),
         skipped: whySkipped(object, config),
+        rank: rankOf(object, [...config.watchedResources, ...(config.excluded ?? [])]),
       };
       const reason = whyNoVerdict(changed, isDirectory, options);
       if (reason === undefined) return [changed];
@@ -81,8 +86,17 @@ export function changedObjects(options: ChangeOptions, config: RenderConfig, sum
   return {
     objects: reviewed,
     supporting: options.operation === 'DELETE' ? [] : supportingChanges(all, config, options.namespace),
-    gatewayObjects: all.filter((object) => gatewayKindOf(object) !== undefined),
+    gatewayObjects: all.filter((object) => isExcluded(object, config)),
   };
+}
+
+function rankOf(type: TypeMeta, all: readonly WatchedResource[]): number {
+  const watched = watchOf(type, all);
+  // Of the IngressClasses, only new ones go first: see IngressClasses.isNew.
+  if (watched?.ownership.by === 'controller' && !isIngressClass(type)) return -1;
+  return watched?.ownership.by === 'parent'
+    ? 1 + Math.max(...ownersOf(watched, all).map((one) => rankOf(one, all)))
+    : 0;
 }
 
 function supportingChanges(

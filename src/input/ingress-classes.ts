@@ -1,3 +1,4 @@
+import { type OwnedResource, ownerName, watchOf } from '../cluster/webhook/owner-references.js';
 import { UsageError } from '../util/usage-error.js';
 import type { OfflineCluster } from './offline-cluster.js';
 import type { ManifestObject } from '../manifests/manifest.js';
@@ -10,20 +11,21 @@ import { examples, singleLine } from './summary.js';
 const NETWORKING = 'networking.k8s.io/v1';
 const IS_DEFAULT = 'ingressclass.kubernetes.io/is-default-class';
 
-/**
- * Decides which Ingresses belong to this controller. Applies to configurations that watch IngressClasses and name
- * their controller in `extraContext.controller`, as the shipped one does. In others, every Ingress counts as served.
- */
+/** Decides which Ingresses belong to this controller. Without `ownership` by class, every Ingress counts as served. */
 export class IngressClasses {
-  readonly #own: { readonly alias: string; readonly controller: string } | undefined;
+  readonly #own:
+    | { readonly ingresses: OwnedResource | undefined; readonly classes: OwnedResource; readonly controller: string }
+    | undefined;
 
   constructor(
-    config: RenderConfig,
+    { watchedResources, extraContext: { controller } }: RenderConfig,
     private readonly assumedNames: readonly string[] = [],
   ) {
-    const alias = config.watchedResources.find(isIngressClass)?.alias;
-    const [controller] = valuesAt(config.extraContext, ['controller']);
-    this.#own = alias !== undefined && typeof controller === 'string' ? { alias, controller } : undefined;
+    const [ingresses, classes] = ['Ingress', 'IngressClass'].map((kind) =>
+      watchOf({ apiVersion: NETWORKING, kind }, watchedResources),
+    );
+    this.#own =
+      classes !== undefined && typeof controller === 'string' ? { ingresses, classes, controller } : undefined;
     if (this.#own === undefined && assumedNames.length > 0)
       throw new UsageError(
         '--ingress-class needs a configuration that watches IngressClasses and sets extraContext.controller',
@@ -33,20 +35,20 @@ export class IngressClasses {
   /** The classes that `--ingress-class` names. */
   assumed(): readonly ObjectChange[] {
     if (this.#own === undefined) return [];
-    const { alias, controller } = this.#own;
+    const { classes, controller } = this.#own;
     return this.assumedNames.map((name) => {
       const metadata = { name, annotations: { [IS_DEFAULT]: 'true' } };
       const text = JSON.stringify({ apiVersion: NETWORKING, kind: 'IngressClass', metadata, spec: { controller } });
-      return { alias, namespace: '', name, text };
+      return { alias: classes.alias, namespace: '', name, text };
     });
   }
 
   /** An error message if the objects include Ingresses but no class of this controller. */
   problem(objects: readonly ManifestObject[]): string | undefined {
-    if (this.#own === undefined || this.#hasClass(objects)) return undefined;
+    if (this.#own?.ingresses === undefined || this.#hasClass(objects)) return undefined;
     const ingresses = objects.filter(isIngress);
     if (ingresses.length === 0) return undefined;
-    const names = [...new Set(ingresses.flatMap((ingress) => classNameOf(ingress) ?? []))];
+    const names = [...new Set(ingresses.flatMap((ingress) => this.#classOf(ingress) ?? []))];
     return singleLine(
       `the manifests contain Ingresses but no IngressClass with controller ${this.#own.controller}, so none would be served; ` +
         `pass --ingress-class NAME or add the IngressClass to --resources${names.length > 0 ? ` (classes in use: ${examples(names)})` : ''}`,
@@ -67,21 +69,27 @@ export class IngressClasses {
 
   /** Undefined if the object is served or is not an Ingress. */
   whyNotServed(object: TypeMeta & Pick<ObjectChange, 'text'>, cluster: OfflineCluster): string | undefined {
-    if (this.#own === undefined || !isIngress(object)) return undefined;
+    if (this.#own?.ingresses === undefined || !isIngress(object)) return undefined;
     const ours = this.#stored(cluster);
-    const name = classNameOf(object);
+    const name = this.#classOf(object);
     if (name !== undefined)
       return ours.some((one) => one.name === name) ? undefined : `class "${name}" does not belong to rendergate`;
-    const hasDefault = ours.some((one) => stringAt(one, 'metadata', 'annotations', IS_DEFAULT) === 'true');
+    const hasDefault =
+      this.#own.ingresses.ownership.hasDefaultClass &&
+      ours.some((one) => stringAt(one, 'metadata', 'annotations', IS_DEFAULT) === 'true');
     return hasDefault ? undefined : 'no class is set and rendergate has no default class';
   }
 
-  #stored(cluster: OfflineCluster): readonly ObjectChange[] {
-    return cluster.objectsOf(this.#own?.alias ?? '').filter((one) => this.#isOurs(one));
+  #classOf({ text = '{}' }: Pick<ObjectChange, 'text'>): string | undefined {
+    return this.#own?.ingresses && ownerName(this.#own.ingresses, JSON.parse(text));
   }
 
-  #isOurs(ingressClass: Pick<ObjectChange, 'text'>): boolean {
-    return this.#own !== undefined && stringAt(ingressClass, 'spec', 'controller') === this.#own.controller;
+  #stored(cluster: OfflineCluster): readonly ObjectChange[] {
+    return cluster.objectsOf(this.#own?.classes.alias ?? '').filter((one) => this.#isOurs(one));
+  }
+
+  #isOurs({ text = '{}' }: Pick<ObjectChange, 'text'>): boolean {
+    return this.#own !== undefined && ownerName(this.#own.classes, JSON.parse(text)) === this.#own.controller;
   }
 }
 

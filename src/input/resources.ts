@@ -3,13 +3,13 @@ import { UsageError } from '../util/usage-error.js';
 import type { InputOptions, ValidationMode } from './options.js';
 import { ownNamespace } from '../util/own-namespace.js';
 import { acceptsOf } from '../manifests/embedded-cluster.js';
-import { gatewayKindOf, withoutSupporting } from '../manifests/gateway-kinds.js';
+import { withoutSupporting } from '../manifests/gateway-kinds.js';
 import { type Accepts, placesOf } from '../manifests/manifest-set.js';
 import { inNamespace } from '../config/controller-resources.js';
 import type { RenderConfig, WatchedResource } from '../config/render-config.js';
 import { refKey } from '../render/protocol/keys.js';
 import { Gateways, whyReplaced } from './gateway/gateways.js';
-import { configForInput, warnNotChecked } from './gateway/opt-in.js';
+import { configForInput, isExcluded, warnNotChecked } from './gateway/opt-in.js';
 import { referencedBy } from './gateway/references.js';
 import { IngressClasses } from './ingress-classes.js';
 import { DNS_SUBDOMAIN } from './names.js';
@@ -23,7 +23,7 @@ export interface Resources {
   readonly objects: readonly InputObject[];
   readonly summary: Summary;
   readonly gateways: Gateways;
-  /** Includes those that were skipped. */
+  /** The objects of the kinds that `configForInput` has excluded. */
   readonly gatewayObjects: readonly InputObject[];
 }
 
@@ -92,7 +92,7 @@ class ResourceLoader {
 
   constructor(
     private readonly options: InputOptions,
-    config: RenderConfig,
+    private readonly config: RenderConfig,
     private readonly validated: ReadonlySet<string>,
   ) {
     this.#watched = withoutSupporting(config.watchedResources);
@@ -108,7 +108,7 @@ class ResourceLoader {
     for (const skip of input.skipped) this.summary.skip(skip);
     const seen = new Map<string, InputObject>();
     for (const object of input.objects) {
-      if (gatewayKindOf(object) !== undefined) this.gatewayObjects.push(object);
+      if (isExcluded(object, this.config)) this.gatewayObjects.push(object);
       const mode = this.validated.has(resolve(object.file)) ? 'ignore' : this.options.validate;
       const skip = isSupportingObject(object, this.#accepts)
         ? this.#storeSupporting(withDefaultNamespace(object, namespace), seen)

@@ -1,6 +1,6 @@
 import * as generated from '@kubernetes/client-node/dist/gen/models/all.js';
 import * as z from 'zod';
-import { GATEWAY_GROUP, type GatewayKind, gatewayKindOf } from '../manifests/gateway-kinds.js';
+import { GATEWAY_GROUP } from '../manifests/gateway-kinds.js';
 import { FIELD_RULES, MODEL_RULES, REQUIRED_FIELDS } from './api-rules.js';
 import { groupOf } from '../cluster/client/api-group.js';
 import { gatewayClassSpec, gatewaySpec, referenceGrantSpec } from './gateway/gateway-schemas.js';
@@ -33,7 +33,7 @@ const base64 = z
   .pipe(z.base64('must be base64-encoded'));
 
 /** The client has no models for custom resources. */
-const GATEWAY_SPECS: Readonly<Record<GatewayKind, z.ZodType>> = {
+const GATEWAY_SPECS: Readonly<Record<string, z.ZodType>> = {
   GatewayClass: z.lazy(gatewayClassSpec),
   Gateway: z.lazy(gatewaySpec),
   HTTPRoute: z.lazy(httpRouteSpec),
@@ -50,7 +50,7 @@ export function isKubernetesGroup(group: string): boolean {
 function modelOf({ apiVersion, kind }: TypeMeta): string | undefined {
   const group = groupOf({ apiVersion });
   if (group === GATEWAY_GROUP)
-    return /\/v1(?:beta1)?$/.test(apiVersion) ? gatewayKindOf({ apiVersion, kind }) : undefined;
+    return /\/v1(?:beta1)?$/.test(apiVersion) && Object.hasOwn(GATEWAY_SPECS, kind) ? kind : undefined;
   if (!isKubernetesGroup(group)) return undefined;
   const capitalized = (word = ''): string => word.charAt(0).toUpperCase() + word.slice(1);
   const name = capitalized(apiVersion.split('/').at(-1)) + kind;
@@ -73,7 +73,7 @@ function modelSchema(model: string): z.ZodType {
   const cached = schemas.get(model);
   if (cached !== undefined) return cached;
   const isCustom = MODELS[model] === undefined;
-  const fields = isCustom ? customSchema(GATEWAY_SPECS[model as GatewayKind]) : objectSchema(model);
+  const fields = isCustom ? customSchema(GATEWAY_SPECS[model]) : objectSchema(model);
   const rule = MODEL_RULES[isCustom ? 'CustomResource' : model];
   const schema = rule === undefined ? fields : fields.refine(rule[0], { ...rule[1] });
   schemas.set(model, schema);

@@ -11,7 +11,7 @@ import { groupOf } from '../cluster/client/api-group.js';
 
 const MAX_ERRORS = 20;
 
-/** Kinds of the Gateway API that resemble a misspelled HTTPRoute. */
+/** Kinds of the Gateway API that would pass for misspellings of each other. */
 const OTHER_ROUTES = /^(?:GRPC|TCP|TLS|UDP)Route$/;
 
 const TYPE_NAMES: Readonly<Record<string, string>> = {

@@ -5,13 +5,15 @@ type TypeMeta = Pick<WatchedResource, 'apiVersion' | 'kind'>;
 
 export const GATEWAY_GROUP = 'gateway.networking.k8s.io';
 
-const KINDS = ['GatewayClass', 'Gateway', 'HTTPRoute', 'ReferenceGrant'] as const;
-
-export type GatewayKind = (typeof KINDS)[number];
-
 /** Undefined for a kind of the same name in another group, such as Istio's Gateway. */
-export function gatewayKindOf(type: TypeMeta): GatewayKind | undefined {
-  return groupOf(type) === GATEWAY_GROUP ? KINDS.find((kind) => kind === type.kind) : undefined;
+export function gatewayKindOf(type: TypeMeta): string | undefined {
+  return groupOf(type) === GATEWAY_GROUP ? type.kind : undefined;
+}
+
+/** The resources whose `ownership` leads to GatewayClasses, in any API group. */
+export function gatewayFamily(watched: readonly WatchedResource[]): readonly WatchedResource[] {
+  const classes = watched.find((one) => gatewayKindOf(one) === 'GatewayClass' && one.ownership !== undefined);
+  return classes === undefined ? [] : watched.filter(({ ownership }) => ownership?.family === classes.alias);
 }
 
 /**

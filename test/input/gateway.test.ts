@@ -79,7 +79,7 @@ it.each([
 it('assumes listeners that match every reference and do not conflict', () => {
   const references = ['sectionName: a', 'port: 80', 'sectionName: b, port: 443', 'sectionName: c, port: 443'];
   const routes = references.map((reference) => parse(ROUTE.replace('sectionName: web', reference)));
-  expect(assumedListeners('infra/public', routes)).toMatchObject([
+  expect(assumedListeners('infra/public', routes, config)).toMatchObject([
     { name: 'b', port: 443, hostname: undefined },
     { name: 'c', port: 443, hostname: 'shop.example.org' },
     { port: 80 },

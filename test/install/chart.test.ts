@@ -54,6 +54,7 @@ function permissions(rules: readonly Rule[]): string[] {
     ['edge', ['gateways', 'no-gateways']],
     ['edge', ['own-main-file']],
     ['edge', ['own-routes']],
+    ['edge', ['invented-kinds']],
     ['kube-system', ['production', 'operators', 'reduced']],
   ])('agrees with `manifests` in the namespace %s with the values %j', (namespace, names) => {
     const values = names.map((name) => join(PROJECT_ROOT, 'test/install/values', `${name}.yaml`));

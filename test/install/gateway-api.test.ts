@@ -38,7 +38,11 @@ describe('Gateway API in an extension of the shipped configuration', () => {
     ],
   ])('is turned off by %s', (_, spec) => {
     const config = extend(spec);
-    expect([servesGateways(config), config.apply.kinds, reviewScope(config).gateways]).toEqual([false, [], undefined]);
+    expect([
+      servesGateways(config),
+      config.apply.kinds,
+      reviewScope(config).families.map(({ classes }) => classes.kind),
+    ]).toEqual([false, [], ['IngressClass']]);
   });
 
   it('leaves no RBAC rule or output when it is off', async () => {

@@ -2,7 +2,6 @@ import { describe, expect, it } from '@jest/globals';
 import { reviewScope } from '../../src/app/review-scope.js';
 import type { Webhook } from '../../src/cluster/webhook/webhook-configuration.js';
 import { singleWebhookMatch, webhookMatches } from '../../src/install/webhook-rules.js';
-import type { ComponentSpec, RenderConfig, WatchedResource } from '../../src/config/render-config.js';
 import { webhook } from '../../src/install/webhook.js';
 import { options, shipped, watching } from './installed.js';
 
@@ -65,53 +64,5 @@ describe('the rules that the leader writes', () => {
         ],
       },
     ]);
-  });
-});
-
-describe('the bypass for other controllers', () => {
-  const template = (text: string): ComponentSpec['template'] => ({
-    name: 'extra',
-    file: 'extra.eta',
-    firstLine: 1,
-    text,
-  });
-  const withComponent = (source: string, text: string, more: Partial<ComponentSpec> = {}): RenderConfig => ({
-    ...shipped,
-    components: [
-      ...shipped.components,
-      { ...(shipped.components[0] as ComponentSpec), sources: [source], template: template(text), ...more },
-    ],
-  });
-  const withWatch = (alias: string, change: Partial<WatchedResource>): RenderConfig => ({
-    ...shipped,
-    watchedResources: shipped.watchedResources.map((watched) =>
-      watched.alias === alias ? { ...watched, ...change } : watched,
-    ),
-  });
-
-  it.each<[string, RenderConfig]>([
-    ['the shipped configuration', shipped],
-    ['a component that reads other kinds', withComponent('services', '<%= resources.secrets.list().length %>')],
-    ['a selector on Ingresses', withWatch('ingresses', { labelSelector: 'edge' })],
-  ])('is on for %s', (_title, config) => {
-    expect(reviewScope(config).controller).toBe('rendergate.dev/haproxy');
-  });
-
-  it.each<[string, RenderConfig]>([
-    ['a custom Ingress component', withComponent('ingresses', '<%= item.metadata.name %>')],
-    ['a lookup of Ingresses', withComponent('services', '<%= resources.ingresses.list().length %>')],
-    ['a computed lookup', withComponent('services', '<%= resources[extraContext.kind].list().length %>')],
-    ['computed sources', withComponent('services', '', { bindings: template('{}') })],
-    [
-      'a snippet that reads Ingresses',
-      {
-        ...shipped,
-        snippets: [{ name: 'extra', requires: [], template: template('<% const { ingresses } = resources %>') }],
-      },
-    ],
-    ['an ignored class field', withWatch('ingresses', { ignoreFields: ['$.spec.ingressClassName'] })],
-    ['unreviewed IngressClasses', withWatch('ingressclasses', { review: false })],
-  ])('is off for %s', (_title, config) => {
-    expect(reviewScope(config).controller).toBeUndefined();
   });
 });

@@ -20,8 +20,8 @@ const IGNORED_BY_DEFAULT = [CONFIG_WEBHOOK_NAME, DEPENDENCY_WEBHOOK_NAME, BEST_E
 const SPLIT = [DEPENDENCY_WEBHOOK_NAME, BEST_EFFORT_WEBHOOK_NAME];
 
 /**
- * Follows the failure policies of a ValidatingWebhookConfiguration. Until it is read, every webhook counts as `Fail`. A
- * server that is given none has the defaults of an install.
+ * Follows the failure policies of a ValidatingWebhookConfiguration. Until it is read, every webhook counts as `Fail`. Without
+ * a name, the policies are the defaults of an install.
  */
 export function watchFailurePolicies(
   client: ApiClient | undefined,

@@ -8,8 +8,8 @@ import {
 import { groupOf } from '../client/api-group.js';
 
 /**
- * The selection of a watched resource as a CEL expression over an admission request, exact: true where the object is, or was,
- * one that is watched. Undefined: all are.
+ * A CEL expression that matches a request if the new or the old object passes the resource's namespaces and selectors.
+ * Undefined if the resource has none.
  */
 export function selectionCondition(watched: WatchedResource): string | undefined {
   const { namespaces, labelSelector, fieldSelector, resource } = watched;
@@ -37,7 +37,7 @@ function labelCondition({ key, operator, values }: LabelRequirement): string {
   return { Exists: `(${exists})`, DoesNotExist: `!(${exists})`, In: `(${isIn})`, NotIn: `!(${isIn})` }[operator];
 }
 
-/** A field that is missing compares as the empty text. */
+/** A missing field compares as the empty string. */
 function fieldCondition({ path, isEqual, value }: FieldRequirement): string {
   const fields = path.map((_, at) => ['o', ...path.slice(0, at + 1)].join('.'));
   const exists = fields.map((field) => `has(${field})`).join(' && ');

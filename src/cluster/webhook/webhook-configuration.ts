@@ -1,7 +1,7 @@
 import type { ApiClient } from '../client/api-client.js';
 import { ignoreMissing } from '../client/api-error.js';
 
-/** One of `rules` of a webhook, as the API server knows it. */
+/** An entry of a webhook's `rules`. */
 export interface WebhookRule {
   readonly apiGroups: readonly string[];
   readonly apiVersions: readonly string[];
@@ -33,9 +33,9 @@ export interface WebhookConfiguration {
   readonly webhooks?: readonly Webhook[];
 }
 
-/** Our entry in the configuration, as `kubectl` names it when a change is denied. */
+/** Reviews the requests that an outage blocks. `kubectl` shows this name in a denial. */
 export const WEBHOOK_NAME = 'validate.rendergate.dev';
-/** The entry that RenderConfigs themselves are reviewed by. */
+/** Reviews RenderConfigs and the install's ConfigMap. */
 export const CONFIG_WEBHOOK_NAME = 'renderconfigs.rendergate.dev';
 /** Reviews Services and Secrets, with the failure policy that the operator chose. */
 export const DEPENDENCY_WEBHOOK_NAME = 'dependencies.rendergate.dev';
@@ -54,7 +54,7 @@ export function configurationPath(name: string): string {
   return `/apis/${CONFIGURATION.apiVersion}/${CONFIGURATION.resource}/${name}`;
 }
 
-/** Undefined: there is none. Throws ApiError. */
+/** Undefined if it does not exist. Throws ApiError. */
 export function readConfiguration(
   client: ApiClient,
   name: string,
@@ -63,7 +63,7 @@ export function readConfiguration(
   return client.json<WebhookConfiguration>({ path: configurationPath(name), signal }).catch(ignoreMissing);
 }
 
-/** PEM that the API server trusts when it calls our webhook; undefined: nothing is registered. Throws ApiError. */
+/** The PEM bundle that the API server trusts for our webhook, or undefined if it is not registered. Throws ApiError. */
 export async function readRegisteredBundle(
   client: ApiClient,
   name: string,

@@ -8,7 +8,7 @@ import { Notifier } from '../../util/notifier.js';
 import { followObject } from '../watch/follow-object.js';
 import { LogDeduplicator } from '../../util/log-deduplicator.js';
 import { messageOf } from '../../util/system-error.js';
-import { type ClassOwnership, IngressClasses } from './webhook-classes.js';
+import { type ClusterOwners, type OwnerScope, OwnerWatches } from './owner-watches.js';
 import {
   BEST_EFFORT_WEBHOOK_NAME,
   CONFIG_WEBHOOK_NAME,
@@ -22,24 +22,15 @@ import {
   type WebhookConfiguration,
   type WebhookMatch,
 } from './webhook-configuration.js';
-import { GatewayOwners, type GatewayOwnership, type GatewayScope } from './webhook-gateways.js';
 import { probeWebhook } from './webhook-probe.js';
 
-/** What the API server is to send for review. */
-export interface ReviewScope {
+/** The requests that the API server must send for review. */
+export interface ReviewScope extends OwnerScope {
   readonly resources: readonly WatchedResource[];
-  /** Set if only Ingresses in the classes of this controller are served. */
-  readonly controller?: string | undefined;
-  /** Set if only the Gateways of one controller, and their routes, are served. */
-  readonly gateways?: GatewayScope | undefined;
   /** The rules and matchConditions of each webhook, by its name. */
-  readonly matches: (
-    namespace: string,
-    classes?: ClassOwnership,
-    gateways?: GatewayOwnership,
-  ) => ReadonlyMap<string, WebhookMatch>;
+  readonly matches: (namespace: string, owners: ClusterOwners) => ReadonlyMap<string, WebhookMatch>;
   /** The same for a registration that has one webhook for all resources. */
-  readonly singleMatch: (gateways?: GatewayOwnership) => ReadonlyMap<string, WebhookMatch>;
+  readonly singleMatch: (owners: ClusterOwners) => ReadonlyMap<string, WebhookMatch>;
 }
 
 export interface WebhookRegistrationOptions {
@@ -54,15 +45,10 @@ export interface WebhookRegistrationOptions {
   readonly configuration?: string;
 }
 
-interface Owners {
-  readonly classes: IngressClasses;
-  readonly gateways: GatewayOwners;
-}
-
-/** The watch tells each change; this is for what it could not tell. */
-const LOOK_MS = 60_000;
-/** Whoever writes the same fields again and again is not answered faster. */
-const QUARREL_MS = 5_000;
+/** Polling catches the changes that the watch misses. */
+const POLL_MS = 60_000;
+/** The pause after a forced apply, so that a conflict with another controller does not become a busy loop. */
+const CONFLICT_PAUSE_MS = 5_000;
 const INSTALL = 'rendergate manifests | kubectl apply -f -';
 const ARMING_RETRY_MS = 1_000;
 /** A new Pod needs some seconds to become an endpoint of its Service. Until then, failed probes are expected. */
@@ -79,7 +65,7 @@ const OWN_WEBHOOKS = [...REVIEW_WEBHOOKS, CONFIG_WEBHOOK_NAME, PROBE_WEBHOOK_NAM
 export class WebhookRegistration {
   readonly #name: string;
   readonly #changed = new Notifier();
-  readonly #said = new LogDeduplicator();
+  readonly #warnings = new LogDeduplicator();
   #caBundle: string | undefined;
   #scope: ReviewScope | undefined;
   #failedProbes = 0;
@@ -89,19 +75,19 @@ export class WebhookRegistration {
     this.#name = options.configuration ?? 'rendergate';
   }
 
-  /** PEM of the CAs that the API server is to trust from now on. Empty: the caBundle is left to others. */
+  /** Sets the PEM bundle that the API server trusts. An empty one leaves the caBundle to another manager. */
   trust(caBundle: string): void {
     this.#caBundle = caBundle;
     this.#changed.notify();
   }
 
-  /** What the API server is to send from now on. */
+  /** Sets the requests that the API server sends for review. */
   review(scope: ReviewScope): void {
     this.#scope = scope;
     this.#changed.notify();
   }
 
-  /** Keeps the configuration until the term ends; nothing is written before `trust` was called. Never rejects. */
+  /** Maintains the registration until the term ends. Writes nothing until `trust` is called. Never rejects. */
   async lead(term: AbortSignal): Promise<void> {
     const { client, log } = this.options;
     const watch = followObject<WebhookConfiguration>({
@@ -110,43 +96,42 @@ export class WebhookRegistration {
       onObject: () => this.#changed.notify(),
     });
     watch.start();
-    const classes = new IngressClasses(client, log, () => this.#changed.notify());
-    const gateways = new GatewayOwners(client, this.options.namespace, log, () => this.#changed.notify());
+    const owners = new OwnerWatches(client, this.options.namespace, log, () => this.#changed.notify());
     const backoff = new Backoff();
     while (!term.aborted) {
-      let waitMs = LOOK_MS;
+      let waitMs = POLL_MS;
       try {
-        waitMs = await this.#keep({ classes, gateways }, term);
+        waitMs = await this.#reconcile(owners, term);
         backoff.reset();
       } catch (error) {
-        if (!term.aborted) waitMs = this.#failed(error, backoff);
+        if (!term.aborted) waitMs = this.#reportFailure(error, backoff);
       }
       await this.#changed.wait(waitMs, term);
     }
-    await Promise.all([watch.close(), classes.close(), gateways.close()]);
+    await Promise.all([watch.close(), owners.close()]);
   }
 
   /** Returns the time until the next attempt. */
-  async #keep(owners: Owners, term: AbortSignal): Promise<number> {
-    if (this.#caBundle === undefined) return LOOK_MS;
+  async #reconcile(owners: OwnerWatches, term: AbortSignal): Promise<number> {
+    if (this.#caBundle === undefined) return POLL_MS;
     const found = await readConfiguration(this.options.client, this.#name, term);
     const missing = this.#missingPart(found);
     if (found === undefined || missing !== undefined) {
-      // Where nothing is reviewed there need be none.
+      // A configuration that reviews nothing needs no registration.
       if (this.#scope?.resources.length !== 0) this.#reportMissing(missing ?? '');
-      return LOOK_MS;
+      return POLL_MS;
     }
-    this.#said.over('missing');
+    this.#warnings.over('missing');
     const installed = (found.webhooks ?? []).filter(({ name }) => OWN_WEBHOOKS.includes(name));
     const needsArming = !isArmed(installed) && this.#scope?.resources.length !== 0;
     const mustWait = needsArming && !(await this.#canAnswer(installed, term));
     const matches = await this.#matches(installed, mustWait ? undefined : this.#scope, owners, term);
     const webhooks = installed.map((webhook) => this.#ownedFields(webhook, matches.get(webhook.name)));
     const isForced = await this.#apply(found, webhooks, term);
-    this.#said.over('failure');
+    this.#warnings.over('failure');
     if (needsArming && isArmed(webhooks)) this.options.log.info({ configuration: this.#name }, 'webhook armed');
-    if (isForced) await delay(QUARREL_MS, undefined, { signal: term });
-    return mustWait ? ARMING_RETRY_MS : LOOK_MS;
+    if (isForced) await delay(CONFLICT_PAUSE_MS, undefined, { signal: term });
+    return mustWait ? ARMING_RETRY_MS : POLL_MS;
   }
 
   async #canAnswer(installed: readonly Webhook[], term: AbortSignal): Promise<boolean> {
@@ -167,7 +152,7 @@ export class WebhookRegistration {
   async #matches(
     installed: readonly Webhook[],
     scope: ReviewScope | undefined,
-    { classes, gateways }: Owners,
+    owners: OwnerWatches,
     term: AbortSignal,
   ): Promise<ReadonlyMap<string, WebhookMatch>> {
     const isSplit = REVIEW_WEBHOOKS.every((name) => hasWebhook(installed, name));
@@ -175,9 +160,8 @@ export class WebhookRegistration {
       const kept = installed.filter(({ name }) => REVIEW_WEBHOOKS.includes(name));
       return new Map(kept.map((webhook) => [webhook.name, isSplit ? webhook : { rules: webhook.rules }]));
     }
-    const ownership = await gateways.ownership(scope.gateways, term);
-    if (!isSplit) return scope.singleMatch(ownership);
-    return scope.matches(this.options.namespace, await classes.ownership(scope.controller, term), ownership);
+    const current = await owners.read(scope, term);
+    return isSplit ? scope.matches(this.options.namespace, current) : scope.singleMatch(current);
   }
 
   #ownedFields(installed: Webhook, { rules, matchConditions }: WebhookMatch = {}): Webhook {
@@ -198,16 +182,16 @@ export class WebhookRegistration {
   }
 
   #reportMissing(problem: string): void {
-    if (!this.#said.isNews('missing', problem)) return;
+    if (!this.#warnings.isNews('missing', problem)) return;
     const effect = 'the API server sends nothing for review';
     this.options.log.warn({ problem, effect, fix: INSTALL }, 'the webhook is not registered');
   }
 
-  /** Whether fields had to be taken back from somebody. */
+  /** Returns whether the apply had to take fields over from another manager. */
   async #apply(found: WebhookConfiguration, webhooks: readonly Webhook[], term: AbortSignal): Promise<boolean> {
     try {
       await this.#patch(found, webhooks, false, term);
-      this.#said.over('conflict');
+      this.#warnings.over('conflict');
       return false;
     } catch (error) {
       if (!isApplyConflict(error)) throw error;
@@ -218,8 +202,8 @@ export class WebhookRegistration {
   }
 
   /**
-   * The least that the API server accepts for a change of an entry that is there: its key and our fields. The uid makes
-   * it refuse, instead of creating the object, when it was deleted meanwhile.
+   * Sends only the name and our fields of each webhook. The uid makes the API server refuse the apply, instead of creating
+   * the object, if it was deleted meanwhile.
    */
   async #patch(
     found: WebhookConfiguration,
@@ -243,15 +227,15 @@ export class WebhookRegistration {
   }
 
   #reportConflict(problem: string): void {
-    if (!this.#said.isNews('conflict', problem)) return;
+    if (!this.#warnings.isNews('conflict', problem)) return;
     const fix = `install the manifests of this version and configuration (${INSTALL}), and let nothing else set caBundle, rules or matchConditions (to use cert-manager, set the value certManager.enabled)`;
     const effect = 'its caBundle and rules are restored';
     this.options.log.warn({ problem, effect, fix }, 'the webhook configuration was changed by another client');
   }
 
-  #failed(error: unknown, backoff: Backoff): number {
+  #reportFailure(error: unknown, backoff: Backoff): number {
     const problem = messageOf(error);
-    if (!isStaleWrite(error) && this.#said.isNews('failure', problem)) {
+    if (!isStaleWrite(error) && this.#warnings.isNews('failure', problem)) {
       const isForbidden = hasStatus(error, 403);
       const fix = `give the service account get, list, watch and patch on the ${CONFIGURATION.kind} ${this.#name}`;
       const effect = 'the API server may not trust a new certificate, or not send all changes for review';

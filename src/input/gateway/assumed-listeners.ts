@@ -1,3 +1,5 @@
+import type { RenderConfig } from '../../config/render-config.js';
+import { gatewayKindOf } from '../../manifests/gateway-kinds.js';
 import type { ManifestObject } from '../../manifests/manifest.js';
 import { asString, parentsOf, specOf } from './references.js';
 
@@ -10,10 +12,14 @@ interface Listener {
 const OPEN_HTTP = { protocol: 'HTTP', allowedRoutes: { namespaces: { from: 'All' } } };
 
 /** Listeners for the Gateway `NAMESPACE/NAME`: one for each section name and port that the routes refer to. */
-export function assumedListeners(gateway: string, routes: readonly ManifestObject[]): readonly Listener[] {
-  const parents = routes
-    .flatMap((route) => parentsOf(route).map((parent) => ({ ...parent, route })))
-    .filter(({ namespace, name }) => `${namespace}/${name}` === gateway);
+export function assumedListeners(
+  gateway: string,
+  objects: readonly ManifestObject[],
+  config: RenderConfig,
+): readonly Listener[] {
+  const parents = objects
+    .flatMap((route) => parentsOf(route, config).map((parent) => ({ ...parent, route })))
+    .filter(({ owner, key }) => gatewayKindOf(owner) === 'Gateway' && key === gateway);
   const listeners = new Map<string, Listener>();
   const ports = new Set<number>();
   const add = (listener: Listener): void => {

@@ -1,14 +1,15 @@
+import { type OwnedResource, ownerName, ownersOf, watchOf } from '../../cluster/webhook/owner-references.js';
 import type { RenderConfig } from '../../config/render-config.js';
-import { GATEWAY_GROUP, gatewayKindOf } from '../../manifests/gateway-kinds.js';
+import { GATEWAY_GROUP, gatewayFamily, gatewayKindOf } from '../../manifests/gateway-kinds.js';
 import type { ManifestObject } from '../../manifests/manifest.js';
 import type { ObjectChange } from '../../render/protocol/objects.js';
-import { valuesAt } from '../../store/json-path.js';
 import { UsageError } from '../../util/usage-error.js';
+import { isIngress, isIngressClass } from '../ingress-classes.js';
 import type { OfflineCluster } from '../offline-cluster.js';
 import type { GatewayOptions } from '../options.js';
 import { singleLine } from '../summary.js';
 import { assumedListeners } from './assumed-listeners.js';
-import { asString, needsNamespaceLabels, type ParentRef, parentsOf, specOf } from './references.js';
+import { asString, type NamespacedObject, needsNamespaceLabels, type ParentRef, parentsOf } from './references.js';
 
 export type NotServed = Foreign | MissingParent;
 
@@ -29,40 +30,40 @@ interface MissingParent {
 /** The class of the Gateways that `--gateway` names, unless `--gateway-class` is set. */
 const ASSUMED_CLASS = 'rendergate';
 
-/**
- * The controllerName of a configuration that serves Gateway API as the shipped one does. Undefined for others, whose
- * templates may choose their routes in any way.
- */
+/** The options that assume an object of a kind. */
+const FLAGS: Readonly<Record<string, string>> = {
+  Gateway: '--gateway',
+  GatewayClass: '--gateway-class',
+  IngressClass: '--ingress-class',
+};
+
+/** The controllerName of a configuration whose Gateways have `ownership`. Other templates may serve any route. */
 export function gatewayController({ watchedResources, extraContext }: RenderConfig): string | undefined {
-  const [classes, gateways] = ['GatewayClass', 'Gateway'].map((kind) =>
-    watchedResources.find((one) => gatewayKindOf(one) === kind),
-  );
-  const applies = gateways !== undefined && classes?.requires?.includes(gateways.alias) === true;
-  return applies ? asString(valuesAt(extraContext, ['controller'])[0]) : undefined;
+  const hasGateways = gatewayFamily(watchedResources).some((one) => gatewayKindOf(one) === 'Gateway');
+  return hasGateways ? asString(extraContext['controller']) : undefined;
 }
 
-/** Decides which Gateways and HTTPRoutes belong to this controller. Without a `gatewayController`, all do. */
+/** The controller or the class that an object names. */
+export function namedOwner(object: NamespacedObject, { watchedResources }: RenderConfig): string | undefined {
+  const watched = watchOf(object, watchedResources);
+  return watched && ownerName(watched, JSON.parse(object.text));
+}
+
+/** Applies `ownership` to Gateways, routes and custom kinds. Ingresses have their own rules, in IngressClasses. */
 export class Gateways {
-  readonly #aliases: ReadonlyMap<string, string>;
   readonly #controller: string | undefined;
-  readonly #watchedNamespaces: readonly string[] | undefined;
   readonly #assumedClasses: readonly string[];
   readonly #assumedGateways: readonly string[];
 
   constructor(
-    config: RenderConfig,
+    private readonly config: RenderConfig,
     private readonly cluster: OfflineCluster,
     { gateway = [], gatewayClass = gateway.length > 0 ? [ASSUMED_CLASS] : [] }: GatewayOptions = {},
   ) {
-    const watched = config.watchedResources.filter(
-      (one) => gatewayKindOf(one) !== undefined || one.kind === 'Namespace',
-    );
-    this.#aliases = new Map(watched.reverse().map(({ kind, alias }) => [kind, alias]));
-    this.#controller = gatewayController(config);
-    this.#watchedNamespaces = watched.find(({ kind }) => kind === 'Gateway')?.namespaces;
+    this.#controller = asString(config.extraContext['controller']);
     this.#assumedClasses = gatewayClass;
     this.#assumedGateways = gateway;
-    if (this.#controller === undefined && gatewayClass.length > 0)
+    if (gatewayController(config) === undefined && gatewayClass.length > 0)
       throw new UsageError(
         '--gateway and --gateway-class need a configuration with the shipped Gateway API support turned on',
       );
@@ -70,86 +71,80 @@ export class Gateways {
 
   /** The objects that `--gateway-class` and `--gateway` name, with listeners for the routes among `objects`. */
   assumed(objects: readonly ManifestObject[]): readonly ObjectChange[] {
-    const routes = objects.filter((object) => gatewayKindOf(object) === 'HTTPRoute');
     const create = (kind: string, namespace: string, name: string, spec: object): ObjectChange => {
-      const metadata = { name, ...(namespace !== '' && { namespace }) };
-      const text = JSON.stringify({ apiVersion: `${GATEWAY_GROUP}/v1`, kind, metadata, spec });
-      return { alias: this.#alias(kind), namespace, name, text };
+      const type = { apiVersion: `${GATEWAY_GROUP}/v1`, kind };
+      const text = JSON.stringify({ ...type, metadata: { name, ...(namespace !== '' && { namespace }) }, spec });
+      return { alias: watchOf(type, this.config.watchedResources)?.alias ?? '', namespace, name, text };
     };
     const [gatewayClassName] = this.#assumedClasses;
     return [
       ...this.#assumedClasses.map((name) => create('GatewayClass', '', name, { controllerName: this.#controller })),
       ...this.#assumedGateways.map((gateway) => {
         const [namespace = '', name = ''] = gateway.split('/');
-        return create('Gateway', namespace, name, { gatewayClassName, listeners: assumedListeners(gateway, routes) });
+        const listeners = assumedListeners(gateway, objects, this.config);
+        return create('Gateway', namespace, name, { gatewayClassName, listeners });
       }),
     ];
   }
 
-  /** Undefined if the object is served or is of another kind. */
-  whyNotServed(object: ManifestObject): NotServed | undefined {
-    if (this.#controller === undefined) return undefined;
-    switch (gatewayKindOf(object)) {
-      case 'GatewayClass':
-        return this.#isOurs(object) ? undefined : foreignClass(object.name);
-      case 'Gateway':
-        return this.#gatewayProblem(object);
-      case 'HTTPRoute':
-        return this.#routeProblem(object);
-      default:
-        return undefined;
-    }
+  /** Undefined if the object is served, or if its kind has no `ownership`. */
+  whyNotServed(object: NamespacedObject): NotServed | undefined {
+    const isExempt = this.#controller === undefined || isIngress(object) || isIngressClass(object);
+    return isExempt ? undefined : this.#problem(object);
   }
 
-  #gatewayProblem(gateway: Pick<ObjectChange, 'text'>): NotServed | undefined {
-    const name = asString(specOf(gateway)['gatewayClassName']) ?? '';
-    const stored = this.#get('GatewayClass', '', name);
-    if (stored !== undefined) return this.#isOurs(stored) ? undefined : foreignClass(name);
-    if (this.#all('GatewayClass').some((one) => this.#isOurs(one))) return foreignClass(name);
-    return missing(`GatewayClass ${name}`, `or pass --gateway-class ${name} if it belongs to rendergate`, true);
-  }
-
-  #routeProblem(route: ManifestObject): NotServed | undefined {
-    const problems = parentsOf(route).map((parent) => this.#parentProblem(parent, route.namespace || 'default'));
+  #problem(object: NamespacedObject): NotServed | undefined {
+    const watched = watchOf(object, this.config.watchedResources);
+    if (watched === undefined || watched.ownership.by === 'shared') return undefined;
+    const { by, paths, hasDefaultClass } = watched.ownership;
+    if (by === 'controller')
+      return namedOwner(object, this.config) === this.#controller ? undefined : foreignClass(object.kind, object.name);
+    const problems = parentsOf(object, this.config).map((parent) => {
+      if (by === 'parent') return this.#parentProblem(parent, object.namespace || 'default');
+      return hasDefaultClass && parent.name === '' ? undefined : this.#classProblem(parent);
+    });
     if (problems.includes(undefined)) return undefined;
     const worst = problems.find((one) => one?.isError) ?? problems.find((one) => one?.message) ?? problems[0];
-    return worst ?? { reason: 'spec.parentRefs names no Gateway' };
+    const kinds = ownersOf(watched, this.config.watchedResources).map(({ kind }) => kind);
+    return worst ?? { reason: `${paths.join().replace(/^\$\.|\[\*]$/g, '')} names no ${kinds.join(' or ')}` };
   }
 
-  #parentProblem(parent: ParentRef, routeNamespace: string): NotServed | undefined {
-    const key = `${parent.namespace}/${parent.name}`;
-    if (this.#watchedNamespaces?.includes(parent.namespace) === false) {
-      const reason = `Gateway ${key} is in a namespace that is not watched`;
-      const fix = `add ${parent.namespace} to watchedResources.${this.#alias('Gateway')}.namespaces`;
+  #classProblem(parent: ParentRef): NotServed | undefined {
+    const stored = this.#get(parent);
+    if (stored !== undefined) return this.#problem(stored);
+    return this.#hasOwn(parent.owner) ? foreignClass(parent.owner.kind, parent.name) : missingOwner(parent, true);
+  }
+
+  #parentProblem(parent: ParentRef, namespace: string): NotServed | undefined {
+    const { owner, key } = parent;
+    if (owner.namespaces?.includes(parent.namespace) === false) {
+      const reason = `${owner.kind} ${key} is in a namespace that is not watched`;
+      const fix = `add ${parent.namespace} to watchedResources.${owner.alias}.namespaces`;
       return { reason, message: singleLine(`${reason}; ${fix}`), isError: false };
     }
-    const gateway = this.#get('Gateway', parent.namespace, parent.name);
-    if (gateway === undefined) {
-      const hasOwn = this.#all('Gateway').some((one) => this.#gatewayProblem(one) === undefined);
-      return missing(`Gateway ${key}`, `or pass --gateway ${key} if it belongs to rendergate`, !hasOwn);
-    }
-    const problem = this.#gatewayProblem(gateway);
-    if (problem !== undefined || !this.#aliases.has('Namespace')) return problem;
-    return this.#get('Namespace', '', routeNamespace) === undefined && needsNamespaceLabels(gateway, parent)
-      ? missing(`Namespace ${routeNamespace}`, `because Gateway ${key} selects namespaces by label`, true)
+    const stored = this.#get(parent);
+    if (stored === undefined) return missingOwner(parent, !this.#hasOwn(owner));
+    const problem = this.#problem(stored);
+    const alias = this.config.watchedResources.find(({ kind }) => kind === 'Namespace')?.alias;
+    if (problem !== undefined || alias === undefined) return problem;
+    const isStored = this.cluster.get({ alias, namespace: '', name: namespace }) !== undefined;
+    return !isStored && needsNamespaceLabels(stored, parent)
+      ? missing(`Namespace ${namespace}`, `, because ${owner.kind} ${key} selects namespaces by label`, true)
       : undefined;
   }
 
-  #isOurs(gatewayClass: Pick<ObjectChange, 'text'>): boolean {
-    return specOf(gatewayClass)['controllerName'] === this.#controller;
+  #get({ owner, namespace, name }: ParentRef): NamespacedObject | undefined {
+    const stored = this.cluster.get({ alias: owner.alias, namespace, name });
+    return stored && typed(stored, owner);
   }
 
-  #get(kind: string, namespace: string, name: string): ObjectChange | undefined {
-    return this.cluster.get({ alias: this.#alias(kind), namespace, name });
+  #hasOwn(owner: OwnedResource): boolean {
+    return this.cluster.objectsOf(owner.alias).some((stored) => this.#problem(typed(stored, owner)) === undefined);
   }
+}
 
-  #all(kind: string): readonly ObjectChange[] {
-    return this.cluster.objectsOf(this.#alias(kind));
-  }
-
-  #alias(kind: string): string {
-    return this.#aliases.get(kind) ?? '';
-  }
+function typed({ namespace, name, text = '{}' }: ObjectChange, { apiVersion, kind }: OwnedResource): NamespacedObject {
+  return { apiVersion, kind, namespace, name, text };
 }
 
 /** The reason to skip an object that an option replaces. */
@@ -163,11 +158,16 @@ export function whyReplaced(
   return isReplaced ? 'replaced by --gateway' : undefined;
 }
 
-function foreignClass(name: string): NotServed {
-  return { reason: `GatewayClass "${name}" does not belong to rendergate` };
+function foreignClass(kind: string, name: string): NotServed {
+  return { reason: `${kind} "${name}" does not belong to rendergate` };
+}
+
+function missingOwner({ owner: { kind }, key }: ParentRef, isError: boolean): NotServed {
+  const flag = FLAGS[kind];
+  return missing(`${kind} ${key}`, flag ? `, or pass ${flag} ${key} if it belongs to rendergate` : '', isError);
 }
 
 function missing(object: string, advice: string, isError: boolean): NotServed {
   const reason = `${object} is missing`;
-  return { reason, message: singleLine(`${reason}; add it to --resources, ${advice}`), isError };
+  return { reason, message: singleLine(`${reason}; add it to --resources${advice}`), isError };
 }

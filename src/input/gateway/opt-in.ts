@@ -1,14 +1,20 @@
-import type { RenderConfig } from '../../config/render-config.js';
-import { gatewayKindOf, withoutSupporting } from '../../manifests/gateway-kinds.js';
+import { isSameKind } from '../../config/ownership.js';
+import type { RenderConfig, WatchedResource } from '../../config/render-config.js';
+import { gatewayFamily, withoutSupporting } from '../../manifests/gateway-kinds.js';
 import type { ManifestObject } from '../../manifests/manifest.js';
 import type { InputOptions } from '../options.js';
 import { readInput, type ReadOptions } from '../read-input.js';
 import { examples, titleOf, warn } from '../summary.js';
-import { gatewayController } from './gateways.js';
-import { specOf } from './references.js';
+import type { TypeMeta } from '../schemas.js';
+import { gatewayController, namedOwner } from './gateways.js';
 
 export const NO_GATEWAY_CLASS =
   'the input has no GatewayClass of rendergate; if rendergate serves Gateway API, pass --gateway NAMESPACE/NAME or --gateway-class NAME';
+
+export interface InputConfig extends RenderConfig {
+  /** The resources that `configForInput` has removed. */
+  readonly excluded?: readonly WatchedResource[];
+}
 
 /**
  * The configuration to read manifests with. The Gateway API objects of a repository may be another controller's, and
@@ -17,7 +23,7 @@ export const NO_GATEWAY_CLASS =
 export function configForInput(
   options: InputOptions & { readonly filename?: readonly string[] },
   config: RenderConfig,
-): RenderConfig {
+): InputConfig {
   const controller = gatewayController(config);
   if (controller === undefined || (options.gateway ?? options.gatewayClass) !== undefined) return config;
   const hasClass = (flag: ReadOptions['flag'], paths: readonly string[] = []): boolean =>
@@ -25,10 +31,17 @@ export function configForInput(
       .flatMap(
         (path) => readInput(path, { flag, watched: [], namespace: undefined, containing: 'GatewayClass' }).objects,
       )
-      .some((object) => gatewayKindOf(object) === 'GatewayClass' && specOf(object)['controllerName'] === controller);
+      .some((object) => object.kind === 'GatewayClass' && namedOwner(object, config) === controller);
   if (hasClass('-f', options.filename) || hasClass('--resources', options.resources)) return config;
-  const watchedResources = withoutSupporting(config.watchedResources).filter((one) => gatewayKindOf(one) === undefined);
-  return { ...config, watchedResources };
+  const excluded = gatewayFamily(config.watchedResources);
+  const watchedResources = withoutSupporting(config.watchedResources).filter(
+    (one) => !excluded.some((other) => isSameKind(one, other)),
+  );
+  return { ...config, watchedResources, excluded };
+}
+
+export function isExcluded(type: TypeMeta, { excluded = [] }: InputConfig): boolean {
+  return excluded.some((one) => isSameKind(one, type));
 }
 
 /** Names the Gateway API objects that `configForInput` has excluded. */

@@ -1,17 +1,19 @@
-import { GATEWAY_GROUP, gatewayKindOf } from '../../manifests/gateway-kinds.js';
+import { type OwnerReference, ownerReferences, ownersOf, watchOf } from '../../cluster/webhook/owner-references.js';
+import type { RenderConfig } from '../../config/render-config.js';
+import { ownValue } from '../../config/schema-issues.js';
+import { gatewayKindOf } from '../../manifests/gateway-kinds.js';
 import { isMapping, type ManifestObject, type Mapping } from '../../manifests/manifest.js';
 import type { ObjectChange } from '../../render/protocol/objects.js';
 import { valuesAt } from '../../store/json-path.js';
 
 // Reads the references between Gateway API objects, which may not have passed validation.
 
-export interface ParentRef {
-  readonly namespace: string;
-  readonly name: string;
+export interface ParentRef extends OwnerReference {
   readonly sectionName: string | undefined;
   readonly port: number | undefined;
 }
 
+export type NamespacedObject = Pick<ManifestObject, 'apiVersion' | 'kind' | 'namespace' | 'name' | 'text'>;
 type ObjectText = Pick<ObjectChange, 'text'>;
 
 /** Every Namespace has this label, so a selector on it needs no Namespace object. */
@@ -32,16 +34,16 @@ export function asString(value: unknown): string | undefined {
   return typeof value === 'string' ? value : undefined;
 }
 
-/** The parents of a route that are Gateways. */
-export function parentsOf(route: ManifestObject): readonly ParentRef[] {
-  return mappingsAt(specOf(route), 'parentRefs')
-    .filter(({ group, kind }) => (group ?? GATEWAY_GROUP) === GATEWAY_GROUP && (kind ?? 'Gateway') === 'Gateway')
-    .map(({ namespace, name, sectionName, port }) => ({
-      namespace: asString(namespace) ?? (route.namespace || 'default'),
-      name: asString(name) ?? '',
-      sectionName: asString(sectionName),
-      port: typeof port === 'number' ? port : undefined,
-    }));
+/** The class or the parents that an object names, according to the `ownership` of its kind. */
+export function parentsOf(object: NamespacedObject, { watchedResources }: RenderConfig): readonly ParentRef[] {
+  const watched = watchOf(object, watchedResources);
+  if (watched === undefined) return [];
+  const owners = ownersOf(watched, watchedResources);
+  return ownerReferences(watched, owners, JSON.parse(object.text), object.namespace || 'default').map((parent) => {
+    const port = ownValue(parent.fields, 'port');
+    const sectionName = asString(ownValue(parent.fields, 'sectionName'));
+    return { ...parent, sectionName, port: typeof port === 'number' ? port : undefined };
+  });
 }
 
 /** Whether a listener selects namespaces by their labels. With a parent, only the listeners that it refers to count. */

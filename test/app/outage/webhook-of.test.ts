@@ -1,15 +1,32 @@
 import { describe, expect, it } from '@jest/globals';
 import type { AdmissionRequest } from '../../../src/admission/decode-review.js';
 import { isIgnored } from '../../../src/app/outage/failure-policies.js';
-import { Owners, type OwnNames } from '../../../src/app/outage/owners.js';
-import { webhookOf } from '../../../src/app/outage/webhook-of.js';
+import { Owners } from '../../../src/app/outage/owners.js';
 import { loadConfig } from '../../../src/config/load-config.js';
+import { webhookOf } from '../../../src/install/webhook-rules.js';
 import { SHIPPED_CONFIG } from '../../support/project.js';
 
 const CORE = '';
 const NETWORKING = 'networking.k8s.io';
 const GATEWAY = 'gateway.networking.k8s.io';
-const OWN: OwnNames = { ingressClasses: ['ours'], gatewayClasses: ['ours'], gateways: ['shop/edge'] };
+const config = loadConfig(SHIPPED_CONFIG);
+
+const change = (alias: string, namespace: string, name: string, spec: object) =>
+  ({ alias, namespace, name, text: JSON.stringify({ spec }) }) as const;
+
+function shopOwners(): Owners {
+  const owners = new Owners(config);
+  owners.changed([
+    change('ingressclasses', '', 'ours', { controller: 'rendergate.dev/haproxy' }),
+    change('ingressclasses', '', 'other', { controller: 'example.org/other' }),
+    change('gatewayclasses', '', 'ours', { controllerName: 'rendergate.dev/haproxy' }),
+    change('gateways', 'shop', 'edge', { gatewayClassName: 'ours' }),
+    change('gateways', 'blog', 'edge', { gatewayClassName: 'other' }),
+  ]);
+  return owners;
+}
+
+const OWN = shopOwners().names;
 
 function webhook(group: string, resource: string, fields: Partial<AdmissionRequest>, own = OWN): string {
   const operation = fields.oldObject === undefined ? 'CREATE' : 'UPDATE';
@@ -50,8 +67,13 @@ describe('the webhook that matches a request', () => {
   it('is the blocking one while ownership is unknown, or there are too many Gateways to name', () => {
     expect(webhook(NETWORKING, 'ingresses', OTHER, {})).toBe('validate');
     expect(webhook(GATEWAY, 'httproutes', withSpec({}), {})).toBe('validate');
-    const gateways = Array.from({ length: 251 }, (_, at) => `shop/${at}`);
-    expect(webhook(GATEWAY, 'httproutes', withSpec({}), { ...OWN, gateways })).toBe('validate');
+    const owners = shopOwners();
+    owners.changed(
+      Array.from({ length: 249 }, (_, at) => change('gateways', 'shop', `${at}`, { gatewayClassName: 'ours' })),
+    );
+    expect(webhook(GATEWAY, 'httproutes', withSpec({}), owners.names)).toBe('best-effort');
+    owners.changed([change('gateways', 'shop', 'last', { gatewayClassName: 'ours' })]);
+    expect(webhook(GATEWAY, 'httproutes', withSpec({}), owners.names)).toBe('validate');
   });
 });
 
@@ -78,17 +100,16 @@ it('takes failure policies from the registration, and assumes Fail without one',
 });
 
 it('follows which classes and Gateways are ours', () => {
-  const owners = new Owners(loadConfig(SHIPPED_CONFIG));
-  const change = (alias: string, namespace: string, name: string, spec: object) =>
-    ({ alias, namespace, name, text: JSON.stringify({ spec }) }) as const;
-  owners.changed([
-    change('ingressclasses', '', 'ours', { controller: 'rendergate.dev/haproxy' }),
-    change('ingressclasses', '', 'other', { controller: 'example.org/other' }),
-    change('gatewayclasses', '', 'ours', { controllerName: 'rendergate.dev/haproxy' }),
-    change('gateways', 'shop', 'edge', { gatewayClassName: 'ours' }),
-    change('gateways', 'blog', 'edge', { gatewayClassName: 'other' }),
-  ]);
-  expect(owners.names).toEqual(OWN);
-  owners.listed({ alias: 'gateways' }, []);
-  expect(owners.names).toEqual({ ...OWN, gateways: [] });
+  const owners = shopOwners();
+  expect(owners.names).toMatchObject({
+    ingressclasses: { own: ['ours'], foreign: ['other'] },
+    gatewayclasses: { own: ['ours'], foreign: [] },
+    gateways: { own: ['shop/edge'], foreign: [] },
+  });
+  owners.changed([change('gatewayclasses', '', 'other', { controllerName: 'example.org/other' })]);
+  expect(owners.names['gateways']).toMatchObject({ own: ['shop/edge'], foreign: ['blog/edge'] });
+  owners.listed({ alias: 'gateways', namespace: 'shop' }, []);
+  expect(owners.names['gateways']).toMatchObject({ own: [], foreign: ['blog/edge'] });
+  owners.changed([{ alias: 'gatewayclasses', namespace: '', name: 'other', text: undefined }]);
+  expect(owners.names['gateways']).toMatchObject({ own: [], foreign: [] });
 });

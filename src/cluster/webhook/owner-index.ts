@@ -1,0 +1,101 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { ListedPart, ObjectChange } from '../../render/protocol/objects.js';
+import { type OwnedResource, ownerName, ownerReferences, ownersOf } from './owner-references.js';
+
+/** A resource of classes, and the resources whose `ownership` leads to it. */
+export interface Family {
+  readonly controller: string;
+  readonly classes: OwnedResource;
+  /** Includes `classes`. */
+  readonly members: readonly OwnedResource[];
+  /** The configuration serves only the objects that `ownership` selects, so the others need no review. */
+  readonly canBypass: boolean;
+}
+
+/** The sorted keys of a resource's objects. One whose class or parent does not exist is in neither list. */
+export interface OwnerNames {
+  readonly watched: OwnedResource;
+  readonly controller: string;
+  readonly own: readonly string[];
+  readonly foreign: readonly string[];
+}
+
+/** By alias. It lacks the resources of which any object may be served. Only classes and parents have their names listed. */
+export type OwnNames = Readonly<Record<string, OwnerNames>>;
+
+type Side = 'own' | 'foreign' | undefined;
+
+/** What an object names: a controller, or the keys of its class or parents. */
+type Link = string | readonly { readonly alias: string; readonly key: string }[];
+
+/** Tracks which classes and parents of a family belong to its controller. */
+export class OwnerIndex {
+  /** The members that are classes or parents. */
+  readonly tracked: readonly OwnedResource[];
+  readonly #links: ReadonlyMap<string, Map<string, Link>>;
+  #names: OwnNames | undefined;
+
+  constructor(
+    readonly family: Family,
+    private readonly onChange?: () => void,
+  ) {
+    const owners = [family.classes.alias, ...family.members.flatMap(({ ownership }) => ownership.owners)];
+    this.tracked = family.members.filter(({ alias }) => owners.includes(alias));
+    this.#links = new Map(this.tracked.map(({ alias }) => [alias, new Map<string, Link>()]));
+  }
+
+  /** Empty if the family cannot bypass the webhook. */
+  get names(): OwnNames {
+    const { members, canBypass } = this.family;
+    this.#names ??= Object.fromEntries(canBypass ? members.map((one) => [one.alias, this.#namesOf(one)]) : []);
+    return this.#names;
+  }
+
+  listed({ alias, namespace }: ListedPart, changes: readonly ObjectChange[]): void {
+    const links = this.#links.get(alias);
+    if (links === undefined) return;
+    for (const key of links.keys()) if (namespace === undefined || key.startsWith(`${namespace}/`)) links.delete(key);
+    this.changed(changes);
+    this.#invalidate();
+  }
+
+  changed(changes: readonly ObjectChange[]): void {
+    for (const { alias, namespace, name, text } of changes) {
+      const [watched, links] = [this.tracked.find((one) => one.alias === alias), this.#links.get(alias)];
+      if (watched === undefined || links === undefined) continue;
+      const key = watched.ownership.by === 'controller' ? name : `${namespace}/${name}`;
+      const link = text === undefined ? undefined : this.#linkOf(watched, JSON.parse(text), namespace);
+      if (isDeepStrictEqual(link, links.get(key))) continue;
+      if (link === undefined) links.delete(key);
+      else links.set(key, link);
+      this.#invalidate();
+    }
+  }
+
+  #invalidate(): void {
+    this.#names = undefined;
+    this.onChange?.();
+  }
+
+  #linkOf(watched: OwnedResource, object: unknown, namespace: string): Link {
+    if (watched.ownership.by === 'controller') return ownerName(watched, object) ?? '';
+    const references = ownerReferences(watched, ownersOf(watched, this.tracked), object, namespace);
+    return references.map(({ owner, key }) => ({ alias: owner.alias, key }));
+  }
+
+  #namesOf(watched: OwnedResource): OwnerNames {
+    const keys = [...(this.#links.get(watched.alias)?.keys() ?? [])].sort();
+    const on = (side: Side): string[] => keys.filter((key) => this.#sideOf(watched.alias, key) === side);
+    return { watched, controller: this.family.controller, own: on('own'), foreign: on('foreign') };
+  }
+
+  #sideOf(alias: string, key: string): Side {
+    const link = this.#links.get(alias)?.get(key);
+    if (link === undefined) return undefined;
+    if (typeof link === 'string') return link === this.family.controller ? 'own' : 'foreign';
+    const hasDefault = this.tracked.some((one) => one.alias === alias && one.ownership.hasDefaultClass);
+    const sides = link.map((owner) => (hasDefault && owner.key === '' ? 'own' : this.#sideOf(owner.alias, owner.key)));
+    if (sides.includes('own')) return 'own';
+    return sides.includes(undefined) ? undefined : 'foreign';
+  }
+}
