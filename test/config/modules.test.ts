@@ -56,14 +56,14 @@ describe('with extends', () => {
   it('an added module can import a shipped one, and other Ingress classes still bypass the webhook', () => {
     const config = load(extending({ mine: { code: `import * as all from '${name}';` } }));
     expect(configFiles(file, config).map(({ path }) => path)).toEqual(['rendergate.yaml']);
-    expect(reviewScope(config).controller).toBe('rendergate.dev/haproxy');
+    expect(reviewScope(config).families.map(({ canBypass }) => canBypass)).toEqual([true, true]);
   });
 
   it('code replaces an inherited file, and then no Ingress bypasses the webhook', () => {
     const code = `${source.text}export const added = 1;`;
     const config = parseCheckedObject(extending({ [name]: { code } }));
     expect(config.modules?.[0]?.source.text).toBe(code);
-    expect(reviewScope(config).controller).toBeUndefined();
+    expect(reviewScope(config).families.map(({ canBypass }) => canBypass)).toEqual([false, false]);
   });
 
   it('removing a module breaks the shipped imports when it loads', () => {
