@@ -21,10 +21,13 @@ export default tseslint.config(
   },
   { files: ['**/*.test.ts'], rules: { 'max-lines': 'off' } },
   {
-    // The type checker offers these globals and Node's, but the template compartment does not.
-    files: ['deploy/haproxy/modules/*.js'],
+    files: ['deploy/haproxy/*/**/*.ts'],
+    extends: [tseslint.configs.recommendedTypeCheckedOnly],
+    languageOptions: {
+      parserOptions: { project: './deploy/haproxy/tsconfig.json', tsconfigRootDir: import.meta.dirname },
+    },
     rules: {
-      'no-undef': 'error',
+      // The type checker offers these globals, but the template compartment does not.
       'no-restricted-globals': ['error', 'Date', 'Intl', 'Promise', 'Proxy', 'Reflect', 'WeakMap', 'WeakSet'],
     },
   },

@@ -13,13 +13,13 @@ declare module 'rendergate' {
   };
 
   /** Reads of one watched resource; each is recorded exactly, a miss too. Lists are in order of namespace and name. */
-  interface ResourceAccessor {
+  interface ResourceAccessor<Item = KubernetesObject> {
     /** Every object. Whoever calls it runs again whenever any of them changes. */
-    list(): readonly KubernetesObject[];
+    list(): readonly Item[];
     /** Objects whose `indexBy` values begin with these. */
-    get(...indexPrefix: readonly (string | number)[]): readonly KubernetesObject[];
+    get(...indexPrefix: readonly (string | number)[]): readonly Item[];
     /** One object, or undefined. The namespace of a cluster-scoped one is ''. */
-    find(namespace: string, name: string): KubernetesObject | undefined;
+    find(namespace: string, name: string): Item | undefined;
   }
 
   interface SharedAccessor {

@@ -1,28 +1,6 @@
 # The shipped configuration: Ingress v1 and Gateway API for HAProxy 2.6 and newer. To change it, extend it: see
 # docs/configuration.md. docs/routing.md, docs/annotations.md and docs/gateway-api.md describe its behaviour.
-#
-#   ingress       validates an Ingress, and publishes its plan and its claims to hosts, routes and certificates
-#   hosts         writes hosts.map: the hosts that rules name
-#   paths         writes paths.map: the backend for each host and path
-#   regex         writes regex.map: the paths of hosts that use regular expressions
-#   canary        writes canary.map: the weight and servers of each canary
-#   backends      writes one backend for each Service port of an Ingress
-#   crt-list      writes crt-list.txt: the certificate for each host
-#   certificates  writes certs/: one PEM file for each Secret in use
-#
-#   gateway-class         sets the status of a GatewayClass
-#   gateway               validates a Gateway, and publishes its claims to ports, addresses and certificates
-#   gateway-plan          resolves the claims, publishes the listeners and writes crt-lists/
-#   gateway-sockets       writes the bind lines
-#   gateway-listener-map  writes listeners.map: the listener for each socket and host
-#   gateway-service       writes the Service that gives a Gateway its address
-#   gateway-status        sets the status of a Gateway
-#   httproute             validates an HTTPRoute, sets its status, and publishes its plan and its claims to matches
-#   httproute-index       writes the matches by host and path to httproutes.map
-#   httproute-patterns    writes the matches by method, header and query to httproutes.map
-#   httproute-backends    writes one backend for each Service port and set of filters
-#
-# If several objects make the same claim, the oldest wins.
+# docs/internals/shipped-controller.md is a map of its parts. Only the settings and the snippets extra-* are stable.
 apiVersion: rendergate.dev/v1alpha1
 kind: RenderConfig
 metadata:
@@ -39,7 +17,7 @@ spec:
         owners: [ingressclasses]
         paths: ["$.spec.ingressClassName", "$.metadata.annotations['kubernetes.io/ingress.class']"]
         hasDefaultClass: true
-      quarantineFallbacks: { module: quarantine-fallbacks, function: ingressFallbacks }
+      quarantineFallbacks: { module: quarantine/fallbacks, function: ingressFallbacks }
       indexBy: ["$.metadata.namespace"]
       review: true
       ignoreFields: ["$.status"]
@@ -72,7 +50,7 @@ spec:
       kind: Secret
       resource: secrets
       fieldSelector: type=kubernetes.io/tls
-      quarantineFallbacks: { module: quarantine-fallbacks, function: tlsSecretFallbacks }
+      quarantineFallbacks: { module: quarantine/fallbacks, function: tlsSecretFallbacks }
       indexBy: ["$.metadata.namespace"]
       review: true
     # Secrets that annotations name, such as password files and CA bundles. Only their metadata is watched.
@@ -82,7 +60,7 @@ spec:
       kind: Secret
       resource: secrets
       store: onDemand
-      quarantineFallbacks: { module: quarantine-fallbacks, function: noFallbacks }
+      quarantineFallbacks: { module: quarantine/fallbacks, function: noFallbacks }
       fieldSelector: type!=kubernetes.io/tls,type!=helm.sh/release.v1,type!=kubernetes.io/service-account-token
       # Publishing writes Secrets with this label, which must not start another render.
       labelSelector: app.kubernetes.io/managed-by!=rendergate
@@ -105,7 +83,7 @@ spec:
       kind: Gateway
       resource: gateways
       ownership: { by: class, owners: [gatewayclasses], paths: ["$.spec.gatewayClassName"] }
-      quarantineFallbacks: { module: quarantine-fallbacks, function: gatewayFallbacks }
+      quarantineFallbacks: { module: quarantine/fallbacks, function: gatewayFallbacks }
       otherVersions: [v1beta1]
       optional: true
       # An install with older RBAC rules keeps serving Ingresses. Once a Gateway has a Service, a 403 is an error.
@@ -119,7 +97,7 @@ spec:
       kind: HTTPRoute
       resource: httproutes
       ownership: { by: parent, owners: [gateways], paths: ["$.spec.parentRefs[*]"] }
-      quarantineFallbacks: { module: quarantine-fallbacks, function: routeFallbacks }
+      quarantineFallbacks: { module: quarantine/fallbacks, function: routeFallbacks }
       otherVersions: [v1beta1]
       requires: [gateways, namespaces]
       review: true
@@ -132,7 +110,7 @@ spec:
       resource: referencegrants
       # Fails open, because a grant does not say which controller it is for.
       ownership: { by: shared, owners: [gateways], failOpen: true }
-      quarantineFallbacks: { module: quarantine-fallbacks, function: noFallbacks }
+      quarantineFallbacks: { module: quarantine/fallbacks, function: noFallbacks }
       otherVersions: [v1beta1]
       requires: [gateways]
       review: true
@@ -152,7 +130,7 @@ spec:
       resource: configmaps
       requires: [gateways]
       store: onDemand
-      quarantineFallbacks: { module: quarantine-fallbacks, function: noFallbacks }
+      quarantineFallbacks: { module: quarantine/fallbacks, function: noFallbacks }
       labelSelector: app.kubernetes.io/managed-by!=rendergate
       ignoreFields: ["$.metadata.annotations", "$.metadata.labels", "$.metadata.ownerReferences"]
       review: false
@@ -193,147 +171,65 @@ spec:
         - $.spec.selector
         - $.status.conditions
 
+  # Each TypeScript file of these directories is a module, such as ingress/plan.
   modules:
-    access-annotations: { file: modules/access-annotations.js }
-    acme: { file: modules/acme.js }
-    affinity-annotations: { file: modules/affinity-annotations.js }
-    annotation-parsers: { file: modules/annotation-parsers.js }
-    annotation-table: { file: modules/annotation-table.js }
-    annotations: { file: modules/annotations.js }
-    backend-budget: { file: modules/backend-budget.js }
-    backends: { file: modules/backends.js }
-    basic-auth: { file: modules/basic-auth.js }
-    buffers: { file: modules/buffers.js }
-    canary: { file: modules/canary.js }
-    certificate-choice: { file: modules/certificate-choice.js }
-    certificates: { file: modules/certificates.js }
-    claims: { file: modules/claims.js }
-    client-auth: { file: modules/client-auth.js }
-    cors: { file: modules/cors.js }
-    crt-list: { file: modules/crt-list.js }
-    directives: { file: modules/directives.js }
-    fields: { file: modules/fields.js }
-    foreign-annotations: { file: modules/foreign-annotations.js }
-    gateway-addresses: { file: modules/gateway-addresses.js }
-    gateway-annotations: { file: modules/gateway-annotations.js }
-    gateway-class: { file: modules/gateway-class.js }
-    gateway-conditions: { file: modules/gateway-conditions.js }
-    gateway-crt-list: { file: modules/gateway-crt-list.js }
-    gateway-limits: { file: modules/gateway-limits.js }
-    gateway-listeners: { file: modules/gateway-listeners.js }
-    gateway-plan: { file: modules/gateway-plan.js }
-    gateway-ports: { file: modules/gateway-ports.js }
-    gateway-service: { file: modules/gateway-service.js }
-    gateway-settings: { file: modules/gateway-settings.js }
-    gateway-spec: { file: modules/gateway-spec.js }
-    gateway-status: { file: modules/gateway-status.js }
-    gateway-tls: { file: modules/gateway-tls.js }
-    host-aliases: { file: modules/host-aliases.js }
-    hostnames: { file: modules/hostnames.js }
-    htpasswd: { file: modules/htpasswd.js }
-    httproute-backend-refs: { file: modules/httproute-backend-refs.js }
-    httproute-backends: { file: modules/httproute-backends.js }
-    httproute-cors: { file: modules/httproute-cors.js }
-    httproute-headers: { file: modules/httproute-headers.js }
-    httproute-limits: { file: modules/httproute-limits.js }
-    httproute-map: { file: modules/httproute-map.js }
-    httproute-match-fields: { file: modules/httproute-match-fields.js }
-    httproute-matches: { file: modules/httproute-matches.js }
-    httproute-parents: { file: modules/httproute-parents.js }
-    httproute-pattern: { file: modules/httproute-pattern.js }
-    httproute-plan: { file: modules/httproute-plan.js }
-    httproute-policy: { file: modules/httproute-policy.js }
-    httproute-problems: { file: modules/httproute-problems.js }
-    httproute-rules: { file: modules/httproute-rules.js }
-    httproute-status: { file: modules/httproute-status.js }
-    httproute-urls: { file: modules/httproute-urls.js }
-    ingress-backends: { file: modules/ingress-backends.js }
-    ingress-class: { file: modules/ingress-class.js }
-    ingress-limits: { file: modules/ingress-limits.js }
-    ingress-plan: { file: modules/ingress-plan.js }
-    ingress-rules: { file: modules/ingress-rules.js }
-    ingress-status: { file: modules/ingress-status.js }
-    ingress-tls: { file: modules/ingress-tls.js }
-    instance: { file: modules/instance.js }
-    ip-address: { file: modules/ip-address.js }
-    ip-family: { file: modules/ip-family.js }
-    label-selector: { file: modules/label-selector.js }
-    limits: { file: modules/limits.js }
-    load-balance: { file: modules/load-balance.js }
-    path-map: { file: modules/path-map.js }
-    path-rewrite: { file: modules/path-rewrite.js }
-    policy-annotations: { file: modules/policy-annotations.js }
-    proxy-settings: { file: modules/proxy-settings.js }
-    quarantine-fallbacks: { file: modules/quarantine-fallbacks.js }
-    redirects: { file: modules/redirects.js }
-    reference-grants: { file: modules/reference-grants.js }
-    regex-routes: { file: modules/regex-routes.js }
-    regex: { file: modules/regex.js }
-    request-variables: { file: modules/request-variables.js }
-    restrictions: { file: modules/restrictions.js }
-    rewrite-target: { file: modules/rewrite-target.js }
-    route-patterns: { file: modules/route-patterns.js }
-    routing-annotations: { file: modules/routing-annotations.js }
-    secret-files: { file: modules/secret-files.js }
-    security-level: { file: modules/security-level.js }
-    server-budget: { file: modules/server-budget.js }
-    servers: { file: modules/servers.js }
-    session-cookie: { file: modules/session-cookie.js }
-    tls-annotations: { file: modules/tls-annotations.js }
-    tls-secret: { file: modules/tls-secret.js }
-    upstream-annotations: { file: modules/upstream-annotations.js }
-    upstream-parsers: { file: modules/upstream-parsers.js }
-    upstream-tls: { file: modules/upstream-tls.js }
-    upstream: { file: modules/upstream.js }
-    url-paths: { file: modules/url-paths.js }
+    annotations: { directory: annotations }
+    backend: { directory: backend }
+    common: { directory: common }
+    gateway: { directory: gateway }
+    ingress: { directory: ingress }
+    proxy: { directory: proxy }
+    quarantine: { directory: quarantine }
+    routes: { directory: routes }
+    tls: { directory: tls }
 
-  # The parts of a backend, in the order in which templates/backends.eta writes them.
+  # proxy/snippets.ts has their arguments.
   snippets:
-    backend-https-redirect: { templateFile: templates/backend-https-redirect.eta }
-    backend-client-certificate: { templateFile: templates/backend-client-certificate.eta }
-    backend-access: { templateFile: templates/backend-access.eta }
-    backend-limits: { templateFile: templates/backend-limits.eta }
-    backend-cors: { templateFile: templates/backend-cors.eta }
-    backend-auth: { templateFile: templates/backend-auth.eta }
-    backend-redirects: { templateFile: templates/backend-redirects.eta }
-    backend-affinity: { templateFile: templates/backend-affinity.eta }
-    backend-rewrite: { templateFile: templates/backend-rewrite.eta }
-    backend-canary: { templateFile: templates/backend-canary.eta }
-    backend-rewrite-target: { templateFile: templates/backend-rewrite-target.eta }
-    backend-upstream: { templateFile: templates/backend-upstream.eta }
-    backend-servers: { templateFile: templates/backend-servers.eta }
-    # The filters of an HTTPRoute. Ingresses use cors-rules too.
-    cors-rules: { templateFile: templates/cors-rules.eta }
-    httproute-cors: { templateFile: templates/httproute-cors.eta }
-    httproute-path: { templateFile: templates/httproute-path.eta }
-    httproute-redirect: { templateFile: templates/httproute-redirect.eta }
-    # The bind lines of `frontend gateways`, and its rules for client certificates.
-    gateway-binds: { templateFile: templates/gateway-binds.eta, requires: [gateways] }
+    # The extension points, which an extending configuration can set. See docs/reference/extension-points.md.
+    extra-global: { template: "" }
+    extra-frontend: { template: "" }
+    extra-backend: { template: "" }
+    # The parts of a backend, in the order in which proxy/backends.eta writes them.
+    backend-https: { templateFile: backend/https.eta }
+    backend-client-certificate: { templateFile: backend/client-certificate.eta }
+    backend-source-ranges: { templateFile: backend/source-ranges.eta }
+    backend-cors: { templateFile: backend/cors.eta }
+    backend-client-limits: { templateFile: backend/client-limits.eta }
+    backend-body-limit: { templateFile: backend/body-limit.eta }
+    backend-auth: { templateFile: backend/auth.eta }
+    backend-redirect: { templateFile: backend/redirect.eta }
+    backend-session-cookie: { templateFile: backend/session-cookie.eta }
+    backend-paths: { templateFile: backend/paths.eta }
+    backend-canary: { templateFile: backend/canary.eta }
+    backend-rewrite: { templateFile: backend/rewrite.eta }
+    backend-servers: { templateFile: backend/servers.eta }
+    backend-userlist: { templateFile: backend/userlist.eta }
     # Rules that both frontends have.
-    frontend-headers: { templateFile: templates/frontend-headers.eta }
-    frontend-target: { templateFile: templates/frontend-target.eta }
+    frontend-headers: { templateFile: proxy/frontend-headers.eta }
+    frontend-target: { templateFile: proxy/frontend-target.eta }
     # The parts of haproxy.cfg that exist only while a Gateway is served.
-    gateway-global: { templateFile: templates/gateway-global.eta, requires: [gateways] }
-    gateway-frontend: { templateFile: templates/gateway-frontend.eta, requires: [gateways] }
+    gateway-global: { templateFile: gateway/global.eta, requires: [gateways] }
+    gateway-frontend: { templateFile: gateway/frontend.eta, requires: [gateways] }
+    gateway-binds: { templateFile: gateway/binds.eta, requires: [gateways] }
 
   components:
     ingress:
       sources: [ingresses]
       group: routing
       kind: text
-      templateFile: templates/ingress.eta
+      templateFile: ingress/ingress.eta
       effects: [publishValue, recordEvent, statusPatch]
     hosts:
       sources: [ingresses]
       group: hosts
       kind: map
-      templateFile: templates/hosts.eta
+      templateFile: ingress/hosts-map.eta
       consumes: [routing]
     paths:
       sources: [ingresses]
       group: paths
       kind: map
-      templateFile: templates/paths.eta
+      templateFile: ingress/paths-map.eta
       consumes: [routing]
       effects: [recordEvent]
     regex:
@@ -345,7 +241,7 @@ spec:
         - $.metadata.annotations['nginx.ingress.kubernetes.io/use-regex']
         - $.metadata.annotations['rendergate.dev/rewrite-target']
         - $.metadata.annotations['nginx.ingress.kubernetes.io/rewrite-target']
-      templateFile: templates/regex.eta
+      templateFile: ingress/regex-map.eta
       consumes: [routing]
     canary:
       sources: [ingresses]
@@ -354,14 +250,14 @@ spec:
       whenAnyPathExists:
         - $.metadata.annotations['rendergate.dev/canary']
         - $.metadata.annotations['nginx.ingress.kubernetes.io/canary']
-      templateFile: templates/canary.eta
+      templateFile: ingress/canary-map.eta
       consumes: [routing]
       effects: [recordEvent]
     backends:
       sources: [ingresses]
       group: backends
       kind: haproxy
-      templateFile: templates/backends.eta
+      templateFile: proxy/backends.eta
       consumes: [routing]
       effects: [recordEvent]
     crt-list:
@@ -369,14 +265,14 @@ spec:
       group: crt-list
       kind: crtList
       whenAnyPathExists: ["$.spec.tls[*]"]
-      templateFile: templates/crt-list.eta
+      templateFile: ingress/crt-list.eta
       consumes: [routing]
       effects: [recordEvent]
     certificates:
       sources: [secrets]
       group: certificates
       kind: text
-      templateFile: templates/certificates.eta
+      templateFile: tls/certificates.eta
       consumes: [routing]
       effects: [publishValue, recordEvent]
     gateway-class:
@@ -384,7 +280,7 @@ spec:
       requires: [gatewayclasses, gateways]
       group: gateway-class
       kind: text
-      templateFile: templates/gateway-class.eta
+      templateFile: gateway/class.eta
       effects: [recordEvent, statusPatch]
     # In the group of Ingresses, with which it shares certs/ and secrets/.
     gateway:
@@ -392,14 +288,14 @@ spec:
       requires: [gatewayclasses, gateways]
       group: routing
       kind: text
-      templateFile: templates/gateway.eta
+      templateFile: gateway/gateway.eta
       effects: [publishValue, recordEvent]
     gateway-plan:
       sources: [gateways]
       requires: [gatewayclasses, gateways]
       group: gateways
       kind: crtList
-      templateFile: templates/gateway-plan.eta
+      templateFile: gateway/plan.eta
       consumes: [routing]
       effects: [publishValue, recordEvent]
     gateway-sockets:
@@ -407,21 +303,21 @@ spec:
       requires: [gatewayclasses, gateways]
       group: gateway-sockets
       kind: haproxy
-      templateFile: templates/gateway-sockets.eta
+      templateFile: gateway/sockets.eta
       consumes: [gateways]
     gateway-service:
       sources: [gateways]
       requires: [gatewayclasses, gateways]
       group: gateway-services
       kind: resources
-      templateFile: templates/gateway-service.eta
+      templateFile: gateway/service.eta
       consumes: [gateways]
     gateway-status:
       sources: [gateways]
       requires: [gatewayclasses, gateways]
       group: gateway-status
       kind: text
-      templateFile: templates/gateway-status.eta
+      templateFile: gateway/status.eta
       consumes: [gateways]
       optionalConsumes: [routes]
       effects: [statusPatch]
@@ -430,7 +326,7 @@ spec:
       requires: [gatewayclasses, gateways, httproutes]
       group: routes
       kind: text
-      templateFile: templates/httproute.eta
+      templateFile: routes/route.eta
       consumes: [gateways]
       effects: [publishValue, recordEvent, statusPatch]
     httproute-backends:
@@ -438,7 +334,7 @@ spec:
       requires: [gatewayclasses, gateways, httproutes]
       group: backends
       kind: haproxy
-      templateFile: templates/httproute-backends.eta
+      templateFile: proxy/backends.eta
       consumes: [routes]
       effects: [recordEvent]
     gateway-listener-map:
@@ -446,14 +342,14 @@ spec:
       requires: [gatewayclasses, gateways]
       group: listener-map
       kind: map
-      templateFile: templates/gateway-listener-map.eta
+      templateFile: gateway/listener-map.eta
       consumes: [gateways]
     httproute-index:
       sources: [httproutes]
       requires: [gatewayclasses, gateways, httproutes]
       group: httproute-index
       kind: map
-      templateFile: templates/httproute-index.eta
+      templateFile: routes/index.eta
       consumes: [routes]
       effects: [recordEvent]
     httproute-patterns:
@@ -461,21 +357,21 @@ spec:
       requires: [gatewayclasses, gateways, httproutes]
       group: httproute-patterns
       kind: map
-      templateFile: templates/httproute-patterns.eta
+      templateFile: routes/patterns.eta
       consumes: [routes]
       effects: [recordEvent]
 
   outputs:
-    haproxy.cfg: { kind: haproxy, templateFile: templates/haproxy.cfg.eta }
+    haproxy.cfg: { kind: haproxy, templateFile: proxy/haproxy.cfg.eta }
     hosts.map: { kind: map, template: "<%~ group('hosts') %>" }
     paths.map: { kind: map, template: "<%~ group('paths') %>" }
     regex.map: { kind: map, template: "<%~ group('regex') %>" }
     canary.map: { kind: map, template: "<%~ group('canary') %>" }
     listeners.map: { kind: map, requires: [gateways], template: "<%~ group('listener-map') %>" }
-    httproutes.map: { kind: map, requires: [gateways], templateFile: templates/httproutes.map.eta }
-    crt-list.txt: { kind: crtList, templateFile: templates/crt-list.txt.eta }
+    httproutes.map: { kind: map, requires: [gateways], templateFile: routes/httproutes.map.eta }
+    crt-list.txt: { kind: crtList, templateFile: ingress/crt-list.txt.eta }
     crt-lists/: { kind: crtList, requires: [gateways], cell: { group: gateways, name: crt-list } }
-    gateway-services.yaml: { kind: resources, requires: [gateways], templateFile: templates/gateway-services.yaml.eta }
+    gateway-services.yaml: { kind: resources, requires: [gateways], templateFile: gateway/services.yaml.eta }
     certs/: { kind: text, sensitive: true, cell: { group: certificates, name: file } }
     secrets/: { kind: text, sensitive: true, cell: { group: routing, name: secret-file } }
 
@@ -534,7 +430,7 @@ spec:
     nameservers: []
     # Keeps rate-limit counters across reloads. Needs the section `peers reload`, so it is off if you replace haproxy.cfg.
     keepRateLimits: true
-    # Adds or overrides directives in these sections of templates/haproxy.cfg.eta. A key is the start of a line and its value
+    # Adds or overrides directives in these sections of proxy/haproxy.cfg.eta. A key is the start of a line and its value
     # is the rest, in HAProxy's syntax (log-format: '"%ci %ST"'). `true` writes the key alone, and `false` removes the line.
     # Without maxconn, HAProxy accepts 25,000 connections, or fewer if the limit on open files is low.
     global: {}

@@ -1,11 +1,11 @@
 import { join } from 'node:path';
 import { stringify } from 'yaml';
-import type * as Table from '../../deploy/haproxy/modules/annotation-table.js';
-import type { Annotation } from '../../deploy/haproxy/modules/types.js';
+import type * as Table from '../../deploy/haproxy/annotations/table.js';
+import type { Annotation } from '../../deploy/haproxy/annotations/types.js';
 import { PROJECT_ROOT } from './paths.js';
 import { loadModule } from './load-module.js';
 
-const { ANNOTATIONS, PREFIX } = loadModule<typeof Table>('annotation-table');
+const { ANNOTATIONS, PREFIX } = loadModule<typeof Table>('annotations/table');
 
 export const ANNOTATION_ROWS: Annotation[] = Object.values(ANNOTATIONS).sort((a, b) => (a.name < b.name ? -1 : 1));
 export const ANNOTATIONS_PAGE = join(PROJECT_ROOT, 'docs/reference/annotations.md');
@@ -13,7 +13,7 @@ export const ANNOTATIONS_PAGE = join(PROJECT_ROOT, 'docs/reference/annotations.m
 export function annotationsPage(): string {
   return `# Annotations
 
-<!-- Generated from deploy/haproxy/modules/annotation-table.js by "npm run manifests". Do not edit. -->
+<!-- Generated from deploy/haproxy/annotations/table.ts by "npm run manifests". Do not edit. -->
 
 Set these in \`metadata.annotations\` of an Ingress. Each applies to all of its paths. Values are strings, so quote numbers and booleans.
 

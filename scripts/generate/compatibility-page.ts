@@ -1,10 +1,10 @@
 import { join } from 'node:path';
-import type * as Foreign from '../../deploy/haproxy/modules/foreign-annotations.js';
+import type * as Foreign from '../../deploy/haproxy/annotations/foreign.js';
 import { PROJECT_ROOT } from './paths.js';
 import { ANNOTATION_ROWS } from './annotations-page.js';
 import { loadModule } from './load-module.js';
 
-const { ACCESS_RULES, CONTROLLERS } = loadModule<typeof Foreign>('foreign-annotations');
+const { ACCESS_RULES, CONTROLLERS } = loadModule<typeof Foreign>('annotations/foreign');
 
 export const COMPATIBILITY_PAGE = join(PROJECT_ROOT, 'docs/reference/ingress-nginx.md');
 

@@ -8,7 +8,7 @@ import { SHIPPED_CONFIG } from './paths.js';
  * `rawLines`) need a running template, so test their callers through a render.
  */
 export function loadModule<Exports>(name: string): Exports {
-  const entryPoints = [join(SHIPPED_CONFIG, 'modules', `${name}.js`)];
+  const entryPoints = [join(SHIPPED_CONFIG, `${name}.ts`)];
   const { outputFiles } = buildSync({
     entryPoints,
     bundle: true,

@@ -10,7 +10,7 @@ export interface Manifest {
 
 /** A file of the configuration, as the Pod shall see it below `CONFIG_FOLDER`. */
 export interface ConfigFile {
-  /** Relative, with `/`: `templates/backends.eta`. */
+  /** Relative, with `/`: `proxy/backends.eta`. */
   readonly path: string;
   readonly text: string;
 }

@@ -28,7 +28,7 @@ const base = [gatewayClass, gateway('a', 'edge'), ...service('a', 'web', 8001)];
 
 describe('accessAnnotationKeys', () => {
   const { accessAnnotationKeys } = loadModule<{ accessAnnotationKeys(given?: Annotations | null): string[] }>(
-    'access-annotations',
+    'annotations/access',
   );
 
   it.each([

@@ -1,5 +1,5 @@
-import type * as Buffers from '../../deploy/haproxy/modules/buffers.js';
-import type * as Policies from '../../deploy/haproxy/modules/httproute-policy.js';
+import type * as Buffers from '../../deploy/haproxy/proxy/buffers.js';
+import type * as Policies from '../../deploy/haproxy/routes/filters/read.js';
 import {
   cors,
   fullPath,
@@ -12,9 +12,9 @@ import {
 } from './httproute-filters.js';
 import { loadModule } from '../../scripts/generate/load-module.js';
 
-const { readPolicy } = loadModule<typeof Policies>('httproute-policy');
-const { bufferSettings } = loadModule<typeof Buffers>('buffers');
-const read = (rule: object, ref?: object, extraContext = {}) => readPolicy({ extraContext }, rule, 'rule', ref, 'ref');
+const { readFilters } = loadModule<typeof Policies>('routes/filters/read');
+const { bufferSettings } = loadModule<typeof Buffers>('proxy/buffers');
+const read = (rule: object, ref?: object, extraContext = {}) => readFilters({ extraContext }, rule, 'rule', ref, 'ref');
 const set = (headers: Record<string, unknown>): object => requestHeaders({ set: pairs(headers) });
 
 test.each<[string, object]>([
@@ -74,7 +74,7 @@ test('reports unsupported fields and combinations', () => {
 });
 
 test('the shorter timeout applies, and 0s is the longest', () => {
-  const timeout = (timeouts: object) => read({ timeouts }).policy?.timeout;
+  const timeout = (timeouts: object) => read({ timeouts }).filters?.timeout;
   expect(timeout({})).toBeUndefined();
   expect(timeout({ request: '1h', backendRequest: '1m1s5ms' })).toBe(61_005);
   expect(timeout({ request: '2s', backendRequest: '0s' })).toBe(2000);
@@ -89,5 +89,5 @@ test("the room for filters follows the operator's buffer settings", () => {
   expect(sizes({ 'tune.bufsize': '65536' })).toEqual([65536, 7168]);
   expect(sizes({ 'tune.maxrewrite': 16384 })).toEqual([32768, 16384]);
   const large = { filters: [set({ a: 'a'.repeat(4096), b: 'b'.repeat(4096) })] };
-  expect(read(large, undefined, { global: { 'tune.maxrewrite': 16384 } })).toHaveProperty('policy');
+  expect(read(large, undefined, { global: { 'tune.maxrewrite': 16384 } })).toHaveProperty('filters');
 });

@@ -294,7 +294,7 @@ describe('a change of another object', () => {
 
 describe('a label selector', () => {
   const { matchesSelector } = loadModule<{ matchesSelector(selector: unknown, labels: object): boolean }>(
-    'label-selector',
+    'common/label-selector',
   );
   const expression = (key: string, operator: string, values?: unknown): object => ({
     matchExpressions: [{ key, operator, values }],

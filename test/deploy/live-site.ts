@@ -24,7 +24,7 @@ export class LiveSite {
   readonly #scratch = makeScratch();
   readonly #output = this.#scratch.folder('output');
   readonly socket = join(this.#scratch.path, 'master.sock');
-  readonly #publisher = createPublisher({ directory: this.#output, durable: false });
+  readonly #publisher = createPublisher({ directory: this.#output });
   #updater: ProxyUpdater | undefined;
   #master: HaproxyMaster | undefined;
   #count = 0;

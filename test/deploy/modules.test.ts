@@ -1,14 +1,14 @@
 import { describe, expect, it, jest } from '@jest/globals';
 
-import type * as Annotations from '../../deploy/haproxy/modules/annotations.js';
-import type * as Claims from '../../deploy/haproxy/modules/claims.js';
-import type * as Rules from '../../deploy/haproxy/modules/ingress-rules.js';
-import type * as Tls from '../../deploy/haproxy/modules/ingress-tls.js';
-import type * as PathMap from '../../deploy/haproxy/modules/path-map.js';
-import type * as Settings from '../../deploy/haproxy/modules/proxy-settings.js';
-import type * as Servers from '../../deploy/haproxy/modules/servers.js';
-import type * as TlsSecret from '../../deploy/haproxy/modules/tls-secret.js';
-import type { Instance } from '../../deploy/haproxy/modules/types.js';
+import type * as Annotations from '../../deploy/haproxy/annotations/read.js';
+import type * as Claims from '../../deploy/haproxy/common/claims.js';
+import type * as Rules from '../../deploy/haproxy/ingress/rules.js';
+import type * as Tls from '../../deploy/haproxy/ingress/tls.js';
+import type * as PathMap from '../../deploy/haproxy/ingress/path-map.js';
+import type * as Settings from '../../deploy/haproxy/proxy/settings.js';
+import type * as Servers from '../../deploy/haproxy/backend/servers.js';
+import type * as TlsSecret from '../../deploy/haproxy/tls/secret.js';
+import type { IngressInstance as Instance } from '../../deploy/haproxy/ingress/types.js';
 import { loadModule } from '../../scripts/generate/load-module.js';
 import { ingress, rule, to } from './objects.js';
 
@@ -27,14 +27,14 @@ function instanceOf(spec: object, parts: object = {}): Instance {
 const reasonsOf = ({ event }: Instance): string[] => jest.mocked(event).mock.calls.map(([, reason]) => reason);
 
 describe('readAnnotations', () => {
-  const { readAnnotations } = loadModule<typeof Annotations>('annotations');
+  const { readAnnotations } = loadModule<typeof Annotations>('annotations/read');
   const annotated = (annotations: Record<string, string>): Instance =>
     instanceOf({}, { item: ingress('shop', 'web', {}, annotations) });
 
   it.each([
     ['allow-source-range', '10.0.0.1,, ::1/128', { allowSourceRange: ['10.0.0.1', '::1/128'] }],
-    ['body-size-max', ' 2K ', { bodySizeMax: 2048 }],
-    ['body-size-max', '0', { bodySizeMax: 0 }],
+    ['body-size-max', ' 2K ', { bodySizeMax: { max: 2048, nginx: false } }],
+    ['body-size-max', '0', { bodySizeMax: { max: 0, nginx: false } }],
     ['ssl-redirect', 'false', { sslRedirect: false }],
     ['path-rewrite', '/new', { pathRewrite: { regex: '.*', replacement: '/new' } }],
     [
@@ -59,7 +59,7 @@ describe('readAnnotations', () => {
 });
 
 describe('readRules', () => {
-  const { readRules } = loadModule<typeof Rules>('ingress-rules');
+  const { readRules } = loadModule<typeof Rules>('ingress/rules');
 
   it('normalizes hosts and paths, shares backends and drops a repeated path', () => {
     const rules = [null, rule('A.example', ['Prefix', '/%61', 'x'], ['Exact', '/a', 'x'], ['Prefix', '//a/', 'x'])];
@@ -97,7 +97,7 @@ describe('readRules', () => {
 });
 
 it('readTls defaults to the hosts of the rules and skips unusable entries', () => {
-  const { readTls } = loadModule<typeof Tls>('ingress-tls');
+  const { readTls } = loadModule<typeof Tls>('ingress/tls');
   const secrets = {
     find: (_namespace: string, name: string) => (name === 'tls' ? { data: { 'tls.crt': 'AAAA' } } : undefined),
   };
@@ -108,8 +108,8 @@ it('readTls defaults to the hosts of the rules and skips unusable entries', () =
 });
 
 describe('claims', () => {
-  const { rankOf } = loadModule<typeof Claims>('claims');
-  const { pathEntries } = loadModule<typeof PathMap>('path-map');
+  const { rankOf } = loadModule<typeof Claims>('common/claims');
+  const { pathEntries } = loadModule<typeof PathMap>('ingress/path-map');
   const rank = (name: string, creationTimestamp?: string): string =>
     rankOf({ item: { metadata: { name, creationTimestamp } }, renderSubject: { namespace: 'shop', name } });
   const [OLD, NEW] = ['2024-01-01T00:00:00Z', '2025-01-01T00:00:00Z'];
@@ -136,7 +136,7 @@ describe('claims', () => {
 });
 
 describe('servers', () => {
-  const { endpointServers, serversOf, withStableIds } = loadModule<typeof Servers>('servers');
+  const { endpointServers, serversOf, withStableIds } = loadModule<typeof Servers>('backend/servers');
   const ready = (ip: string): object => ({ addresses: [ip] });
   const terminating = (ip: string, serving: boolean): object => ({
     addresses: [ip],
@@ -178,7 +178,7 @@ describe('servers', () => {
 });
 
 describe('pemBundle', () => {
-  const { pemBundle } = loadModule<typeof TlsSecret>('tls-secret');
+  const { pemBundle } = loadModule<typeof TlsSecret>('tls/secret');
   const block = (label: string): string => `-----BEGIN ${label}-----\nAAAA\n-----END ${label}-----`;
   const [CRT, KEY] = [block('CERTIFICATE'), block('PRIVATE KEY')];
   const bundle = (crt: string, key: string): string => pemBundle({ 'tls.crt': btoa(crt), 'tls.key': btoa(key) });
@@ -206,7 +206,7 @@ describe('pemBundle', () => {
 });
 
 describe('proxySettings', () => {
-  const { proxySettings } = loadModule<typeof Settings>('proxy-settings');
+  const { proxySettings } = loadModule<typeof Settings>('proxy/settings');
 
   it.each<[string, object]>([
     ['defaultCertificate is "tls"', { defaultCertificate: 'tls' }],

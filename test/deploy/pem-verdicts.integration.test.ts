@@ -23,9 +23,10 @@ interface Published {
   readonly problem?: string;
 }
 type Publish = (instance: object, name: string) => Published;
-const modules = loadModule<Record<'publishCaFile' | 'publishCrlFile' | 'publishClientFile', Publish>>('secret-files');
+const modules =
+  loadModule<Record<'publishCaFile' | 'publishCrlFile' | 'publishClientFile', Publish>>('tls/secret-files');
 
-const { chainDefect } = loadModule<{ chainDefect(data: object, level: number): object | undefined }>('tls-secret');
+const { chainDefect } = loadModule<{ chainDefect(data: object, level: number): object | undefined }>('tls/secret');
 
 const scratch = makeScratch('rg-pem-');
 afterAll(() => scratch.remove());

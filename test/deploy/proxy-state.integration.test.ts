@@ -113,7 +113,7 @@ ${ingress('canary', 'rendergate.dev/canary: "true", rendergate.dev/canary-weight
         text: name === 'haproxy.cfg' ? edit(local(text)) : text,
         sensitive: false,
       }));
-    const publisher = createPublisher({ directory: output, durable: false });
+    const publisher = createPublisher({ directory: output });
     const publish = (edit: Edit) => publisher.publish(publicationOf(files(edit)), String(performance.now()));
     await publish(current);
     await directoryStore(output, pino({ level: 'silent' })).save(files(verified), '1', signal);

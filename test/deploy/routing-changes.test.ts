@@ -83,7 +83,7 @@ describe('a routing change', () => {
 });
 
 describe("a tenant's regular expression", () => {
-  const { regexProblem } = loadModule<{ regexProblem(source: string): string | undefined }>('regex');
+  const { regexProblem } = loadModule<{ regexProblem(source: string): string | undefined }>('common/regex');
 
   it.each(['/(?!api)(.*)', '/(?i)a+?', '/[\\w-]{1,64}\\.js$', '/[^/]+/(?:a|b){2}', '/a[.]b'])('can be %s', (source) => {
     expect(regexProblem(source)).toBeUndefined();

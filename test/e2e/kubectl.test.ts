@@ -171,7 +171,7 @@ const SCREEN = { lines: 24, columns: 120 };
       /^The request is invalid: error when creating "STDIN": .*"validate\.rendergate\.dev" denied the request: ingresses shop\/slow/,
     );
     expect(first).toMatch(/metadata\.annotations\["rendergate\.dev\/timeout-server"\]: unexpected character ' '/);
-    for (const part of ['line: ', 'from:   template backends, templates/backends.eta:', 'effect: ', 'fix:    correct '])
+    for (const part of ['line: ', 'from:   template backends, proxy/backends.eta:', 'effect: ', 'fix:    correct '])
       expect(lines.some((line) => line.startsWith(part))).toBe(true);
   });
 
@@ -245,7 +245,7 @@ const SCREEN = { lines: 24, columns: 120 };
       [['http'], { origins: { [origin.origin]: {} }, timeout: '30s' }],
     ];
     const { path } = copyConfig(scratch.folder('slow-config'), { values });
-    const template = join(scratch.path, 'slow-config/templates/ingress.eta');
+    const template = join(scratch.path, 'slow-config/ingress/ingress.eta');
     writeFileSync(template, `<% http.fetch('${origin.origin}/slow') %>${readFileSync(template, 'utf8')}`);
     // Where it is registered already.
     server = await serve(path, '--port', String(server.port));

@@ -77,7 +77,7 @@ const LATE = 'the first full render takes longer than render.timeout';
   async function start(host: string, before = ''): Promise<ServeProcess> {
     const folder = scratch.folder(`config-${host}`);
     const { path } = copyConfig(folder, { values: [[['render', 'timeout'], RENDER_TIMEOUT]] });
-    const template = join(folder, 'templates/ingress.eta');
+    const template = join(folder, 'ingress/ingress.eta');
     writeFileSync(template, before + readFileSync(template, 'utf8'));
     const replica = await startServe({
       ...{ config: path, certs, output: scratch.folder(`out-${host}`), env: { POD_IP: host } },

@@ -424,7 +424,7 @@ const withComment = (text: string) => (spec: Document['spec']) => {
     it('comes into use at both when it changes, published by one', async () => {
       const config = join(scratch.path, 'files');
       cpSync(SHIPPED_CONFIG, config, { recursive: true });
-      const template = join(config, 'templates/haproxy.cfg.eta');
+      const template = join(config, 'proxy/haproxy.cfg.eta');
       const text = readFileSync(template, 'utf8');
       writeFileSync(template, `# one\n${text}`);
       const args = ['--kubeconfig', plane.kubeconfig, '--namespace', 'rendergate', '--leader-elect'];

@@ -66,7 +66,7 @@ describe('SIGTERM', () => {
   });
 
   it('ends a service whose first render never returns', async () => {
-    writeFileSync(join(scratch.path, 'config/templates/hosts.eta'), '<% for (;;); %>');
+    writeFileSync(join(scratch.path, 'config/ingress/hosts-map.eta'), '<% for (;;); %>');
     const server = await serve();
     await until(async () => (await server.get('/readyz?verbose')).text.includes('(instances,'));
     expect(await server.stop('SIGTERM')).toBe(0);

@@ -10,10 +10,10 @@ export interface IsolationMutant extends Mutant {
   readonly haproxy?: string;
 }
 
-const MODULES = 'deploy/haproxy/modules';
+const SHIPPED = 'deploy/haproxy';
 
 const UNCHECKED_CERTIFICATES: Edit = {
-  file: `${MODULES}/tls-secret.js`,
+  file: `${SHIPPED}/tls/secret.ts`,
   find: 'let hasLeaf = false;',
   replace: 'return; let hasLeaf = false;',
 };
@@ -59,7 +59,7 @@ export const ISOLATION_MUTANTS: readonly IsolationMutant[] = [
     file: 'render/stages/template-fault.js',
     find: 'largestField(item, error.values)',
     replace: 'undefined',
-    also: [{ file: `${MODULES}/ingress-limits.js`, find: 'if (settings.canary) return;', replace: 'return;' }],
+    also: [{ file: `${SHIPPED}/ingress/limits.ts`, find: 'if (settings.canary) return;', replace: 'return;' }],
     step: 'size-denial',
     properties: ['reporting'],
   },
@@ -73,7 +73,7 @@ export const ISOLATION_MUTANTS: readonly IsolationMutant[] = [
   },
   {
     what: 'isolation: HAProxy has to find damaged CAs one at a time',
-    file: `${MODULES}/secret-files.js`,
+    file: `${SHIPPED}/tls/secret-files.ts`,
     find: "invalid === -1 && statuses.includes('valid')",
     replace: 'true',
     also: [{ file: 'reconcile/settle.js', find: 'refusals < DEFER_AFTER.both', replace: 'true' }],
@@ -90,7 +90,7 @@ export const ISOLATION_MUTANTS: readonly IsolationMutant[] = [
   },
   {
     what: 'isolation: an open revision serves in place of a restricted one',
-    file: `${MODULES}/quarantine-fallbacks.js`,
+    file: `${SHIPPED}/quarantine/fallbacks.ts`,
     find: 'if (restrictionsOf(stored).size === 0)',
     replace: 'if (true)',
     step: 'restrict-ingress',
@@ -98,7 +98,7 @@ export const ISOLATION_MUTANTS: readonly IsolationMutant[] = [
   },
   {
     what: 'isolation: access annotations on an HTTPRoute are ignored',
-    file: `${MODULES}/gateway-annotations.js`,
+    file: `${SHIPPED}/gateway/annotations.ts`,
     find: 'if (keys.length === 0) return undefined;',
     replace: 'return undefined;',
     step: 'restrict-route',
@@ -146,9 +146,9 @@ export const ISOLATION_MUTANTS: readonly IsolationMutant[] = [
   },
   {
     what: "isolation: the upstream's certificate is verified against the Host header",
-    file: `${MODULES}/upstream-tls.js`,
-    find: 'inheritsSni && !caFile ?',
-    replace: 'true ?',
+    file: `${SHIPPED}/backend/upstream.ts`,
+    find: 'else if (caFile || !setsDefaultSni(extraContext))',
+    replace: 'else if (false)',
     step: 'roll',
     properties: ['routing'],
     haproxy: '3.3',

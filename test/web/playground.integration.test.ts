@@ -94,7 +94,7 @@ describe('the first example', () => {
     await tabTo(editor('haproxy.cfg'));
     await press('ArrowDown');
     await page.getByText('Line 2 comes from').waitFor();
-    expect(await traced('templates/haproxy.cfg.eta')).toHaveLength(1);
+    expect(await traced('proxy/haproxy.cfg.eta')).toHaveLength(1);
   });
 
   test('is denied and repaired by mouse', async () => {

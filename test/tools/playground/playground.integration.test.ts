@@ -135,7 +135,7 @@ describe('evaluation', () => {
     expect(denied.verdict?.text).toMatch(/^The request is invalid: error when creating .* unexpected character/);
     expect(denied.diagnostics).toMatchObject([
       { position: { editor: 'change', line: 7 } },
-      { position: { file: 'templates/backends.eta' } },
+      { position: { file: 'proxy/backends.eta' } },
     ]);
     expect(await evaluate(example('new-ingress'))).toEqual({ ...first, warm: true, milliseconds: expect.any(Number) });
   });

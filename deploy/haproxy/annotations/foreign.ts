@@ -1,0 +1,140 @@
+// Annotations of other controllers that have no effect here.
+import { annotationPath, type Instance, rejectAccessRule, warn } from '../common/instance.js';
+import type { Annotations, Optional } from '../common/kubernetes.js';
+import { ANNOTATIONS, COMPATIBILITY, NGINX_PREFIX, PREFIX } from './table.js';
+import type { Annotation } from './types.js';
+
+/** The controllers whose access rules are recognized, with their annotation prefixes. */
+export const CONTROLLERS = {
+  'ingress-nginx': [NGINX_PREFIX],
+  'NGINX Ingress Controller': ['nginx.org/', 'nginx.com/', 'appprotect.f5.com/', 'appprotectdos.f5.com/'],
+  'HAProxy Kubernetes Ingress Controller': ['haproxy.org/', 'haproxy.com/'],
+  'HAProxy Ingress': ['haproxy-ingress.github.io/', 'ingress.kubernetes.io/'],
+};
+
+/** Traefik, cloud load balancers, Kong, Contour and APISIX. Their annotations only get the warning. */
+const OTHER_PREFIX = /^([\w-]+\.ingress\.kubernetes\.io|konghq\.com|projectcontour\.io|k8s\.apisix\.apache\.org)\//;
+
+const ALLOW_LISTS = ['allowlist-source-range', 'whitelist-source-range', 'allow-list', 'whitelist'];
+const DENY_LISTS = ['denylist-source-range', 'deny-list', 'blacklist'];
+
+/** Names that restrict access or can contain a restriction, by feature. `*` matches the start or end of a name. */
+export const ACCESS_RULES = {
+  'raw configuration': ['*-snippet', '*-snippets', 'config-backend*', 'config-frontend*', 'cr-backend'],
+  'authentication rule': ['auth-*', 'basic-auth-secret', 'jwt-key', 'oauth', 'enable-global-auth', 'client-ca'],
+  'source address rule': [...ALLOW_LISTS, ...DENY_LISTS],
+  'access policy': ['policies', 'route-acl'],
+  'web application firewall': ['enable-modsecurity', 'enable-owasp-core-rules', 'waf', 'app-protect-*'],
+  'TLS passthrough': ['ssl-passthrough'],
+};
+
+/** Options of an access rule that restrict nothing by themselves. */
+const OPTION = /^auth-(realm|secret-type|signin|cache|keepalive|response-headers|method|tls-error-page|tls-pass-)/;
+const SWITCH = /^enable-|-enable$|^ssl-passthrough$|^auth-tls-verify-client$/;
+
+/** Other controllers' names for a setting, by its name here or in ingress-nginx. */
+const SYNONYMS = {
+  'allow-source-range': ALLOW_LISTS,
+  'denylist-source-range': DENY_LISTS,
+  'auth-secret': ['basic-auth-secret'],
+  'auth-realm': ['basic-auth-realm'],
+  'auth-tls-secret': ['client-ca'],
+  'backend-protocol': ['server-proto', 'server-ssl', 'secure-backends', 'ssl-services', 'grpc-services'],
+  'body-size-max': ['client-max-body-size'],
+  'enable-cors': ['cors-enable'],
+  'load-balance': ['lb-method', 'balance-algorithm'],
+  'path-rewrite': ['rewrites'],
+  'rate-limit-rps': ['rate-limit-requests', 'limit-req-rate'],
+  'ssl-redirect': ['redirect-to-https'],
+  'upstream-vhost': ['set-host'],
+  affinity: ['cookie-persistence', 'sticky-cookie-services'],
+};
+
+export function isForeign(key: string): boolean {
+  return hasKnownAccessRules(key) || OTHER_PREFIX.test(key);
+}
+
+/** Tells the author about annotations that have no effect. Returns whether the routes must refuse all requests. */
+export function reportForeign(instance: Instance, keys: string[]): boolean {
+  const relevant = keys.filter((key) => !isRedundant(key, instance.item.metadata.annotations ?? {})).sort();
+  const rules = relevant.filter((key) => featureOf(key));
+  const blocks = instance.extraContext.unsupportedAccessRules !== 'warn';
+  for (const key of rules) {
+    if (blocks) rejectRule(instance, key);
+    else warn(instance, 'AccessRuleIgnored', `${key} is not enforced; requests pass without this check`);
+  }
+  const ignored = relevant.filter((key) => !rules.includes(key));
+  if (instance.extraContext.migrationReport) ignored.forEach((key) => warnIgnored(instance, [key]));
+  else if (ignored.length > 0) warnIgnored(instance, ignored);
+  return blocks && rules.length > 0;
+}
+
+function rejectRule(instance: Instance, key: string): void {
+  const row = equivalentOf(key);
+  const optIn = row?.nginx?.names.some((name) => NGINX_PREFIX + name === key)
+    ? `, or ask the operator to annotate the IngressClass with ${COMPATIBILITY}: ingress-nginx`
+    : '';
+  rejectAccessRule(instance, annotationPath(key), `this ${featureOf(key)} is not supported and would have no effect`, {
+    fix: row
+      ? `replace it with ${PREFIX}${row.name}${optIn}`
+      : 'move this function to the application or another proxy, then remove the annotation',
+  });
+}
+
+/** Several names are listed without their prefix, because kubectl shows only the start of a warning. */
+function warnIgnored(instance: Instance, keys: string[]): void {
+  const entries = keys.map((key) => {
+    const row = equivalentOf(key);
+    return (keys.length === 1 ? `${key} is ignored` : nameOf(key)) + (row ? ` (use ${PREFIX}${row.name})` : '');
+  });
+  const count = keys.length === 1 ? '' : `${keys.length} annotations are ignored: `;
+  warn(instance, 'ForeignAnnotation', count + entries.join(', '));
+}
+
+/** Whether ignoring the annotation changes nothing. */
+function isRedundant(key: string, annotations: Annotations): boolean {
+  if (isNeutral(key, annotations[key])) return true;
+  const row = equivalentOf(key);
+  return row !== undefined && annotations[PREFIX + row.name] === annotations[key];
+}
+
+/** Whether this value turns the annotation off. */
+export function isNeutral(key: string, given: Optional<string>): boolean {
+  const name = nameOf(key);
+  const value = String(given ?? '').trim();
+  if (value === '' || (SWITCH.test(name) && /^(false|off)$/i.test(value))) return true;
+  // cert-manager sets this on its solver Ingresses.
+  const ranges = ALLOW_LISTS.includes(name) ? value.split(/[\s,]+/) : [];
+  return ranges.includes('0.0.0.0/0') && ranges.includes('::/0');
+}
+
+/** The kind of access rule, or undefined if the annotation is not one. */
+export function featureOf(key: string): string | undefined {
+  return hasKnownAccessRules(key) ? featureOfName(nameOf(key)) : undefined;
+}
+
+/** @param name An annotation's key without its prefix. */
+export function featureOfName(name: string): string | undefined {
+  if (OPTION.test(name)) return undefined;
+  return Object.entries(ACCESS_RULES).find(([, patterns]) => patterns.some((one) => matches(one, name)))?.[0];
+}
+
+function matches(pattern: string, name: string): boolean {
+  if (pattern.startsWith('*')) return name.endsWith(pattern.slice(1));
+  return pattern.endsWith('*') ? name.startsWith(pattern.slice(0, -1)) : name === pattern;
+}
+
+function equivalentOf(key: string): Annotation | undefined {
+  const given = nameOf(key);
+  const name = Object.entries(SYNONYMS).find(([, names]) => names.includes(given))?.[0] ?? given;
+  const rows: Annotation[] = Object.values(ANNOTATIONS);
+  return rows.find((row) => row.nginx?.names.includes(name)) ?? rows.find((row) => row.name === name);
+}
+
+function hasKnownAccessRules(key: string): boolean {
+  return Object.values(CONTROLLERS).some((prefixes) => prefixes.some((prefix) => key.startsWith(prefix)));
+}
+
+function nameOf(key: string): string {
+  return key.slice(key.indexOf('/') + 1);
+}

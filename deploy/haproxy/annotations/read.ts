@@ -1,0 +1,122 @@
+import { fail, type Fault } from 'rendergate';
+import { hasControlCharacter, quote } from '../common/fields.js';
+import { annotationPath, type Instance, rejectAccessRule, warn } from '../common/instance.js';
+import { isForeign, reportForeign } from './foreign.js';
+import { ANNOTATIONS, isOwn, NGINX_PREFIX, PREFIX } from './table.js';
+import type { Annotation, ParseContext } from './types.js';
+
+type Values = { [Key in keyof typeof ANNOTATIONS]?: ReturnType<(typeof ANNOTATIONS)[Key]['parse']> };
+
+export type Settings = Values & { nginx?: true; blocked?: true };
+
+/**
+ * Parses the annotations of an Ingress. A setting is undefined if its annotation is not set.
+ * `blocked` means that an access rule cannot be enforced, so all requests must be refused.
+ * @param nginx Whether the class opts in to ingress-nginx compatibility.
+ */
+export function readAnnotations(instance: Instance, nginx = false): Settings {
+  const annotations = instance.item.metadata.annotations ?? {};
+  const settings: Settings & Record<string, unknown> = nginx ? { nginx } : {};
+  const keys = Object.keys(annotations).filter((key) => annotations[key] !== null && (isOwn(key) || isForeign(key)));
+  if (keys.length === 0) return settings;
+
+  const matches = matchRows(keys, nginx);
+  const unmatched = keys.filter((key) => !matches.some((match) => match.key === key));
+  for (const key of unmatched.filter(isOwn)) {
+    warn(instance, 'UnknownAnnotation', `unknown annotation ${quote(key)} is ignored`);
+  }
+  if (reportForeign(instance, unmatched.filter(isForeign))) settings.blocked = true;
+
+  const { migrationReport } = instance.extraContext;
+  // An invalid value normally quarantines a stored Ingress, which would take its access rules out of force.
+  const failsClosed = settings.blocked || migrationReport || matches.some(({ row }) => row.access);
+  for (const { setting, row, key, overriddenBy } of matches) {
+    if (overriddenBy) {
+      if (annotations[key] === annotations[overriddenBy]) continue;
+      warn(instance, 'AnnotationOverridden', `${key} is overridden by ${overriddenBy}`);
+      continue;
+    }
+    if (row.requires && !matches.some((match) => row.requires?.includes(match.ownName))) {
+      warn(instance, 'AnnotationIgnored', `${key} has no effect without ${row.requires.join(' or ')}`);
+    }
+    try {
+      settings[setting] = parseAnnotation(instance, row, key);
+      if (migrationReport && row.difference) warn(instance, 'AnnotationDiffers', `${key}: ${row.difference}`);
+    } catch (error) {
+      const { reason, given, expected = row.expected, fix = 'correct the value' } = error as Fault;
+      if (!failsClosed || reason === undefined) throw error;
+      rejectAccessRule(instance, annotationPath(key), reason, { value: given, expected, fix });
+      settings.blocked = true;
+    }
+  }
+  return settings;
+}
+
+interface RowMatch {
+  setting: string;
+  /** The row's name under rendergate's prefix. */
+  ownName: string;
+  row: Annotation & { difference?: string };
+  key: string;
+  overriddenBy?: string | undefined;
+}
+
+/** Finds the rows for these keys, in table order. The first key of a row overrides its others. */
+function matchRows(keys: string[], nginx: boolean): RowMatch[] {
+  const ownNames = namesUnder(PREFIX, keys);
+  const nginxNames = namesUnder(NGINX_PREFIX, nginx ? keys : []);
+  const matches: RowMatch[] = [];
+  for (const [setting, row] of Object.entries(ANNOTATIONS) as [string, Annotation][]) {
+    const first = matches.length;
+    if (ownNames.has(row.name)) matches.push({ setting, ownName: row.name, row, key: PREFIX + row.name });
+    for (const name of row.nginx?.names ?? []) {
+      if (!nginxNames.has(name)) continue;
+      const overriddenBy = matches[first]?.key;
+      matches.push({
+        setting,
+        ownName: row.name,
+        row: { ...row, ...row.nginx, name },
+        key: NGINX_PREFIX + name,
+        overriddenBy,
+      });
+    }
+  }
+  return matches;
+}
+
+function namesUnder(prefix: string, keys: string[]): Set<string> {
+  return new Set(keys.filter((key) => key.startsWith(prefix)).map((key) => key.slice(prefix.length)));
+}
+
+/** The field of the annotation that gave a setting its value, for messages. */
+export function annotationField({ item }: Pick<Instance, 'item'>, setting: keyof Values): string {
+  const { name, nginx }: Annotation = ANNOTATIONS[setting];
+  const keys = [PREFIX + name, ...(nginx?.names ?? []).map((name) => NGINX_PREFIX + name)];
+  return annotationPath(keys.find((key) => item.metadata.annotations?.[key]) ?? PREFIX + name);
+}
+
+function parseAnnotation(
+  instance: Instance,
+  { name, parse, multiline, expected, example }: Annotation,
+  key: string,
+): unknown {
+  const value: unknown = instance.item.metadata.annotations?.[key];
+  const field = annotationPath(key);
+  const fix = `use a value such as '${example}', or remove the annotation`;
+  const context: ParseContext = {
+    name,
+    field,
+    extraContext: instance.extraContext,
+    reject: (reason, details) => fail(field, reason, { value, expected, fix, ...details }),
+    warn: (reason, message) => warn(instance, reason, message),
+  };
+  if (multiline) return parse(String(value), context);
+  if (typeof value !== 'string') context.reject('must be a string; put the value in quotes');
+  if (value.trim() === '') context.reject('is empty');
+  if (hasControlCharacter(value)) {
+    context.reject('contains a line break or a control character', {
+      fix: 'write the value as one line of plain text',
+    });
+  }
+  return parse(value.trim(), context);
+}

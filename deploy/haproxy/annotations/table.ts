@@ -1,0 +1,24 @@
+import { POLICY_ANNOTATIONS } from './rows/policy.js';
+import { ROUTING_ANNOTATIONS } from './rows/routing.js';
+import { TLS_ANNOTATIONS } from './rows/tls.js';
+import { UPSTREAM_ANNOTATIONS } from './rows/upstream.js';
+
+export const PREFIX = 'rendergate.dev/';
+export const NGINX_PREFIX = 'nginx.ingress.kubernetes.io/';
+
+/**
+ * Every annotation, keyed by the setting that templates read. Rows are validated in this order.
+ * `npm run manifests` generates docs/annotations.md and docs/ingress-nginx.md from this table.
+ */
+export const ANNOTATIONS = {
+  ...TLS_ANNOTATIONS,
+  ...POLICY_ANNOTATIONS,
+  ...ROUTING_ANNOTATIONS,
+  ...UPSTREAM_ANNOTATIONS,
+};
+
+export function isOwn(key: string): boolean {
+  return key.startsWith(PREFIX);
+}
+
+export const COMPATIBILITY = 'rendergate.dev/compatibility';

@@ -1,0 +1,244 @@
+// The backend model. Ingresses and routes translate their objects into it, and the templates in this directory print it.
+// Its values are validated. It knows no annotation and no filter.
+import type { SafeText } from 'rendergate';
+import type { IpFamily } from '../common/ip-family.js';
+
+export interface Backend {
+  name: string;
+  policy: Policy;
+  /** Without it, the backend redirects, or answers 403 or 500. */
+  upstream?: Upstream | undefined;
+}
+
+/** One word that HAProxy evaluates for each request, such as %[var(txn.host)]. */
+export type LogFormat = SafeText;
+
+/** A Service port. */
+export interface Target {
+  namespace: string;
+  service: string;
+  port: number | string;
+}
+
+export interface Upstream {
+  target: Target;
+  servers: Server[];
+  /** The protocol and TLS options of each server, with a leading space. */
+  options: SafeText;
+}
+
+export interface Server {
+  name: string;
+  address: string;
+  /** Set for an ExternalName Service: the address family to resolve its name to. */
+  resolvePrefer?: IpFamily;
+  id?: number;
+}
+
+/** The fields are in the order in which they apply to a request. */
+export interface Policy {
+  /** The `balance` directive. */
+  balance?: SafeText | undefined;
+  timeouts?: Timeouts | undefined;
+  /** An access rule cannot be enforced. Every request gets a 403, and the fields below do not apply. */
+  blocked?: boolean | undefined;
+  https?: Https | undefined;
+  /** An empty list only removes the headers that describe a client certificate. */
+  clientCertificates?: ClientCertificateRule[] | undefined;
+  sourceRanges?: SourceRanges | undefined;
+  cors?: Cors | undefined;
+  responseHeaders?: HeaderChange[] | undefined;
+  clientLimits?: ClientLimits | undefined;
+  bodyLimit?: BodyLimit | undefined;
+  basicAuth?: BasicAuth | undefined;
+  /** The first one that applies answers the request. */
+  redirects?: Redirect[] | undefined;
+  /** Chooses the server by a consistent hash of this value. It takes precedence over `balance`. */
+  hashKey?: LogFormat | undefined;
+  sessionCookie?: SessionCookie | undefined;
+  /** The paths that lead to the backend, in the frontend's order. Canaries and rewrites refer to them by index. */
+  paths?: PathPattern[] | undefined;
+  canaries?: Canary[] | undefined;
+  rewrites?: Rewrite[] | undefined;
+  requestHeaders?: HeaderChange[] | undefined;
+  /** Directives that have passed the allow-list. */
+  rawLines?: SafeText | undefined;
+}
+
+/** In HAProxy's syntax, such as 90s. */
+export type Timeouts = Partial<Record<'server' | 'connect' | 'tunnel', string | undefined>>;
+
+export interface Https {
+  /** The backend is an ACME solver, and accepts only challenges. */
+  acmeOnly?: boolean | undefined;
+  /** Redirects all HTTP requests to HTTPS, or those for these hosts. */
+  redirect?: true | string[] | undefined;
+  /** With `forwarded`, the header is also set if TLS has ended at a trusted proxy. */
+  hsts?: 'direct' | 'forwarded' | undefined;
+}
+
+export interface ClientCertificateRule {
+  /** The rule applies only to this host. */
+  site?: string | undefined;
+  /** The hosts whose handshake uses the right CA, except for `excluded`. Requests for other hosts get a 403. */
+  hosts: string[];
+  excluded: string[];
+  verify: string;
+  /** A regular expression. */
+  subject: string | null;
+  errorPage: string | null;
+  passCertificate: boolean;
+}
+
+export interface SourceRanges {
+  allow?: string[] | undefined;
+  deny?: string[] | undefined;
+}
+
+export interface Cors {
+  origins: string[];
+  /** What "*" matches in an origin such as https://*.example.com. */
+  wildcard: 'label' | 'labels';
+  /** Answers the origin "*" with the request's origin. */
+  reflectsOrigin: boolean;
+  credentials: boolean;
+  expose?: NameList | undefined;
+  methods?: NameList | undefined;
+  headers?: NameList | undefined;
+  maxAge: number;
+  /**
+   * The proxy alone handles CORS: it removes the application's CORS headers and answers every preflight. Otherwise it
+   * answers every OPTIONS request of an allowed origin, and forwards those of other origins.
+   */
+  isExclusive: boolean;
+}
+
+/** The value of a header, or the names that the request asks for or the response has. */
+export type NameList = { value: string; reflects?: undefined } | { reflects: true };
+
+export interface HeaderChange {
+  action: 'set' | 'add' | 'del';
+  name: string;
+  /** A string is literal text. */
+  value?: string | LogFormat;
+}
+
+/** Limits for each client address. */
+export interface ClientLimits {
+  rates: RateLimit[];
+  connections?: { max: number; status: number } | undefined;
+  exempt?: string[] | undefined;
+}
+
+export interface RateLimit {
+  /** Requests in each period. */
+  max: number;
+  seconds: 1 | 60;
+  /** The requests that an idle client can send at once. */
+  burst: number;
+  status: number;
+}
+
+export interface BodyLimit {
+  /** In bytes. */
+  max: number;
+  /** Accepts a body without a length if it fits in the buffer. */
+  measuresSmallBodies: boolean;
+  exemptsGrpc: boolean;
+}
+
+export interface BasicAuth {
+  realm: string;
+  /** Without it, every request gets a 403. */
+  userlist: Userlist | undefined;
+}
+
+export interface Userlist {
+  name: string;
+  users: User[];
+}
+
+export interface User {
+  name: string;
+  hash: string;
+}
+
+export type Redirect = { code: number } & (
+  { url: LogFormat; onlyRoot?: true; change?: undefined } | { change: UrlChange; url?: undefined; onlyRoot?: undefined }
+);
+
+/** The parts of the request's URL that a redirect replaces. */
+export interface UrlChange {
+  scheme?: 'http' | 'https';
+  hostname?: string;
+  port?: number;
+  path?: Rewrite | undefined;
+}
+
+export interface SessionCookie {
+  name: string;
+  /** The key for the hash that identifies a server. */
+  key: string;
+  path: string;
+  /** Shortest first. The last one that covers a request replaces `path`. */
+  paths: string[];
+  domain?: string | undefined;
+  /** Both are in seconds. */
+  maxAge?: number | undefined;
+  expires?: number | undefined;
+  /** Marks the cookie as Secure over HTTP too. */
+  secure: boolean;
+  sameSite?: string | undefined;
+  omitsSameSiteForOldBrowsers: boolean;
+  /** Retries a failed request on another server. */
+  redispatch: boolean;
+}
+
+export interface PathPattern {
+  host: string;
+  /** For the decoded path. */
+  pattern: string;
+}
+
+/** The weight of a canary is a share of this number. */
+export const WEIGHT_SCALE = 1000000;
+
+/** Servers that take some of the requests. canary.map has its weight, under its name. */
+export interface Canary {
+  name: string;
+  /** Indexes in `Policy.paths`. */
+  paths: number[];
+  /** Without `pattern`, the values "always" and "never" decide. */
+  header?: { name: string; pattern?: string | undefined } | undefined;
+  cookie?: string | undefined;
+  upstream: Upstream;
+}
+
+/** Values are percent-encoded. In a replacement, \1 to \9 refer to groups. */
+export type Rewrite =
+  | { type: 'full'; value: string }
+  /** Replaces the prefix that the frontend has matched. `value` has no trailing slash, so it can be empty. */
+  | { type: 'prefix'; value: string }
+  | { type: 'regex'; regex: string; replacement: string }
+  /** Uses the groups of the path that the frontend has matched. `forwardedPrefix` is for paths that have no entry. */
+  | { type: 'captures'; forwardedPrefix?: string | undefined; captures: Capture[] };
+
+export interface Capture {
+  /** An index in `Policy.paths`. */
+  path: number;
+  /** Matches the whole percent-encoded path. */
+  pattern: string;
+  /** The replacement for X-Forwarded-Prefix. */
+  forwardedPrefix?: string | undefined;
+  target?: CaptureTarget | undefined;
+}
+
+export interface CaptureTarget {
+  /** The path, and the query if `setsQuery`. */
+  replacement: string;
+  setsQuery: boolean;
+  /** Drops the request's own query. */
+  dropsQuery: boolean;
+  /** Redirects to this scheme and host. */
+  origin?: string | undefined;
+}

@@ -1,0 +1,88 @@
+import { isIp, sha256 } from 'rendergate';
+import { isPort, listOf } from '../common/fields.js';
+import { type Instance, warn } from '../common/instance.js';
+import { clusterIpFamily } from '../common/ip-family.js';
+import type { EndpointSlice, Optional, Service, ServicePort } from '../common/kubernetes.js';
+import type { Server, Target } from './model.js';
+
+const DNS_NAME = /^[A-Za-z0-9_]([A-Za-z0-9_.-]{0,251}[A-Za-z0-9_])?\.?$/;
+// EndpointSlices are not reviewed. Without a limit, one object could make every check run out of memory.
+export const MAX_SERVERS = 5000;
+
+/** The servers of a backend. Warns and returns none if its Service or port cannot be used. */
+export function serversOf(instance: Instance, { service: name, port, namespace }: Target): Server[] {
+  const { resources } = instance;
+  const unusable = (reason: string, problem: string): never[] => {
+    warn(instance, reason, `Service ${namespace}/${name} ${problem}, requests get a 503`);
+    return [];
+  };
+  const service = resources.services.find(namespace, name);
+  if (!service) return unusable('ServiceMissing', 'is missing');
+  const servicePort = findTcpPort(service, port);
+  if (service.spec?.type !== 'ExternalName') {
+    if (!servicePort) return unusable('PortMissing', `has no TCP port ${port}`);
+    return endpointServers(resources.endpointslices.get(namespace, name), servicePort.name ?? '');
+  }
+
+  const { externalName } = service.spec;
+  // A named targetPort refers to a container, which an ExternalName Service does not have.
+  const number = [servicePort?.targetPort, servicePort?.port, port].find(isPort);
+  if (typeof externalName !== 'string' || !DNS_NAME.test(externalName) || !isPort(number)) {
+    return unusable('ExternalNameUnusable', `has no usable externalName for port ${port}`);
+  }
+  const host = externalName.replace(/\.$/, '');
+  const address = `${host}:${number}`;
+  if (/(^|\.)localhost$/i.test(host)) return unusable('ExternalNameLocal', "leads to HAProxy's own host");
+  // The API server rejects loopback and link-local addresses in endpoints, but accepts them as an externalName.
+  if (isIp(host)) return unusable('ExternalNameAddress', 'has an IP address as its externalName');
+  // HAProxy prefers IPv6 by default, which few clusters can reach.
+  return [{ name: host, address, resolvePrefer: clusterIpFamily(resources) }];
+}
+
+export function appProtocolOf({ resources }: Instance, { service: name, port, namespace }: Target): string | undefined {
+  const service = resources.services.find(namespace, name);
+  const appProtocol = service && findTcpPort(service, port)?.appProtocol;
+  return typeof appProtocol === 'string' ? appProtocol : undefined;
+}
+
+/** The ready endpoints or, if there are none, the terminating ones that still serve. Sorted, without duplicates. */
+export function endpointServers(slices: readonly EndpointSlice[], portName: string): Server[] {
+  const ready = new Set<string>();
+  const terminating = new Set<string>();
+  for (const slice of slices) {
+    // The API server does not check FQDN slices for loopback and link-local addresses.
+    if (slice.addressType === 'FQDN') continue;
+    const port = listOf(slice.ports).find((candidate) => (candidate?.name ?? '') === portName)?.port;
+    if (!isPort(port)) continue;
+    for (const endpoint of listOf(slice.endpoints)) {
+      const ip = endpoint?.addresses?.[0];
+      // An IPv6 address with a zone is valid only on its own node.
+      if (!isIp(ip) || ip.includes('%')) continue;
+      const address = ip.includes(':') ? `[${ip}]:${port}` : `${ip}:${port}`;
+      if (endpoint?.conditions?.ready !== false) ready.add(address);
+      else if (endpoint.conditions.serving === true) terminating.add(address);
+    }
+  }
+  const addresses = [...(ready.size > 0 ? ready : terminating)].sort();
+  return addresses.map((address) => ({ name: address.replace(/[[\]]/g, ''), address }));
+}
+
+/**
+ * Consistent hashing places a server by its id, of which HAProxy uses 20 bits. An id derived from the address stays
+ * the same when other servers are added or removed.
+ */
+export function withStableIds(servers: Server[]): Server[] {
+  const taken = new Set<number>();
+  return servers.map((server) => {
+    let id = Number.parseInt(sha256(server.address).slice(0, 5), 16) || 1;
+    while (taken.has(id)) id += 1;
+    taken.add(id);
+    return { ...server, id };
+  });
+}
+
+/** A Service may list the same port number for UDP (HTTP/3), with different endpoints. */
+export function findTcpPort(service: Service, port: number | string): Optional<ServicePort> {
+  const key = typeof port === 'number' ? 'port' : 'name';
+  return listOf(service.spec?.ports).find((one) => one?.[key] === port && (one.protocol ?? 'TCP') === 'TCP');
+}

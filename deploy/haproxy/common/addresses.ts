@@ -1,0 +1,32 @@
+import { isIp } from 'rendergate';
+import { listOf } from './fields.js';
+import type { ControllerResources } from './instance.js';
+import type { Address, Optional, Service } from './kubernetes.js';
+import type { ExtraContext } from './settings.js';
+
+/** The addresses for status.loadBalancer.ingress. */
+export function statusAddresses(
+  { publishedAddresses, publishService }: ExtraContext,
+  controller: ControllerResources,
+): Address[] {
+  const fixed = listOf(publishedAddresses);
+  const useService = fixed.length === 0 && publishService;
+  const addresses = useService ? controller.services.get(String(publishService)).flatMap(serviceAddresses) : fixed;
+  return addresses.filter(({ ip, hostname }) => ip || hostname).map(({ ip, hostname }) => (ip ? { ip } : { hostname }));
+}
+
+export function serviceAddresses(service: Service): Address[] {
+  const { type, externalName, externalIPs, clusterIP, clusterIPs = [clusterIP] } = service.spec ?? {};
+  if (type === 'ExternalName') return [{ hostname: externalName?.replace(/\.$/, '') }];
+  const external = ipAddresses(externalIPs);
+  if (type !== 'LoadBalancer') return external.length > 0 ? external : ipAddresses(clusterIPs);
+  // A pending load balancer does not fall back to its cluster IP, which would end up in DNS.
+  const assigned = listOf(service.status?.loadBalancer?.ingress).map((address) => address ?? {});
+  return [...assigned, ...external.filter(({ ip }) => !assigned.some((address) => address.ip === ip))];
+}
+
+function ipAddresses(list: Optional<readonly unknown[]>): { ip: string }[] {
+  return listOf(list)
+    .filter(isIp)
+    .map((ip) => ({ ip }));
+}

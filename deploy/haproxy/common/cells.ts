@@ -1,0 +1,111 @@
+// The values that components share, by group and cell. A claim is published with a rank, and the smallest rank wins.
+import type { SafeText } from 'rendergate';
+import type { PortRequest } from '../gateway/ports.js';
+import type { BoundSocket, GatewayPlan, GatewayService, GatewaySpec, GatewayStatus } from '../gateway/types.js';
+import type { CanaryPlan } from '../ingress/canary.js';
+import type { ClientAuthClaim } from '../ingress/client-auth.js';
+import type { CanaryClaim, IngressPlan } from '../ingress/types.js';
+import type { RoutePlan } from '../routes/types.js';
+import type { FileSource, SecretFile } from '../tls/secret-files.js';
+import type { Rank } from './claims.js';
+
+interface Cells {
+  /** Published by the components `ingress` and `gateway`. */
+  routing: {
+    /** By "namespace/name". */
+    plan: IngressPlan;
+    /** The claims to a host, by host. */
+    host: Rank;
+    /** The claims to a path or to the catch-all default backend, by `routeKey`. */
+    route: Rank;
+    /** The claims to another name of a host, by that name. */
+    alias: { host: string; rank: Rank; redirect: boolean };
+    /** The claims to write the regular expressions of a host, by host. */
+    'regex-host': Rank;
+    [ingressesOfHost: `ingresses of ${string}`]: Rank;
+
+    /** By "NAMESPACE ROUTE_KEY". */
+    canary: CanaryClaim;
+    /** By "NAMESPACE HOST". */
+    'canary-host': true;
+    /** By "namespace/name". */
+    'canary-plan': CanaryPlan;
+
+    /** The claims to a host's certificate, by host. */
+    certificate: { ecdsa: boolean; file: string; files: string[]; rank: Rank };
+    'default-certificate': Rank;
+    [hostsBelowWildcard: `rsa-hosts ${string}`]: string;
+    /** By "HOST" and by "NAMESPACE HOST". */
+    'client-auth': ClientAuthClaim;
+    [hostsBelowWildcard: `client-auth-hosts ${string}`]: string;
+    /** The file in certs/ for each TLS Secret in use, by "namespace/name". */
+    secret: string;
+    /** Why a Secret in use cannot be served, by "namespace/name". */
+    'unusable-secret': string;
+    /** By the "namespace/name" of the Secret. */
+    'upstream-tls': { ca: SecretFile; client: SecretFile };
+    /** The content of secrets/, and the objects that it comes from, by file name. */
+    'secret-file': string;
+    'secret-file source': FileSource;
+
+    /** By "namespace/name". */
+    gateway: GatewaySpec;
+    /** The "namespace/name" of the Gateway, by `bitsOf` the address. */
+    'gateway-address': string;
+    /** The claims to a Pod port, by port. */
+    'gateway-port': { name: string; gateway: string };
+    /** By socket. */
+    'gateway-port-request': PortRequest;
+  };
+  certificates: {
+    /** The content of certs/, by file name. */
+    file: string;
+    /** The file of the default certificate. */
+    default: string;
+  };
+  gateways: {
+    /** These three are by "namespace/name". */
+    plan: GatewayPlan;
+    status: GatewayStatus;
+    service: GatewayService;
+    /** These two are by socket. */
+    socket: BoundSocket;
+    'verifying-socket': true;
+    /** The content of crt-lists/, by file name. */
+    'crt-list': string;
+  };
+  routes: {
+    /** By `routeId`. */
+    plan: RoutePlan;
+    /** The claims to a match, by `SiteMatch.id`. */
+    match: Rank;
+    /** By `routeId`. */
+    [routesOfListener: `attached ${string}`]: true;
+  };
+}
+
+type Group = keyof Cells;
+type Cell<G extends Group> = keyof Cells[G] & string;
+type AnyCell = { [G in Group]: Cell<G> }[Group];
+type Published<C> = { [G in Group]: C extends keyof Cells[G] ? Cells[G][C] : never }[Group];
+
+/** `shared`, with the types of the shipped cells. */
+export interface Shared {
+  publish<C extends AnyCell>(cell: C, key: string, value: Published<C>, options?: { rank: string }): void;
+  unique(cell: string, key: string, text: SafeText): void;
+  select<G extends Group, C extends Cell<G>>(group: G, cell: C, key: string): Cells[G][C] | undefined;
+  selectValues<G extends Group, C extends Cell<G>>(group: G, cell: C): readonly Cells[G][C][];
+  count<G extends Group>(group: G, cell: Cell<G>): number;
+}
+
+/** The value of a key that is known to be published, such as one that the object itself has claimed. */
+export function winnerOf<G extends Group, C extends Cell<G>>(
+  shared: Shared,
+  group: G,
+  cell: C,
+  key: string,
+): Cells[G][C] {
+  const winner = shared.select(group, cell, key);
+  if (winner === undefined) throw new Error(`the cell ${cell} of the group ${group} lacks a value that was published`);
+  return winner;
+}

@@ -1,0 +1,31 @@
+// Several objects can claim one host, route or certificate. Each publishes its claim with the rank
+// "CREATED NAMESPACE NAME". The smallest rank wins, so the result does not depend on the order of events.
+import type { Instance } from './instance.js';
+
+export type Rank = string;
+
+const TIMESTAMP = /^\d{4}-\d\d-\d\dT[\d:.]{8,20}Z$/;
+
+export function rankOf({ item, renderSubject }: Pick<Instance, 'item' | 'renderSubject'>): Rank {
+  const created = item.metadata.creationTimestamp;
+  // An object without a timestamp is the newest: "~" sorts after every digit.
+  const age = typeof created === 'string' && TIMESTAMP.test(created) ? created : '~';
+  return `${age} ${renderSubject.namespace} ${renderSubject.name}`;
+}
+
+/** "namespace/name" of the object that has this rank. */
+export function ownerOf(rank: Rank): string {
+  return rank.split(' ').slice(1, 3).join('/');
+}
+
+/** Why a claim of this rank lost to the winner's. */
+export function lossReason(winner: Rank, rank: Rank): 'same age, first by name' | 'older' {
+  return winner.split(' ')[0] === rank.split(' ')[0] ? 'same age, first by name' : 'older';
+}
+
+export function isOtherNamespace(
+  { renderSubject }: Pick<Instance, 'renderSubject'>,
+  rank: Rank | undefined,
+): rank is Rank {
+  return typeof rank === 'string' && rank.split(' ')[1] !== renderSubject.namespace;
+}

@@ -1,0 +1,86 @@
+import type { EventOptions, FailDetails, ResourceAccessor } from 'rendergate';
+import type { Gateway, GatewayClass, HttpRoute, ReferenceGrant } from '../gateway/api.js';
+import type { Shared } from './cells.js';
+import type {
+  ConfigMap,
+  EndpointSlice,
+  Ingress,
+  IngressClass,
+  KubernetesObject,
+  Secret,
+  Service,
+} from './kubernetes.js';
+import type { ExtraContext } from './settings.js';
+
+/** The watched resources, by alias. */
+export interface Resources {
+  ingresses: ResourceAccessor<Ingress>;
+  ingressclasses: ResourceAccessor<IngressClass>;
+  services: ResourceAccessor<Service>;
+  endpointslices: ResourceAccessor<EndpointSlice>;
+  secrets: ResourceAccessor<Secret>;
+  referencedSecrets: ResourceAccessor<Secret>;
+  gatewayclasses: ResourceAccessor<GatewayClass>;
+  gateways: ResourceAccessor<Gateway>;
+  httproutes: ResourceAccessor<HttpRoute>;
+  referencegrants: ResourceAccessor<ReferenceGrant>;
+  namespaces: ResourceAccessor<KubernetesObject>;
+  referencedConfigMaps: ResourceAccessor<ConfigMap>;
+}
+
+/** The resources in rendergate's own namespace, by alias. */
+export interface ControllerResources {
+  services: ResourceAccessor<Service>;
+  gatewayServices: ResourceAccessor<Service>;
+  gatewayOwner: ResourceAccessor<ConfigMap>;
+}
+
+export interface Subject {
+  alias: string;
+  namespace: string;
+  name: string;
+}
+
+/** The part of a component's environment that its template passes to modules. */
+export interface Instance<Item = KubernetesObject> {
+  item: Item;
+  renderSubject: Subject;
+  resources: Resources;
+  shared: Shared;
+  extraContext: ExtraContext;
+  event: (type: 'Normal' | 'Warning', reason: string, message: string, options?: EventOptions) => void;
+}
+
+/** Enough of an instance to read publications and record warnings. */
+export type PlanReader = Pick<Instance, 'renderSubject' | 'shared' | 'event'>;
+
+/** "namespace/name" of the source object. */
+export function objectKey({ renderSubject }: Pick<Instance, 'renderSubject'>): string {
+  return `${renderSubject.namespace}/${renderSubject.name}`;
+}
+
+/** Records a Warning Event. kubectl shows it too, in lines of 120 characters, so keep the message short. */
+export function warn(instance: Pick<Instance, 'renderSubject' | 'event'>, reason: string, message: string): void {
+  instance.event('Warning', reason, `${objectKey(instance)}: ${message}`);
+}
+
+/**
+ * Denies a change that adds an access rule that cannot be enforced. Unlike `fail`, it returns, and the caller must refuse
+ * the requests. Quarantine would keep serving an older revision without the rule, or leave its paths to another Ingress.
+ */
+export function rejectAccessRule(
+  instance: Pick<Instance, 'renderSubject' | 'event'>,
+  field: string,
+  reason: string,
+  details?: FailDetails & { ownChangesOnly?: boolean },
+  consequence = 'requests get a 403',
+): void {
+  const subject = field.replace(/^metadata\.annotations\["(.*)"\]$/, '$1');
+  const message = `${objectKey(instance)}: ${consequence}: ${subject}: ${reason}`;
+  const fix = details?.fix ? `; ${details.fix}` : '';
+  instance.event('Warning', 'AccessRuleNotEnforced', message + fix, { deny: { field, reason, ...details } });
+}
+
+export function annotationPath(key: string): string {
+  return `metadata.annotations["${key}"]`;
+}

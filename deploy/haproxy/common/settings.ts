@@ -1,0 +1,50 @@
+import { toJson } from 'rendergate';
+import type { Address } from './kubernetes.js';
+
+/** Directives by the start of their line. `true` writes the key alone; `false` and `null` write nothing. */
+export type Directives = Record<string, string | number | boolean | null>;
+
+/** The keys are described in rendergate.yaml. */
+export interface ExtraContext {
+  controller?: string;
+  publishService?: string;
+  publishedAddresses?: Address[];
+  opensslSecurityLevel?: number;
+  defaultCertificate?: string;
+  deferClientCertificateErrors?: boolean;
+  configBackend?: boolean;
+  unsupportedAccessRules?: string;
+  /** Set by `rendergate migrate`: record an Event for every invalid, ignored or differing annotation. */
+  migrationReport?: boolean;
+  bind?: { http?: string[]; https?: string[]; options?: string[] };
+  gateway?: GatewayOptions;
+  trustedProxies?: string[];
+  status?: { bind?: string; page?: boolean; metrics?: boolean };
+  nbthread?: number | string | null;
+  keepRateLimits?: boolean;
+  nameservers?: string[];
+  global?: Directives;
+  defaults?: Directives;
+}
+
+export interface GatewayOptions {
+  bindAddresses?: string[];
+  podPorts?: { min?: number; max?: number };
+  useListenerPorts?: boolean;
+  staticAddresses?: string[];
+  infrastructureKeys?: string[];
+  service?: {
+    type?: string;
+    selector?: Record<string, string>;
+    labels?: Record<string, string>;
+    annotations?: Record<string, string>;
+    externalTrafficPolicy?: string;
+    ipFamilyPolicy?: string;
+    loadBalancerClass?: string;
+    loadBalancerSourceRanges?: string[];
+  };
+}
+
+export function invalidSetting(key: string, value: unknown, fix: string): Error {
+  return new Error(`extraContext.${key} is ${toJson(value)}; ${fix}`);
+}

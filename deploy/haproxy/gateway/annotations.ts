@@ -1,0 +1,47 @@
+// No annotation has an effect on a Gateway or a route.
+import { accessAnnotationKeys } from '../annotations/access.js';
+import { featureOfName, isForeign, isNeutral } from '../annotations/foreign.js';
+import { isOwn, PREFIX } from '../annotations/table.js';
+import { annotationPath, type Instance, rejectAccessRule, warn } from '../common/instance.js';
+
+const FIX = 'serve these hosts with an Ingress, or restrict access elsewhere and remove the annotation';
+
+/**
+ * Denies access annotations and warns about the others. If it returns a problem, the caller must refuse all requests.
+ * @param consequence What the caller does with a stored object.
+ */
+export function checkAnnotations(
+  instance: Instance,
+  kind: string,
+  consequence: string,
+): { field: string; message: string } | undefined {
+  const annotations = instance.item.metadata.annotations ?? {};
+  const keys = Object.keys(annotations)
+    .filter((key) => (isOwn(key) ? annotations[key] !== null : isForeign(key) && !isNeutral(key, annotations[key])))
+    .sort();
+  if (keys.length === 0) return undefined;
+
+  const access = new Set(accessAnnotationKeys(annotations));
+  // Raw configuration, and another controller's name under this prefix, can be meant to restrict access too.
+  for (const key of keys) if (isOwn(key) && featureOfName(key.slice(PREFIX.length))) access.add(key);
+  const reason = `access annotations are not enforced on ${kind}s`;
+  const rejected = [];
+  for (const key of access) {
+    if (isOwn(key) || instance.extraContext.unsupportedAccessRules !== 'warn') {
+      // A new Gateway or GatewayClass must not be denied for an object that it makes this controller's.
+      rejectAccessRule(instance, annotationPath(key), reason, { fix: FIX, ownChangesOnly: true }, consequence);
+      rejected.push(key);
+    } else {
+      warn(instance, 'AccessRuleIgnored', `${key} is not enforced; requests pass without this check`);
+    }
+  }
+  for (const key of keys.filter((one) => !access.has(one))) {
+    warn(
+      instance,
+      isOwn(key) ? 'AnnotationIgnored' : 'ForeignAnnotation',
+      `${key} has no effect on ${kind}s; remove it`,
+    );
+  }
+  const [first] = rejected;
+  return first ? { field: annotationPath(first), message: `${reason}, so ${consequence}; ${FIX}` } : undefined;
+}

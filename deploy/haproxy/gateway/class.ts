@@ -1,0 +1,59 @@
+import { isName } from '../common/fields.js';
+import type { Instance } from '../common/instance.js';
+import type { GatewayClass } from './api.js';
+import { condition } from './conditions.js';
+import type { Condition, GatewayInstance } from './types.js';
+
+// In ascending order, as the standard requires. GatewayInfrastructure would need the Service in the Gateway's namespace.
+const SUPPORTED_FEATURES = [
+  'Gateway',
+  'GatewayAddressEmpty',
+  'GatewayFrontendClientCertificateValidation',
+  'GatewayFrontendClientCertificateValidationInsecureFallback',
+  'GatewayHTTPListenerIsolation',
+  'GatewayHTTPSListenerDetectMisdirectedRequests',
+  'GatewayPort8080',
+  'GatewayStaticAddresses',
+  'HTTPRoute',
+  'HTTPRoute303RedirectStatusCode',
+  'HTTPRoute307RedirectStatusCode',
+  'HTTPRoute308RedirectStatusCode',
+  'HTTPRouteBackendProtocolH2C',
+  'HTTPRouteBackendProtocolWebSocket',
+  'HTTPRouteBackendRequestHeaderModification',
+  'HTTPRouteBackendTimeout',
+  'HTTPRouteCORS',
+  'HTTPRouteDestinationPortMatching',
+  'HTTPRouteHostRewrite',
+  'HTTPRouteMethodMatching',
+  'HTTPRouteNamedRouteRule',
+  'HTTPRouteParentRefPort',
+  'HTTPRoutePathRedirect',
+  'HTTPRoutePathRewrite',
+  'HTTPRoutePortRedirect',
+  'HTTPRouteQueryParamMatching',
+  'HTTPRouteRequestTimeout',
+  'HTTPRouteResponseHeaderModification',
+  'HTTPRouteSchemeRedirect',
+  'ReferenceGrant',
+];
+
+/** The class of a Gateway, or undefined if this controller does not serve it. */
+export function servedGatewayClass({ item, resources, extraContext }: GatewayInstance): GatewayClass | undefined {
+  const name = item.spec?.gatewayClassName;
+  const found = isName(name) ? resources.gatewayclasses.find('', name) : undefined;
+  return found?.spec?.controllerName === extraContext.controller ? found : undefined;
+}
+
+export function gatewayClassStatus({ item, event }: Pick<Instance<GatewayClass>, 'item' | 'event'>): {
+  conditions: Condition[];
+  supportedFeatures: { name: string }[];
+} {
+  const supportedFeatures = SUPPORTED_FEATURES.map((name) => ({ name }));
+  if (!item.spec?.parametersRef) {
+    return { conditions: [condition(item, 'Accepted', true, 'Accepted', 'The class is served')], supportedFeatures };
+  }
+  const message = 'spec.parametersRef is not supported; remove it, and use extraContext.gateway';
+  event('Warning', 'InvalidParameters', `${item.metadata.name}: ${message}`);
+  return { conditions: [condition(item, 'Accepted', false, 'InvalidParameters', message)], supportedFeatures };
+}

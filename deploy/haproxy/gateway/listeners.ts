@@ -1,0 +1,111 @@
+import { fail, identifier, sha256 } from 'rendergate';
+import { isName, isPort, listOf, quote } from '../common/fields.js';
+import { includesHost, parseHost } from '../common/hostnames.js';
+import { warn } from '../common/instance.js';
+import type { GatewayListener } from './api.js';
+import { GATEWAY_GROUP } from './conditions.js';
+import type { GatewayInstance, ListenerSpec } from './types.js';
+
+const MAX_LISTENERS = 64;
+const MAX_ID_LENGTH = 120;
+
+export function isHttp({ protocol }: { protocol: string }): boolean {
+  return protocol === 'HTTP' || protocol === 'HTTPS';
+}
+
+export function isValid({ rejected, lacksCertificate }: ListenerSpec): boolean {
+  return !rejected && !lacksCertificate;
+}
+
+/** Whether a listener's hostname includes a name, which can be a wildcard too. */
+export function matchesName({ hostname = '*' }: ListenerSpec, name: string): boolean {
+  return includesHost(hostname, name);
+}
+
+/** Validates spec.listeners, except for TLS. It fails only for what the API server would refuse as well. */
+export function readListeners(instance: GatewayInstance): ListenerSpec[] {
+  const given = listOf(instance.item.spec?.listeners);
+  if (given.length === 0 || given.length > MAX_LISTENERS) {
+    fail('spec.listeners', `has ${given.length} listeners`, {
+      expected: `a list of 1 to ${MAX_LISTENERS} listeners`,
+      fix: given.length === 0 ? 'add { name: http, port: 80, protocol: HTTP }' : 'move some to another Gateway',
+    });
+  }
+  const listeners = given.map((listener, i) => readListener(instance, listener ?? {}, `spec.listeners[${i}]`));
+  for (const [i, listener] of listeners.entries()) {
+    if (listeners.find(({ name }) => name === listener.name) !== listener) {
+      fail(`spec.listeners[${i}].name`, 'is the name of another listener', { fix: 'rename one of them' });
+    }
+    const conflict = isHttp(listener) && conflictOf(listener, listeners);
+    if (conflict) listener.rejected = conflict;
+  }
+  return listeners;
+}
+
+function readListener(
+  instance: GatewayInstance,
+  { name, port, protocol, hostname, allowedRoutes, tls }: GatewayListener,
+  field: string,
+): ListenerSpec {
+  if (!isName(name)) fail(`${field}.name`, 'is not a valid name', { fix: 'use a DNS name, such as http' });
+  if (!isPort(port)) fail(`${field}.port`, 'is not a port', { fix: 'use a number from 1 to 65535' });
+  if (typeof protocol !== 'string') fail(`${field}.protocol`, 'is not a protocol', { fix: 'use HTTP or HTTPS' });
+  if (protocol === 'HTTP' && tls) fail(`${field}.tls`, 'is not allowed for HTTP', { fix: 'set protocol: HTTPS' });
+  const kinds = listOf(allowedRoutes?.kinds);
+  const unsupported = kinds.filter(
+    (one) => one?.kind !== 'HTTPRoute' || (one.group ?? GATEWAY_GROUP) !== GATEWAY_GROUP,
+  );
+  const from = allowedRoutes?.namespaces?.from ?? 'Same';
+  const selector = allowedRoutes?.namespaces?.selector;
+  if (from === 'Selector' && !selector) {
+    warn(
+      instance,
+      'NoRoutesAllowed',
+      `listener ${name}: allowedRoutes.namespaces has no selector, so no route can attach; add one`,
+    );
+  }
+  const listener: ListenerSpec = {
+    name,
+    id: idOf(instance, name),
+    socket: idOf(instance, port),
+    port,
+    protocol,
+    acceptsRoutes: isHttp({ protocol }) && (kinds.length === 0 || unsupported.length < kinds.length),
+    namespaces: from === 'Selector' && selector ? { from, selector } : { from },
+    unresolved: unsupported.map((one) => ({
+      reason: 'InvalidRouteKinds',
+      message: `route kind ${quote(one?.kind ?? null)} is not supported; use HTTPRoute of ${GATEWAY_GROUP}`,
+    })),
+  };
+  if ((hostname ?? '') !== '') listener.hostname = parseHost(hostname, `${field}.hostname`);
+  if (!isHttp(listener)) {
+    const message = `protocol ${quote(protocol)} is not supported; use HTTP or HTTPS`;
+    listener.rejected = { reason: 'UnsupportedProtocol', message };
+  }
+  return listener;
+}
+
+/** The standard allows no winner among conflicting listeners. Unsupported protocols conflict with nothing. */
+function conflictOf(
+  listener: ListenerSpec,
+  listeners: ListenerSpec[],
+): { reason: string; message: string } | undefined {
+  const others = listeners.filter((other) => other !== listener && other.port === listener.port && isHttp(other));
+  const mixed = others.find(({ protocol }) => protocol !== listener.protocol);
+  if (mixed) {
+    return {
+      reason: 'ProtocolConflict',
+      message: `listener ${mixed.name} uses the same port for ${mixed.protocol}; change one port`,
+    };
+  }
+  const same = others.find(({ hostname }) => hostname === listener.hostname);
+  return (
+    same && { reason: 'HostnameConflict', message: `listener ${same.name} has the same port and hostname; change one` }
+  );
+}
+
+/** Short enough for a file name. A shortened id is longer than any other, so the two forms cannot collide. */
+function idOf({ renderSubject }: GatewayInstance, part: string | number): string {
+  const full = identifier(renderSubject.namespace, renderSubject.name, part);
+  return full.length <= MAX_ID_LENGTH ? full : `${full.slice(0, MAX_ID_LENGTH - 32)}-${sha256(full).slice(0, 32)}`;
+}

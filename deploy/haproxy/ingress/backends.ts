@@ -1,0 +1,73 @@
+// Translates an Ingress into the backend model: one backend for each Service port, and one for each redirected host.
+import { text } from 'rendergate';
+import { readAnnotations, type Settings } from '../annotations/read.js';
+import type { Backend, ClientCertificateRule, Upstream } from '../backend/model.js';
+import { serverBudget, SERVERS_LENGTH } from '../backend/server-budget.js';
+import { basicAuthOf } from './basic-auth.js';
+import { canariesOf, hasCanary, type ServedCanary } from './canary.js';
+import { ingressPlanOf } from './claims.js';
+import { clientAuthRules } from './client-auth.js';
+import { hostRedirects } from './host-aliases.js';
+import { httpsRedirects } from './https-redirects.js';
+import { policyOf } from './policy.js';
+import { usesCaptures } from './rewrites.js';
+import { type RoutePattern, routesTo } from './route-patterns.js';
+import { fitRules } from './rule-budget.js';
+import type { IngressInstance, IngressPlan } from './types.js';
+import { ingressUpstream } from './upstream.js';
+
+/** The parts of a backend that depend on other objects. They are reduced to fit before the policy is made from them. */
+export interface BackendDraft {
+  name: string;
+  settings: Settings;
+  solver: boolean;
+  upstream: Upstream;
+  canaries: ServedCanary[];
+  clientAuth: ClientCertificateRule[];
+  routes: RoutePattern[];
+  toHttps: true | string[];
+}
+
+export function ingressBackends(instance: IngressInstance): Backend[] {
+  const plan = ingressPlanOf(instance);
+  if (!plan) return [];
+  const drafts = draftsOf(instance, plan);
+  // All backends but solvers have the same settings.
+  const basicAuth = basicAuthOf(instance, drafts.find(({ solver }) => !solver)?.settings ?? {});
+  return [
+    ...drafts.map((draft) => ({
+      name: draft.name,
+      policy: policyOf(instance, draft, draft.solver ? undefined : basicAuth),
+      upstream: draft.upstream,
+    })),
+    ...hostRedirects(instance, plan).map(({ backend, host }) => ({
+      name: backend,
+      policy: { redirects: [{ code: 308, url: text`%[req.hdr(x-forwarded-proto)]://${host}%[pathq]` }] },
+    })),
+  ];
+}
+
+function draftsOf(instance: IngressInstance, plan: IngressPlan): BackendDraft[] {
+  if (plan.backends.length === 0) return [];
+  // The component `ingress` has already recorded the Events.
+  const annotated = readAnnotations({ ...instance, event: () => undefined }, plan.nginx);
+  if (plan.blocked) annotated.blocked = true;
+  const toHttps = httpsRedirects(instance, plan, annotated);
+  const clientAuth = clientAuthRules(instance, annotated);
+  const withCanary = hasCanary(instance, plan);
+  const budget = serverBudget(instance);
+  const drafts = plan.backends.map((ref, index): BackendDraft => {
+    const { name, solver = false } = ref;
+    const settings = solver ? {} : annotated;
+    const upstream = ingressUpstream(budget.reader(), ref, settings);
+    const candidates = withCanary || usesCaptures(settings) ? routesTo(instance, plan, index) : [];
+    const canaries = withCanary ? canariesOf(budget.reader(), candidates, settings, upstream.servers) : [];
+    const routes = canaries.length > 0 || usesCaptures(settings) ? candidates : [];
+    for (const one of [{ upstream }, ...canaries]) budget.add(one.upstream);
+    const rules = solver ? { clientAuth: [], toHttps: [] } : { clientAuth, toHttps };
+    return { name, settings, solver, upstream, canaries, routes, ...rules };
+  });
+  // A blocked Ingress has none of these rules.
+  budget.finish(SERVERS_LENGTH - (annotated.blocked ? 0 : fitRules(instance, plan, drafts)));
+  return drafts;
+}

@@ -1,0 +1,171 @@
+// A canary has no backend of its own. Its servers join the backend of the main Ingress with weight 0, and `use-server`
+// picks one. So every rule and counter of the main Ingress applies, and the frontend does not know about canaries.
+import { fail, sha256 } from 'rendergate';
+import { accessSettings } from '../annotations/access.js';
+import { annotationField, type Settings } from '../annotations/read.js';
+import { NGINX_PREFIX, PREFIX } from '../annotations/table.js';
+import { type Server, type Upstream, WEIGHT_SCALE } from '../backend/model.js';
+import { stableSubset } from '../backend/server-budget.js';
+import { MAX_SERVERS, serversOf, withStableIds } from '../backend/servers.js';
+import { winnerOf } from '../common/cells.js';
+import { isOtherNamespace, ownerOf } from '../common/claims.js';
+import { objectKey, warn } from '../common/instance.js';
+import { routeKey } from './claims.js';
+import { defaultHosts } from './route-patterns.js';
+import type { BackendRef, CanaryClaim, IngressInstance, IngressPlan, IngressRules } from './types.js';
+import { ingressUpstream, targetOf } from './upstream.js';
+
+/** `routes` are indexes in the routes of the main backend. */
+export type ServedCanary = CanaryClaim & { routes: number[]; upstream: Upstream };
+
+export interface CanaryPlan {
+  backends: BackendRef[];
+  keys: string[];
+  rank: string;
+  threshold: number;
+}
+
+/** Publishes the claims of a canary. They are keyed by namespace, so that it cannot take another tenant's requests. */
+export function publishCanary(instance: IngressInstance, settings: Settings, rules: IngressRules, rank: string): void {
+  const {
+    shared,
+    renderSubject: { namespace },
+  } = instance;
+  const { canaryWeight: weight = 0, canaryWeightTotal: total = 100 } = settings;
+  if (weight > total) {
+    fail(annotationField(instance, 'canaryWeight'), 'is greater than the total weight', {
+      expected: `a whole number from 0 to ${total}`,
+      fix: 'lower the weight, or raise canary-weight-total',
+    });
+  }
+  if (settings.blocked) return;
+  const {
+    canaryHeader: header = null,
+    canaryHeaderValue: value = null,
+    canaryHeaderPattern: pattern = null,
+    canaryCookie: cookie = null,
+  } = settings;
+  const access = accessSettings(settings);
+  const claims = [
+    ...rules.hosts.flatMap(({ host, routes }) =>
+      routes.map((route) => ({ host, key: routeKey(host, route), index: route.backend })),
+    ),
+    ...defaultHosts(rules).map((host) => ({ host, key: `=${host}`, index: rules.fallback ?? 0 })),
+  ];
+  for (const { host, key, index } of claims) {
+    const backend = rules.backends[index];
+    if (!backend) continue;
+    shared.publish('canary-host', `${namespace} ${host}`, true);
+    shared.publish(
+      'canary',
+      `${namespace} ${key}`,
+      { access, backend, cookie, header, pattern, rank, value },
+      { rank },
+    );
+  }
+  const threshold = Math.ceil((weight * WEIGHT_SCALE) / total);
+  shared.publish('canary-plan', objectKey(instance), {
+    backends: rules.backends,
+    keys: claims.map(({ key }) => key),
+    rank,
+    threshold,
+  });
+}
+
+export function hasCanary({ shared, renderSubject }: IngressInstance, { hosts }: IngressPlan): boolean {
+  const names = hosts.length === 0 ? ['*'] : hosts.map(({ host }) => host);
+  return names.some((host) => shared.select('routing', 'canary-host', `${renderSubject.namespace} ${host}`));
+}
+
+function canaryOf({ shared, renderSubject }: IngressInstance, key: string): CanaryClaim | undefined {
+  return shared.select('routing', 'canary', `${renderSubject.namespace} ${key}`);
+}
+
+/**
+ * The canaries of a backend, each with its servers and the indexes of its routes.
+ * @param settings Those of the main Ingress.
+ */
+export function canariesOf(
+  instance: IngressInstance,
+  routes: { key: string }[],
+  settings: Settings,
+  mainServers: Server[],
+): ServedCanary[] {
+  const canaries = new Map<string, CanaryClaim & { routes: number[] }>();
+  routes.forEach(({ key }, index) => {
+    const canary = canaryOf(instance, key);
+    if (!canary) return;
+    if (canary.access.some((setting) => !(setting in settings))) {
+      const message = `the canary ${ownerOf(canary.rank)} gets no requests: it has an access rule that this Ingress lacks`;
+      return warn(instance, 'CanarySettingIgnored', message);
+    }
+    const { name } = canary.backend;
+    canaries.set(name, { ...canary, routes: [...(canaries.get(name)?.routes ?? []), index] });
+  });
+  let all = mainServers;
+  return [...canaries.values()].map((canary) => {
+    // The canary reports the problems of its Service itself.
+    const upstream = ingressUpstream({ ...instance, event: () => undefined }, canary.backend, settings);
+    const { servers } = upstream;
+    const first = all.length;
+    all = [...all, ...servers.map((server) => ({ ...server, name: serverName(canary.backend, server) }))];
+    // Ids have to be unique in the whole backend.
+    upstream.servers = (servers[0]?.id ? withStableIds(all) : all).slice(first);
+    return { ...canary, upstream };
+  });
+}
+
+/** The name differs from that in the main Service, which can have the same Pod. */
+function serverName({ name }: BackendRef, { address }: Server): string {
+  return `canary-${sha256(name).slice(0, 8)}_${address.replace(/[[\]]/g, '')}`;
+}
+
+/** The entries of canary.map for a canary Ingress. */
+export function canaryEntries(instance: IngressInstance): [key: string, value: string | number][] {
+  const plan = instance.shared.select('routing', 'canary-plan', objectKey(instance));
+  if (!plan) return [];
+  const mains = new Set(plan.keys.flatMap((key) => mainOf(instance, plan, key) ?? []));
+  for (const main of mains) warnAboutOwnSettings(instance, main);
+  const event: IngressInstance['event'] = (type, reason, message) =>
+    instance.event(type, reason, message.replace('get a 503', 'go to the main Service'));
+  return plan.backends.flatMap((backend): [string, string | number][] => {
+    const servers = stableSubset(serversOf({ ...instance, event }, targetOf(instance, backend)), MAX_SERVERS);
+    return [
+      [`${backend.name}/weight`, plan.threshold],
+      [`${backend.name}/servers`, servers.length],
+      ...servers.map((server, i): [string, string] => [`${backend.name}/${i}`, serverName(backend, server)]),
+    ];
+  });
+}
+
+/** The name of the main Ingress of a route. Warns if the canary gets none of its requests. */
+function mainOf(instance: IngressInstance, { rank }: CanaryPlan, key: string): string | undefined {
+  const { shared } = instance;
+  const title = key.replace(/^=/, '');
+  const isHostDefault = !key.includes('/') && key !== '=*';
+  const main = isHostDefault ? shared.select('routing', 'host', title) : shared.select('routing', 'route', key);
+  const winner = canaryOf(instance, key)?.rank ?? rank;
+  if (
+    !main ||
+    isOtherNamespace(instance, main) ||
+    (isHostDefault && winnerOf(shared, 'routing', 'plan', ownerOf(main)).fallback === null)
+  ) {
+    warn(instance, 'CanaryWithoutMain', `the canary is ignored: no Ingress in its namespace serves ${title}`);
+  } else if (winner !== rank) {
+    warn(instance, 'CanaryTaken', `${title} already has the canary ${ownerOf(winner)}`);
+  } else {
+    return ownerOf(main).split('/')[1];
+  }
+  return undefined;
+}
+
+/** Rollout tools copy the annotations of the main Ingress, so only those that differ are reported. */
+function warnAboutOwnSettings(instance: IngressInstance, main: string): void {
+  const inherited = instance.resources.ingresses.find(instance.renderSubject.namespace, main)?.metadata.annotations;
+  const ignored = Object.entries(instance.item.metadata.annotations ?? {})
+    .filter(([key, value]) => (key.startsWith(PREFIX) || key.startsWith(NGINX_PREFIX)) && inherited?.[key] !== value)
+    .map(([key]) => key.slice(key.indexOf('/') + 1))
+    .filter((name) => !name.startsWith('canary'));
+  if (ignored.length === 0) return;
+  warn(instance, 'CanarySettingIgnored', `a canary has the settings of ${main}; ignored: ${ignored.join(', ')}`);
+}

@@ -1,0 +1,21 @@
+import { type Instance, objectKey } from '../common/instance.js';
+import type { IngressPlan, PathRule } from './types.js';
+
+/** The key of a route's claim and of its line in paths.map. */
+export function routeKey(host: string, { exact, path }: PathRule): string {
+  return `${exact ? '=' : ''}${host}${path}`;
+}
+
+/** The plan that this Ingress published, or undefined if it belongs to another controller. */
+export function ingressPlanOf(instance: Pick<Instance, 'renderSubject' | 'shared'>): IngressPlan | undefined {
+  return instance.shared.select('routing', 'plan', objectKey(instance));
+}
+
+/** The cell that lists the ranks of the Ingresses with rules for a host. */
+export function hostCell(host: string): `ingresses of ${string}` {
+  return `ingresses of ${host}`;
+}
+
+export function backendNameAt({ backends }: Pick<IngressPlan, 'backends'>, index: number): string {
+  return backends[index]?.name ?? 'no-route';
+}

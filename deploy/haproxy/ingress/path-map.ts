@@ -1,0 +1,80 @@
+// Resolves the claims of an Ingress to lines of paths.map. `lostTo` names the Ingress that has the line instead.
+import { winnerOf } from '../common/cells.js';
+import { isOtherNamespace, lossReason, ownerOf } from '../common/claims.js';
+import { wildcardOf } from '../common/hostnames.js';
+import { type PlanReader, warn } from '../common/instance.js';
+import { backendNameAt, routeKey } from './claims.js';
+import { aliasLostTo, hostRedirects } from './host-aliases.js';
+import { defaultHosts, regexOwner } from './route-patterns.js';
+import { looksLikePattern, warnAboutLiteralPath } from './rules.js';
+import type { IngressPlan } from './types.js';
+
+interface PathEntry {
+  key: string;
+  title: string;
+  backend: string;
+  lostTo: string | undefined;
+}
+
+export function pathEntries(instance: PlanReader, plan: IngressPlan | undefined): PathEntry[] {
+  if (!plan) return [];
+  const entries = [];
+  for (const { host, routes } of [...plan.hosts, ...(plan.challenges ?? [])]) {
+    if (host !== '*') warnAboutOtherNamespaces(instance, host);
+    for (const route of routes) {
+      if (route.regex && looksLikePattern(route.regex) && !regexOwner(instance, host))
+        warnAboutLiteralPath(instance, route.regex);
+      const key = routeKey(host, route);
+      const title = host + (route.exact || route.path === '/' ? route.path : route.path.slice(0, -1));
+      const lostTo = reportLoss(instance, plan, title, winnerOf(instance.shared, 'routing', 'route', key));
+      entries.push({ key, title, backend: backendNameAt(plan, route.backend), lostTo });
+    }
+  }
+  return entries;
+}
+
+/** Only the oldest Ingress that names a host can set its default backend. */
+export function defaultEntries(
+  instance: PlanReader,
+  plan: IngressPlan | undefined,
+): { host: string; backend: string; lostTo: string | undefined }[] {
+  if (!plan || plan.fallback === null) return [];
+  const { shared } = instance;
+  const backend = backendNameAt(plan, plan.fallback);
+  return defaultHosts(plan).map((host) => {
+    const winner =
+      host === '*' ? winnerOf(shared, 'routing', 'route', '=*') : winnerOf(shared, 'routing', 'host', host);
+    return { host, backend, lostTo: reportLoss(instance, plan, `the default backend for ${host}`, winner) };
+  });
+}
+
+/** The entries for redirected hosts. Warns about aliases that clash with other Ingresses. */
+export function aliasEntries(instance: PlanReader, plan: IngressPlan | undefined): { key: string; backend: string }[] {
+  for (const alias of plan?.aliases ?? []) {
+    const lostTo = aliasLostTo(instance, alias);
+    const annotation = alias.redirect ? 'from-to-www-redirect' : 'server-alias';
+    if (lostTo) warn(instance, 'AliasIgnored', `${annotation} is ignored for ${alias.name}, which ${lostTo} serves`);
+    else warnAboutOtherNamespaces(instance, alias.name);
+  }
+  return hostRedirects(instance, plan).map(({ name, backend }) => ({ key: `=${name}`, backend }));
+}
+
+/** If another Ingress won the claim, warns and returns its name. */
+function reportLoss(instance: PlanReader, { rank }: IngressPlan, title: string, winner: string): string | undefined {
+  if (winner === rank) return undefined;
+  warn(instance, 'RouteTaken', `${title} is already served by ${ownerOf(winner)} (${lossReason(winner, rank)})`);
+  return ownerOf(winner);
+}
+
+/** Namespaces do not own hosts, so sharing one is allowed. */
+function warnAboutOtherNamespaces(instance: PlanReader, host: string): void {
+  const oldest = instance.shared.select('routing', 'host', host);
+  if (isOtherNamespace(instance, oldest)) {
+    warn(instance, 'HostShared', `${host} is also served by ${ownerOf(oldest)} in another namespace`);
+  }
+  const wildcard = wildcardOf(host);
+  const covering = wildcard === host ? undefined : instance.shared.select('routing', 'host', wildcard);
+  if (isOtherNamespace(instance, covering)) {
+    warn(instance, 'WildcardNarrowed', `${host} overrides ${wildcard} of ${ownerOf(covering)}`);
+  }
+}

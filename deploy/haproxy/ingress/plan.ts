@@ -1,0 +1,55 @@
+import { accessSettings } from '../annotations/access.js';
+import { readAnnotations } from '../annotations/read.js';
+import { warnAboutUnusedRouting } from '../annotations/rows/routing.js';
+import { rankOf } from '../common/claims.js';
+import { objectKey } from '../common/instance.js';
+import { publishCanary } from './canary.js';
+import { hostCell, routeKey } from './claims.js';
+import { usesNginx } from './class.js';
+import { publishClientAuth } from './client-auth.js';
+import { readAliases } from './host-aliases.js';
+import { defaultHosts } from './route-patterns.js';
+import { readRules } from './rules.js';
+import { publishTls } from './tls.js';
+import type { IngressInstance, IngressPlan } from './types.js';
+import { denyDamagedUpstreamSecret, publishUpstreamTls } from './upstream.js';
+
+/** Validates an Ingress, then publishes its plan and its claims to routes, certificates and hosts. */
+export function publishIngress(instance: IngressInstance): void {
+  const { shared } = instance;
+  const rank = rankOf(instance);
+  const byAge = { rank };
+  const settings = readAnnotations(instance, usesNginx(instance));
+  warnAboutUnusedRouting(instance, settings);
+  const rules = readRules(instance, settings);
+  if (settings.canary) return publishCanary(instance, settings, rules, rank);
+  const { challenges = [], hosts } = rules;
+  const namedHosts = hosts.map(({ host }) => host).filter((host) => host !== '*');
+  const aliases = readAliases(instance, settings, namedHosts);
+  publishUpstreamTls(instance, settings);
+  denyDamagedUpstreamSecret(instance, settings);
+  const aliasNames = aliases.map(({ name }) => name);
+  const certificates = publishTls(instance, namedHosts, rank, aliasNames);
+  publishClientAuth(instance, settings, { hosts: namedHosts, aliases: aliasNames, rank });
+
+  for (const { host, routes } of [...hosts, ...challenges]) {
+    for (const route of routes) shared.publish('route', routeKey(host, route), rank, byAge);
+  }
+  if (defaultHosts(rules).includes('*')) shared.publish('route', '=*', rank, byAge);
+  for (const host of namedHosts) shared.publish('host', host, rank, byAge);
+  for (const { name, host, redirect } of aliases) shared.publish('alias', name, { host, rank, redirect }, byAge);
+
+  const plan: IngressPlan = { ...rules, certificates, rank };
+  if (aliases.length > 0) plan.aliases = aliases;
+  if (settings.blocked) plan.blocked = true;
+  if (settings.blocked || accessSettings(settings).length > 0) plan.restricted = true;
+  if (settings.nginx) plan.nginx = true;
+  const { useRegex, rewriteTarget } = settings;
+  for (const { host, routes } of hosts) {
+    shared.publish(hostCell(host), rank, rank);
+    if (!routes.some(({ regex }) => useRegex || (rewriteTarget && rewriteTarget !== regex))) continue;
+    shared.publish('regex-host', host, rank, byAge);
+    plan.regex = true;
+  }
+  shared.publish('plan', objectKey(instance), plan);
+}

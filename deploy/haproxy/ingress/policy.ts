@@ -1,0 +1,160 @@
+// Translates the annotations of an Ingress into the policy of a backend.
+import { fail, fmt, text } from 'rendergate';
+import { annotationField, type Settings } from '../annotations/read.js';
+import type { ParseContext } from '../annotations/types.js';
+import {
+  DEFAULT_HEADERS,
+  DEFAULT_MAX_AGE,
+  DEFAULT_METHODS,
+  ORIGINS,
+  parseOrigins,
+} from '../annotations/values/cors.js';
+import type { Limit } from '../annotations/values/limits.js';
+import { formatVariables } from '../annotations/values/variables.js';
+import type {
+  BasicAuth,
+  BodyLimit,
+  Canary,
+  ClientLimits,
+  Cors,
+  Https,
+  LogFormat,
+  Policy,
+  RateLimit,
+  Redirect,
+  Target,
+} from '../backend/model.js';
+import { appProtocolOf } from '../backend/servers.js';
+import { type Instance, warn } from '../common/instance.js';
+import { MATCH_LIMIT, regexGroup } from '../common/regex.js';
+import type { BackendDraft } from './backends.js';
+import type { ServedCanary } from './canary.js';
+import { rewritesOf } from './rewrites.js';
+import { sessionCookieOf } from './session-cookie.js';
+import type { IngressInstance } from './types.js';
+
+const DEFAULT_READ_SECONDS = 60;
+
+export function policyOf(instance: IngressInstance, draft: BackendDraft, basicAuth: BasicAuth | undefined): Policy {
+  const { name, settings, upstream, clientAuth, routes } = draft;
+  const { allowSourceRange: allow, denySourceRange: deny, corsAllowOrigin, upstreamHashBy, upstreamVhost } = settings;
+  const balance = settings.loadBalance?.directive;
+  const timeouts = { server: settings.timeoutServer, connect: settings.timeoutConnect };
+  if (settings.blocked) return { balance, timeouts, blocked: true };
+
+  const format = (parts: string[]): LogFormat => formatVariables(parts, instance.renderSubject, upstream.target);
+  const cors = corsOf(instance, settings);
+  const sessionCookie = sessionCookieOf(instance, name, settings);
+  if (upstreamHashBy && balance) {
+    warn(instance, 'AnnotationIgnored', 'load-balance is ignored because upstream-hash-by is set');
+  }
+  const { rewrites, requestHeaders } = rewritesOf(settings, routes);
+  if (upstreamVhost) requestHeaders.push({ action: 'set', name: 'Host', value: format(upstreamVhost) });
+  const idle = idleTimeout(settings);
+  return {
+    balance,
+    timeouts: { ...timeouts, server: timeouts.server ?? idle, tunnel: idle },
+    https: httpsOf(draft),
+    clientCertificates: clientAuth.length > 0 || settings.authTlsSecret ? clientAuth : undefined,
+    sourceRanges: allow || deny ? { allow, deny } : undefined,
+    cors,
+    responseHeaders:
+      !cors && typeof corsAllowOrigin === 'string'
+        ? [{ action: 'set', name: 'Access-Control-Allow-Origin', value: corsAllowOrigin }]
+        : undefined,
+    clientLimits: clientLimitsOf(settings),
+    bodyLimit: bodyLimitOf(instance, settings, upstream.target),
+    basicAuth,
+    redirects: redirectsOf(settings),
+    hashKey: upstreamHashBy && format(upstreamHashBy),
+    sessionCookie,
+    paths: routes,
+    canaries: draft.canaries.map(canaryPolicy),
+    rewrites,
+    requestHeaders,
+    rawLines: settings.configBackend,
+  };
+}
+
+/** HAProxy has one inactivity timeout for both directions, so the longer one applies. */
+function idleTimeout({ proxyReadTimeout: read, proxySendTimeout: send }: Settings): string | undefined {
+  const seconds = send === undefined ? read : Math.max(send, read ?? DEFAULT_READ_SECONDS);
+  return seconds === undefined ? undefined : `${seconds}s`;
+}
+
+function httpsOf({ settings, solver, toHttps }: BackendDraft): Https | undefined {
+  const redirect = toHttps === true || toHttps.length > 0 ? toHttps : undefined;
+  const byClass = settings.hsts === undefined && settings.nginx ? 'direct' : undefined;
+  const hsts = settings.hsts ? 'forwarded' : byClass;
+  return solver || redirect || hsts ? { acmeOnly: solver, redirect, hsts } : undefined;
+}
+
+function corsOf(instance: IngressInstance, settings: Settings): Cors | undefined {
+  if (!settings.enableCors) return undefined;
+  const reject: ParseContext['reject'] = (reason, details) =>
+    fail(annotationField(instance, 'corsAllowOrigin'), reason, {
+      expected: ORIGINS,
+      fix: 'correct the list',
+      ...details,
+    });
+  // rendergate.dev/cors-allow-origin is free text unless enable-cors is set. The ingress-nginx name is parsed already.
+  const given = settings.corsAllowOrigin ?? '*';
+  return {
+    origins: typeof given === 'string' ? parseOrigins(given, { reject }) : given,
+    wildcard: 'label',
+    reflectsOrigin: false,
+    credentials: settings.corsAllowCredentials ?? true,
+    expose: settings.corsExposeHeaders ? { value: settings.corsExposeHeaders } : undefined,
+    methods: { value: settings.corsAllowMethods ?? DEFAULT_METHODS },
+    headers: { value: settings.corsAllowHeaders ?? DEFAULT_HEADERS },
+    maxAge: settings.corsMaxAge ?? DEFAULT_MAX_AGE,
+    isExclusive: false,
+  };
+}
+
+function clientLimitsOf(settings: Settings): ClientLimits | undefined {
+  const { rateLimitRps, rateLimitRpm, rateLimitBurst, connectionLimit: connections } = settings;
+  if (!rateLimitRps && !rateLimitRpm && !connections) return undefined;
+  const statusOf = ({ nginx }: Limit): number => (nginx ? 503 : 429);
+  const rate = (limit: Limit | undefined, seconds: 1 | 60): RateLimit[] => {
+    if (!limit) return [];
+    // NGINX does not count the first request towards the burst.
+    const burst = limit.nginx ? limit.max * (rateLimitBurst ?? 5) + 1 : limit.max * (rateLimitBurst ?? 1);
+    return [{ max: limit.max, seconds, burst, status: statusOf(limit) }];
+  };
+  return {
+    rates: [...rate(rateLimitRps, 1), ...rate(rateLimitRpm, 60)],
+    connections: connections && { max: connections.max, status: statusOf(connections) },
+    exempt: settings.limitExemptRange,
+  };
+}
+
+function bodyLimitOf(instance: Instance, settings: Settings, target: Target): BodyLimit | undefined {
+  if (!settings.bodySizeMax) return undefined;
+  const { max, nginx } = settings.bodySizeMax;
+  const exemptsGrpc = nginx && /h2|http2|grpc/i.test(settings.backendProtocol ?? appProtocolOf(instance, target) ?? '');
+  return { max, measuresSmallBodies: nginx, exemptsGrpc };
+}
+
+function redirectsOf(settings: Settings): Redirect[] {
+  const { appRoot, temporalRedirect, permanentRedirect } = settings;
+  const redirects: Redirect[] = [];
+  if (appRoot) {
+    const url = text`%[req.hdr(x-forwarded-proto)]://%[req.hdr(host)]${fmt(appRoot)}`;
+    redirects.push({ code: 302, url, onlyRoot: true });
+  }
+  if (temporalRedirect) redirects.push({ code: settings.temporalRedirectCode ?? 302, url: temporalRedirect });
+  else if (permanentRedirect) redirects.push({ code: settings.permanentRedirectCode ?? 301, url: permanentRedirect });
+  return redirects;
+}
+
+function canaryPolicy({ backend, routes, header, value, pattern, cookie, upstream }: ServedCanary): Canary {
+  const regex = value ? `^${value.replace(/\W/g, '\\$&')}$` : pattern;
+  return {
+    name: backend.name,
+    paths: routes,
+    header: header ? { name: header, pattern: regex ? MATCH_LIMIT + regexGroup(regex) : undefined } : undefined,
+    cookie: cookie ?? undefined,
+    upstream,
+  };
+}

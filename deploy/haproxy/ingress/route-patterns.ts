@@ -1,0 +1,65 @@
+// Routes as regular expressions for the decoded path, txn.plain.
+import { sortBy } from 'rendergate';
+import type { PathPattern } from '../backend/model.js';
+import type { Instance } from '../common/instance.js';
+import { MATCH_LIMIT, regexGroup } from '../common/regex.js';
+import { routeKey } from './claims.js';
+import type { IngressPlan, PathRule } from './types.js';
+
+export interface RoutePattern extends PathPattern {
+  /** The key of the route's claim. */
+  key: string;
+  regex?: string | undefined;
+}
+
+/** The rank of the oldest Ingress that turns on regular expressions for a host, if there is one. */
+export function regexOwner({ shared }: Pick<Instance, 'shared'>, host: string): string | undefined {
+  return shared.select('routing', 'regex-host', host);
+}
+
+function literalPattern({ exact, path }: PathRule): string {
+  const escaped = path.replaceAll('.', '\\.').replaceAll('%', '\\x');
+  return exact ? `${escaped}\\z` : `${escaped.slice(0, -1)}(?:/|\\z)`;
+}
+
+/** The pattern of a route on a host that uses regular expressions. */
+export function routePattern(route: PathRule): string {
+  return route.regex === undefined ? literalPattern(route) : `(?is:${regexGroup(route.regex)})`;
+}
+
+/** Longer routes are tried first. */
+export function routeLength({ regex, path }: PathRule): number {
+  return regex?.length ?? Math.max(path.length - 1, 1);
+}
+
+/** The routes to one backend, in the frontend's order. With them, a backend can tell by which route a request came. */
+export function routesTo(instance: Pick<Instance, 'shared'>, plan: IngressPlan, backend: number): RoutePattern[] {
+  const matches = plan.hosts.flatMap(({ host, routes }) => {
+    const own = routes.filter((route) => route.backend === backend);
+    const match = (route: PathRule, pattern: string): RoutePattern => ({
+      host,
+      key: routeKey(host, route),
+      pattern,
+      regex: route.regex,
+    });
+    const usesRegex = regexOwner(instance, host) !== undefined;
+    const others = own.filter(({ exact, regex }) => !exact || (usesRegex && regex));
+    return [
+      ...own.filter(({ exact }) => exact).map((route) => match(route, literalPattern(route))),
+      ...sortBy(others, (route) => -routeLength(route)).map((route) =>
+        match(route, usesRegex ? routePattern(route) : literalPattern(route)),
+      ),
+    ];
+  });
+  const defaults = plan.fallback === backend ? defaultHosts(plan) : [];
+  return [...matches, ...defaults.map((host) => ({ host, key: `=${host}`, pattern: '' }))].map((match) => ({
+    ...match,
+    pattern: `${MATCH_LIMIT}^${match.pattern}`,
+  }));
+}
+
+/** The hosts for which an Ingress offers its default backend. If every rule has a host, it serves only those. */
+export function defaultHosts({ fallback, hosts }: Pick<IngressPlan, 'fallback' | 'hosts'>): string[] {
+  if (fallback === null) return [];
+  return hosts.length === 0 ? ['*'] : hosts.map(({ host }) => host);
+}

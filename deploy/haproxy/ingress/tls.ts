@@ -1,0 +1,136 @@
+import { unique } from 'rendergate';
+import { isName, listOf } from '../common/fields.js';
+import { parseHost, wildcardOf } from '../common/hostnames.js';
+import { warn } from '../common/instance.js';
+import { aliasRank, type Candidate, chooseCertificates, covers } from '../tls/certificate-choice.js';
+import { certificateFile, warnOutsideValidity } from '../tls/certificates.js';
+import { isPlaceholder, leafOf } from '../tls/secret.js';
+import type { IngressInstance, IngressPlan } from './types.js';
+
+/** A usable entry of spec.tls. */
+interface TlsEntry extends Candidate {
+  file: string;
+  hosts: string[];
+  isDefault: boolean;
+}
+
+/**
+ * Publishes the claims to certificates. Returns the certificates for the plan.
+ * @param aliases Other names of the hosts. They get the certificates that cover them.
+ */
+export function publishTls(
+  instance: IngressInstance,
+  ruleHosts: string[],
+  rank: string,
+  aliases: string[] = [],
+): IngressPlan['certificates'] {
+  const { shared } = instance;
+  const entries = readTls(instance, ruleHosts);
+  if (entries.length === 0) return [];
+  const byHost = new Map<string, Candidate[]>();
+  for (const entry of entries) {
+    if (entry.isDefault) continue;
+    shared.publish('secret', entry.secret, entry.file);
+    for (const host of entry.hosts) byHost.set(host, [...(byHost.get(host) ?? []), entry]);
+  }
+  const unlisted = aliases.filter((alias) => !byHost.has(alias));
+  for (const alias of unlisted) {
+    const covering = entries.filter((entry) => !entry.isDefault && covers(entry, alias));
+    if (covering.length > 0) byHost.set(alias, covering);
+  }
+  const chosen = new Map(
+    [...byHost.keys()].map((host) => [host, claimHost(instance, host, byHost, rank, unlisted.includes(host))]),
+  );
+  return entries.map((entry) => {
+    const { file, secret, hosts, isDefault } = entry;
+    if (isDefault) {
+      for (const host of hosts) shared.publish('default-certificate', host, rank, { rank });
+      warnIfNotCovered(
+        instance,
+        entry,
+        hosts.filter((host) => !byHost.has(host) && !byHost.has(wildcardOf(host))),
+      );
+      return { file, hosts, isDefault };
+    }
+    const served = unique([...hosts, ...unlisted]).filter((host) => chosen.get(host)?.includes(entry));
+    warnIfNotCovered(instance, entry, served);
+    const lost = hosts.filter((host) => !chosen.get(host)?.some((other) => other.secret === secret));
+    if (entry.isExplicit ? lost.length > 0 : lost.length === hosts.length) {
+      warn(
+        instance,
+        'CertificateUnused',
+        `Secret ${secret} is not used for ${lost[0]}: another tls entry takes precedence`,
+      );
+    }
+    return { file, hosts: served };
+  });
+}
+
+function claimHost(
+  { shared }: IngressInstance,
+  host: string,
+  byHost: Map<string, Candidate[]>,
+  rank: string,
+  isAlias: boolean,
+): Candidate[] {
+  const wildcard = wildcardOf(host);
+  const chosen = chooseCertificates(host, byHost.get(host) ?? []);
+  const fits = (candidate: Candidate) => covers(candidate, host);
+  if (!chosen.some((one) => one.isExplicit || fits(one)) && byHost.get(wildcard)?.some(fits)) return [];
+  const files = chosen.map(({ secret }) => certificateFile(secret));
+  const ecdsa = chosen.some(({ keyType }) => keyType === 'ec');
+  shared.publish(
+    'certificate',
+    host,
+    { ecdsa, file: files[0] ?? '', files, rank },
+    { rank: isAlias ? aliasRank(rank) : rank },
+  );
+  if (!ecdsa && wildcard !== host) shared.publish(`rsa-hosts ${wildcard}`, host, host);
+  return chosen;
+}
+
+function warnIfNotCovered(instance: IngressInstance, entry: Candidate, hosts: string[]): void {
+  const [first, ...others] = hosts.filter((host) => !covers(entry, host));
+  if (first === undefined || entry.keyType === undefined) return;
+  const more = others.length > 0 ? ` and ${others.length} more` : '';
+  warn(instance, 'CertificateNameMismatch', `the certificate in Secret ${entry.secret} does not cover ${first}${more}`);
+}
+
+/**
+ * Returns the usable entries of spec.tls, and warns about the others.
+ * @param ruleHosts The hosts for an entry that lists none.
+ */
+export function readTls(instance: IngressInstance, ruleHosts: string[]): TlsEntry[] {
+  const { defaultCertificate = '' } = instance.extraContext;
+  const skip = (reason: string, message: string): never[] => {
+    warn(instance, reason, message);
+    return [];
+  };
+  return listOf(instance.item.spec?.tls).flatMap((entry, i) => {
+    const field = `spec.tls[${i}]`;
+    const isDefault = (entry?.secretName ?? '') === '';
+    if (isDefault && !defaultCertificate) {
+      return skip('NoTlsSecret', `${field} is ignored: it has no secretName, and there is no default certificate`);
+    }
+    if (!isDefault && !isName(entry?.secretName)) {
+      return skip('SecretIgnored', `${field} is ignored: secretName is not a valid name`);
+    }
+    const secret = isDefault ? defaultCertificate : `${instance.renderSubject.namespace}/${entry?.secretName}`;
+    const [namespace = '', name = ''] = secret.split('/');
+    const listed = listOf(entry?.hosts).map((host, j) => parseHost(host, `${field}.hosts[${j}]`));
+    const isExplicit = listed.length > 0;
+    const hosts = isExplicit ? unique(listed) : ruleHosts;
+    if (hosts.length === 0)
+      return isDefault ? [] : skip('NoTlsHost', `${field} has no hosts; Secret ${name} is not used`);
+    const found = instance.resources.secrets.find(namespace, name);
+    if (!found || isPlaceholder(found.data)) {
+      const problem = found ? 'has no certificate yet' : 'of type kubernetes.io/tls is missing';
+      const effect = defaultCertificate && !isDefault ? 'no certificate of its own' : 'no TLS';
+      return skip('SecretMissing', `Secret ${secret} ${problem}, ${effect} for ${hosts[0]}`);
+    }
+    const leaf = leafOf(found.data);
+    if (leaf) warnOutsideValidity(instance, `the certificate in Secret ${secret}`, leaf);
+    const file = certificateFile(secret);
+    return [{ secret, file, hosts, isDefault, isExplicit, names: new Set(leaf?.names), keyType: leaf?.keyType }];
+  });
+}

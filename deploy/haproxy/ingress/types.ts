@@ -1,0 +1,44 @@
+import type { Rank } from '../common/claims.js';
+import type { Instance } from '../common/instance.js';
+import type { Ingress } from '../common/kubernetes.js';
+
+export type IngressInstance = Instance<Ingress>;
+
+/** A validated Ingress. The component `ingress` publishes it, and the other components read it. */
+export type IngressPlan = {
+  aliases?: Alias[];
+  backends: BackendRef[];
+  /** An access rule cannot be enforced, so all requests are refused. */
+  blocked?: true;
+  /** The paths of ACME solvers. Unlike `hosts`, they claim no host. */
+  challenges?: { host: string; routes: PathRule[] }[];
+  certificates: { file: string; hosts: string[]; isDefault?: boolean }[];
+  /** The index of `spec.defaultBackend` in `backends`. */
+  fallback: number | null;
+  /** The host `*` has the rules without a host. */
+  hosts: { host: string; routes: PathRule[] }[];
+  /** Set if the class opts in to ingress-nginx compatibility. */
+  nginx?: true;
+  rank: Rank;
+  /** The Ingress turns on regular expressions for at least one host. */
+  regex?: true;
+  /** The Ingress has an access rule. */
+  restricted?: true;
+};
+
+/** `name` is served like `host`, or redirected to it. */
+export type Alias = { host: string; name: string; redirect: boolean };
+
+/** The canary of one route. Its weight is not here, so that changing it leaves the main backend alone. */
+export type CanaryClaim = { access: string[]; backend: BackendRef; rank: string } & Record<
+  'cookie' | 'header' | 'pattern' | 'value',
+  string | null
+>;
+
+/** No annotation applies to a `solver`, which answers ACME challenges in an application's Ingress. */
+export type BackendRef = { name: string; port: number | string; service: string; solver?: true };
+
+/** `backend` is an index in `IngressPlan.backends`. `regex` applies while the host uses regular expressions. */
+export type PathRule = { backend: number; exact: boolean; path: string; regex?: string };
+
+export type IngressRules = Pick<IngressPlan, 'backends' | 'challenges' | 'fallback' | 'hosts'>;

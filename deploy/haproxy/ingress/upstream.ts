@@ -1,0 +1,88 @@
+import { fail } from 'rendergate';
+import { annotationField, type Settings } from '../annotations/read.js';
+import type { Target, Upstream } from '../backend/model.js';
+import { serversOf, withStableIds } from '../backend/servers.js';
+import { emptyUpstream, protocolOf, upstreamOf, type UpstreamTls, usesTls } from '../backend/upstream.js';
+import { type Instance, warn } from '../common/instance.js';
+import {
+  denyDamagedFile,
+  publishCaFile,
+  publishClientFile,
+  readClientCertificate,
+  readOwnCa,
+} from '../tls/secret-files.js';
+import type { BackendRef, IngressInstance } from './types.js';
+
+export function targetOf({ renderSubject }: Instance, { service, port }: BackendRef): Target {
+  return { namespace: renderSubject.namespace, service, port };
+}
+
+export function ingressUpstream(instance: Instance, ref: BackendRef, settings: Settings): Upstream {
+  const target = targetOf(instance, ref);
+  if (settings.blocked) return emptyUpstream(target);
+  const found = serversOf(instance, target);
+  const servers = settings.upstreamHashBy || settings.loadBalance?.usesIds ? withStableIds(found) : found;
+  const protocol = settings.backendProtocol ?? protocolOf(instance, target);
+  const { proxySslName: name, proxySslServerName: sni } = settings;
+  if (!usesTls(protocol)) {
+    if (settings.proxySslSecret || settings.proxySslVerify || name || sni) {
+      warn(instance, 'AnnotationIgnored', `proxy-ssl-* is ignored for ${target.service}: backend-protocol has no TLS`);
+    }
+    return upstreamOf(instance, target, servers, protocol);
+  }
+  const files = tlsFilesOf(instance, settings);
+  return files ? upstreamOf(instance, target, servers, protocol, { ...files, name, sni }) : emptyUpstream(target);
+}
+
+/** Publishes the files of the Secret that proxy-ssl-secret names. */
+export function publishUpstreamTls(instance: IngressInstance, { proxySslSecret: secret }: Settings): void {
+  if (!secret) return;
+  const { namespace } = instance.renderSubject;
+  if ((secret.namespace ?? namespace) !== namespace) {
+    fail(annotationField(instance, 'proxySslSecret'), 'names a Secret in another namespace', {
+      expected: `a Secret in the namespace ${namespace}`,
+      fix: `copy the Secret to ${namespace} and name the copy`,
+    });
+  }
+  const files = { ca: publishCaFile(instance, secret.name), client: publishClientFile(instance, secret.name) };
+  instance.shared.publish('upstream-tls', `${namespace}/${secret.name}`, files);
+}
+
+/** Warns and returns undefined if a file is not available. The backend must then have no servers. */
+function tlsFilesOf(
+  instance: IngressInstance,
+  { proxySslSecret: secret, proxySslVerify: verify }: Settings,
+): UpstreamTls | undefined {
+  if (!secret) {
+    if (!verify) return {};
+    fail(annotationField(instance, 'proxySslVerify'), 'has no CA to verify the server with', {
+      expected: 'the annotation proxy-ssl-secret as well',
+      fix: 'set proxy-ssl-secret to a Secret that has ca.crt',
+    });
+  }
+  const key = `${instance.renderSubject.namespace}/${secret.name}`;
+  const files = instance.shared.select('routing', 'upstream-tls', key);
+  const problem = files ? (files.client.problem ?? (verify && files.ca.problem)) : 'is missing';
+  if (!files || problem) {
+    warn(instance, 'BackendSecretUnusable', `requests get a 503: Secret ${key} ${problem}`);
+    return undefined;
+  }
+  if (!verify && !files.client.path) {
+    warn(instance, 'AnnotationIgnored', 'proxy-ssl-secret is ignored: it has no tls.crt, and proxy-ssl-verify is off');
+  }
+  return { caFile: verify ? files.ca.path : undefined, clientFile: files.client.path };
+}
+
+/** Applies denyDamagedFile to the parts of proxy-ssl-secret that the settings use. */
+export function denyDamagedUpstreamSecret(
+  instance: Instance,
+  { proxySslSecret: secret, proxySslVerify }: Settings,
+): void {
+  if (!secret) return;
+  const client = readClientCertificate(instance, secret.name);
+  if (client.problem && client.fix) {
+    instance.shared.publish('unusable-secret', `${instance.renderSubject.namespace}/${secret.name}`, client.problem);
+  }
+  const content = proxySslVerify && !client.problem ? readOwnCa(instance, secret.name) : client;
+  denyDamagedFile(instance, annotationField(instance, 'proxySslSecret'), secret.name, content);
+}

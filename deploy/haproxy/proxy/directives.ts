@@ -1,0 +1,30 @@
+import { lines, type SafeText, text } from 'rendergate';
+import type { IpFamily } from '../common/ip-family.js';
+import type { Directives } from '../common/settings.js';
+
+/**
+ * The lines of a section. They are not quoted, because a log format needs its quotes, spaces and percent signs.
+ * Never pass a value from a tenant's object.
+ */
+export function directiveLines(directives: Directives): SafeText {
+  return lines(
+    Object.entries(directives)
+      .filter(([, value]) => value !== false && value !== null)
+      .map(([name, value]) => text([`  ${name} ${value === true ? '' : value}`.trimEnd()])),
+  );
+}
+
+/**
+ * In HAProxy, `*` covers only IPv4, so an IPv6 cluster gets a second line for `::`. Other clusters do not, because
+ * HAProxy fails to start with it on a node without IPv6. `v6only` keeps 192.0.2.1 from appearing as ::ffff:192.0.2.1.
+ */
+export function bindLines(address: string, ipFamily: IpFamily, options: string[] = []): SafeText {
+  const binds = [text`  bind ${address}`];
+  if (ipFamily === 'ipv6' && address.startsWith('*:')) binds.push(text`  bind ${`::${address.slice(1)}`} v6only`);
+  return lines(binds.map((bind) => options.reduce((line, option) => text`${line} ${option}`, bind)));
+}
+
+/** Ends the text of an extension point with a line break, unless it is empty. */
+export function wholeLines(extension: SafeText): SafeText {
+  return /(^|\n)$/.test(String(extension)) ? extension : text`${extension}\n`;
+}

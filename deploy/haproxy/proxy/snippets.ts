@@ -1,0 +1,48 @@
+import type {
+  BasicAuth,
+  BodyLimit,
+  Canary,
+  ClientCertificateRule,
+  ClientLimits,
+  Cors,
+  Https,
+  LogFormat,
+  PathPattern,
+  Redirect,
+  Rewrite,
+  SessionCookie,
+  SourceRanges,
+  Target,
+  Upstream,
+  Userlist,
+} from '../backend/model.js';
+import type { KubernetesObject } from '../common/kubernetes.js';
+
+/** The arguments of each snippet. `npm run typecheck` checks the templates against them. */
+export interface Snippets {
+  // The extension points. They are stable.
+  'extra-global': undefined;
+  'extra-frontend': { name: 'http' | 'gateways' };
+  'extra-backend': { name: string; object: KubernetesObject; service: Target | undefined };
+
+  'backend-https': Https;
+  'backend-client-certificate': { rules: ClientCertificateRule[] };
+  'backend-source-ranges': SourceRanges;
+  'backend-cors': Cors;
+  'backend-client-limits': ClientLimits;
+  'backend-body-limit': BodyLimit;
+  'backend-auth': BasicAuth;
+  'backend-redirect': Redirect;
+  'backend-session-cookie': SessionCookie;
+  'backend-paths': { paths: PathPattern[] };
+  'backend-canary': { canaries: Canary[] };
+  'backend-rewrite': Rewrite;
+  'backend-servers': Upstream;
+  'backend-userlist': Userlist;
+
+  'frontend-headers': { port: LogFormat };
+  'frontend-target': undefined;
+  'gateway-binds': undefined;
+  'gateway-frontend': undefined;
+  'gateway-global': undefined;
+}

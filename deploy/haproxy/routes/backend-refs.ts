@@ -1,0 +1,82 @@
+import { fail, identifier, sha256, toJson } from 'rendergate';
+import { findTcpPort } from '../backend/servers.js';
+import { protocolFor } from '../backend/upstream.js';
+import { isName, isPort, quote } from '../common/fields.js';
+import type { Subject } from '../common/instance.js';
+import type { HttpBackendRef } from '../gateway/api.js';
+import { GATEWAY_GROUP } from '../gateway/conditions.js';
+import { isGranted } from '../gateway/reference-grants.js';
+import type { Filters } from './filters/types.js';
+import { routeKindOf } from './kinds.js';
+import type { RouteBackend, RouteInstance, RouteProblem, ServiceRef } from './types.js';
+
+const MAX_WEIGHT = 1000000;
+const READABLE_NAME_LENGTH = 100;
+
+/** The Service port of a backendRef. If the route cannot use it, adds to `unresolved` and returns undefined. */
+export function resolveBackendRef(
+  { resources, renderSubject }: RouteInstance,
+  ref: HttpBackendRef,
+  field: string,
+  unresolved: RouteProblem[],
+): ServiceRef | undefined {
+  const invalid = (reason: string, cause: string, fix: string): undefined =>
+    void unresolved.push({ field, reason, message: `${cause} (HTTP 500); ${fix}` });
+  const group = ref.group ?? '';
+  const kind = ref.kind ?? 'Service';
+  if (group !== '' || kind !== 'Service') {
+    const inGroup = group === '' ? '' : ` of ${quote(group)}`;
+    return invalid('InvalidKind', `kind ${quote(kind)}${inGroup} is not supported`, 'use a Service');
+  }
+  const named = namedService(renderSubject, ref);
+  if (!named) return invalid('BackendNotFound', 'names no Service port', 'give a valid name and a port number');
+
+  const { namespace, name, port } = named;
+  const title = `Service ${namespace === renderSubject.namespace ? name : `${namespace}/${name}`}`;
+  const from = { group: GATEWAY_GROUP, kind: routeKindOf(renderSubject).kind, namespace: renderSubject.namespace };
+  if (!isGranted(resources, from, { group, kind, namespace, name })) {
+    return invalid('RefNotPermitted', `${title} is not permitted`, `add a ReferenceGrant in ${namespace}`);
+  }
+  const service = resources.services.find(namespace, name);
+  if (!service) return invalid('BackendNotFound', `${title} not found`, 'create it or correct the name');
+  // Its DNS name could be that of a Service in another namespace, which would bypass ReferenceGrants.
+  if (service.spec?.type === 'ExternalName') {
+    return invalid('InvalidKind', `${title} is an ExternalName`, 'use a Service with endpoints');
+  }
+  const servicePort = findTcpPort(service, port);
+  if (!servicePort) return invalid('BackendNotFound', `${title} has no TCP port ${port}`, 'use one of its ports');
+  if (!protocolFor(servicePort.appProtocol)) {
+    const cause = `${title} has appProtocol ${quote(servicePort.appProtocol)}`;
+    return invalid('UnsupportedProtocol', cause, 'use http, https or h2c');
+  }
+  return named;
+}
+
+/** The Service port that a backendRef names, whether or not it exists. */
+export function namedService(route: Subject, ref: HttpBackendRef): ServiceRef | undefined {
+  const { name, port } = ref;
+  const namespace = ref.namespace ?? route.namespace;
+  return isName(namespace) && isName(name) && isPort(port) ? { namespace, name, port } : undefined;
+}
+
+export function parseWeight(value: unknown, field: string): number {
+  const weight = value ?? 1;
+  if (typeof weight !== 'number' || !Number.isInteger(weight) || weight < 0 || weight > MAX_WEIGHT) {
+    fail(field, 'is not a valid weight', { value, fix: `use a whole number from 0 to ${MAX_WEIGHT}` });
+  }
+  return weight;
+}
+
+/**
+ * The name does not depend on rules, paths or weights, so changing those needs no reload. Identifiers never contain
+ * ":", so it cannot be the name of an Ingress's backend.
+ */
+export function routeBackend(route: Subject, service?: ServiceRef, filters?: Filters): RouteBackend {
+  const { namespace, name } = route;
+  const foreign = service && service.namespace !== namespace ? [service.namespace] : [];
+  const full = identifier(namespace, name, ...foreign, ...(service ? [service.name, service.port] : []));
+  const readable = full.slice(0, READABLE_NAME_LENGTH);
+  const digest = filters || readable !== full ? `:${sha256(toJson([full, filters])).slice(0, 16)}` : '';
+  const prefix = routeKindOf(route).backendPrefix;
+  return { name: `${prefix}:${readable}${digest}`, ...(service && { service }), ...(filters && { filters }) };
+}

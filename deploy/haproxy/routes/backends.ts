@@ -1,0 +1,62 @@
+// Translates a route into the backend model: one backend for each combination of Service port and filters.
+import type { Backend, Cors, NameList, Policy, Rewrite } from '../backend/model.js';
+import { serverBudget } from '../backend/server-budget.js';
+import { serversOf } from '../backend/servers.js';
+import { protocolOf, upstreamOf } from '../backend/upstream.js';
+import type { Instance } from '../common/instance.js';
+import type { CorsFilter, Filters } from './filters/types.js';
+import { routePlanOf } from './kinds.js';
+
+/** HAProxy's `timeout connect` in the shipped defaults, in milliseconds. */
+const CONNECT_TIMEOUT = 5000;
+
+export function routeBackends(instance: Instance): Backend[] {
+  const budget = serverBudget(instance);
+  const backends = (routePlanOf(instance)?.backends ?? []).map(({ name, service, filters = {} }): Backend => {
+    const policy = routePolicy(filters);
+    if (!service || filters.redirect) return { name, policy };
+    const target = { namespace: service.namespace, service: service.name, port: service.port };
+    const upstream = upstreamOf(instance, target, serversOf(budget.reader(), target), protocolOf(instance, target));
+    budget.add(upstream);
+    return { name, policy: { ...policy, requestHeaders: filters.requestHeaders }, upstream };
+  });
+  budget.finish();
+  return backends;
+}
+
+function routePolicy({ blocked, timeout, cors, responseHeaders, path, redirect }: Filters): Policy {
+  const rewrite: Rewrite | undefined = path && { type: path.isPrefix ? 'prefix' : 'full', value: path.value };
+  const policy: Policy = { blocked, cors: cors && corsPolicy(cors), responseHeaders };
+  if (timeout) {
+    policy.timeouts = { server: `${timeout}ms`, connect: timeout < CONNECT_TIMEOUT ? `${timeout}ms` : undefined };
+  }
+  if (redirect) {
+    const { code, ...change } = redirect;
+    policy.redirects = [{ code, change: { ...change, path: rewrite } }];
+  } else if (rewrite) {
+    policy.rewrites = [rewrite];
+  }
+  return policy;
+}
+
+/**
+ * Browsers take "*" literally in a request with credentials, and never apply it to Authorization. So a wildcard is
+ * answered with the names that the request or the response has.
+ */
+function corsPolicy({ origins, credentials, expose, methods, headers, maxAge }: CorsFilter): Cors {
+  const listOf = (names: string[]): NameList | undefined => {
+    if (names.includes('*')) return { reflects: true };
+    return names.length > 0 ? { value: names.join(', ') } : undefined;
+  };
+  return {
+    origins,
+    wildcard: 'labels',
+    reflectsOrigin: credentials,
+    credentials,
+    expose: expose.includes('*') && !credentials ? { value: '*' } : listOf(expose),
+    methods: listOf(methods),
+    headers: listOf(headers),
+    maxAge,
+    isExclusive: true,
+  };
+}

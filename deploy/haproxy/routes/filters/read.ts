@@ -1,0 +1,136 @@
+// Validates the filters and timeouts of an HTTPRoute rule. routes/backends.ts translates the result.
+import { fail } from 'rendergate';
+import { isMapping, listOf, parseList, parseMapping, quote } from '../../common/fields.js';
+import type { Instance } from '../../common/instance.js';
+import type { Optional } from '../../common/kubernetes.js';
+import type {
+  CorsSettings,
+  HeaderModifier,
+  HttpBackendRef,
+  HttpFilter,
+  HttpRule,
+  HttpTimeouts,
+  UrlModifier,
+} from '../../gateway/api.js';
+import { filterSpace } from '../../proxy/buffers.js';
+import { corsBytes, readCors } from './cors.js';
+import { headerBytes, readHeaderChanges } from './headers.js';
+import type { Filters, Report, Unsupported } from './types.js';
+import { checkPrefixMatches, readHostname, readPathChange, readRedirect } from './urls.js';
+
+interface GivenFilter {
+  type: string;
+  /** Only the fields of this type are read. */
+  settings: HeaderModifier & UrlModifier & CorsSettings;
+  field: string;
+}
+
+/** The supported filters, each with the field that has its settings. */
+const FILTERS: Record<string, Exclude<keyof HttpFilter, 'type'>> = {
+  CORS: 'cors',
+  RequestHeaderModifier: 'requestHeaderModifier',
+  RequestRedirect: 'requestRedirect',
+  ResponseHeaderModifier: 'responseHeaderModifier',
+  URLRewrite: 'urlRewrite',
+};
+const MAX_FILTERS = 16;
+const UNITS: Record<string, number> = { h: 3600000, m: 60000, s: 1000, ms: 1 };
+// HAProxy's timers hold 2^31 milliseconds, a little over 24 days.
+const MAX_TIMEOUT = 24 * 24 * 3600000;
+
+/** Fails for a value that cannot be written to the configuration. Returns neither field if there is nothing to apply. */
+export function readFilters(
+  { extraContext }: Pick<Instance, 'extraContext'>,
+  rule: HttpRule | undefined,
+  ruleField: string,
+  backendRef?: HttpBackendRef,
+  refField?: string,
+): { filters?: Filters; unsupported?: Unsupported } {
+  const problems: Unsupported[] = [];
+  const report: Report = (field, message, reason = 'UnsupportedValue') =>
+    void problems.push({ field, reason, message });
+  const given = [...filtersOf(rule, ruleField, report), ...filtersOf(backendRef, refField ?? ruleField, report)];
+
+  const filters: Filters = {};
+  for (const filter of given) {
+    const { type, field } = filter;
+    addFilter(filters, filter, report);
+    if (type === 'URLRewrite' && given.some((other) => other.type === 'RequestRedirect')) {
+      report(field, 'cannot be combined with a RequestRedirect', 'IncompatibleFilters');
+    }
+    if (filters.path?.isPrefix) checkPrefixMatches(listOf(rule?.matches), `${field}.path`, report);
+    const [bytes, limit] = [addedBytes(filters), filterSpace(extraContext)];
+    if (bytes > limit) report(field, `adds ${bytes} bytes to a message, the limit is ${limit}`);
+  }
+  const timeout = readTimeout(rule?.timeouts, `${ruleField}.timeouts`);
+  if (timeout !== undefined) filters.timeout = timeout;
+  for (const name of ['retry', 'sessionPersistence'] as const) {
+    if (rule?.[name]) report(`${ruleField}.${name}`, 'is not supported');
+  }
+
+  const [unsupported] = problems;
+  if (unsupported) return { unsupported };
+  return Object.keys(filters).length > 0 ? { filters } : {};
+}
+
+/** @param owner A rule or a backendRef. */
+function filtersOf(owner: HttpRule | HttpBackendRef | undefined, ownerField: string, report: Report): GivenFilter[] {
+  const filters: GivenFilter[] = [];
+  parseList(owner?.filters, `${ownerField}.filters`, MAX_FILTERS, (filter, field) => {
+    const type = filter?.type ?? '';
+    const key = typeof type === 'string' && Object.hasOwn(FILTERS, type) ? FILTERS[type] : undefined;
+    const settings = key && filter?.[key];
+    if (!key) report(field, `has the unsupported type ${quote(type)}`);
+    else if (!isMapping(settings)) report(field, `has no ${key}`);
+    else if (filters.some((other) => other.type === type)) report(field, `repeats ${type}`, 'IncompatibleFilters');
+    else filters.push({ type, settings, field: `${field}.${key}` });
+  });
+  return filters;
+}
+
+function addFilter(filters: Filters, { type, settings, field }: GivenFilter, report: Report): void {
+  if (type === 'RequestHeaderModifier') {
+    (filters.requestHeaders ??= []).push(...readHeaderChanges(settings, field, report));
+  } else if (type === 'ResponseHeaderModifier') {
+    (filters.responseHeaders ??= []).push(...readHeaderChanges(settings, field, report));
+  } else if (type === 'CORS') {
+    filters.cors = readCors(settings, field);
+  } else {
+    if (settings.path) filters.path = readPathChange(settings.path, `${field}.path`, report);
+    if (type === 'RequestRedirect') {
+      filters.redirect = readRedirect(settings, field, report);
+    } else if (settings.hostname) {
+      const value = readHostname(settings.hostname, `${field}.hostname`);
+      (filters.requestHeaders ??= []).push({ action: 'set', name: 'Host', value });
+    }
+  }
+}
+
+/** How much the request or the response can grow, whichever is more. */
+function addedBytes({ cors, path, requestHeaders = [], responseHeaders = [] }: Filters): number {
+  return Math.max(
+    headerBytes(requestHeaders) + (path?.value.length ?? 0),
+    headerBytes(responseHeaders) + (cors ? corsBytes(cors) : 0),
+  );
+}
+
+/** A request that timed out is not retried, so both timeouts cover the same attempt and the shorter one applies. */
+function readTimeout(value: Optional<HttpTimeouts>, field: string): number | undefined {
+  const timeouts = parseMapping(value, field);
+  const given = (['request', 'backendRequest'] as const)
+    .filter((name) => (timeouts[name] ?? null) !== null)
+    .map((name) => parseDuration(timeouts[name], `${field}.${name}`) || MAX_TIMEOUT);
+  return given.length > 0 ? Math.min(...given, MAX_TIMEOUT) : undefined;
+}
+
+/** A Gateway API duration, in milliseconds. */
+function parseDuration(value: unknown, field: string): number {
+  if (typeof value !== 'string' || !/^(\d{1,5}(ms|h|m|s)){1,4}$/.test(value)) {
+    fail(field, 'is not a duration', {
+      expected: 'whole numbers with the units h, m, s or ms',
+      fix: 'use a value such as 500ms or 1m30s, or 0s for no timeout',
+    });
+  }
+  const parts = [...value.matchAll(/(\d+)(\D+)/g)];
+  return parts.reduce((sum, [, count, unit = '']) => sum + Number(count) * (UNITS[unit] ?? 0), 0);
+}

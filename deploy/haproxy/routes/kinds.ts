@@ -1,0 +1,35 @@
+// Routes of different kinds can have the same name, so every key that identifies a route includes its kind.
+import { type Rank, rankOf } from '../common/claims.js';
+import { type Instance, objectKey, type Subject } from '../common/instance.js';
+import type { RoutePlan } from './types.js';
+
+interface RouteKind {
+  kind: string;
+  /** Starts the names of the route's backends, in logs and metrics. */
+  backendPrefix: string;
+}
+
+/** By alias. */
+const ROUTE_KINDS: Record<string, RouteKind> = {
+  httproutes: { kind: 'HTTPRoute', backendPrefix: 'route' },
+};
+
+export function routeKindOf({ alias }: Subject): RouteKind {
+  const kind = ROUTE_KINDS[alias];
+  if (!kind) throw new Error(`${alias} is not in the table of route kinds`);
+  return kind;
+}
+
+/** "KIND namespace/name" */
+export function routeId(instance: Pick<Instance, 'renderSubject'>): string {
+  return `${routeKindOf(instance.renderSubject).kind} ${objectKey(instance)}`;
+}
+
+/** "CREATED NAMESPACE NAME KIND" */
+export function routeRank(instance: Instance): Rank {
+  return `${rankOf(instance)} ${routeKindOf(instance.renderSubject).kind}`;
+}
+
+export function routePlanOf(instance: Pick<Instance, 'renderSubject' | 'shared'>): RoutePlan | undefined {
+  return instance.shared.select('routes', 'plan', routeId(instance));
+}

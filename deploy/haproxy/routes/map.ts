@@ -1,0 +1,123 @@
+// The entries of httproutes.map. httproutes.map.eta describes their format.
+import { fail, sha256, unique } from 'rendergate';
+import type { PlanReader } from '../common/instance.js';
+import { MAX_KEY_LENGTH } from '../common/url-paths.js';
+import { routePlanOf } from './kinds.js';
+import {
+  candidatesOf,
+  hasConditions,
+  precedenceOf,
+  type SiteMatch,
+  specificityOf,
+  titleOf,
+  wonCandidates,
+} from './matches.js';
+import { requestPattern } from './pattern.js';
+import type { RoutePlan } from './types.js';
+
+/** The frontend has a lookup for each number of labels after "*.". A longer wildcard gets a pattern. */
+export const INDEXED_WILDCARD_LABELS = 5;
+/** The CRD's limit. The frontend has a rule for each. */
+export const MAX_TARGETS = 16;
+// A line has to fit in HAProxy's buffer, both in the file and in a Runtime API command.
+export const MAX_LINE_LENGTH = 15000;
+// The prefix tree stores the length of a key modulo this.
+const KEY_LENGTH_MODULUS = 8192;
+// Leaves room in the size limit of an instance for more listeners.
+const MAX_TOTAL_LENGTH = 400000;
+
+/** Fails if the map cannot hold the matches of the route. */
+export function checkMapEntries(plan: RoutePlan): void {
+  let total = 0;
+  for (const candidate of candidatesOf(plan)) {
+    const length = entryLength(plan, candidate);
+    if (length > MAX_LINE_LENGTH) {
+      fail('spec.rules', `the match for ${titleOf(candidate)} is too long for HAProxy`, {
+        expected: `a map entry of at most ${MAX_LINE_LENGTH} characters, not ${length}`,
+        fix: 'match fewer or shorter header and query values',
+      });
+    }
+    total += length;
+    if (total > MAX_TOTAL_LENGTH) {
+      fail('spec.rules', 'the matches are too large', {
+        expected: `at most ${MAX_TOTAL_LENGTH} characters of map entries, for all listeners and hostnames together`,
+        fix: 'split the route',
+      });
+    }
+  }
+}
+
+export function mapEntryLengths(plan: RoutePlan): number[] {
+  return candidatesOf(plan).map((candidate) => entryLength(plan, candidate));
+}
+
+function entryLength(plan: RoutePlan, candidate: SiteMatch): number {
+  const { key, value } = entryOf(plan, candidate);
+  return key.length + value.length;
+}
+
+/** The entries for map_beg: matches without conditions, and markers for the paths that have others. */
+export function indexEntries(instance: PlanReader): { key: string; value: string }[] {
+  const plan = routePlanOf(instance);
+  if (!plan) return [];
+  const candidates = candidatesOf(plan);
+  const indexed = wonCandidates(instance, plan, candidates.filter(isIndexed));
+  const markers = unique(candidates.filter((candidate) => !isIndexed(candidate)).map(markerKey));
+  return [
+    ...indexed.map((candidate) => entryOf(plan, candidate)),
+    ...markers.map((key) => ({ key, value: 'patterns' })),
+  ];
+}
+
+/** The entries for map_reg, which have to be written in the order of `precedence`. */
+export function patternEntries(instance: PlanReader): { precedence: string; key: string; value: string }[] {
+  const plan = routePlanOf(instance);
+  if (!plan) return [];
+  const candidates = candidatesOf(plan).filter((candidate) => !isIndexed(candidate));
+  return wonCandidates(instance, plan, candidates).map((candidate) => ({
+    ...entryOf(plan, candidate),
+    precedence: precedenceOf(plan, candidate),
+  }));
+}
+
+function isIndexed(candidate: SiteMatch): boolean {
+  const { hostname } = candidate.site;
+  const wildcardLabels = hostname.startsWith('*') ? hostname.split('.').length - 1 : 0;
+  if (hasConditions(candidate.match) || wildcardLabels > INDEXED_WILDCARD_LABELS) return false;
+  return indexKey(candidate).length <= MAX_KEY_LENGTH;
+}
+
+/** A prefix of the frontend's req.location. That ends in "/$", so an exact path is the longest possible prefix. */
+function locationOf({ site, match }: SiteMatch): string {
+  return `@${site.listener}${match.path}${match.exact ? '/$' : ''}`;
+}
+
+function indexKey(candidate: SiteMatch): string {
+  const { hostname } = candidate.site;
+  return (hostname.startsWith('*') ? hostname.slice(2) : `=${hostname}`) + locationOf(candidate);
+}
+
+function markerKey(candidate: SiteMatch): string {
+  const { hostname } = candidate.site;
+  return `~${hostname.startsWith('*') ? '' : hostname}${locationOf(candidate)}`.slice(0, MAX_KEY_LENGTH);
+}
+
+/**
+ * HAProxy puts the patterns into the prefix tree too. A long one starts with a comment that sets it apart from all
+ * others and keeps its stored length away from 0, with which it would match the requests of every Gateway.
+ */
+function patternKey(candidate: SiteMatch): string {
+  const pattern = requestPattern(candidate.site.hostname, locationOf(candidate), candidate.match);
+  if (pattern.length < MAX_KEY_LENGTH) return `^${pattern}`;
+  const comment = `(?#${sha256(pattern)})`;
+  const key = `^${comment}${pattern}`;
+  return key.length % KEY_LENGTH_MODULUS < comment.length ? key + comment : key;
+}
+
+function entryOf({ backends }: RoutePlan, candidate: SiteMatch): { key: string; value: string } {
+  const { rule, match } = candidate;
+  const key = isIndexed(candidate) ? indexKey(candidate) : patternKey(candidate);
+  let total = 0;
+  const targets = rule.targets.flatMap(({ backend, weight }) => [backends[backend]?.name, (total += weight)]);
+  return { key, value: [specificityOf(candidate), match.path, ...targets].join('|') };
+}

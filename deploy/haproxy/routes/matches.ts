@@ -1,0 +1,90 @@
+// The matches of an HTTPRoute on each of its sites, and their precedence. Of identical matches, only one is served.
+import { sha256 } from 'rendergate';
+import { winnerOf } from '../common/cells.js';
+import { lossReason, ownerOf } from '../common/claims.js';
+import { type Instance, type PlanReader, warn } from '../common/instance.js';
+import type { RouteMatch, RoutePlan, RouteRule, RouteSite } from './types.js';
+
+/**
+ * `id` is the same for identical matches, and is shown when a route loses one.
+ * `position` counts the candidates of one route, in rule order.
+ */
+export interface SiteMatch {
+  id: string;
+  position: number;
+  site: RouteSite;
+  rule: RouteRule;
+  match: RouteMatch;
+}
+
+const EXACT_HOST = 999;
+const EXACT_PATH = 9999;
+
+export function claimMatches({ shared }: Pick<Instance, 'shared'>, plan: RoutePlan): void {
+  const byAge = { rank: routeOrder(plan) };
+  for (const { id } of candidatesOf(plan)) shared.publish('match', id, plan.rank, byAge);
+}
+
+/** Within a route, the first of identical matches wins. */
+export function candidatesOf({ rules, sites }: RoutePlan): SiteMatch[] {
+  const candidates = new Map<string, SiteMatch>();
+  for (const rule of rules) {
+    for (const match of rule.matches) {
+      const { path, exact, method, headers = [], query = [] } = match;
+      const conditions = hasConditions(match)
+        ? ` with conditions ${sha256(JSON.stringify([method, headers, query])).slice(0, 24)}`
+        : '';
+      for (const site of sites) {
+        const id = `${exact ? '=' : ''}${site.hostname}${path} on listener ${site.listener}${conditions}`;
+        if (!candidates.has(id)) candidates.set(id, { id, position: candidates.size, site, rule, match });
+      }
+    }
+  }
+  return [...candidates.values()];
+}
+
+/** The candidates whose claims this route has won. Warns about the others. */
+export function wonCandidates(instance: PlanReader, plan: RoutePlan, candidates: SiteMatch[]): SiteMatch[] {
+  // A match that is lost on several listeners gets one warning.
+  const warnings = new Set<string>();
+  const won = candidates.filter((candidate) => {
+    const winner = winnerOf(instance.shared, 'routes', 'match', candidate.id);
+    if (winner === plan.rank) return true;
+    const cause = `${titleOf(candidate)} is already served by ${ownerOf(winner)} (${lossReason(winner, plan.rank)})`;
+    warnings.add(`${candidate.rule.field}: ${cause}; change one of the matches`);
+    return false;
+  });
+  for (const message of warnings) warn(instance, 'RouteTaken', message);
+  return won;
+}
+
+export function hasConditions({ method, headers, query }: RouteMatch): boolean {
+  return Boolean(method || headers?.length || query?.length);
+}
+
+/** The precedence of hostname and path as one number. The highest wins. */
+export function specificityOf({ site: { hostname }, match: { exact, path } }: SiteMatch): number {
+  const host = hostname.startsWith('*') ? hostname.length : EXACT_HOST;
+  return host * (EXACT_PATH + 1) + (exact ? EXACT_PATH : path.length);
+}
+
+/** A key that sorts the candidates of all routes in the standard's order of precedence. */
+export function precedenceOf(plan: RoutePlan, candidate: SiteMatch): string {
+  const { method, headers = [], query = [] } = candidate.match;
+  const scores = [specificityOf(candidate), method ? 1 : 0, headers.length, query.length];
+  const highestFirst = scores.map((score) => 99_999_999 - score);
+  return [...highestFirst, routeOrder(plan), String(candidate.position).padStart(7, '0')].join(' ');
+}
+
+/** Names a match in a message. Header and query values are left out, because they can be credentials. */
+export function titleOf({ site, match: { path, exact, method, headers = [], query = [] } }: SiteMatch): string {
+  const names = [...headers, ...query].map(({ name }) => name).join(', ');
+  const url = site.hostname + (exact || path === '/' ? path : path.slice(0, -1));
+  return [method, url, names && `with ${names}`].filter(Boolean).join(' ');
+}
+
+/** The standard compares "namespace/name", which puts shop-eu/a before shop/a. A rank would not. */
+function routeOrder({ rank }: RoutePlan): string {
+  const [created, , , kind] = rank.split(' ');
+  return `${created} ${ownerOf(rank)} ${kind}`;
+}

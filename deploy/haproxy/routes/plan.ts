@@ -1,0 +1,109 @@
+import { sortBy } from 'rendergate';
+import { parseList } from '../common/fields.js';
+import { parseHost } from '../common/hostnames.js';
+import { warn } from '../common/instance.js';
+import type { Optional } from '../common/kubernetes.js';
+import { checkAnnotations } from '../gateway/annotations.js';
+import { routeId, routeKindOf, routeRank } from './kinds.js';
+import { checkAdmissionLimits, checkPlanLength, fittingSites } from './limits.js';
+import { claimMatches } from './matches.js';
+import { attach } from './parents.js';
+import { attempt, describeProblem, reportProblem } from './problems.js';
+import { readRouteRules } from './rules.js';
+import type {
+  Attachment,
+  RouteFindings,
+  RouteInstance,
+  RouteParent,
+  RoutePlan,
+  RouteProblem,
+  RouteSite,
+} from './types.js';
+
+const MAX_HOSTNAMES = 16;
+
+/** Validates a route, publishes what the other components need, and warns about everything that its status reports. */
+export function publishRoute(
+  instance: RouteInstance,
+  parents: RouteParent[],
+): { attachments: Attachment[]; findings: RouteFindings } {
+  const findings: RouteFindings = { rejection: [], dropped: [], invalid: [], unresolved: [] };
+  const restriction = checkAnnotations(instance, routeKindOf(instance.renderSubject).kind, 'requests get a 403');
+  const hostnames = attempt(findings.rejection, () => readHostnames(instance.item.spec?.hostnames));
+  const attachments = parents.map((parent) => attach(instance, parent, hostnames ?? ['*']));
+  // If not all listeners fit, those that the route names come first.
+  const namedFirst = sortBy(attachments, ({ parentRef }) => (parentRef.sectionName ? 0 : 1));
+  const listeners = new Map(namedFirst.flatMap((one) => one.listeners).map((one) => [one.id, one]));
+  const sites = hostnames ? sitesOf([...listeners.values()]) : [];
+  const excess: RouteProblem[] = [];
+  attempt(findings.rejection, () => {
+    const { ifResolved, ...rules } = readRouteRules(instance, findings, Boolean(restriction));
+    const plan = { rank: routeRank(instance), sites, ...rules };
+    if (rules.rules.length === 0) return;
+    const largest = { ...plan, ...ifResolved };
+    attempt(excess, () => checkAdmissionLimits(largest));
+    if (excess.length > 0) checkPlanLength(plan);
+    const served = fittingSites(largest);
+    if (served.length > 0) publishPlan(instance, { ...plan, sites: served });
+    if (served.length === sites.length) return;
+    if (served.length === 0 && excess.length > 0) findings.rejection.push(...excess);
+    else reportOmitted(instance, parents, attachments, served);
+  });
+  if (findings.rejection.length === 0 && !restriction) {
+    for (const id of listeners.keys()) instance.shared.publish(`attached ${id}`, routeId(instance), true);
+  }
+
+  const refusals = attachments.flatMap(({ refusal }) => refusal ?? []);
+  const problems = [...refusals, ...excess, ...findings.rejection, ...findings.invalid, ...findings.unresolved];
+  for (const problem of new Map(problems.map((one) => [describeProblem(one), one])).values()) {
+    reportProblem(instance, problem);
+  }
+  // checkAnnotations has recorded its own Events.
+  if (restriction) findings.rejection.unshift({ ...restriction, reason: 'UnsupportedValue' });
+  return { attachments, findings };
+}
+
+function readHostnames(given: Optional<readonly unknown[]>): string[] {
+  const hostnames = parseList(given, 'spec.hostnames', MAX_HOSTNAMES, parseHost);
+  return hostnames.length > 0 ? hostnames : ['*'];
+}
+
+function sitesOf(listeners: Attachment['listeners']): { listener: string; hostname: string }[] {
+  return listeners
+    .filter(({ programmed }) => programmed)
+    .flatMap(({ id, hostnames }) => hostnames.map((hostname) => ({ listener: id, hostname })));
+}
+
+function publishPlan(instance: RouteInstance, plan: RoutePlan): void {
+  claimMatches(instance, plan);
+  instance.shared.publish('plan', routeId(instance), plan);
+}
+
+/**
+ * Tells the author on which listeners the route is not served.
+ * @param attachments One for each parent.
+ */
+function reportOmitted(
+  instance: RouteInstance,
+  parents: RouteParent[],
+  attachments: Attachment[],
+  served: RouteSite[],
+): void {
+  const keys = new Set(served.map(({ listener, hostname }) => `${listener} ${hostname}`));
+  attachments.forEach((attachment, index) => {
+    const { field, listeners } = parents[index] as RouteParent;
+    const sites = sitesOf(attachment.listeners);
+    const omitted = sites.filter(({ listener, hostname }) => !keys.has(`${listener} ${hostname}`));
+    if (omitted.length === 0) return;
+    const ids = new Set(omitted.map(({ listener }) => listener));
+    const [first, ...more] = listeners.filter(({ id }) => ids.has(id)).map(({ name }) => name);
+    const where = `listener ${first}${more.length > 0 ? ` and ${more.length} more` : ''}`;
+    const message = `the route is too large to be served on ${where}; split it, or set sectionName`;
+    if (omitted.length === sites.length) {
+      attachment.refusal = { field, reason: 'UnsupportedValue', message };
+    } else {
+      attachment.omission = message;
+      warn(instance, 'LimitExceeded', `${field}: ${message}`);
+    }
+  });
+}

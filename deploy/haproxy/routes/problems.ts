@@ -1,0 +1,28 @@
+import type { Fault } from 'rendergate';
+import { objectKey } from '../common/instance.js';
+import type { RouteInstance, RouteProblem } from './types.js';
+
+/**
+ * Turns a call of `fail` into a problem that denies only changes of the route itself. A stored route is then rendered
+ * instead of quarantined, so it gets a status, and it cannot hold back a change of a Gateway or of a grant.
+ */
+export function attempt<T>(problems: RouteProblem[], read: () => T): T | undefined {
+  try {
+    return read();
+  } catch (error) {
+    const { field, reason, given, expected = '', fix = 'correct the value' } = error as Fault;
+    if (field === undefined) throw error;
+    const deny = { field, reason, value: given, expected, fix, ownChangesOnly: true };
+    problems.push({ field, reason: 'UnsupportedValue', message: `${reason}; ${fix}`, deny });
+    return undefined;
+  }
+}
+
+export function describeProblem({ field, message }: RouteProblem): string {
+  return `${field}: ${message}`;
+}
+
+export function reportProblem(instance: RouteInstance, problem: RouteProblem): void {
+  const { reason, deny } = problem;
+  instance.event('Warning', reason, `${objectKey(instance)}: ${describeProblem(problem)}`, deny && { deny });
+}

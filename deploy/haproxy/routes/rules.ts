@@ -1,0 +1,169 @@
+import { sortBy } from 'rendergate';
+import { isList, listOf, parseList, parseMapping, quote } from '../common/fields.js';
+import { warn } from '../common/instance.js';
+import type { Optional } from '../common/kubernetes.js';
+import type { HttpMatch, HttpRule } from '../gateway/api.js';
+import { namedService, parseWeight, resolveBackendRef, routeBackend } from './backend-refs.js';
+import { readFilters } from './filters/read.js';
+import { MAX_TARGETS } from './map.js';
+import { readMatch } from './match-fields.js';
+import { attempt } from './problems.js';
+import type { RouteBackend, RouteFindings, RouteInstance, RouteMatch, RoutePlan, RouteProblem } from './types.js';
+
+interface Share {
+  backend: RouteBackend;
+  weight: number;
+  ifResolved?: RouteBackend;
+}
+
+type PlannedRules = Pick<RoutePlan, 'rules' | 'backends'>;
+
+interface Rule {
+  field: string;
+  label: string;
+  matches: RouteMatch[];
+  shares: Share[];
+  problems: RouteProblem[];
+}
+
+// The limits of the CRD.
+const MAX_RULES = 16;
+const MAX_MATCHES = 64;
+// Filters that may restrict access.
+export const ACCESS_FILTERS: readonly unknown[] = ['ExtensionRef', 'ExternalAuth'];
+
+/**
+ * Validates spec.rules. The supported matches of an invalid rule answer 500, so that their requests do not reach a
+ * backend through a broader rule that lacks its filters.
+ * @param blocked Whether all matches answer 403.
+ * `ifResolved` is the result once every missing Service and grant exists.
+ */
+export function readRouteRules(
+  instance: RouteInstance,
+  findings: RouteFindings,
+  blocked = false,
+): PlannedRules & { ifResolved?: PlannedRules } {
+  const given = orDefault(instance.item.spec?.rules);
+  const rules = parseList(given, 'spec.rules', MAX_RULES, (rule, field) => readRule(instance, rule, field, findings));
+  warnAboutRepeatedNames(instance, listOf(given));
+  const invalid = rules.filter(({ problems }) => problems.length > 0);
+  findings.dropped = invalid.map(({ label }) => label);
+  findings.invalid = invalid.flatMap(({ problems }) => problems);
+  if (invalid.length === rules.length) findings.rejection.push(...findings.invalid);
+
+  const refused = [
+    { backend: routeBackend(instance.renderSubject, undefined, blocked ? { blocked } : undefined), weight: 1 },
+  ];
+  for (const rule of blocked || findings.rejection.length > 0 ? rules : invalid) rule.shares = refused;
+  const served = rules.filter(({ matches }) => matches.length > 0);
+  if (!served.some(({ shares }) => shares.some(({ ifResolved }) => ifResolved))) return indexBackends(served);
+  const resolved = served.map((rule) => ({
+    ...rule,
+    shares: rule.shares.map(({ backend, weight, ifResolved }) => ({ backend: ifResolved ?? backend, weight })),
+  }));
+  return { ...indexBackends(served), ifResolved: indexBackends(resolved) };
+}
+
+/** A route without rules, like a rule without matches, has one entry with all defaults. */
+function orDefault<T>(list: Optional<readonly T[]>): readonly (T | undefined)[] {
+  return isList(list) && list.length === 0 ? [undefined] : (list ?? [undefined]);
+}
+
+function readRule(
+  instance: RouteInstance,
+  given: Optional<HttpRule>,
+  field: string,
+  { rejection, unresolved }: RouteFindings,
+): Rule {
+  const rule = parseMapping(given, field);
+  const problems: RouteProblem[] = [];
+  const matches = parseList(orDefault(rule.matches), `${field}.matches`, MAX_MATCHES, (match, matchField) =>
+    attempt(problems, () => readMatch(match, matchField, problems)),
+  );
+  warnAboutPathParameters(instance, listOf(rule.matches), field);
+  const filterTypes = [rule, ...listOf(rule.backendRefs)]
+    .flatMap((one) => listOf(one?.filters))
+    .map((one) => one?.type);
+  if (matches.includes(undefined) && filterTypes.some((type) => ACCESS_FILTERS.includes(type))) {
+    const message = 'may restrict access but cannot be matched, so all rules answer 500; correct its matches';
+    rejection.push({ field, reason: 'UnsupportedValue', message });
+  }
+  if (filterTypes.includes('ExtensionRef')) {
+    unresolved.push({
+      field,
+      reason: 'InvalidKind',
+      message: 'no kind of extensionRef is supported; remove the filter',
+    });
+  }
+  return {
+    field,
+    label: typeof rule.name === 'string' ? quote(rule.name) : field,
+    matches: matches.filter((match) => match !== undefined),
+    shares: attempt(problems, () => readShares(instance, rule, field, problems, unresolved)) ?? [],
+    problems,
+  };
+}
+
+function readShares(
+  instance: RouteInstance,
+  rule: HttpRule,
+  ruleField: string,
+  problems: RouteProblem[],
+  unresolved: RouteProblem[],
+): Share[] {
+  const supported = ({ filters, unsupported }: ReturnType<typeof readFilters>) => {
+    if (unsupported)
+      problems.push({ ...unsupported, message: `${unsupported.message} (HTTP 500); change or remove it` });
+    return filters;
+  };
+  const ruleFilters = supported(readFilters(instance, rule, ruleField));
+  const shares = parseList(rule.backendRefs, `${ruleField}.backendRefs`, MAX_TARGETS, (given, field) => {
+    const ref = parseMapping(given, field);
+    const service = resolveBackendRef(instance, ref, field, unresolved);
+    const filters = 'filters' in ref ? supported(readFilters(instance, rule, ruleField, ref, field)) : ruleFilters;
+    const weight = parseWeight(ref.weight, `${field}.weight`);
+    const backend = routeBackend(instance.renderSubject, service, filters);
+    const missing = service ? undefined : namedService(instance.renderSubject, ref);
+    return { backend, weight, ...(missing && { ifResolved: routeBackend(instance.renderSubject, missing, filters) }) };
+  });
+  if (shares.some(({ weight }) => weight > 0)) return shares;
+  if (!ruleFilters?.redirect && problems.length === 0) {
+    warn(instance, 'NoBackend', `${ruleField}.backendRefs: no backend (HTTP 500); add one with a weight above 0`);
+  }
+  return [...shares, { backend: routeBackend(instance.renderSubject, undefined, ruleFilters), weight: 1 }];
+}
+
+function warnAboutRepeatedNames(instance: RouteInstance, rules: readonly Optional<HttpRule>[]): void {
+  const names = rules.map((rule) => rule?.name);
+  names.forEach((name, index) => {
+    if (!name || names.indexOf(name) === index) return;
+    warn(instance, 'RuleNameRepeated', `spec.rules[${index}].name: ${quote(name)} is not unique; rename the rule`);
+  });
+}
+
+/** Paths are compared without their parameters, so such a match is broader than it looks. */
+function warnAboutPathParameters(
+  instance: RouteInstance,
+  matches: readonly Optional<HttpMatch>[],
+  ruleField: string,
+): void {
+  const index = matches.findIndex((match) => typeof match?.path?.value === 'string' && /;|%3b/i.test(match.path.value));
+  if (index === -1) return;
+  const field = `${ruleField}.matches[${index}].path.value`;
+  warn(instance, 'PathParameterIgnored', `${field}: the text from ";" to the next "/" is ignored; remove it`);
+}
+
+/** Lists each backend once. One with the weight 0 stays in the list, so that raising the weight needs no reload. */
+function indexBackends(rules: Rule[]): PlannedRules {
+  const byName = new Map(rules.flatMap(({ shares }) => shares).map(({ backend }) => [backend.name, backend]));
+  const backends = sortBy([...byName.values()], ({ name }) => name);
+  const targetsOf = (shares: Share[]) =>
+    backends.flatMap(({ name }, backend) => {
+      const weight = shares.reduce((sum, share) => sum + (share.backend.name === name ? share.weight : 0), 0);
+      return weight > 0 ? [{ backend, weight }] : [];
+    });
+  return {
+    backends,
+    rules: rules.map(({ field, matches, shares }) => ({ field, matches, targets: targetsOf(shares) })),
+  };
+}

@@ -1,0 +1,53 @@
+import { unique } from 'rendergate';
+import type { KubernetesObject } from '../common/kubernetes.js';
+import { condition } from '../gateway/conditions.js';
+import type { Condition, StatusVariants } from '../gateway/types.js';
+import { describeProblem } from './problems.js';
+import type { Attachment, RouteFindings, RouteInstance, RouteProblem } from './types.js';
+
+const LISTED_PROBLEMS = 3;
+const FALL_BACK = 'Fall Back: the last valid generation is served; see the Events';
+
+/**
+ * The argument of `status()`. A failed deployment leaves Accepted true, because tools such as external-dns would
+ * otherwise withdraw a route that HAProxy still serves.
+ */
+export function routeStatus(
+  { item, extraContext }: RouteInstance,
+  attachments: Attachment[],
+  { rejection, dropped, invalid, unresolved }: RouteFindings,
+): StatusVariants {
+  const resolvedRefs = conditionFor(item, 'ResolvedRefs', unresolved, 'All references are resolved');
+  const variant = (message: string, partial: Condition | undefined): object => ({
+    parents: attachments.map(({ parentRef, refusal, omission }) => {
+      const causes = refusal ? [refusal] : rejection;
+      const conditions = [
+        conditionFor(item, 'Accepted', causes, omission ? `${message}, but ${omission}` : message),
+        resolvedRefs,
+      ];
+      if (partial && causes.length === 0) conditions.push(partial);
+      return { parentRef, controllerName: extraContext.controller, conditions };
+    }),
+  });
+  const partiallyInvalid = (message: string) => condition(item, 'PartiallyInvalid', true, 'UnsupportedValue', message);
+  const partial =
+    dropped.length > 0 ? partiallyInvalid(`Dropped Rule ${dropped.join(', ')}: ${summarize(invalid)}`) : undefined;
+  return {
+    deployed: variant('The route is accepted', partial),
+    deployFailed: variant('The route is accepted, but its deployment failed; see the log of rendergate', partial),
+    // null stands for the quarantined generation. The other conditions keep the one that is served.
+    renderFailed: variant('The route is accepted', { ...partiallyInvalid(FALL_BACK), observedGeneration: null }),
+  };
+}
+
+/** @param message Used if there is no problem. */
+function conditionFor(item: KubernetesObject, type: string, problems: RouteProblem[], message: string): Condition {
+  const [first] = problems;
+  return condition(item, type, !first, first?.reason ?? type, first ? summarize(problems) : message);
+}
+
+function summarize(problems: RouteProblem[]): string {
+  const lines = unique(problems.map(describeProblem));
+  const more = lines.length > LISTED_PROBLEMS ? ` (and ${lines.length - LISTED_PROBLEMS} more)` : '';
+  return lines.slice(0, LISTED_PROBLEMS).join('. ') + more;
+}

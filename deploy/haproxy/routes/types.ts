@@ -1,0 +1,76 @@
+import type { Denial } from 'rendergate';
+import type { Rank } from '../common/claims.js';
+import type { Instance } from '../common/instance.js';
+import type { HttpRoute, ParentReference } from '../gateway/api.js';
+import type { Listener } from '../gateway/types.js';
+import type { Filters } from './filters/types.js';
+
+export type RouteInstance = Instance<HttpRoute>;
+
+/** A validated HTTPRoute. The component `httproute` publishes it in the cell `plan` if a programmed listener serves it. */
+export type RoutePlan = {
+  /** As `routeRank` returns it. Among equal matches, the smallest rank wins. */
+  rank: Rank;
+  sites: RouteSite[];
+  /** In the order of `spec.rules`. */
+  rules: RouteRule[];
+  /** Sorted by name. */
+  backends: RouteBackend[];
+};
+
+/** `listener` is a listener's id. `hostname` is what the route and the listener have in common; `*` is any host. */
+export type RouteSite = { listener: string; hostname: string };
+
+/** `field` is the rule's place in the route. Neither list is empty. */
+export type RouteRule = { field: string; matches: RouteMatch[]; targets: RouteTarget[] };
+
+export type RouteMatch = {
+  /** As `pathKey` returns it. A prefix ends in "/", so that it matches whole path elements. */
+  path: string;
+  exact: boolean;
+  method?: string;
+  /** Unique lowercase names, sorted. Values are compared exactly, and have no control character other than a tab. */
+  headers?: NameValue[];
+  /** Unique names, sorted. Values are as the route has them, not percent-encoded. */
+  query?: NameValue[];
+};
+
+export type NameValue = { name: string; value: string };
+
+/** `backend` is an index in `RoutePlan.backends`, unique in its rule. `weight` is positive. */
+export type RouteTarget = { backend: number; weight: number };
+
+export type RouteBackend = {
+  name: string;
+  /** The route may use this Service, and it exists. Without it, the backend redirects or answers 500. */
+  service?: ServiceRef;
+  /** What `readFilters` returned. */
+  filters?: Filters;
+};
+
+export type ServiceRef = { namespace: string; name: string; port: number };
+
+/** Something that the status and a warning report. `reason` is that of the condition; `message` has the cause and the fix. */
+export type RouteProblem = { field: string; reason: string; message: string; deny?: Denial };
+
+export type RouteFindings = {
+  /** Why no parent accepts the route. */
+  rejection: RouteProblem[];
+  /** The names or fields of the invalid rules. */
+  dropped: string[];
+  /** Why they are invalid. */
+  invalid: RouteProblem[];
+  unresolved: RouteProblem[];
+};
+
+/** An entry of `spec.parentRefs`, with the namespace and the listeners of its Gateway. */
+export type RouteParent = { field: string; parentRef: ParentReference; namespace: string; listeners: Listener[] };
+
+/** The listeners of one parent that accept the route, or why none does. */
+export type Attachment = {
+  parentRef: ParentReference;
+  listeners: { id: string; programmed: boolean; hostnames: string[] }[];
+  refusal?: RouteProblem;
+  /** Names the listeners that accept the route but do not serve it. */
+  omission?: string;
+};

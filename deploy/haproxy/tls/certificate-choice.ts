@@ -1,0 +1,35 @@
+import { sortBy } from 'rendergate';
+import { wildcardOf } from '../common/hostnames.js';
+
+export interface Candidate {
+  /** "namespace/name" */
+  secret: string;
+  /** Whether the author listed the hosts for this certificate. */
+  isExplicit: boolean;
+  /** The names in the certificate. */
+  names: Set<string>;
+  /** Undefined if the certificate is invalid. */
+  keyType: string | undefined;
+}
+
+export function covers({ names }: Candidate, host: string): boolean {
+  return names.has(host) || names.has(wildcardOf(host));
+}
+
+/** The certificates to serve for a host, at most one of each key type. If none covers the host, the first is served. */
+export function chooseCertificates(host: string, candidates: Candidate[]): Candidate[] {
+  const covering = candidates.filter((candidate) => covers(candidate, host));
+  if (covering.length === 0) return preferExplicit(candidates).slice(0, 1);
+  const exactFirst = sortBy(preferExplicit(covering), ({ names }) => (names.has(host) ? 0 : 1));
+  return exactFirst.filter((one) => one === exactFirst.find(({ keyType }) => keyType === one.keyType));
+}
+
+/** A TLS claim for an alias loses to that of every Ingress that names the host itself. */
+export function aliasRank(rank: string): string {
+  return `~~${rank}`;
+}
+
+function preferExplicit(candidates: Candidate[]): Candidate[] {
+  const explicit = candidates.filter(({ isExplicit }) => isExplicit);
+  return explicit.length > 0 ? explicit : candidates;
+}

@@ -1,0 +1,89 @@
+import { type CertificateInfo, identifier, isoTime, sha256 } from 'rendergate';
+import { type Instance, objectKey, warn } from '../common/instance.js';
+import type { Secret } from '../common/kubernetes.js';
+import {
+  bundleFault,
+  chainDefect,
+  hasUnorderedIntermediates,
+  isPlaceholder,
+  leafOf,
+  pemBundle,
+  RECREATE,
+} from './secret.js';
+import { securityLevel } from './security-level.js';
+
+// A certificate that was just issued must not cause a warning if the issuer's clock is ahead.
+const CLOCK_SKEW_MS = 60_000;
+
+/** Publishes the file of a Secret that an Ingress or Gateway uses, or that is the default certificate. */
+export function publishCertificate(instance: Omit<Instance<Secret>, 'resources'>): void {
+  const { item, shared, extraContext } = instance;
+  const secret = objectKey(instance);
+  const isDefault = secret === extraContext.defaultCertificate;
+  const file = isDefault ? certificateFile(secret) : shared.select('routing', 'secret', secret);
+  if (isPlaceholder(item.data)) return;
+  if (!file) return denyBadRenewal(instance);
+  const level = securityLevel(extraContext);
+  shared.publish('file', file, pemBundle(item.data, level));
+  // A stored Secret is left to the checker, because it may be in service.
+  const defect = chainDefect(item.data, level);
+  if (defect) {
+    const deny = { ...defect, ownChangesOnly: true };
+    instance.event('Warning', 'CertificateChainDefect', `${secret}: ${defect.reason}; ${defect.fix}`, { deny });
+  }
+  if (isDefault) shared.publish('default', secret, file);
+  if (hasUnorderedIntermediates(item.data)) {
+    warn(instance, 'CertificateChainOrder', 'the chain is in the wrong order; follow each certificate with its issuer');
+  }
+  const leaf = leafOf(item.data);
+  if (leaf) warnOutsideValidity(instance, 'the certificate', leaf, { metric: true });
+}
+
+/**
+ * A listener or backend reports an unusable Secret itself and is not served. An update would take a working one down, so
+ * the previous revision is kept. Gateway API expects a malformed Secret to be created, but a weak one is denied.
+ */
+function denyBadRenewal(instance: Omit<Instance<Secret>, 'resources'>): void {
+  const secret = objectKey(instance);
+  const problem = instance.shared.select('routing', 'unusable-secret', secret);
+  if (!problem) return;
+  const { data } = instance.item;
+  const fault = bundleFault(data, securityLevel(instance.extraContext));
+  const { field = 'data', reason = problem, expected, fix = RECREATE } = fault ?? {};
+  const updatesOnly = !fault || bundleFault(data, 0) !== undefined;
+  const deny = {
+    field,
+    reason,
+    ...(expected && { expected }),
+    fix,
+    ownChangesOnly: true,
+    updatesOnly,
+    keepPrevious: true,
+  };
+  instance.event('Warning', 'CertificateUnusable', `${secret}: ${problem}; ${fix}`, { deny });
+}
+
+/** Schedules warnings for the times before and after a certificate's validity period. */
+export function warnOutsideValidity(
+  instance: Pick<Instance, 'renderSubject' | 'event'>,
+  title: string,
+  { notBefore, notAfter }: CertificateInfo,
+  { metric } = { metric: false },
+): void {
+  const subject = `${objectKey(instance)}: ${title}`;
+  const until = notBefore - CLOCK_SKEW_MS;
+  instance.event('Warning', 'CertificateNotYetValid', `${subject} is not valid until ${isoTime(notBefore)}`, { until });
+  instance.event('Warning', 'CertificateExpired', `${subject} expired at ${isoTime(notAfter)}`, {
+    from: notAfter,
+    metric,
+  });
+}
+
+/**
+ * File names are limited to 255 bytes. A shortened name has a second "_", so it cannot collide with a full one.
+ * @param secret "namespace/name"
+ */
+export function certificateFile(secret: string): string {
+  const full = identifier(...secret.split('/'));
+  return `${full.length <= 200 ? full : `${full.slice(0, 120)}_${sha256(full)}`}.pem`;
+}

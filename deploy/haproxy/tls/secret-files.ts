@@ -1,0 +1,153 @@
+// secrets/: the CA bundles and client certificates that objects refer to. Messages must never include Secret data.
+import { base64Decode, type Fault, identifier, inspectPem, sha256 } from 'rendergate';
+import { type Instance, objectKey, type Resources } from '../common/instance.js';
+import type { Secret } from '../common/kubernetes.js';
+import { pemBundle, problemOf, RECREATE } from './secret.js';
+import { securityLevel } from './security-level.js';
+
+/** `ca` is ca.crt; `crl` is ca.crl; `client` is tls.crt with tls.key. */
+type FileKind = 'ca' | 'crl' | 'client';
+
+/** The object that a file's content comes from. */
+export interface FileSource {
+  alias: string;
+  namespace: string;
+  name: string;
+}
+
+interface FileContent {
+  pem?: string;
+  source?: FileSource;
+  /** Continues "Secret NAME ...". */
+  problem?: string;
+  /** Set if the content is damaged, not merely absent. */
+  fix?: string;
+}
+
+export type SecretFile = Pick<FileContent, 'problem' | 'fix'> & { path?: string };
+
+interface FoundData {
+  data: NonNullable<Secret['data']>;
+  source: FileSource;
+}
+
+const BUNDLES = {
+  'ca.crt': { label: 'CERTIFICATE', title: 'certificate', command: 'x509' },
+  'ca.crl': { label: 'X509 CRL', title: 'revocation list', command: 'crl' },
+};
+
+/**
+ * Publishes ca.crt of a Secret in the instance's namespace. Only components of the group `routing` can call this.
+ * Most Secrets are not reviewed, so a problem is returned instead of thrown: the caller must warn and fail closed.
+ */
+export function publishCaFile(instance: Instance, name: string): SecretFile {
+  return publish(instance, 'ca', readOwnCa(instance, name));
+}
+
+/** Like publishCaFile, for the optional revocation lists in ca.crl. */
+export function publishCrlFile(instance: Instance, name: string): SecretFile {
+  const found = findSecret(instance.resources, instance.renderSubject.namespace, name);
+  if (!found?.data['ca.crl']) return {};
+  return publish(instance, 'crl', readBundle(base64Decode(found.data['ca.crl']), 'ca.crl', found.source));
+}
+
+/** Like publishCaFile, for tls.crt and tls.key. A Secret with neither gives no path and no problem. */
+export function publishClientFile(instance: Instance, name: string): SecretFile {
+  return publish(instance, 'client', readClientCertificate(instance, name));
+}
+
+/** Reads ca.crt of a ConfigMap or Secret in any namespace. The caller checks that the reference is allowed. */
+export function readCaBundle(
+  resources: Resources,
+  { kind, namespace, name }: { kind: string; namespace: string; name: string },
+): FileContent {
+  const isSecret = kind === 'Secret';
+  const found = isSecret
+    ? findSecret(resources, namespace, name)
+    : find(resources, { alias: 'referencedConfigMaps', namespace, name });
+  if (!found) return { problem: 'is missing' };
+  const value = found.data['ca.crt'];
+  if (typeof value !== 'string' || value === '') return { problem: 'has no ca.crt' };
+  if (!isSecret) return readBundle(value, 'ca.crt', found.source);
+  return readBundle(/^[A-Za-z0-9+/=\s]*$/.test(value) ? base64Decode(value) : '', 'ca.crt', found.source);
+}
+
+/** Publishes CA certificates under the hash of their text, and returns the path. */
+export function publishCaBundle(instance: Instance, pem: string, source?: FileSource): string {
+  return publishFile(instance, `${sha256(pem)}.ca.pem`, pem, source);
+}
+
+/**
+ * Denies a change that makes the instance's object use damaged content. The caller still has to fail closed.
+ * @param field The field that names the Secret.
+ */
+export function denyDamagedFile(instance: Instance, field: string, name: string, { problem, fix }: SecretFile): void {
+  if (!fix) return;
+  const reason = `Secret ${name} ${problem}`;
+  const message = `${objectKey(instance)}: to repair Secret ${name}, ${fix}`;
+  instance.event('Warning', 'SecretDamaged', message, { deny: { field, reason, fix } });
+}
+
+export function readOwnCa({ resources, renderSubject: { namespace } }: Instance, name: string): FileContent {
+  return readCaBundle(resources, { kind: 'Secret', namespace, name });
+}
+
+export function readClientCertificate({ resources, renderSubject, extraContext }: Instance, name: string): FileContent {
+  const found = findSecret(resources, renderSubject.namespace, name);
+  if (!found) return { problem: 'is missing' };
+  if (!found.data['tls.crt'] && !found.data['tls.key']) return {};
+  try {
+    return { pem: pemBundle(found.data, securityLevel(extraContext)), source: found.source };
+  } catch (error) {
+    const fault = error as Fault;
+    const problem = problemOf(fault);
+    // Some issuers store the key first.
+    return found.data['tls.crt'] ? { problem, fix: fault.fix ?? RECREATE } : { problem };
+  }
+}
+
+/** Keeps only the PEM blocks. OpenSSL refuses the whole file for one damaged block. */
+function readBundle(text: string, key: keyof typeof BUNDLES, source: FileSource): FileContent {
+  const { label, title, command } = BUNDLES[key];
+  const blocks = text.match(new RegExp(`-----BEGIN ${label}-----[A-Za-z0-9+/= \\t\\r\\n]+-----END ${label}-----`, 'g'));
+  if (!blocks) return { problem: `has no PEM ${title} in ${key}` };
+  const statuses = blocks.map((block) => inspectPem(block).status);
+  const invalid = statuses.findIndex((status) => status === 'invalid' || status === 'unreadable');
+  if (invalid === -1 && statuses.includes('valid')) return { pem: `${blocks.join('\n')}\n`, source };
+  const position = blocks.length > 1 && invalid !== -1 ? ` (number ${invalid + 1})` : '';
+  return {
+    problem: `has an invalid ${title}${position} in ${key}`,
+    fix: `replace it with one that "openssl ${command} -in FILE" can read`,
+  };
+}
+
+/** TLS Secrets are in memory; the others are fetched on demand. */
+function findSecret(resources: Resources, namespace: string, name: string): FoundData | undefined {
+  return (
+    find(resources, { alias: 'secrets', namespace, name }) ??
+    find(resources, { alias: 'referencedSecrets', namespace, name })
+  );
+}
+
+function find(
+  resources: Resources,
+  source: FileSource & { alias: 'secrets' | 'referencedSecrets' | 'referencedConfigMaps' },
+): FoundData | undefined {
+  const object = resources[source.alias].find(source.namespace, source.name);
+  return object && { data: object.data ?? {}, source };
+}
+
+function publish(instance: Instance, kind: FileKind, { pem, source, ...failure }: FileContent): SecretFile {
+  if (!pem || !source) return failure;
+  const full = identifier(source.namespace, source.name);
+  // File names are limited to 255 bytes.
+  const file = `${full.length <= 200 ? full : `${full.slice(0, 120)}_${sha256(full)}`}.${kind}.pem`;
+  return { path: publishFile(instance, file, pem, source) };
+}
+
+/** If HAProxy refuses the file, its source is quarantined instead of the object that uses it. */
+function publishFile({ shared }: Instance, file: string, pem: string, source: FileSource | undefined): string {
+  shared.publish('secret-file', file, pem);
+  if (source) shared.publish('secret-file source', file, source);
+  return `secrets/${file}`;
+}
