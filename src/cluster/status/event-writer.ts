@@ -14,8 +14,8 @@ import { messageOf } from '../../util/system-error.js';
 
 export type EventResult = 'written' | 'counted' | 'dropped' | 'failed';
 
-/** `occurred`: a new occurrence, which is counted. `stands`: a lasting condition, whose Event only has to exist. */
-export type Telling = 'occurred' | 'stands';
+/** `occurred`: a new occurrence, which is counted. `ongoing`: a lasting condition, whose Event only has to exist. */
+export type EventMode = 'occurred' | 'ongoing';
 
 export interface EventWriterOptions {
   readonly client: Pick<ApiClient, 'json'>;
@@ -84,8 +84,13 @@ export class EventWriter {
     return this.#term?.aborted === false;
   }
 
-  tell(events: readonly ClusterEvent[], telling: Telling): void {
-    for (const event of events) this.#enqueue(event, telling === 'occurred' && this.#isLeader ? 1 : 0);
+  /** The former name of `record`. */
+  tell(events: readonly ClusterEvent[], mode: 'occurred' | 'stands'): void {
+    this.record(events, mode === 'stands' ? 'ongoing' : mode);
+  }
+
+  record(events: readonly ClusterEvent[], mode: EventMode): void {
+    for (const event of events) this.#enqueue(event, mode === 'occurred' && this.#isLeader ? 1 : 0);
     if (this.#pending.size > 0) this.#notifier.notify();
   }
 

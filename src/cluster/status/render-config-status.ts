@@ -73,12 +73,17 @@ export class RenderConfigStatus {
   }
 
   /** Takes the latest object from the watch. */
-  shown(object: RenderConfigObject | undefined): void {
+  setObject(object: RenderConfigObject | undefined): void {
     this.#object = object;
     this.#changed.notify();
   }
 
-  tell(verdict: ConfigVerdict): void {
+  /* eslint-disable @typescript-eslint/unbound-method -- former names, called on the instance */
+  readonly shown = this.setObject;
+  readonly tell = this.setVerdict;
+  /* eslint-enable */
+
+  setVerdict(verdict: ConfigVerdict): void {
     this.#verdict = verdict;
     this.#changed.notify();
   }
@@ -140,7 +145,7 @@ export class RenderConfigStatus {
     const { name, namespace, uid } = metadata;
     const type = main.status === 'True' ? 'Normal' : 'Warning';
     const event = { regarding: { apiVersion, kind, name, namespace, uid }, type, reason: main.reason } as const;
-    this.#events.tell([{ ...event, note: main.message }], 'occurred');
+    this.#events.record([{ ...event, note: main.message }], 'occurred');
   }
 
   #logFailure(error: unknown): void {

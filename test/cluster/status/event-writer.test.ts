@@ -50,7 +50,7 @@ describe('an Event', () => {
     const create = jest.spyOn(api, 'json');
     const writer = open();
     lead(writer);
-    writer.tell([event('odd')], 'occurred');
+    writer.record([event('odd')], 'occurred');
     await pass();
     expect(create.mock.calls[0]?.[0]).toMatchObject({
       method: 'POST',
@@ -67,7 +67,7 @@ describe('an Event', () => {
   it('about a cluster-scoped object stands in default', async () => {
     const writer = open();
     lead(writer);
-    writer.tell([event('odd', { regarding: { ...regarding, namespace: '' } })], 'occurred');
+    writer.record([event('odd', { regarding: { ...regarding, namespace: '' } })], 'occurred');
     await pass();
     expect(api.calls).toEqual(['POST /apis/events.k8s.io/v1/namespaces/default/events']);
   });
@@ -76,7 +76,7 @@ describe('an Event', () => {
     const writer = open();
     lead(writer);
     for (const note of ['odd', 'odd', 'even', 'odd']) {
-      writer.tell([event(note)], 'occurred');
+      writer.record([event(note)], 'occurred');
       await pass();
     }
     expect(api.told).toEqual([
@@ -89,9 +89,9 @@ describe('an Event', () => {
     const writer = open();
     api.faults = [new ApiError(500, 'broken')];
     lead(writer);
-    writer.tell([event('odd')], 'occurred');
+    writer.record([event('odd')], 'occurred');
     await pass();
-    writer.tell([event('odd'), event('odd')], 'occurred');
+    writer.record([event('odd'), event('odd')], 'occurred');
     await pass(5_000);
     expect(api.told).toEqual([['odd', 3]]);
   });
@@ -100,10 +100,10 @@ describe('an Event', () => {
     await told(open('one'), 'odd');
     const second = open('two');
     lead(second);
-    second.tell([event('odd')], 'stands');
+    second.record([event('odd')], 'ongoing');
     await pass();
     expect(api.told).toEqual([['odd', 1]]);
-    second.tell([event('odd')], 'occurred');
+    second.record([event('odd')], 'occurred');
     await pass();
     expect([api.told, api.events.size]).toEqual([[['odd', 2]], 1]);
   });
@@ -117,10 +117,10 @@ describe('an Event', () => {
     if (lost === 2) await told(open('one'), 'odd');
     lead(writer);
     api.loseAnswer = lost === 2 ? 'series' : 'eventTime';
-    writer.tell([event('odd')], 'occurred');
+    writer.record([event('odd')], 'occurred');
     await pass();
     expect(api.loseAnswer).toBeUndefined();
-    for (let at = 1; at < more; at++) writer.tell([event('odd')], 'occurred');
+    for (let at = 1; at < more; at++) writer.record([event('odd')], 'occurred');
     await pass(5_000);
     expect(api.told).toEqual([['odd', lost - 1 + more]]);
   });
@@ -130,7 +130,7 @@ describe('an Event', () => {
     await told(writer, 'odd');
     api.events.clear();
     lead(writer);
-    writer.tell([event('odd')], 'occurred');
+    writer.record([event('odd')], 'occurred');
     await pass();
     expect(api.told).toEqual([['odd', 1]]);
   });
@@ -138,7 +138,7 @@ describe('an Event', () => {
 
 async function told(writer: EventWriter, note: string): Promise<void> {
   const term = lead(writer);
-  writer.tell([event(note)], 'occurred');
+  writer.record([event(note)], 'occurred');
   await pass();
   term.abort();
   await pass();
@@ -153,7 +153,7 @@ it('counts in a term during whose beginning the last call of the one before stil
   end(new Error('no connection'));
   await pass();
   for (let i = 0; i < 2; i++) {
-    writer.tell([event('even')], 'occurred');
+    writer.record([event('even')], 'occurred');
     await pass();
   }
   expect(api.told).toEqual([
@@ -165,7 +165,7 @@ it('counts in a term during whose beginning the last call of the one before stil
 describe('a follower', () => {
   it('writes nothing, and when it leads only what is not there', async () => {
     const follower = open('two');
-    follower.tell([event('both have seen'), event('only the follower has written')], 'stands');
+    follower.record([event('both have seen'), event('only the follower has written')], 'ongoing');
     await told(open('one'), 'both have seen');
     expect(api.calls).toHaveLength(1);
     lead(follower);
@@ -179,12 +179,12 @@ describe('a follower', () => {
 
   it('forgets what its leader has had ten minutes to write, and the oldest of too many', async () => {
     const follower = open();
-    follower.tell([event('long ago')], 'stands');
+    follower.record([event('long ago')], 'ongoing');
     await pass(601_000);
     const names = Array.from({ length: 1_005 }, (_, at) => ({ ...regarding, name: `n${at}` }));
-    follower.tell(
+    follower.record(
       names.map((one) => event('new', { regarding: one })),
-      'stands',
+      'ongoing',
     );
     lead(follower);
     await pass(120_000);
@@ -194,7 +194,7 @@ describe('a follower', () => {
 
   it('does not count what occurred while it followed', async () => {
     const writer = open();
-    writer.tell([event('odd'), event('odd')], 'occurred');
+    writer.record([event('odd'), event('odd')], 'occurred');
     lead(writer);
     await pass();
     expect(api.told).toEqual([['odd', 1]]);
@@ -205,14 +205,14 @@ describe('writes', () => {
   it('are bounded: 25 of one object at once, then one in five minutes; a hundred in all', async () => {
     const writer = open();
     lead(writer);
-    writer.tell(
+    writer.record(
       Array.from({ length: 40 }, (_, at) => event(`note ${at}`)),
       'occurred',
     );
     await pass(60_000);
     expect([api.events.size, results.filter((result) => result === 'dropped').length]).toEqual([25, 15]);
     const names = Array.from({ length: 200 }, (_, at) => ({ ...regarding, name: `n${at}` }));
-    writer.tell(
+    writer.record(
       names.map((one) => event('new', { regarding: one })),
       'occurred',
     );
@@ -226,15 +226,15 @@ describe('writes', () => {
     api.faults = [new ApiError(429, 'too many', 9_000)];
     const writer = open();
     lead(writer);
-    writer.tell([event('odd')], 'occurred');
+    writer.record([event('odd')], 'occurred');
     await pass(8_900);
-    writer.tell([event('rings the bell')], 'occurred');
+    writer.record([event('rings the bell')], 'occurred');
     await pass();
     expect(api.calls).toHaveLength(1);
     await pass(200);
     expect(api.events.size).toBe(2);
     api.faults = Array.from({ length: 5 }, () => new Error('socket hang up'));
-    writer.tell([event('never')], 'occurred');
+    writer.record([event('never')], 'occurred');
     await pass(120_000);
     expect([api.events.size, results.at(-1)]).toEqual([2, 'failed']);
     expect(log.at(-1)).toMatchObject({ msg: 'Event not written', problem: 'socket hang up' });
@@ -244,7 +244,7 @@ describe('writes', () => {
     api.faults = [new ApiError(403, 'forbidden')];
     const writer = open();
     lead(writer);
-    writer.tell([event('odd')], 'occurred');
+    writer.record([event('odd')], 'occurred');
     await pass();
     expect(log).toEqual([expect.objectContaining({ fix: expect.stringContaining('create and patch on events') })]);
   });
@@ -253,7 +253,7 @@ describe('writes', () => {
     api.faults = [new ApiError(403, 'unable to create: namespace shop is being terminated'), new ApiError(404, 'gone')];
     const writer = open();
     lead(writer);
-    writer.tell([event('odd'), event('even')], 'occurred');
+    writer.record([event('odd'), event('even')], 'occurred');
     await pass();
     expect([results, log]).toEqual([['dropped', 'dropped'], []]);
   });

@@ -33,7 +33,7 @@ class Store {
     const log = pino({}, { write: (line: string) => void this.log.push(JSON.parse(line) as Record<string, unknown>) });
     const client = { json: (call: ApiCall) => this.#answer(call) } as unknown as ApiClient;
     this.status = new RenderConfigStatus({ client, log, instance: 'pod' });
-    this.status.shown(this.object);
+    this.status.setObject(this.object);
     if (leads) this.lead();
   }
 
@@ -59,7 +59,7 @@ class Store {
     const { status } = body as { readonly status: Status };
     this.writes.push(status);
     this.object = { ...this.object, status };
-    this.status.shown(this.object);
+    this.status.setObject(this.object);
     if (!this.losesAnswer) return Promise.resolve(this.object);
     this.losesAnswer = false;
     return Promise.reject(new Error('socket hang up'));
@@ -72,7 +72,7 @@ describe('the status of a RenderConfig', () => {
 
   it('is written once, with the generation, and told by one Event', async () => {
     store = new Store();
-    store.status.tell({ generation: 1, conditions: programmed('False', 'Refused', 'no good\nmore of it') });
+    store.status.setVerdict({ generation: 1, conditions: programmed('False', 'Refused', 'no good\nmore of it') });
     await until(() => store.events.length === 1);
     expect(store.writes).toEqual([
       {
@@ -100,9 +100,9 @@ describe('the status of a RenderConfig', () => {
 
   it('keeps the time of a condition whose status has not changed', async () => {
     store = new Store();
-    store.status.tell({ generation: 1, conditions: programmed('False', 'Refused', 'one') });
+    store.status.setVerdict({ generation: 1, conditions: programmed('False', 'Refused', 'one') });
     await until(() => store.events.length === 1);
-    store.status.tell({ generation: 1, conditions: programmed('False', 'Refused', 'two') });
+    store.status.setVerdict({ generation: 1, conditions: programmed('False', 'Refused', 'two') });
     await until(() => store.events.length === 2);
     const times = store.writes.map(({ conditions }) => conditions?.map(({ lastTransitionTime }) => lastTransitionTime));
     expect(times[1]).toEqual(times[0]);
@@ -111,12 +111,12 @@ describe('the status of a RenderConfig', () => {
   it('is not written again by the next leader, nor told again', async () => {
     store = new Store();
     const verdict = { generation: 1, conditions: programmed('True', 'InUse', 'in use') };
-    store.status.tell(verdict);
+    store.status.setVerdict(verdict);
     await until(() => store.events.length === 1);
     const next = new Store();
-    next.status.shown(store.object);
-    next.status.tell(verdict);
-    next.status.tell({ generation: 1, conditions: programmed('Unknown', 'Pending', 'later') });
+    next.status.setObject(store.object);
+    next.status.setVerdict(verdict);
+    next.status.setVerdict({ generation: 1, conditions: programmed('Unknown', 'Pending', 'later') });
     await until(() => next.writes.length === 1);
     expect(next.writes[0]?.message).toBe('later');
     expect(next.events).toEqual([]);
@@ -125,20 +125,20 @@ describe('the status of a RenderConfig', () => {
 
   it('says nothing about a generation that is not the newest, and nothing without leading', async () => {
     store = new Store(false);
-    store.status.tell({ generation: 1, conditions: programmed('True', 'InUse', 'in use') });
+    store.status.setVerdict({ generation: 1, conditions: programmed('True', 'InUse', 'in use') });
     store.object = { metadata: { ...store.object.metadata, generation: 2 } };
-    store.status.shown(store.object);
+    store.status.setObject(store.object);
     store.lead();
     await new Promise((resolve) => setImmediate(resolve));
     expect(store.writes).toEqual([]);
-    store.status.tell({ generation: 2, conditions: programmed('True', 'InUse', 'in use') });
+    store.status.setVerdict({ generation: 2, conditions: programmed('True', 'InUse', 'in use') });
     await until(() => store.events.length === 1);
   });
 
   it('is written at a later try; without the right to it the log says what to give', async () => {
     store = new Store();
     store.refuse = { what: 'status', error: new ApiError(403, 'forbidden') };
-    store.status.tell({ generation: 1, conditions: programmed('True', 'InUse', 'in use') });
+    store.status.setVerdict({ generation: 1, conditions: programmed('True', 'InUse', 'in use') });
     await until(() => store.log.length === 1);
     expect(store.log[0]).toMatchObject({
       msg: 'cannot write the status of the RenderConfig',
@@ -151,7 +151,7 @@ describe('the status of a RenderConfig', () => {
   it('is told by its Event also when the answer to the write was lost', async () => {
     store = new Store();
     store.losesAnswer = true;
-    store.status.tell({ generation: 1, conditions: programmed('True', 'InUse', 'in use') });
+    store.status.setVerdict({ generation: 1, conditions: programmed('True', 'InUse', 'in use') });
     await until(() => store.events.length === 1, 20_000, 'the Event');
     expect(store.writes).toHaveLength(1);
   });
@@ -159,7 +159,7 @@ describe('the status of a RenderConfig', () => {
   it('is told by the Event that could not be written at first', async () => {
     store = new Store();
     store.refuse = { what: 'events', error: new ApiError(500, 'no') };
-    store.status.tell({ generation: 1, conditions: programmed('True', 'InUse', 'in use') });
+    store.status.setVerdict({ generation: 1, conditions: programmed('True', 'InUse', 'in use') });
     await until(() => store.log.length === 1);
     store.refuse = undefined;
     await until(() => store.events.length === 1);
