@@ -8,7 +8,7 @@ import {
   TEMPLATE_FIELDS,
 } from './schema.js';
 
-/** A node of a structural OpenAPI v3 schema, as a CustomResourceDefinition takes it. */
+/** A node of a CustomResourceDefinition's structural OpenAPI v3 schema. */
 export interface StructuralSchema {
   readonly type?: string;
   readonly properties?: Readonly<Record<string, StructuralSchema>>;
@@ -26,9 +26,8 @@ const PATH_FIELDS = [
 ];
 
 /**
- * The `spec` of a RenderConfig for the API server: generated from the schema that the program itself parses by, so that
- * both accept the same documents. Defaults stay with the program. Fields that are not known are kept, since an API server
- * that drops them would hide a misspelt name (`sensitve: true`) from whoever could tell.
+ * The CRD schema of `spec`, generated from the parser's schema so that both accept the same documents. It has no defaults.
+ * Unknown fields are preserved, because pruning would hide a misspelling such as `sensitve: true` from the server.
  */
 export function specSchema(): StructuralSchema {
   const schema = z.toJSONSchema(documentSchema.shape.spec, {
@@ -41,12 +40,12 @@ export function specSchema(): StructuralSchema {
       if (zodSchema instanceof z.ZodPreprocess) jsonSchema.nullable = true;
     },
   });
-  return extensible(structural(schema as JsonSchema));
+  return extensible(structural(schema));
 }
 
 /** With `extends`, sections may be missing and their entries are patches. The program validates the merged result. */
 function extensible({ required, properties = {}, ...spec }: StructuralSchema): StructuralSchema {
-  const sections = Object.entries(properties).map(([name, section]) => [
+  const sections = Object.entries(properties).map(([name, section]): [string, StructuralSchema] => [
     name,
     NAMED_SECTIONS.includes(name)
       ? { ...section, additionalProperties: asPatch(section.additionalProperties) }
@@ -61,7 +60,7 @@ function extensible({ required, properties = {}, ...spec }: StructuralSchema): S
 
 /** No field is required, and each may be null: the API server would otherwise prune the null that removes it. */
 function asPatch({ required: _required, ...schema }: StructuralSchema = {}): StructuralSchema {
-  const fields = Object.entries(schema.properties ?? {}).map(([name, field]) => [name, asPatch(field)]);
+  const fields = Object.entries(schema.properties ?? {}).map(([name, field]) => [name, asPatch(field)] as const);
   return {
     ...schema,
     // The API server rejects null for an enum, even one that lists it.
@@ -70,7 +69,7 @@ function asPatch({ required: _required, ...schema }: StructuralSchema = {}): Str
   };
 }
 
-/** Words that mean the same for a structural schema. */
+/** The JSON Schema keywords that a structural schema supports unchanged. */
 const KEPT = ['nullable', 'enum', 'pattern', 'minimum', 'maximum', 'minItems', 'maxItems', 'minLength', 'maxLength'];
 
 function structural(schema: JsonSchema): StructuralSchema {
@@ -95,6 +94,6 @@ function structural(schema: JsonSchema): StructuralSchema {
   if (items !== undefined) return { ...common, type: 'array', items: structural(items as JsonSchema) };
   if (typeof additionalProperties === 'object')
     return { ...common, type: 'object', additionalProperties: structural(additionalProperties as JsonSchema) };
-  if (type === undefined) return { ...common, type: 'object', 'x-kubernetes-preserve-unknown-fields': true };
-  return { ...common, type: String(type) };
+  if (typeof type !== 'string') return { ...common, type: 'object', 'x-kubernetes-preserve-unknown-fields': true };
+  return { ...common, type };
 }

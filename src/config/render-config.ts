@@ -1,9 +1,8 @@
 /**
- * The loaded RenderConfig: what the rest of the program sees after `load-config.ts` has read, checked and completed
- * the document. Everything is plain JSON, so that it travels to the render thread as text.
+ * The RenderConfig after `load-config.ts` has validated it and applied defaults. It is plain JSON, so that it can be sent
+ * to the render thread as text.
  */
 
-/** JSON as it comes from outside. */
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json };
 
 /** How interpolated words are quoted, and what may not occur in them (docs/architecture.md#templates). */
@@ -32,9 +31,9 @@ export interface WatchedResource {
   readonly resource: string;
   /** RFC 9535 paths (names and `[*]` only) whose values form the key vector of `get(...prefix)`. */
   readonly indexBy: readonly string[];
-  /** Changes to this resource are judged by the webhook; others are let through. */
+  /** The webhook reviews changes to this resource. */
   readonly review: boolean;
-  /** May be missing from the cluster; whatever `requires` it is stripped then. */
+  /** The cluster may lack this resource. Everything that `requires` it is then skipped. */
   readonly optional: boolean;
   /** It is watched only while the cluster has the resources of these aliases, and counts as absent otherwise. */
   readonly requires?: readonly string[] | undefined;
@@ -46,9 +45,9 @@ export interface WatchedResource {
   readonly ignoreFields: readonly string[];
   /** `onDemand`: metadata are held, and the rest is read when a template asks for the object. Default: `full`. */
   readonly store?: 'full' | 'onDemand' | undefined;
-  /** Objects of other namespaces are not ours; undefined: of all. */
+  /** The namespaces to watch. Default: all. */
   readonly namespaces?: readonly string[] | undefined;
-  /** As for `kubectl get -l`: objects without these labels are not ours. */
+  /** As for `kubectl get -l`. */
   readonly labelSelector?: string | undefined;
   /** As for `kubectl get --field-selector`. */
   readonly fieldSelector?: string | undefined;
@@ -95,14 +94,14 @@ export function apiVersionsOf(resource: Pick<WatchedResource, 'apiVersion' | 'ot
   return [...new Set([apiVersion, ...otherVersions.map((version) => apiVersion.replace(/[^/]+$/, version))])];
 }
 
-/** A template's text and where it stands, for messages. */
+/** A template's text and its location, for messages. */
 export interface TemplateSource {
   /** Unique name shown in messages: the component's, output's or snippet's name. */
   readonly name: string;
   readonly text: string;
-  /** File the text stands in (the RenderConfig itself for an inline template). */
+  /** The file that holds the text. For an inline template, the RenderConfig itself. */
   readonly file: string;
-  /** Line of `file`, counted from 1, on which line 1 of the text stands. */
+  /** The line of `file` on which the text starts, from 1. */
   readonly firstLine: number;
   /** Comes from the shipped configuration through `spec.extends`; `file` is then relative to the package. */
   readonly inherited?: true;
@@ -182,20 +181,20 @@ export interface CheckSettings {
   readonly timeoutMs: number;
   /** Memory limit of one run (`haproxy -m`), MiB. */
   readonly memoryMiB: number;
-  /** Checkers at once over both lanes. */
+  /** The number of concurrent checks, for reviews and reconcile together. */
   readonly concurrency: number;
 }
 
 export interface AdmissionSettings {
-  /** `enforce`: denies deny. `warn`: would-be denies become warnings. */
+  /** `warn` turns denials into warnings. */
   readonly mode: 'enforce' | 'warn';
   /** Longest time one review may take, milliseconds; the caller's `?timeout=` may shorten it. */
   readonly budgetMs: number;
-  /** Kept back from the caller's deadline for the way home, milliseconds. */
+  /** Milliseconds that are reserved from the caller's deadline to send the response. */
   readonly marginMs: number;
   /** Longest time the render of one review may take, milliseconds. */
   readonly renderTimeoutMs: number;
-  /** Reviews waiting or running at once; one more is turned away with 503. */
+  /** The limit on waiting and running reviews. Further ones get 503. */
   readonly queueLength: number;
   /** Largest request body, bytes. */
   readonly maxBodyBytes: number;
@@ -213,7 +212,7 @@ export interface AppliedKind {
   readonly isolateFailures?: boolean | undefined;
 }
 
-/** What rendered resources may be (decision 0024): whoever can write a watched object has a hand in them. */
+/** Limits on rendered resources (decision 0024), whose content the author of any watched object can influence. */
 export interface ApplySettings {
   /** No other kind is applied. */
   readonly kinds: readonly AppliedKind[];
@@ -221,13 +220,13 @@ export interface ApplySettings {
   readonly namespaces: readonly string[];
   /** `force` takes over fields of our objects that another manager has set; `report` leaves them and says so. */
   readonly conflicts: 'report' | 'force';
-  /** All is applied again so long after the last time, so that drift ends without a change. Milliseconds. */
+  /** The interval at which everything is applied again, to correct drift. Milliseconds. */
   readonly resyncMs: number;
 }
 
 /** What `http.fetch` may ask in templates (decision 0023, "HTTP stores"). */
 export interface HttpSettings {
-  /** By origin, such as `https://lists.example.org`: no other is ever asked, redirects included. */
+  /** By origin, such as `https://lists.example.org`. No other is contacted, not even after a redirect. */
   readonly origins: { readonly [origin: string]: HttpOrigin };
   /** Limit of one request, its redirects included, milliseconds. */
   readonly timeoutMs: number;
@@ -236,7 +235,7 @@ export interface HttpSettings {
 }
 
 export interface HttpOrigin {
-  /** So long after the last answer the content is asked for again, milliseconds. */
+  /** The time from a response to the next request, milliseconds. */
   readonly intervalMs: number;
   /** Name of the file that holds the value of its `Authorization` header; its directory is given to the program. */
   readonly credentials?: string | undefined;
@@ -271,9 +270,9 @@ export interface RenderConfig {
   readonly admission: AdmissionSettings;
   readonly render: RenderSettings;
   readonly apply: ApplySettings;
-  /** Undefined: templates can't ask anybody. */
+  /** Undefined if templates cannot fetch anything. */
   readonly http?: HttpSettings | undefined;
-  /** Free values of the operator; templates of outputs and components see them as `extraContext`. */
+  /** The operator's settings, which templates see as `extraContext`. */
   readonly extraContext: { readonly [key: string]: Json };
   /** Effects that the author may not intend. Every command and the server's log show them. */
   readonly warnings?: readonly string[];
@@ -289,7 +288,7 @@ export function templatesOf({ modules = [], snippets, components, outputs }: Ren
   ];
 }
 
-/** One mistake of a RenderConfig, placed so that an editor can jump to it. */
+/** An error in a RenderConfig, with its position. */
 export interface ConfigDiagnostic {
   readonly file: string;
   /** Counted from 1. */

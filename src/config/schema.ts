@@ -4,9 +4,7 @@ import { containerMemory } from './container-memory.js';
 import { BUILTIN_MODULE, COMPONENT_EFFECTS, type Json, OUTPUT_KINDS } from './render-config.js';
 import { parseFieldSelector, parseLabelSelector, SelectorError } from './selection.js';
 
-/**
- * Shape of a RenderConfig document, with every default. What concerns several fields at once is in `cross-checks.ts`.
- */
+/** The shape and the defaults of a RenderConfig document. Rules that span fields are in `cross-checks.ts`. */
 export const API_VERSION = 'rendergate.dev/v1alpha1';
 export const KIND = 'RenderConfig';
 
@@ -39,9 +37,8 @@ function whole(least: number, most: number, unit: string) {
 }
 
 /**
- * Half of the container's memory (docs/architecture.md#glossary): the other half is for the main thread, buffers and checkers. At least 256 MiB,
- * below which a few hundred objects do not fit; at most 4 GiB, since a whole node is not ours to take, and a heap that
- * large is collected in pauses that reviews would notice: who needs more says so.
+ * Half of the container's memory; the rest is for the main thread, buffers and checkers. At least 256 MiB, which a few
+ * hundred objects need. At most 4 GiB, because a larger heap has collection pauses that delay reviews.
  */
 function defaultHeapMiB(): number {
   return Math.min(4_096, Math.max(256, Math.floor(containerMemory() / 2 / MIB)));
@@ -55,7 +52,7 @@ function word(pattern: RegExp, what: string) {
     .refine((name) => !(name in Object.prototype), { error: 'this name is reserved by JavaScript; choose another' });
 }
 
-/** A field that is there without a value counts as absent, as for the API server: what was in it is commented out. */
+/** A null field counts as absent, as for the API server. YAML gives null when a field's content is commented out. */
 function orEmpty<T extends z.ZodType>(schema: T) {
   return z.preprocess((value) => (value === null ? undefined : value), schema);
 }

@@ -15,7 +15,7 @@ import {
 } from './manifest.js';
 
 const RBAC = 'rbac.authorization.k8s.io';
-/** A server-side apply asks for patch, and for create where the object is not there yet. */
+/** A server-side apply needs patch, and create if the object does not exist. */
 const APPLY = ['get', 'create', 'patch', 'delete'];
 const READ = ['get', 'list', 'watch'];
 
@@ -32,8 +32,8 @@ interface Rule {
 }
 
 /**
- * The server's account and what it may do: read what the configuration watches, write only what is its own, Events, and
- * the statuses that components patch.
+ * The server's service account and permissions. It reads the watched resources, and writes only its own objects, Events,
+ * and the statuses that components patch.
  */
 export function serverAccess(
   loaded: RenderConfig,
@@ -54,7 +54,7 @@ export function serverAccess(
   ];
 }
 
-/** Used by Pods that say so; nobody else gets its token by leaving a field out. */
+/** A Pod gets the account's token only if it mounts it explicitly. */
 export function serviceAccount(name: string, namespace: string): Manifest {
   const automountServiceAccountToken = false;
   return {
@@ -76,20 +76,20 @@ export function namespacedAccess(
   return [role, binding('RoleBinding', name, account, namespace)];
 }
 
-/** Whoever reads publications: the parts are named by their digest, so only their namespace can narrow this. */
+/** For followers. Published parts are named by their digest, so only the namespace can narrow this rule. */
 export const READ_SECRETS: Rule = { apiGroups: [''], resources: ['secrets'], verbs: READ };
 
-/** Whoever publishes: parts and index are written, and the parts that nobody reads any more removed. */
+/** For the publisher, which writes the parts and the index, and deletes unused parts. */
 const PUBLISH_SECRETS: Rule = {
   apiGroups: [''],
   resources: ['secrets'],
   verbs: ['get', 'list', 'create', 'update', 'delete'],
 };
 
-/** Events about objects of any namespace are made there. */
+/** Cluster-wide, because an Event is created in the namespace of its object. */
 const clusterRules = (fullname: string): Rule[] => [
   { apiGroups: ['events.k8s.io'], resources: ['events'], verbs: ['create', 'patch'] },
-  // No create: a registration that was deleted to get out of trouble does not come back by itself.
+  // No create, so that a registration that was deleted in an emergency stays deleted.
   {
     apiGroups: ['admissionregistration.k8s.io'],
     resources: ['validatingwebhookconfigurations'],
@@ -98,7 +98,7 @@ const clusterRules = (fullname: string): Rule[] => [
   },
 ];
 
-/** `create` can't be limited by name: the name of what is posted is not known when the right is checked. */
+/** RBAC cannot limit `create` by name. */
 const NAMESPACE_RULES: readonly Rule[] = [
   { apiGroups: ['coordination.k8s.io'], resources: ['leases'], verbs: ['create'] },
   {
@@ -119,7 +119,7 @@ const NAMESPACE_RULES: readonly Rule[] = [
   { apiGroups: ['discovery.k8s.io'], resources: ['endpointslices'], verbs: READ },
 ];
 
-/** Of rendered resources' kinds, and of the record of what was applied. */
+/** The rules for rendered resources, and for the ConfigMap that records them. */
 function ownApplyRules(config: RenderConfig): Rule[] {
   if (config.apply.kinds.length === 0) return [];
   const record: Rule[] = [
@@ -129,7 +129,7 @@ function ownApplyRules(config: RenderConfig): Rule[] {
   return [...record, ...appliedRules(config)];
 }
 
-/** One rule for each API group. No list or watch: each object is asked for by its name. */
+/** One rule for each API group. No list or watch is needed, because objects are read by name. */
 function appliedRules({ apply }: RenderConfig): Rule[] {
   const groups = [...new Set(apply.kinds.map(groupOf))].sort();
   return groups.map((group) => {
@@ -138,7 +138,7 @@ function appliedRules({ apply }: RenderConfig): Rule[] {
   });
 }
 
-/** A Role in each further namespace, which has to be there before; that of the published Secrets is installed with it. */
+/** A Role in each other namespace. Those namespaces must exist, except the published one, which the install creates. */
 function accessElsewhere(config: RenderConfig, own: string, fullname: string): Manifest[] {
   const { apply, watchedResources } = config;
   const applied = apply.kinds.length === 0 ? [] : apply.namespaces;
@@ -160,8 +160,8 @@ function accessElsewhere(config: RenderConfig, own: string, fullname: string): M
 }
 
 /**
- * To read what is watched in this namespace only, or with undefined over the cluster, and to patch the statuses that
- * components may: nothing else of these objects. Optional resources are included: their CRD may come later.
+ * Reads the resources that are watched in `namespace` (cluster-wide if undefined), and patches the statuses that
+ * components set. Optional resources are included, because their CRD may be installed later.
  */
 function watchedRules(config: RenderConfig, namespace: string | undefined): Rule[] {
   const isInScope = ({ namespaces }: WatchedResource): boolean =>

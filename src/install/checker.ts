@@ -4,10 +4,10 @@ import { CONFIG_FOLDER } from './config-map.js';
 import type { InstallOptions } from './manifest.js';
 import { CONTAINER_SECURITY, imageFields, memoryVolume } from './pod.js';
 
-/** Another one than the server's: what is only its own, and its process, are closed to the checker. */
+/** Differs from the server's user, so that the checker cannot read the server's private files or process. */
 const CHECKER_USER = 65_533;
 
-/** As the image's entry point has it (deploy/Dockerfile). */
+/** The same as the image's entry point (deploy/Dockerfile). */
 const PROGRAM = ['node', '/app/dist/bin/rendergate.js'];
 
 const SOCKET_FOLDER = '/var/run/rendergate-checker';
@@ -17,13 +17,13 @@ const NODE_MIB = 256;
 
 export const CHECKER_VOLUMES = [memoryVolume('checker-socket'), memoryVolume('checker-tmp')];
 
-/** Connecting needs no right to write in the folder: the server can't put another socket there. */
+/** Connecting needs no write access, so the server cannot replace the socket. */
 export const CHECKER_SOCKET_MOUNT = { name: 'checker-socket', mountPath: SOCKET_FOLDER, readOnly: true };
 
 /**
- * Where HAProxy reads configurations that nobody has accepted yet (docs/architecture.md#admission): no token, no key, nobody else's process. A
- * container that starts before the server and ends after it, so that there are verdicts as long as reviews are answered.
- * It shares the Pod's network, as all of its containers do, so it gives up the use of any by itself.
+ * The sidecar in which HAProxy parses configurations that are not accepted yet. It has no token or key, and sees no other
+ * process. It starts before the server and stops after it, so that every review can get a verdict. It shares the Pod's
+ * network, so it drops network access itself.
  */
 export function checkerContainer({ check }: RenderConfig, { image, values }: InstallOptions): object {
   const checker = ['checker', '--socket', CHECKER_SOCKET];
@@ -38,7 +38,7 @@ export function checkerContainer({ check }: RenderConfig, { image, values }: Ins
     restartPolicy: 'Always',
     command: ['perl', '/app/deploy/no-network.pl', ...PROGRAM],
     args: [...checker, '--config', CONFIG_FOLDER],
-    // Readiness is the server's matter: without a checker it still denies with cause and fix.
+    // It has no readiness probe: without a checker, the server still denies with a cause and a fix.
     livenessProbe: {
       exec: { command: [...PROGRAM, ...checker, '--probe'] },
       // The probe competes with full checks for CPU, and a restart would make the first check start over.

@@ -5,7 +5,7 @@ import { type Manifest, metadata } from './manifest.js';
 const [GROUP = '', VERSION = ''] = API_VERSION.split('/');
 const PLURAL = 'renderconfigs';
 
-/** The CustomResourceDefinition of RenderConfig, with the schema by which the program parses the file form too. */
+/** The CustomResourceDefinition of RenderConfig. Files are parsed with the same schema. */
 export function renderConfigDefinition(): Manifest {
   return {
     apiVersion: 'apiextensions.k8s.io/v1',

@@ -32,19 +32,22 @@ const MASTER = '/var/run/haproxy-master';
 const SOCKET = `${MASTER}/master.sock`;
 
 /**
- * HAProxy takes connections for so long after its end is ordered, seconds; then those that are open may end. A balancer
- * asks each node whether HAProxy is on it, and goes by the third no: every 10 s at AWS, oftener elsewhere.
+ * Seconds for which a terminating HAProxy still accepts connections, before it drains the open ones. A load balancer
+ * removes a node after three failed health checks, which AWS sends every 10 s and others more often.
  */
 const PROPAGATION = 40;
 const GRACE = PROPAGATION + 50;
-/** What follows beside it goes on as long, so that connections are led to Pods that are there. */
+/** The follower runs as long as HAProxy, so that endpoints stay current while connections drain. */
 const LIFECYCLE = { preStop: { sleep: { seconds: PROPAGATION } } };
 const STARTUP_PERIOD = 2;
 
-/** In bytes: as many workers of earlier reloads may stay as fit in. Without a divisor two ways to apply it would conflict. */
+/**
+ * The memory limit in bytes, which bounds the number of old workers. Without an explicit divisor, two ways of applying it
+ * would conflict.
+ */
 const HAPROXY_MEMORY = { containerName: 'haproxy', resource: 'limits.memory', divisor: '1' };
 
-/** HAProxy, and beside it `rendergate follow`, which brings what the server publishes and reloads. */
+/** HAProxy, with a `rendergate follow` sidecar that fetches the published configuration and reloads it. */
 export function haproxy(config: RenderConfig, options: InstallOptions): Manifest[] {
   const { namespace, values } = options;
   const own = metadata(HAPROXY_NAME, namespace, 'haproxy');
@@ -91,8 +94,8 @@ function service(own: Manifest['metadata'], { values }: InstallOptions): Manifes
 }
 
 /**
- * Only for its EndpointSlices: the server asks each Pod what its HAProxy runs. They list Pods that are not Ready too, and
- * say so; the port is not in the Service above, which the world sees.
+ * The server reads this Service's EndpointSlices, which include unready Pods, to ask each follower what its HAProxy runs.
+ * It is separate so that the port is not exposed on the public Service.
  */
 function followers(own: Manifest['metadata']): Manifest {
   const ports = [{ name: 'follow', port: HEALTH_PORT, targetPort: 'follow', protocol: 'TCP' }];
@@ -109,13 +112,13 @@ function podSpec(config: RenderConfig, options: InstallOptions): object {
   const interval = ['--reload-interval', String(options.values.haproxy.reloadIntervalSeconds)];
   return {
     serviceAccountName: HAPROXY_NAME,
-    // The token is mounted where it is needed: HAProxy, which the world talks to, has none.
+    // Only the containers that need the token mount it. HAProxy faces the internet and has none.
     automountServiceAccountToken: false,
     enableServiceLinks: false,
     terminationGracePeriodSeconds: GRACE,
     securityContext: POD_SECURITY,
     ...podSettings('haproxy', options.values),
-    // HAProxy does not start without a configuration: this ends when the first one has come.
+    // HAProxy cannot start without a configuration. This container exits when the first one has arrived.
     initContainers: [follower('first-configuration', options, ['--once'])],
     containers: [
       haproxyContainer(config, options),
@@ -170,7 +173,7 @@ function follower(name: string, { namespace, image, values }: InstallOptions, mo
   };
 }
 
-/** Ports of the first addresses that the shipped templates bind: extraContext may change them (deploy/haproxy/rendergate.yaml). */
+/** The ports of the first bind addresses in extraContext (deploy/haproxy/rendergate.yaml). */
 function listening({ extraContext }: RenderConfig): Readonly<Record<'http' | 'https' | 'status', number>> {
   const { bind, status } = extraContext;
   return {

@@ -21,9 +21,9 @@ import { networkPolicy } from './network.js';
 import { server } from './server.js';
 import { webhook } from './webhook.js';
 
-/** What belongs together in the printed file. */
+/** A group of objects in the printed file. */
 export interface Section {
-  /** Lines of the comment above it. */
+  /** The comment above the group. */
   readonly note: string;
   readonly objects: readonly Manifest[];
 }

@@ -8,7 +8,7 @@ export interface Manifest {
   readonly [field: string]: unknown;
 }
 
-/** A file of the configuration, as the Pod shall see it below `CONFIG_FOLDER`. */
+/** A file of the configuration, mounted below `CONFIG_FOLDER`. */
 export interface ConfigFile {
   /** Relative, with `/`: `proxy/backends.eta`. */
   readonly path: string;
@@ -27,7 +27,7 @@ export interface InstallOptions {
   readonly replicas: number;
   /** Image of HAProxy; its version should be the one of the checker in `image`. */
   readonly haproxyImage: string;
-  /** Name of the RenderConfig object that the server follows; undefined: it reads the files, as its checker always does. */
+  /** The RenderConfig object that the server follows. If undefined, it reads the files, as the checker always does. */
   readonly renderConfig?: string | undefined;
   /** The RenderConfig, as `rendergate.yaml`, and the template files that it names. */
   readonly files: readonly ConfigFile[];
@@ -36,31 +36,31 @@ export interface InstallOptions {
 /** Name of the server's objects; the program looks for some of them by this name. */
 export const NAME = 'rendergate';
 export const HAPROXY_NAME = `${NAME}-haproxy`;
-/** Of the Service by which the server finds what follows beside each HAProxy. */
+/** The Service through which the server finds the followers. */
 export const FOLLOWERS_NAME = `${HAPROXY_NAME}-followers`;
-/** Of the server's Secrets in its own namespace: its certificate, and what replicas know of objects in quarantine. */
+/** The server's Secrets in its own namespace: its certificate, and the quarantine state that replicas share. */
 export const TLS_SECRET = `${NAME}-tls`;
 export const QUARANTINE_SECRET = `${NAME}-quarantine`;
 /** The ConfigMap that records which rendered objects were applied. */
 export const OWNED_SET = `${NAME}-applied`;
 
-/** Of the Secret by which HAProxies find what is published. */
+/** The Secret that lists the published parts. */
 export const PUBLISHED_NAME = `${NAME}-published`;
 
 /**
- * Where the published Secrets stand, and no others: rights can't tell Secrets apart by anything but name and namespace,
- * and HAProxy, which faces the world, shall not read the server's key. `own`: the server's namespace.
+ * The namespace that holds only the published Secrets. RBAC can select Secrets only by name and namespace, and HAProxy's
+ * Pods must not read the server's key. `own` is the server's namespace.
  */
 export function publishedNamespace(own: string): string {
   return `${own}-published`;
 }
 
-/** Numeric, because the kubelet proves `runAsNonRoot` by number only; the user of the image. */
+/** The user of the image. Numeric, because the kubelet cannot verify `runAsNonRoot` for a name. */
 export const USER = 65_532;
 
 export type Component = 'server' | 'haproxy';
 
-/** What Services, policies and spreading select Pods by. Never changes: the selector of a Deployment can't. */
+/** The labels that select Pods. They must not change, because a Deployment's selector is immutable. */
 export function selectorOf(component: Component): Readonly<Record<string, string>> {
   return { 'app.kubernetes.io/name': NAME, 'app.kubernetes.io/component': component };
 }

@@ -1,7 +1,7 @@
 import type { RenderConfig } from '../config/render-config.js';
 import { type InstallOptions, type Manifest, NAME, publishedNamespace } from './manifest.js';
 
-/** The namespaces, in which no Pod may run that is not confined: ours need nothing else. */
+/** The namespaces, which enforce the restricted Pod Security Standard. */
 export function namespaces(_config: RenderConfig, { namespace, values }: InstallOptions): Manifest[] {
   const levels = ['enforce', 'audit', 'warn'].map((mode) => [`pod-security.kubernetes.io/${mode}`, 'restricted']);
   const labels = { 'app.kubernetes.io/name': NAME, ...Object.fromEntries(levels) };

@@ -6,8 +6,8 @@ import { HEALTH_PORT, HTTPS_PORT } from './server.js';
 const DNS = [port(53, 'UDP'), port(53)];
 
 /**
- * Who may talk to the server's Pods, and to whom they talk. The API server, like probes, has no address to name here.
- * Policies are for Pods: the checker's container would reach what the server's does, and closes its network itself (deploy/no-network.pl).
+ * The traffic to and from the server's Pods. The API server and the probes have no fixed address to allow. A policy covers
+ * the whole Pod, so the checker drops network access itself (deploy/no-network.pl).
  */
 export function networkPolicy(config: RenderConfig, { namespace, values }: InstallOptions): Manifest[] {
   const { enabled, apiServerPorts, extraEgress } = values.networkPolicy;
@@ -26,9 +26,9 @@ export function networkPolicy(config: RenderConfig, { namespace, values }: Insta
         egress: [
           { ports: DNS },
           { ports: apiServerPorts.map((number) => port(number)) },
-          // Siblings are asked whether they have a graph (decision 0029, 4).
+          // A replica asks its siblings whether they can review (decision 0029, 4).
           { to: [own], ports: [port(HTTPS_PORT)] },
-          // And those who follow beside HAProxy whether it runs what is published.
+          // The server asks the followers whether HAProxy runs the published configuration.
           { to: [{ podSelector: { matchLabels: selectorOf('haproxy') } }], ports: [port(HEALTH_PORT)] },
           ...(urls.length === 0 ? [] : [{ ports: urls }]),
           ...extraEgress,

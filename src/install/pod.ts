@@ -1,7 +1,7 @@
 import { type Component, type Manifest, selectorOf, USER, withoutEmpty } from './manifest.js';
 import type { Values } from './values-schema.js';
 
-/** What the Pod Security Standard "restricted" asks of a Pod. */
+/** What the restricted Pod Security Standard requires of a Pod. */
 export const POD_SECURITY = {
   runAsNonRoot: true,
   runAsUser: USER,
@@ -10,14 +10,14 @@ export const POD_SECURITY = {
   seccompProfile: { type: 'RuntimeDefault' },
 };
 
-/** And of each of its containers. */
+/** What it requires of each container. */
 export const CONTAINER_SECURITY = {
   allowPrivilegeEscalation: false,
   readOnlyRootFilesystem: true,
   capabilities: { drop: ['ALL'] },
 };
 
-/** A folder in memory, because private keys are written there: they never reach a node's disk. It counts as the container's memory. */
+/** A memory-backed volume, so that private keys never reach a node's disk. It counts toward the container's memory. */
 export function memoryVolume(name: string): object {
   return { name, emptyDir: { medium: 'Memory' } };
 }
@@ -41,7 +41,7 @@ export function imageFields(image: string, values: Values): object {
   return withoutEmpty({ image, imagePullPolicy: values.image.pullPolicy });
 }
 
-/** Replicas on different nodes and zones where there are any; a cluster of one node still runs them all. */
+/** Prefers different nodes and zones. A single-node cluster still runs every replica. */
 function spreading(component: Component): object {
   const labelSelector = { matchLabels: selectorOf(component) };
   const apart = { labelSelector, topologyKey: 'kubernetes.io/hostname' };
@@ -55,12 +55,12 @@ function spreading(component: Component): object {
   };
 }
 
-/** A new replica is ready before an old one goes. */
+/** A new replica must be ready before an old one stops. */
 export const ROLLING = { type: 'RollingUpdate', rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } };
 
 /**
- * One Pod at a time leaves a node that is drained: with `minAvailable` a single replica would block the drain for good, and
- * so would Pods that are not Ready, though they serve nobody.
+ * Lets a drain evict one Pod at a time. With `minAvailable`, a single replica would block the drain forever, and so would
+ * unready Pods.
  */
 export function disruptionBudget(metadata: Manifest['metadata'], component: Component): Manifest {
   return {
@@ -75,19 +75,19 @@ export function disruptionBudget(metadata: Manifest['metadata'], component: Comp
   };
 }
 
-/** Answers on plain HTTP, which is where probes go. */
+/** An HTTP probe on the health port. */
 export function probe(path: string, port: string, periodSeconds: number, failureThreshold: number): object {
   return { httpGet: { path, port }, periodSeconds, timeoutSeconds: 5, failureThreshold };
 }
 
-/** Goes to the containers that call the API server; in a Pod without `automountServiceAccountToken` no other has a token. */
+/** For the containers that call the API server. With `automountServiceAccountToken: false`, the others have no token. */
 export const TOKEN_MOUNT = {
   name: 'token',
   mountPath: '/var/run/secrets/kubernetes.io/serviceaccount',
   readOnly: true,
 };
 
-/** What the kubelet would mount into each container of the Pod. */
+/** The volume that the kubelet would otherwise mount into every container. */
 export function tokenVolume(): object {
   const namespace = { path: 'namespace', fieldRef: { apiVersion: 'v1', fieldPath: 'metadata.namespace' } };
   const sources = [

@@ -1,10 +1,10 @@
 import type { RenderConfig } from '../config/render-config.js';
 
-/** Where `serve` looks for what `spec.http.origins` names as credentials. */
+/** The directory of the credentials that `spec.http.origins` names. */
 export const CREDENTIALS_FOLDER = '/etc/rendergate/credentials';
 const SECRET = 'rendergate-credentials';
 
-/** The Secret whose keys are the files; made by whoever has the credentials. */
+/** The Secret with one key for each credentials file. The operator creates it. */
 export function credentialsVolume(config: RenderConfig): object[] {
   return hasCredentials(config) ? [{ name: 'credentials', secret: { secretName: SECRET, optional: true } }] : [];
 }
@@ -17,7 +17,7 @@ function hasCredentials({ http }: RenderConfig): boolean {
   return Object.values(http?.origins ?? {}).some(({ credentials }) => credentials !== undefined);
 }
 
-/** Ports on which templates may read URLs; which hosts, the server itself sees to. */
+/** The ports of the origins that templates may fetch. The server itself restricts the hosts. */
 export function portsOfOrigins({ http }: RenderConfig): readonly number[] {
   const ports = Object.keys(http?.origins ?? {}).map((origin) => {
     const { port, protocol } = new URL(origin);

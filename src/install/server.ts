@@ -35,9 +35,9 @@ export const HEALTH_PORT = 8081;
 const RUN_FOLDER = '/var/run/rendergate';
 const TLS_FOLDER = '/var/run/rendergate-tls';
 
-/** Served on after SIGTERM until every node has taken the replica out of the Service, seconds. */
+/** Seconds for which a replica keeps serving after SIGTERM, until every node has removed it from the Service. */
 const PROPAGATION = 10;
-/** Then reviews in flight get 30 s (`serve`), and thread and checkers have to end. */
+/** After that, reviews in flight get 30 s, and then the render thread and the checkers stop. */
 const GRACE = PROPAGATION + 30 + 10;
 
 /** The webhook server: Deployment, PodDisruptionBudget and the Service by which the API server calls it. */
@@ -63,7 +63,7 @@ export function server(config: RenderConfig, options: InstallOptions): Manifest[
   ];
 }
 
-/** Only replicas that are ready are asked (`publishNotReadyAddresses` stays false): another one would only deny. */
+/** Routes only to ready replicas (`publishNotReadyAddresses` stays false), because an unready one would deny. */
 function service(own: Manifest['metadata']): Manifest {
   return {
     apiVersion: 'v1',
@@ -79,7 +79,7 @@ function service(own: Manifest['metadata']): Manifest {
 function podSpec(config: RenderConfig, options: InstallOptions): object {
   return {
     serviceAccountName: NAME,
-    // The token is mounted where it is needed: the checker has none.
+    // Only the server's container mounts the token. The checker has none.
     automountServiceAccountToken: false,
     enableServiceLinks: false,
     terminationGracePeriodSeconds: GRACE,
@@ -112,10 +112,10 @@ function container(config: RenderConfig, options: InstallOptions): object {
       { name: 'https', containerPort: HTTPS_PORT, protocol: 'TCP' },
       { name: 'health', containerPort: HEALTH_PORT, protocol: 'TCP' },
     ],
-    // It listens before the first render: starting takes seconds, whatever the cluster's size.
+    // The server listens before its first render, so startup takes seconds at any cluster size.
     startupProbe: probe('/livez', 'health', 2, 60),
     readinessProbe: probe('/readyz', 'health', 5, 2),
-    // Slow to kill: a restart costs the graph, and reviews then wait for a cold render.
+    // Tolerant, because a restart loses the graph, and reviews then wait for a cold render.
     livenessProbe: probe('/livez', 'health', 10, 6),
     resources: values.server.resources,
     securityContext: CONTAINER_SECURITY,

@@ -65,7 +65,7 @@ const OWN_WEBHOOKS = [...REVIEW_WEBHOOKS, CONFIG_WEBHOOK_NAME, PROBE_WEBHOOK_NAM
 export class WebhookRegistration {
   readonly #name: string;
   readonly #changed = new Notifier();
-  readonly #warnings = new LogDeduplicator();
+  readonly #logged = new LogDeduplicator();
   #caBundle: string | undefined;
   #scope: ReviewScope | undefined;
   #failedProbes = 0;
@@ -121,14 +121,14 @@ export class WebhookRegistration {
       if (this.#scope?.resources.length !== 0) this.#reportMissing(missing ?? '');
       return POLL_MS;
     }
-    this.#warnings.over('missing');
+    this.#logged.clear('missing');
     const installed = (found.webhooks ?? []).filter(({ name }) => OWN_WEBHOOKS.includes(name));
     const needsArming = !isArmed(installed) && this.#scope?.resources.length !== 0;
     const mustWait = needsArming && !(await this.#canAnswer(installed, term));
     const matches = await this.#matches(installed, mustWait ? undefined : this.#scope, owners, term);
     const webhooks = installed.map((webhook) => this.#ownedFields(webhook, matches.get(webhook.name)));
     const isForced = await this.#apply(found, webhooks, term);
-    this.#warnings.over('failure');
+    this.#logged.clear('failure');
     if (needsArming && isArmed(webhooks)) this.options.log.info({ configuration: this.#name }, 'webhook armed');
     if (isForced) await delay(CONFLICT_PAUSE_MS, undefined, { signal: term });
     return mustWait ? ARMING_RETRY_MS : POLL_MS;
@@ -182,7 +182,7 @@ export class WebhookRegistration {
   }
 
   #reportMissing(problem: string): void {
-    if (!this.#warnings.isNews('missing', problem)) return;
+    if (!this.#logged.isNew('missing', problem)) return;
     const effect = 'the API server sends nothing for review';
     this.options.log.warn({ problem, effect, fix: INSTALL }, 'the webhook is not registered');
   }
@@ -191,7 +191,7 @@ export class WebhookRegistration {
   async #apply(found: WebhookConfiguration, webhooks: readonly Webhook[], term: AbortSignal): Promise<boolean> {
     try {
       await this.#patch(found, webhooks, false, term);
-      this.#warnings.over('conflict');
+      this.#logged.clear('conflict');
       return false;
     } catch (error) {
       if (!isApplyConflict(error)) throw error;
@@ -227,7 +227,7 @@ export class WebhookRegistration {
   }
 
   #reportConflict(problem: string): void {
-    if (!this.#warnings.isNews('conflict', problem)) return;
+    if (!this.#logged.isNew('conflict', problem)) return;
     const fix = `install the manifests of this version and configuration (${INSTALL}), and let nothing else set caBundle, rules or matchConditions (to use cert-manager, set the value certManager.enabled)`;
     const effect = 'its caBundle and rules are restored';
     this.options.log.warn({ problem, effect, fix }, 'the webhook configuration was changed by another client');
@@ -235,7 +235,7 @@ export class WebhookRegistration {
 
   #reportFailure(error: unknown, backoff: Backoff): number {
     const problem = messageOf(error);
-    if (!isStaleWrite(error) && this.#warnings.isNews('failure', problem)) {
+    if (!isStaleWrite(error) && this.#logged.isNew('failure', problem)) {
       const isForbidden = hasStatus(error, 403);
       const fix = `give the service account get, list, watch and patch on the ${CONFIGURATION.kind} ${this.#name}`;
       const effect = 'the API server may not trust a new certificate, or not send all changes for review';
