@@ -27,11 +27,11 @@ export interface AdmissionOptions {
   readonly onReview: (record: ReviewRecord) => void;
   /** Why the newest render was not accepted, if it was not. */
   readonly renderProblem?: () => string | undefined;
-  /** A fault of ours; the text may name internals and belongs into the log only. */
+  /** Reports a bug. The text may name internals, so it is only for the log. */
   readonly onInternalError?: (text: string) => void;
 }
 
-/** One HTTP request for a review; the shape that the server hands over. */
+/** The HTTP request for one review. */
 export interface ReviewHttpCall {
   readonly body: string;
   readonly timeout: string | undefined;
@@ -43,25 +43,27 @@ export interface ReviewHttpCall {
   readonly failsOpen?: boolean;
 }
 
-/** How long a request that fails open waits for a replica that is cold, and the backlog at which a deletion does not wait. */
-const PATIENCE_MS = 1_000;
+/**
+ * How long a request that fails open waits for a cold replica, and the queueing delay from which a deletion does not wait.
+ */
+const FAIL_OPEN_WAIT_MS = 1_000;
 
 /**
- * From the text of an AdmissionReview to the text of its answer (docs/architecture.md#admission): decode, scope, deadline, queue, judge. Never
- * rejects: a fault of our own is an unjudged review with the uid of its request.
+ * Answers an AdmissionReview (docs/architecture.md#admission): decodes it, determines its scope and deadline, and judges
+ * it. Never rejects: after an internal error the review is not judged.
  */
 export class Admission {
   readonly ledger: Ledger;
   readonly #judge: Judge;
   readonly #bad = new BadObjects();
   /** The reviews that are waiting or being judged, oldest first. */
-  readonly #under = new Set<{ readonly receivedAt: number }>();
+  readonly #pending = new Set<{ readonly receivedAt: number }>();
 
   constructor(private readonly options: AdmissionOptions) {
     const { host, checker, verdicts, policy, config } = options;
     const batcher = (): CheckBatcher => new CheckBatcher(host, checker, verdicts, policy);
     const batchers = { regular: batcher(), widened: batcher() };
-    // A thread that is lost forgets what it was told, which is allowed: the ledger only ever adds strictness.
+    // A new render thread starts with an empty ledger. That is safe, because the ledger only makes reviews stricter.
     this.ledger = new Ledger({
       remember: (body) => host.tell('remember', body),
       forget: (body) => host.tell('forget', body),
@@ -76,12 +78,11 @@ export class Admission {
     });
   }
 
-  /** Reviews waiting or being judged. */
   get queueLength(): number {
-    return this.#under.size;
+    return this.#pending.size;
   }
 
-  /** The watch has shown these changes; `revision` is the store's with them in. */
+  /** The watch has delivered these changes, and `revision` includes them. */
   shown(changes: readonly ObjectChange[], revision: number): void {
     this.ledger.shown(changes, revision);
   }
@@ -92,21 +93,21 @@ export class Admission {
   ): Promise<{ readonly status: number; readonly body: string }> {
     if (decoded.kind === 'malformed') {
       const { uid, apiVersion, message } = decoded;
-      const judgement = this.#inMode(withoutWork(denied('malformed', message, 400)));
+      const judgement = this.#applyMode(withoutWork(denied('malformed', message, 400)));
       this.#report({ uid, operation: '', label: '', dryRun: false }, call, judgement);
       return { status: uid === '' ? 400 : 200, body: answerReview(apiVersion, uid, judgement) };
     }
     const { request } = decoded;
-    const { judgement, label } = await this.#guarded(request, call);
+    const { judgement, label } = await this.#decide(request, call);
     const answered = withBypass(
-      this.#inMode(call.failsOpen === true ? admitUnjudged(judgement) : judgement),
+      this.#applyMode(call.failsOpen === true ? admitUnjudged(judgement) : judgement),
       call.registration,
     );
     this.#report({ uid: request.uid, operation: request.operation, label, dryRun: request.dryRun }, call, answered);
     return { status: 200, body: answerReview(request.apiVersion, request.uid, answered) };
   }
 
-  async #guarded(request: AdmissionRequest, call: ReviewHttpCall): Promise<{ judgement: Judgement; label: string }> {
+  async #decide(request: AdmissionRequest, call: ReviewHttpCall): Promise<{ judgement: Judgement; label: string }> {
     const scope = scopeOf(request, this.options.config);
     const label = scope.kind === 'change' ? scope.change.label : rawLabel(request);
     if (scope.kind === 'outside') return { label, judgement: withoutWork({ kind: 'allowed', reason: scope.reason }) };
@@ -116,12 +117,13 @@ export class Admission {
     const overload = this.#overload(isDeletion);
     if (overload !== undefined) return { label, judgement: overload };
     if (call.failsOpen === true && (!host.rooted || host.rendersCold)) {
-      const waitMs = isDeletion || renderProblem?.() !== undefined ? 0 : Math.min(PATIENCE_MS, this.#budget(call));
+      const waitMs =
+        isDeletion || renderProblem?.() !== undefined ? 0 : Math.min(FAIL_OPEN_WAIT_MS, this.#budget(call));
       if (host.rooted || !(await host.waitForRoot(waitMs, call.signal))) return { label, judgement: this.#cold() };
     }
     // A deletion is only reviewed for its warnings.
-    const mostMs = isDeletion ? config.admission.renderTimeoutMs + PATIENCE_MS : Infinity;
-    const deadline = call.receivedAt + Math.min(this.#budget(call), mostMs);
+    const maxMs = isDeletion ? config.admission.renderTimeoutMs + FAIL_OPEN_WAIT_MS : Infinity;
+    const deadline = call.receivedAt + Math.min(this.#budget(call), maxMs);
     const judgement = await host.withRenders((handles) => this.judge(scope.change, { ...call, deadline, handles }));
     const isCold = judgement.decision.reason === 'cold' || (judgement.decision.reason === 'late' && host.rendersCold);
     return { label, judgement: isCold ? { ...judgement, decision: this.#cold().decision } : judgement };
@@ -133,10 +135,10 @@ export class Admission {
   }
 
   #overload(isDeletion: boolean): Judgement | undefined {
-    const { size } = this.#under;
-    const [oldest] = this.#under;
+    const { size } = this.#pending;
+    const [oldest] = this.#pending;
     const isFull = size >= this.options.config.admission.queueLength;
-    const isSlow = isDeletion && oldest !== undefined && performance.now() - oldest.receivedAt > PATIENCE_MS;
+    const isSlow = isDeletion && oldest !== undefined && performance.now() - oldest.receivedAt > FAIL_OPEN_WAIT_MS;
     if (!isFull && !isSlow) return undefined;
     const cause = isFull ? `${size} reviews are already queued (admission.queueLength)` : 'earlier reviews are waiting';
     const fix = 'retry; give rendergate more CPU if it persists';
@@ -156,31 +158,24 @@ export class Admission {
     return withoutWork(unjudged('cold', text));
   }
 
-  /** Judges a change and remembers it when it is admitted. The judgement's render lives as long as `call.handles`. */
+  /** Judges a change, and adds it to the ledger if it is admitted. The judgement's render lives as long as `call.handles`. */
   async judge(reviewed: ReviewedChange, call: Omit<JudgeCall, 'reviewed' | 'leaveOut'>): Promise<Judgement> {
     const entry = { receivedAt: call.receivedAt };
-    this.#under.add(entry);
+    this.#pending.add(entry);
     try {
       return await this.#judge.judge({ reviewed, ...call });
     } catch (error) {
       const text = error instanceof Error ? (error.message.split('\n')[0] ?? '') : 'unknown';
-      this.#internal(text);
-      return withoutWork(
-        unjudged(
-          'internal',
-          unjudgedMessage(
-            'internal error in rendergate',
-            'retry; if it persists, report a bug with the rendergate log',
-          ),
-        ),
-      );
+      this.options.onInternalError?.(text);
+      const fix = 'retry; if it persists, report a bug with the rendergate log';
+      return withoutWork(unjudged('internal', unjudgedMessage('internal error in rendergate', fix)));
     } finally {
-      this.#under.delete(entry);
+      this.#pending.delete(entry);
     }
   }
 
-  /** `warn`: everything is judged all the same, and would-be denies become warnings (for the first week). */
-  #inMode(judgement: Judgement): Judgement {
+  /** In `warn` mode, every change is still judged, but a rejection becomes a warning. */
+  #applyMode(judgement: Judgement): Judgement {
     const { decision } = judgement;
     if (this.options.config.admission.mode === 'enforce' || decision.kind === 'allowed') return judgement;
     const warning = warningLine(`would be ${decision.kind === 'denied' ? 'denied' : 'unjudged'}: ${decision.message}`);
@@ -189,10 +184,6 @@ export class Admission {
       decision: { kind: 'allowed', reason: `warn-${decision.reason}` },
       warnings: [warning, ...judgement.warnings],
     };
-  }
-
-  #internal(text: string): void {
-    this.options.onInternalError?.(text);
   }
 
   #report(

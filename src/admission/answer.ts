@@ -11,7 +11,7 @@ const REASONS: Readonly<Record<number, string>> = {
   504: 'Timeout',
 };
 
-/** The AdmissionReview that answers a review: uid, apiVersion and kind echoed on every path (protocol lines R1 to R7). */
+/** Builds the response. It always echoes the request's uid, apiVersion and kind. */
 export function answerReview(
   apiVersion: string,
   uid: string,

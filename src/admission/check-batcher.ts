@@ -32,7 +32,7 @@ interface Waiting extends CheckJob {
   finish(outcome: CheckOutcome): void;
 }
 
-/** A combined render only adds what was rendered already: far below one checker run. */
+/** A combined render only repeats finished work, so it takes much less than a check. */
 const COMBINE_TIMEOUT_MS = 2_000;
 const ABORTED: CheckOutcome = {
   kind: 'unavailable',
@@ -42,9 +42,9 @@ const ABORTED: CheckOutcome = {
 };
 
 /**
- * Where rendered reviews wait for the checker. One run at a time; whatever waits when it is free and is independent shares
- * the next run (docs/architecture.md#admission): its pass is a pass of each. After a refusal those that the source map blames
- * are judged alone and the rest again together.
+ * Queues rendered reviews for the checker, one run at a time. Independent reviews that are waiting share the next run, and
+ * all pass if it does (docs/architecture.md#admission). After a refusal, the blamed reviews are checked alone and the rest
+ * together again.
  */
 export class CheckBatcher {
   #waiting: Waiting[] = [];
@@ -91,13 +91,16 @@ export class CheckBatcher {
     return verdictKey(this.checker, digest, plan);
   }
 
-  /** No checker has seen these very files, so nobody publishes them for it: the reconcile loop does not know this key. */
+  /**
+   * The checker has not seen this review's own files. So the verdict has a separate key, which the reconcile loop never
+   * reads.
+   */
   #sharedKey(planned: PlannedRender): string {
     return `shared ${this.#key(planned)}`;
   }
 
   async #work(): Promise<void> {
-    // Reviews that arrive in the same turn of the event loop share their first run already.
+    // Lets reviews that arrive in the same turn of the event loop share the first run.
     await new Promise((resolve) => setImmediate(resolve));
     while (this.#waiting.length > 0) await this.#round();
     this.#running = undefined;
@@ -111,7 +114,7 @@ export class CheckBatcher {
       if (first.alone || group.length < 2) await this.#single(first);
       else await this.host.withRenders((handles) => this.#shared(group, handles));
     } catch (error) {
-      // The thread was lost, or a fault of ours: nobody gets a verdict from it.
+      // The thread was lost, or this is a bug.
       const message = error instanceof Error ? error.message : String(error);
       first.finish({ kind: 'unavailable', reason: 'failed', message, durationMs: 0 });
     }
@@ -120,7 +123,7 @@ export class CheckBatcher {
   async #single(job: Waiting): Promise<void> {
     const outcome = await this.#run(job, [job]);
     job.finish(outcome);
-    // A run that ended because this caller had gone says nothing to those who still wait for the same files.
+    // An aborted run is no verdict for other reviews of the same files.
     if (outcome.kind === 'unavailable' && outcome.reason === 'aborted') return;
     for (const twin of this.#waiting.filter(
       (other) => other.digest === job.digest && this.#key(other) === this.#key(job),
@@ -142,9 +145,9 @@ export class CheckBatcher {
 
   async #runCombined(combined: PlannedRender, members: readonly Waiting[]): Promise<void> {
     // A narrower check would not cover them, and a wider one can cost more than their own checks together.
-    const misfits = members.filter(({ plan }) => plan.scope !== combined.plan.scope);
-    for (const member of misfits) member.alone = true;
-    if (misfits.length > 0) return;
+    const mismatched = members.filter(({ plan }) => plan.scope !== combined.plan.scope);
+    for (const member of mismatched) member.alone = true;
+    if (mismatched.length > 0) return;
     const outcome = await this.#run(combined, members);
     if (outcome.kind === 'passed') for (const member of members) this.#passed(member, outcome);
     else if (outcome.kind === 'refused') await this.#separate(members, combined, outcome.findings);
@@ -156,7 +159,7 @@ export class CheckBatcher {
     member.finish(outcome);
   }
 
-  /** Those blamed by line leave the shared run; with nobody blamed, half of them do. */
+  /** Has the blamed reviews checked alone, or half of them if the source map blames none. */
   async #separate(
     members: readonly Waiting[],
     { render, plan }: PlannedRender,
@@ -164,8 +167,8 @@ export class CheckBatcher {
   ): Promise<void> {
     const traced = await this.host.request('trace', { render, findings, scope: plan.scope });
     const blamed = new Set(traced.flatMap(({ object }) => (object === undefined ? [] : [refKey(object)])));
-    const guilty = members.filter((member) => blamed.has(refKey(member.object)));
-    const leaving = guilty.length > 0 ? guilty : members.slice(0, Math.ceil(members.length / 2));
+    const culprits = members.filter((member) => blamed.has(refKey(member.object)));
+    const leaving = culprits.length > 0 ? culprits : members.slice(0, Math.ceil(members.length / 2));
     for (const member of leaving) member.alone = true;
   }
 
@@ -175,14 +178,14 @@ export class CheckBatcher {
     if (known !== undefined) return known;
     const files = () => this.host.request('checkFiles', { render, scope: plan.scope });
     for (const member of members) member.runs++;
-    const outcome = await this.checker.check({ files, lane: 'admission', plan, signal: anyLeft(members) });
+    const outcome = await this.checker.check({ files, lane: 'admission', plan, signal: allAborted(members) });
     this.verdicts.put(this.#key(planned), outcome);
     return outcome;
   }
 }
 
-/** A shared run goes on while one of its members still waits. */
-function anyLeft(members: readonly CheckJob[]): AbortSignal {
+/** Aborts when all members have. */
+function allAborted(members: readonly CheckJob[]): AbortSignal {
   const controller = new AbortController();
   const stop = (): void => {
     if (members.every((member) => member.signal.aborted)) controller.abort();

@@ -21,7 +21,7 @@ export type ConfigCheck = (config: RenderConfig, call: ConfigCall) => Promise<Co
 export interface ConfigReviewOptions {
   /** Parses and compiles an object; throws ConfigError with every mistake. */
   readonly parse: (object: Readonly<Record<string, unknown>>) => RenderConfig;
-  /** The RenderConfig that this server follows; undefined: it reads a file. */
+  /** The RenderConfig that this server watches. Undefined if it reads a file. */
   readonly followed: { readonly namespace: string; readonly name: string } | undefined;
   /** The ConfigMap that this server's files come from. */
   readonly mounted?:
@@ -49,8 +49,8 @@ export function configLabel(request: AdmissionRequest): string {
 }
 
 /**
- * The verdict on a RenderConfig itself. It is rendered without objects (decision 0029: no cold render in a review), so
- * whether it serves the stored ones is only told in its status.
+ * Reviews a RenderConfig. It is rendered without objects, because a review never starts a cold render (decision 0029). Only
+ * its status shows whether it serves the stored objects.
  */
 export async function reviewConfig(
   request: AdmissionRequest,
@@ -59,8 +59,8 @@ export async function reviewConfig(
 ): Promise<Judgement> {
   const isFollowed = followed?.namespace === namespaceOf(request) && followed.name === nameOf(request);
   if (request.operation === 'DELETE') return allowed('deletion', isFollowed ? [DELETED] : []);
-  // Only its finalizers are left to be removed, and nobody uses it any more.
-  if (isDying(request)) return allowed('dying', []);
+  // It is terminating and no longer used, so the removal of its finalizers must not be blocked.
+  if (isTerminating(request)) return allowed('dying', []);
   const target = followed === undefined ? 'a file' : `${followed.namespace}/${followed.name}`;
   const notUsed = isFollowed ? [] : [`this RenderConfig is not used: rendergate watches ${target}`];
   const isChanged = !isDeepStrictEqual(request.object?.['spec'], request.oldObject?.['spec']);
@@ -141,7 +141,7 @@ function nameOf({ name, object }: AdmissionRequest): string {
   return name !== '' || typeof generateName !== 'string' ? name : generateName;
 }
 
-function isDying({ object }: AdmissionRequest): boolean {
+function isTerminating({ object }: AdmissionRequest): boolean {
   const { deletionTimestamp } = (object?.['metadata'] ?? {}) as { readonly deletionTimestamp?: unknown };
   return typeof deletionTimestamp === 'string';
 }

@@ -1,6 +1,6 @@
 /**
- * Bounds what one kind of work may take of the main thread: bursts up to `burstMs`, and over time `share` of it. What comes
- * beyond that is turned away, so that whoever sends much of it holds up nobody else.
+ * Limits one kind of work to bursts of `burstMs`, and to `share` of the main thread over time. Work beyond that is refused,
+ * so that one sender cannot delay the others.
  */
 export class CpuShare {
   #debtMs = 0;
@@ -14,7 +14,7 @@ export class CpuShare {
     this.#at = now();
   }
 
-  /** Undefined: not now. */
+  /** Returns undefined, without running the work, if the limit is reached. */
   spend<T>(work: () => T): T | undefined {
     const began = this.now();
     this.#debtMs = Math.max(0, this.#debtMs - (began - this.#at) * this.share);

@@ -1,11 +1,11 @@
 import type { AdmissionSettings } from '../config/render-config.js';
 
-/** `1s` may leave nearly nothing of its second: half of it is what can be relied on. */
+/** A timeout of `1s` may have almost run out, but a review still needs some time. */
 const SHORTEST_BUDGET_MS = 500;
 
 /**
- * The time a review may take, milliseconds from its headers. `?timeout=` is the rest of the caller's deadline rounded UP to
- * a whole second, so up to one second less may be left (protocol line P11). Absent or unreadable: the configured budget.
+ * The time for a review, in milliseconds from the arrival of its headers. The API server rounds `?timeout=` up to a whole
+ * second, so up to one second less may be left. Without a valid value, the configured budget applies.
  */
 export function budgetOf(
   timeout: string | undefined,

@@ -3,12 +3,15 @@ import type { TracedFault } from '../render/protocol/messages.js';
 import type { ObjectRef } from '../render/protocol/objects.js';
 import type { PhaseTimes } from './review-record.js';
 
-/** What a review came to. Three outcomes of different kind, never one dressed as another (docs/architecture.md#admission). */
+/**
+ * The outcome of a review. A denial and a failure to judge are kept apart, so that clients retry only the latter
+ * (docs/architecture.md#admission).
+ */
 export type Decision =
   | { readonly kind: 'allowed'; readonly reason: string }
-  /** The change is bad: 400 to 499. */
+  /** The change is invalid. The code is 400 to 499. */
   | { readonly kind: 'denied'; readonly code: number; readonly reason: string; readonly message: string }
-  /** Not able to judge in time: 503 or 504; the API server turns the seconds into a Retry-After header. */
+  /** The API server turns `retryAfterSeconds` into a Retry-After header. */
   | {
       readonly kind: 'unjudged';
       readonly code: 503 | 504;
@@ -29,17 +32,17 @@ export interface Judgement {
   /** Absent if nothing had to be checked. */
   readonly plan?: PlannedCheck;
   readonly phasesMs: PhaseTimes;
-  /** The review's render, kept until it is released; undefined when nothing was rendered. */
+  /** The review's render, if it has one. Valid as long as the review's handles. */
   readonly render: number | undefined;
 }
 
 /**
- * Reasons to allow what still does not render or does not pass the check: what it breaks is quarantined. The next review
- * must not see it, or it would answer for it.
+ * Reasons for admitting a change that has a fault, which quarantine then handles. Such a change stays out of the ledger, or
+ * the next review would be blamed for it.
  */
 export const ALLOWED_FAULTY: ReadonlySet<string> = new Set(['deletion', 'dying', 'same-fault']);
 
-export const NO_PHASES: PhaseTimes = { queue: 0, overlay: 0, render: 0, check: 0 };
+export type Ruling = Pick<Judgement, 'decision' | 'warnings'>;
 
 export function withoutWork(decision: Decision, queueMs = 0): Judgement {
   return {
@@ -47,7 +50,7 @@ export function withoutWork(decision: Decision, queueMs = 0): Judgement {
     warnings: [],
     executed: 0,
     checkerRuns: 0,
-    phasesMs: { ...NO_PHASES, queue: queueMs },
+    phasesMs: { queue: queueMs, overlay: 0, render: 0, check: 0 },
     render: undefined,
   };
 }
@@ -56,7 +59,7 @@ export function denied(reason: string, message: string, code = 422): Decision {
   return { kind: 'denied', code, reason, message };
 }
 
-/** Short, since each attempt of the caller waits here for its whole budget anyway. */
+/** The default delay is short, because each retry can wait for its whole budget here anyway. */
 export function unjudged(reason: string, message: string, code: 503 | 504 = 503, retryAfterSeconds = 1): Decision {
   return { kind: 'unjudged', code, reason, message, retryAfterSeconds };
 }

@@ -1,6 +1,6 @@
 import { IngestError, refuseDeepNesting } from '../store/canonical.js';
 
-/** The parts of an AdmissionReview v1 that we read; everything else is ignored (protocol line P9). */
+/** The fields of an AdmissionReview v1 that rendergate reads. Others are ignored. */
 export interface AdmissionRequest {
   readonly apiVersion: string;
   readonly uid: string;
@@ -24,31 +24,32 @@ export type DecodedReview =
 
 const API_VERSION = 'admission.k8s.io/v1';
 
-/** Takes a request body apart. Never throws: whatever is posted has a defined answer. */
+/** Parses a request body. Never throws. */
 export function decodeReview(body: string): DecodedReview {
   try {
     refuseDeepNesting(body);
     return decodeDocument(JSON.parse(body) as unknown);
   } catch (error) {
-    const uid = uidOfUnfit(body);
+    const uid = uidOfInvalid(body);
     if (error instanceof IngestError)
       return malformed(uid, API_VERSION, `the body ${error.message}, so it can't be judged; flatten the object`);
     return malformed(uid, API_VERSION, 'the body is not JSON; an AdmissionReview of admission.k8s.io/v1 is expected');
   }
 }
 
-/** A body that must not be parsed whole is parsed without its depths; of one that is no JSON the beginning may show a uid. */
-function uidOfUnfit(body: string): string {
+/** Finds the uid in a body that is nested too deeply, or is not JSON. */
+function uidOfInvalid(body: string): string {
   try {
-    return textOf(recordOf(recordOf(JSON.parse(shallowText(body)))?.['request']), 'uid');
+    return textOf(asRecord(asRecord(JSON.parse(shallowText(body)))?.['request']), 'uid');
   } catch {
-    return uidByEye(body);
+    return uidByPattern(body);
   }
 }
 
-/** Levels down to the fields of the request. */
+/** The nesting depth of the request's fields. */
 const UID_LEVEL = 2;
 
+/** Replaces everything below the request's fields with `null`. */
 function shallowText(text: string): string {
   let kept = '';
   let from = 0;
@@ -67,7 +68,7 @@ function shallowText(text: string): string {
   return kept + text.slice(from);
 }
 
-function uidByEye(body: string): string {
+function uidByPattern(body: string): string {
   return /"uid"\s*:\s*"([\w.:-]{1,128})"/.exec(body.slice(0, 8192))?.[1] ?? '';
 }
 
@@ -76,8 +77,8 @@ function malformed(uid: string, apiVersion: string, message: string): DecodedRev
 }
 
 function decodeDocument(document: unknown): DecodedReview {
-  const review = recordOf(document);
-  const request = recordOf(review?.['request']);
+  const review = asRecord(document);
+  const request = asRecord(review?.['request']);
   const uid = textOf(request, 'uid');
   if (review === undefined || review['kind'] !== 'AdmissionReview') {
     return malformed(uid, API_VERSION, 'the body is not an AdmissionReview; kind must be AdmissionReview');
@@ -98,32 +99,32 @@ function decodeDocument(document: unknown): DecodedReview {
 }
 
 function decodeRequest(request: Readonly<Record<string, unknown>>, uid: string): AdmissionRequest {
-  const kind = recordOf(request['kind']);
+  const kind = asRecord(request['kind']);
   return {
     apiVersion: API_VERSION,
     uid,
     group: textOf(kind, 'group'),
     version: textOf(kind, 'version'),
     kind: textOf(kind, 'kind'),
-    resource: textOf(recordOf(request['resource']), 'resource'),
+    resource: textOf(asRecord(request['resource']), 'resource'),
     subResource: textOf(request, 'subResource'),
     namespace: textOf(request, 'namespace'),
     name: textOf(request, 'name'),
     operation: textOf(request, 'operation'),
     dryRun: request['dryRun'] === true,
-    object: recordOf(request['object']),
-    oldObject: recordOf(request['oldObject']),
+    object: asRecord(request['object']),
+    oldObject: asRecord(request['oldObject']),
   };
 }
 
-/** Own properties only: a key from outside may be called `__proto__`. */
-function recordOf(value: unknown): Readonly<Record<string, unknown>> | undefined {
+export function asRecord(value: unknown): Readonly<Record<string, unknown>> | undefined {
   return typeof value === 'object' && value !== null && !Array.isArray(value)
     ? (value as Record<string, unknown>)
     : undefined;
 }
 
-function textOf(owner: Readonly<Record<string, unknown>> | undefined, key: string): string {
+/** Reads own properties only, because a key can be `__proto__`. */
+export function textOf(owner: Readonly<Record<string, unknown>> | undefined, key: string): string {
   const value = owner !== undefined && Object.hasOwn(owner, key) ? owner[key] : undefined;
   return typeof value === 'string' ? value : '';
 }

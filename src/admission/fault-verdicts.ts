@@ -1,13 +1,13 @@
 import { objectLabel, refKey } from '../render/protocol/keys.js';
 import type { LatentFaults, ReviewReply, TracedFault } from '../render/protocol/messages.js';
 import type { QuarantineEntry } from '../render/protocol/objects.js';
-import { denied, type Judgement } from './decision.js';
-import { denyMessage, latentWarning, standingWarning, stillQuarantined, warningLines } from './messages.js';
+import { denied, type Judgement, type Ruling } from './decision.js';
+import { denyMessage, latentWarning, quarantineWarning, stillQuarantined, warningLines } from './messages.js';
 import type { ReviewedChange } from './reviewed-change.js';
 
 /**
- * The verdict is on the change. A fault that stood before is not its doing; a deletion and the removal of a finalizer are
- * never held up, what they break is quarantined (docs/architecture.md#admission).
+ * Decides on a change that has faults. Only new faults deny it. A deletion or the removal of a finalizer is never denied;
+ * what it breaks is quarantined (docs/architecture.md#admission).
  */
 export function onFaults(
   reviewed: ReviewedChange,
@@ -24,28 +24,23 @@ export function onFaults(
     return { decision: { kind: 'allowed', reason: 'deletion' }, warnings: warningLines(all.map(breaksWarning)) };
   const reason = oneLine(faults[0]?.text ?? 'the checker refuses it');
   if (reviewed.dying) return allowedFaulty('dying', reviewed, reason, reply.own);
-  const fresh = faults.filter((fault) => !stoodBefore(fault, reply.own));
+  const fresh = faults.filter((fault) => !isKnown(fault, reply.own));
   if (faults.length > 0 && fresh.length === 0) return sameFault(reviewed, reason, reply.own);
-  const standing = warningLines(reply.standing.map(standingWarning));
-  return { decision: denied('refused', denyMessage(reviewed, fresh)), warnings: standing, faults: fresh };
+  const warnings = warningLines(reply.related.map(quarantineWarning));
+  return { decision: denied('refused', denyMessage(reviewed, fresh)), warnings, faults: fresh };
 }
 
-/** Nothing holds up a deletion, nor what only finalizers keep, whatever was wrong with it before (docs/architecture.md#admission). */
-export function spareLeaving(reviewed: ReviewedChange, judgement: Judgement): Judgement {
-  const { decision } = judgement;
-  if (decision.kind !== 'denied') return judgement;
-  const reason = decision.message.split('\n')[0]?.replace(`${reviewed.label}: `, '') ?? '';
-  if (reviewed.dying) return { ...judgement, ...allowedFaulty('dying', reviewed, reason) };
-  if (reviewed.operation !== 'DELETE') return judgement;
-  const warnings = warningLines([`${reviewed.label} is deleted although ${reason}`]);
-  return { ...judgement, decision: { kind: 'allowed', reason: 'deletion' }, warnings };
+/** Denies an object that cannot be rendered at all. A deletion or the removal of a finalizer gets a warning instead. */
+export function onUnrenderable(reviewed: ReviewedChange, reason: string, detail: string): Ruling {
+  const [cause = ''] = detail.split('\n');
+  if (reviewed.dying) return allowedFaulty('dying', reviewed, cause);
+  if (reviewed.operation !== 'DELETE')
+    return { decision: denied(reason, `${reviewed.label}: ${detail}`), warnings: [] };
+  const warnings = warningLines([`${reviewed.label} is deleted although ${cause}`]);
+  return { decision: { kind: 'allowed', reason: 'deletion' }, warnings };
 }
 
-export function sameFault(
-  reviewed: ReviewedChange,
-  reason: string,
-  own: QuarantineEntry | undefined,
-): Pick<Judgement, 'decision' | 'warnings'> {
+export function sameFault(reviewed: ReviewedChange, reason: string, own: QuarantineEntry | undefined): Ruling {
   return allowedFaulty('same-fault', reviewed, reason, own);
 }
 
@@ -54,7 +49,7 @@ function allowedFaulty(
   reviewed: ReviewedChange,
   reason: string,
   own?: QuarantineEntry,
-): Pick<Judgement, 'decision' | 'warnings'> {
+): Ruling {
   return {
     decision: { kind: 'allowed', reason: why },
     warnings: warningLines([stillQuarantined(reviewed, own, oneLine(reason))]),
@@ -65,7 +60,7 @@ export function ownFaults(faults: readonly TracedFault[], { change }: ReviewedCh
   return faults.filter(({ object }) => object !== undefined && refKey(object) === refKey(change));
 }
 
-function stoodBefore(fault: TracedFault, own: QuarantineEntry | undefined): boolean {
+function isKnown(fault: TracedFault, own: QuarantineEntry | undefined): boolean {
   return own?.faults.includes(fault.id) === true;
 }
 

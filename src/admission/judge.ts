@@ -2,11 +2,11 @@ import PQueue from 'p-queue';
 import type { AdmissionSettings } from '../config/render-config.js';
 import { isWidened, type PlannedCheck, type ScopePolicy } from '../check/scope-policy.js';
 import type { ObjectRef } from '../render/protocol/objects.js';
-import type { ReviewCourse, ReviewRender, ReviewReply } from '../render/protocol/messages.js';
+import type { ReviewStats, ReviewRender, ReviewReply } from '../render/protocol/messages.js';
 import { limitOf, unlessAborted } from '../util/limited-signal.js';
 import { instanceLabel, isInstanceOf } from '../render/protocol/keys.js';
 import { describeNeed } from '../render/protocol/need.js';
-import { lateFault } from '../render/protocol/render-fault.js';
+import { timeoutFault } from '../render/protocol/render-fault.js';
 import type { RenderHandles } from '../render/host/render-handles.js';
 import type { RenderHost } from '../render/host/render-host.js';
 import { ThreadLost } from '../render/host/render-thread.js';
@@ -14,10 +14,10 @@ import type { BadObjects } from './bad-objects.js';
 import type { CheckBatcher, CheckedJob } from './check-batcher.js';
 import { AUDIT_FAILED, onUnavailable } from './check-failures.js';
 import { ConcurrentReviews } from './concurrent-reviews.js';
-import { ALLOWED_FAULTY, type Decision, denied, type Judgement, unjudged, withoutWork } from './decision.js';
-import { onFaults, ownFaults, sameFault, spareLeaving } from './fault-verdicts.js';
+import { ALLOWED_FAULTY, type Decision, type Judgement, type Ruling, unjudged, withoutWork } from './decision.js';
+import { onFaults, onUnrenderable, ownFaults, sameFault } from './fault-verdicts.js';
 import type { Ledger } from './ledger.js';
-import { coldMessage, standingWarning, unjudgedMessage, warningLines } from './messages.js';
+import { coldMessage, quarantineWarning, unjudgedMessage, warningLines } from './messages.js';
 import type { ReviewedChange } from './reviewed-change.js';
 
 export interface JudgeOptions {
@@ -42,19 +42,19 @@ export interface JudgeCall {
   readonly leaveOut?: readonly ObjectRef[];
 }
 
-/** A render that is stopped at the deadline still has to say so. */
-const SETTLE_MS = 50;
+/** Time for a render that is stopped at the deadline to report that. */
+const GRACE_MS = 50;
 /** Keeps a steady stream of related changes from starving a review. */
 const MAX_RERENDERS = 3;
-const LATE: ReviewReply = { render: { kind: 'late' }, standing: [], own: undefined };
+const LATE: ReviewReply = { render: { kind: 'late' }, related: [], own: undefined };
 
 /** How a verdict depends on the ledger. */
-type LedgerTie = 'clashes with' | 'passes only with';
+type LedgerRelation = 'clashes with' | 'passes only with';
 type Rendered = ReviewRender & { readonly kind: 'rendered' };
 
 /**
- * Judges one change: cold gate, overlay render on the accepted root, check, verdict on the change (docs/architecture.md#admission). Never rejects
- * for anything a caller can cause.
+ * Judges one change: waits for the accepted root, renders the change on it, checks the result and decides
+ * (docs/architecture.md#admission). No input makes it reject.
  */
 export class Judge {
   readonly #concurrent = new ConcurrentReviews();
@@ -65,14 +65,10 @@ export class Judge {
 
   /** Adds the change to the ledger if it is admitted without a fault. */
   async judge(call: JudgeCall): Promise<Judgement> {
-    return spareLeaving(call.reviewed, await this.#judge(call));
-  }
-
-  async #judge(call: JudgeCall): Promise<Judgement> {
     const { host, bad } = this.options;
     const { reviewed } = call;
     const remembered = bad.reasonFor(reviewed.change);
-    if (remembered !== undefined) return withoutWork(denied('remembered', `${reviewed.label}: ${remembered}`));
+    if (remembered !== undefined) return unrendered(reviewed, 'remembered', remembered);
     if (!(await host.waitForRoot(call.deadline - performance.now(), call.signal))) return this.#cold(call);
     const { losses } = host;
     const ticket = this.#concurrent.open();
@@ -80,7 +76,7 @@ export class Judge {
       return await this.#review(call, ticket.start);
     } catch (error) {
       if (error instanceof ThreadLost) return this.#threadLost(call, error);
-      // Its render went with the thread that made it, while the checker was at work on it.
+      // The render was lost with its thread during the check.
       if (host.losses !== losses) return LOST;
       throw error;
     } finally {
@@ -90,9 +86,8 @@ export class Judge {
 
   /** Repeats the review without the objects whose latent faults it meets. Each round leaves out at least one more. */
   async #review(call: JudgeCall, since: number): Promise<Judgement> {
-    const sentAt = performance.now();
     const reply = await this.#render(call, this.options.ledger.own(call.reviewed));
-    const judgement = await this.#decide(call, reply, performance.now() - sentAt);
+    const judgement = await this.#decide(call, reply);
     if (judgement.exposed === undefined) return this.#commit(call, reply.render, judgement, since);
     const next = await this.#review({ ...call, leaveOut: [...(call.leaveOut ?? []), ...judgement.exposed] }, since);
     const warnings = warningLines([...judgement.warnings, ...next.warnings]);
@@ -117,12 +112,12 @@ export class Judge {
   async #rerender(call: JudgeCall, judgement: Judgement, attempt = 1): Promise<Judgement> {
     const { reviewed } = call;
     const { version } = this.#concurrent;
-    const { render, standing } = await this.#render(call, this.options.ledger.own(reviewed));
+    const { render, related } = await this.#render(call, this.options.ledger.own(reviewed));
     if (render.kind !== 'rendered')
       return { ...judgement, decision: onLedger(reviewed, render.kind === 'fault' ? 'clashes with' : 'may depend on') };
     const revised = {
       ...judgement,
-      warnings: warningLines([...render.warnings, ...standing.map(standingWarning)]),
+      warnings: warningLines([...render.warnings, ...related.map(quarantineWarning)]),
       executed: judgement.executed + render.executed,
       phasesMs: { ...judgement.phasesMs, render: judgement.phasesMs.render + render.renderMs },
     };
@@ -137,7 +132,7 @@ export class Judge {
     this.#concurrent.admit(access);
   }
 
-  /** The thread may be busy with another render: a review whose time is up meanwhile is answered all the same. */
+  /** Returns at the deadline even if the thread is busy with another render. */
   async #render(call: JudgeCall, without: readonly number[] | 'all'): Promise<ReviewReply> {
     const { host, settings } = this.options;
     const leftMs = Math.max(0, call.deadline - performance.now());
@@ -158,15 +153,18 @@ export class Judge {
     return withoutWork(decision, performance.now() - call.receivedAt);
   }
 
-  /** A review that killed the thread by the reviewed object's own instance is not tried again. A deletion brings nothing that could. */
+  /**
+   * An object whose own instance crashed the thread is not rendered again. A deletion has no content that could be the
+   * cause.
+   */
   #threadLost({ reviewed }: JudgeCall, { running }: ThreadLost): Judgement {
     if (!isInstanceOf(running, reviewed.change) || reviewed.operation === 'DELETE') return LOST;
     const reason = `rendering it crashed the render thread (out of memory or stack): the object is too large or complex\n${BOUND_FIX}`;
     this.options.bad.remember(reviewed.change, reason);
-    return withoutWork(denied('too-much', `${reviewed.label}: ${reason}`));
+    return unrendered(reviewed, 'too-much', reason);
   }
 
-  async #decide(call: JudgeCall, reply: ReviewReply, threadMs: number): Promise<Judgement> {
+  async #decide(call: JudgeCall, reply: ReviewReply): Promise<Judgement> {
     const { render } = reply;
     if (render.kind === 'cold') return this.#cold(call);
     if (render.kind === 'late') return withoutWork(TOO_LATE, performance.now() - call.receivedAt);
@@ -176,34 +174,31 @@ export class Judge {
       return withoutWork(unjudged('input-late', unjudgedMessage(cause, fix), 504));
     }
     if (render.kind === 'refused')
-      return withoutWork(
-        denied('object', `${call.reviewed.label}: the object ${render.reason}\nfix:    correct it and apply it again`),
-      );
-    const work = worked(call, render, threadMs);
+      return unrendered(call.reviewed, 'object', `the object ${render.reason}\nfix:    correct it and apply it again`);
+    const work = workOf(call, render);
     switch (render.kind) {
       case 'fault':
-        return this.#blameLedger(call, render, {
+        return this.#confirmDenial(call, render, {
           ...work,
           ...onFaults(call.reviewed, reply, render.faults, render.latent),
         });
       case 'timeout':
         return { ...work, ...this.#onTimeout(call, reply, render) };
       case 'heap':
-        return { ...work, warnings: [], decision: onHeap(call.reviewed, render) };
+        return { ...work, ...onHeap(call.reviewed, render) };
       case 'rendered':
         return this.#onRendered(call, reply, render, work);
     }
   }
 
-  /** A render that hit the full time limit of its own is the object's fault; one cut short by its caller's deadline is nobody's. */
-  #onTimeout(
-    call: JudgeCall,
-    reply: ReviewReply,
-    render: ReviewRender & { kind: 'timeout' },
-  ): Pick<Judgement, 'decision' | 'warnings'> {
+  /**
+   * A timeout is the object's fault only if its own instance was running and the caller's deadline did not shorten the
+   * render.
+   */
+  #onTimeout(call: JudgeCall, reply: ReviewReply, render: ReviewRender & { kind: 'timeout' }): Ruling {
     const { settings, bad } = this.options;
     const { reviewed } = call;
-    // Whatever came out, a deletion is never denied.
+    // A deletion is never denied.
     if (reviewed.operation === 'DELETE') {
       const warning = `timed out finding the objects that depend on ${reviewed.label}`;
       return { decision: { kind: 'allowed', reason: 'deletion' }, warnings: warningLines([warning]) };
@@ -217,17 +212,17 @@ export class Judge {
       const message = unjudgedMessage(`the render timed out (at ${at})`, fix);
       return { decision: unjudged('render-timeout', message, 504), warnings: [] };
     }
-    if (instance !== undefined && reply.own?.faults.includes(lateFault(instance.component)) === true)
+    if (instance !== undefined && reply.own?.faults.includes(timeoutFault(instance.component)) === true)
       return sameFault(reviewed, reply.own.reason, reply.own);
     const reason = `rendering it takes longer than ${settings.renderTimeoutMs} ms (at ${at})\n${BOUND_FIX}`;
     bad.remember(reviewed.change, reason);
-    return { decision: denied('too-slow', `${reviewed.label}: ${reason}`), warnings: [] };
+    return onUnrenderable(reviewed, 'too-slow', reason);
   }
 
   async #onRendered(call: JudgeCall, reply: ReviewReply, render: Rendered, work: Work): Promise<Judgement> {
-    const warnings = warningLines([...render.warnings, ...reply.standing.map(standingWarning)]);
+    const warnings = warningLines([...render.warnings, ...reply.related.map(quarantineWarning)]);
     const base = { ...work, warnings, render: render.render };
-    if (render.unchanged) return this.#withoutLedgerToo(call, render, allowed(base, 'unchanged'));
+    if (render.unchanged) return this.#confirmPass(call, render, allowed(base, 'unchanged'));
     const started = performance.now();
     const result = await this.#check(call, render);
     if (result === undefined) return { ...base, decision: TOO_LATE };
@@ -235,7 +230,7 @@ export class Judge {
     const phasesMs = { ...work.phasesMs, check: performance.now() - started };
     const checked = { ...base, checkerRuns: runs, plan, phasesMs };
     if (outcome.kind === 'passed')
-      return this.#withoutLedgerToo(call, render, allowed(checked, runs === 0 ? 'known' : 'passed'));
+      return this.#confirmPass(call, render, allowed(checked, runs === 0 ? 'known' : 'passed'));
     if (outcome.kind === 'unavailable') return { ...checked, decision: onUnavailable(outcome, plan) };
     const traced = this.options.host.request('trace', {
       render: render.render,
@@ -258,28 +253,28 @@ export class Judge {
     if (isRootInvalid && counted.length === 0 && judged.decision.kind === 'denied')
       return { ...checked, decision: AUDIT_FAILED };
     const all = warningLines([...judged.warnings, ...warnings]);
-    return this.#blameLedger(call, render, { ...checked, ...judged, warnings: all });
+    return this.#confirmDenial(call, render, { ...checked, ...judged, warnings: all });
   }
 
-  /** The ledger only adds strictness: who may pass without it is asked to come again, never denied (docs/architecture.md#admission). */
-  async #blameLedger(call: JudgeCall, { isOverLedger }: ReviewCourse, judgement: Judgement): Promise<Judgement> {
-    if (judgement.decision.kind !== 'denied' || judgement.exposed !== undefined || !isOverLedger) return judgement;
-    return this.#secondLook(call, judgement, 'refused', 'clashes with');
+  /** The ledger's changes may never be stored. So a change that might pass without them gets a retry instead of a denial. */
+  async #confirmDenial(call: JudgeCall, { includesLedger }: ReviewStats, judgement: Judgement): Promise<Judgement> {
+    if (judgement.decision.kind !== 'denied' || judgement.exposed !== undefined || !includesLedger) return judgement;
+    return this.#confirmWithoutLedger(call, judgement, 'refused', 'clashes with');
   }
 
-  /** What is in the ledger may never be stored, so a pass that leans on it has to hold without it too (docs/architecture.md#admission). */
-  async #withoutLedgerToo(call: JudgeCall, render: Rendered, judgement: Judgement): Promise<Judgement> {
+  /** For the same reason, a pass that depends on the ledger has to hold without it too. */
+  async #confirmPass(call: JudgeCall, render: Rendered, judgement: Judgement): Promise<Judgement> {
     const { operation, dying } = call.reviewed;
-    if (!render.leansOnLedger || operation === 'DELETE' || dying) return judgement;
-    return this.#secondLook(call, judgement, 'passed', 'passes only with');
+    if (!render.dependsOnLedger || operation === 'DELETE' || dying) return judgement;
+    return this.#confirmWithoutLedger(call, judgement, 'passed', 'passes only with');
   }
 
-  /** The judgement holds if the change comes to the same without the ledger. */
-  async #secondLook(
+  /** Keeps the judgement if the result without the ledger is the same. Otherwise the client has to retry. */
+  async #confirmWithoutLedger(
     call: JudgeCall,
     judgement: Judgement,
     expected: 'passed' | 'refused',
-    how: LedgerTie,
+    how: LedgerRelation,
   ): Promise<Judgement> {
     const started = performance.now();
     const alone = await this.#withoutLedger(call);
@@ -315,7 +310,7 @@ export class Judge {
     }
   }
 
-  /** Undefined: it can't be told in the time that is left. */
+  /** Undefined if there is no verdict before the deadline. */
   async #withoutLedger(call: JudgeCall): Promise<'passed' | 'refused' | undefined> {
     const { render } = await this.#render(call, 'all');
     if (render.kind === 'fault' || render.kind === 'refused') return 'refused';
@@ -340,9 +335,9 @@ const LOST = withoutWork(
   unjudged('thread-lost', unjudgedMessage('the render thread exited and is restarting', 'retry')),
 );
 
-/** Whether it is there before the review's time is up: the thread may be busy with another render for long. */
+/** Whether the promise resolves before the review's deadline. */
 async function isInTime({ signal, deadline }: JudgeCall, asked: Promise<unknown>): Promise<boolean> {
-  const limit = limitOf(signal, Math.max(0, deadline - performance.now()) + SETTLE_MS);
+  const limit = limitOf(signal, Math.max(0, deadline - performance.now()) + GRACE_MS);
   try {
     return await unlessAborted(asked, limit.signal);
   } finally {
@@ -350,32 +345,30 @@ async function isInTime({ signal, deadline }: JudgeCall, asked: Promise<unknown>
   }
 }
 
-function onHeap(reviewed: ReviewedChange, render: ReviewRender & { kind: 'heap' }): Decision {
-  if (render.own) return denied('too-much', `${reviewed.label}: ${render.message}\n${BOUND_FIX}`);
-  return unjudged(
-    'heap',
-    unjudgedMessage(render.message, 'retry; raise render.heap and the memory of rendergate if it persists'),
-  );
+function unrendered(reviewed: ReviewedChange, reason: string, detail: string): Judgement {
+  const { decision, warnings } = onUnrenderable(reviewed, reason, detail);
+  return { ...withoutWork(decision), warnings };
+}
+
+function onHeap(reviewed: ReviewedChange, { own, message }: ReviewRender & { kind: 'heap' }): Ruling {
+  if (own) return onUnrenderable(reviewed, 'too-much', `${message}\n${BOUND_FIX}`);
+  const fix = 'retry; raise render.heap and the memory of rendergate if it persists';
+  return { decision: unjudged('heap', unjudgedMessage(message, fix)), warnings: [] };
 }
 
 function allowed(judged: Omit<Judgement, 'decision'>, reason: string): Judgement {
   return { ...judged, decision: { kind: 'allowed', reason } };
 }
 
-function onLedger(reviewed: ReviewedChange, how: LedgerTie | 'may depend on'): Decision {
+function onLedger(reviewed: ReviewedChange, how: LedgerRelation | 'may depend on'): Decision {
   const cause = `${reviewed.label} ${how} a change that was admitted a moment ago and may not be stored yet`;
   return unjudged('ledger', unjudgedMessage(cause, 'retry in a second'));
 }
 
 type Work = Pick<Judgement, 'executed' | 'checkerRuns' | 'phasesMs' | 'render'>;
 
-function worked(
-  call: JudgeCall,
-  render: { executed: number; overlayMs: number; renderMs: number },
-  threadMs: number,
-): Work {
-  const waited = performance.now() - call.receivedAt - threadMs;
-  const queue = Math.max(0, waited + threadMs - render.overlayMs - render.renderMs);
+function workOf(call: JudgeCall, render: ReviewStats & { executed: number }): Work {
+  const queue = Math.max(0, performance.now() - call.receivedAt - render.overlayMs - render.renderMs);
   return {
     executed: render.executed,
     checkerRuns: 0,

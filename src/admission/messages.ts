@@ -6,7 +6,7 @@ import type { ReviewedChange } from './reviewed-change.js';
 
 /** Room for an object, a field, a cause and a fix. */
 const MAX_WARNING = 360;
-/** 4,096 characters of warnings a request are shown in all. */
+/** The API server shows 4,096 characters of warnings per request. */
 const MAX_WARNINGS = 20;
 /** One screen of a terminal. */
 const MAX_MESSAGE = 1_800;
@@ -22,12 +22,12 @@ export function warningLines(texts: readonly string[]): readonly string[] {
   return [...lines.slice(0, MAX_WARNINGS - 1), `and ${lines.length - MAX_WARNINGS + 1} more warnings of this kind`];
 }
 
-/** Control characters and half surrogates go; line breaks stay. */
+/** Replaces control characters, except for line feeds, and lone surrogates. */
 function clean(text: string): string {
   return text.toWellFormed().replace(/[\u0000-\u0009\u000b-\u001f\u007f-\u009f\u2028\u2029\ufffd]/g, ' ');
 }
 
-/** Lines as they go into an answer: printable, and no more of them than a screen holds. */
+/** Joins lines into a printable message that fits on one screen. */
 export function message(lines: readonly (string | undefined)[]): string {
   const text = clean(lines.filter((line) => line !== undefined && line !== '').join('\n'));
   return truncate(text, MAX_MESSAGE);
@@ -39,7 +39,7 @@ export function truncate(text: string, length: number): string {
 
 const EFFECT = 'effect: the change was not admitted; the load balancer keeps its current configuration';
 
-/** Object and field, cause, effect, fix: all a person needs, on one screen (docs/architecture.md#admission). */
+/** A denial with the object, the field, the cause, the effect and the fix (docs/architecture.md#admission). */
 export function denyMessage(reviewed: ReviewedChange, faults: readonly TracedFault[]): string {
   const [first] = faults;
   if (first === undefined) return message([`${reviewed.label}: the checker refuses the configuration`, EFFECT]);
@@ -100,11 +100,11 @@ function fixOf(reviewed: ReviewedChange, fault: TracedFault): string {
     : `correct ${titleOf(fault)} first, or leave this change out`;
 }
 
-/** Decision 0029, 3: what is wrong, the effect, the fix; with progress and an estimate. */
+/** The cause, the effect and the fix, with the progress and an estimate (decision 0029, 3). */
 export function coldMessage(progress: RenderProgress, coldForMs: number, checkSeconds?: number): string {
   const { done, known, stage } = progress;
   const share = known > 0 && done < known ? `${done} of ${known} instances${estimate(done, known, coldForMs)}` : stage;
-  // Rendered, and still no root: its check has not ended, or does not pass.
+  // If the thread is idle, the render is done and its check is running or has failed.
   const check =
     checkSeconds === undefined ? 'has not passed its check yet' : `is being checked (${checkSeconds} s so far)`;
   const state = stage === 'idle' ? check : `is still running (${share})`;
@@ -132,7 +132,7 @@ export function withBypass(judgement: Judgement, registration: string = 'renderg
   return { ...judgement, decision: { ...decision, message: `${decision.message}\n${bypass}` } };
 }
 
-/** Too little done says nothing about the rest. */
+/** No estimate before a tenth is done. */
 function estimate(done: number, known: number, elapsedMs: number): string {
   if (done * 10 < known) return '';
   return `, about ${Math.max(1, Math.ceil((elapsedMs * (known - done)) / done / 1000))} s left`;
@@ -146,8 +146,7 @@ export function unjudgedMessage(cause: string, fix: string): string {
   ]);
 }
 
-/** Warnings about objects that are held back at the moment. */
-export function standingWarning(entry: QuarantineEntry): string {
+export function quarantineWarning(entry: QuarantineEntry): string {
   const title = entry.namespace === '' ? entry.name : `${entry.namespace}/${entry.name}`;
   return `${title} is ${stateOf(entry)}: ${entry.reason}`;
 }

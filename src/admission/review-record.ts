@@ -1,7 +1,5 @@
 import type { ScopeFields } from '../check/scope-policy.js';
 
-/** What one finished review leaves for the log and the metrics. */
-
 /** Time of a review by phase, milliseconds. */
 export interface PhaseTimes {
   readonly queue: number;
@@ -12,6 +10,7 @@ export interface PhaseTimes {
 
 export type Verdict = 'allowed' | 'denied' | 'unjudged';
 
+/** A finished review, for the log and the metrics. */
 export interface ReviewRecord extends ScopeFields {
   readonly uid: string;
   readonly operation: string;
@@ -20,7 +19,7 @@ export interface ReviewRecord extends ScopeFields {
   readonly verdict: Verdict;
   /** HTTP-like status: 200 when allowed. */
   readonly code: number;
-  /** Short machine word for why: `unchanged`, `passed`, `refused`, `cold`, `queue-full`, `out-of-scope`, ... */
+  /** The reason code: `unchanged`, `passed`, `refused`, `cold`, `queue-full`, `out-of-scope`, ... */
   readonly reason: string;
   readonly message: string;
   readonly warnings: readonly string[];

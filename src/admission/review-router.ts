@@ -19,15 +19,15 @@ import type { ReviewRecord } from './review-record.js';
 type Answer = Promise<{ readonly status: number; readonly body: string }>;
 
 export interface ReviewRouterOptions extends ConfigReviewOptions {
-  /** Who judges other objects now; undefined while there is no configuration. */
+  /** The reviewer of all other objects. Undefined while there is no configuration. */
   readonly judgeInUse: () => { review(call: ReviewHttpCall, decoded: DecodedReview): Answer } | undefined;
-  /** Why there is none. */
+  /** Why there is no configuration. */
   readonly whyNone: () => string;
   /** The name of this install's ValidatingWebhookConfiguration. */
   readonly registration?: string | undefined;
   /** Whether the API server admits this request when no replica answers. Deletions always count as such. */
   readonly failsOpen?: (request: AdmissionRequest) => boolean;
-  /** As Admission's: called once for each review. */
+  /** Called once for each review. */
   readonly onReview: (record: ReviewRecord) => void;
 }
 
@@ -36,8 +36,8 @@ const CONFIG_BURST_MS = 1_000;
 const CONFIG_SHARE = 0.25;
 
 /**
- * Where reviews come in: those of RenderConfigs are judged here, those of other objects by the iteration in use. Never
- * rejects, as Admission.
+ * The entry point for reviews. Judges configurations itself, and passes other objects to the current iteration. Never
+ * rejects.
  */
 export class ReviewRouter {
   readonly #share = new CpuShare(CONFIG_BURST_MS, CONFIG_SHARE);
@@ -64,7 +64,7 @@ export class ReviewRouter {
     return judge === undefined ? this.#withoutConfig(decoded, call) : judge.review(call, decoded);
   }
 
-  /** Templates are compiled on the main thread: however many are sent, the reviews of other objects go on. */
+  /** Templates are compiled on the main thread, so their CPU share is limited to keep other reviews going. */
   async #judgeConfig(request: AdmissionRequest, call: ReviewHttpCall): Promise<Judgement> {
     const review = isConfigReview(request) ? reviewConfig : reviewMounted;
     try {

@@ -4,11 +4,10 @@ import type { RenderConfig, WatchedResource } from '../config/render-config.js';
 import { selectionOf, type Selects } from '../config/selection.js';
 import { objectLabel } from '../render/protocol/keys.js';
 import type { ObjectChange } from '../render/protocol/objects.js';
-import type { AdmissionRequest } from './decode-review.js';
+import { type AdmissionRequest, asRecord, textOf } from './decode-review.js';
 
-/** What a request asks of us. */
 export type Scope =
-  /** Nothing that a render could see: allowed without work. */
+  /** No render can see the change, so it is allowed without work. */
   | { readonly kind: 'outside'; readonly reason: 'subresource' | 'connect' | 'out-of-scope' }
   | { readonly kind: 'refused'; readonly message: string }
   | { readonly kind: 'change'; readonly change: ReviewedChange };
@@ -18,16 +17,16 @@ export interface ReviewedChange {
   readonly operation: 'CREATE' | 'UPDATE' | 'DELETE';
   /** `ingresses shop/web`. */
   readonly label: string;
-  /** `shop/web`, or the name alone for a cluster-scoped object: how messages begin. */
+  /** `shop/web`, or only the name of a cluster-scoped object. */
   readonly title: string;
-  /** uid of the object, where it has one. */
+  /** Empty if the object has no uid yet. */
   readonly objectUid: string;
-  /** Being deleted, and the same as before but for its finalizers and the like: no fault of it may hold that up. */
+  /** The object is being deleted, and only its finalizers or similar metadata change. No fault may block that. */
   readonly dying: boolean;
   readonly dryRun: boolean;
 }
 
-/** Decides by kind and resource, never by requestKind (protocol lines P4 to P8). */
+/** Decides by `kind` and `resource`, never by `requestKind`, because the API server has already converted the object. */
 export function scopeOf(request: AdmissionRequest, config: RenderConfig): Scope {
   if (request.operation === 'CONNECT') return { kind: 'outside', reason: 'connect' };
   if (request.subResource !== '') return { kind: 'outside', reason: 'subresource' };
@@ -44,8 +43,8 @@ export function scopeOf(request: AdmissionRequest, config: RenderConfig): Scope 
 }
 
 /**
- * What the operation is for a render that sees some of the objects only: an UPDATE may take one away. Undefined: it can't
- * see the object, neither before nor after. An old object that is not told may have been in sight.
+ * The operation as a render with selectors sees it: an UPDATE that unselects an object is a DELETE. Undefined if the object
+ * is selected neither before nor after. A missing old object counts as selected.
  */
 function operationSeen(
   request: AdmissionRequest,
@@ -68,9 +67,9 @@ function changeOf(request: AdmissionRequest, watched: WatchedResource, operation
   if (object === undefined && operation !== 'DELETE') {
     return { kind: 'refused', message: `a ${operation} without request.object can't be judged; the object is missing` };
   }
-  const metadata = recordIn(object, 'metadata');
+  const metadata = asRecord(object?.['metadata']);
   const namespace = namespaceOf(request);
-  const name = textIn(metadata, 'name') || request.name || generatedName(metadata, request.uid);
+  const name = textOf(metadata, 'name') || request.name || generatedName(metadata, request.uid);
   if (name === '')
     return {
       kind: 'refused',
@@ -84,37 +83,37 @@ function changeOf(request: AdmissionRequest, watched: WatchedResource, operation
       operation,
       label: objectLabel(watched.alias, namespace, name),
       title: namespace === '' ? name : `${namespace}/${name}`,
-      objectUid: textIn(metadata, 'uid'),
-      dying: textIn(metadata, 'deletionTimestamp') !== '' && hasSameContent(object, request.oldObject),
+      objectUid: textOf(metadata, 'uid'),
+      dying: textOf(metadata, 'deletionTimestamp') !== '' && hasSameContent(object, request.oldObject),
       dryRun: request.dryRun,
     },
   };
 }
 
-/** Metadata that updates of a dying object are about: who removes a finalizer changes nothing else. */
-const LIFE_CYCLE: ReadonlySet<string> = new Set([
+/** Metadata that changes while an object is being deleted. */
+const DELETION_FIELDS: ReadonlySet<string> = new Set([
   ...['finalizers', 'deletionTimestamp', 'deletionGracePeriodSeconds', 'ownerReferences'],
   ...['managedFields', 'resourceVersion', 'generation'],
 ]);
 
-/** Whoever keeps a finalizer could store any fault otherwise, and each costs checks. */
+/** Without this test, a finalizer would let its owner store any fault, and each one costs checks. */
 function hasSameContent(object: AdmissionRequest['object'], oldObject: AdmissionRequest['oldObject']): boolean {
   return isDeepStrictEqual(contentOf(object), contentOf(oldObject));
 }
 
 function contentOf(object: AdmissionRequest['object']): unknown {
-  const metadata = Object.entries(recordIn(object, 'metadata') ?? {}).filter(([key]) => !LIFE_CYCLE.has(key));
+  const metadata = Object.entries(asRecord(object?.['metadata']) ?? {}).filter(([key]) => !DELETION_FIELDS.has(key));
   return { ...object, metadata: new Map(metadata) };
 }
 
-/** A request about a Namespace carries that object's own name as its namespace (protocol line P8). */
+/** In a request about a Namespace, the `namespace` field is that object's own name. */
 export function namespaceOf(request: AdmissionRequest): string {
   return request.group === '' && request.kind === 'Namespace' ? '' : request.namespace;
 }
 
-/** The API server has not chosen the name yet: the call's uid keeps two such calls apart (protocol line P5). */
+/** The API server has not generated the name yet, so the request's uid makes it unique. */
 function generatedName(metadata: Readonly<Record<string, unknown>> | undefined, uid: string): string {
-  const prefix = textIn(metadata, 'generateName');
+  const prefix = textOf(metadata, 'generateName');
   return prefix === ''
     ? ''
     : `${prefix}${uid
@@ -123,38 +122,23 @@ function generatedName(metadata: Readonly<Record<string, unknown>> | undefined, 
         .toLowerCase()}`;
 }
 
-/** The namespace is that of the request, whatever the object says. */
+/** The request's namespace overrides the object's. */
 function objectText(object: Readonly<Record<string, unknown>>, namespace: string, name: string): string {
   const metadata: Record<string, unknown> = {
-    ...recordIn(object, 'metadata'),
+    ...asRecord(object?.['metadata']),
     name,
     ...(namespace === '' ? {} : { namespace }),
   };
-  // That of the object before the change.
+  // It is the version from before the change.
   delete metadata['resourceVersion'];
   return JSON.stringify({ ...object, metadata });
-}
-
-function recordIn(
-  owner: Readonly<Record<string, unknown>> | undefined,
-  key: string,
-): Readonly<Record<string, unknown>> | undefined {
-  const value = owner !== undefined && Object.hasOwn(owner, key) ? owner[key] : undefined;
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
-    ? (value as Record<string, unknown>)
-    : undefined;
-}
-
-function textIn(owner: Readonly<Record<string, unknown>> | undefined, key: string): string {
-  const value = owner !== undefined && Object.hasOwn(owner, key) ? owner[key] : undefined;
-  return typeof value === 'string' ? value : '';
 }
 
 export function printable(text: string): string {
   return text.replace(/[^\x20-\x7e]/g, '?').slice(0, 60);
 }
 
-/** For what we do not watch: `pods shop/web`, without a slash where there is no namespace. */
+/** The label of an object that is not watched: `pods shop/web`. */
 export function rawLabel(request: AdmissionRequest): string {
   const kind = printable(request.resource || request.kind).toLowerCase();
   const title = [namespaceOf(request), request.name]

@@ -4,7 +4,7 @@ import { unjudged, withoutWork } from '../../src/admission/decision.js';
 import {
   coldMessage,
   denyMessage,
-  standingWarning,
+  quarantineWarning,
   unjudgedMessage,
   withBypass,
   warningLine,
@@ -203,8 +203,8 @@ describe('what could not be judged', () => {
 describe('a standing quarantine', () => {
   it('is told with what is served in the place of the object', () => {
     const entry = { alias: 'sites', namespace: 'shop', name: 'web', faults: [], reason: 'bad line', servedOld: false };
-    expect(standingWarning(entry)).toBe('shop/web is not served: bad line');
-    expect(standingWarning({ ...entry, namespace: '', servedOld: true })).toBe(
+    expect(quarantineWarning(entry)).toBe('shop/web is not served: bad line');
+    expect(quarantineWarning({ ...entry, namespace: '', servedOld: true })).toBe(
       'web is served at its last good revision: bad line',
     );
   });

@@ -260,7 +260,7 @@ export class History {
       }
       const blamed = blame === 'all' ? refused : refused.slice(0, 1);
       this.tally.seen.refused++;
-      this.#renderer.putAside(blamed.map((place) => ({ ...place, faults: ['refused'], reason: 'refused' })));
+      this.#renderer.quarantineBlamed(blamed.map((place) => ({ ...place, faults: ['refused'], reason: 'refused' })));
       this.#oracle.putAside(blamed);
     }
   }

@@ -66,7 +66,7 @@ export const ISOLATION_MUTANTS: readonly IsolationMutant[] = [
   {
     what: 'isolation: quarantined objects are retried on the path of good changes',
     file: 'render/quarantine/quarantine.js',
-    find: 'if (held?.verdict === undefined)',
+    find: 'if (entry?.verdict === undefined)',
     replace: 'if (true)',
     step: 'bulk',
     properties: ['publishing'],

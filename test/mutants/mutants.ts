@@ -205,7 +205,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     what: 'what a lost journal may have mended is not tried again',
     file: 'render/quarantine/quarantine-manager.js',
-    find: 'this.quarantine.perhapsMended(this.find)',
+    find: 'this.quarantine.possiblyRepaired(this.find)',
     replace: '[]',
   },
   {
@@ -217,8 +217,8 @@ export const MUTANTS: readonly Mutant[] = [
   {
     what: 'a change calls its object back from quarantine with every later render',
     file: 'render/quarantine/quarantine-manager.js',
-    find: 'this.#looked = this.stores.cursors();\n        this.#lookedContents',
-    replace: 'this.#lookedContents',
+    find: 'this.#seen = this.stores.cursors();\n        this.#seenContents',
+    replace: 'this.#seenContents',
   },
   {
     what: 'what was put aside for its time is not tried again when what it reads changes',

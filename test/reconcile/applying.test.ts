@@ -1,11 +1,12 @@
 import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { component, gone, output, renderConfig, site } from '../support/render-config.js';
 import { openWorld, type World, type WorldOptions } from '../support/runtime-world.js';
 import { makeScratch, type Scratch } from '../support/scratch.js';
 import { failure, ScriptedApplier } from '../support/scripted-applier.js';
 import { PASSED, ScriptedChecker, unavailable } from '../support/scripted-checker.js';
+import { until } from '../support/until.js';
 
 const MAP = `---
 apiVersion: v1
@@ -48,10 +49,6 @@ async function opened(options: Partial<WorldOptions> = {}): Promise<World> {
   const shop = open(options);
   await shop.runtime.coordinator.cycle();
   return shop;
-}
-
-async function until(condition: () => boolean): Promise<void> {
-  while (!condition()) await new Promise((resolve) => setTimeout(resolve, 10));
 }
 
 const current = (): string => join(scratch.path, 'out/current');
@@ -228,9 +225,12 @@ describe('the apply gate', () => {
     await shop.store(site('b', { line: 'two' }));
     await shop.store(site('c', { line: 'three' }));
     void shop.store(site('d', { line: 'four' }));
-    await until(() => published().includes('four'));
+    await until(() => shop.reports.length === 4);
+    const renders = jest.spyOn(shop.runtime.host, 'reconcile');
+    // `store` starts a cycle without any delay, unless the previous one is still waiting.
     void shop.store(site('e', { line: 'five' }));
-    await new Promise((resolve) => setTimeout(resolve, 300));
+    await shop.runtime.host.request('status', null);
+    expect(renders).not.toHaveBeenCalled();
     expect(published()).not.toContain('five');
     confirmations[0]();
     await until(() => published().includes('five'));

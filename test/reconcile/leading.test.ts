@@ -5,6 +5,7 @@ import { component, renderConfig, site } from '../support/render-config.js';
 import { openWorld, type World, type WorldOptions } from '../support/runtime-world.js';
 import { makeScratch, type Scratch } from '../support/scratch.js';
 import { Held, PASSED, ScriptedChecker, silently } from '../support/scripted-checker.js';
+import { until } from '../support/until.js';
 
 let scratch: Scratch;
 let world: World | undefined;
@@ -42,10 +43,6 @@ async function follower(options: Partial<WorldOptions> = {}): Promise<World> {
 async function lead({ runtime }: World): Promise<void> {
   runtime.coordinator.lead(term.signal);
   await runtime.coordinator.settled();
-}
-
-async function until(condition: () => boolean): Promise<void> {
-  while (!condition()) await new Promise((resolve) => setTimeout(resolve, 10));
 }
 
 const current = (): string => join(scratch.path, 'out/current');

@@ -91,7 +91,7 @@ export class Rollout {
   reset(): void {
     this.#outputs?.reset();
     this.#retry.cancel();
-    this.#logged.over('failures');
+    this.#logged.clear('failures');
     this.#dispatch({ type: 'roleChanged' });
   }
 
@@ -141,9 +141,9 @@ export class Rollout {
     const { applied, pruned, failures } = result;
     const succeeded = failures.length === 0;
     if (succeeded) {
-      this.#logged.over('failures');
+      this.#logged.clear('failures');
       log.info({ revision, applied, pruned }, 'resources applied');
-    } else if (this.#logged.isNews('failures', JSON.stringify(failures))) {
+    } else if (this.#logged.isNew('failures', JSON.stringify(failures))) {
       // Metrics and /readyz report repeats of the same failures.
       for (const { object, from, reason, message } of failures.slice(0, MAX_LOGGED_FAILURES))
         log.error({ object, from, reason, problem: message }, 'resource not applied');

@@ -11,7 +11,7 @@ import { derivedFields } from '../stages/derived-fields.js';
 import {
   describeInput,
   inputsOfChange,
-  instanceKey,
+  instanceKeyOf,
   isInstanceKey,
   parseInstanceKey,
   rawAlias,
@@ -23,8 +23,8 @@ import type { ObjectRef } from '../protocol/objects.js';
 import { type RenderState, storedIn } from '../session/render-state.js';
 
 /**
- * What the committed render knows of one object, stored or not: who reads it and how, what its instances read and wrote,
- * who won each key that it contends for and who is next. Reads the graph's frames and indexes; renders nothing.
+ * Describes an object in the committed render, whether or not it is stored: its readers, the reads and output of its
+ * instances, and the winner and runner-up of each key that it competes for. Renders nothing.
  */
 export function explainObject(plan: RenderPlan, state: RenderState, ref: ObjectRef): Omit<Explanation, 'quarantine'> {
   const object = storedIn(state, ref);
@@ -46,7 +46,7 @@ export function explainObject(plan: RenderPlan, state: RenderState, ref: ObjectR
   };
 }
 
-/** What reads of the object observe, on one side of its alias. */
+/** The inputs through which the object can be read, for one of its two aliases. */
 function inputsOf({ snapshots }: RenderState, ref: ObjectRef): readonly string[] {
   const snapshot = snapshots.get(ref.alias);
   if (snapshot === undefined) return [];
@@ -65,25 +65,21 @@ interface Instance {
   readonly name: string;
   readonly group: string;
   readonly key: string;
-  /** Who its contributions belong to. */
+  /** The owner of its contributions. */
   readonly owner: string;
 }
 
-/** Of a resource projection that publishes another object, or none, there is none. */
+/** A resource projection counts as the object's instance only while it publishes that object. */
 function instanceOf(state: RenderState, component: ComponentSpec, ref: ObjectRef): Instance | undefined {
   const { name, group } = component;
-  const owner = keyOf(name, ref);
+  const owner = instanceKeyOf(name, ref);
   if (!isProjection(component)) return { name, group, key: owner, owner };
-  const key = keyOf(name, { alias: ref.alias, namespace: '', name: '' });
+  const key = instanceKeyOf(name, { alias: ref.alias, namespace: '', name: '' });
   const [published] = (nodeByKey(state.generation, key)?.value as InstanceResult | undefined)?.publications ?? [];
   return published?.owner === owner ? { name, group, key, owner } : undefined;
 }
 
-function keyOf(component: string, { alias, namespace, name }: ObjectRef): string {
-  return instanceKey({ component, source: alias, namespace, name });
-}
-
-/** Instances that observed the input, the object's own left out. */
+/** The instances of other objects that read the input. */
 function readersOf(generation: Generation, input: string, own: ReadonlySet<string>): readonly Reader[] {
   const observers = nodeByKey(generation, input)?.observers ?? [];
   return [...observers]
@@ -151,7 +147,7 @@ function toRef(key: string): ObjectRef & { readonly component: string } {
   return { component, alias: source, namespace, name };
 }
 
-/** The lines of each output that mounts what the instance wrote, and the files of directories that it has won. */
+/** The instance's lines in each output, and the files that it has won in directory outputs. */
 function writtenLines(
   state: RenderState,
   { group, owner }: Instance,

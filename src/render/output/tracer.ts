@@ -35,8 +35,8 @@ export interface TraceableRender extends PlannedRender {
 const NO_READER = { input: () => undefined };
 
 /**
- * Maps a checker's message back to who wrote the line: source object, field, template line (docs/architecture.md#admission). The source map is
- * made when it is needed, by running the one component again with its pieces recorded; components are pure.
+ * Maps a checker message to the object, field and template line that wrote the line (docs/architecture.md#admission).
+ * Components are pure, so the source map is built on demand by running one instance again.
  */
 export function traceFinding(context: RenderContext, render: TraceableRender, finding: CheckFinding): TracedFault {
   const { file: blamed, line } = finding;
@@ -53,7 +53,7 @@ export function traceFinding(context: RenderContext, render: TraceableRender, fi
   if (tree === undefined || owner === undefined) return unplaced(finding);
   if (owner.kind === 'template') return ofTemplate(context, render, finding, tree, owner.line);
   const traced = unlessSuspended(() => ofInstance(context, render, finding, owner));
-  // Who wrote the line is known all the same.
+  // The object is known even without a trace.
   const object = blamedRef(context.plan, render, parseInstanceKey(owner.owner));
   return { ...(traced ?? { ...unplaced(finding), object }), instance: owner.owner };
 }
@@ -67,7 +67,7 @@ function isQuoted(render: ReadableRender, owner: LineOwner | undefined, file: st
   return findString(item, '', (text) => text.toLowerCase().includes(fileName)) !== undefined;
 }
 
-/** Undefined where the instance has read an object on demand that is not held any more. */
+/** Undefined if the instance read an on-demand object that is no longer cached. */
 function unlessSuspended<T>(trace: () => T): T | undefined {
   try {
     return trace();
@@ -83,7 +83,7 @@ export function blamedRef(
   render: Pick<ReadableRender, 'snapshot'>,
   { source: alias, namespace, name }: InstanceId,
 ): BlamedRef {
-  // Where its own derivation failed, nobody sees it yet but as it is stored.
+  // If its derivation failed, only the stored object exists.
   const stored = render.snapshot(derivable.has(alias) ? rawAlias(alias) : alias);
   return { alias, namespace, name, uid: uidOf(stored.find(namespace, name)) };
 }
@@ -100,7 +100,7 @@ function unplaced(finding: CheckFinding): TracedFault {
   };
 }
 
-/** A file of a directory: its line where the checker names one and a template wrote it, or else who published it whole. */
+/** Traces a file of a directory output to the line that the checker names, or else to the call that published the file. */
 function ofFile(
   context: RenderContext,
   render: TraceableRender,
@@ -137,7 +137,7 @@ function publishedAs(
   return published && trace.given('publish', published.call);
 }
 
-/** The instance's run once more, each text with who wrote it. */
+/** Runs the instance again, and records the origin of each piece of text. */
 export function tracedInstance(
   context: RenderContext,
   render: ReadableRender,
@@ -180,7 +180,7 @@ function ofInstance(
   };
 }
 
-/** Text that the instance gave to a call for the chunk of this key, and how many lines we have put in front. */
+/** The text that the instance passed to the call that made a chunk, and the number of generated lines before it. */
 interface GivenChunk {
   readonly given: GivenText | undefined;
   readonly head: number;
@@ -195,7 +195,7 @@ export function givenTo(trace: TextTrace, { uniques, declared }: InstanceResult,
   return { given: profile && trace.given('profile', profile.call), head: 1 };
 }
 
-/** The line in front of the text was written by the call. */
+/** A generated line is attributed to the call itself. */
 function piecesOfGiven(
   { given, head }: GivenChunk,
   line: number,
@@ -205,7 +205,7 @@ function piecesOfGiven(
   return line < head ? [given.call] : piecesOfLine(given.pieces, line - head, isWrittenNow);
 }
 
-/** Where the instance's template makes the call; nowhere, where it has none. */
+/** The position of the call in the instance's template. A projection has no template. */
 export function placeOfGiven(
   context: RenderContext,
   render: ReadableRender,
@@ -277,7 +277,7 @@ function placeOf({ source, line, column }: Place): NonNullable<TracedFault['temp
   return { name: source.name, file: source.file, line, column };
 }
 
-/** Of the pieces of a line the expression whose value the checker names, or else the first one; or the first text. */
+/** The piece to blame: the expression whose value the checker names, else the first expression, else the first text. */
 export function blamedPiece(line: readonly TracePiece[], message = ''): TracePiece | undefined {
   const expressions = line.filter(({ code }) => code !== '');
   const named = expressions
@@ -298,10 +298,7 @@ function normalized(text: string): string {
     .trim();
 }
 
-/**
- * Pieces that wrote (a part of) line `line`, counted from 0 over the lines that are written; a text piece is cut to its
- * lines, each with its own place.
- */
+/** The pieces of one output line, counted from 0. A piece that spans lines is cut to this one. */
 export function piecesOfLine(
   pieces: readonly TracePiece[],
   line: number,
@@ -319,7 +316,7 @@ export function splitByLine(pieces: readonly TracePiece[]): TracePiece[][] {
   for (const piece of pieces) {
     piece.text.split('\n').forEach((text, at) => {
       if (at > 0) lines.push([]);
-      // An expression that writes several lines stands at one place of the template; plain text moves on with its lines.
+      // All lines of an expression map to one template position. Literal text advances line by line.
       const moved = at > 0 && piece.code === '' ? { line: piece.line + at, column: 1 } : {};
       if (text !== '') lines.at(-1)?.push({ ...piece, text, ...moved });
     });
@@ -327,7 +324,7 @@ export function splitByLine(pieces: readonly TracePiece[]): TracePiece[][] {
   return lines;
 }
 
-/** The lines of an output's own template, as `render-outputs` leaves them: mounted groups and the newline behind them cut out. */
+/** Like `piecesOfLine`, for an output's own template. `render-outputs` removes the lines that only mount a group. */
 export function ownPiecesOfLine(
   pieces: readonly TracePiece[],
   line: number,
@@ -342,7 +339,7 @@ export function isMountAlone(parts: readonly TracePiece[]): boolean {
   return splitAtMarks(text).length > 1 && splitAtMarks(text).every((part, at) => at % 2 === 1 || part.trim() === '');
 }
 
-/** The field whose value the line shows: first what an expression wrote that the checker names, then any expression, then any annotation in the line. */
+/** The field whose value is in the line. Annotations come first, and among expressions those that the checker names. */
 function fieldOf(item: unknown, line: readonly TracePiece[], text: string, message: string): string | undefined {
   const values = line.filter((piece) => piece.code !== '').map((piece) => unquoted(piece.text));
   const ordered = [

@@ -7,21 +7,21 @@ export interface Reader extends ObjectRef {
   readonly through: string;
 }
 
-/** Lines of an output, first and last counted from 1; or a whole file of a directory, which has none. */
+/** A range of lines in an output, counted from 1, or a whole file of a directory output. */
 export type WrittenLines =
   | { readonly output: string; readonly from: number; readonly to: number }
   | { readonly output: string; readonly from?: never; readonly to?: never };
 
-/** A key that an instance contends for. Values are not told: they may be another tenant's. */
+/** A key that an instance competes for. Values are omitted, because they may be another tenant's. */
 export interface Claim {
   readonly kind: 'publication' | 'unique' | 'backend' | 'profile';
   readonly cell: string;
   readonly key: string;
   readonly rank: string;
   readonly won: boolean;
-  /** Undefined: a backend that waits for publications of which none has won. */
+  /** Undefined for a backend that waits for publications of which none has won. */
   readonly winner: (ObjectRef & { readonly component: string; readonly rank: string }) | undefined;
-  /** Who has the key when the winner is gone. */
+  /** The instance that would win without the winner. */
   readonly next: (ObjectRef & { readonly component: string; readonly rank: string }) | undefined;
 }
 
@@ -44,7 +44,7 @@ export interface Explanation {
   readonly object: ObjectRef;
   readonly stored: boolean;
   readonly quarantine: QuarantineEntry | undefined;
-  /** How others see the object, where a component derives it: which one, and the fields in which it differs from what is stored. */
+  /** If a component derives the object: that component, and the fields that differ from the stored object. */
   readonly derived: { readonly by: string; readonly fields: readonly string[] } | undefined;
   readonly readers: readonly Reader[];
   readonly instances: readonly ExplainedInstance[];

@@ -1,4 +1,4 @@
-/** One message of the checker, made safe: valid text on one line, nothing quoted that the files do not show anyway. */
+/** One sanitized message of the checker: a single line that quotes nothing but the checked files. */
 export interface CheckFinding {
   readonly severity: 'alert' | 'warning';
   /** File and line (from 1) that the checker blames, when it names them. */
@@ -6,6 +6,6 @@ export interface CheckFinding {
   readonly line?: number;
   /** Other output files that the message names (a certificate, a map). */
   readonly mentions: readonly string[];
-  /** The message without its place; empty when it had to be withheld. */
+  /** The message without its position. Empty if it had to be withheld. */
   readonly text: string;
 }

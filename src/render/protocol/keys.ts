@@ -6,40 +6,40 @@ import type { Path } from '../../store/json-path.js';
 import type { ObjectRef } from './objects.js';
 
 /**
- * Keys of graph nodes. Parts are joined by NUL, which no part may hold, so two reads never share a key and instance keys
- * sort in canonical order: component, source, namespace, name (decision 0023). The first part of every other key begins
- * with a mark that no component's name has: one may well be called `find`.
+ * Keys of graph nodes. Parts are joined by NUL, which no part may contain, so two reads never share a key and instance keys
+ * sort in canonical order: component, source, namespace, name (decision 0023). All other keys start with `?`, because a
+ * component may be named `find`.
  */
 const joined = (kind: string, ...parts: readonly string[]): string => [`?${kind}`, ...parts].join(SEPARATOR);
 
-/** Most beginnings that are held: cells, and namespaces, may be called after what tenants write. */
-const MOST_HELD = 1_000;
+/** Bounds the cache, because tenants choose the names of namespaces and cells. */
+const MAX_PREFIXES = 1_000;
 
 /**
- * What thousands of keys have in common but for their last part. Each piece that a string is put together from is an object
- * of its own, and a cold render keeps the keys of all that was read.
+ * Shares the prefixes of keys that differ only in their last part. V8 allocates each piece of a concatenated string, and a
+ * cold render keeps the key of every read.
  */
-class Beginnings {
-  readonly #held = new Map<string, Map<string, string>>();
+class PrefixCache {
+  readonly #prefixes = new Map<string, Map<string, string>>();
 
   constructor(private readonly kind: string) {}
 
   of(first: string, second: string): string {
-    let group = this.#held.get(first);
-    if (group === undefined) this.#held.set(first, (group = new Map<string, string>()));
-    let held = group.get(second);
-    if (held === undefined) {
-      if (group.size >= MOST_HELD) group.clear();
-      group.set(second, (held = [this.kind, first, second, ''].join(SEPARATOR)));
+    let group = this.#prefixes.get(first);
+    if (group === undefined) this.#prefixes.set(first, (group = new Map<string, string>()));
+    let prefix = group.get(second);
+    if (prefix === undefined) {
+      if (group.size >= MAX_PREFIXES) group.clear();
+      group.set(second, (prefix = [this.kind, first, second, ''].join(SEPARATOR)));
     }
-    return held;
+    return prefix;
   }
 }
 
-const objects = new Beginnings('');
-const selected = new Beginnings('?select');
+const objects = new PrefixCache('');
+const selected = new PrefixCache('?select');
 
-/** What every key that is about one object ends with: whoever makes several of them makes it once. */
+/** The suffix of all keys about one object. Compute it once when building several. */
 export const objectPart = (alias: string, namespace: string, name: string): string =>
   objects.of(alias, namespace) + name;
 
@@ -50,14 +50,14 @@ export const findKey = (alias: string, namespace: string, name: string): string 
   findKeyOf(objectPart(alias, namespace, name));
 export const selectKey = (group: string, cell: string, key: string): string => selected.of(group, cell) + key;
 export const selectValuesKey = (group: string, cell: string): string => joined('values', group, cell);
-/** Whether the key's publications have a rank, or none. */
+/** Whether the key's publications are ranked. */
 export const rankingKey = (group: string, cell: string, key: string): string => joined('ranking', group, cell, key);
 export const countKey = (group: string, cell: string): string => joined('count', group, cell);
 /** The declaration of a backend, or of a profile, that is in force. */
 export const backendKey = (name: string): string => joined('backend', name);
 export const profileKey = (name: string): string => joined('profile', name);
 
-/** Content of a URL; what is sent along is in it as a digest only. */
+/** The content of a URL. Headers can hold credentials, so the key has only their digest. */
 export const httpKey = (url: string, headers: Readonly<Record<string, string>>): string =>
   joined('http', url, Object.keys(headers).length === 0 ? '' : hash('sha256', JSON.stringify(headers)));
 
@@ -65,7 +65,7 @@ export const httpKey = (url: string, headers: Readonly<Record<string, string>>):
 export const CONTEXT_KEY = '?context';
 /** Whether the API server knows the optional resource. */
 export const presenceKey = (alias: string): string => joined('presence', alias);
-/** Props of a component's instances for the objects of an alias, or that it has none of them. */
+/** The props of a component's instances for an alias, or the absence of such instances. */
 export const bindingKey = (component: string, alias: string): string => joined('binding', component, alias);
 /** Which components with `whenAnyPathExists` run for objects of an alias, where bindings decide it. */
 export const gatesKey = (alias: string): string => joined('gates', alias);
@@ -73,26 +73,26 @@ export const gatesKey = (alias: string): string => joined('gates', alias);
 const RAW = 'raw ';
 
 /**
- * The stored side of an alias whose objects a component may derive; the alias itself stands for the derived view then. No
- * alias has a blank.
+ * The alias of the stored objects, where a component derives them and the plain alias names the derived view. It cannot
+ * clash, because no alias contains a space.
  */
 export const rawAlias = (alias: string): string => RAW + alias;
 const isRaw = (alias: string): boolean => alias.startsWith(RAW);
-/** The alias itself, of the stored side too. */
+/** The inverse of `rawAlias`. */
 export const aliasOf = (alias: string): string => (isRaw(alias) ? alias.slice(RAW.length) : alias);
 
-/** Kind of read, and of what: `find`, alias, namespace, name. */
+/** The kind of read and its arguments: `find`, alias, namespace, name. */
 export function parseInputKey(key: string): readonly string[] {
   return key.slice(1).split(SEPARATOR);
 }
 
-/** A URL for people: without its query, which may hold what is not for everybody. */
+/** A URL for messages. The query is dropped, because it may contain secrets. */
 export function urlLabel(url: string): string {
   const { origin, pathname } = new URL(url);
   return origin + pathname;
 }
 
-/** An input for people: `find ingresses shop/web`, `get services shop as stored`, `select routing route x`. */
+/** An input for messages: `find ingresses shop/web`, `get services shop as stored`, `select routing route x`. */
 export function describeInput(key: string): string {
   const [kind = '', first = '', ...rest] = parseInputKey(key);
   if (kind === 'http') return `http ${urlLabel(first)}`;
@@ -120,16 +120,11 @@ export function parseBindingsKey(key: string): string {
 
 const MARK = '?'.charCodeAt(0);
 
-/** Whether the query is a component's instance; the others' keys begin with a mark that no component's name has. */
 export function isInstanceKey(key: string): boolean {
   return key.charCodeAt(0) !== MARK;
 }
 
-export function parseSignatureKey(key: string): {
-  readonly alias: string;
-  readonly namespace: string;
-  readonly name: string;
-} {
+export function parseSignatureKey(key: string): ObjectRef {
   const [alias = '', namespace = '', name = ''] = key.slice(SIGNATURE.length + 1).split(SEPARATOR);
   return { alias, namespace, name };
 }
@@ -169,7 +164,7 @@ export function instanceLabel({ component, source, namespace, name }: InstanceId
   return `${component} of ${objectLabel(source, namespace, name)}`;
 }
 
-/** `ingresses shop/web`, or `ingressclasses haproxy` where there is no namespace; of a resource projection the alias. */
+/** `ingresses shop/web`, `ingressclasses haproxy`, or only the alias for a resource projection. */
 export function objectLabel(alias: string, namespace: string, name: string): string {
   if (name === '') return alias;
   return namespace === '' ? `${alias} ${name}` : `${alias} ${namespace}/${name}`;
@@ -180,13 +175,13 @@ export function identityKey(alias: string, namespace: string, name: string): str
   return `${alias}${SEPARATOR}${namespace}${SEPARATOR}${name}`;
 }
 
-export function refKey(ref: { readonly alias: string; readonly namespace: string; readonly name: string }): string {
+export function refKey(ref: ObjectRef): string {
   return identityKey(ref.alias, ref.namespace, ref.name);
 }
 
 /**
- * The inputs that a change can affect: its identity, the list, and every prefix of its old and its new key vectors.
- * Reads that found nothing are inputs too, so a creation reaches those who missed it.
+ * The inputs that a change can affect: its identity, the list, and every prefix of its old and new key vectors. Reads that
+ * found nothing are inputs too, so a creation invalidates them.
  */
 export function inputsOfChange(change: StoreChange, paths: readonly Path[]): readonly string[] {
   const keys = new Set([findKey(change.alias, change.namespace, change.name), listKey(change.alias)]);

@@ -24,15 +24,15 @@ import type {
 import type { ValidationApi } from './validation.js';
 
 /**
- * The typed messages between the main thread and the render thread (docs/architecture.md#threads). Requests and replies travel as JSON text:
- * that is several times cheaper than structured clones of objects.
+ * The messages between the main thread and the render thread (docs/architecture.md#threads). They travel as JSON text,
+ * which is several times cheaper than a structured clone.
  */
 
-export interface ReviewCourse {
+export interface ReviewStats {
   readonly overlayMs: number;
   readonly renderMs: number;
-  /** Changes that were admitted a moment ago were under it: it may have come out otherwise without them. */
-  readonly isOverLedger: boolean;
+  /** The render included changes from the ledger, which may have affected the result. */
+  readonly includesLedger: boolean;
 }
 
 export type { BlamedRef, TracedFault } from './traced-fault.js';
@@ -43,7 +43,7 @@ export type ReconcileReply =
       readonly render: number;
       readonly cold: boolean;
       readonly executed: number;
-      /** Nodes whose result could be kept after their frame was looked through. */
+      /** Nodes that were reused after their dependencies were compared. */
       readonly verified: number;
       readonly instances: number;
       /** Equal to the accepted outputs: nothing to check or publish. */
@@ -58,8 +58,8 @@ export type ReconcileReply =
       readonly why: 'cancelled' | 'heap' | 'timeout';
       readonly message: string;
       /**
-       * Another render may get further: who ran is held back, or it has more time. `later`: others have to have their turn before.
-       * Undefined: it would end alike.
+       * Set if another render may get further, because an object was quarantined or the timeout was raised. `later`:
+       * reviews should get a turn first.
        */
       readonly again?: 'now' | 'later' | undefined;
     };
@@ -71,15 +71,15 @@ export interface Accepted {
   readonly hasRetries: boolean;
 }
 
-/** All has run that can without these answers; the session stays open for them. */
+/** The render cannot continue without these answers. Its session stays open. */
 export interface Suspended {
   readonly kind: 'suspended';
   readonly needs: readonly Need[];
 }
 
-/** What changes in the cluster's view between two renders. */
+/** The statuses and Events that differ between two renders. */
 export interface EffectNews {
-  /** There was no accepted render: objects that are not named have no patch. */
+  /** This is the first accepted render, so objects that are not listed have no patch. */
   readonly whole: boolean;
   readonly statuses: readonly StatusNews[];
   /** Events that were not recorded before. */
@@ -100,7 +100,7 @@ export interface StatusNews extends ObjectRef {
 }
 
 export interface ObjectEvent extends ObjectRef {
-  /** Of the object that the render saw; undefined where no API server has stored it. */
+  /** Undefined if no API server has stored the object. */
   readonly uid?: string;
   readonly type: 'Normal' | 'Warning';
   readonly reason: string;
@@ -121,6 +121,12 @@ export interface LatentFaults {
   readonly objects: readonly ObjectRef[];
 }
 
+export type ReviewFailure =
+  | { readonly kind: 'fault'; readonly faults: readonly TracedFault[]; readonly latent: LatentFaults }
+  /** `own`: an instance of the reviewed object was running. */
+  | { readonly kind: 'timeout'; readonly own: boolean; readonly instance: InstanceId | undefined }
+  | { readonly kind: 'heap'; readonly own: boolean; readonly message: string };
+
 export type ReviewRender =
   | ({
       readonly kind: 'rendered';
@@ -131,43 +137,25 @@ export type ReviewRender =
       readonly executed: number;
       /** Warnings of the reviewed object's instances, and new ones of others. */
       readonly warnings: readonly string[];
-      /** Raw configuration lines are among the changed text: never checked together with others. */
+      /** Whether it may share a check. False if the changed text has raw configuration lines. */
       readonly shareable: boolean;
       /** Undefined if there are too many to list. */
       readonly access: InputAccess | undefined;
-      /** It might come out otherwise without the changes in the ledger, which may never be stored. */
-      readonly leansOnLedger: boolean;
-    } & ReviewCourse)
-  | ({
-      readonly kind: 'fault';
-      readonly faults: readonly TracedFault[];
-      readonly latent: LatentFaults;
-      readonly executed: number;
-    } & ReviewCourse)
-  /** The time bound ended it. `own`: while an instance of the reviewed object ran. */
-  | ({
-      readonly kind: 'timeout';
-      readonly own: boolean;
-      readonly instance: InstanceId | undefined;
-      readonly executed: number;
-    } & ReviewCourse)
-  | ({
-      readonly kind: 'heap';
-      readonly own: boolean;
-      readonly message: string;
-      readonly executed: number;
-    } & ReviewCourse)
+      /** The result might differ without the changes in the ledger, which may never be stored. */
+      readonly dependsOnLedger: boolean;
+    } & ReviewStats)
+  | (ReviewFailure & ReviewStats & { readonly executed: number })
   | { readonly kind: 'refused'; readonly reason: string }
-  /** `review`: its number, to resume or abandon it. */
+  /** `review` is the number with which to resume or abandon it. */
   | (Suspended & { readonly review: number })
   | { readonly kind: 'cold' }
-  /** Its time was up before it could begin. */
+  /** The deadline passed before the render started. */
   | { readonly kind: 'late' };
 
 export interface ReviewReply {
   readonly render: ReviewRender;
-  /** Standing quarantines in the change's namespace or that it touches, the reviewed object left out. */
-  readonly standing: readonly QuarantineEntry[];
+  /** Other quarantined objects that are in the change's namespace or have read its object. */
+  readonly related: readonly QuarantineEntry[];
   /** The reviewed object's own quarantine, if it has one, with the fallback that it gets after the change. */
   readonly own: QuarantineEntry | undefined;
 }
@@ -181,9 +169,9 @@ export interface ThreadStatus {
   readonly quarantined: readonly QuarantineEntry[];
 }
 
-/** Requests by name, with what they take and give. */
+/** The body and the reply of each request. */
 export interface ThreadApi extends AuditApi, InspectionApi, ProfileApi, RetryApi, ValidationApi {
-  /** Stored objects have changed. `replace` empties the named aliases first; of `relist` the changes are all there is. */
+  /** Stores changes. `replace` first empties the named aliases. With `relist`, the changes are the complete list. */
   store: [
     {
       readonly changes: readonly ObjectChange[];
@@ -193,8 +181,8 @@ export interface ThreadApi extends AuditApi, InspectionApi, ProfileApi, RetryApi
     { readonly refused: readonly string[] },
   ];
   /**
-   * Brings the graph to the stores' newest state and commits it, a cold one to completion unless `boundsCold`. `resumes`: the
-   * suspended render goes on; without it that one is dropped.
+   * Renders the newest state of the stores and commits it. A cold render has no timeout unless `boundsCold` is set. With
+   * `resumes` the suspended render continues; otherwise it is dropped.
    */
   reconcile: [
     {
@@ -204,24 +192,24 @@ export interface ThreadApi extends AuditApi, InspectionApi, ProfileApi, RetryApi
     },
     ReconcileReply | Suspended,
   ];
-  /** Answers to needs, and news of what was read. */
+  /** Answers to needs, and updates of URL contents. */
   supply: [{ readonly answers: readonly Answer[] }, null];
-  /** Nobody will resume this review, or the suspended reconcile render. */
+  /** Drops this suspended review, or else the suspended reconcile render. */
   abandon: [{ readonly review?: number }, null];
   /**
-   * Renders the accepted root with what is remembered and the change on top, in a session that is always dropped. After
-   * `expiresAt` (Date.now(), milliseconds) nobody waits for it any more, and it is not begun.
+   * Renders the accepted root with the ledger and the change on top, in a session that is always dropped. It does not start
+   * after `expiresAt`, in milliseconds since 1970.
    */
   review: [
     {
-      /** What is remembered and yet not on the ground of this review. */
+      /** The ledger entries to leave out. */
       readonly without: readonly number[] | 'all';
       readonly change: ObjectChange;
       /** Objects that will be quarantined once the change is stored. */
       readonly leaveOut?: readonly ObjectRef[] | undefined;
       readonly timeoutMs: number;
       readonly expiresAt: number;
-      /** Number of the suspended review that goes on; it begins anew where there is none. */
+      /** The suspended review to continue. If it is unknown, the review starts again. */
       readonly resumes?: number;
     },
     ReviewReply,
@@ -234,19 +222,15 @@ export interface ThreadApi extends AuditApi, InspectionApi, ProfileApi, RetryApi
       | { readonly render: undefined }
     ),
   ];
-  /** What HAProxy and its checker get; with `all` rendered resources too. */
-  files: [
-    { readonly render: number; readonly all?: boolean },
-    readonly { readonly name: string; readonly text: string; readonly sensitive: boolean }[],
-  ];
+  /** The files for HAProxy. `all` adds the rendered resources. */
+  files: [{ readonly render: number; readonly all?: boolean }, readonly FlatFile[]];
   /** The same files without their texts, or their difference from the listing with the version `since`. */
   listing: [{ readonly render: number; readonly all: boolean; readonly since?: string | undefined }, Listing];
-  /** Texts of the files of these names, in that order, each in pieces that were never put together. */
+  /** The texts of these files, in order. Each is a list of chunks, to avoid concatenating it. */
   texts: [{ readonly render: number; readonly names: readonly string[] }, readonly (readonly string[])[]];
-  /** The objects that the render asks for. */
   resources: [{ readonly render: number }, readonly RenderedResource[]];
   /** Files of the accepted root; none without one. */
-  acceptedFiles: [null, readonly { readonly name: string; readonly text: string; readonly sensitive: boolean }[]];
+  acceptedFiles: [null, readonly FlatFile[]];
   /** What the newest committed render knows of an object; nothing is rendered. */
   explain: [{ readonly object: ObjectRef }, Explanation];
   /** The narrowest sound check of the render, or a full one on request. A render's plan does not change. */
@@ -258,19 +242,19 @@ export interface ThreadApi extends AuditApi, InspectionApi, ProfileApi, RetryApi
     { readonly render: number; readonly findings: readonly CheckFinding[]; readonly scope?: CheckScope | undefined },
     readonly TracedFault[],
   ];
-  /** What accepting this committed render would tell the cluster. */
+  /** The statuses and Events to report if this render is accepted. */
   effects: [{ readonly render: number }, EffectNews];
-  /** The render's outputs passed their check: it is the accepted root now. Null: inputs have moved, another render is needed. */
+  /** Makes a checked render the accepted root. Null if its inputs have changed and another render is needed. */
   accept: [{ readonly render: number }, Accepted | null];
-  /** The check refuses the render: contents of URLs that may be why are taken back. Says whether there are any. */
+  /** After a refusal, reverts the new URL contents that may have caused it. Returns whether there were any. */
   refuseContents: [{ readonly render: number; readonly blamed: readonly ObjectRef[] }, boolean];
-  /** Whether anybody reads the content; if not, it is forgotten. */
+  /** Whether any template reads the content. If not, it is evicted. */
   holdsContent: [{ readonly key: string }, boolean];
   quarantine: [{ readonly objects: readonly BlamedObject[] }, null];
   /** Lifts quarantines that were set on suspicion, or whose objects passed a retry. */
   unquarantine: [{ readonly objects: readonly ObjectRef[] }, null];
-  /** Objects in quarantine that have read this one, which may be why. */
-  readersAside: [{ readonly object: ObjectRef }, readonly ObjectRef[]];
+  /** Quarantined objects that have read this one. */
+  quarantinedReaders: [{ readonly object: ObjectRef }, readonly ObjectRef[]];
   /** Objects changed or released from quarantine since the accepted root, the newest first. */
   suspects: [null, readonly ObjectRef[]];
   /** Which faults of a review's render the change only exposes. */
@@ -280,9 +264,9 @@ export interface ThreadApi extends AuditApi, InspectionApi, ProfileApi, RetryApi
   ];
   /** The suspects whose check can be left to a retry. */
   deferrable: [null, readonly ObjectRef[]];
-  /** Quarantines of an earlier run of the program. */
+  /** Loads the quarantine of an earlier process or thread. */
   restore: [StoredQuarantine, null];
-  /** A change that was admitted, with its review's render: ground for all reviews until it is forgotten. */
+  /** Adds an admitted change to the ledger. Later reviews see it until `forget`. */
   remember: [{ readonly number: number; readonly change: ObjectChange; readonly render?: number | undefined }, null];
   forget: [{ readonly number: number }, null];
   release: [{ readonly render: number }, null];
@@ -291,11 +275,11 @@ export interface ThreadApi extends AuditApi, InspectionApi, ProfileApi, RetryApi
 
 export type RequestName = keyof ThreadApi;
 
-/** What the thread can be told without waiting for an answer. */
+/** Requests that need no reply. */
 export type NotificationName = 'remember' | 'forget' | 'release' | 'supply' | 'abandon';
 
 export interface RequestMessage {
-  /** Undefined: nobody waits for an answer. */
+  /** Undefined for a notification. */
   readonly id?: number;
   readonly name: RequestName;
   readonly body: unknown;
@@ -303,5 +287,5 @@ export interface RequestMessage {
 
 export type ReplyMessage =
   | { readonly id: number; readonly body: unknown }
-  /** A fault of ours in the thread: never the answer to bad input. */
+  /** A bug in the render thread. Bad input never causes this reply. */
   | { readonly id: number; readonly error: string };

@@ -3,19 +3,19 @@ import { objectLabel, urlLabel } from './keys.js';
 import type { ObjectChange, ObjectRef } from './objects.js';
 
 /**
- * What a read has to know and the render thread has not (docs/architecture.md#threads). The render is suspended until the main thread has
- * answered; each kind has its own answer.
+ * Data that a template reads and the render thread does not have (docs/architecture.md#threads). The render is suspended
+ * until the main thread answers.
  */
 export type Need = HttpNeed | ObjectNeed;
 export type Answer = HttpAnswer | ObjectAnswer;
 
-/** An object of which the store has a reference only. */
+/** An object of an on-demand store. */
 export interface ObjectNeed extends ObjectRef {
   readonly kind: 'object';
   readonly key: string;
 }
 
-/** The object as it is now; without text it is gone. */
+/** The current object. Without text, it has been deleted. */
 export interface ObjectAnswer extends ObjectChange {
   readonly kind: 'object';
   readonly key: string;
@@ -27,7 +27,7 @@ export interface HttpNeed {
   readonly key: string;
   readonly url: string;
   readonly headers: Readonly<Record<string, string>>;
-  /** An output needs it, without which there is no configuration: it is read however many others are. */
+  /** An output's template reads it. There is no configuration without it, so the limit on URLs does not apply. */
   readonly isVital?: boolean;
 }
 
@@ -37,21 +37,20 @@ export interface HttpAnswer {
   readonly content: HttpContent;
 }
 
-/** One content that was read, as whoever asked for it knows it. */
 export interface HttpVersion {
   readonly key: string;
   readonly version: number;
 }
 
-/** What has become of contents since the acceptance before. */
+/** The verdicts on URL contents since the previous acceptance. */
 export interface ContentVerdicts {
   /** In the accepted root. */
   readonly accepted: readonly HttpVersion[];
-  /** No render with them was accepted: what was accepted before stands in their place. */
+  /** Replaced by the previously accepted contents. */
   readonly refused: readonly HttpVersion[];
 }
 
-/** A read, or all reads of a render, that can't go on without answers. Nothing is wrong: the same session goes on with them. */
+/** Thrown when reads need answers from the main thread. It is no failure: the same session continues with them. */
 export class RenderSuspended extends Error {
   override readonly name = 'RenderSuspended';
   readonly code = 'RENDER_SUSPENDED';
@@ -61,16 +60,14 @@ export class RenderSuspended extends Error {
   }
 }
 
-// A template can catch one: what hangs on the class would outlive the call.
+// A template can catch this error, and could otherwise keep state on the class.
 Object.freeze(RenderSuspended);
 Object.freeze(RenderSuspended.prototype);
 
-/** A need for people. */
 export function describeNeed(need: Need): string {
   return need.kind === 'object' ? objectLabel(need.alias, need.namespace, need.name) : urlLabel(need.url);
 }
 
-/** Each need once, however many have it. */
 export function distinct(needs: readonly Need[]): readonly Need[] {
   return [...new Map(needs.map((need) => [need.key, need])).values()];
 }

@@ -6,7 +6,7 @@ export interface ObjectChange {
   readonly text: string | undefined;
 }
 
-/** A watched resource, or what one of its namespaces has of it. */
+/** A watched resource, or its part in one namespace. */
 export interface ListedPart {
   readonly alias: string;
   readonly namespace?: string | undefined;
@@ -20,17 +20,25 @@ export interface ObjectRef {
   readonly name: string;
 }
 
-/** An object that is kept out of the render, or at its last accepted revision, because it breaks it (docs/architecture.md#reconcile). */
+/** Drops all other fields. */
+export function refOf({ alias, namespace, name }: ObjectRef): ObjectRef {
+  return { alias, namespace, name };
+}
+
+/**
+ * An object that breaks the render or the check, and is replaced by a fallback or left out
+ * (docs/architecture.md#reconcile).
+ */
 export interface QuarantineEntry extends ObjectRef {
-  /** Faults by identity: object, template line and text without place. */
+  /** The identity of each fault: object, template line, and message without its position. */
   readonly faults: readonly string[];
-  /** One line for a person: why. */
+  /** The cause, in one line. */
   readonly reason: string;
   /** Whether an older, accepted revision is served in its place. */
   readonly servedOld: boolean;
   /** What happens to its traffic, if the templates chose another fallback than that revision. */
   readonly effect?: string;
-  /** Of the refused revision; undefined where no API server has stored it. */
+  /** The uid of the refused revision. Undefined if no API server has stored it. */
   readonly uid?: string;
 }
 
@@ -64,9 +72,9 @@ export interface BlamedObject extends ObjectRef {
 /** What a quarantined object needs to survive a restart: its accepted revision, if it had one. */
 export interface QuarantineRecord extends QuarantineEntry {
   readonly accepted: string | undefined;
-  /** SHA-256 of the refused revision: another revision is given a try. */
+  /** SHA-256 of the refused revision. Any other revision is retried. */
   readonly refused: string;
-  /** Keys of what its instances read: a change of one of them gives it another try, after a restart too. */
+  /** The inputs that its instances read. A change of any of them causes a retry, also after a restart. */
   readonly reads: readonly string[];
   readonly verdict?: Verdict | undefined;
   /** SHA-256 of each fallback that was at fault itself. */

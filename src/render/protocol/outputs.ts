@@ -6,12 +6,12 @@ export interface FlatFile {
   readonly sensitive: boolean;
 }
 
-/** A file without its text. Equal digests are equal texts; the same text may come to have another digest. */
+/** A file without its text. Equal digests imply equal texts, but not the reverse. */
 export interface ListedFile extends Omit<FlatFile, 'text'> {
   readonly digest: string;
 }
 
-/** One object that a text of kind `resources` asks for, checked against what the configuration allows. */
+/** One document of a `resources` output, checked against the kinds that the configuration allows. */
 export interface ResourceDocument {
   readonly apiVersion: string;
   readonly kind: string;
@@ -24,12 +24,12 @@ export interface ResourceDocument {
   readonly text: string;
 }
 
-/** An object that a render asks for (decision 0024): what the applier brings into the cluster. */
+/** An object for the applier to create or update (decision 0024). */
 export interface RenderedResource extends ResourceDocument {
-  /** Who wrote it, for messages: `ingresses shop/web, component endpoints`, or the output. */
+  /** Its origin, for messages: `ingresses shop/web, component endpoints`, or the output. */
   readonly from: string;
   /** The object whose instance wrote it. */
   readonly source?: ObjectRef;
-  /** Nothing of its content may be shown. */
+  /** Its content must not be shown. */
   readonly sensitive: boolean;
 }

@@ -17,15 +17,15 @@ export interface RenderFault extends FaultDetails {
   readonly field?: string;
   readonly place?: { readonly template: string; readonly file: string; readonly line: number; readonly column: number };
   readonly excerpt?: string | undefined;
-  /** The component that has derived the field: it is not so in the stored object. */
+  /** The component that derived the field, whose stored value differs. */
   readonly derivedBy?: string;
-  /** The render's own time bound ended it, or its heap or size bound. */
+  /** The limit that ended the render. */
   readonly bound?: 'time' | 'heap' | 'size';
 }
 
-export const LATE = 'timeout ';
+export const TIMEOUT_FAULT = 'timeout ';
 
-/** Identity of the fault of an object whose instance of this component ran when a render's time was up. */
-export function lateFault(component: string): string {
-  return LATE + component;
+/** The fault identity for an instance of this component that was running when a render timed out. */
+export function timeoutFault(component: string): string {
+  return TIMEOUT_FAULT + component;
 }

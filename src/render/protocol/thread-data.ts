@@ -4,7 +4,7 @@ import type { CompiledTemplates } from '../../template/compiled-template.js';
 /** What the render thread is started with. */
 export interface ThreadData {
   readonly config: RenderConfig;
-  /** By the very objects of `config`: copied together, they remain the same. */
+  /** Keyed by objects of `config`. Both are cloned together, which preserves their identity. */
   readonly templates: CompiledTemplates;
   readonly progress: SharedArrayBuffer;
   readonly wakeSignal: SharedArrayBuffer;

@@ -2,20 +2,20 @@ import type { Evidence, ObjectRef } from './objects.js';
 import type { FaultDetails } from './render-fault.js';
 
 export interface BlamedRef extends ObjectRef {
-  /** Of the object that the render saw; undefined where no API server has stored it. */
+  /** Undefined if no API server has stored the object. */
   readonly uid?: string | undefined;
 }
 
-/** Where a checker's message or a fault leads: the object, its field, the template line. */
+/** A checker message or a template fault, traced to an object, a field and a template line. */
 export interface TracedFault extends FaultDetails {
-  /** Identity of the fault, the same wherever its line moves to. */
+  /** Identifies the fault independently of its line in the output. */
   readonly id: string;
   readonly object: BlamedRef | undefined;
   /** Key of the instance that failed, or that wrote the line or file. */
   readonly instance?: string | undefined;
   readonly evidence?: Evidence | undefined;
   readonly field: string | undefined;
-  /** The component that has derived the field: it is not so in the stored object. */
+  /** The component that derived the field, whose stored value differs. */
   readonly derivedBy?: string;
   /** The template, or the snippet that it calls; line and column of its file count from 1. */
   readonly template:

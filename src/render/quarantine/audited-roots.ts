@@ -78,7 +78,7 @@ export class AuditedRoots {
     const { quarantine, accepted } = this.renderer;
     const verified = (quarantine.fallback = this.#verified);
     if (verified === undefined || accepted === undefined) return;
-    // An object may be held at the very revision that is bad. It is judged again, and then held at the verified one.
+    // The fallback itself may be the bad revision. The object is checked again, and then falls back on the verified one.
     for (const entry of quarantine.entries()) {
       if (!sameContent(storedIn(accepted, entry), storedIn(verified, entry))) quarantine.lift(entry);
     }

@@ -1,21 +1,26 @@
 import { hash } from 'node:crypto';
 import { type StoredObject, uidOf } from '../../store/canonical.js';
 import { type ObjectEdit, sameContent } from '../../store/object-store.js';
-import { findKey, identityKey, rawAlias } from '../protocol/keys.js';
-import type { ObjectRef, QuarantineEntry, QuarantineRecord, Verdict } from '../protocol/objects.js';
-import { LATE } from '../protocol/render-fault.js';
+import { findKey, rawAlias, refKey } from '../protocol/keys.js';
+import {
+  type ObjectRef,
+  type QuarantineEntry,
+  type QuarantineRecord,
+  refOf,
+  type Verdict,
+} from '../protocol/objects.js';
+import { TIMEOUT_FAULT } from '../protocol/render-fault.js';
 import type { RenderState } from '../session/render-state.js';
 import { type Fallback, lastAccepted, type ListFallbacks } from './fallbacks.js';
 import { RetryQueue } from './retry-queue.js';
 
-/** Edits by alias, as stores and sessions take them. */
 export function addEdit(byAlias: Map<string, ObjectEdit[]>, alias: string, edit: ObjectEdit): void {
   const edits = byAlias.get(alias);
   if (edits === undefined) byAlias.set(alias, [edit]);
   else edits.push(edit);
 }
 
-interface Held extends ObjectRef {
+interface Entry extends ObjectRef {
   readonly uid: string | undefined;
   readonly faults: readonly string[];
   readonly reason: string;
@@ -27,7 +32,7 @@ interface Held extends ObjectRef {
   readonly rejected: readonly string[];
   readonly verdict: Verdict | undefined;
   readonly refused: string;
-  /** Inputs that its instances read: a change of one of them may mend it. */
+  /** The inputs that its instances read. A change of any of them may repair it. */
   readonly reads: readonly string[];
 }
 
@@ -41,57 +46,57 @@ export interface NewQuarantine extends ObjectRef {
   readonly rejected?: readonly string[] | undefined;
 }
 
-/** The object as the stores have it now. */
+/** Returns the stored revision. */
 type FindObject = (ref: ObjectRef) => StoredObject | undefined;
 
 /**
- * Stored objects that would break the check or the render, each replaced by a fallback or left out, so that
- * everybody else's changes go on (docs/architecture.md#reconcile). What is put in or lifted becomes an edit of the next render.
+ * The stored objects that would break the render or the check. Each is replaced by a fallback or left out, so that other
+ * changes can be published (docs/architecture.md#reconcile). Adding or lifting an entry becomes an edit of the next render.
  */
 export class Quarantine {
-  /** After a failed audit, objects are held at their revisions in this root instead of the accepted one. */
+  /** After a failed audit, fallbacks come from this root instead of the accepted one. */
   fallback: RenderState | undefined;
-  readonly #held = new Map<string, Held>();
-  /** Objects put in or lifted since the last commit. What they are served as is looked up when it is needed: it may change. */
-  #moved = new Map<string, ObjectRef>();
-  /** Objects that were put in since a render was accepted last, or were in then, whether they are lifted by now or not. */
-  #known = new Map<string, Held>();
-  /** By a fallback that the templates made: the last accepted revision, which no root has any more. */
+  readonly #entries = new Map<string, Entry>();
+  /** Objects that were added or lifted since the last commit. Their content is looked up late, because it may change. */
+  #uncommitted = new Map<string, ObjectRef>();
+  /** Every entry since the last acceptance, including the lifted ones. */
+  #recent = new Map<string, Entry>();
+  /** For each fallback that the templates made, the last accepted revision, which no root has any more. */
   readonly #originals = new WeakMap<StoredObject, StoredObject | undefined>();
   readonly retries = new RetryQueue();
 
   constructor(private readonly listFallbacks: ListFallbacks = lastAccepted) {}
 
   get size(): number {
-    return this.#held.size;
+    return this.#entries.size;
   }
 
   has(ref: ObjectRef): boolean {
-    return this.#held.has(keyOf(ref));
+    return this.#entries.has(refKey(ref));
   }
 
   entry(ref: ObjectRef): QuarantineEntry | undefined {
-    const held = this.#held.get(keyOf(ref));
-    return held === undefined ? undefined : toEntry(held);
+    const entry = this.#entries.get(refKey(ref));
+    return entry === undefined ? undefined : toEntry(entry);
   }
 
   entries(): readonly QuarantineEntry[] {
-    return [...this.#held.values()].map(toEntry);
+    return [...this.#entries.values()].map(toEntry);
   }
 
   /** The entry that a quarantined object would have with this stored revision. */
   entryWith(ref: ObjectRef, current: StoredObject | undefined): QuarantineEntry | undefined {
-    const held = this.#held.get(keyOf(ref));
-    return held && toEntry(this.#withFallback(held, current));
+    const entry = this.#entries.get(refKey(ref));
+    return entry && toEntry(this.#withFallback(entry, current));
   }
 
   verdictOf(ref: ObjectRef): Verdict | undefined {
-    return this.#held.get(keyOf(ref))?.verdict;
+    return this.#entries.get(refKey(ref))?.verdict;
   }
 
   /** Whether the templates made what is rendered in place of the object. */
   isSubstituted(ref: ObjectRef): boolean {
-    return this.#held.get(keyOf(ref))?.served?.effect !== undefined;
+    return this.#entries.get(refKey(ref))?.served?.effect !== undefined;
   }
 
   /** The accepted revision behind an object of a root. */
@@ -100,19 +105,18 @@ export class Quarantine {
   }
 
   /** If the object is in quarantine already, the fault is that of its fallback, and the next one takes its place. */
-  put(entry: NewQuarantine): void {
-    const { alias, namespace, name, faults, reason, current, accepted, reads, verdict } = entry;
-    const held = this.#held.get(keyOf(entry));
-    if (held !== undefined) return this.#set(this.#withFallback(withoutServed(held, entry), current));
-    const rejected = entry.rejected ?? this.#known.get(keyOf(entry))?.rejected ?? [];
-    const fault = { alias, namespace, name, faults, reason, reads, verdict };
-    this.#set(this.#withFallback({ ...fault, accepted, rejected }, current));
+  put(added: NewQuarantine): void {
+    const { faults, reason, current, accepted, reads, verdict } = added;
+    const entry = this.#entries.get(refKey(added));
+    if (entry !== undefined) return this.#set(this.#withFallback(withoutServed(entry, added), current));
+    const rejected = added.rejected ?? this.#recent.get(refKey(added))?.rejected ?? [];
+    this.#set(this.#withFallback({ ...refOf(added), faults, reason, reads, verdict, accepted, rejected }, current));
   }
 
   /** Replaces what is known about the fault. The fallback stays. */
-  update(ref: ObjectRef, fault: Partial<Pick<Held, 'faults' | 'reason' | 'reads' | 'verdict'>>): void {
-    const held = this.#held.get(keyOf(ref));
-    if (held !== undefined) this.#held.set(keyOf(ref), { ...held, ...fault });
+  update(ref: ObjectRef, fault: Partial<Pick<Entry, 'faults' | 'reason' | 'reads' | 'verdict'>>): void {
+    const entry = this.#entries.get(refKey(ref));
+    if (entry !== undefined) this.#entries.set(refKey(ref), { ...entry, ...fault });
   }
 
   /**
@@ -120,92 +124,93 @@ export class Quarantine {
    * An object that the checker refused is queued, and gets the fallback for its new revision at once.
    */
   reconsider(ref: ObjectRef, current: StoredObject | undefined): void {
-    const held = this.#held.get(keyOf(ref));
-    if (held?.verdict === undefined) return this.lift(ref);
-    if (contentHash(current) !== held.refused) {
-      if (current === undefined || sameContent(current, held.served?.object)) return this.lift(ref);
-      this.#set(this.#withFallback(held, current));
+    const entry = this.#entries.get(refKey(ref));
+    if (entry?.verdict === undefined) return this.lift(ref);
+    if (contentHash(current) !== entry.refused) {
+      if (current === undefined || sameContent(current, entry.served?.object)) return this.lift(ref);
+      this.#set(this.#withFallback(entry, current));
     }
     this.retries.stage(ref);
   }
 
-  /** A fallback that equals the refused revision is no way out. */
-  #withFallback(held: Omit<Held, 'served' | 'uid' | 'refused'>, current: StoredObject | undefined): Held {
-    const accepted = sameContent(held.accepted, current) ? undefined : held.accepted;
-    const fallbacks = this.listFallbacks(held, current, accepted).filter(({ object }) => !sameContent(object, current));
-    const hashes = held.rejected.length === 0 ? [] : fallbacks.map(({ object }) => contentHash(object));
-    const rejected = held.rejected.filter((one) => hashes.includes(one));
+  /** Skips fallbacks that equal the refused revision. */
+  #withFallback(entry: Omit<Entry, 'served' | 'uid' | 'refused'>, current: StoredObject | undefined): Entry {
+    const accepted = sameContent(entry.accepted, current) ? undefined : entry.accepted;
+    const fallbacks = this.listFallbacks(entry, current, accepted).filter(
+      ({ object }) => !sameContent(object, current),
+    );
+    const hashes = entry.rejected.length === 0 ? [] : fallbacks.map(({ object }) => contentHash(object));
+    const rejected = entry.rejected.filter((one) => hashes.includes(one));
     const served = fallbacks.find((_, at) => !rejected.includes(hashes[at] ?? ''));
-    return { ...held, accepted, served, rejected, uid: uidOf(current), refused: contentHash(current) };
+    return { ...entry, accepted, served, rejected, uid: uidOf(current), refused: contentHash(current) };
   }
 
-  #set(held: Held): void {
-    const { alias, namespace, name, served, accepted } = held;
+  #set(entry: Entry): void {
+    const { served, accepted } = entry;
     if (served?.object !== undefined && served.effect !== undefined) this.#originals.set(served.object, accepted);
-    this.#held.set(keyOf(held), held);
-    this.#known.set(keyOf(held), held);
-    this.#moved.set(keyOf(held), { alias, namespace, name });
+    this.#entries.set(refKey(entry), entry);
+    this.#recent.set(refKey(entry), entry);
+    this.#uncommitted.set(refKey(entry), refOf(entry));
   }
 
-  /** Gives the object another try with the content it has at the next render. */
+  /** The next render uses the object's stored revision again. */
   lift(ref: ObjectRef): void {
-    const { alias, namespace, name } = ref;
-    if (this.#held.delete(keyOf(ref))) this.#moved.set(keyOf(ref), { alias, namespace, name });
+    if (this.#entries.delete(refKey(ref))) this.#uncommitted.set(refKey(ref), refOf(ref));
   }
 
-  /** What was served in place of the object last, where no accepted render can tell. */
+  /** The last accepted revision, for when there is no accepted root to look it up in. */
   servedBefore(ref: ObjectRef): StoredObject | undefined {
-    return this.#known.get(keyOf(ref))?.accepted;
+    return this.#recent.get(refKey(ref))?.accepted;
   }
 
-  /** Whether the object was put in for something that this input tells. */
-  wasHeldFor(ref: ObjectRef, input: string): boolean {
-    return this.#known.get(keyOf(ref))?.reads.includes(input) === true;
+  /** Whether the object's fault depended on this input. */
+  wasQuarantinedFor(ref: ObjectRef, input: string): boolean {
+    return this.#recent.get(refKey(ref))?.reads.includes(input) === true;
   }
 
-  /** Whether the object was put in for its time, and has not been served again since. */
-  wasLate(ref: ObjectRef): boolean {
-    return this.#known.get(keyOf(ref))?.faults.some((fault) => fault.startsWith(LATE)) === true;
+  /** Whether the object was quarantined for a timeout and has not been served since. */
+  hasTimedOut(ref: ObjectRef): boolean {
+    return this.#recent.get(refKey(ref))?.faults.some((fault) => fault.startsWith(TIMEOUT_FAULT)) === true;
   }
 
-  /** Nothing that was served in place of the object is to be served again. */
+  /** Forgets the object's earlier fallbacks, so that none is served again. */
   forget(ref: ObjectRef): void {
-    this.#known.delete(keyOf(ref));
+    this.#recent.delete(refKey(ref));
   }
 
-  /** There is an accepted render, which tells who stands. */
+  /** A render was accepted. */
   accepted(): void {
-    this.#known = new Map(this.#held);
+    this.#recent = new Map(this.#entries);
     this.retries.promote();
   }
 
   /** Objects that left quarantine since a render was accepted. */
   released(): readonly ObjectRef[] {
-    return [...this.#known.values()].filter((known) => !this.has(known));
+    return [...this.#recent.values()].filter((entry) => !this.has(entry));
   }
 
   /** Objects that read one of these inputs. */
   readersOf(inputs: ReadonlySet<string>): readonly ObjectRef[] {
-    return [...this.#held.values()].filter((held) => held.reads.some((read) => inputs.has(read)));
+    return [...this.#entries.values()].filter((entry) => entry.reads.some((read) => inputs.has(read)));
   }
 
-  /** Objects that are not the refused revision any more, or read something besides themselves. */
-  perhapsMended(find: FindObject): readonly ObjectRef[] {
-    return [...this.#held.values()].filter((held) => {
-      const own = [held.alias, rawAlias(held.alias)].map((alias) => findKey(alias, held.namespace, held.name));
-      return contentHash(find(held)) !== held.refused || held.reads.some((read) => !own.includes(read));
+  /** Objects that have a new revision, or that read other objects. */
+  possiblyRepaired(find: FindObject): readonly ObjectRef[] {
+    return [...this.#entries.values()].filter((entry) => {
+      const own = [entry.alias, rawAlias(entry.alias)].map((alias) => findKey(alias, entry.namespace, entry.name));
+      return contentHash(find(entry)) !== entry.refused || entry.reads.some((read) => !own.includes(read));
     });
   }
 
-  /** Edits of the render's view that no commit has taken in yet, by alias; a dropped render leaves them for the next. */
+  /** The uncommitted edits, by alias. If a render is dropped, the next one gets them again. */
   edits(find: FindObject): ReadonlyMap<string, readonly ObjectEdit[]> {
     const byAlias = new Map<string, ObjectEdit[]>();
-    for (const [key, ref] of this.#moved) {
-      const held = this.#held.get(key);
+    for (const [key, ref] of this.#uncommitted) {
+      const entry = this.#entries.get(key);
       const edit = {
         namespace: ref.namespace,
         name: ref.name,
-        object: held === undefined ? find(ref) : held.served?.object,
+        object: entry === undefined ? find(ref) : entry.served?.object,
       };
       addEdit(byAlias, ref.alias, edit);
     }
@@ -214,40 +219,36 @@ export class Quarantine {
 
   /** The render that applied the edits is committed. */
   committed(): void {
-    this.#moved = new Map();
+    this.#uncommitted = new Map();
   }
 
-  /** How the view of a whole render differs from the stores. */
+  /** The edits for a cold render, which starts from the stores. */
   allEdits(find: FindObject): ReadonlyMap<string, readonly ObjectEdit[]> {
-    for (const [key, { alias, namespace, name }] of this.#held) this.#moved.set(key, { alias, namespace, name });
+    for (const [key, entry] of this.#entries) this.#uncommitted.set(key, refOf(entry));
     return this.edits(find);
   }
 
   records(): readonly QuarantineRecord[] {
-    return [...this.#held.values()].map((held) => ({
-      ...toEntry(held),
-      accepted: held.accepted === undefined ? undefined : JSON.stringify(held.accepted),
-      refused: held.refused,
-      reads: held.reads,
-      verdict: held.verdict,
-      rejected: held.rejected.length === 0 ? undefined : held.rejected,
+    return [...this.#entries.values()].map((entry) => ({
+      ...toEntry(entry),
+      accepted: entry.accepted === undefined ? undefined : JSON.stringify(entry.accepted),
+      refused: entry.refused,
+      reads: entry.reads,
+      verdict: entry.verdict,
+      rejected: entry.rejected.length === 0 ? undefined : entry.rejected,
     }));
   }
 }
 
-function keyOf(ref: ObjectRef): string {
-  return identityKey(ref.alias, ref.namespace, ref.name);
-}
-
 /** The stored revision's fault remains the reason, and its inputs can still repair it. */
-function withoutServed(held: Held, { faults, reads }: NewQuarantine): Held {
-  const both = { ...held, faults: [...new Set([...held.faults, ...faults])], reads: [...held.reads, ...reads] };
-  if (held.served?.effect === undefined) return { ...both, accepted: undefined };
-  return { ...both, rejected: [...held.rejected, contentHash(held.served.object)] };
+function withoutServed(entry: Entry, { faults, reads }: NewQuarantine): Entry {
+  const both = { ...entry, faults: [...new Set([...entry.faults, ...faults])], reads: [...entry.reads, ...reads] };
+  if (entry.served?.effect === undefined) return { ...both, accepted: undefined };
+  return { ...both, rejected: [...entry.rejected, contentHash(entry.served.object)] };
 }
 
-function toEntry(held: Held): QuarantineEntry {
-  const { alias, namespace, name, faults, reason, uid, served } = held;
+function toEntry(entry: Entry): QuarantineEntry {
+  const { alias, namespace, name, faults, reason, uid, served } = entry;
   const { effect } = served ?? {};
   const servedOld = served !== undefined && effect === undefined;
   return { alias, namespace, name, faults, reason, servedOld, ...(effect && { effect }), ...(uid && { uid }) };

@@ -1,13 +1,13 @@
 import { isWrittenIn } from '../output/evidence.js';
 import { outputsDigest } from '../output/output-tree.js';
-import { instanceKey, refKey } from '../protocol/keys.js';
+import { objectOfInstance, refKey } from '../protocol/keys.js';
 import { RenderSuspended } from '../protocol/need.js';
 import type { BlamedObject, ObjectRef } from '../protocol/objects.js';
 import type { RetryApi, RetryReply } from '../protocol/retries.js';
-import { componentsFor } from '../session/plan.js';
 import { RenderSession } from '../session/render-session.js';
 import type { InstanceResult } from '../stages/instance-result.js';
 import { RenderFailure, RenderStopped } from '../stages/template-fault.js';
+import { instancesOfObject } from '../worker/object-instances.js';
 import { readsOf } from '../worker/render-report.js';
 import type { Renderer } from '../worker/renderer.js';
 import type { Handlers } from '../worker/request-loop.js';
@@ -48,7 +48,7 @@ export class RetryRenders {
       if (error instanceof RenderSuspended) return { kind: 'suspended', needs: error.needs };
       if (error instanceof TimedOut || error instanceof RenderStopped) return { kind: 'failed', objects: [] };
       if (!(error instanceof RenderFailure)) throw error;
-      const faulty = new Set(error.faults.map(({ instance: id }) => id && refKey({ ...id, alias: id.source })));
+      const faulty = new Set(error.faults.map(({ instance: id }) => id && refKey(objectOfInstance(id))));
       return { kind: 'failed', objects: objects.filter((ref) => faulty.has(refKey(ref))) };
     } finally {
       context.progress.stage('idle');
@@ -73,11 +73,8 @@ export class RetryRenders {
     return { kind: 'rendered', render, digest: outputsDigest(outputs), faults, unchanged };
   }
 
-  #readsOf({ graph, context }: RenderSession, { alias: source, namespace, name }: ObjectRef): readonly string[] {
-    const reads = componentsFor(context.plan, source).flatMap(({ name: component }) => {
-      const key = instanceKey({ component, source, namespace, name });
-      return graph.has(key) ? graph.frameOf(key) : [];
-    });
+  #readsOf({ graph, context }: RenderSession, ref: ObjectRef): readonly string[] {
+    const reads = instancesOfObject(context.plan, ref).flatMap(({ key }) => (graph.has(key) ? graph.frameOf(key) : []));
     return [...new Set(reads)];
   }
 

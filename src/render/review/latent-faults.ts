@@ -1,11 +1,11 @@
 import { nodeByKey } from '../../graph/generation.js';
 import { isWrittenIn } from '../output/evidence.js';
-import { instanceKey, refKey } from '../protocol/keys.js';
+import { refKey } from '../protocol/keys.js';
 import type { LatentFaults, TracedFault } from '../protocol/messages.js';
-import type { ObjectRef } from '../protocol/objects.js';
-import { componentsFor } from '../session/plan.js';
+import { type ObjectRef, refOf } from '../protocol/objects.js';
 import type { RenderSession } from '../session/render-session.js';
 import type { InstanceResult } from '../stages/instance-result.js';
+import { instancesOfObject } from '../worker/object-instances.js';
 
 /**
  * Finds the faults that a change only exposes: those of another namespace's objects that served nothing before it, such
@@ -31,18 +31,13 @@ export function latentFaults(
   const affected = [...session.changed.values()]
     .map(({ instance }) => instance.subject.ref)
     .filter(({ alias, namespace }) => aliases.has(alias) && namespaces.has(namespace));
-  const objects = [...blamed, ...affected].map(({ alias, namespace, name }) => ({ alias, namespace, name }));
+  const objects = [...blamed, ...affected].map(refOf);
   return { ids: latent.map(({ id }) => id), objects: [...new Map(objects.map((ref) => [refKey(ref), ref])).values()] };
 }
 
 /** Whether the object wrote no text before the change, and this instance of it published nothing. */
-function wasIdle(
-  { base, context }: RenderSession,
-  { alias: source, namespace, name }: ObjectRef,
-  instance: string,
-): boolean {
-  return componentsFor(context.plan, source).every(({ name: component, group }) => {
-    const key = instanceKey({ component, source, namespace, name });
+function wasIdle({ base, context }: RenderSession, ref: ObjectRef, instance: string): boolean {
+  return instancesOfObject(context.plan, ref).every(({ key, group }) => {
     const result = nodeByKey(base.generation, key)?.value as InstanceResult | undefined;
     if (result === undefined) return true;
     const files = context.plan.directories.get(group);

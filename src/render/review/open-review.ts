@@ -1,16 +1,16 @@
-import type { ReviewCourse, ThreadApi } from '../protocol/messages.js';
+import type { ReviewStats, ThreadApi } from '../protocol/messages.js';
 import type { RenderSession } from '../session/render-session.js';
 import type { RenderState } from '../session/render-state.js';
 
-/** What a review came to so far: a stopped one leaves nothing but this, a suspended one goes on with it. */
+/** The state of a review in progress. It outlives a timeout, and a suspended review resumes from it. */
 export class OpenReview {
   session: RenderSession | undefined;
-  /** What the session stands on: the base, perhaps with the ledger on top. */
-  ground: RenderState;
-  /** Inputs that may differ between the two. */
-  groundTouched: ReadonlySet<string> = new Set();
-  isOverLedger = false;
-  /** Raw lines of a tenant are among what was rendered. */
+  /** The state below the session: the base, possibly with the ledger on top. */
+  parent: RenderState;
+  /** The inputs that may differ between the base and the parent. */
+  parentTouched: ReadonlySet<string> = new Set();
+  includesLedger = false;
+  /** A tenant's raw lines were rendered. */
   raw = false;
   #startedAt = performance.now();
   #overlaidAt: number | undefined;
@@ -18,10 +18,10 @@ export class OpenReview {
 
   constructor(
     readonly body: ThreadApi['review'][0],
-    /** The accepted root of its time. */
+    /** The accepted root when the review started. */
     readonly base: RenderState,
   ) {
-    this.ground = base;
+    this.parent = base;
   }
 
   overlaid(): void {
@@ -32,7 +32,7 @@ export class OpenReview {
     this.#suspendedAt = performance.now();
   }
 
-  /** What it needs is there. The wait is not counted as its own time. */
+  /** The time spent suspended does not count toward the timeout. */
   resume(): void {
     const waitedMs = performance.now() - this.#suspendedAt;
     this.#startedAt += waitedMs;
@@ -43,13 +43,13 @@ export class OpenReview {
     return performance.now() - this.#startedAt;
   }
 
-  readonly course = (): ReviewCourse => {
+  readonly stats = (): ReviewStats => {
     const now = performance.now();
     const overlaidAt = this.#overlaidAt ?? now;
     return {
       overlayMs: overlaidAt - this.#startedAt,
       renderMs: now - overlaidAt,
-      isOverLedger: this.isOverLedger,
+      includesLedger: this.includesLedger,
     };
   };
 }

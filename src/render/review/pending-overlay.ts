@@ -4,29 +4,32 @@ import type { Renderer } from '../worker/renderer.js';
 import { RenderSession } from '../session/render-session.js';
 import { type RenderState, storedIn } from '../session/render-state.js';
 
-/** Objects that leave the ground in one render: each alone costs twice as much, and a review may have to wait for it. */
-const MOVED_TOGETHER = 8;
-/** Where neither the root moves nor the ledger is ever empty, the ground begins anew: what it has touched would become more for ever. */
-const LONGEST_MS = 60_000;
+/** Expired entries are reverted in batches. A single one costs twice as much, and a larger batch would delay reviews. */
+const REVERT_BATCH = 8;
+/**
+ * The overlay is rebuilt at this age. Otherwise `touched` would grow forever while the root stays and the ledger is never
+ * empty.
+ */
+const MAX_AGE_MS = 60_000;
 
 /**
- * The accepted root with what was admitted a moment ago on top: the ground on which the next reviews are judged (docs/architecture.md#admission).
- * It moves with the ledger, so that each review renders only what came into the ledger and what left it; else a burst of
- * n reviews would render n * n changes. Never committed, never checked.
+ * The accepted root with the ledger's changes on top, which is the parent state of reviews
+ * (docs/architecture.md#admission). It is updated incrementally, or a burst of n reviews would render n * n changes. It is
+ * never committed or checked.
  */
 export class PendingOverlay {
-  /** By the number that the main thread gave, the oldest first. */
+  /** By ledger number, oldest first. */
   readonly #entries = new Map<number, ObjectChange>();
-  /** By object, where the last one counts. */
-  readonly #held = new Map<string, ObjectChange>();
+  /** The newest entry of each object. */
+  readonly #newest = new Map<string, ObjectChange>();
   #base: RenderState | undefined;
   #since = 0;
   #state: RenderState | undefined;
-  /** Objects whose entry is not in the state yet. */
-  readonly #come = new Map<string, ObjectChange>();
-  /** Objects that are in the state although their entry has left, the oldest first; `performance.now()` of when. */
-  readonly #left = new Map<string, { readonly change: ObjectChange; readonly since: number }>();
-  /** Inputs that may differ from the accepted root's: every one that has since this ground stands. */
+  /** Entries that are not in the state yet. */
+  readonly #added = new Map<string, ObjectChange>();
+  /** Expired entries that are still in the state, oldest first, with the `performance.now()` of their expiry. */
+  readonly #expired = new Map<string, { readonly change: ObjectChange; readonly since: number }>();
+  /** Every input that has differed from the accepted root since the last reset. */
   #touched = new Set<string>();
 
   constructor(
@@ -34,15 +37,15 @@ export class PendingOverlay {
     private readonly lagMs: number,
   ) {}
 
-  /** `made`: the session that rendered this change over the ground as it is now; its state is the next ground then. */
+  /** If `made` rendered this change on the current state, its result becomes the next state without another render. */
   remember(number: number, change: ObjectChange, made?: ReviewedSession): void {
-    const follows = made !== undefined && this.#isCurrent(made);
+    const isCurrent = made !== undefined && this.#isCurrent(made);
     const key = refKey(change);
     this.#entries.set(number, change);
-    this.#held.set(key, change);
-    this.#left.delete(key);
-    if (follows) this.#follow(made);
-    else this.#come.set(key, change);
+    this.#newest.set(key, change);
+    this.#expired.delete(key);
+    if (isCurrent) this.#adopt(made);
+    else this.#added.set(key, change);
   }
 
   forget(number: number): void {
@@ -50,130 +53,130 @@ export class PendingOverlay {
     if (change === undefined) return;
     this.#entries.delete(number);
     const key = refKey(change);
-    if (this.#held.get(key) !== change) return;
-    this.#held.delete(key);
-    this.#come.delete(key);
-    this.#left.set(key, { change, since: performance.now() });
+    if (this.#newest.get(key) !== change) return;
+    this.#newest.delete(key);
+    this.#added.delete(key);
+    this.#expired.set(key, { change, since: performance.now() });
   }
 
-  /** The ledger only ever adds strictness: one that can't be rendered may be forgotten. */
+  /** Dropping a ledger that cannot be rendered is safe, because it only makes reviews stricter. */
   clear(): void {
     this.#entries.clear();
-    this.#held.clear();
+    this.#newest.clear();
     this.#reset(undefined);
   }
 
-  /** What a render over this ground may see that is not accepted yet, and some that is. */
+  /** A superset of the inputs that differ from the accepted root. */
   get touched(): ReadonlySet<string> {
     return this.#touched;
   }
 
   /**
-   * The ground over this root for a review of this object, entries of these numbers left out. Throws what a render throws
-   * (RenderFailure, RenderStopped), and IngestError: then the ground is of no use before it is cleared.
+   * The parent state for a review of this object, without the given entries. Throws RenderFailure, RenderStopped or
+   * IngestError, after which the overlay has to be cleared.
    */
   over(base: RenderState, reviewed: ObjectRef, without: readonly number[]): RenderState {
-    const isOld = performance.now() - this.#since > LONGEST_MS;
+    const isOld = performance.now() - this.#since > MAX_AGE_MS;
     if (this.#entries.size === 0 || this.#base !== base || isOld) this.#reset(base);
     if (this.#entries.size === 0) return base;
-    this.#move(base, this.#due(refKey(reviewed)));
+    this.#update(base, this.#due(refKey(reviewed)));
     const state = this.#state ?? base;
-    const left = without.flatMap((number) => this.#entries.get(number) ?? []);
-    if (left.length === 0) return state;
-    return this.#rendered(state, left, base, new Set(left));
+    const omitted = without.flatMap((number) => this.#entries.get(number) ?? []);
+    if (omitted.length === 0) return state;
+    return this.#rendered(state, omitted, base, new Set(omitted));
   }
 
-  /** Whether a render over this ground sees more than these entries of the ledger, or some that has left it just now. */
+  /** Whether the state has other entries than these, including expired ones. */
   holdsOthers(without: readonly number[]): boolean {
-    return this.#left.size > 0 || [...this.#entries.keys()].some((number) => !without.includes(number));
+    return this.#expired.size > 0 || [...this.#entries.keys()].some((number) => !without.includes(number));
   }
 
-  /** Whether there is so much to do that it can't wait until nobody asks for anything. */
+  /** Whether catching up should not wait for an idle moment. */
   get isBehind(): boolean {
-    return this.#come.size > 0 || this.#left.size >= MOVED_TOGETHER;
+    return this.#added.size > 0 || this.#expired.size >= REVERT_BATCH;
   }
 
-  /** Does a little of what a later review would have to do; says whether there was anything. */
-  settle(base: RenderState): boolean {
+  /** Does one small step of the next review's work. Returns false if there is none. */
+  catchUp(base: RenderState): boolean {
     if (this.#base !== base) return false;
-    const moved = [...this.#come.values()].slice(0, 1);
-    if (moved.length === 0)
-      for (const { change } of this.#left.values()) if (moved.push(change) === MOVED_TOGETHER) break;
-    this.#move(base, moved);
-    return moved.length > 0;
+    const changes = [...this.#added.values()].slice(0, 1);
+    if (changes.length === 0)
+      for (const { change } of this.#expired.values()) if (changes.push(change) === REVERT_BATCH) break;
+    this.#update(base, changes);
+    return changes.length > 0;
   }
 
-  /** What has come must be seen. What has left may wait for an idle moment, if not for long: it only adds strictness. */
+  /** New entries must be visible. Expired ones may stay for a moment, because they only make reviews stricter. */
   #due(reviewed: string): readonly ObjectChange[] {
-    const due = [...this.#come.values()];
+    const due = [...this.#added.values()];
     const before = performance.now() - this.lagMs;
-    for (const [key, { change, since }] of this.#left) if (since <= before || key === reviewed) due.push(change);
+    for (const [key, { change, since }] of this.#expired) if (since <= before || key === reviewed) due.push(change);
     return due;
   }
 
-  #move(base: RenderState, moved: readonly ObjectChange[]): void {
-    if (moved.length === 0) return;
-    this.#state = this.#rendered(this.#state ?? base, moved, base);
-    for (const key of moved.map(refKey)) {
-      this.#come.delete(key);
-      this.#left.delete(key);
+  #update(base: RenderState, changes: readonly ObjectChange[]): void {
+    if (changes.length === 0) return;
+    this.#state = this.#rendered(this.#state ?? base, changes, base);
+    for (const key of changes.map(refKey)) {
+      this.#added.delete(key);
+      this.#expired.delete(key);
     }
   }
 
   #rendered(
     from: RenderState,
-    moved: readonly ObjectChange[],
+    changes: readonly ObjectChange[],
     base: RenderState,
     without: ReadonlySet<ObjectChange> = NOTHING,
   ): RenderState {
     const session = new RenderSession(this.renderer.context, from);
-    for (const ref of moved) {
-      const held = this.#held.get(refKey(ref));
-      const edit = held === undefined || without.has(held) ? restored(ref, base) : this.renderer.parseEdit(held);
+    for (const ref of changes) {
+      const newest = this.#newest.get(refKey(ref));
+      const edit = newest === undefined || without.has(newest) ? reverted(ref, base) : this.renderer.parseEdit(newest);
       session.appear(ref.alias);
       session.applyEdits(ref.alias, [edit]);
     }
     session.runWithoutOutputs();
     session.touched.forEach((key) => this.#touched.add(key));
-    // Its outputs are made by each review, with the reviewed change in.
+    // Each review builds the outputs itself.
     return session.toState(from.outputs);
   }
 
-  #isCurrent({ base, ground }: ReviewedSession): boolean {
+  #isCurrent({ base, parent }: ReviewedSession): boolean {
     if (this.#entries.size === 0) this.#reset(base);
-    return this.#base === base && ground === (this.#state ?? base) && this.#come.size === 0;
+    return this.#base === base && parent === (this.#state ?? base) && this.#added.size === 0;
   }
 
-  #follow({ session, ground }: ReviewedSession): void {
+  #adopt({ session, parent }: ReviewedSession): void {
     session.touched.forEach((key) => this.#touched.add(key));
-    this.#state = session.toState(ground.outputs);
+    this.#state = session.toState(parent.outputs);
   }
 
-  /** Another root: everything in the ledger comes on top of it anew. */
+  /** All entries have to be rendered again on the new base. */
   #reset(base: RenderState | undefined): void {
     this.#base = base;
     this.#since = performance.now();
     this.#state = undefined;
-    // Not cleared: a suspended review may still stand on the ground before.
+    // Replaced instead of cleared, because a suspended review may still use the old set.
     this.#touched = new Set();
-    this.#come.clear();
-    this.#left.clear();
-    for (const [key, change] of this.#held) this.#come.set(key, change);
+    this.#added.clear();
+    this.#expired.clear();
+    for (const [key, change] of this.#newest) this.#added.set(key, change);
   }
 }
 
-/** A review's session that ran to its end, and what it stands on. */
+/** A review's finished session. */
 export interface ReviewedSession {
   readonly session: RenderSession;
-  readonly ground: RenderState;
-  /** The accepted root of its time. */
+  readonly parent: RenderState;
+  /** The accepted root when the review started. */
   readonly base: RenderState;
 }
 
 const NOTHING: ReadonlySet<ObjectChange> = new Set();
 
-/** What has left the ledger is what the accepted root has in its place. */
-function restored(change: ObjectChange, base: RenderState): ReturnType<Renderer['parseEdit']> {
+/** The edit that reverts a change to the accepted root. */
+function reverted(change: ObjectChange, base: RenderState): ReturnType<Renderer['parseEdit']> {
   const { namespace, name } = change;
   return { namespace, name, object: storedIn(base, change) };
 }

@@ -8,8 +8,9 @@ import type { ChangedInstance } from '../stages/planned-instance.js';
 const MAX_FOOTPRINT = 2_000;
 
 /**
- * What a review's session has executed and written: two that have nothing in common may share a check (docs/architecture.md#admission). Undefined
- * when it is too much to compare, or when others may need a profile that says something else now.
+ * The instances and keys that a review ran or wrote. Reviews with disjoint footprints may share a check
+ * (docs/architecture.md#admission). Undefined if it is too large to compare, or if the review changed a profile that others
+ * may use.
  */
 export function footprintOf(session: RenderSession): ReadonlySet<string> | undefined {
   if (session.backendPlan.hasOtherProfiles) return undefined;
@@ -62,29 +63,29 @@ export function accessOf(session: RenderSession): InputAccess | undefined {
 }
 
 /**
- * Reviews that may share a check: none of them runs or writes what another one does, or reads what another one moves. Else one
- * could hide in the shared render what the checker would refuse in the other's own (docs/architecture.md#admission).
+ * A set of reviews that may share a check: none runs or writes what another one does, or reads what another one changes.
+ * Otherwise one could hide a fault of another in the shared render (docs/architecture.md#admission).
  */
 export class IndependentReviews {
   readonly #written = new Set<string>();
   readonly #read = new Set<string>();
-  readonly #moved = new Set<string>();
+  readonly #changed = new Set<string>();
 
-  /** Whether it joins them: it is independent of all that have. */
-  join(writes: readonly string[], reads: readonly string[], moves: readonly string[]): boolean {
-    const isBound =
+  /** Adds a review if it is independent of all members, and returns whether it did. */
+  join(writes: readonly string[], reads: readonly string[], changes: readonly string[]): boolean {
+    const conflicts =
       writes.some((key) => this.#written.has(key)) ||
-      reads.some((input) => this.#moved.has(input)) ||
-      moves.some((input) => this.#read.has(input));
-    if (isBound) return false;
+      reads.some((input) => this.#changed.has(input)) ||
+      changes.some((input) => this.#read.has(input));
+    if (conflicts) return false;
     for (const key of writes) this.#written.add(key);
     for (const input of reads) this.#read.add(input);
-    for (const input of moves) this.#moved.add(input);
+    for (const input of changes) this.#changed.add(input);
     return true;
   }
 }
 
-/** Publications whose winner has moved, and what of the backend plan the changed instances have to do with. */
+/** The publications whose winner changed, and the rankings, backends and profiles that the changed instances compete for. */
 function contestedInputs(session: RenderSession): readonly string[] {
   const changed = [...session.changed.values()];
   const results = changed.flatMap(({ after }) => after ?? []);

@@ -1,17 +1,14 @@
 import { type Contribution, sameText } from '../effects/contribution.js';
 import { BACKENDS } from '../effects/declared-plan.js';
 import { appliesNow, eventsAdded, type InstanceResult, type LogicalEvent } from '../stages/instance-result.js';
-import { instanceKey, objectPart, parseInstanceKey } from '../protocol/keys.js';
-import { componentsFor } from '../session/plan.js';
+import { objectPart, parseInstanceKey } from '../protocol/keys.js';
 import type { ObjectChange } from '../protocol/objects.js';
 import type { RenderSession } from '../session/render-session.js';
+import { instancesOfObject } from '../worker/object-instances.js';
 
-/** The reviewed object's own warnings, all of them, and those that its change gives to others. */
+/** All warnings of the reviewed object, and the new ones that the change causes for other objects. */
 export function warningsOf(session: RenderSession, change: ObjectChange): readonly string[] {
-  const ownComponents = componentsFor(session.context.plan, change.alias);
-  const ownKeys = ownComponents.map((component) =>
-    instanceKey({ component: component.name, source: change.alias, namespace: change.namespace, name: change.name }),
-  );
+  const ownKeys = instancesOfObject(session.context.plan, change).map(({ key }) => key);
   const own = ownKeys.flatMap((key) => resultOf(session, key)?.events ?? []).filter(appliesNow);
   const others = [...session.changed.values()]
     .filter(({ instance }) => !ownKeys.includes(instance.key))
@@ -32,13 +29,14 @@ function isWarning({ type }: Pick<LogicalEvent, 'type'>): boolean {
 }
 
 /**
- * Contested keys that nobody has from now on, such as all routes of a class that is deleted: a line for each object that
- * had some. Of those in `told` it is known already why.
+ * One warning for each object that loses ranked keys to no successor, such as the routes of a deleted class. Objects in
+ * `warned` already have a warning that explains it.
  */
-function losses(session: RenderSession, told: ReadonlySet<string>): readonly string[] {
+function losses(session: RenderSession, warned: ReadonlySet<string>): readonly string[] {
   const lost = new Map<string, Set<string>>();
   for (const { cell, key, before, after } of session.winnerChanges) {
-    if (before === undefined || before.rank === '' || after !== undefined || told.has(objectOf(before.owner))) continue;
+    if (before === undefined || before.rank === '' || after !== undefined || warned.has(objectOf(before.owner)))
+      continue;
     const title = titleOf(before);
     lost.set(title, (lost.get(title) ?? new Set()).add(`${cell} ${key}`));
   }
@@ -53,7 +51,7 @@ function objectOf(instance: string): string {
   return objectPart(source, namespace, name);
 }
 
-/** Contested keys that another object wins from now on, although its rival did not lose them by an event of its own. */
+/** Ranked keys and backends that pass from one object to another. */
 function takeovers(session: RenderSession): readonly string[] {
   const keys = session.winnerChanges.flatMap(({ cell, key, before, after }) =>
     before === undefined || before.rank === '' ? [] : takeover(`${cell} ${key}`, before, after),
@@ -69,7 +67,7 @@ function takeover(what: string, before: Contribution | undefined, after: Contrib
   return [`${titleOf(after)} takes over ${what} from ${titleOf(before)}`];
 }
 
-/** Backends that the object declares too, but another one before it, and otherwise. */
+/** Backends that the object declares, but that another object wins with different settings. */
 function lostBackends(session: RenderSession, ownKeys: readonly string[]): readonly string[] {
   const { backends } = session.backendPlan;
   const own = ownKeys.flatMap((key) => resultOf(session, key)?.declared?.backends ?? []);

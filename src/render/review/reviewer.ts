@@ -1,34 +1,32 @@
 import { IngestError } from '../../store/canonical.js';
 import type { ObjectEdit } from '../../store/object-store.js';
-import { TemplateFault } from '../../template/faults.js';
-import type { RenderFault } from '../protocol/render-fault.js';
-import { inputsOfChange, instanceKey, isInstanceOf, rawAlias, refKey } from '../protocol/keys.js';
+import { refKey } from '../protocol/keys.js';
 import { PendingOverlay, type ReviewedSession } from './pending-overlay.js';
 import { RenderSuspended } from '../protocol/need.js';
 import { OpenReview } from './open-review.js';
 import { type Outputs, outputsDigest, sameOutputs } from '../output/output-tree.js';
-import type { ReviewRender, ReviewReply, ThreadApi, TracedFault } from '../protocol/messages.js';
-import type { ObjectChange, ObjectRef, QuarantineEntry } from '../protocol/objects.js';
+import type { ReviewRender, ReviewReply, ThreadApi } from '../protocol/messages.js';
+import type { ObjectChange, QuarantineEntry } from '../protocol/objects.js';
 import { readsOf } from '../worker/render-report.js';
 import type { Renderer } from '../worker/renderer.js';
 import { accessOf, footprintOf, IndependentReviews, readsOfReview } from './review-footprint.js';
-import { latentFaults } from './latent-faults.js';
+import { isRenderError, reviewFailure } from './review-failure.js';
+import { quarantinedReaders } from '../quarantine/suspects.js';
 import { denialsOf } from './review-denials.js';
 import { warningsOf } from './review-warnings.js';
 import { RenderSession } from '../session/render-session.js';
 import type { RenderState } from '../session/render-state.js';
 import { runBounded, TimedOut } from '../worker/run-bounded.js';
 import { sameAnswer } from './same-answer.js';
-import { faultId, RenderFailure, RenderStopped } from '../stages/template-fault.js';
-import { blamedRef } from '../output/tracer.js';
+import { RenderFailure } from '../stages/template-fault.js';
 
-/** What a shared check and the ledger have to know of a review's render. */
+/** What shared checks and the ledger need to know about a review's render. */
 interface ReviewedRender extends ReviewedSession {
   readonly change: ObjectChange;
   /** Instances executed and cell keys written; undefined when they are too many to compare. */
   readonly footprint: ReadonlySet<string> | undefined;
-  /** Inputs in which its ground may differ from its base. */
-  readonly groundTouched: ReadonlySet<string>;
+  /** The inputs that may differ between its parent and its base. */
+  readonly parentTouched: ReadonlySet<string>;
 }
 
 type ReviewBody = ThreadApi['review'][0];
@@ -37,22 +35,22 @@ interface Finished extends ReviewedSession {
   readonly outputs: Outputs;
   readonly digest: string;
   readonly unchanged: boolean;
-  /** Raw lines of a tenant are among what was rendered. */
+  /** A tenant's raw lines were rendered. */
   readonly raw: boolean;
 }
 
-/** So long at most what has left the ledger may still be seen. */
+/** How long reviews may still see an expired ledger entry. */
 const LEDGER_LAG_MS = 250;
-/** A review may take so many times its time limit where that saves a time bound of its own. */
-const PATIENCE = 1.2;
+/** A review may exceed its timeout by this factor, so that consecutive reviews can share one `runBounded`. */
+const TIMEOUT_SLACK = 1.2;
 
 /**
- * Renders hypothetical changes over the accepted root, in sessions that are always dropped (docs/architecture.md#admission). Nothing of a
- * review can reach the graph: it is persistent, and a session only ever adds to its own layer.
+ * Renders proposed changes on the accepted root, in sessions that are always dropped (docs/architecture.md#admission). A
+ * review cannot affect the graph, because a session writes only to its own layer.
  */
 export class Reviewer {
   readonly #reviewed = new Map<number, ReviewedRender>();
-  readonly #ground: PendingOverlay;
+  readonly #ledger: PendingOverlay;
   #open: OpenReview | undefined;
   /** Reviews that wait for answers, by number. */
   readonly #suspended = new Map<number, OpenReview>();
@@ -62,7 +60,7 @@ export class Reviewer {
     private readonly renderer: Renderer,
     ledgerLagMs = LEDGER_LAG_MS,
   ) {
-    this.#ground = new PendingOverlay(renderer, ledgerLagMs);
+    this.#ledger = new PendingOverlay(renderer, ledgerLagMs);
   }
 
   review(body: ReviewBody): ReviewReply {
@@ -71,53 +69,53 @@ export class Reviewer {
 
   #replyTo({ change }: ReviewBody, render: ReviewRender): ReviewReply {
     const { quarantine } = this.renderer;
-    const isHeld = render.kind !== 'refused' && quarantine.has(change);
-    const own = isHeld ? quarantine.entryWith(change, this.renderer.parseEdit(change).object) : undefined;
-    return { render, own, standing: this.#standing(change) };
+    const isQuarantined = render.kind !== 'refused' && quarantine.has(change);
+    const own = isQuarantined ? quarantine.entryWith(change, this.renderer.parseEdit(change).object) : undefined;
+    return { render, own, related: this.#related(change) };
   }
 
-  /** Answers the review that a time bound around it has stopped, if it was one; else that was work on the ledger. */
+  /** Called when the shared timeout fires. Returns the reply if it interrupted a review, and not work on the ledger. */
   stopped(): ReviewReply | undefined {
     const review = this.#open;
     this.#open = undefined;
     this.renderer.context.progress.stage('idle');
     if (review !== undefined) return this.#replyTo(review.body, this.#failed(review, new TimedOut('stopped')));
-    this.#ground.clear();
+    this.#ledger.clear();
     return undefined;
   }
 
-  /** Milliseconds after which a review is stopped at the latest, where its bound is this. */
-  patience(timeoutMs: number): number {
-    return timeoutMs * PATIENCE;
+  /** The latest time at which a review with this timeout is stopped. */
+  maxTimeoutMs(timeoutMs: number): number {
+    return timeoutMs * TIMEOUT_SLACK;
   }
 
-  /** Whether the work on the ledger can't wait for a pause in which nobody asks for a review. */
+  /** Whether work on the ledger should not wait for an idle moment. */
   get isBehind(): boolean {
-    return this.#ground.isBehind;
+    return this.#ledger.isBehind;
   }
 
-  /** A little of the work on the ledger, which the next review need not wait for then; false when there is none. */
-  settle(): boolean {
+  /** Does one step of the work on the ledger ahead of the next review. Returns false if there is none. */
+  catchUp(): boolean {
     const base = this.renderer.accepted;
     if (base === undefined) return false;
     try {
-      return this.#ground.settle(base);
+      return this.#ledger.catchUp(base);
     } catch (error) {
-      // A review asks for what is needed.
+      // The next review will request the missing input.
       if (error instanceof RenderSuspended) return false;
-      if (!isLedgerEnd(error)) throw error;
-      this.#ground.clear();
+      if (!isLedgerError(error)) throw error;
+      this.#ledger.clear();
       return false;
     }
   }
 
-  /** `render`: the review's own, if it came to one; the ground goes on from it when nothing has moved meanwhile. */
+  /** `render` is the render of the change's review. The ledger reuses it if nothing has changed since. */
   remember({ number, change, render }: ThreadApi['remember'][0]): void {
-    this.#ground.remember(number, change, render === undefined ? undefined : this.#reviewed.get(render));
+    this.#ledger.remember(number, change, render === undefined ? undefined : this.#reviewed.get(render));
   }
 
   forget({ number }: ThreadApi['forget'][0]): void {
-    this.#ground.forget(number);
+    this.#ledger.forget(number);
   }
 
   /** Throws if the review's render was released. */
@@ -132,15 +130,14 @@ export class Reviewer {
     this.renderer.renders.release(render);
   }
 
-  /** Nobody provides what the review needs. */
   abandon(review: number): void {
     this.#suspended.delete(review);
   }
 
   #render(body: ReviewBody): ReviewRender {
-    const review = this.#resumed(body) ?? this.#begun(body);
+    const review = this.#resumed(body) ?? this.#start(body);
     if (review === undefined) return { kind: 'cold' };
-    // What a cold render has left for later is part of no review's time.
+    // The deferred work of a cold render must not count toward the review's timeout.
     this.renderer.finish();
     const expiresIn = body.expiresAt - Date.now();
     const left = Math.min(body.timeoutMs - review.busyMs, expiresIn);
@@ -149,7 +146,7 @@ export class Reviewer {
     progress.instance('');
     this.#open = review;
     try {
-      const latest = Math.min(this.patience(body.timeoutMs) - review.busyMs, expiresIn);
+      const latest = Math.min(this.maxTimeoutMs(body.timeoutMs) - review.busyMs, expiresIn);
       const done = runBounded(() => this.#run(review), left, latest);
       return this.#rendered(review, done);
     } catch (error) {
@@ -161,7 +158,7 @@ export class Reviewer {
     }
   }
 
-  #begun(body: ReviewBody): OpenReview | undefined {
+  #start(body: ReviewBody): OpenReview | undefined {
     const base = this.renderer.accepted;
     return base === undefined ? undefined : new OpenReview(body, base);
   }
@@ -180,23 +177,23 @@ export class Reviewer {
     return { kind: 'suspended', needs, review: this.#lastSuspended };
   }
 
-  #failed({ body, session, course }: OpenReview, error: unknown): ReviewRender {
+  #failed({ body, session, stats }: OpenReview, error: unknown): ReviewRender {
     if (session === undefined) return this.#renderWithoutLedger(body, error);
     if (error instanceof IngestError) return { kind: 'refused', reason: error.message };
     const executed = session.executedKeys.length;
-    return { ...this.#ended(error, session, body.change), executed, ...course() } as ReviewRender;
+    return { ...reviewFailure(error, session, body.change), executed, ...stats() };
   }
 
-  /** The ledger only adds strictness: what can't be rendered of it is forgotten. */
+  /** A ledger that cannot be rendered is dropped. That is safe, because it only makes reviews stricter. */
   #renderWithoutLedger(body: ReviewBody, error: unknown): ReviewRender {
-    if (body.without === 'all' || !isLedgerEnd(error)) throw error;
-    this.#ground.clear();
+    if (body.without === 'all' || !isLedgerError(error)) throw error;
+    this.#ledger.clear();
     return this.#render({ ...body, without: 'all' });
   }
 
   #run(review: OpenReview): Finished {
     const session = review.session ?? this.#overlaid(review);
-    const done = this.#finish(session, review.ground, review.base);
+    const done = this.#finish(session, review.parent, review.base);
     // A deletion is never denied. Its author gets the Events as warnings.
     const denials = review.body.change.text === undefined ? [] : denialsOf(session, review.body.change);
     if (denials.length > 0) throw new RenderFailure(denials);
@@ -205,13 +202,13 @@ export class Reviewer {
 
   #overlaid(review: OpenReview): RenderSession {
     const { body, base } = review;
-    // What was admitted a moment ago is ground: its executions and warnings are not this change's.
+    // The ledger is rendered separately, so that its executions and warnings are not attributed to this change.
     if (body.without !== 'all') {
-      review.ground = this.#ground.over(base, body.change, body.without);
-      review.groundTouched = this.#ground.touched;
-      review.isOverLedger = this.#ground.holdsOthers(body.without);
+      review.parent = this.#ledger.over(base, body.change, body.without);
+      review.parentTouched = this.#ledger.touched;
+      review.includesLedger = this.#ledger.holdsOthers(body.without);
     }
-    const session = (review.session = new RenderSession(this.renderer.context, review.ground));
+    const session = (review.session = new RenderSession(this.renderer.context, review.parent));
     this.#apply(session, [...(body.leaveOut ?? []).map((ref) => ({ ...ref, text: undefined })), body.change]);
     review.overlaid();
     return session;
@@ -230,14 +227,14 @@ export class Reviewer {
     }
   }
 
-  #finish(session: RenderSession, ground: RenderState, base: RenderState): Finished {
+  #finish(session: RenderSession, parent: RenderState, base: RenderState): Finished {
     const { host } = this.renderer.context;
     host.rawLinesUsed = false;
     session.run();
     const outputs = session.outputs();
     return {
       session,
-      ground,
+      parent,
       base,
       outputs,
       digest: outputsDigest(outputs),
@@ -246,11 +243,11 @@ export class Reviewer {
     };
   }
 
-  #rendered({ body, groundTouched, course }: OpenReview, done: Finished): ReviewRender {
-    const { session, ground, base, outputs, digest, unchanged, raw } = done;
+  #rendered({ body, parentTouched, stats }: OpenReview, done: Finished): ReviewRender {
+    const { session, parent, base, outputs, digest, unchanged, raw } = done;
     const render = this.renderer.renders.keep({ outputs, hasRawLines: raw, ...readsOf(session) });
     const footprint = raw || body.leaveOut !== undefined ? undefined : footprintOf(session);
-    this.#reviewed.set(render, { session, ground, base, change: body.change, footprint, groundTouched });
+    this.#reviewed.set(render, { session, parent, base, change: body.change, footprint, parentTouched });
     return {
       kind: 'rendered',
       render,
@@ -260,88 +257,61 @@ export class Reviewer {
       warnings: warningsOf(session, body.change),
       shareable: footprint !== undefined,
       access: accessOf(session),
-      leansOnLedger: this.#seesOther(session, ground, base, [groundTouched]),
-      ...course(),
+      dependsOnLedger: this.#readsDiffer(session, parent, base, [parentTouched]),
+      ...stats(),
     };
   }
 
-  /** Whether the review would see something else over another ground; they differ in the touched inputs at most. */
-  #seesOther(
+  /** Whether the review would read other values on another parent state. The two differ only in `touched` inputs. */
+  #readsDiffer(
     session: RenderSession,
-    ground: RenderState,
+    parent: RenderState,
     other: RenderState,
     touched: readonly ReadonlySet<string>[],
   ): boolean {
-    if (ground === other) return false;
+    if (parent === other) return false;
     const suspect = readsOfReview(session).filter((input) => touched.some((some) => some.has(input)));
     if (suspect.length === 0) return false;
     const { context } = this.renderer;
-    const [left, right] = [new RenderSession(context, ground), new RenderSession(context, other)];
+    const [left, right] = [new RenderSession(context, parent), new RenderSession(context, other)];
     return suspect.some((input) => !sameAnswer(input, left, right));
   }
 
-  #ended(error: unknown, session: RenderSession, change: ObjectChange): object {
-    const { running: instance } = this.renderer.context.progress.read();
-    const own = isInstanceOf(instance, change);
-    if (error instanceof RenderFailure) {
-      const faults = error.faults.map((fault) => tracedFault(session, fault));
-      return { kind: 'fault', faults, latent: latentFaults(session, change, faults) };
-    }
-    if (error instanceof TimedOut) return { kind: 'timeout', own, instance };
-    // Looked at before an instance runs: the one that is named had no part in it.
-    if (error instanceof RenderStopped && error.why === 'heap')
-      return { kind: 'heap', own: false, message: error.message };
-    // A template that grows a string past the engine's limit, or recurses too deep, outside of an instance.
-    if (error instanceof TemplateFault || error instanceof RangeError)
-      return { kind: 'heap', own, message: error.message };
-    throw error;
-  }
-
-  /** Quarantines that a person who changes this object should hear of (docs/architecture.md#admission). */
-  #standing(change: ObjectChange): readonly QuarantineEntry[] {
+  /** The quarantined objects that the author of this change is warned about (docs/architecture.md#admission). */
+  #related(change: ObjectChange): readonly QuarantineEntry[] {
     const { quarantine } = this.renderer;
     if (quarantine.size === 0) return [];
-    const touched = new Set(this.readersAside(change).map(refKey));
+    const touched = new Set(quarantinedReaders(this.renderer, change).map(refKey));
     return quarantine.entries().filter((entry) => {
       if (refKey(entry) === refKey(change)) return false;
       return (change.namespace !== '' && entry.namespace === change.namespace) || touched.has(refKey(entry));
     });
   }
 
-  /** Objects in quarantine that have read this one, as it is stored. */
-  readersAside(ref: ObjectRef): readonly ObjectRef[] {
-    const { quarantine, stores } = this.renderer;
-    const before = stores.find(ref.alias, ref.namespace, ref.name);
-    const { paths } = stores.store(ref.alias).snapshot();
-    const inputs = [ref.alias, rawAlias(ref.alias)].flatMap((alias) =>
-      inputsOfChange({ ...ref, alias, before, after: before }, paths),
-    );
-    return quarantine.readersOf(new Set(inputs)).map(({ alias, namespace, name }) => ({ alias, namespace, name }));
-  }
-
   // --- Shared checks
 
   /**
-   * Renders the changes of several reviews together, for one check (docs/architecture.md#admission). Those that depend on others, or stand on another
-   * root than the first, are left for later. The ground is that of the last one, which has most in.
+   * Renders the changes of several reviews together, for one check (docs/architecture.md#admission). Reviews that depend on
+   * others, or have another root than the first, are left for later. The parent is that of the last review, which has the
+   * most ledger entries.
    */
   combine({ renders, timeoutMs }: ThreadApi['combine'][0]): ThreadApi['combine'][1] {
     const independent = this.#independent(renders);
     const latest = independent.at(-1);
     if (latest === undefined) return { render: undefined };
     const members = independent.filter(
-      ({ session, ground, groundTouched }) =>
-        !this.#seesOther(session, ground, latest.ground, [groundTouched, latest.groundTouched]),
+      ({ session, parent, parentTouched }) =>
+        !this.#readsDiffer(session, parent, latest.parent, [parentTouched, latest.parentTouched]),
     );
-    // The first has waited longest: it is not left behind again and again.
+    // The first review has waited longest, so leaving it out could starve it.
     if (members.length < 2 || members[0]?.id !== renders[0]) return { render: undefined };
-    const session = new RenderSession(this.renderer.context, latest.ground);
+    const session = new RenderSession(this.renderer.context, latest.parent);
     try {
       this.#apply(
         session,
         members.map((member) => member.change),
       );
-      const run = (): Finished => this.#finish(session, latest.ground, latest.base);
+      const run = (): Finished => this.#finish(session, latest.parent, latest.base);
       const { outputs, digest } = runBounded(run, timeoutMs);
       const taken = new Set(members.map(({ id }) => id));
       return {
@@ -350,7 +320,7 @@ export class Reviewer {
         left: renders.filter((id) => !taken.has(id)),
       };
     } catch (error) {
-      if (isRenderEnd(error)) return { render: undefined };
+      if (isRenderError(error)) return { render: undefined };
       throw error;
     }
   }
@@ -369,33 +339,6 @@ export class Reviewer {
   }
 }
 
-function isLedgerEnd(error: unknown): boolean {
-  return isRenderEnd(error) || error instanceof IngestError;
-}
-
-function isRenderEnd(error: unknown): boolean {
-  return (
-    error instanceof RenderFailure ||
-    error instanceof TimedOut ||
-    error instanceof RenderStopped ||
-    error instanceof RenderSuspended
-  );
-}
-
-export function tracedFault(session: RenderSession, fault: RenderFault): TracedFault {
-  const { instance, field, place, excerpt, reason, derivedBy, value, expected, fix } = fault;
-  return {
-    id: faultId(fault),
-    object: instance && blamedRef(session.context.plan, session, instance),
-    instance: instance && instanceKey(instance),
-    field,
-    ...(derivedBy === undefined ? {} : { derivedBy }),
-    value,
-    expected,
-    fix,
-    template: place && { name: place.template, file: place.file, line: place.line, column: place.column },
-    excerpt,
-    rendered: undefined,
-    text: reason,
-  };
+function isLedgerError(error: unknown): boolean {
+  return isRenderError(error) || error instanceof IngestError;
 }

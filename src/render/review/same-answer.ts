@@ -6,7 +6,7 @@ import { BACKENDS } from '../effects/declared-plan.js';
 import type { PlannedRender } from '../effects/backend-plan.js';
 import { parseInputKey } from '../protocol/keys.js';
 
-/** Whether a read, given by the key of its input, is answered alike by two renders. */
+/** Whether two renders give the same value for an input. */
 export function sameAnswer(input: string, left: PlannedRender, right: PlannedRender): boolean {
   const [kind, first = '', ...rest] = parseInputKey(input);
   const [second = '', third = ''] = rest;

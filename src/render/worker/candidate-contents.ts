@@ -7,10 +7,10 @@ import { RenderSession } from '../session/render-session.js';
 import type { RenderState } from '../session/render-state.js';
 import type { Cursors, StoreSet } from './store-set.js';
 
-/** So many times in a row at most a render is not accepted because of what has moved. */
+/** How often in a row acceptance may be postponed, so that one busy object cannot block all publishing. */
 const MAX_POSTPONED = 3;
 
-/** What becomes of the new contents of URLs that a render has read, once it is checked (decision 0023, "Render transaction"). */
+/** Accepts or reverts the new URL contents of a checked render (decision 0023, "Render transaction"). */
 export class CandidateContents {
   readonly fresh: FreshContents;
   #postponed = 0;
@@ -24,13 +24,13 @@ export class CandidateContents {
   }
 
   /**
-   * Undefined: they can't be accepted, since their readers saw what has moved meanwhile; another render comes to it. Not more
-   * often than a few times in a row: somebody who changes an object all the time must not hold up the others.
+   * Returns undefined if the contents or their readers' inputs have changed since the render. Another render is needed
+   * then.
    */
   accept(state: RenderState, cursors: Cursors): ContentVerdicts | undefined {
     const { contents } = state;
     const fresh = this.fresh.in(contents);
-    if (fresh.length > 0 && this.#postponed < MAX_POSTPONED && this.#hasMoved(state, cursors, fresh)) {
+    if (fresh.length > 0 && this.#postponed < MAX_POSTPONED && this.#hasChanged(state, cursors, fresh)) {
       this.#postponed++;
       return undefined;
     }
@@ -38,7 +38,7 @@ export class CandidateContents {
     return this.fresh.accept(fresh, contents);
   }
 
-  #hasMoved(state: RenderState, cursors: Cursors, fresh: readonly string[]): boolean {
+  #hasChanged(state: RenderState, cursors: Cursors, fresh: readonly string[]): boolean {
     if (fresh.some((key) => this.context.contents.read(key) !== state.contents.get(key))) return true;
     const reading = this.stores.changesSince(cursors);
     if (reading.kind === 'gap') return true;
@@ -46,8 +46,8 @@ export class CandidateContents {
   }
 
   /**
-   * The check refuses the render. Those that stand behind what the blamed objects have read, or all of them where no object is to
-   * blame (undefined), are taken back: what was accepted before stands in their place. Says whether there are any.
+   * Reverts the new contents that the blamed objects depend on, or all of them if no object is blamed. Returns whether
+   * there were any.
    */
   refuse(state: RenderState, blamedReads: (() => readonly string[]) | undefined): boolean {
     const fresh = this.fresh.in(state.contents);

@@ -5,7 +5,7 @@ import type { RenderPlan } from '../session/plan.js';
 import type { RenderState } from '../session/render-state.js';
 import type { StoreSet } from './store-set.js';
 
-/** Inputs of stored objects that these changes can affect. A derived view is told of when its owners have run. */
+/** The inputs that these changes can affect. Derived views are invalidated later, after their components have run. */
 export function inputsOfChanges(
   changes: readonly StoreChange[],
   stores: StoreSet,
@@ -20,15 +20,15 @@ export function inputsOfChanges(
   return inputs;
 }
 
-/** Whether anything that has moved was seen by an instance or an output which has also read one of `keys`. */
-export function reachesReadersOf(keys: readonly string[], moved: ReadonlySet<string>, state: RenderState): boolean {
+/** Whether an instance or an output that reads one of `keys` also reads a changed input. */
+export function reachesReadersOf(keys: readonly string[], changed: ReadonlySet<string>, state: RenderState): boolean {
   const { generation, outputRuns } = state;
-  const isMoved = (input: string): boolean => moved.has(input);
+  const isChanged = (input: string): boolean => changed.has(input);
   const frameOf = (reader: number): readonly string[] =>
     (generation.nodes.get(reader)?.frame ?? []).map((id) => generation.nodes.get(id)?.key ?? '');
   return keys.some(
     (key) =>
-      [...(nodeByKey(generation, key)?.observers ?? [])].some((reader) => frameOf(reader).some(isMoved)) ||
-      [...outputRuns.values()].some(({ reads }) => reads.includes(key) && reads.some(isMoved)),
+      [...(nodeByKey(generation, key)?.observers ?? [])].some((reader) => frameOf(reader).some(isChanged)) ||
+      [...outputRuns.values()].some(({ reads }) => reads.includes(key) && reads.some(isChanged)),
   );
 }

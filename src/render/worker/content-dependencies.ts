@@ -4,8 +4,7 @@ import { parseInputKey } from '../protocol/keys.js';
 import type { RenderSession } from '../session/render-session.js';
 
 /**
- * Which of these contents of URLs stand behind the reads of somebody who has failed, or whom the check blames: his own, and
- * those of whoever has published what he read, or derived an object of it.
+ * The URL contents that these reads depend on: directly, or through the instances that published or derived what was read.
  */
 export function contentDependencies(
   reads: Iterable<string>,
@@ -14,7 +13,7 @@ export function contentDependencies(
 ): readonly string[] {
   const inputs = new Set(reads);
   const owners = new Set<string>();
-  // What is added while it is gone through is gone through, too.
+  // Iteration also visits the inputs that the loop adds.
   for (const input of inputs) {
     for (const owner of publishersOf(input, session)) {
       if (owners.has(owner)) continue;
@@ -40,7 +39,7 @@ function publishersOf(input: string, session: RenderSession): readonly string[] 
   return winner === undefined ? [] : [winner.owner];
 }
 
-/** What those had read who have derived the objects that answer the read. */
+/** The reads of the instances that derived the objects of this input. */
 function readsOfOwners(input: string, session: RenderSession): readonly string[] {
   const [kind, alias = '', ...rest] = parseInputKey(input);
   if (!['find', 'get', 'list'].includes(kind ?? '') || session.owner(alias) === undefined) return [];

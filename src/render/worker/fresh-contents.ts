@@ -3,12 +3,11 @@ import type { ContentVerdicts, HttpVersion } from '../protocol/need.js';
 import type { HttpContents } from '../session/pinned-contents.js';
 
 /**
- * Contents of URLs that no accepted render has seen yet: the candidates of decision 0023. The graph is a faithful cache of its
- * inputs whatever becomes of them (docs/architecture.md#rendering), so a render with candidates is committed like any other; but only a render
- * that passes its check makes them accepted content, and one that is refused takes them out of the store again.
+ * URL contents that no accepted render has seen yet: the candidates of decision 0023. A render that reads them is committed
+ * like any other (docs/architecture.md#rendering). They are accepted if it passes its check, and reverted if it is refused.
  */
 export class FreshContents {
-  /** Keys that renders have read anew since the last acceptance. */
+  /** The keys that renders have read since the last acceptance. */
   readonly #read = new Set<string>();
   #refused: HttpVersion[] = [];
 
@@ -21,7 +20,7 @@ export class FreshContents {
     for (const key of keys) this.#read.add(key);
   }
 
-  /** Of those that were read, what is a candidate in this render. */
+  /** The keys whose content in this render is a candidate. */
   in(contents: HttpContents): readonly string[] {
     return [...this.#read].filter((key) => this.#isFresh(key, contents.get(key)));
   }
@@ -31,7 +30,7 @@ export class FreshContents {
     return !sameHttpContent(content, this.accepted()?.get(key));
   }
 
-  /** Whoever reads them gets again what was accepted last, or nothing. */
+  /** Reverts each key to its last accepted content, or to none. */
   refuse(keys: readonly string[], contents: HttpContents): void {
     for (const key of keys) {
       const accepted = this.accepted()?.get(key);

@@ -1,14 +1,15 @@
-import { nodeByKey } from '../../graph/generation.js';
 import { overlay } from '../../store/object-store.js';
 import { sourceMapOf } from '../output/source-map.js';
 import type { InspectionApi, LineOrigin, ReviewWork } from '../protocol/inspection.js';
 import { isInstanceKey, refKey } from '../protocol/keys.js';
 import type { TracedFault } from '../protocol/messages.js';
 import type { ObjectChange } from '../protocol/objects.js';
-import { type Reviewer, tracedFault } from '../review/reviewer.js';
+import { tracedFault } from '../review/review-failure.js';
+import type { Reviewer } from '../review/reviewer.js';
 import { RenderSession } from '../session/render-session.js';
 import { emptyState } from '../session/render-state.js';
 import { RenderFailure } from '../stages/template-fault.js';
+import { committedReads } from './object-instances.js';
 import { readsOf } from './render-report.js';
 import type { Renderer } from './renderer.js';
 import type { Handlers } from './request-loop.js';
@@ -70,8 +71,6 @@ function workOf({ base: { generation }, executedKeys, touched, graph }: RenderSe
     (graph.has(node.key) ? reused : removed).push(node.key);
   }
   const changedInputs = (key: string): string[] =>
-    (nodeByKey(generation, key)?.frame ?? [])
-      .flatMap((id) => generation.nodes.get(id)?.key ?? [])
-      .filter((input) => touched.has(input));
+    committedReads(generation, key).filter((input) => touched.has(input));
   return { executed: [...executed].map((key) => ({ key, changedInputs: changedInputs(key) })), reused, removed };
 }

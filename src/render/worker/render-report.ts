@@ -6,9 +6,7 @@ import type { RenderSession } from '../session/render-session.js';
 import type { RenderState } from '../session/render-state.js';
 import { separateValue } from '../stages/template-fault.js';
 
-/** What is told of a finished render: to the main thread, to traces, to people. */
-
-/** Its reads alone, as a trace needs them. */
+/** A read-only view of the session, for traces. */
 export function readsOf(session: RenderSession): PlannedRender {
   return {
     snapshot: (alias) => session.snapshot(alias),

@@ -9,11 +9,10 @@ import { CandidateContents } from './candidate-contents.js';
 import { EventTimeline, expiriesOf } from '../effects/event-timeline.js';
 import { explainObject } from '../output/explain.js';
 import type { Explanation } from '../protocol/explanation.js';
-import { identityKey, objectLabel } from '../protocol/keys.js';
+import { refKey } from '../protocol/keys.js';
 import { RetainedRenders } from './retained-renders.js';
 import { type Answer, type Need, RenderSuspended } from '../protocol/need.js';
 import { flatDigest, flatFiles, type Outputs, outputsDigest, sameChecked, sameOutputs } from '../output/output-tree.js';
-import type { PlannedInstance } from '../stages/planned-instance.js';
 import type {
   Accepted,
   EffectNews,
@@ -24,7 +23,8 @@ import type {
 } from '../protocol/messages.js';
 import type { ObjectChange, ObjectRef, StoredQuarantine } from '../protocol/objects.js';
 import { addEdit, type Quarantine } from '../quarantine/quarantine.js';
-import { QuarantineManager, RepairedRender } from '../quarantine/quarantine-manager.js';
+import { QuarantineManager, ReconcileRender } from '../quarantine/quarantine-manager.js';
+import { RenderTimeout } from './render-timeout.js';
 import { instancesOf, readsOf } from './render-report.js';
 import { renderedResources } from '../output/rendered-resources.js';
 import type { RenderedResource } from '../protocol/outputs.js';
@@ -37,45 +37,39 @@ import { type Cursors, StoreSet } from './store-set.js';
 import { RenderFailure, RenderStopped } from '../stages/template-fault.js';
 import { traceFinding } from '../output/tracer.js';
 
-/** An instance is to blame for a render's end when it alone has taken so much of its time. */
-const GUILTY_SHARE = 0.1;
-/** While no instance runs, an output's own template may be one that never returns: then others have to have their turn. */
-const MOST_PATIENCE = 4;
-
 /** A committed render and the store revisions it saw. */
 interface Committed {
   readonly state: RenderState;
   readonly cursors: Cursors;
-  /** Of the contents of URLs. */
+  /** The revision of the URL contents. */
   readonly contents: number;
-  /** Of what a checker gets. */
+  /** The digest of the files for the checker. */
   readonly digest: string;
 }
 
-/** A reconcile render that is under way, or waits for answers. */
+/** A reconcile render that is running or suspended. */
 interface OpenRender extends Omit<Committed, 'state' | 'digest'> {
-  readonly repaired: RepairedRender;
+  readonly render: ReconcileRender;
   readonly cold: boolean;
-  /** Milliseconds that it has taken so far; to wait costs it nothing. */
+  /** The time so far, excluding suspensions. */
   renderMs: number;
 }
 
 /**
- * All render state of the process: stores, the newest committed graph, the accepted root, quarantine. Works synchronously;
- * the render thread feeds it one request after the other.
+ * All render state of the process: the stores, the newest committed graph, the accepted root and the quarantine. Every
+ * method is synchronous.
  */
 export class Renderer {
   readonly stores: StoreSet;
   readonly checks: CheckPlanner;
-  readonly #keeper: QuarantineManager;
+  readonly #quarantines: QuarantineManager;
   readonly #timeline = new EventTimeline();
   readonly #candidates: CandidateContents;
   readonly renders = new RetainedRenders<Committed>();
   #newest: Committed | undefined;
-  /** A warm render may take so many times its time limit. */
-  #patience = 1;
+  readonly #timeout: RenderTimeout;
   #accepted: Committed | undefined;
-  /** Graph and indexes of a cold render are built after its outputs are on their way. */
+  /** A cold render's graph and indexes are built after its outputs have been sent. */
   #unfinished: RenderState | undefined;
   #suspended: OpenRender | undefined;
 
@@ -83,45 +77,43 @@ export class Renderer {
     this.stores = new StoreSet(context.plan.config, context.bodies);
     this.checks = new CheckPlanner(context.plan.config.check);
     this.#candidates = new CandidateContents(context, this.stores, () => this.#accepted?.state);
-    this.#keeper = new QuarantineManager(
-      context,
-      this.stores,
-      () => ({
-        accepted: this.#accepted?.state,
-        newest: this.#newest?.state,
-      }),
-      this.#candidates.fresh,
-    );
+    const roots = () => ({ accepted: this.#accepted?.state, newest: this.#newest?.state });
+    this.#quarantines = new QuarantineManager(context, this.stores, roots, this.#candidates.fresh);
+    this.#timeout = new RenderTimeout(this.#quarantines);
   }
 
   get quarantine(): Quarantine {
-    return this.#keeper.quarantine;
+    return this.#quarantines.quarantine;
   }
 
   get verdictContext(): string {
-    return this.#keeper.verdictContext;
+    return this.#quarantines.verdictContext;
   }
 
   /** The newest generation whose outputs passed their check. */
   get accepted(): RenderState | undefined {
     const state = this.#accepted?.state;
-    return state !== undefined && this.#holds(state) ? state : undefined;
+    return state !== undefined && this.#isReusable(state) ? state : undefined;
+  }
+
+  get acceptedCursors(): Cursors | undefined {
+    return this.#accepted?.cursors;
   }
 
   /**
-   * Other values of `extraContext` from the next reconcile on. Those instances run again whose props have changed, and no
-   * others; where something else than a bindings template reads `extraContext`, what depends on it is not known, so that
-   * render is cold, and there is no accepted root until it has passed its check.
+   * Changes `extraContext` for the next reconcile. If only bindings templates read it, the instances whose props change run
+   * again. Otherwise its readers are unknown, so that render is cold and there is no accepted root until it has passed its
+   * check.
    */
   changeContext(extraContext: RenderConfig['extraContext']): void {
     const { host } = this.context;
     const before = host.extraContext;
     host.changeContext(extraContext);
     if (before === host.extraContext || host.contextIsTracked) return;
-    for (const entry of this.quarantine.entries()) this.#keeper.reconsider(entry);
+    for (const entry of this.quarantine.entries()) this.#quarantines.reconsider(entry);
   }
 
-  #holds(state: RenderState): boolean {
+  #isReusable(state: RenderState): boolean {
     const { host } = this.context;
     return isSealed(state) && (state.context === host.extraContext || host.contextIsTracked);
   }
@@ -129,9 +121,9 @@ export class Renderer {
   // --- Reconcile
 
   /**
-   * Brings the graph to the stores' newest state, quarantining objects that throw, and commits it. A cold render runs to
-   * completion, unless nobody would end one that never does (decision 0029, 1); a render that is stopped leaves nothing
-   * behind. `number` is what it is cancelled by. With `resumes` the suspended render goes on, if there still is one.
+   * Renders the newest state of the stores, quarantines objects whose templates throw, and commits. A cold render has no
+   * timeout unless `boundsCold` is set (decision 0029, 1). A stopped render leaves nothing behind. `number` identifies the
+   * render for cancellation.
    */
   reconcile(
     { timeoutMs, boundsCold = false, resumes = false }: ThreadApi['reconcile'][0],
@@ -141,19 +133,19 @@ export class Renderer {
     this.context.progress.begin(number);
     const open = (resumes ? this.#suspended : undefined) ?? this.#open();
     this.#suspended = undefined;
-    const { repaired, cold } = open;
+    const { render, cold } = open;
     this.context.progress.isCold = cold;
     try {
-      const isFree = timeoutMs === undefined || (cold && !boundsCold);
-      const bound = isFree ? undefined : timeoutMs * this.#patience - open.renderMs;
-      const outputs = runBounded(() => this.#keeper.run(repaired), bound);
+      const isUnbounded = timeoutMs === undefined || (cold && !boundsCold);
+      const bound = isUnbounded ? undefined : timeoutMs * this.#timeout.factor - open.renderMs;
+      const outputs = runBounded(() => this.#quarantines.run(render), bound);
       open.renderMs += performance.now() - started;
       return this.#commit(open, outputs);
     } catch (error) {
       if (error instanceof RenderSuspended) return this.#suspend(open, started, error.needs);
       if (error instanceof RenderFailure) return { kind: 'failed', faults: error.faults };
       if (error instanceof RenderStopped) return { kind: 'stopped', why: error.why, message: error.message };
-      if (error instanceof TimedOut) return this.#timedOut(repaired.session, timeoutMs ?? 0, cold);
+      if (error instanceof TimedOut) return this.#timeout.expired(render.session, timeoutMs ?? 0, cold);
       throw error;
     } finally {
       this.context.progress.end();
@@ -167,13 +159,12 @@ export class Renderer {
     return { kind: 'suspended', needs };
   }
 
-  /** Nobody provides what the suspended render needs. */
+  /** Drops the suspended render. */
   abandon(): void {
     this.#suspended = undefined;
     this.context.progress.stage('idle');
   }
 
-  /** Answers to what renders need, and news of what they have read. */
   supply(answers: readonly Answer[]): void {
     for (const answer of answers) {
       if (answer.kind === 'object') this.stores.supply(answer);
@@ -181,29 +172,7 @@ export class Renderer {
     }
   }
 
-  /**
-   * The object whose instance ran when a warm render's time was up is held back, so that the next one gets on. If it had not run
-   * for long, there was simply much to do, and the next one has twice the time: in the same it would never end.
-   */
-  #timedOut({ running, runningMs }: RenderSession, timeoutMs: number, cold: boolean): ReconcileReply {
-    const message = `the render took longer than ${timeoutMs * this.#patience} ms (render.timeout)`;
-    if (!cold && runningMs < timeoutMs * GUILTY_SHARE) {
-      if (running === undefined && this.#patience >= MOST_PATIENCE)
-        return { kind: 'stopped', why: 'timeout', message, again: 'later' };
-      this.#patience *= 2;
-      return { kind: 'stopped', why: 'timeout', message: `${message}; the next may take twice as long`, again: 'now' };
-    }
-    if (cold) {
-      const who = running === undefined ? '' : `; ${labelOf(running)} was running`;
-      return { kind: 'stopped', why: 'timeout', message: message + who };
-    }
-    // A resource projection runs for no single object.
-    if (running !== undefined && running.subject.ref.name !== '')
-      this.#keeper.putLate(running.subject.ref, running.spec.name);
-    return { kind: 'stopped', why: 'timeout', message, again: 'now' };
-  }
-
-  #commit({ repaired: { session }, cursors, contents, cold, renderMs }: OpenRender, outputs: Outputs): ReconcileReply {
+  #commit({ render: { session }, cursors, contents, cold, renderMs }: OpenRender, outputs: Outputs): ReconcileReply {
     const state = session.toState(outputs);
     this.quarantine.committed();
     if (cold) this.#unfinished = state;
@@ -234,36 +203,35 @@ export class Renderer {
     return cold ? flatDigest(outputs) : outputsDigest(outputs);
   }
 
-  /** Over the newest graph when every change since is known; else from nothing against new snapshots. */
+  /** The render is warm if the journal has every change since the newest graph. */
   #open(): OpenRender {
     const cursors = this.stores.cursors();
     const contents = this.context.contents.revision;
-    const { session, cold, follows } = this.#openSession();
-    return { repaired: new RepairedRender(session, follows), cursors, contents, cold, renderMs: 0 };
+    const { session, cold, hasNewInputs } = this.#openSession();
+    return { render: new ReconcileRender(session, hasNewInputs), cursors, contents, cold, renderMs: 0 };
   }
 
-  /** `follows`: warm, and the stores have changed. */
-  #openSession(): { session: RenderSession; cold: boolean; follows: boolean } {
+  #openSession(): { session: RenderSession; cold: boolean; hasNewInputs: boolean } {
     const newest = this.#newest;
     const reading = newest === undefined ? undefined : this.stores.changesSince(newest.cursors);
-    const isWarm = reading?.kind === 'exact' && newest !== undefined && this.#holds(newest.state);
-    this.#keeper.liftWhatMayHaveMended(isWarm, this.context.contents);
+    const isWarm = reading?.kind === 'exact' && newest !== undefined && this.#isReusable(newest.state);
+    this.#quarantines.retryChanged(isWarm, this.context.contents);
     const contents = this.context.contents.changesSince(newest?.contents ?? 0);
-    if (newest === undefined || !isWarm) return { session: this.#coldSession(), cold: true, follows: false };
+    if (newest === undefined || !isWarm) return { session: this.#coldSession(), cold: true, hasNewInputs: false };
     const session = new RenderSession(this.context, newest.state);
     for (const [alias, edits] of mergedEdits(reading.changes, this.quarantine)) session.applyEdits(alias, edits);
     session.followContents(contents);
-    this.#keeper.apply(session);
+    this.#quarantines.apply(session);
     const { context, absent } = newest.state;
-    const isOther = context !== this.context.host.extraContext || absent !== this.stores.absent;
+    const hasNewSettings = context !== this.context.host.extraContext || absent !== this.stores.absent;
     if (context !== this.context.host.extraContext) session.followContext();
     if (absent !== this.stores.absent) session.followAbsence(this.stores.absent);
-    return { session, cold: false, follows: reading.changes.length > 0 || contents.length > 0 || isOther };
+    return { session, cold: false, hasNewInputs: reading.changes.length > 0 || contents.length > 0 || hasNewSettings };
   }
 
   #coldSession(): RenderSession {
-    const session = new RenderSession(this.context, emptyState(this.stores.absent, this.#keeper.hasLost));
-    const edits = this.quarantine.allEdits(this.#keeper.find);
+    const session = new RenderSession(this.context, emptyState(this.stores.absent, this.#quarantines.hasLost));
+    const edits = this.quarantine.allEdits(this.#quarantines.find);
     for (const [alias, snapshot] of this.stores.snapshots())
       session.enumerate(overlay(snapshot, edits.get(alias) ?? []));
     return session;
@@ -271,7 +239,7 @@ export class Renderer {
 
   // --- After the check
 
-  /** What the cluster is to be told when this render, and not the accepted root, is what there is. */
+  /** The statuses and Events in which this render differs from the accepted root. */
   effects(id: number): EffectNews {
     const { snapshots, effects } = this.renders.committed(id).state;
     const news = this.#timeline.news(this.#accepted?.state.effects, effects, ({ alias, namespace, name }) =>
@@ -281,7 +249,7 @@ export class Renderer {
     return { ...news, events: news.events.filter((event) => !this.quarantine.isSubstituted(event)) };
   }
 
-  /** Null: not accepted, since it would accept contents of URLs whose readers saw what has moved meanwhile. */
+  /** Returns null if the render read new URL contents whose readers' inputs have changed since. */
   accept(id: number): Accepted | null {
     const committed = this.renders.committed(id);
     const contents = this.#candidates.accept(committed.state, committed.cursors);
@@ -289,9 +257,9 @@ export class Renderer {
     this.checks.accept(committed.state.outputs);
     this.#accepted = committed;
     this.#timeline.accept();
-    this.#patience = 1;
+    this.#timeout.factor = 1;
     this.quarantine.accepted();
-    // The newest root and the quarantine have seen as much, and more: older changes would only fill the memory.
+    // The newest graph and the quarantine have both seen these changes, so the journal can drop them.
     this.stores.forgetBefore(committed.cursors);
     this.context.contents.forget(committed.contents);
     return {
@@ -301,15 +269,15 @@ export class Renderer {
     };
   }
 
-  /** The check refuses the render; says whether new contents of URLs were taken back in place of the blamed objects. */
+  /** After a refusal, reverts the new URL contents that may have caused it. Returns whether there were any. */
   refuseContents(id: number, blamed: readonly ObjectRef[]): boolean {
-    const reads = (): readonly string[] => blamed.flatMap((ref) => this.#keeper.readsOfObject(ref));
+    const reads = (): readonly string[] => blamed.flatMap((ref) => this.#quarantines.readsOfObject(ref));
     return this.#candidates.refuse(this.renders.committed(id).state, blamed.length === 0 ? undefined : reads);
   }
 
-  /** Whether anybody reads the content; if not, it is forgotten. */
+  /** Whether any template reads the content. If not, it is evicted. */
   holdsContent(key: string): boolean {
-    // What a render under way has read is in no state yet, and without it that render could not be accepted.
+    // A suspended render's reads are in no state yet, and it could not be accepted without the content.
     if (this.#suspended !== undefined) return true;
     const states = [this.#newest?.state, this.#accepted?.state].filter((state) => state !== undefined);
     const isRead =
@@ -318,36 +286,19 @@ export class Renderer {
     return isRead;
   }
 
-  /** Holds objects back that the check blames; they are left out of the next render. */
-  putAside(objects: ThreadApi['quarantine'][0]['objects']): void {
-    this.#keeper.putAside(objects);
+  quarantineBlamed(objects: ThreadApi['quarantine'][0]['objects']): void {
+    this.#quarantines.putBlamed(objects);
   }
 
   unquarantine(objects: readonly ObjectRef[]): void {
     for (const object of objects) this.quarantine.lift(object);
   }
 
-  /** Objects changed since the accepted root, the newest change first; without a root, every source object. */
-  suspects(): readonly ObjectRef[] {
-    const reading = this.#accepted === undefined ? undefined : this.stores.changesSince(this.#accepted.cursors);
-    const refs = new Map<string, ObjectRef>();
-    const note = ({ alias, namespace, name }: ObjectRef): unknown =>
-      refs.set(identityKey(alias, namespace, name), { alias, namespace, name });
-    if (reading?.kind === 'exact') [...reading.changes.toReversed(), ...this.quarantine.released()].forEach(note);
-    else {
-      for (const [alias, snapshot] of this.stores.snapshots()) {
-        for (const { namespace, name } of snapshot.identities()) note({ alias, namespace, name });
-      }
-    }
-    return [...refs.values()].filter((ref) => !this.quarantine.has(ref));
-  }
-
-  /** Takes over quarantines of an earlier run whose objects are still the refused revisions. */
   restore(stored: StoredQuarantine): void {
-    this.#keeper.restore(stored);
+    this.#quarantines.restore(stored);
   }
 
-  /** Builds what a cold render has left for later (decision 0023), if nobody has needed it before. */
+  /** Does the work that a cold render has deferred (decision 0023). */
   finish(): void {
     const state = this.#unfinished;
     this.#unfinished = undefined;
@@ -358,7 +309,7 @@ export class Renderer {
     return this.#unfinished !== undefined;
   }
 
-  // --- For checks and people
+  // --- For checks and inspection
 
   files(id: number, all = false): ReturnType<typeof flatFiles> {
     return flatFiles(this.renders.of(id).outputs, all ? 'all' : 'haproxy');
@@ -400,15 +351,11 @@ export class Renderer {
   }
 }
 
-function labelOf({ spec, subject: { ref } }: PlannedInstance): string {
-  return `${spec.name} of ${objectLabel(ref.alias, ref.namespace, ref.name)}`;
-}
-
-/** The last edit of each identity; a quarantined object's own change was lifted before, so its new content goes in. */
+/** The last edit of each object. Objects that are still in quarantine keep their fallbacks. */
 function mergedEdits(changes: readonly StoreChange[], quarantine: Quarantine): Map<string, ObjectEdit[]> {
   const last = new Map<string, StoreChange>();
   for (const change of changes) {
-    if (!quarantine.has(change)) last.set(identityKey(change.alias, change.namespace, change.name), change);
+    if (!quarantine.has(change)) last.set(refKey(change), change);
   }
   const edits = new Map<string, ObjectEdit[]>();
   for (const { alias, namespace, name, after } of last.values()) {

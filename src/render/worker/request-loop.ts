@@ -10,26 +10,33 @@ export type Handlers = {
   readonly [Name in RequestName]: (body: ThreadApi[Name][0], id: number | undefined) => ThreadApi[Name][1];
 };
 
-/** Requests that are answered while the thread lingers: reviews, and what comes with each of them. */
-const LINGERED: ReadonlySet<RequestName> = new Set(['review', 'remember', 'forget', 'release', 'supply', 'abandon']);
+/** Reviews and their notifications, which run under a shared timeout. */
+const REVIEW_REQUESTS: ReadonlySet<RequestName> = new Set([
+  'review',
+  'remember',
+  'forget',
+  'release',
+  'supply',
+  'abandon',
+]);
 
-/** Their answers hold megabytes of text, which is copied several times faster than it is written and read as JSON. */
+/** These replies hold megabytes of text, for which a structured clone is several times faster than JSON. */
 const LARGE: ReadonlySet<RequestName> = new Set(['files', 'checkFiles', 'texts', 'acceptedFiles']);
 
-/** After so long without a request there is none to be expected at once. */
-const PAUSE_MS = 2;
+/** After this long without a request, the thread counts as idle. */
+const IDLE_MS = 2;
 
-/** A cold render's files are asked for at once; what it has left to do waits until they are on their way. */
+/** A cold render's deferred work waits this long, so that the requests for its files go first. */
 const FINISH_AFTER_MS = 20;
 
 /**
- * Answers the main thread's requests in order. After a review it lingers for a moment inside a time bound that serves for
- * the next ones: to make one for each would cost as much as the review, and so it is made before the review is there.
+ * Answers the main thread's requests in order. Setting up a timeout costs as much as a review. So after each review the
+ * loop sets one up in advance and waits inside it, and the next reviews share it.
  */
 export class RequestLoop {
-  /** What is to be answered; its first may be under way. */
+  /** The first request may be in progress. */
   readonly #inbox: RequestMessage[] = [];
-  /** What is being answered, for the case that the bound ends it. */
+  /** Lets the request be answered even if the shared timeout interrupts it. */
   #current: { readonly id: number | undefined; reply?: ReplyMessage } | undefined;
 
   #finishing: NodeJS.Timeout | undefined;
@@ -43,13 +50,13 @@ export class RequestLoop {
     private readonly tunesHeap: boolean = true,
   ) {}
 
-  /** `text`: a list of requests. */
+  /** `text` is a JSON list of requests. */
   take(text: string): void {
     this.#receive(text);
     for (let request = this.#inbox[0]; request !== undefined; request = this.#inbox[0]) {
       this.#answer(request);
       this.#finishLater();
-      if (request.name === 'review') this.#linger((request.body as ThreadApi['review'][0]).timeoutMs);
+      if (request.name === 'review') this.#serveReviews((request.body as ThreadApi['review'][0]).timeoutMs);
     }
   }
 
@@ -57,7 +64,7 @@ export class RequestLoop {
     this.#inbox.push(...(JSON.parse(text) as RequestMessage[]));
   }
 
-  /** While outputs are checked and published, there is time to build what the next render needs. */
+  /** The thread is idle while the outputs are checked and published. */
   #finishLater(): void {
     clearTimeout(this.#finishing);
     if (this.renderer.isUnfinished) this.#finishing = setTimeout(() => this.#finish(), FINISH_AFTER_MS);
@@ -68,7 +75,7 @@ export class RequestLoop {
     if (this.tunesHeap) tuneHeap();
   }
 
-  /** Whatever happens in a request, the thread answers it and goes on; errors travel as text (SES would hide them). */
+  /** Never throws. Errors are sent as text, because SES would hide their details. */
   #answer(request: RequestMessage): void {
     const { id } = request;
     this.#current = { id };
@@ -96,12 +103,12 @@ export class RequestLoop {
     }
   }
 
-  /** Ends with a request that is to be answered outside. */
-  #linger(timeoutMs: number): void {
-    const lingerMs = this.reviewer.patience(timeoutMs) - timeoutMs;
-    const until = performance.now() + lingerMs;
+  /** Returns when the slack is used up, or at a request of another kind. */
+  #serveReviews(timeoutMs: number): void {
+    const slackMs = this.reviewer.maxTimeoutMs(timeoutMs) - timeoutMs;
+    const until = performance.now() + slackMs;
     try {
-      runBounded(() => this.#answerUntil(until), timeoutMs + lingerMs);
+      runBounded(() => this.#answerUntil(until), timeoutMs + slackMs);
     } catch (error) {
       if (!(error instanceof TimedOut)) throw error;
       this.#stopped();
@@ -114,26 +121,26 @@ export class RequestLoop {
       if (leftMs <= 0) return;
       const [request] = this.#inbox;
       if (request === undefined) this.#await(leftMs);
-      else if (LINGERED.has(request.name)) this.#answer(request);
+      else if (REVIEW_REQUESTS.has(request.name)) this.#answer(request);
       else return;
     }
   }
 
-  /** A pause is the time for what a later review would have to do. Of several in a row each follows the one before at once. */
+  /** Waits for a request, and uses idle time to catch up with the ledger. */
   #await(leftMs: number): void {
-    const { rings } = this.wakeSignal;
+    const { count } = this.wakeSignal;
     const received = receiveMessageOnPort(this.port) as { readonly message: string } | undefined;
     if (received !== undefined) this.#receive(received.message);
-    else if (!this.reviewer.isBehind && this.wakeSignal.wait(rings, Math.min(leftMs, PAUSE_MS))) return;
-    else if (!this.reviewer.settle()) this.wakeSignal.wait(rings, leftMs);
+    else if (!this.reviewer.isBehind && this.wakeSignal.wait(count, Math.min(leftMs, IDLE_MS))) return;
+    else if (!this.reviewer.catchUp()) this.wakeSignal.wait(count, leftMs);
   }
 
-  /** The bound has ended what was being done; who asked for it gets an answer all the same. */
+  /** Answers the request that the shared timeout interrupted. */
   #stopped(): void {
     const stopped = this.#current;
     if (stopped !== undefined) this.#done();
     const review = this.reviewer.stopped();
-    // An answer that may have been sent already is sent again: the main thread takes the first.
+    // The reply may have been sent already. The main thread ignores a second one.
     if (stopped?.id !== undefined) this.#send(stopped.reply ?? { id: stopped.id, body: review ?? null });
   }
 }

@@ -4,19 +4,19 @@ import type { CheckedRender } from '../scope/check-planner.js';
 
 type RetainedRender = TraceableRender & CheckedRender;
 
-/** The oldest go first. */
-const MOST = 512;
+/** Beyond this number, the oldest renders are released. */
+const MAX_RENDERS = 512;
 
-/** Finished renders, by number, for checks that are still under way. Those of the reconcile loop can be accepted: `Committed`. */
+/** Finished renders, by number, until the main thread releases them. Only reconcile renders have a `Committed`. */
 export class RetainedRenders<Committed> {
   readonly #renders = new Map<number, { readonly render: RetainedRender; readonly committed: Committed | undefined }>();
-  /** Numbers of a thread that was lost must not hit renders of its successor: a review may still ask for its own by one. */
+  /** Starts at random, so that a handle from a lost thread does not name a render of this one. */
   #last = randomInt(2 ** 40);
 
   keep(render: RetainedRender, committed?: Committed): number {
     this.#renders.set(++this.#last, { render, committed });
     for (const id of this.#renders.keys()) {
-      if (this.#renders.size <= MOST) break;
+      if (this.#renders.size <= MAX_RENDERS) break;
       this.release(id);
     }
     return this.#last;

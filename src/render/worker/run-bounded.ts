@@ -1,6 +1,6 @@
 import { Script } from 'node:vm';
 
-/** The task did not end within its time; it was stopped wherever it was. */
+/** The task was interrupted at an arbitrary point. */
 export class TimedOut extends Error {
   override readonly name = 'TimedOut';
   readonly code = 'RENDER_TIMED_OUT';
@@ -12,15 +12,15 @@ declare global {
 
 const script = new Script('rendergateTask()', { filename: 'rendergate-task' });
 
-/** When the innermost bounded task that is running will be stopped; `performance.now()`, undefined outside of any. */
+/** The `performance.now()` at which the innermost running task times out. */
 let stopsAt: number | undefined;
 
 /**
- * Runs a synchronous task and stops it, endless loops and backtracking expressions included, when its time is up: the
- * engine only offers that around a script (docs/architecture.md#threads), and takes a thread for each, 0.1 to 0.3 ms. So a task whose caller
- * can wait until `latestMs` needs none of its own where the one around it ends in between; it is that one then that
- * throws. Throws TimedOut. Nothing of a stopped task runs any more, not even its `finally`, so it must only have written
- * to state that is dropped.
+ * Runs a synchronous task, and throws TimedOut when its time is up, even in an endless loop or a backtracking regular
+ * expression. V8 offers that only for a script (docs/architecture.md#threads), and starts a thread each time, which takes
+ * 0.1 to 0.3 ms. So if an enclosing task times out between `timeoutMs` and `latestMs`, that timeout is used, and the
+ * enclosing call throws. An interrupted task does not run its `finally` blocks, so it must write only to state that is
+ * dropped.
  */
 export function runBounded<T>(task: () => T, timeoutMs: number | undefined, latestMs = timeoutMs): T {
   if (timeoutMs === undefined || isBounded(timeoutMs, latestMs)) return task();

@@ -42,12 +42,12 @@ export class StoreSet {
     }
   }
 
-  /** Aliases of optional resources that the API server does not know; another set when it has changed. */
+  /** The aliases of optional resources that the API server does not know. A change creates a new set. */
   get absent(): ReadonlySet<string> {
     return this.#absent;
   }
 
-  /** Parses one object of an alias. Throws IngestError when the text can't be taken in. */
+  /** Throws IngestError if the text is not a valid object of this alias. */
   parse(alias: string, text: string): StoredObject {
     const dropped = this.#dropped.get(alias);
     if (dropped === undefined) throw new IngestError(`belongs to no watched resource (${alias})`);
@@ -64,7 +64,10 @@ export class StoreSet {
     return store;
   }
 
-  /** Applies changes; an object that can't be taken in is left out, and said. Whoever starts anew has no older revision, either. */
+  /**
+   * Returns a message for each invalid object. Its older revision is removed too, because a restarted replica would not
+   * have it.
+   */
   apply(changes: readonly ObjectChange[]): readonly string[] {
     const refused: string[] = [];
     for (const change of changes) {
@@ -83,19 +86,20 @@ export class StoreSet {
   #applyOne(change: ObjectChange): void {
     const store = this.store(change.alias);
     if (change.text === undefined) store.remove(change.namespace, change.name);
-    else store.upsert(this.#kept(change.alias, change.text));
+    else store.upsert(this.#toStored(change.alias, change.text));
   }
 
-  /** What the store of the alias holds of an object. */
-  #kept(alias: string, text: string): StoredObject {
+  /** The whole object, or only a reference for an on-demand store. */
+  #toStored(alias: string, text: string): StoredObject {
     const dropped = this.#onDemand.has(alias) ? this.#dropped.get(alias) : undefined;
     return dropped === undefined ? this.parse(alias, text) : ingestReference(text, dropped);
   }
 
-  /** An object of an on-demand store, read whole. One that can't be taken in counts as gone, as everywhere. */
+  /** Caches the body of an on-demand object. An invalid one counts as deleted. */
   supply({ key, alias, text }: ObjectAnswer): void {
     try {
-      const read = text === undefined ? GONE : { reference: this.#kept(alias, text), body: this.parse(alias, text) };
+      const read =
+        text === undefined ? GONE : { reference: this.#toStored(alias, text), body: this.parse(alias, text) };
       this.bodies.put(key, read, text?.length ?? 0);
     } catch (error) {
       if (!(error instanceof IngestError)) throw error;
@@ -109,7 +113,9 @@ export class StoreSet {
     return this.bodies.read(findKey(alias, namespace, name), object);
   }
 
-  /** Takes in a whole list: what is not in it is gone. Equal content is no change, so a list anew costs no render. */
+  /**
+   * Stores a complete list, and removes the objects that it lacks. Equal content is no change, so a relist renders nothing.
+   */
   relist(
     { alias, namespace: within, isAbsent = false }: ListedPart,
     changes: readonly ObjectChange[],
@@ -125,7 +131,7 @@ export class StoreSet {
     return this.apply(changes);
   }
 
-  /** Replaces whole stores: what was known of them is worthless. */
+  /** Empties the stores first, which makes the next render cold. */
   replace(aliases: readonly string[], changes: readonly ObjectChange[]): readonly string[] {
     for (const alias of aliases) this.store(alias).replace([]);
     return this.apply(changes);
@@ -153,7 +159,7 @@ export class StoreSet {
     return { kind: 'exact', changes };
   }
 
-  /** Nobody asks any more for changes that came before. */
+  /** Drops older changes from the journals. */
   forgetBefore(cursors: Cursors): void {
     for (const [alias, revision] of cursors) this.store(alias).forget(revision);
   }

@@ -14,13 +14,13 @@ import type { AuditApi } from '../protocol/audit.js';
 import { inspectionHandlers } from './inspection-handlers.js';
 import { Renderer } from './renderer.js';
 import { type Handlers, RequestLoop } from './request-loop.js';
-import { deferrable } from '../quarantine/deferrable.js';
+import { deferrable, quarantinedReaders, suspects } from '../quarantine/suspects.js';
 import { latentFaults } from '../review/latent-faults.js';
 import { Reviewer } from '../review/reviewer.js';
 import type { ThreadData } from '../protocol/thread-data.js';
 import { winningPublications } from './winning-publications.js';
 
-/** Part of the thread's heap that a render may use before it ends with a message; the rest is room for the collector. */
+/** A render stops with a message at this share of the heap. The rest is left for the garbage collector. */
 const SOFT_HEAP_SHARE = 0.8;
 
 function createHandlers(renderer: Renderer, reviewer: Reviewer): Omit<Handlers, 'reset'> {
@@ -48,10 +48,10 @@ function createHandlers(renderer: Renderer, reviewer: Reviewer): Omit<Handlers, 
     accept: ({ render }) => renderer.accept(render),
     refuseContents: ({ render, blamed }) => renderer.refuseContents(render, blamed),
     holdsContent: ({ key }) => renderer.holdsContent(key),
-    quarantine: ({ objects }) => nothing(renderer.putAside(objects)),
+    quarantine: ({ objects }) => nothing(renderer.quarantineBlamed(objects)),
     unquarantine: ({ objects }) => nothing(renderer.unquarantine(objects)),
-    readersAside: ({ object }) => reviewer.readersAside(object),
-    suspects: () => renderer.suspects(),
+    quarantinedReaders: ({ object }) => quarantinedReaders(renderer, object),
+    suspects: () => suspects(renderer),
     deferrable: () => deferrable(renderer),
     latentFaults: ({ render, object, faults }) => latentFaults(reviewer.sessionOf(render), object, faults),
     restore: (stored) => nothing(renderer.restore(stored)),

@@ -1,5 +1,5 @@
 import { winnersIn } from '../effects/contribution-index.js';
-import { parseInstanceKey } from '../protocol/keys.js';
+import { objectOfInstance, parseInstanceKey } from '../protocol/keys.js';
 import type { WinningPublication } from '../protocol/validation.js';
 import type { RenderState } from '../session/render-state.js';
 
@@ -9,8 +9,8 @@ export function winningPublications({ groups }: RenderState): readonly WinningPu
       .sort()
       .flatMap((cell) => winnersIn(publications.entries, cell))
       .map(({ cell, key, value, owner }) => {
-        const { component, source: alias, namespace, name } = parseInstanceKey(owner);
-        return { group, cell, key, value, component, owner: { alias, namespace, name } };
+        const id = parseInstanceKey(owner);
+        return { group, cell, key, value, component: id.component, owner: objectOfInstance(id) };
       }),
   );
 }

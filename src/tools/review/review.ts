@@ -147,7 +147,7 @@ async function removeFaulty(posted: readonly Posted[], engine: Engine): Promise<
   const faulty = stored.filter((change) => quarantined.delete(refKey(change)));
   // The remaining quarantined objects are unchanged, but they may read a changed one.
   for (const change of quarantined.size === 0 ? [] : stored) {
-    const readers = await engine.host.request('readersAside', { object: change });
+    const readers = await engine.host.request('quarantinedReaders', { object: change });
     if (!faulty.includes(change) && readers.some((reader) => quarantined.has(refKey(reader)))) faulty.push(change);
   }
   if (faulty.length > 0) await engine.store(faulty.map((change) => ({ ...change, text: undefined })));

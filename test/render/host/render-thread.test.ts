@@ -68,7 +68,7 @@ describe('a review that does not come to an end', () => {
       { kind: 'rendered', executed: 1 },
       null,
       { kind: 'timeout', own: true, instance: SITE_A },
-      { kind: 'rendered', executed: 1, leansOnLedger: false },
+      { kind: 'rendered', executed: 1, dependsOnLedger: false },
       null,
       'one\n',
     ]);

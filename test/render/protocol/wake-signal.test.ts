@@ -2,17 +2,17 @@ import { describe, expect, it } from '@jest/globals';
 
 import { WakeSignal } from '../../../src/render/protocol/wake-signal.js';
 
-describe('a wakeSignal', () => {
-  it('does not let anybody sleep who has missed a ring', () => {
+describe('a wake signal', () => {
+  it('does not block after a notification that the caller has not seen', () => {
     const notifier = new WakeSignal();
-    const { rings } = notifier;
+    const { count } = notifier;
     new WakeSignal(notifier.shared).notify();
-    expect(notifier.wait(rings, 60_000)).toBe(true);
+    expect(notifier.wait(count, 60_000)).toBe(true);
   });
 
-  it('says that nobody rang', () => {
+  it('returns false on timeout', () => {
     const notifier = new WakeSignal();
     notifier.notify();
-    expect(notifier.wait(notifier.rings, 1)).toBe(false);
+    expect(notifier.wait(notifier.count, 1)).toBe(false);
   });
 });

@@ -73,11 +73,11 @@ describe('an object in quarantine', () => {
     const own = findKey('sites', 'a', 'x');
     const quarantine = new Quarantine();
     quarantine.put(entry({ reads: [own] }));
-    expect(quarantine.perhapsMended(() => BAD)).toEqual([]);
-    expect(quarantine.perhapsMended(() => NEW)).toHaveLength(1);
-    expect(quarantine.perhapsMended(() => undefined)).toHaveLength(1);
+    expect(quarantine.possiblyRepaired(() => BAD)).toEqual([]);
+    expect(quarantine.possiblyRepaired(() => NEW)).toHaveLength(1);
+    expect(quarantine.possiblyRepaired(() => undefined)).toHaveLength(1);
     quarantine.put(entry({ reads: [own, 'other'] }));
-    expect(quarantine.perhapsMended(() => BAD)).toHaveLength(1);
+    expect(quarantine.possiblyRepaired(() => BAD)).toHaveLength(1);
   });
 
   it('is recorded with the refused revision by hash and the accepted one as text', () => {
