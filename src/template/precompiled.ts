@@ -18,9 +18,7 @@ const loaded: Record<string, Entries> = {};
 
 /** Covers everything that a compiled program depends on, so an edited or replaced source has no entry. */
 export function precompiledKey(syntax: Syntax, { name, text, language }: TemplateSource): string {
-  return createHash('sha256')
-    .update(`${language ?? syntax}\0${name}\0${text}`)
-    .digest('base64');
+  return createHash('sha256').update(`${syntax}\0${language}\0${name}\0${text}`).digest('base64');
 }
 
 export function precompiled(syntax: Syntax, source: TemplateSource): CompiledTemplate | undefined {

@@ -10,12 +10,12 @@ import { configFiles } from '../support/config-files.js';
 import { SHIPPED_CONFIG } from '../support/project.js';
 import { makeScratch } from '../support/scratch.js';
 
-const HEAD = 'apiVersion: rendergate.dev/v1alpha1\nkind: RenderConfig\nspec:\n  extends: shipped\n';
+const HEAD = 'apiVersion: rendergate.dev/v1alpha1\nkind: RenderConfig\nspec:\n  extends: shipped-0.2\n';
 const shipped = loadConfig(SHIPPED_CONFIG);
 const scratch = makeScratch();
 const file = join(scratch.path, 'rendergate.yaml');
-mkdirSync(join(scratch.path, 'templates'));
-writeFileSync(join(scratch.path, 'templates/hosts.eta'), '# mine\n');
+mkdirSync(join(scratch.path, 'ingress'));
+writeFileSync(join(scratch.path, 'ingress/hosts-map.eta'), '# mine\n');
 afterAll(() => scratch.remove());
 
 function load(content: string | Buffer): RenderConfig {
@@ -36,7 +36,7 @@ describe('spec.extends', () => {
   it('inherits everything, also through empty sections and beside a file of the same name', () => {
     const config = extend('extraContext:', 'components:');
     expect(withoutPlaces(config)).toEqual(withoutPlaces(shipped));
-    expect(hostsOf(config)?.template.file).toBe('deploy/haproxy/templates/hosts.eta');
+    expect(hostsOf(config)?.template.file).toBe('deploy/haproxy/ingress/hosts-map.eta');
   });
 
   it('limits both watches of Secrets to the namespaces of `secrets`', () => {
@@ -85,18 +85,18 @@ describe('spec.extends', () => {
   });
 
   it('installs and inlines only its own templates', () => {
-    const config = extend('components: { hosts: { templateFile: templates/hosts.eta } }');
-    expect(configFiles(file, config).slice(1)).toEqual([{ path: 'templates/hosts.eta', text: '# mine\n' }]);
+    const config = extend('components: { hosts: { templateFile: ingress/hosts-map.eta } }');
+    expect(configFiles(file, config).slice(1)).toEqual([{ path: 'ingress/hosts-map.eta', text: '# mine\n' }]);
     const object = parse(inlineDocument(file, config));
     expect(object.metadata).toEqual({ name: 'haproxy' });
-    expect(object.spec).toEqual({ extends: 'shipped', components: { hosts: { template: '# mine\n' } } });
+    expect(object.spec).toEqual({ extends: 'shipped-0.2', components: { hosts: { template: '# mine\n' } } });
     expect(withoutPlaces(parseConfigObject(object))).toEqual(withoutPlaces(config));
   });
 
   it.each([
     ['components: { host: null }', /:5:17: spec.components.host: null removes .* did you mean "hosts"\?$/],
     ['components: { hosts: { grup: a } }', /:5:26: spec.components.hosts.grup: .* did you mean "group"\?$/],
-    ['components: { paths: { templateFile: templates/paths.eta } }', /:5:40: .* is not there/],
+    ['components: { paths: { templateFile: ingress/paths-map.eta } }', /:5:40: .* is not there/],
     ['components: { __proto__: {} }', /:5:17: .* cannot be used as a name/],
     ['extraContext: { trustedProxy: [] }', /:5:19: .* did you mean "trustedProxies"\?$/],
     ['extraContext: []', /:5:17: spec.extraContext: \[\] is not a mapping/],
@@ -121,13 +121,13 @@ describe('spec.extends', () => {
   });
 
   it('reports an unknown base, and nothing that follows from it', () => {
-    expect(() => load(HEAD.replace('shipped', '../base'))).toThrow(
+    expect(() => load(HEAD.replace('shipped-0.2', '../base'))).toThrow(
       /^.*:4:12: spec.extends: .* expected one of shipped, shipped-0.1, shipped-0.2$/,
     );
   });
 
   it('reads no template file that an object names', () => {
-    const object = parse(document('components: { hosts: { templateFile: templates/hosts.eta } }'));
+    const object = parse(document('components: { hosts: { templateFile: ingress/hosts-map.eta } }'));
     expect(() => parseConfigObject(object)).toThrow('in the cluster there is none');
   });
 

@@ -17,6 +17,8 @@ const component = (fields) => ({
 describe('extends: shipped', () => {
   it.each([
     ['settings', { extraContext: { nbthread: 2 }, watchedResources: { gateways: { enabled: false } } }],
+    ['an extension point', { snippets: { 'extra-backend': { template: '  retries 1\n' } } }],
+    ['a module that only it has', output("<% import 'ingress/plan' %>")],
     ['text in a shipped group', component({ template: '<% const all = [shared]; %># mine' })],
     ['the text of a shipped group', { outputs: { mine: { kind: 'map', template: "<%~ group('hosts') %>" } } }],
     [
@@ -89,6 +91,15 @@ describe('an explicit release', () => {
 });
 
 describe('a part that only the current release has', () => {
+  it.each([
+    [{ modules: { cors: { code: '' } } }, 'spec.modules.cors overrides a shipped part'],
+    [{ extends: 'shipped-0.1' }, 'spec.extends is shipped-0.1'],
+  ])('is an error with %j', (spec, cause) => {
+    expect(() => load({ ...spec, snippets: { 'extra-global': { template: '' } } })).toThrow(
+      `spec.snippets.extra-global: overrides a shipped part, which release 0.1 does not have, but its frozen configuration is extended because ${cause}.`,
+    );
+  });
+
   const current = { spec: { snippets: { timeouts: {}, 'extra-global': {} }, modules: { 'ingress/plan': {} } } };
   const usesOf = (spec) => {
     const templates = new Templates(undefined, undefined, compileMistakes, undefined);

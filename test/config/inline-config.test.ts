@@ -17,7 +17,7 @@ function plain(config: RenderConfig): unknown {
 }
 
 describe('config --inline', () => {
-  const shipped = loadConfig(SHIPPED_CONFIG);
+  const shipped = { ...loadConfig(SHIPPED_CONFIG), moduleDirectories: undefined };
   const text = inlineDocument(SHIPPED_CONFIG, shipped);
 
   it('gives the same configuration without a file, in both parsers of YAML', () => {

@@ -61,7 +61,7 @@ describe('with extends', () => {
 
   it('code replaces an inherited file, and then no Ingress bypasses the webhook', () => {
     const code = `${source.text}export const added = 1;`;
-    const config = parseCheckedObject(extending({ [name]: { code } }));
+    const config = parseCheckedObject(extending({ [name]: { code, language: source.language } }));
     expect(config.modules?.[0]?.source.text).toBe(code);
     expect(reviewScope(config).families.map(({ canBypass }) => canBypass)).toEqual([false, false]);
   });

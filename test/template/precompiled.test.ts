@@ -20,4 +20,5 @@ test('another text, name or syntax has no entry', () => {
   expect(precompiled('module', { ...source, text: `${source.text} ` })).toBeUndefined();
   expect(precompiled('module', { ...source, name: 'other' })).toBeUndefined();
   expect(precompiled('template', source)).toBeUndefined();
+  expect(precompiled('module', { ...source, language: undefined })).toBeUndefined();
 });
