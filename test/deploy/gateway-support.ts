@@ -123,8 +123,9 @@ export async function openCluster(
 export async function renderCluster(
   objects: readonly object[],
   extraContext: object = {},
+  spec: object = {},
 ): Promise<Map<string, string>> {
-  const cluster = await openCluster(objects, extraContext);
+  const cluster = await openCluster(objects, extraContext, undefined, undefined, spec);
   try {
     const { quarantined } = cluster.world.runtime.coordinator;
     if (quarantined.length > 0) throw new Error(`quarantined: ${JSON.stringify(quarantined)}`);
@@ -137,6 +138,7 @@ export async function renderCluster(
 /** A real HAProxy on loopback. `gateway` is "namespace/name", and `port` is that of a listener. */
 export interface GatewaySite {
   readonly files: ReadonlyMap<string, string>;
+  readonly ingressPort: number;
   /** The local port for a port of a Gateway, by default 80. */
   portOf(gateway: string, port?: number): number;
   /** The default port is 80, or 443 if `ask` has a CA. */
@@ -145,13 +147,21 @@ export interface GatewaySite {
 }
 
 /** Serves the objects. The address of every Gateway socket is replaced by a free port on loopback. */
-export async function openGatewaySite(objects: readonly object[], extraContext: object = {}): Promise<GatewaySite> {
-  const [http, https, status = 0] = await freePorts(3);
-  const files = await renderCluster(objects, {
-    bind: { http: [`127.0.0.1:${http}`], https: [`127.0.0.1:${https}`] },
-    status: { bind: `127.0.0.1:${status}` },
-    ...extraContext,
-  });
+export async function openGatewaySite(
+  objects: readonly object[],
+  extraContext: object = {},
+  spec: object = {},
+): Promise<GatewaySite> {
+  const [http = 0, https, status = 0] = await freePorts(3);
+  const files = await renderCluster(
+    objects,
+    {
+      bind: { http: [`127.0.0.1:${http}`], https: [`127.0.0.1:${https}`] },
+      status: { bind: `127.0.0.1:${status}` },
+      ...extraContext,
+    },
+    spec,
+  );
   const ports = new Map<string, number>();
   const lines: string[] = [];
   for (const line of files.get('haproxy.cfg')?.split('\n') ?? []) {
@@ -176,6 +186,7 @@ export async function openGatewaySite(objects: readonly object[], extraContext: 
   };
   return {
     files,
+    ingressPort: http,
     portOf,
     ask: (gateway, ask, port = ask.ca === undefined ? 80 : 443) => send(ask, portOf(gateway, port)),
     close: () => {

@@ -1,0 +1,80 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { createHaproxyChecker } from '../../src/check/haproxy-checker.js';
+import {
+  gateway,
+  gatewayClass,
+  HTTP_LISTENER,
+  httpRoute,
+  openCluster,
+  openGatewaySite,
+  prefixRule,
+  shippedWith,
+} from './gateway-support.js';
+import { ingress, ingressClass, rule, service } from './objects.js';
+import { send } from './site.js';
+
+// They end without a line break.
+const snippets = {
+  'extra-global': { template: '  set-var proc.site str(north)\ncache small\n  total-max-size 1' },
+  'extra-frontend': {
+    template: [
+      'http-request deny deny_status 403 if { var(txn.host) -m str shop.test } { var(txn.plain) -m beg /.git/ }',
+      'http-request set-header X-Frontend <%= args.name %>/%[var(proc.site)]',
+    ].join('\n'),
+  },
+  'extra-backend': {
+    template: `<% const { name, object, service } = args; %>
+      http-request set-header X-Backend <%~ fmt([name, object.kind, service?.service, service?.port].join(' ')) %>
+    `,
+  },
+};
+
+const origin = createServer(({ headers }, response) =>
+  response.writeHead(200, { seen: `${headers['x-frontend']}, ${headers['x-backend']}` }).end(),
+);
+let site;
+
+beforeAll(async () => {
+  await once(origin.listen(0, '127.0.0.1'), 'listening');
+  const objects = [
+    ...[ingressClass, gatewayClass, ...service('shop', 'web', origin.address().port)],
+    ingress('shop', 'web', { rules: [rule('shop.test', ['Prefix', '/', 'web'])] }),
+    gateway('shop', 'edge', [HTTP_LISTENER]),
+    httpRoute('shop', 'web', { rules: [prefixRule('/', 'web')] }),
+  ];
+  site = await openGatewaySite(objects, {}, { snippets });
+});
+
+afterAll(async () => {
+  origin.close();
+  await site.close();
+});
+
+it.each([
+  ['an Ingress', () => site.ingressPort, 'http/north, shop_web_web_80 Ingress web 80'],
+  ['a route', () => site.portOf('shop/edge'), 'gateways/north, route:shop_web_web_80 HTTPRoute web 80'],
+])('the lines of all three extension points apply to %s', async (_, port, seen) => {
+  expect(await send({ host: 'shop.test', path: '/' }, port())).toMatchObject({ status: 200, headers: { seen } });
+  expect(await send({ host: 'SHOP.test:80', path: '//%2egit/config' }, port())).toMatchObject({ status: 403 });
+});
+
+it('denies the object for which HAProxy refuses a backend line, and admits others', async () => {
+  const checker = createHaproxyChecker({ settings: shippedWith().check });
+  const cluster = await openCluster([ingressClass, ...service('shop', 'web', 8001)], {}, checker, undefined, {
+    snippets: { 'extra-backend': { template: 'timeout queue <%= args.object.metadata.labels.queue %>' } },
+  });
+  const labelled = (queue) => {
+    const object = ingress('shop', 'web', { rules: [rule('shop.test', ['Prefix', '/', 'web'])] });
+    return { ...object, metadata: { ...object.metadata, labels: { queue } } };
+  };
+  try {
+    const denied = await cluster.review(labelled('soon'));
+    expect(denied).toMatchObject({ allowed: false, message: expect.stringContaining('metadata.labels.queue') });
+    expect(await cluster.review(labelled('5s'))).toMatchObject({ allowed: true });
+  } finally {
+    await cluster.close();
+    await checker.close();
+  }
+});
