@@ -1,5 +1,5 @@
 import { entriesOf, listAt, ownValue, valueAt } from './schema-issues.js';
-import { isRecord } from './schema.js';
+import { isRecord } from '../util/is-record.js';
 
 type Mapping = Readonly<Record<string, unknown>>;
 

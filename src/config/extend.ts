@@ -3,7 +3,8 @@ import { inheritedSpec, withInheritedKinds } from './inherited-spec.js';
 import { merge } from './merge.js';
 import { type RenderConfig, templatesOf } from './render-config.js';
 import { entriesOf, ownValue, valueAt } from './schema-issues.js';
-import { isRecord, MODULE_FIELDS, NAMED_SECTIONS } from './schema.js';
+import { isRecord } from '../util/is-record.js';
+import { MODULE_FIELDS, NAMED_SECTIONS } from './schema.js';
 
 type Mapping = Readonly<Record<string, unknown>>;
 

@@ -3,7 +3,8 @@ import { withoutResources } from './disabled-resources.js';
 import { merge } from './merge.js';
 import { MAIN_FILE } from './render-config.js';
 import { entriesOf, listAt, ownValue, valueAt } from './schema-issues.js';
-import { isRecord, shown } from './schema.js';
+import { isRecord } from '../util/is-record.js';
+import { shown } from './schema.js';
 
 // The chart derives RBAC rules from the same decisions, in templates/_config.tpl.
 

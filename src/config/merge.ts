@@ -1,5 +1,5 @@
 import { entriesOf } from './schema-issues.js';
-import { isRecord } from './schema.js';
+import { isRecord } from '../util/is-record.js';
 
 type Merge = (inherited: unknown, override: unknown, name: string) => unknown;
 

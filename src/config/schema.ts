@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { JsonPathError, parsePath, ANY } from '../store/json-path.js';
+import { isRecord } from '../util/is-record.js';
 import { containerMemory } from './container-memory.js';
 import { BUILTIN_MODULE, COMPONENT_EFFECTS, type Json, OUTPUT_KINDS } from './render-config.js';
 import { parseFieldSelector, parseLabelSelector, SelectorError } from './selection.js';
@@ -309,10 +310,6 @@ export function shown(value: unknown): string {
   if (value === undefined) return 'a missing value';
   const json = JSON.stringify(value) ?? typeof value;
   return json.length > 60 ? `${json.slice(0, 57)}...` : json;
-}
-
-export function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 function notJson(value: unknown, depth: number): string | undefined {

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { fieldName, type FieldPath } from './diagnostics.js';
 import type { RenderConfig } from './render-config.js';
 import { entriesOf, valueAt } from './schema-issues.js';
-import { isRecord } from './schema.js';
+import { isRecord } from '../util/is-record.js';
 
 const MAX_NAMES = 5;
 

@@ -1,5 +1,6 @@
 import * as z from 'zod';
-import { isMapping, type Mapping } from '../manifests/manifest.js';
+import type { Mapping } from '../manifests/manifest.js';
+import { isRecord } from '../util/is-record.js';
 import { DNS_LABEL, DNS_SUBDOMAIN, HOST, LABEL_VALUE, type NameFormat, QUALIFIED_NAME } from './names.js';
 
 // Rules that the API server enforces and the generated models do not carry, for the kinds that routing depends on.
@@ -61,7 +62,7 @@ function exactlyOne(first: string, second: string): Rule {
 
 function objectName({ pattern, requirement }: NameFormat): Rule {
   const holds = ({ metadata }: Mapping): boolean => {
-    const name = isMapping(metadata) ? metadata['name'] : undefined;
+    const name = isRecord(metadata) ? metadata['name'] : undefined;
     return typeof name !== 'string' || name === '' || pattern.test(name);
   };
   return [holds, { message: requirement, path: ['metadata', 'name'] }];

@@ -2,7 +2,8 @@ import { existsSync } from 'node:fs';
 import { dirname, join, resolve, sep } from 'node:path';
 import { readManifestFile } from '../manifests/manifest-files.js';
 import { loadJson, loadYaml } from '../manifests/manifest-text.js';
-import { documentsOf, isMapping } from '../manifests/manifest.js';
+import { documentsOf } from '../manifests/manifest.js';
+import { isRecord } from '../util/is-record.js';
 import { valuesAt } from '../store/json-path.js';
 
 // Recognizes the files of a GitOps repository that are not plain manifests.
@@ -35,7 +36,7 @@ function patchesOf(directory: string, name: string): readonly string[] {
   if (!loaded.ok) return [];
   return ['patches', 'patchesStrategicMerge', 'patchesJson6902']
     .flatMap((field): unknown[] => valuesAt(loaded.value, [field]).flat())
-    .map((patch) => (isMapping(patch) ? patch['path'] : patch))
+    .map((patch) => (isRecord(patch) ? patch['path'] : patch))
     .filter((path) => typeof path === 'string')
     .map((path) => resolve(directory, path));
 }
@@ -61,7 +62,7 @@ export function isNonManifest(text: string): boolean {
 function resemblesObject(value: unknown): boolean {
   if (typeof value === 'string') return /\bapiVersion\b/.test(value);
   return (
-    isMapping(value) &&
+    isRecord(value) &&
     Object.keys(value).filter((key) => /^(?:apiVersion|kind|metadata|spec|items)\b/i.test(key.trim())).length > 1
   );
 }

@@ -75,7 +75,7 @@ export function disruptionBudget(metadata: Manifest['metadata'], component: Comp
   };
 }
 
-/** An HTTP probe on the health port. */
+/** A probe over plain HTTP. */
 export function probe(path: string, port: string, periodSeconds: number, failureThreshold: number): object {
   return { httpGet: { path, port }, periodSeconds, timeoutSeconds: 5, failureThreshold };
 }

@@ -2,7 +2,7 @@ import { type Document, LineCounter, parse, parseAllDocuments, type Tags } from 
 import { Diagnostics } from '../config/diagnostics.js';
 import { ConfigError } from '../config/render-config.js';
 import { ownValue, reportIssues, valueAt } from '../config/schema-issues.js';
-import { isRecord } from '../config/schema.js';
+import { isRecord } from '../util/is-record.js';
 import { chartFile } from './chart-files.js';
 import { valueNames, type Values, valuesSchema } from './values-schema.js';
 

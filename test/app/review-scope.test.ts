@@ -35,6 +35,8 @@ describe('the bypass for other controllers', () => {
 
   it.each<[string, object, string[]]>([
     ['no override', {}, BOTH],
+    ['the frozen release', { extends: 'shipped-0.1' }, BOTH],
+    ['a changed Ingress template of that release', { components: { hosts: { template: '' } } }, GATEWAYS],
     ['a component that reads other kinds', code("resources.secrets.list(); resources['services'].list()"), BOTH],
     ['the word in text, a comment and a string', snippet("# resources <%= 'no resources' /* resources */ %>"), BOTH],
     ['an extension snippet', snippet('  # <%= args.name %>'), BOTH],

@@ -3,10 +3,10 @@ import type { Logger } from 'pino';
 import type { WatchedResource } from '../../config/render-config.js';
 import type { ApiClient } from '../client/api-client.js';
 import { hasStatus, isApplyConflict, isStaleWrite } from '../client/api-error.js';
-import { Backoff } from '../../util/backoff.js';
 import { Notifier } from '../../util/notifier.js';
 import { followObject } from '../watch/follow-object.js';
 import { LogDeduplicator } from '../../util/log-deduplicator.js';
+import { runSyncLoop } from '../../util/sync-loop.js';
 import { messageOf } from '../../util/system-error.js';
 import { type ClusterOwners, type OwnerScope, OwnerWatches } from './owner-watches.js';
 import {
@@ -97,17 +97,14 @@ export class WebhookRegistration {
     });
     watch.start();
     const owners = new OwnerWatches(client, this.options.namespace, log, () => this.#changed.notify());
-    const backoff = new Backoff();
-    while (!term.aborted) {
-      let waitMs = POLL_MS;
-      try {
-        waitMs = await this.#reconcile(owners, term);
-        backoff.reset();
-      } catch (error) {
-        if (!term.aborted) waitMs = this.#reportFailure(error, backoff);
-      }
-      await this.#changed.wait(waitMs, term);
-    }
+    await runSyncLoop(
+      {
+        changed: this.#changed,
+        sync: () => this.#reconcile(owners, term),
+        onError: (error) => this.#reportFailure(error),
+      },
+      term,
+    );
     await Promise.all([watch.close(), owners.close()]);
   }
 
@@ -233,7 +230,7 @@ export class WebhookRegistration {
     this.options.log.warn({ problem, effect, fix }, 'the webhook configuration was changed by another client');
   }
 
-  #reportFailure(error: unknown, backoff: Backoff): number {
+  #reportFailure(error: unknown): void {
     const problem = messageOf(error);
     if (!isStaleWrite(error) && this.#logged.isNew('failure', problem)) {
       const isForbidden = hasStatus(error, 403);
@@ -244,7 +241,6 @@ export class WebhookRegistration {
         'cannot update the webhook configuration',
       );
     }
-    return backoff.next();
   }
 }
 

@@ -2,7 +2,8 @@ import { type OwnerReference, ownerReferences, ownersOf, watchOf } from '../../c
 import type { RenderConfig } from '../../config/render-config.js';
 import { ownValue } from '../../config/schema-issues.js';
 import { gatewayKindOf } from '../../manifests/gateway-kinds.js';
-import { isMapping, type ManifestObject, type Mapping } from '../../manifests/manifest.js';
+import type { ManifestObject, Mapping } from '../../manifests/manifest.js';
+import { isRecord } from '../../util/is-record.js';
 import type { ObjectChange } from '../../render/protocol/objects.js';
 import { valuesAt } from '../../store/json-path.js';
 
@@ -27,7 +28,7 @@ export function specOf({ text = '{}' }: ObjectText): Mapping {
 function mappingsAt(root: unknown, ...path: string[]): readonly Mapping[] {
   return path
     .reduce((values, key) => values.flatMap((value) => valuesAt(value, [key]).flat()), [root])
-    .filter(isMapping);
+    .filter(isRecord);
 }
 
 export function asString(value: unknown): string | undefined {
