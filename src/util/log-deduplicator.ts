@@ -18,9 +18,4 @@ export class LogDeduplicator {
   clear(topic: string): boolean {
     return this.#problems.delete(topic);
   }
-
-  /* eslint-disable @typescript-eslint/unbound-method -- former names, called on the instance */
-  readonly isNews = this.isNew;
-  readonly standing = this.current;
-  readonly over = this.clear;
 }
