@@ -2,7 +2,7 @@
 - id: new-ingress
   title: Add an Ingress
   description: Each edit is rendered into the whole configuration and checked by HAProxy. Change `90s` to `5 parsecs` to see a denial.
-  openFile: templates/backends.eta
+  openFile: proxy/backends.eta
   change: |
     apiVersion: networking.k8s.io/v1
     kind: Ingress
@@ -28,7 +28,7 @@
 - id: route
   title: Change an HTTPRoute
   description: A route moves from `/articles` to `/posts`. Only map entries change, so HAProxy does not reload.
-  openFile: templates/httproute-backends.eta
+  openFile: routes/route.eta
   change: |
     apiVersion: gateway.networking.k8s.io/v1
     kind: HTTPRoute
@@ -53,7 +53,7 @@
 - id: scale
   title: Scale without a reload
   description: A third Pod becomes ready. Only the templates that read this EndpointSlice run, and the Runtime API adds the server.
-  openFile: templates/backend-servers.eta
+  openFile: backend/servers.eta
   change: |
     apiVersion: discovery.k8s.io/v1
     kind: EndpointSlice
@@ -73,7 +73,7 @@
 - id: conflict
   title: Claim a used route
   description: Another team asks for a route of the shop. The older Ingress keeps it, and kubectl shows a warning.
-  openFile: templates/paths.eta
+  openFile: ingress/paths-map.eta
   change: |
     apiVersion: networking.k8s.io/v1
     kind: Ingress
@@ -95,7 +95,7 @@
 - id: delete
   title: Delete a Service
   description: A deletion is never denied. The warnings name the Ingresses that still need the Service.
-  openFile: templates/backends.eta
+  openFile: proxy/backends.eta
   operation: delete
   change: |
     apiVersion: v1

@@ -65,7 +65,7 @@ export class ClusterReports implements OutcomeSink {
       ...left.map((entry) => this.#event(entry, 'Normal', 'LeftQuarantine', 'the object is no longer quarantined')),
     ];
     // The Events of a first render may describe conditions that are much older.
-    this.events.tell(events, isLeader && !effects.whole ? 'occurred' : 'stands');
+    this.events.record(events, isLeader && !effects.whole ? 'occurred' : 'ongoing');
   }
 
   refused(suspects: readonly ObjectRef[], problem: string): void {
@@ -86,7 +86,7 @@ export class ClusterReports implements OutcomeSink {
     this.statuses.notApplied(failed);
     const fresh = failed.filter(({ problem }) => !this.#applyProblems.has(problem));
     this.#applyProblems = new Set(failed.map(({ problem }) => problem));
-    this.events.tell(
+    this.events.record(
       fresh.map((source) =>
         this.#event({ ...source, uid: this.statuses.uidOf(source) }, 'Warning', 'ResourceNotApplied', source.problem),
       ),
@@ -97,7 +97,7 @@ export class ClusterReports implements OutcomeSink {
   /** Another field manager owned fields that a status patch sets. */
   conflict(ref: ObjectRef, uid: string, problem: string): void {
     const note = `another client changed its status, and rendergate restored it: ${problem}`;
-    this.events.tell([this.#event({ ...ref, uid }, 'Warning', 'StatusConflict', note)], 'occurred');
+    this.events.record([this.#event({ ...ref, uid }, 'Warning', 'StatusConflict', note)], 'occurred');
   }
 
   // --- Events
@@ -128,7 +128,7 @@ export class ClusterReports implements OutcomeSink {
 
   #warnOnPod(reason: string, note: string): void {
     if (this.self === undefined) return;
-    this.events.tell([{ regarding: this.self, type: 'Warning', reason, note }], 'occurred');
+    this.events.record([{ regarding: this.self, type: 'Warning', reason, note }], 'occurred');
   }
 }
 

@@ -14,7 +14,7 @@ let told: { readonly events: readonly ClusterEvent[]; readonly how: string }[];
 let reports: ClusterReports;
 beforeEach(() => {
   told = [];
-  const events = { tell: (list: readonly ClusterEvent[], how: string) => void told.push({ events: list, how }) };
+  const events = { record: (list: readonly ClusterEvent[], how: string) => void told.push({ events: list, how }) };
   const nothing = (): void => undefined;
   const statuses = {
     accepted: nothing,
@@ -93,7 +93,7 @@ describe('Events', () => {
     ['a follower', { isLeader: false }],
   ])('of %s may have been told before', (_, more) => {
     reports.accepted(acceptance({ came: [held('sites', 'a')], ...more }));
-    expect(told.map(({ how }) => how)).toEqual(['stands']);
+    expect(told.map(({ how }) => how)).toEqual(['ongoing']);
   });
 
   it('of what is refused as a whole, or not deployed, are about this Pod', () => {

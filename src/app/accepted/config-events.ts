@@ -25,7 +25,7 @@ export async function openConfigEvents(
   void events.lead(closing.signal);
   const regarding = ownPod(namespace) ?? { apiVersion: 'coordination.k8s.io/v1', kind: 'Lease', namespace, name: NAME };
   return {
-    rejected: (note) => events.tell([{ regarding, type: 'Warning', reason: 'ConfigRejected', note }], 'occurred'),
+    rejected: (note) => events.record([{ regarding, type: 'Warning', reason: 'ConfigRejected', note }], 'occurred'),
     close: () => closing.abort(),
   };
 }

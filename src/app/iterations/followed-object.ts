@@ -59,7 +59,7 @@ export class FollowedObject extends FollowedConfig {
   }
 
   #onObject(object: RenderConfigObject | undefined): void {
-    this.#status.shown(object);
+    this.#status.setObject(object);
     if (object === undefined) return this.#onMissing();
     const { uid, generation } = object.metadata;
     if (this.#seen === `${uid} ${generation}`) return;
@@ -102,7 +102,7 @@ export class FollowedObject extends FollowedConfig {
       { type: 'Accepted', status: 'False', reason: 'Invalid', message },
       { type: 'Programmed', status: 'False', reason: 'Invalid', message: this.effect },
     ];
-    this.#status.tell({ generation, conditions });
+    this.#status.setVerdict({ generation, conditions });
   }
 
   /** Only a leader can write the problem to the status, so join the election even if the objects are not listed. */
@@ -123,7 +123,7 @@ export class FollowedObject extends FollowedConfig {
     if (this.unusable?.generation !== undefined)
       return this.#writeInvalidStatus(this.unusable.generation, this.unusable.message);
     const { generation } = candidate;
-    this.#status.tell({ generation, conditions: [VALID, this.#programmed(generation, outcome)] });
+    this.#status.setVerdict({ generation, conditions: [VALID, this.#programmed(generation, outcome)] });
   }
 
   #programmed(generation: number, outcome: Outcome): Condition {

@@ -60,7 +60,7 @@ function declarations(source: string, keyword: string): Completion[] {
 }
 
 function methods(source: string, heading: string, path: string): Completion[] {
-  const [, body = ''] = new RegExp(String.raw`${heading} \{\n([^]*?)^ *\}`, 'm').exec(source) ?? [];
+  const [, body = ''] = new RegExp(String.raw`${heading}(?:<.*>)? \{\n([^]*?)^ *\}`, 'm').exec(source) ?? [];
   return declarations(body, '').map((method) => ({ ...method, label: `${path}.${method.label}` }));
 }
 

@@ -75,7 +75,9 @@ async function ownExample(
   const sources = config.components.flatMap((component) => component.sources);
   const reviewed = config.watchedResources.filter(({ alias, review }) => review && sources.includes(alias));
   const candidates = reviewed.flatMap((resource) => objects.find(({ kind }) => kind === resource.kind) ?? []);
-  const routing = candidates.filter(({ kind }) => kind === 'Ingress' || kind === 'HTTPRoute');
+  const routing = candidates.filter(
+    ({ kind }) => kind === 'Ingress' || reviewed.some((one) => one.kind === kind && one.ownership?.by === 'parent'),
+  );
   const change = [...routing, ...candidates].slice(0, 1);
   return {
     id: 'local',

@@ -3,6 +3,7 @@ import { createTwoFilesPatch } from 'diff';
 import type { Judgement } from '../../admission/decision.js';
 import { wrapWarnings } from '../../admission/wrap-warnings.js';
 import { type ScopeFields, scopeFields } from '../../check/scope-policy.js';
+import { hasSchema } from '../../input/schemas.js';
 import { gatewayKindOf } from '../../manifests/gateway-kinds.js';
 import type { ManifestObject } from '../../manifests/manifest.js';
 import { singleLine, titleOf } from '../../input/summary.js';
@@ -54,7 +55,8 @@ export function formatJson(results: readonly ReviewJson[]): string {
 export function printText(result: ReviewJson): void {
   for (const warning of result.warnings) process.stderr.write(`Warning: ${warning}\n`);
   const work = `${result.executed} instances rendered, ${result.checkerRuns === 0 ? 'no checker run' : `${result.checkerRuns} checker ${result.checkerRuns === 1 ? 'run' : 'runs'}`}`;
-  const isUnchecked = result.skipped !== undefined && gatewayKindOf(result.object) !== undefined;
+  const isUnchecked =
+    result.skipped !== undefined && gatewayKindOf(result.object) !== undefined && hasSchema(result.object);
   const detail = isUnchecked ? singleLine(`not checked: ${result.skipped}`) : work;
   process.stdout.write(`${titleOf(result.object)}: ${result.verdict} (${detail})\n`);
   if (result.message !== '') process.stdout.write(`${result.message}\n`);

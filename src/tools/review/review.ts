@@ -6,11 +6,10 @@ import { type ReviewedChange, scopeOf } from '../../admission/reviewed-change.js
 import type { RenderConfig } from '../../config/render-config.js';
 import { type ChangedObject, changedObjects, type Changes } from '../../input/changed-objects.js';
 import type { Gateways, NotServed } from '../../input/gateway/gateways.js';
-import { configForInput, NO_GATEWAY_CLASS, warnNotChecked } from '../../input/gateway/opt-in.js';
+import { configForInput, isExcluded, NO_GATEWAY_CLASS, warnNotChecked } from '../../input/gateway/opt-in.js';
 import { IngressClasses } from '../../input/ingress-classes.js';
 import { loadResources } from '../../input/resources.js';
 import { Summary, titleOf } from '../../input/summary.js';
-import { gatewayKindOf } from '../../manifests/gateway-kinds.js';
 import type { RenderHandles } from '../../render/host/render-handles.js';
 import { refKey } from '../../render/protocol/keys.js';
 import type { ObjectChange } from '../../render/protocol/objects.js';
@@ -24,7 +23,7 @@ import { requestAbout } from '../offline/admission-request.js';
 import type { Engine } from '../offline/engine.js';
 import { withEngine } from '../offline/with-engine.js';
 import { findingsOf } from './findings.js';
-import { reviewRank, whyNotRendered } from '../offline/review-gateways.js';
+import { whyNotRendered } from './not-rendered.js';
 import { formatGithub, guardStderr } from './github.js';
 import { formatSarif } from './sarif.js';
 import { formatJson, printDiff, printText, type ReviewJson, toJson } from './output.js';
@@ -47,7 +46,6 @@ interface ReviewRun {
   readonly handles: RenderHandles;
   /** The result of `configForInput`. */
   readonly inputConfig: RenderConfig;
-  readonly skipsGatewayApi: boolean;
   readonly classes: IngressClasses;
   readonly gateways: Gateways;
   /** Set when there are Ingresses but no IngressClass of this controller. */
@@ -65,13 +63,12 @@ export async function review(options: ReviewOptions): Promise<void> {
   const summary = new Summary('Review', 'judged');
   const classes = new IngressClasses(config, options.ingressClass);
   const inputConfig = configForInput(options, config);
-  const skipsGatewayApi = inputConfig !== config;
   const changes = changedObjects(options, inputConfig, summary);
-  if (skipsGatewayApi) warnNotChecked(changes.gatewayObjects);
+  if (inputConfig !== config) warnNotChecked(changes.gatewayObjects);
   const code =
     changes.objects.length === 0
       ? printNothing(options)
-      : await reviewAll(changes, config, { options, inputConfig, skipsGatewayApi, classes, summary });
+      : await reviewAll(changes, config, { options, inputConfig, classes, summary });
   summary.print();
   process.exitCode = summary.has('unreadable', 'omitted', 'link') ? 2 : code;
 }
@@ -93,7 +90,7 @@ async function reviewAll(
   // An Ingress that is reviewed before its class exists would pass unchecked.
   const newClasses = posted.filter(({ object }) => classes.isNew(object, cluster));
   const direction = options.operation === 'DELETE' ? -1 : 1;
-  const ordered = [...posted].sort((a, b) => direction * (reviewRank(a.object) - reviewRank(b.object)));
+  const ordered = [...posted].sort((a, b) => direction * (a.object.rank - b.object.rank));
   const results: ReviewJson[] = [];
   await withEngine({ ...options, config, cluster }, async (engine) => {
     await removeFaulty(valid, engine);
@@ -178,7 +175,7 @@ async function reviewOne(posted: Posted, run: ReviewRun): Promise<ReviewJson> {
   const { judgement, reviewed } = await judge(posted, run, notServed);
   const { kind } = judgement.decision;
   const warnings = [...judgement.warnings];
-  const unchecked = run.skipsGatewayApi && gatewayKindOf(object) !== undefined ? NO_GATEWAY_CLASS : notServed?.message;
+  const unchecked = isExcluded(object, run.inputConfig) ? NO_GATEWAY_CLASS : notServed?.message;
   if (kind === 'allowed' && unchecked !== undefined) warnings.push(`not checked: ${unchecked}`);
   const result = { ...toJson(object, judgement), warnings };
   if (options.output === 'diff') await printDiff(result, judgement, engine);
