@@ -215,7 +215,7 @@ describe('evaluation', () => {
       const { template, object = -1 } = main.find(({ line }) => lines[line - 1]?.includes(text)) ?? {};
       return [lineOf(workspace.files[template?.file ?? ''], template?.line), objects[object]?.label];
     };
-    expect(originOf('parsecs')).toEqual(['  timeout server <%= settings.timeoutServer %>', 'Ingress shop/checkout']);
+    expect(originOf('parsecs')).toEqual(['  timeout server <%= policy.timeouts.server %>', 'Ingress shop/checkout']);
     expect(originOf('192.0.2.21')).toEqual([expect.stringContaining('server <%= server.name'), expect.any(String)]);
     expect(originOf('frontend http')).toEqual(['frontend http', undefined]);
   });
