@@ -31,7 +31,7 @@ export async function coldRows(): Promise<readonly Row[]> {
   // The engine drops what it has compiled for objects of which none is left: the last render stays, as in the thread.
   const kept: Renderer[] = [];
   for (let round = 0; round < WARM_UP + 15; round++) {
-    const pair = coldPair(world);
+    const pair = coldPair(world, SIZE);
     kept.splice(0, kept.length, pair.renderer);
     if (round < WARM_UP) continue;
     engine.push(pair.engineMs);
@@ -53,15 +53,19 @@ export async function coldRows(): Promise<readonly Row[]> {
   ];
 }
 
-function coldPair(world: TemplateWorld): { engineMs: number; plainMs: number; renderer: Renderer } {
-  const renderer = fedRenderer(world, SIZE);
+/** Throws if the engine and baseline A render different files. */
+export function coldPair(
+  world: TemplateWorld,
+  size: number,
+): { engineMs: number; plainMs: number; renderer: Renderer } {
+  const renderer = fedRenderer(world, size);
   const stores = plainStoresOf(world.config, renderer.stores.snapshots());
   let plainFiles: readonly PlainFile[] = [];
   let files: readonly PlainFile[] = [];
   collectGarbage();
   const plainMs = timed(() => (plainFiles = renderPlain(world.host, world.plan, stores)));
   collectGarbage();
-  const engineMs = timed(() => (files = renderer.files(reconcile(renderer).render)));
+  const engineMs = timed(() => (files = renderer.files(reconcile(renderer).render, true)));
   assertEqual(files, plainFiles);
   return { engineMs, plainMs, renderer };
 }
@@ -156,7 +160,7 @@ function changedFiles(
   const ms = timed(() => {
     renderer.stores.apply(changes);
     const { render } = reconcile(renderer);
-    files = renderer.files(render);
+    files = renderer.files(render, true);
     renderer.renders.release(render);
   });
   return { ms, files };
