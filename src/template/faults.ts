@@ -33,8 +33,8 @@ export class TemplateFault extends Error {
 /** The third argument of `fail()`. */
 export interface FailOptions {
   readonly value?: unknown;
-  readonly expected?: string;
-  readonly fix?: string;
+  readonly expected?: string | undefined;
+  readonly fix?: string | undefined;
 }
 
 /** A field that a template rejects on purpose. Its author needs the value and the fix, not the template's code. */
