@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 
 const SOURCE = fileURLToPath(new URL('../src', import.meta.url));
 
-/** The folders of src from top to bottom. A folder imports only from later rows (docs/architecture.md). */
+/** The folders of src from top to bottom. A folder imports only from later rows (docs/internals/architecture.md). */
 const LAYERS = [
   ['cli'],
   ['tools'],

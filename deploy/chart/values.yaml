@@ -1,4 +1,4 @@
-# Defaults of both `helm install` and `rendergate manifests --values FILE`. See docs/install.md.
+# Defaults of both `helm install` and `rendergate manifests --values FILE`. See docs/reference/chart-values.md.
 
 # No public registry has the image. Build it from deploy/Dockerfile and push it to your own.
 image:
@@ -26,7 +26,7 @@ ingressClass:
   # auto is true if `helm install` finds no other IngressClass. Upgrades keep that choice.
   # It is false for `helm template` and `rendergate manifests`, which do not read the cluster.
   default: auto
-  # ingress-nginx makes the class follow the annotations and defaults of ingress-nginx. See docs/ingress-nginx.md.
+  # ingress-nginx makes the class follow the annotations and defaults of ingress-nginx. See docs/reference/ingress-nginx.md.
   compatibility: ""
 
 gatewayAPI:

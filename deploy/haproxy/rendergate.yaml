@@ -1,5 +1,5 @@
 # The shipped configuration: Ingress v1 and Gateway API for HAProxy 2.6 and newer. To change it, extend it: see
-# docs/configuration.md. docs/routing.md, docs/annotations.md and docs/gateway-api.md describe its behaviour.
+# docs/guides/configure.md. docs/reference/routing.md, docs/reference/annotations.md and docs/reference/gateway-api.md describe its behaviour.
 # docs/internals/shipped-controller.md is a map of its parts. Only the settings and the snippets extra-* are stable.
 apiVersion: rendergate.dev/v1alpha1
 kind: RenderConfig
@@ -393,7 +393,7 @@ spec:
     # For an object with another controller's access rule that is not enforced here, such as auth-url or a snippet.
     # deny: the object is denied, and answers 403 if it is already stored. warn: it is served without the rule.
     unsupportedAccessRules: deny
-    # The TLS Secret (namespace/name) for hosts without a certificate and for clients without SNI. See docs/tls.md.
+    # The TLS Secret (namespace/name) for hosts without a certificate and for clients without SNI. See docs/reference/tls.md.
     defaultCertificate: ""
     # The default security level (0 to 5) of HAProxy's OpenSSL build. Certificates that are too weak for it are refused.
     # It does not configure HAProxy; `ssl-security-level` in `global` does, and takes precedence.

@@ -89,9 +89,11 @@ spec:
               x-kubernetes-preserve-unknown-fields: true
               properties:
                 extends:
-                  description: Inherit the shipped configuration. The other fields override it.
+                  description: Inherit the shipped configuration. The other fields override it. shipped-0.1 and shipped-0.2 choose the release whose internal parts are replaced or used.
                   enum:
                     - shipped
+                    - shipped-0.1
+                    - shipped-0.2
                   type: string
                 watchedResources:
                   type: object
@@ -167,6 +169,35 @@ spec:
                       review:
                         type: boolean
                         nullable: true
+                      ownership:
+                        nullable: true
+                        type: object
+                        properties:
+                          by:
+                            enum:
+                              - controller
+                              - class
+                              - parent
+                              - shared
+                            type: string
+                          owners:
+                            type: array
+                            items:
+                              type: string
+                            nullable: true
+                          paths:
+                            maxItems: 8
+                            type: array
+                            items:
+                              type: string
+                            nullable: true
+                          hasDefaultClass:
+                            type: boolean
+                            nullable: true
+                          failOpen:
+                            type: boolean
+                            nullable: true
+                        x-kubernetes-preserve-unknown-fields: true
                       statusLists:
                         type: object
                         additionalProperties:
@@ -198,7 +229,7 @@ spec:
                         type: object
                         properties:
                           module:
-                            pattern: ^[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?$
+                            pattern: ^[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?(\/[A-Za-z0-9_][A-Za-z0-9._-]{0,62}){0,8}$
                             type: string
                             nullable: true
                           function:
@@ -284,10 +315,20 @@ spec:
                       file:
                         type: string
                         nullable: true
+                      directory:
+                        type: string
+                        nullable: true
+                      language:
+                        enum:
+                          - javascript
+                          - typescript
+                        type: string
                     x-kubernetes-preserve-unknown-fields: true
                     x-kubernetes-validations:
                       - rule: "!has(self.file)"
                         message: "file names a file, and in the cluster there is none: put the text into code (`rendergate config --inline` does it)"
+                      - rule: "!has(self.directory)"
+                        message: "directory names a directory, and in the cluster there is none: put each module into code (`rendergate config --inline` does it)"
                     nullable: true
                 snippets:
                   nullable: true
@@ -937,7 +978,7 @@ metadata:
     app.kubernetes.io/name: rendergate
     app.kubernetes.io/component: server
   annotations:
-    rendergate.dev/image: rendergate:0.1.0
+    rendergate.dev/image: rendergate:0.2.0
 data:
   rendergate.yaml: |
     apiVersion: rendergate.dev/v1alpha1
@@ -1052,7 +1093,7 @@ spec:
               app.kubernetes.io/component: server
       initContainers:
         - name: checker
-          image: rendergate:0.1.0
+          image: rendergate:0.2.0
           restartPolicy: Always
           command:
             - perl
@@ -1102,7 +1143,7 @@ spec:
               mountPath: /tmp
       containers:
         - name: rendergate
-          image: rendergate:0.1.0
+          image: rendergate:0.2.0
           args:
             - serve
             - --kube
@@ -1458,7 +1499,7 @@ spec:
               app.kubernetes.io/component: haproxy
       initContainers:
         - name: first-configuration
-          image: rendergate:0.1.0
+          image: rendergate:0.2.0
           args:
             - follow
             - --kube
@@ -1493,14 +1534,14 @@ spec:
               readOnly: true
       containers:
         - name: haproxy
-          image: rendergate:0.1.0
+          image: rendergate:0.2.0
           command:
             - sh
             - -c
             - |
               #!/bin/sh
               # Starts HAProxy on the newest output of rendergate or, if that does not load, on the last fully checked one.
-              # See docs/proxy-state.md.
+              # See docs/concepts/proxy-updates.md#state-across-reloads.
               case $#:$1:$2 in
                 [012]:*) false ;;
                 *:/*:/*) ;;
@@ -1610,7 +1651,7 @@ spec:
             - name: master
               mountPath: /var/run/haproxy-master
         - name: follow
-          image: rendergate:0.1.0
+          image: rendergate:0.2.0
           args:
             - follow
             - --kube
@@ -1702,7 +1743,7 @@ spec:
   controller: rendergate.dev/haproxy
 ---
 # The admission webhooks. The review rules and caBundle are left out on purpose: they are added once a replica can
-# answer, so a failed install blocks nothing. Applying this file again keeps them. See docs/admission.md.
+# answer, so a failed install blocks nothing. Applying this file again keeps them. See docs/concepts/admission.md.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingWebhookConfiguration
 metadata:

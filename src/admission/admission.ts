@@ -49,7 +49,7 @@ export interface ReviewHttpCall {
 const FAIL_OPEN_WAIT_MS = 1_000;
 
 /**
- * Answers an AdmissionReview (docs/architecture.md#admission): decodes it, determines its scope and deadline, and judges
+ * Answers an AdmissionReview (docs/internals/architecture.md#admission): decodes it, determines its scope and deadline, and judges
  * it. Never rejects: after an internal error the review is not judged.
  */
 export class Admission {

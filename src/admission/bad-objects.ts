@@ -6,7 +6,7 @@ const MAX_ENTRIES = 1_000;
 
 /**
  * Remembers the digests of objects whose render crashed or blocked the thread. The same content is denied without a render
- * for ten minutes, so that a client's retries cannot take the service down (docs/architecture.md#admission).
+ * for ten minutes, so that a client's retries cannot take the service down (docs/internals/architecture.md#admission).
  */
 export class BadObjects {
   readonly #entries = new Map<string, { readonly until: number; readonly reason: string }>();

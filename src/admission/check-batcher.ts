@@ -43,7 +43,7 @@ const ABORTED: CheckOutcome = {
 
 /**
  * Queues rendered reviews for the checker, one run at a time. Independent reviews that are waiting share the next run, and
- * all pass if it does (docs/architecture.md#admission). After a refusal, the blamed reviews are checked alone and the rest
+ * all pass if it does (docs/internals/architecture.md#admission). After a refusal, the blamed reviews are checked alone and the rest
  * together again.
  */
 export class CheckBatcher {

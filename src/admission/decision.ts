@@ -5,7 +5,7 @@ import type { PhaseTimes } from './review-record.js';
 
 /**
  * The outcome of a review. A denial and a failure to judge are kept apart, so that clients retry only the latter
- * (docs/architecture.md#admission).
+ * (docs/internals/architecture.md#admission).
  */
 export type Decision =
   | { readonly kind: 'allowed'; readonly reason: string }

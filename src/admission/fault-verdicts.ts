@@ -7,7 +7,7 @@ import type { ReviewedChange } from './reviewed-change.js';
 
 /**
  * Decides on a change that has faults. Only new faults deny it. A deletion or the removal of a finalizer is never denied;
- * what it breaks is quarantined (docs/architecture.md#admission).
+ * what it breaks is quarantined (docs/internals/architecture.md#admission).
  */
 export function onFaults(
   reviewed: ReviewedChange,

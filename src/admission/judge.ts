@@ -54,7 +54,7 @@ type Rendered = ReviewRender & { readonly kind: 'rendered' };
 
 /**
  * Judges one change: waits for the accepted root, renders the change on it, checks the result and decides
- * (docs/architecture.md#admission). No input makes it reject.
+ * (docs/internals/architecture.md#admission). No input makes it reject.
  */
 export class Judge {
   readonly #concurrent = new ConcurrentReviews();

@@ -25,7 +25,7 @@ const MAX_BYTES = 32 * 1024 * 1024;
 
 /**
  * The changes that this replica admitted and the accepted root does not have yet, so that reviews in quick succession see
- * each other (docs/architecture.md#admission). It only makes reviews stricter, is not shared between replicas, and its
+ * each other (docs/internals/architecture.md#admission). It only makes reviews stricter, is not shared between replicas, and its
  * entries expire, because an admitted object may never be stored. The render thread keeps the contents: sending them with
  * every review would cost more than the review.
  */

@@ -39,7 +39,7 @@ export function truncate(text: string, length: number): string {
 
 const EFFECT = 'effect: the change was not admitted; the load balancer keeps its current configuration';
 
-/** A denial with the object, the field, the cause, the effect and the fix (docs/architecture.md#admission). */
+/** A denial with the object, the field, the cause, the effect and the fix (docs/internals/architecture.md#admission). */
 export function denyMessage(reviewed: ReviewedChange, faults: readonly TracedFault[]): string {
   const [first] = faults;
   if (first === undefined) return message([`${reviewed.label}: the checker refuses the configuration`, EFFECT]);

@@ -23,7 +23,7 @@ export interface CheckerOptions {
 const PROBE_MS = 20_000;
 
 /**
- * Runs the checker in its own container (docs/architecture.md#admission), so that a configuration which exploits
+ * Runs the checker in its own container (docs/internals/architecture.md#admission), so that a configuration which exploits
  * HAProxy finds no token, webhook key or other process. The command and the limits come from the checker's own
  * configuration.
  */

@@ -1,5 +1,5 @@
 import type { Logger } from 'pino';
-import type { FailedSource } from '../cluster/apply/resource-applier.js';
+import type { FailedSource } from '../cluster/apply/types.js';
 import type { ApiClient } from '../cluster/client/api-client.js';
 import type { ClusterSink } from '../cluster/cluster.js';
 import type { ClusterEvent, Regarding } from '../cluster/status/event-text.js';

@@ -32,7 +32,7 @@ type TermListener = (term: AbortSignal) => void;
 
 /**
  * Runs the election and the leader's tasks: maintaining the certificate and the webhook registration
- * (docs/architecture.md#reconcile). Without an election the replica leads from the start.
+ * (docs/internals/architecture.md#reconcile). Without an election the replica leads from the start.
  */
 export class LeaderTasks {
   #term: AbortSignal | undefined;

@@ -27,7 +27,7 @@ const MIB = 1024 * 1024;
 
 /**
  * Warns once when the process nears its container's memory limit. The render thread's heap limit covers neither
- * ArrayBuffers nor one huge allocation (docs/architecture.md#threads), so only the size of the process predicts an OOM
+ * ArrayBuffers nor one huge allocation (docs/internals/architecture.md#threads), so only the size of the process predicts an OOM
  * kill.
  */
 export function watchMemory(options: MemoryWatchOptions): { close(): void } {

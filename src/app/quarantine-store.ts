@@ -6,7 +6,7 @@ import type { StoredQuarantine } from '../render/protocol/objects.js';
 import { readState, writeState } from '../reconcile/state-file.js';
 import type { LeaderTasks } from './leader-tasks.js';
 
-/** Accepted revisions of quarantined objects, kept so that cold, restarted and follower renders agree (docs/architecture.md#reconcile). */
+/** Accepted revisions of quarantined objects, kept so that cold, restarted and follower renders agree (docs/internals/architecture.md#reconcile). */
 export interface QuarantineStore {
   /** The last value that this process or an earlier one wrote. */
   readonly read: () => StoredQuarantine | undefined;

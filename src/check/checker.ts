@@ -20,7 +20,7 @@ export const NO_TIMEOUT = MAX_TIMER_MS;
 export interface CheckRequest {
   /**
    * Called once, when the run has a slot, so that the text is built only if it is needed
-   * (docs/architecture.md#rendering).
+   * (docs/internals/architecture.md#rendering).
    */
   readonly files: () => Promise<readonly CheckFile[]>;
   readonly lane: CheckLane;

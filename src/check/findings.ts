@@ -23,7 +23,7 @@ const MARKS_BEHIND = /(?<![.,;:)\]])[.,;:)\]]+$/;
 const FILE_PHRASE = /\bfile(?:name)?\s*:?\s+['"<]([^'"<>]+)['">]/gi;
 
 /**
- * What a checker printed, made safe to show and placed on the checked files (docs/architecture.md#admission). A finding's place is the most
+ * What a checker printed, made safe to show and placed on the checked files (docs/internals/architecture.md#admission). A finding's place is the most
  * precise that the message names; `mentions` are the other checked files in it, the one that loads the blamed map
  * included. Summaries are left out beside findings of their own. What `text` may hold is in message-filter.ts.
  */

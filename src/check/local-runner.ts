@@ -43,7 +43,7 @@ type RunControl = Required<Pick<ProgramRun, 'signal' | 'timeoutMs' | 'isBackgrou
 let hasStarted = false;
 
 /**
- * Runs the real checker on a copy of the files (docs/architecture.md#admission): a private directory, an empty environment, no
+ * Runs the real checker on a copy of the files (docs/internals/architecture.md#admission): a private directory, an empty environment, no
  * input, limits on time, memory and output, the user `nobody` where this process is root, and nothing left behind.
  */
 export class LocalRunner implements CheckRunner {

@@ -32,7 +32,7 @@ export interface RemoteCheckerOptions {
 const GRACE_MS = 5_000;
 
 /**
- * A checker behind a Unix socket (docs/architecture.md#admission). Lanes, verdicts and message filtering stay in this
+ * A checker behind a Unix socket (docs/internals/architecture.md#admission). Lanes, verdicts and message filtering stay in this
  * process. While the checker is disconnected there are no verdicts, and the client keeps reconnecting.
  */
 export function createRemoteChecker(options: RemoteCheckerOptions): HaproxyChecker {

@@ -5,7 +5,7 @@ import type { PlannedCheck } from './scope-policy.js';
 const MOST_VERDICTS = 256;
 
 /**
- * Caches verdicts by checker identity and content (docs/architecture.md#admission). A run that was killed, timed out or
+ * Caches verdicts by checker identity and content (docs/internals/architecture.md#admission). A run that was killed, timed out or
  * did not start has no verdict.
  */
 export class VerdictCache {

@@ -1,7 +1,7 @@
 import type { Logger } from 'pino';
 import type { ListedPart, ObjectChange, ObjectRef } from '../render/protocol/objects.js';
 
-/** Where the objects come from: a directory of manifests, or an API server (docs/architecture.md#modes). */
+/** Where the objects come from: a directory of manifests, or an API server (docs/internals/architecture.md#modes). */
 export interface Cluster {
   /** All objects of the resources that have been listed, to fill a new render thread. */
   objects(): readonly ObjectChange[] | Promise<readonly ObjectChange[]>;

@@ -5,7 +5,7 @@
 
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json };
 
-/** How interpolated words are quoted, and what may not occur in them (docs/architecture.md#templates). */
+/** How interpolated words are quoted, and what may not occur in them (docs/internals/architecture.md#templates). */
 export type OutputKind = 'haproxy' | 'map' | 'crtList' | 'text' | 'resources';
 
 export const OUTPUT_KINDS: readonly OutputKind[] = ['haproxy', 'map', 'crtList', 'text', 'resources'];

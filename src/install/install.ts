@@ -55,7 +55,7 @@ export function installation(config: RenderConfig, options: InstallOptions): Sec
 }
 
 const WEBHOOK_NOTE = `The admission webhooks. The review rules and caBundle are left out on purpose: they are added once a replica can
-answer, so a failed install blocks nothing. Applying this file again keeps them. See docs/admission.md.`;
+answer, so a failed install blocks nothing. Applying this file again keeps them. See docs/concepts/admission.md.`;
 
 /**
  * What to delete, the webhook first so that nothing is blocked meanwhile. Run-time objects go after the server has lost the

@@ -28,7 +28,7 @@ export function acceptsOf(resources: readonly WatchedResource[]): Accepts {
 }
 
 /**
- * A directory of manifests in the place of a cluster (docs/architecture.md#modes, embedded mode). Keeps the objects' texts, since a render
+ * A directory of manifests in the place of a cluster (docs/internals/architecture.md#modes, embedded mode). Keeps the objects' texts, since a render
  * thread that is lost takes its stores with it and its successor has to be fed again.
  */
 export class EmbeddedCluster implements Cluster {

@@ -34,7 +34,7 @@ export class ManifestPathError extends Error {
 const DEFAULT_TIMES: WatchTimes = { debounceMs: 20, goneMs: 100, longestWaitMs: 1_000, rescanMs: 10_000 };
 
 /**
- * A directory of manifests as a cluster (docs/architecture.md#modes, embedded mode): watches `*.yaml`, `*.yml` and `*.json` in it and
+ * A directory of manifests as a cluster (docs/internals/architecture.md#modes, embedded mode): watches `*.yaml`, `*.yml` and `*.json` in it and
  * below, and tells what changes. Resolves after the first batch and `onReady`. Files that do not parse keep their last
  * good state; of an object in several files the first in path order counts; both are warned of.
  * Throws ManifestPathError when there is no such directory.

@@ -30,7 +30,7 @@ const TIMEOUT_FACTOR = 10;
 
 const PLAN: PlannedCheck = { scope: 'full', reason: 'audit' };
 
-/** Checks the newest accepted output in full, in the background (docs/audit.md). Outputs in between are skipped. */
+/** Checks the newest accepted output in full, in the background (docs/concepts/checks.md#the-audit). Outputs in between are skipped. */
 export class Audit {
   readonly #timeout: AdaptiveTimeout;
   #acceptedDigest: string | undefined;

@@ -9,7 +9,7 @@ import type { BlamedObject, ObjectRef } from '../render/protocol/objects.js';
 export const FOUND_BY_AUDIT = 'audit';
 
 /**
- * The objects that wrote the lines which the checker refused (docs/architecture.md#reconcile).
+ * The objects that wrote the lines which the checker refused (docs/internals/architecture.md#reconcile).
  * With the checker's `version`, they get a verdict, and only a check releases them.
  */
 export async function blameByLine(

@@ -28,7 +28,7 @@ export interface CoordinatorOptions extends CycleOptions {
 }
 
 /**
- * The reconcile loop (docs/architecture.md#reconcile). Takes in changes and runs one cycle at a time. A follower
+ * The reconcile loop (docs/internals/architecture.md#reconcile). Takes in changes and runs one cycle at a time. A follower
  * (decision 0023's Warmer) runs the same cycles without publishing, so that its graph is warm when it is elected.
  */
 export class Coordinator {

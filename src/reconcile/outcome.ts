@@ -1,4 +1,4 @@
-import type { FailedSource } from '../cluster/apply/resource-applier.js';
+import type { FailedSource } from '../cluster/apply/types.js';
 import type { EffectNews } from '../render/protocol/messages.js';
 import type { ObjectRef, QuarantineEntry } from '../render/protocol/objects.js';
 

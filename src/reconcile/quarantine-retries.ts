@@ -21,7 +21,7 @@ export interface RetryOptions extends CheckOptions {
 const PAUSE_FACTOR = 4;
 
 /**
- * Retries the objects that the checker refused, beside the reconcile loop (docs/architecture.md#reconcile). A retry is
+ * Retries the objects that the checker refused, beside the reconcile loop (docs/internals/architecture.md#reconcile). A retry is
  * rendered and checked like a review. Only an object that passes enters a cycle again, so no cycle waits for a bad one.
  */
 export class QuarantineRetries {

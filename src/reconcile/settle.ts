@@ -40,7 +40,7 @@ interface Attempt extends SettleOptions {
   readonly recovery?: 'audit-failed' | 'audit-quarantine';
 }
 
-/** Checks a render, quarantines the objects at fault and renders again, until the check passes (docs/architecture.md#reconcile). */
+/** Checks a render, quarantines the objects at fault and renders again, until the check passes (docs/internals/architecture.md#reconcile). */
 export async function settle(first: Rendered, options: SettleOptions): Promise<Settled> {
   const settled = options.policy.doubt === 'audit-failed' ? undefined : await settleByLine(first, options);
   if (settled !== undefined && settled.kind !== 'passed') return settled;

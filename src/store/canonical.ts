@@ -2,7 +2,7 @@ import { hash } from 'node:crypto';
 import { setOwn, sortedKeys } from './json-value.js';
 import { ANY, parsePath, type Path } from './json-path.js';
 
-/** A Kubernetes object as the stores hold it: deep-frozen, keys sorted, bookkeeping fields gone (docs/architecture.md#stores). */
+/** A Kubernetes object as the stores hold it: deep-frozen, keys sorted, bookkeeping fields gone (docs/internals/architecture.md#stores). */
 export interface StoredObject {
   readonly [key: string]: unknown;
 }

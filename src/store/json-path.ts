@@ -1,7 +1,7 @@
 /** `[*]`: every element of an array. */
 export const ANY: unique symbol = Symbol('any');
 
-/** The part of RFC 9535 that docs/architecture.md#stores allows: names and `[*]`. */
+/** The part of RFC 9535 that docs/internals/architecture.md#stores allows: names and `[*]`. */
 export type Path = readonly (string | typeof ANY)[];
 
 /** A text that is no such path; `position` counts from 0. */

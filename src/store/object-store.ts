@@ -31,7 +31,7 @@ const JOURNAL_LENGTH = 16_384;
 /**
  * The objects of one watched resource. Each change makes a new immutable root with the next revision; a snapshot is
  * that root, so pinning one costs nothing. The journal lists the semantic changes between roots (decision 0023,
- * "Watched-resource stores"; docs/architecture.md#stores).
+ * "Watched-resource stores"; docs/internals/architecture.md#stores).
  */
 export class ObjectStore {
   readonly #paths: readonly Path[];
@@ -115,7 +115,7 @@ export class ObjectStore {
   }
 }
 
-/** A snapshot with a hypothetical change set on top; the store is untouched (docs/architecture.md#stores, overlay). */
+/** A snapshot with a hypothetical change set on top; the store is untouched (docs/internals/architecture.md#stores, overlay). */
 export function overlay(base: ObjectSnapshot, edits: readonly ObjectEdit[]): ObjectSnapshot {
   let root = base.root;
   for (const edit of edits) root = applyEdit(root, base.paths, edit, root.revision);

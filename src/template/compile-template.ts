@@ -12,7 +12,7 @@ import { blank, type Reject, rejectForbidden, rejectMarks, rejectSyntax, visit }
 export const CALL_PARAMETERS: readonly string[] = ['item', 'source', 'props', 'renderSubject', 'args'];
 
 /**
- * Turns a template into the source of a function (docs/architecture.md#templates). Line n of the program is line n of the template, so that a
+ * Turns a template into the source of a function (docs/internals/architecture.md#templates). Line n of the program is line n of the template, so that a
  * stack of the engine is a place in the template. Throws TemplateCompileError.
  *
  * `bound` names what the template may use besides its call parameters: constants of the closure, since a lookup in the

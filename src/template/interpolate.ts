@@ -9,7 +9,7 @@ const PLAIN_HAPROXY = /^[A-Za-z0-9_./:@,+=*~^!<>?&;|()[\]{}-]+$/;
 export type TemplateKind = OutputKind | 'json';
 
 /**
- * Safe interpolation (docs/architecture.md#templates): the value as exactly one word of the output's kind, because one newline or blank that a
+ * Safe interpolation (docs/internals/architecture.md#templates): the value as exactly one word of the output's kind, because one newline or blank that a
  * tenant wrote can otherwise begin a directive or a section of its own. Throws TemplateFault naming the value.
  */
 export function interpolate(value: unknown, kind: TemplateKind, tag?: number): string {

@@ -20,7 +20,7 @@ const KINDS = { e: 'code', i: 'word', r: 'raw' } as const;
 /**
  * Eta's parser finds the tags (it knows strings and comments of JavaScript); their places and the text between them are
  * taken from the source, because its result has neither. A code tag that stands alone on its line takes the
- * line with it, an interpolation keeps the newline behind it (Eta would trim it: docs/architecture.md#templates).
+ * line with it, an interpolation keeps the newline behind it (Eta would trim it: docs/internals/architecture.md#templates).
  */
 export function parseTemplate(source: TemplateSource): readonly TemplatePart[] {
   const { text } = source;

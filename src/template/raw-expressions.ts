@@ -4,7 +4,7 @@ import { shown } from './faults.js';
 /**
  * Sample expressions of raw lines: `fetch(args),converter(args)`. Only listed keywords pass, because HAProxy has
  * fetches and converters that read the environment, files (`map`, `jwt_verify`), Lua, or other tenants' tables, and
- * opens those files while it checks (docs/architecture.md#admission). Every function returns the reason of a refusal, or undefined.
+ * opens those files while it checks (docs/internals/architecture.md#admission). Every function returns the reason of a refusal, or undefined.
  */
 
 const FETCHES: ReadonlySet<string> = new Set([

@@ -13,7 +13,7 @@ export type RawLinesResult =
 const CONTROL = /[\u0000-\u0008\u000b-\u001f\u007f-\u009f\u2028\u2029]/;
 
 /**
- * Judges raw configuration lines for a backend by an allow-list (docs/architecture.md#admission): `haproxy -c` executes `lua-load` and prints
+ * Judges raw configuration lines for a backend by an allow-list (docs/internals/architecture.md#admission): `haproxy -c` executes `lua-load` and prints
  * the contents of files that `-f` or `map()` name, so nothing may reach it that could. Comments and empty lines are left out.
  */
 export function checkRawLines(text: string): RawLinesResult {

@@ -119,7 +119,7 @@ export class TemplateHost {
     return this.#invoke(template, kind, call, io);
   }
 
-  /** Runs it again with each piece of text recorded: components are pure, so the text is the same (docs/architecture.md#rendering). */
+  /** Runs it again with each piece of text recorded: components are pure, so the text is the same (docs/internals/architecture.md#rendering). */
   trace(template: TemplateSource, kind: TemplateKind, call: TemplateCall, io: TemplateIo): TextTrace {
     const trace = new TextTrace();
     this.#trace = trace;

@@ -105,7 +105,7 @@ function warnings(flags: ManifestsOptions, { image, namespace, fullname, values 
   )
     found.push(
       `no image is set, and no public registry has ${image}. Build and push deploy/Dockerfile, ` +
-        'then pass --image or set image.repository (see docs/install.md).',
+        'then pass --image or set image.repository (see docs/getting-started/install.md).',
     );
   if (fullname !== NAME && flags.fullname === undefined && values.fullnameOverride === '')
     found.push(
@@ -119,7 +119,7 @@ function configWarnings(config: RenderConfig, options: InstallOptions): string[]
   const found = [...(config.warnings ?? []), ...configMap(config, options).flatMap(applySizeWarnings)];
   if (options.values.gatewayClass.create === true && !servesGateways(config))
     found.push(
-      'no GatewayClass is printed, because Gateway API is off in this configuration (see docs/configuration.md).',
+      'no GatewayClass is printed, because Gateway API is off in this configuration (see docs/guides/configure.md#turning-gateway-api-off).',
     );
   return found;
 }

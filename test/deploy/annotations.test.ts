@@ -18,7 +18,7 @@ const config = copyConfig(scratch.folder('config'), { features: ['config-backend
 const annotated = (name: string, annotations: Record<string, string>): object =>
   ingress('shop', name, { rules: [rule(`${name}.example.com`, ['Prefix', '/', 'web'])] }, annotations);
 
-it('docs/annotations.md is current (else: npm run manifests)', () => {
+it('docs/reference/annotations.md is current (else: npm run manifests)', () => {
   expect(readFileSync(ANNOTATIONS_PAGE, 'utf8')).toBe(annotationsPage());
 });
 

@@ -43,7 +43,7 @@ const deniedFor = (key: string, details: object = {}): Record<string, unknown> =
   faults: [{ field: `metadata.annotations["${key}"]`, ...details }],
 });
 
-it('docs/ingress-nginx.md is current (else: npm run manifests)', () => {
+it('docs/reference/ingress-nginx.md is current (else: npm run manifests)', () => {
   expect(readFileSync(COMPATIBILITY_PAGE, 'utf8')).toBe(compatibilityPage());
 });
 

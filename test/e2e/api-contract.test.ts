@@ -5,7 +5,8 @@ import { pino } from 'pino';
 import { ApiClient } from '../../src/cluster/client/api-client.js';
 import { ignoreMissing } from '../../src/cluster/client/api-error.js';
 import { Reflector } from '../../src/cluster/watch/reflector.js';
-import { type ApplyResult, ResourceApplier } from '../../src/cluster/apply/resource-applier.js';
+import { ResourceApplier } from '../../src/cluster/apply/resource-applier.js';
+import type { ApplyResult } from '../../src/cluster/apply/types.js';
 import {
   applyCall,
   eventContract,

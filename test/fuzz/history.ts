@@ -39,7 +39,7 @@ import { Random } from './random.js';
 const JOURNAL_LENGTH = 64;
 /** Longer than any render takes here; each preempted one costs it. */
 const PREEMPTED_AFTER_MS = 8;
-/** Checks in one cycle, as docs/architecture.md#reconcile has it. */
+/** Checks in one cycle, as docs/internals/architecture.md#reconcile has it. */
 const MAX_CHECKS = 16;
 
 /** One history: every step is done to the engine and to the answer key, and what they say is compared. Throws Difference. */

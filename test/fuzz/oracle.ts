@@ -58,7 +58,7 @@ interface NaiveGround extends Remembered {
 }
 
 /**
- * The answer key: stores, quarantine, committed and accepted renders as docs/architecture.md describes them, by the simplest
+ * The answer key: stores, quarantine, committed and accepted renders as docs/internals/architecture.md describes them, by the simplest
  * means. Shares no code with src/graph, src/store or src/render.
  */
 export class Oracle {

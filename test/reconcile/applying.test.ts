@@ -270,7 +270,7 @@ describe('the apply gate', () => {
     const reload = (): Promise<void> =>
       isDown ? Promise.reject(new Error('no HAProxy')) : Promise.resolve(void reloads++);
     const publish = (): Promise<void> => (isFull ? Promise.reject(new Error('no room')) : Promise.resolve());
-    const place = { publish, stands: () => Promise.resolve(true) };
+    const place = { publish, isIntact: () => Promise.resolve(true) };
     const shop = await opened({ reloader: { reload }, publishTo: [place] });
     isFull = true;
     await shop.store(site('b', { line: 'two' }));

@@ -167,7 +167,7 @@ describe("a term's end", () => {
         published.push(path);
         return { path };
       },
-      stands: () => Promise.resolve(true),
+      isIntact: () => Promise.resolve(true),
     };
     const shop = await follower({ publishTo: [place] });
     await lead(shop);

@@ -125,7 +125,7 @@ describe('the cluster is told', () => {
     const place = {
       publish: (_: unknown, path: string) =>
         isBroken ? Promise.reject(new Error('no room')) : Promise.resolve({ path }),
-      stands: () => Promise.resolve(true),
+      isIntact: () => Promise.resolve(true),
     };
     const shop = await open({ publishTo: [place] });
     expect(told).toEqual(['accepted whole, patches a', 'not deployed: no room']);

@@ -1,5 +1,5 @@
 import type { ApplyFailure } from '../../src/cluster/apply/apply-failure.js';
-import type { ApplyResult } from '../../src/cluster/apply/resource-applier.js';
+import type { ApplyResult } from '../../src/cluster/apply/types.js';
 import type { Applier } from '../../src/reconcile/rollout/applier.js';
 import type { RenderedResource } from '../../src/render/protocol/outputs.js';
 

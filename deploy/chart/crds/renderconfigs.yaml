@@ -53,9 +53,11 @@ spec:
               x-kubernetes-preserve-unknown-fields: true
               properties:
                 extends:
-                  description: Inherit the shipped configuration. The other fields override it.
+                  description: Inherit the shipped configuration. The other fields override it. shipped-0.1 and shipped-0.2 choose the release whose internal parts are replaced or used.
                   enum:
                     - shipped
+                    - shipped-0.1
+                    - shipped-0.2
                   type: string
                 watchedResources:
                   type: object
@@ -131,6 +133,35 @@ spec:
                       review:
                         type: boolean
                         nullable: true
+                      ownership:
+                        nullable: true
+                        type: object
+                        properties:
+                          by:
+                            enum:
+                              - controller
+                              - class
+                              - parent
+                              - shared
+                            type: string
+                          owners:
+                            type: array
+                            items:
+                              type: string
+                            nullable: true
+                          paths:
+                            maxItems: 8
+                            type: array
+                            items:
+                              type: string
+                            nullable: true
+                          hasDefaultClass:
+                            type: boolean
+                            nullable: true
+                          failOpen:
+                            type: boolean
+                            nullable: true
+                        x-kubernetes-preserve-unknown-fields: true
                       statusLists:
                         type: object
                         additionalProperties:
@@ -162,7 +193,7 @@ spec:
                         type: object
                         properties:
                           module:
-                            pattern: ^[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?$
+                            pattern: ^[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?(\/[A-Za-z0-9_][A-Za-z0-9._-]{0,62}){0,8}$
                             type: string
                             nullable: true
                           function:
@@ -248,10 +279,20 @@ spec:
                       file:
                         type: string
                         nullable: true
+                      directory:
+                        type: string
+                        nullable: true
+                      language:
+                        enum:
+                          - javascript
+                          - typescript
+                        type: string
                     x-kubernetes-preserve-unknown-fields: true
                     x-kubernetes-validations:
                       - rule: "!has(self.file)"
                         message: "file names a file, and in the cluster there is none: put the text into code (`rendergate config --inline` does it)"
+                      - rule: "!has(self.directory)"
+                        message: "directory names a directory, and in the cluster there is none: put each module into code (`rendergate config --inline` does it)"
                     nullable: true
                 snippets:
                   nullable: true

@@ -1,4 +1,4 @@
-# Prometheus alerting rules. They expect the target labels `namespace` and `pod`. See docs/monitoring.md.
+# Prometheus alerting rules. They expect the target labels `namespace` and `pod`. See docs/guides/monitoring.md.
 groups:
   - name: rendergate
     rules:
@@ -67,7 +67,7 @@ groups:
         annotations:
           summary: The newest RenderConfig is not in use.
           description: >-
-            Replicas in {{ $labels.namespace }} keep the previous configuration only until they restart.
+            Replicas in {{ $labels.namespace }} keep using the last accepted configuration.
             /readyz?verbose gives the cause.
       - alert: RendergateAuditFailed
         expr: sum by (namespace) (increase(rendergate_audit_disagreements_total[1h])) > 0

@@ -5,8 +5,16 @@ spec:
       apiVersion: networking.k8s.io/v1
       kind: Ingress
       resource: ingresses
+      ownership:
+        by: class
+        owners:
+          - ingressclasses
+        paths:
+          - $.spec.ingressClassName
+          - $.metadata.annotations['kubernetes.io/ingress.class']
+        hasDefaultClass: true
       quarantineFallbacks:
-        module: quarantine-fallbacks
+        module: quarantine/fallbacks
         function: ingressFallbacks
       indexBy:
         - $.metadata.namespace
@@ -17,6 +25,10 @@ spec:
       apiVersion: networking.k8s.io/v1
       kind: IngressClass
       resource: ingressclasses
+      ownership:
+        by: controller
+        paths:
+          - $.spec.controller
       indexBy:
         - $.metadata.name
       review: true
@@ -46,7 +58,7 @@ spec:
       resource: secrets
       fieldSelector: type=kubernetes.io/tls
       quarantineFallbacks:
-        module: quarantine-fallbacks
+        module: quarantine/fallbacks
         function: tlsSecretFallbacks
       indexBy:
         - $.metadata.namespace
@@ -57,7 +69,7 @@ spec:
       resource: secrets
       store: onDemand
       quarantineFallbacks:
-        module: quarantine-fallbacks
+        module: quarantine/fallbacks
         function: noFallbacks
       fieldSelector: type!=kubernetes.io/tls,type!=helm.sh/release.v1,type!=kubernetes.io/service-account-token
       labelSelector: app.kubernetes.io/managed-by!=rendergate
@@ -70,6 +82,11 @@ spec:
       apiVersion: gateway.networking.k8s.io/v1
       kind: GatewayClass
       resource: gatewayclasses
+      ownership:
+        by: controller
+        paths:
+          - $.spec.controllerName
+        failOpen: true
       otherVersions:
         - v1beta1
       requires:
@@ -82,8 +99,14 @@ spec:
       apiVersion: gateway.networking.k8s.io/v1
       kind: Gateway
       resource: gateways
+      ownership:
+        by: class
+        owners:
+          - gatewayclasses
+        paths:
+          - $.spec.gatewayClassName
       quarantineFallbacks:
-        module: quarantine-fallbacks
+        module: quarantine/fallbacks
         function: gatewayFallbacks
       otherVersions:
         - v1beta1
@@ -101,8 +124,14 @@ spec:
       apiVersion: gateway.networking.k8s.io/v1
       kind: HTTPRoute
       resource: httproutes
+      ownership:
+        by: parent
+        owners:
+          - gateways
+        paths:
+          - $.spec.parentRefs[*]
       quarantineFallbacks:
-        module: quarantine-fallbacks
+        module: quarantine/fallbacks
         function: routeFallbacks
       otherVersions:
         - v1beta1
@@ -123,8 +152,13 @@ spec:
       apiVersion: gateway.networking.k8s.io/v1
       kind: ReferenceGrant
       resource: referencegrants
+      ownership:
+        by: shared
+        owners:
+          - gateways
+        failOpen: true
       quarantineFallbacks:
-        module: quarantine-fallbacks
+        module: quarantine/fallbacks
         function: noFallbacks
       otherVersions:
         - v1beta1
@@ -152,7 +186,7 @@ spec:
         - gateways
       store: onDemand
       quarantineFallbacks:
-        module: quarantine-fallbacks
+        module: quarantine/fallbacks
         function: noFallbacks
       labelSelector: app.kubernetes.io/managed-by!=rendergate
       ignoreFields:
@@ -202,239 +236,73 @@ spec:
         - $.spec.selector
         - $.status.conditions
   modules:
-    access-annotations:
-      file: modules/access-annotations.js
-    acme:
-      file: modules/acme.js
-    affinity-annotations:
-      file: modules/affinity-annotations.js
-    annotation-parsers:
-      file: modules/annotation-parsers.js
-    annotation-table:
-      file: modules/annotation-table.js
     annotations:
-      file: modules/annotations.js
-    backend-budget:
-      file: modules/backend-budget.js
-    backends:
-      file: modules/backends.js
-    basic-auth:
-      file: modules/basic-auth.js
-    buffers:
-      file: modules/buffers.js
-    canary:
-      file: modules/canary.js
-    certificate-choice:
-      file: modules/certificate-choice.js
-    certificates:
-      file: modules/certificates.js
-    claims:
-      file: modules/claims.js
-    client-auth:
-      file: modules/client-auth.js
-    cors:
-      file: modules/cors.js
-    crt-list:
-      file: modules/crt-list.js
-    directives:
-      file: modules/directives.js
-    fields:
-      file: modules/fields.js
-    foreign-annotations:
-      file: modules/foreign-annotations.js
-    gateway-addresses:
-      file: modules/gateway-addresses.js
-    gateway-annotations:
-      file: modules/gateway-annotations.js
-    gateway-class:
-      file: modules/gateway-class.js
-    gateway-conditions:
-      file: modules/gateway-conditions.js
-    gateway-crt-list:
-      file: modules/gateway-crt-list.js
-    gateway-limits:
-      file: modules/gateway-limits.js
-    gateway-listeners:
-      file: modules/gateway-listeners.js
-    gateway-plan:
-      file: modules/gateway-plan.js
-    gateway-ports:
-      file: modules/gateway-ports.js
-    gateway-service:
-      file: modules/gateway-service.js
-    gateway-settings:
-      file: modules/gateway-settings.js
-    gateway-spec:
-      file: modules/gateway-spec.js
-    gateway-status:
-      file: modules/gateway-status.js
-    gateway-tls:
-      file: modules/gateway-tls.js
-    host-aliases:
-      file: modules/host-aliases.js
-    hostnames:
-      file: modules/hostnames.js
-    htpasswd:
-      file: modules/htpasswd.js
-    httproute-backend-refs:
-      file: modules/httproute-backend-refs.js
-    httproute-backends:
-      file: modules/httproute-backends.js
-    httproute-cors:
-      file: modules/httproute-cors.js
-    httproute-headers:
-      file: modules/httproute-headers.js
-    httproute-limits:
-      file: modules/httproute-limits.js
-    httproute-map:
-      file: modules/httproute-map.js
-    httproute-match-fields:
-      file: modules/httproute-match-fields.js
-    httproute-matches:
-      file: modules/httproute-matches.js
-    httproute-parents:
-      file: modules/httproute-parents.js
-    httproute-pattern:
-      file: modules/httproute-pattern.js
-    httproute-plan:
-      file: modules/httproute-plan.js
-    httproute-policy:
-      file: modules/httproute-policy.js
-    httproute-problems:
-      file: modules/httproute-problems.js
-    httproute-rules:
-      file: modules/httproute-rules.js
-    httproute-status:
-      file: modules/httproute-status.js
-    httproute-urls:
-      file: modules/httproute-urls.js
-    ingress-backends:
-      file: modules/ingress-backends.js
-    ingress-class:
-      file: modules/ingress-class.js
-    ingress-limits:
-      file: modules/ingress-limits.js
-    ingress-plan:
-      file: modules/ingress-plan.js
-    ingress-rules:
-      file: modules/ingress-rules.js
-    ingress-status:
-      file: modules/ingress-status.js
-    ingress-tls:
-      file: modules/ingress-tls.js
-    instance:
-      file: modules/instance.js
-    ip-address:
-      file: modules/ip-address.js
-    ip-family:
-      file: modules/ip-family.js
-    label-selector:
-      file: modules/label-selector.js
-    limits:
-      file: modules/limits.js
-    load-balance:
-      file: modules/load-balance.js
-    path-map:
-      file: modules/path-map.js
-    path-rewrite:
-      file: modules/path-rewrite.js
-    policy-annotations:
-      file: modules/policy-annotations.js
-    proxy-settings:
-      file: modules/proxy-settings.js
-    quarantine-fallbacks:
-      file: modules/quarantine-fallbacks.js
-    redirects:
-      file: modules/redirects.js
-    reference-grants:
-      file: modules/reference-grants.js
-    regex-routes:
-      file: modules/regex-routes.js
-    regex:
-      file: modules/regex.js
-    request-variables:
-      file: modules/request-variables.js
-    restrictions:
-      file: modules/restrictions.js
-    rewrite-target:
-      file: modules/rewrite-target.js
-    route-patterns:
-      file: modules/route-patterns.js
-    routing-annotations:
-      file: modules/routing-annotations.js
-    secret-files:
-      file: modules/secret-files.js
-    security-level:
-      file: modules/security-level.js
-    server-budget:
-      file: modules/server-budget.js
-    servers:
-      file: modules/servers.js
-    session-cookie:
-      file: modules/session-cookie.js
-    tls-annotations:
-      file: modules/tls-annotations.js
-    tls-secret:
-      file: modules/tls-secret.js
-    upstream-annotations:
-      file: modules/upstream-annotations.js
-    upstream-parsers:
-      file: modules/upstream-parsers.js
-    upstream-tls:
-      file: modules/upstream-tls.js
-    upstream:
-      file: modules/upstream.js
-    url-paths:
-      file: modules/url-paths.js
+      directory: annotations
+    backend:
+      directory: backend
+    common:
+      directory: common
+    gateway:
+      directory: gateway
+    ingress:
+      directory: ingress
+    proxy:
+      directory: proxy
+    quarantine:
+      directory: quarantine
+    routes:
+      directory: routes
+    tls:
+      directory: tls
   snippets:
-    backend-https-redirect:
-      templateFile: templates/backend-https-redirect.eta
+    extra-global:
+      template: ""
+    extra-frontend:
+      template: ""
+    extra-backend:
+      template: ""
+    backend-https:
+      templateFile: backend/https.eta
     backend-client-certificate:
-      templateFile: templates/backend-client-certificate.eta
-    backend-access:
-      templateFile: templates/backend-access.eta
-    backend-limits:
-      templateFile: templates/backend-limits.eta
+      templateFile: backend/client-certificate.eta
+    backend-source-ranges:
+      templateFile: backend/source-ranges.eta
     backend-cors:
-      templateFile: templates/backend-cors.eta
+      templateFile: backend/cors.eta
+    backend-client-limits:
+      templateFile: backend/client-limits.eta
+    backend-body-limit:
+      templateFile: backend/body-limit.eta
     backend-auth:
-      templateFile: templates/backend-auth.eta
-    backend-redirects:
-      templateFile: templates/backend-redirects.eta
-    backend-affinity:
-      templateFile: templates/backend-affinity.eta
-    backend-rewrite:
-      templateFile: templates/backend-rewrite.eta
+      templateFile: backend/auth.eta
+    backend-redirect:
+      templateFile: backend/redirect.eta
+    backend-session-cookie:
+      templateFile: backend/session-cookie.eta
+    backend-paths:
+      templateFile: backend/paths.eta
     backend-canary:
-      templateFile: templates/backend-canary.eta
-    backend-rewrite-target:
-      templateFile: templates/backend-rewrite-target.eta
-    backend-upstream:
-      templateFile: templates/backend-upstream.eta
+      templateFile: backend/canary.eta
+    backend-rewrite:
+      templateFile: backend/rewrite.eta
     backend-servers:
-      templateFile: templates/backend-servers.eta
-    cors-rules:
-      templateFile: templates/cors-rules.eta
-    httproute-cors:
-      templateFile: templates/httproute-cors.eta
-    httproute-path:
-      templateFile: templates/httproute-path.eta
-    httproute-redirect:
-      templateFile: templates/httproute-redirect.eta
-    gateway-binds:
-      templateFile: templates/gateway-binds.eta
-      requires:
-        - gateways
+      templateFile: backend/servers.eta
+    backend-userlist:
+      templateFile: backend/userlist.eta
     frontend-headers:
-      templateFile: templates/frontend-headers.eta
+      templateFile: proxy/frontend-headers.eta
     frontend-target:
-      templateFile: templates/frontend-target.eta
+      templateFile: proxy/frontend-target.eta
     gateway-global:
-      templateFile: templates/gateway-global.eta
+      templateFile: gateway/global.eta
       requires:
         - gateways
     gateway-frontend:
-      templateFile: templates/gateway-frontend.eta
+      templateFile: gateway/frontend.eta
+      requires:
+        - gateways
+    gateway-binds:
+      templateFile: gateway/binds.eta
       requires:
         - gateways
   components:
@@ -443,7 +311,7 @@ spec:
         - ingresses
       group: routing
       kind: text
-      templateFile: templates/ingress.eta
+      templateFile: ingress/ingress.eta
       effects:
         - publishValue
         - recordEvent
@@ -453,7 +321,7 @@ spec:
         - ingresses
       group: hosts
       kind: map
-      templateFile: templates/hosts.eta
+      templateFile: ingress/hosts-map.eta
       consumes:
         - routing
     paths:
@@ -461,7 +329,7 @@ spec:
         - ingresses
       group: paths
       kind: map
-      templateFile: templates/paths.eta
+      templateFile: ingress/paths-map.eta
       consumes:
         - routing
       effects:
@@ -476,7 +344,7 @@ spec:
         - $.metadata.annotations['nginx.ingress.kubernetes.io/use-regex']
         - $.metadata.annotations['rendergate.dev/rewrite-target']
         - $.metadata.annotations['nginx.ingress.kubernetes.io/rewrite-target']
-      templateFile: templates/regex.eta
+      templateFile: ingress/regex-map.eta
       consumes:
         - routing
     canary:
@@ -487,7 +355,7 @@ spec:
       whenAnyPathExists:
         - $.metadata.annotations['rendergate.dev/canary']
         - $.metadata.annotations['nginx.ingress.kubernetes.io/canary']
-      templateFile: templates/canary.eta
+      templateFile: ingress/canary-map.eta
       consumes:
         - routing
       effects:
@@ -497,7 +365,7 @@ spec:
         - ingresses
       group: backends
       kind: haproxy
-      templateFile: templates/backends.eta
+      templateFile: proxy/backends.eta
       consumes:
         - routing
       effects:
@@ -509,7 +377,7 @@ spec:
       kind: crtList
       whenAnyPathExists:
         - $.spec.tls[*]
-      templateFile: templates/crt-list.eta
+      templateFile: ingress/crt-list.eta
       consumes:
         - routing
       effects:
@@ -519,7 +387,7 @@ spec:
         - secrets
       group: certificates
       kind: text
-      templateFile: templates/certificates.eta
+      templateFile: tls/certificates.eta
       consumes:
         - routing
       effects:
@@ -533,7 +401,7 @@ spec:
         - gateways
       group: gateway-class
       kind: text
-      templateFile: templates/gateway-class.eta
+      templateFile: gateway/class.eta
       effects:
         - recordEvent
         - statusPatch
@@ -545,7 +413,7 @@ spec:
         - gateways
       group: routing
       kind: text
-      templateFile: templates/gateway.eta
+      templateFile: gateway/gateway.eta
       effects:
         - publishValue
         - recordEvent
@@ -557,7 +425,7 @@ spec:
         - gateways
       group: gateways
       kind: crtList
-      templateFile: templates/gateway-plan.eta
+      templateFile: gateway/plan.eta
       consumes:
         - routing
       effects:
@@ -571,7 +439,7 @@ spec:
         - gateways
       group: gateway-sockets
       kind: haproxy
-      templateFile: templates/gateway-sockets.eta
+      templateFile: gateway/sockets.eta
       consumes:
         - gateways
     gateway-service:
@@ -582,7 +450,7 @@ spec:
         - gateways
       group: gateway-services
       kind: resources
-      templateFile: templates/gateway-service.eta
+      templateFile: gateway/service.eta
       consumes:
         - gateways
     gateway-status:
@@ -593,7 +461,7 @@ spec:
         - gateways
       group: gateway-status
       kind: text
-      templateFile: templates/gateway-status.eta
+      templateFile: gateway/status.eta
       consumes:
         - gateways
       optionalConsumes:
@@ -609,7 +477,7 @@ spec:
         - httproutes
       group: routes
       kind: text
-      templateFile: templates/httproute.eta
+      templateFile: routes/route.eta
       consumes:
         - gateways
       effects:
@@ -625,7 +493,7 @@ spec:
         - httproutes
       group: backends
       kind: haproxy
-      templateFile: templates/httproute-backends.eta
+      templateFile: proxy/backends.eta
       consumes:
         - routes
       effects:
@@ -638,7 +506,7 @@ spec:
         - gateways
       group: listener-map
       kind: map
-      templateFile: templates/gateway-listener-map.eta
+      templateFile: gateway/listener-map.eta
       consumes:
         - gateways
     httproute-index:
@@ -650,7 +518,7 @@ spec:
         - httproutes
       group: httproute-index
       kind: map
-      templateFile: templates/httproute-index.eta
+      templateFile: routes/index.eta
       consumes:
         - routes
       effects:
@@ -664,7 +532,7 @@ spec:
         - httproutes
       group: httproute-patterns
       kind: map
-      templateFile: templates/httproute-patterns.eta
+      templateFile: routes/patterns.eta
       consumes:
         - routes
       effects:
@@ -672,7 +540,7 @@ spec:
   outputs:
     haproxy.cfg:
       kind: haproxy
-      templateFile: templates/haproxy.cfg.eta
+      templateFile: proxy/haproxy.cfg.eta
     hosts.map:
       kind: map
       template: <%~ group('hosts') %>
@@ -694,10 +562,10 @@ spec:
       kind: map
       requires:
         - gateways
-      templateFile: templates/httproutes.map.eta
+      templateFile: routes/httproutes.map.eta
     crt-list.txt:
       kind: crtList
-      templateFile: templates/crt-list.txt.eta
+      templateFile: ingress/crt-list.txt.eta
     crt-lists/:
       kind: crtList
       requires:
@@ -709,7 +577,7 @@ spec:
       kind: resources
       requires:
         - gateways
-      templateFile: templates/gateway-services.yaml.eta
+      templateFile: gateway/services.yaml.eta
     certs/:
       kind: text
       sensitive: true
@@ -795,10 +663,4 @@ namespacesFrom:
   referencedConfigMaps:
     - secrets
     - gateways
-    - ingresses
-  gateways:
-    - ingresses
-  httproutes:
-    - ingresses
-  referencegrants:
     - ingresses

@@ -1,6 +1,6 @@
 #!/bin/sh
 # Starts HAProxy on the newest output of rendergate or, if that does not load, on the last fully checked one.
-# See docs/proxy-state.md.
+# See docs/concepts/proxy-updates.md#state-across-reloads.
 case $#:$1:$2 in
   [012]:*) false ;;
   *:/*:/*) ;;

@@ -8,7 +8,7 @@ export const NGINX_PREFIX = 'nginx.ingress.kubernetes.io/';
 
 /**
  * Every annotation, keyed by the setting that templates read. Rows are validated in this order.
- * `npm run manifests` generates docs/annotations.md and docs/ingress-nginx.md from this table.
+ * `npm run manifests` generates docs/reference/annotations.md and docs/reference/ingress-nginx.md from this table.
  */
 export const ANNOTATIONS = {
   ...TLS_ANNOTATIONS,

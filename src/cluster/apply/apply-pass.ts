@@ -20,7 +20,7 @@ import {
 } from './applied-object.js';
 import { type ApplyFailure, explain, explainDeletion } from './apply-failure.js';
 import { type OwnedObjects, OwnedSet } from './owned-set.js';
-import type { ApplyResult, ResourceApplierOptions } from './resource-applier.js';
+import type { ApplyResult, ResourceApplierOptions } from './types.js';
 import { ResourceSources } from './resource-sources.js';
 import { isTransient, type RetriedAnswer, retriedCall } from '../client/retried-call.js';
 import { inPool } from '../../util/pool.js';

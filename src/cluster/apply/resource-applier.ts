@@ -1,37 +1,9 @@
-import type { Logger } from 'pino';
-import type { AppliedKind } from '../../config/render-config.js';
 import type { ObjectRef } from '../../render/protocol/objects.js';
 import type { RenderedResource } from '../../render/protocol/outputs.js';
-import type { ApiClient } from '../client/api-client.js';
 import { hasStatus } from '../client/api-error.js';
-import { type ApplyFailure, explainLineage } from './apply-failure.js';
+import { explainLineage } from './apply-failure.js';
 import { ApplyPass } from './apply-pass.js';
-import type { RetryTimes } from '../client/retried-call.js';
-
-/** An object for which a resource was rendered but not applied. */
-export interface FailedSource extends ObjectRef {
-  readonly problem: string;
-}
-
-export interface ApplyResult {
-  readonly applied: number;
-  readonly pruned: number;
-  readonly failures: readonly ApplyFailure[];
-  /** Set if there are failures and all of them are isolated: the only objects whose status they affect. */
-  readonly failedSources?: readonly FailedSource[];
-}
-
-export interface ResourceApplierOptions {
-  readonly client: Pick<ApiClient, 'answer'>;
-  /** rendergate's own namespace. It holds the owned set, and is the default for documents without one. */
-  readonly namespace: string;
-  readonly conflicts: 'report' | 'force';
-  readonly log: Pick<Logger, 'info' | 'warn'>;
-  readonly retry?: RetryTimes;
-  readonly kinds?: readonly AppliedKind[];
-  /** The aliases of the watched resources that are absent now. */
-  readonly absent?: () => readonly string[];
-}
+import type { ApplyResult, ResourceApplierOptions } from './types.js';
 
 /**
  * Applies all rendered resources by server-side apply, including unchanged ones, which may have drifted (decision

@@ -84,11 +84,6 @@ export class EventWriter {
     return this.#term?.aborted === false;
   }
 
-  /** The former name of `record`. */
-  tell(events: readonly ClusterEvent[], mode: 'occurred' | 'stands'): void {
-    this.record(events, mode === 'stands' ? 'ongoing' : mode);
-  }
-
   record(events: readonly ClusterEvent[], mode: EventMode): void {
     for (const event of events) this.#enqueue(event, mode === 'occurred' && this.#isLeader ? 1 : 0);
     if (this.#pending.size > 0) this.#notifier.notify();

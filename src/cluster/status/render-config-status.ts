@@ -78,11 +78,6 @@ export class RenderConfigStatus {
     this.#changed.notify();
   }
 
-  /* eslint-disable @typescript-eslint/unbound-method -- former names, called on the instance */
-  readonly shown = this.setObject;
-  readonly tell = this.setVerdict;
-  /* eslint-enable */
-
   setVerdict(verdict: ConfigVerdict): void {
     this.#verdict = verdict;
     this.#changed.notify();

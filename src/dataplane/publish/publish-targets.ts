@@ -3,19 +3,19 @@ import type { Publisher } from './publish-directory.js';
 import type { SecretPublisher } from './secret-publisher.js';
 
 /** A destination besides the output directory. */
-export type PublishTarget = Pick<SecretPublisher, 'publish' | 'stands'>;
+export type PublishTarget = Pick<SecretPublisher, 'publish' | 'isIntact'>;
 
 /** Publishes to the directory and then to each target. If one fails, the caller repeats the whole publication. */
 export function withTargets(
   directory: Publisher,
   targets: readonly PublishTarget[],
-): Publisher & Pick<PublishTarget, 'stands'> {
+): Publisher & Pick<PublishTarget, 'isIntact'> {
   // When a target fails, the directory has already changed. The next result includes those changes.
   let unreported: readonly FileChange[] | undefined = [];
   return {
     current: () => directory.current(),
-    stands: async (signal) => {
-      for (const target of targets) if (!(await target.stands(signal))) return false;
+    isIntact: async (signal) => {
+      for (const target of targets) if (!(await target.isIntact(signal))) return false;
       return (await directory.current()) !== undefined;
     },
     publish: async (publication, occurrence, signal) => {

@@ -91,7 +91,7 @@ export class SecretPublisher {
   }
 
   /** Whether the last publication still exists completely. Returns true if that cannot be determined. */
-  async stands(signal: AbortSignal): Promise<boolean> {
+  async isIntact(signal: AbortSignal): Promise<boolean> {
     const index = this.#index;
     if (index === undefined) return false;
     try {

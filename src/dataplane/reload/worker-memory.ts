@@ -7,7 +7,7 @@ export interface WorkerInfo {
   readonly majorVersion: number;
 }
 
-/** Bytes, fitted to the measurements in docs/configuration.md. */
+/** Bytes, fitted to the measurements in docs/guides/sizing.md#threads-and-memory. */
 const SHARED = { process: 5e6, backend: 9_000, server: 4_600 };
 const PER_THREAD_V2 = { process: 270_000, backend: 1_150, server: 580 };
 const PER_THREAD_V3 = { process: 300_000, backend: 20, server: 75 };

@@ -1,5 +1,5 @@
 import { channel } from 'node:diagnostics_channel';
-import type { ApplyResult } from '../../cluster/apply/resource-applier.js';
+import type { ApplyResult } from '../../cluster/apply/types.js';
 import type { ObjectRef } from '../../render/protocol/objects.js';
 import type { RenderedResource } from '../../render/protocol/outputs.js';
 

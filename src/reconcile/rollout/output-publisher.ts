@@ -107,7 +107,7 @@ export class OutputPublisher {
     const { publisher, verifyMs, onStale } = this.options;
     const last = this.#last;
     const verify = async (): Promise<void> => {
-      const exists = await publisher.stands(term);
+      const exists = await publisher.isIntact(term);
       // A cycle has replaced it in the meantime, or is about to.
       if (last?.isCurrent !== true) return;
       last.isCurrent = exists;

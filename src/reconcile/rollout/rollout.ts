@@ -1,4 +1,4 @@
-import type { ApplyResult } from '../../cluster/apply/resource-applier.js';
+import type { ApplyResult } from '../../cluster/apply/types.js';
 import { LogDeduplicator } from '../../util/log-deduplicator.js';
 import { messageOf } from '../../util/system-error.js';
 import type { OutcomeSink } from '../outcome.js';

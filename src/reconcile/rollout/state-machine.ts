@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { ApplyFailure } from '../../cluster/apply/apply-failure.js';
-import type { ApplyResult, FailedSource } from '../../cluster/apply/resource-applier.js';
+import type { ApplyResult, FailedSource } from '../../cluster/apply/types.js';
 import type { ObjectRef } from '../../render/protocol/objects.js';
 import type { RenderedResource } from '../../render/protocol/outputs.js';
 

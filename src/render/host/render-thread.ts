@@ -31,7 +31,7 @@ const STACK_MIB = 4;
 
 /**
  * The main thread's connection to one render thread. Requests are answered in order. If the thread dies, pending requests
- * reject with ThreadLost, and the owner has to start and load a new one (docs/architecture.md#threads).
+ * reject with ThreadLost, and the owner has to start and load a new one (docs/internals/architecture.md#threads).
  */
 export class RenderThread {
   readonly #worker: Worker;

@@ -35,7 +35,7 @@ export interface TraceableRender extends PlannedRender {
 const NO_READER = { input: () => undefined };
 
 /**
- * Maps a checker message to the object, field and template line that wrote the line (docs/architecture.md#admission).
+ * Maps a checker message to the object, field and template line that wrote the line (docs/internals/architecture.md#admission).
  * Components are pure, so the source map is built on demand by running one instance again.
  */
 export function traceFinding(context: RenderContext, render: TraceableRender, finding: CheckFinding): TracedFault {

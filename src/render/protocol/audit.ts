@@ -1,7 +1,7 @@
 import type { ObjectRef } from './objects.js';
 import type { FlatFile } from './outputs.js';
 
-/** The render thread's requests for the background audit (docs/audit.md). */
+/** The render thread's requests for the background audit (docs/concepts/checks.md#the-audit). */
 export interface AuditApi {
   /** The accepted root is the next to audit or, if it has passed a full check, the one to fall back to. */
   auditAccepted: [{ readonly isVerified: boolean }, null];

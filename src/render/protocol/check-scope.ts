@@ -1,5 +1,5 @@
 /**
- * How much of an output HAProxy gets to check (docs/checks.md).
+ * How much of an output HAProxy gets to check (docs/concepts/checks.md).
  * - `change`: the shared sections, the changed units and what they refer to.
  * - `text`: everything except the certificates that already passed under the same TLS settings.
  * - `full`: everything.

@@ -24,7 +24,7 @@ import type {
 import type { ValidationApi } from './validation.js';
 
 /**
- * The messages between the main thread and the render thread (docs/architecture.md#threads). They travel as JSON text,
+ * The messages between the main thread and the render thread (docs/internals/architecture.md#threads). They travel as JSON text,
  * which is several times cheaper than a structured clone.
  */
 

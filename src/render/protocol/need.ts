@@ -3,7 +3,7 @@ import { objectLabel, urlLabel } from './keys.js';
 import type { ObjectChange, ObjectRef } from './objects.js';
 
 /**
- * Data that a template reads and the render thread does not have (docs/architecture.md#threads). The render is suspended
+ * Data that a template reads and the render thread does not have (docs/internals/architecture.md#threads). The render is suspended
  * until the main thread answers.
  */
 export type Need = HttpNeed | ObjectNeed;

@@ -27,7 +27,7 @@ export function refOf({ alias, namespace, name }: ObjectRef): ObjectRef {
 
 /**
  * An object that breaks the render or the check, and is replaced by a fallback or left out
- * (docs/architecture.md#reconcile).
+ * (docs/internals/architecture.md#reconcile).
  */
 export interface QuarantineEntry extends ObjectRef {
   /** The identity of each fault: object, template line, and message without its position. */

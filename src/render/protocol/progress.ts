@@ -33,7 +33,7 @@ const KEY_OFFSET = 64;
 const KEY_BYTES = 512;
 
 /**
- * Shared memory through which the main thread observes a busy render thread (docs/architecture.md#threads). The main thread
+ * Shared memory through which the main thread observes a busy render thread (docs/internals/architecture.md#threads). The main thread
  * writes only the cancel word.
  */
 export class ProgressBuffer {

@@ -46,7 +46,7 @@ export class ReconcileRender {
   ) {}
 }
 
-/** Decides which objects are quarantined, and when they are retried (docs/architecture.md#reconcile). */
+/** Decides which objects are quarantined, and when they are retried (docs/internals/architecture.md#reconcile). */
 export class QuarantineManager {
   readonly quarantine: Quarantine;
   private readonly plan: RenderPlan;
@@ -167,7 +167,7 @@ export class QuarantineManager {
   }
 
   /**
-   * Retries the objects that changed, or whose inputs did (docs/architecture.md#reconcile). Each change counts once, even
+   * Retries the objects that changed, or whose inputs did (docs/internals/architecture.md#reconcile). Each change counts once, even
    * if its render is not committed. Otherwise an object that times out would delay every render.
    */
   retryChanged(isWarm: boolean, contents: HttpStore): void {

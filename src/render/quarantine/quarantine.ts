@@ -51,7 +51,7 @@ type FindObject = (ref: ObjectRef) => StoredObject | undefined;
 
 /**
  * The stored objects that would break the render or the check. Each is replaced by a fallback or left out, so that other
- * changes can be published (docs/architecture.md#reconcile). Adding or lifting an entry becomes an edit of the next render.
+ * changes can be published (docs/internals/architecture.md#reconcile). Adding or lifting an entry becomes an edit of the next render.
  */
 export class Quarantine {
   /** After a failed audit, fallbacks come from this root instead of the accepted one. */

@@ -14,7 +14,7 @@ const MAX_AGE_MS = 60_000;
 
 /**
  * The accepted root with the ledger's changes on top, which is the parent state of reviews
- * (docs/architecture.md#admission). It is updated incrementally, or a burst of n reviews would render n * n changes. It is
+ * (docs/internals/architecture.md#admission). It is updated incrementally, or a burst of n reviews would render n * n changes. It is
  * never committed or checked.
  */
 export class PendingOverlay {

@@ -9,7 +9,7 @@ const MAX_FOOTPRINT = 2_000;
 
 /**
  * The instances and keys that a review ran or wrote. Reviews with disjoint footprints may share a check
- * (docs/architecture.md#admission). Undefined if it is too large to compare, or if the review changed a profile that others
+ * (docs/internals/architecture.md#admission). Undefined if it is too large to compare, or if the review changed a profile that others
  * may use.
  */
 export function footprintOf(session: RenderSession): ReadonlySet<string> | undefined {
@@ -64,7 +64,7 @@ export function accessOf(session: RenderSession): InputAccess | undefined {
 
 /**
  * A set of reviews that may share a check: none runs or writes what another one does, or reads what another one changes.
- * Otherwise one could hide a fault of another in the shared render (docs/architecture.md#admission).
+ * Otherwise one could hide a fault of another in the shared render (docs/internals/architecture.md#admission).
  */
 export class IndependentReviews {
   readonly #written = new Set<string>();

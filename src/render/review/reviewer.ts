@@ -45,7 +45,7 @@ const LEDGER_LAG_MS = 250;
 const TIMEOUT_SLACK = 1.2;
 
 /**
- * Renders proposed changes on the accepted root, in sessions that are always dropped (docs/architecture.md#admission). A
+ * Renders proposed changes on the accepted root, in sessions that are always dropped (docs/internals/architecture.md#admission). A
  * review cannot affect the graph, because a session writes only to its own layer.
  */
 export class Reviewer {
@@ -277,7 +277,7 @@ export class Reviewer {
     return suspect.some((input) => !sameAnswer(input, left, right));
   }
 
-  /** The quarantined objects that the author of this change is warned about (docs/architecture.md#admission). */
+  /** The quarantined objects that the author of this change is warned about (docs/internals/architecture.md#admission). */
   #related(change: ObjectChange): readonly QuarantineEntry[] {
     const { quarantine } = this.renderer;
     if (quarantine.size === 0) return [];
@@ -291,7 +291,7 @@ export class Reviewer {
   // --- Shared checks
 
   /**
-   * Renders the changes of several reviews together, for one check (docs/architecture.md#admission). Reviews that depend on
+   * Renders the changes of several reviews together, for one check (docs/internals/architecture.md#admission). Reviews that depend on
    * others, or have another root than the first, are left for later. The parent is that of the last review, which has the
    * most ledger entries.
    */

@@ -15,7 +15,7 @@ export interface LogicalEvent {
   readonly schedule?: EventSchedule;
 }
 
-/** Everything one execution of a component instance produced. Effects are part of the value (docs/architecture.md#graph). */
+/** Everything one execution of a component instance produced. Effects are part of the value (docs/internals/architecture.md#graph). */
 export interface InstanceResult {
   readonly text: string;
   readonly uniques: readonly Contribution[];

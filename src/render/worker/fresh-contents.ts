@@ -4,7 +4,7 @@ import type { HttpContents } from '../session/pinned-contents.js';
 
 /**
  * URL contents that no accepted render has seen yet: the candidates of decision 0023. A render that reads them is committed
- * like any other (docs/architecture.md#rendering). They are accepted if it passes its check, and reverted if it is refused.
+ * like any other (docs/internals/architecture.md#rendering). They are accepted if it passes its check, and reverted if it is refused.
  */
 export class FreshContents {
   /** The keys that renders have read since the last acceptance. */

@@ -17,7 +17,7 @@ let stopsAt: number | undefined;
 
 /**
  * Runs a synchronous task, and throws TimedOut when its time is up, even in an endless loop or a backtracking regular
- * expression. V8 offers that only for a script (docs/architecture.md#threads), and starts a thread each time, which takes
+ * expression. V8 offers that only for a script (docs/internals/architecture.md#threads), and starts a thread each time, which takes
  * 0.1 to 0.3 ms. So if an enclosing task times out between `timeoutMs` and `latestMs`, that timeout is used, and the
  * enclosing call throws. An interrupted task does not run its `finally` blocks, so it must write only to state that is
  * dropped.

@@ -6,7 +6,7 @@ const MIN_LIMIT_MIB = 512;
 /** The render heap gets half of the limit, may fill 80% of that, and grows by half between collections. */
 const LIMIT_PER_HEAP = (2 / 0.8) * 1.5;
 
-/** The rules are explained in docs/bench.md. */
+/** The rules are explained in docs/guides/bench.md. */
 export function suggestValues(memory: Baseline['memory'], files: number): SuggestedValues {
   const { heapMiB, residentMiB, peakResidentMiB, outputMiB, haproxyWorkerMiB } = memory;
   const perGiB = transferLimits(1024);

@@ -101,7 +101,7 @@ describe('an output directory with many certificates', () => {
     const target = {
       publish: () =>
         texts.get('haproxy.cfg') === 'fail' ? Promise.reject(new Error('down')) : Promise.resolve({ path: '' }),
-      stands: () => Promise.resolve(true),
+      isIntact: () => Promise.resolve(true),
     };
     publisher = withTargets(publisher, [target]);
     await publish();

@@ -68,7 +68,7 @@ describe('published Secrets', () => {
     for (const text of ['four', 'five']) await publish(text);
     expect(await lists('one')).toBe(true);
     for (const path of heldParts()) api.objects.delete(path);
-    expect(await publisher.stands(new AbortController().signal)).toBe(false);
+    expect(await publisher.isIntact(new AbortController().signal)).toBe(false);
     expect(await lists('one')).toBe(true);
   });
 
@@ -122,11 +122,11 @@ describe('published Secrets', () => {
     const publisher = await publish('one');
     const { signal } = new AbortController();
     api.objects.clear();
-    expect(await publisher.stands(signal)).toBe(false);
+    expect(await publisher.isIntact(signal)).toBe(false);
     api.before = () => {
       throw new ApiError(503, 'no leader');
     };
-    expect(await publisher.stands(signal)).toBe(true);
+    expect(await publisher.isIntact(signal)).toBe(true);
   });
 
   it('are touched no more when the term is over', async () => {
