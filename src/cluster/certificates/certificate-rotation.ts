@@ -57,7 +57,8 @@ export class Rotation {
     if (base !== stored) return this.#announce(base, view);
     const renewMs = this.options.lifetimeMs * RENEW_AT;
     const { next, bundle } = base;
-    if (next !== undefined && this.#remainingMs(base, next, now) > renewMs) return this.#swapWhenTrusted(base, next, view);
+    if (next !== undefined && this.#remainingMs(base, next, now) > renewMs)
+      return this.#swapWhenTrusted(base, next, view);
     const restMs = this.#remainingMs(base, base.pair, now) - renewMs;
     if (restMs <= 0) return this.#announce(base, view);
     if (next !== undefined || bundle.length > 1) return this.#retireWhenUnused(base, view);

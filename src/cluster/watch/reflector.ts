@@ -257,7 +257,8 @@ export class Reflector {
     } finally {
       clearTimeout(established);
     }
-    if (isSilent && performance.now() - opened < MIN_WATCH_MS) throw new Error('the watch ended as soon as it was opened');
+    if (isSilent && performance.now() - opened < MIN_WATCH_MS)
+      throw new Error('the watch ended as soon as it was opened');
   }
 
   /** An unreadable line may have been any event, so it forces a relist. */
