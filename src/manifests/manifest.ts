@@ -1,3 +1,4 @@
+import { isRecord } from '../util/is-record.js';
 import { findDefect, MAX_CHARACTERS, MAX_NODES, type Budget } from './manifest-defect.js';
 import { lineFinder } from './manifest-place.js';
 import type { FieldPath, ManifestProblem } from './manifest-problem.js';
@@ -109,8 +110,8 @@ class ManifestReader {
   }
 
   #holdsOnlyUnwatched(value: unknown): boolean {
-    if (!isMapping(value)) return false;
-    return (itemsOf(value) ?? [value]).every((item) => isMapping(item) && this.#isUnwatched(item));
+    if (!isRecord(value)) return false;
+    return (itemsOf(value) ?? [value]).every((item) => isRecord(item) && this.#isUnwatched(item));
   }
 
   #isUnwatched(value: Mapping): boolean {
@@ -128,7 +129,7 @@ class ManifestReader {
   }
 
   #take(value: unknown, place: ObjectPlace): void {
-    if (!isMapping(value)) return this.#problem(place, [], `is ${describe(value)}, not a Kubernetes object`);
+    if (!isRecord(value)) return this.#problem(place, [], `is ${describe(value)}, not a Kubernetes object`);
     const items = itemsOf(value);
     if (items === undefined) return this.#takeObject(value, place);
     const defaults = itemDefaults(value);
@@ -160,10 +161,10 @@ class ManifestReader {
     const metadata = own(value, 'metadata');
     if (this.options.offline === true && this.#isUnwatched(value)) {
       const text = (key: string): string =>
-        isMapping(metadata) && typeof metadata[key] === 'string' ? metadata[key] : '';
+        isRecord(metadata) && typeof metadata[key] === 'string' ? metadata[key] : '';
       return { name: text('name'), namespace: text('namespace') };
     }
-    if (!isMapping(metadata)) {
+    if (!isRecord(metadata)) {
       this.#problem(place, ['metadata'], 'metadata.name is missing');
       return undefined;
     }
@@ -209,17 +210,17 @@ function hasTwoKinds({ text }: DocumentText): boolean {
 /** SOPS adds its metadata to every document of a file, including those in which it encrypts nothing. */
 function withoutSops(object: Mapping): { readonly content: Mapping; readonly encrypted: boolean } {
   const { sops, ...content } = object;
-  if (!isMapping(sops)) return { content: object, encrypted: false };
+  if (!isRecord(sops)) return { content: object, encrypted: false };
   return { content, encrypted: JSON.stringify(content).includes('"ENC[') };
 }
 
 /** A Secret as the API server stores it, and shows it to webhooks: `stringData` is a way to write `data`, and wins. */
 function withTextAsData(secret: Mapping): Mapping {
   const texts = own(secret, 'stringData');
-  if (!isMapping(texts)) return secret;
+  if (!isRecord(texts)) return secret;
   const data = own(secret, 'data');
   const encoded = Object.entries(texts).map(([key, text]) => [key, Buffer.from(String(text)).toString('base64')]);
-  const all = { ...(isMapping(data) ? data : {}), ...(Object.fromEntries(encoded) as Mapping) };
+  const all = { ...(isRecord(data) ? data : {}), ...(Object.fromEntries(encoded) as Mapping) };
   return { ...secret, data: all, stringData: undefined };
 }
 
@@ -235,10 +236,6 @@ function complaint(value: unknown): string {
 
 function own(owner: Mapping, key: string): unknown {
   return Object.hasOwn(owner, key) ? (owner[key] ?? undefined) : undefined;
-}
-
-export function isMapping(value: unknown): value is Mapping {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 function describe(value: unknown): string {
