@@ -30,6 +30,12 @@ interface Waiting {
 const STACK_MIB = 4;
 
 /**
+ * V8 aborts the process if one collection exceeds the heap limit by more than the 16 MiB that Node.js grants a terminating
+ * thread. A collection can promote two thirds of the young generation at once.
+ */
+const YOUNG_GENERATION_MIB = 24;
+
+/**
  * The main thread's connection to one render thread. Requests are answered in order. If the thread dies, pending requests
  * reject with ThreadLost, and the owner has to start and load a new one (docs/internals/architecture.md#threads).
  */
@@ -56,9 +62,11 @@ export class RenderThread {
       progress: this.#progress.shared,
       wakeSignal: this.#wakeSignal.shared,
     };
-    // A larger young generation would speed up cold renders. But promoting it at once could exceed the heap limit by more than
-    // V8 allows a terminating thread, and crash the process.
-    const resourceLimits = { maxOldGenerationSizeMb: config.render.heapMiB, stackSizeMb: STACK_MIB };
+    const resourceLimits = {
+      maxOldGenerationSizeMb: config.render.heapMiB,
+      maxYoungGenerationSizeMb: YOUNG_GENERATION_MIB,
+      stackSizeMb: STACK_MIB,
+    };
     this.#worker = new Worker(threadFile(), { workerData, resourceLimits, stdout: false, stderr: false });
     this.#worker.on('message', (reply: string | ReplyMessage) =>
       this.#answered(typeof reply === 'string' ? (JSON.parse(reply) as ReplyMessage) : reply),
