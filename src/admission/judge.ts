@@ -101,7 +101,7 @@ export class Judge {
       return judgement;
     const { reviewed } = call;
     if (reviewed.operation === 'DELETE' || reviewed.dying || !this.#concurrent.isStale(render.access, since)) {
-      this.#admit(reviewed, render);
+      this.#admit(reviewed, render, judgement);
       return judgement;
     }
     const revised = this.#rerenders.add(() => this.#rerender(call, judgement));
@@ -122,13 +122,14 @@ export class Judge {
       phasesMs: { ...judgement.phasesMs, render: judgement.phasesMs.render + render.renderMs },
     };
     const isFinal = attempt === MAX_RERENDERS || !this.#concurrent.isStale(render.access, version);
-    if (isFinal) this.#admit(reviewed, render);
+    if (isFinal) this.#admit(reviewed, render, judgement);
     return isFinal ? revised : this.#rerender(call, revised, attempt + 1);
   }
 
-  #admit(reviewed: ReviewedChange, { render, access }: Rendered): void {
+  #admit(reviewed: ReviewedChange, { render, access }: Rendered, judgement: Judgement): void {
     if (reviewed.dryRun) return;
-    this.options.ledger.add(reviewed, render);
+    const hasPassed = judgement.decision.reason === 'passed' || judgement.decision.reason === 'known';
+    this.options.ledger.add(reviewed, { render, passed: hasPassed ? judgement.render : undefined });
     this.#concurrent.admit(access);
   }
 

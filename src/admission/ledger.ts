@@ -1,5 +1,5 @@
 import { refKey } from '../render/protocol/keys.js';
-import type { ThreadApi } from '../render/protocol/messages.js';
+import type { AdmittedRenders, ThreadApi } from '../render/protocol/messages.js';
 import type { ObjectChange } from '../render/protocol/objects.js';
 import type { ReviewedChange } from './reviewed-change.js';
 
@@ -42,8 +42,8 @@ export class Ledger {
     return this.#entries.size;
   }
 
-  /** Adds an admitted change, unless it is a dry run. `render` is that of its review. */
-  add(reviewed: ReviewedChange, render?: number): void {
+  /** Adds an admitted change, unless it is a dry run. */
+  add(reviewed: ReviewedChange, renders: AdmittedRenders = {}): void {
     if (reviewed.dryRun) return;
     const { change } = reviewed;
     const own = refKey(change);
@@ -55,7 +55,7 @@ export class Ledger {
     this.#entries.set(key, { number, alias: change.alias, identity: own, bytes, expiry, shownAt: undefined });
     this.#keys.set(own, (this.#keys.get(own) ?? new Set()).add(key));
     this.#bytes += bytes;
-    this.sink.remember({ number, change, render });
+    this.sink.remember({ number, change, ...renders });
     for (const oldest of this.#entries.keys()) {
       if (this.#entries.size <= MAX_ENTRIES && this.#bytes <= MAX_BYTES) break;
       this.#drop(oldest);

@@ -54,7 +54,7 @@ function seen(reviewed: ReviewedChange): string[] {
 
 describe('the ledger of admitted changes', () => {
   it('shows each to the reviews of other objects, in the order of admission', () => {
-    ledger.add(admitted('one'), 7);
+    ledger.add(admitted('one'), { render: 7 });
     ledger.add(admitted('two'));
     expect(ground.renders).toEqual([7, undefined]);
     expect(seen(admitted('other'))).toEqual(['one', 'two']);

@@ -267,10 +267,18 @@ export interface ThreadApi extends AuditApi, InspectionApi, ProfileApi, RetryApi
   /** Loads the quarantine of an earlier process or thread. */
   restore: [StoredQuarantine, null];
   /** Adds an admitted change to the ledger. Later reviews see it until `forget`. */
-  remember: [{ readonly number: number; readonly change: ObjectChange; readonly render?: number | undefined }, null];
+  remember: [{ readonly number: number; readonly change: ObjectChange } & AdmittedRenders, null];
   forget: [{ readonly number: number }, null];
   release: [{ readonly render: number }, null];
   status: [null, ThreadStatus];
+}
+
+/** The renders of an admitted change's review. */
+export interface AdmittedRenders {
+  /** The last one. The ledger reuses it if nothing has changed since. */
+  readonly render?: number | undefined;
+  /** The one that passed the check. */
+  readonly passed?: number | undefined;
 }
 
 export type RequestName = keyof ThreadApi;

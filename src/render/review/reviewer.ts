@@ -109,8 +109,10 @@ export class Reviewer {
     }
   }
 
-  /** `render` is the render of the change's review. The ledger reuses it if nothing has changed since. */
-  remember({ number, change, render }: ThreadApi['remember'][0]): void {
+  remember({ number, change, render, passed }: ThreadApi['remember'][0]): void {
+    const { checks, renders } = this.renderer;
+    const checked = passed === undefined ? undefined : renders.find(passed);
+    if (checked !== undefined) checks.admit(checked);
     this.#ledger.remember(number, change, render === undefined ? undefined : this.#reviewed.get(render));
   }
 
@@ -243,9 +245,9 @@ export class Reviewer {
     };
   }
 
-  #rendered({ body, parentTouched, stats }: OpenReview, done: Finished): ReviewRender {
+  #rendered({ body, parentTouched, includesLedger, stats }: OpenReview, done: Finished): ReviewRender {
     const { session, parent, base, outputs, digest, unchanged, raw } = done;
-    const render = this.renderer.renders.keep({ outputs, hasRawLines: raw, ...readsOf(session) });
+    const render = this.renderer.renders.keep({ outputs, hasRawLines: raw, includesLedger, ...readsOf(session) });
     const footprint = raw || body.leaveOut !== undefined ? undefined : footprintOf(session);
     this.#reviewed.set(render, { session, parent, base, change: body.change, footprint, parentTouched });
     return {
@@ -315,7 +317,11 @@ export class Reviewer {
       const { outputs, digest } = runBounded(run, timeoutMs);
       const taken = new Set(members.map(({ id }) => id));
       return {
-        render: this.renderer.renders.keep({ outputs, ...readsOf(session) }),
+        render: this.renderer.renders.keep({
+          outputs,
+          includesLedger: latest.parent !== latest.base,
+          ...readsOf(session),
+        }),
         digest,
         left: renders.filter((id) => !taken.has(id)),
       };

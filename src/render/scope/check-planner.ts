@@ -13,13 +13,22 @@ export interface CheckedRender {
   readonly outputs: Outputs;
   /** A review rendered raw lines of a tenant. */
   readonly hasRawLines?: boolean;
+  /** A review was rendered on top of admitted changes that the accepted root lacks. */
+  readonly includesLedger?: boolean;
 }
 
-/** Plans checks against the accepted root. A render keeps its plan, because the root can move while it is checked. */
+/** An output that has passed its check. */
+interface Base {
+  readonly index: ScopeIndex;
+  readonly digest: string;
+}
+
+/** Plans checks against an output that has passed. A render keeps its plan, because that base can move while it is checked. */
 export class CheckPlanner {
   readonly #alwaysFull: ScopeReason | undefined;
   readonly #plans = new WeakMap<CheckedRender, PlannedCheck & CheckPlan>();
-  #accepted: { readonly index: ScopeIndex; readonly digest: string } | undefined;
+  #accepted: Base | undefined;
+  #admitted: Base | undefined;
 
   constructor({ scope, command }: CheckSettings) {
     if (scope !== 'change') this.#alwaysFull = 'configured';
@@ -28,8 +37,14 @@ export class CheckPlanner {
 
   accept(outputs: Outputs): void {
     if (this.#alwaysFull !== undefined) return;
-    const { index } = (this.#accepted?.index ?? ScopeIndex.EMPTY).advance(outputs);
-    this.#accepted = { index, digest: outputsDigest(outputs) };
+    this.#accepted = advance(this.#accepted, outputs);
+    this.#admitted = undefined;
+  }
+
+  /** Makes a review that passed the base for the next ones. Otherwise each would check every change in the ledger again. */
+  admit(render: CheckedRender): void {
+    const base = this.#baseOf(render);
+    if (base !== undefined) this.#admitted = advance(base, render.outputs);
   }
 
   plan(render: CheckedRender, full = false): CheckPlan {
@@ -60,11 +75,20 @@ export class CheckPlanner {
     return planned;
   }
 
-  #makePlan({ outputs, hasRawLines }: CheckedRender): PlannedCheck & CheckPlan {
-    const base = this.#accepted;
+  #baseOf({ includesLedger }: CheckedRender): Base | undefined {
+    return (includesLedger === true ? this.#admitted : undefined) ?? this.#accepted;
+  }
+
+  #makePlan(render: CheckedRender): PlannedCheck & CheckPlan {
+    const { outputs, hasRawLines } = render;
+    const base = this.#baseOf(render);
     if (base === undefined) return { scope: 'full', reason: this.#alwaysFull ?? 'no-accepted-root' };
     const planned = planCheck(base.index, outputs, hasRawLines);
     if (planned.scope === 'full') return planned;
     return { ...planned, digest: hash('sha256', `${planned.scope} ${base.digest} ${outputsDigest(outputs)}`) };
   }
+}
+
+function advance(from: Base | undefined, outputs: Outputs): Base {
+  return { index: (from?.index ?? ScopeIndex.EMPTY).advance(outputs).index, digest: outputsDigest(outputs) };
 }

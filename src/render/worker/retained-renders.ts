@@ -24,9 +24,13 @@ export class RetainedRenders<Committed> {
 
   /** Throws when the render is not kept any more. */
   of(id: number): RetainedRender {
-    const kept = this.#renders.get(id);
-    if (kept === undefined) throw new Error(`render ${id} is not kept any more`);
-    return kept.render;
+    const render = this.find(id);
+    if (render === undefined) throw new Error(`render ${id} is not kept any more`);
+    return render;
+  }
+
+  find(id: number): RetainedRender | undefined {
+    return this.#renders.get(id)?.render;
   }
 
   /** Throws when the render is not kept any more, or was a review's. */

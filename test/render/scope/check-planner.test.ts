@@ -198,3 +198,34 @@ describe('widening', () => {
     expect(planner.plan(render, true)).toEqual({ scope: 'full', reason: 'requested' });
   });
 });
+
+describe('a review on top of admitted changes', () => {
+  const first = { ...BASE, 'cfg:x': 'backend x' };
+  const second = { ...first, 'cfg:y': 'backend y' };
+  const backendsChecked = (planner, parts, includesLedger) => {
+    const render = { outputs: outputsOf(parts), includesLedger };
+    const [main] = planner.files(render, planner.plan(render).scope);
+    return main.text.match(/(?<=^backend ).*/gm).join('');
+  };
+  const afterFirst = () => {
+    const { planner, render } = planned({}, { 'cfg:x': 'backend x' });
+    planner.admit(render);
+    return planner;
+  };
+
+  it('does not check a change again that has passed', () => {
+    expect(backendsChecked(planned({}, {}).planner, second, true)).toBe('xy');
+    expect(backendsChecked(afterFirst(), second, true)).toBe('y');
+  });
+
+  it('checks an admitted change that it clashes with', () => {
+    expect(backendsChecked(afterFirst(), { ...first, 'cfg:y': 'backend x' }, true)).toBe('xx');
+  });
+
+  it('is compared with the accepted root if it leaves out the ledger, or once the root has moved', () => {
+    const planner = afterFirst();
+    expect(backendsChecked(planner, second, false)).toBe('xy');
+    planner.accept(outputsOf({ ...BASE, 'cfg:y': 'backend y' }));
+    expect(backendsChecked(planner, second, true)).toBe('x');
+  });
+});
