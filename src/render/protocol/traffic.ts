@@ -1,0 +1,182 @@
+// What objects serve, and how a change affects it (docs/concepts/traffic-impact.md).
+import type { ObjectRef } from './objects.js';
+
+export type Scheme = 'http' | 'https';
+
+/** Why requests are not served. Without a status, the connection is refused. */
+export interface Failure {
+  readonly status?: number | undefined;
+  readonly cause: string;
+}
+
+export interface AccessRule {
+  /** Such as "allow list" or "basic authentication". Rules of one type are compared with each other. */
+  readonly type: string;
+  /** Never Secret data. */
+  readonly values?: readonly string[] | undefined;
+  /** The values are networks, and the rule passes only their clients, or refuses them. */
+  readonly sources?: 'allow' | 'deny' | undefined;
+  /** The answer to a refused client. Without it, the TLS handshake fails. */
+  readonly status?: number | undefined;
+}
+
+/** A redirect or a rewrite. */
+export interface Action {
+  /** Such as "redirect to https://example.com/". */
+  readonly description: string;
+  /** Set for a redirect, which answers the request. */
+  readonly status?: number | undefined;
+  /** These restrict it to some requests. A host can be a wildcard for one label. */
+  readonly scheme?: Scheme | undefined;
+  readonly hosts?: readonly string[] | undefined;
+  readonly path?: string | undefined;
+}
+
+export interface NamedObject extends ObjectRef {
+  readonly kind: string;
+}
+
+export interface AnswerBackend {
+  /** The name of the section in haproxy.cfg. */
+  readonly name: string;
+  /** "namespace/name:port". Absent if the backend answers by itself. */
+  readonly service?: string | undefined;
+  /** Relative to the other backends of the answer. */
+  readonly weight: number;
+  readonly failure?: Failure | undefined;
+}
+
+/** How some requests are served. */
+export interface Answer {
+  /** The owner of the route, or of the listener if that refuses the requests. */
+  readonly object: NamedObject;
+  /** The field of `object`, such as spec.rules[0]. */
+  readonly rule?: string | undefined;
+  /** The route's own match, which may cover more requests. */
+  readonly match: Match;
+  /** "namespace/name" of the Secret. Absent if the requests cannot use TLS. */
+  readonly certificate?: string | undefined;
+  readonly access: readonly AccessRule[];
+  /** In the order in which they apply. The first redirect ends the request. */
+  readonly actions: readonly Action[];
+  readonly backends: readonly AnswerBackend[];
+  /** Another Service that takes some of the requests. `when` is like "20%" or "header X-Canary". */
+  readonly canary?: { readonly service: string; readonly when: string } | undefined;
+  /** Set if the requests fail, or the share of one backend does. A backend without endpoints is not a failure. */
+  readonly failure?: Failure | undefined;
+}
+
+/** A set of requests. The values of headers and query parameters are left out, because they can be credentials. */
+export interface Match {
+  /** A name, a wildcard such as *.example.com, or * for any host. */
+  readonly host: string;
+  /** A prefix matches whole path elements and has no trailing slash, unless it is "/". */
+  readonly path: string;
+  readonly pathType: 'exact' | 'prefix' | 'regex';
+  readonly method?: string | undefined;
+  readonly headers?: readonly string[] | undefined;
+  readonly query?: readonly string[] | undefined;
+}
+
+export const IMPACT_TYPES = [
+  /** The requests had no route. */
+  'added',
+  /** Their route is gone: they have none now, or fall through to a broader one. */
+  'removed',
+  /** They go to other Services, or with other weights. */
+  'backend',
+  /** Another object serves them. */
+  'owner',
+  /** They worked or had no route, and fail now. */
+  'failing',
+  'repaired',
+  'tls-removed',
+  /** TLS was added, or the certificate comes from another Secret. */
+  'tls',
+  /** An access rule is gone, or the requests fall through to a less restricted route. */
+  'access-removed',
+  /** An access rule was added or changed. */
+  'access',
+  /** A redirect or rewrite differs, or a regular expression matches other paths. */
+  'action',
+] as const;
+
+export type ImpactType = (typeof IMPACT_TYPES)[number];
+
+/** A change in how some requests are served. Requests that a more specific route takes are not affected. */
+export interface Impact {
+  readonly types: readonly ImpactType[];
+  /** Where the requests arrive, such as "Ingress" or "Gateway shop/edge port 443". */
+  readonly entryPoint: string;
+  readonly match: Match;
+  /** Absent if the requests get a 404, or no listener takes them. */
+  readonly before?: Answer | undefined;
+  readonly after?: Answer | undefined;
+  /** `+` for added, `-` for removed and `~` for the rest. */
+  readonly sign: '+' | '-' | '~';
+  /** The match in words, such as "shop.example.com/admin". */
+  readonly route: string;
+  /** The change in words, such as "allow list 10.0.0.0/8 removed" or "now 404". */
+  readonly summary: string;
+  /** The object that the line is about: the former owner if the route was removed, otherwise the present one. */
+  readonly object: NamedObject;
+}
+
+export interface ImpactReport {
+  /** Sorted by host and path, and cut to the requested limit. */
+  readonly impacts: readonly Impact[];
+  /** These two count the impacts that were cut too. */
+  readonly total: number;
+  readonly counts: Readonly<Partial<Record<ImpactType, number>>>;
+  /** False if the configuration has no component with the effect `declareTraffic`. */
+  readonly isDeclared: boolean;
+}
+
+export interface TrafficRequest {
+  readonly scheme: Scheme;
+  /** In lower case, without a port. */
+  readonly host: string;
+  readonly port: number;
+  /** As it is sent, with its query. */
+  readonly target: string;
+  readonly method: string;
+  /** Names are in lower case. */
+  readonly headers: readonly (readonly [name: string, value: string])[];
+}
+
+/** A rule that did not match a request. */
+export interface NearMiss {
+  readonly object: NamedObject;
+  readonly rule?: string | undefined;
+  readonly match: Match;
+  /** Such as "its path is /carts" or "it needs the header x-version". */
+  readonly reason: string;
+}
+
+/** What one entry point does with a request. */
+export interface RequestTrace {
+  readonly entryPoint: string;
+  /** The object that takes the host there, and its field. */
+  readonly listener?: { readonly object: NamedObject; readonly field?: string | undefined } | undefined;
+  /** "namespace/name" of the Secret, for an HTTPS request. */
+  readonly certificate?: string | undefined;
+  /** Has only the actions that apply to this request. */
+  readonly answer?: Answer | undefined;
+  /** Set if there is no answer: a 404, a 400 for a malformed path, or a failed handshake. */
+  readonly refusal?: Failure | undefined;
+  readonly nearest?: NearMiss | undefined;
+}
+
+export interface TrafficApi {
+  /** The impact of a review's change. */
+  reviewImpact: [{ readonly render: number; readonly limit?: number }, ImpactReport];
+  /** Remembers what the accepted root serves, for `impactSinceMark`. */
+  markTraffic: [null, null];
+  /** Compares the accepted root with the mark, or with an empty cluster if there is none. */
+  impactSinceMark: [{ readonly limit?: number }, ImpactReport];
+  /**
+   * One trace for each entry point of the accepted root that listens for the request's scheme and port. Those with an answer
+   * come first. Null if the configuration declares no traffic.
+   */
+  traceRequest: [TrafficRequest, readonly RequestTrace[] | null];
+}
