@@ -80,6 +80,10 @@ export class BaselineIo implements TemplateIo {
     // Only the engine tells events on.
   }
 
+  declareTraffic(): void {
+    // Only reviews read the declarations.
+  }
+
   derive(): never {
     throw new Error('no component of these figures derives');
   }

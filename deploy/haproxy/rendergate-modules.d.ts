@@ -48,6 +48,86 @@ declare module 'rendergate' {
     readonly fix?: string;
   }
 
+  /** Declares what the source object serves (effect declareTraffic). See docs/reference/traffic.md. */
+  interface Traffic {
+    listener(record: TrafficListener): void;
+    certificate(record: { entryPoint: string; host: string; secret: string; rank?: string | undefined }): void;
+    route(record: TrafficRoute): void;
+    backend(record: TrafficBackend): void;
+    canary(record: RoutePlace & { service: string; when: string }): void;
+    fault(record: TrafficFault): void;
+  }
+
+  interface TrafficListener {
+    entryPoint: string;
+    host: string;
+    table: string;
+    isSingleLabel?: boolean | undefined;
+    aliasOf?: string | undefined;
+    scheme?: 'http' | 'https' | undefined;
+    port?: number | undefined;
+    rank?: string | undefined;
+    field?: string | undefined;
+    access?: AccessRule[] | undefined;
+    failure?: TrafficFailure | undefined;
+  }
+
+  interface RoutePlace {
+    entryPoint: string;
+    table?: string | undefined;
+    host: string;
+    path: string;
+    pathType: 'exact' | 'prefix' | 'regex' | 'default';
+  }
+
+  interface TrafficRoute extends RoutePlace {
+    regex?: { source: string; prefix: string } | undefined;
+    method?: string | undefined;
+    headers?: { name: string; value: string }[] | undefined;
+    query?: { name: string; value: string }[] | undefined;
+    rank?: string | undefined;
+    field?: string | undefined;
+    backends: { name: string; weight?: number | undefined; failure?: TrafficFailure | undefined }[];
+    isExpected?: boolean | undefined;
+  }
+
+  interface TrafficBackend {
+    name: string;
+    service?: string | undefined;
+    access?: AccessRule[] | undefined;
+    actions?: TrafficAction[] | undefined;
+    failure?: TrafficFailure | undefined;
+  }
+
+  interface AccessRule {
+    type: string;
+    values?: string[] | undefined;
+    sources?: 'allow' | 'deny' | undefined;
+    status?: number | undefined;
+    hosts?: string[] | undefined;
+  }
+
+  interface TrafficAction {
+    description: string;
+    status?: number | undefined;
+    scheme?: 'http' | 'https' | undefined;
+    hosts?: string[] | undefined;
+    path?: string | undefined;
+  }
+
+  interface TrafficFailure {
+    status?: number | undefined;
+    cause: string;
+  }
+
+  interface TrafficFault {
+    field: string;
+    cause: string;
+    fix?: string | undefined;
+    scope?: string | undefined;
+    omitsRoutes?: boolean | undefined;
+  }
+
   type EventOptions = EventSchedule | { deny: Denial };
 
   /** Denies the change that causes an Event, as `fail` would. A stored object is still rendered. */

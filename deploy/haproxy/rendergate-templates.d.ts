@@ -80,6 +80,7 @@ declare const props: { readonly [name: string]: unknown };
 /** `namespace` is '' for a cluster-scoped object. */
 declare const renderSubject: { readonly alias: string; readonly namespace: string; readonly name: string };
 declare const shared: SharedAccessor;
+declare const traffic: import('rendergate').Traffic;
 /**
  * Records an event on the source object (effect recordEvent). Whoever changes an object sees its Warnings in kubectl:
  * one line of about 90 characters that begins with "namespace/name".

@@ -218,7 +218,7 @@ spec:
       group: routing
       kind: text
       templateFile: ingress/ingress.eta
-      effects: [publishValue, recordEvent, statusPatch]
+      effects: [publishValue, recordEvent, statusPatch, declareTraffic]
     hosts:
       sources: [ingresses]
       group: hosts
@@ -231,7 +231,7 @@ spec:
       kind: map
       templateFile: ingress/paths-map.eta
       consumes: [routing]
-      effects: [recordEvent]
+      effects: [recordEvent, declareTraffic]
     regex:
       sources: [ingresses]
       group: regex
@@ -252,14 +252,14 @@ spec:
         - $.metadata.annotations['nginx.ingress.kubernetes.io/canary']
       templateFile: ingress/canary-map.eta
       consumes: [routing]
-      effects: [recordEvent]
+      effects: [recordEvent, declareTraffic]
     backends:
       sources: [ingresses]
       group: backends
       kind: haproxy
       templateFile: proxy/backends.eta
       consumes: [routing]
-      effects: [recordEvent]
+      effects: [recordEvent, declareTraffic]
     crt-list:
       sources: [ingresses]
       group: crt-list
@@ -274,14 +274,14 @@ spec:
       kind: text
       templateFile: tls/certificates.eta
       consumes: [routing]
-      effects: [publishValue, recordEvent]
+      effects: [publishValue, recordEvent, declareTraffic]
     gateway-class:
       sources: [gatewayclasses]
       requires: [gatewayclasses, gateways]
       group: gateway-class
       kind: text
       templateFile: gateway/class.eta
-      effects: [recordEvent, statusPatch]
+      effects: [recordEvent, statusPatch, declareTraffic]
     # In the group of Ingresses, with which it shares certs/ and secrets/.
     gateway:
       sources: [gateways]
@@ -289,7 +289,7 @@ spec:
       group: routing
       kind: text
       templateFile: gateway/gateway.eta
-      effects: [publishValue, recordEvent]
+      effects: [publishValue, recordEvent, declareTraffic]
     gateway-plan:
       sources: [gateways]
       requires: [gatewayclasses, gateways]
@@ -297,7 +297,7 @@ spec:
       kind: crtList
       templateFile: gateway/plan.eta
       consumes: [routing]
-      effects: [publishValue, recordEvent]
+      effects: [publishValue, recordEvent, declareTraffic]
     gateway-sockets:
       sources: [gateways]
       requires: [gatewayclasses, gateways]
@@ -328,7 +328,7 @@ spec:
       kind: text
       templateFile: routes/route.eta
       consumes: [gateways]
-      effects: [publishValue, recordEvent, statusPatch]
+      effects: [publishValue, recordEvent, statusPatch, declareTraffic]
     httproute-backends:
       sources: [httproutes]
       requires: [gatewayclasses, gateways, httproutes]
@@ -336,7 +336,7 @@ spec:
       kind: haproxy
       templateFile: proxy/backends.eta
       consumes: [routes]
-      effects: [recordEvent]
+      effects: [recordEvent, declareTraffic]
     gateway-listener-map:
       sources: [gateways]
       requires: [gatewayclasses, gateways]

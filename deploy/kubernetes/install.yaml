@@ -429,6 +429,7 @@ spec:
                             - statusPatch
                             - deriveResource
                             - backendPlan
+                            - declareTraffic
                           type: string
                       whenAnyPathExists:
                         minItems: 1

@@ -36,7 +36,7 @@ function mayPublish(effects: unknown): boolean {
 }
 
 /** Effects that publish nothing for a folder. */
-const SILENT: readonly string[] = ['recordEvent', 'statusPatch', 'deriveResource', 'backendPlan'];
+const SILENT: readonly string[] = ['recordEvent', 'statusPatch', 'deriveResource', 'backendPlan', 'declareTraffic'];
 
 function recordOf(value: unknown): Readonly<Record<string, unknown>> {
   return typeof value === 'object' && value !== null ? (value as Readonly<Record<string, unknown>>) : {};

@@ -11,7 +11,8 @@ export type OutputKind = 'haproxy' | 'map' | 'crtList' | 'text' | 'resources';
 export const OUTPUT_KINDS: readonly OutputKind[] = ['haproxy', 'map', 'crtList', 'text', 'resources'];
 
 /** Effects a component may declare. Only what is declared may be called. */
-export type ComponentEffect = 'publishValue' | 'recordEvent' | 'statusPatch' | 'deriveResource' | 'backendPlan';
+export type ComponentEffect =
+  'publishValue' | 'recordEvent' | 'statusPatch' | 'deriveResource' | 'backendPlan' | 'declareTraffic';
 
 export const COMPONENT_EFFECTS: readonly ComponentEffect[] = [
   'publishValue',
@@ -19,6 +20,7 @@ export const COMPONENT_EFFECTS: readonly ComponentEffect[] = [
   'statusPatch',
   'deriveResource',
   'backendPlan',
+  'declareTraffic',
 ];
 
 export interface WatchedResource {

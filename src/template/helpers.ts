@@ -82,7 +82,7 @@ const BACKSLASH = 0x5c;
  * `url_dec,url_enc` leaves a request's path; `\` is `/`, and an element ends at `;`. Servers take `/%61dmin`, `/\admin` and
  * `/admin;x` for `/admin`, so all have to find the same route.
  */
-function pathKey(path: unknown): string {
+export function pathKey(path: unknown): string {
   const encoded = String(path).replace(/%([0-9A-Fa-f]{2})|[^A-Za-z0-9\-._~/]/gu, (found, hex?: string) => {
     if (hex !== undefined) return encodedByte(Number.parseInt(hex, 16));
     if (!found.isWellFormed())

@@ -12,7 +12,7 @@ import { ModuleLoader } from './modules/module-loader.js';
 import { OutputMeter } from './output-meter.js';
 import { checkRawLines } from './raw-lines.js';
 import { safeText, textOf, type SafeText } from './safe-text.js';
-import type { TemplateCall, TemplateIo, TextCall, TracePiece } from './template-io.js';
+import { type TemplateCall, type TemplateIo, type TextCall, type TracePiece, TRAFFIC_KINDS } from './template-io.js';
 import { pieceAt, TextTrace } from './text-trace.js';
 
 type RenderFunction = (call: TemplateCall) => string;
@@ -35,6 +35,7 @@ export const BOUND_NAMES: readonly string[] = [
     'http',
     'event',
     'status',
+    'traffic',
     'derive',
     'group',
     'values',
@@ -280,6 +281,11 @@ export class TemplateHost {
           eventOptions(options),
         ),
       status: (patch: unknown) => this.#now.status(patch),
+      traffic: withFrozenFunctions(
+        Object.fromEntries(
+          TRAFFIC_KINDS.map((kind) => [kind, (record: unknown) => this.#now.declareTraffic(kind, record)]),
+        ),
+      ),
       derive: (patch: unknown) => this.#now.derive(patch),
       group: (name: unknown) => this.#now.mount(String(name)),
       values: (group: unknown, cell: unknown) => this.#now.selectValues(String(group), String(cell)),

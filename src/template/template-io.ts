@@ -22,6 +22,8 @@ export interface TemplateIo {
   profile(record: unknown, text: string): void;
   /** Declares a backend of the plan; `when`: only while the instance has one of these publications. Gives its name. */
   backend(record: unknown, text: string, when: PublishedKeys | undefined): SafeText;
+  /** Declares something that the object serves. */
+  declareTraffic(kind: TrafficKind, record: unknown): void;
   /** Applies a JSON Merge Patch to the own object; gives the object as derived so far. */
   derive(patch: unknown): unknown;
   /** Text at a URL; undefined where there is none. */
@@ -32,6 +34,9 @@ export interface TemplateIo {
   mount(group: string): SafeText;
   mountPlan(part: PlanPart): SafeText;
 }
+
+export const TRAFFIC_KINDS = ['listener', 'certificate', 'route', 'backend', 'canary', 'fault'] as const;
+export type TrafficKind = (typeof TRAFFIC_KINDS)[number];
 
 /** Publications of one cell. */
 export interface PublishedKeys {

@@ -393,6 +393,7 @@ spec:
                             - statusPatch
                             - deriveResource
                             - backendPlan
+                            - declareTraffic
                           type: string
                       whenAnyPathExists:
                         minItems: 1

@@ -316,6 +316,7 @@ spec:
         - publishValue
         - recordEvent
         - statusPatch
+        - declareTraffic
     hosts:
       sources:
         - ingresses
@@ -334,6 +335,7 @@ spec:
         - routing
       effects:
         - recordEvent
+        - declareTraffic
     regex:
       sources:
         - ingresses
@@ -360,6 +362,7 @@ spec:
         - routing
       effects:
         - recordEvent
+        - declareTraffic
     backends:
       sources:
         - ingresses
@@ -370,6 +373,7 @@ spec:
         - routing
       effects:
         - recordEvent
+        - declareTraffic
     crt-list:
       sources:
         - ingresses
@@ -393,6 +397,7 @@ spec:
       effects:
         - publishValue
         - recordEvent
+        - declareTraffic
     gateway-class:
       sources:
         - gatewayclasses
@@ -405,6 +410,7 @@ spec:
       effects:
         - recordEvent
         - statusPatch
+        - declareTraffic
     gateway:
       sources:
         - gateways
@@ -417,6 +423,7 @@ spec:
       effects:
         - publishValue
         - recordEvent
+        - declareTraffic
     gateway-plan:
       sources:
         - gateways
@@ -431,6 +438,7 @@ spec:
       effects:
         - publishValue
         - recordEvent
+        - declareTraffic
     gateway-sockets:
       sources:
         - gateways
@@ -484,6 +492,7 @@ spec:
         - publishValue
         - recordEvent
         - statusPatch
+        - declareTraffic
     httproute-backends:
       sources:
         - httproutes
@@ -498,6 +507,7 @@ spec:
         - routes
       effects:
         - recordEvent
+        - declareTraffic
     gateway-listener-map:
       sources:
         - gateways

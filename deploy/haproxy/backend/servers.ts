@@ -3,25 +3,33 @@ import { isPort, listOf } from '../common/fields.js';
 import { type Instance, warn } from '../common/instance.js';
 import { clusterIpFamily } from '../common/ip-family.js';
 import type { EndpointSlice, Optional, Service, ServicePort } from '../common/kubernetes.js';
-import type { Server, Target } from './model.js';
+import type { Server, Target, Upstream } from './model.js';
 
 const DNS_NAME = /^[A-Za-z0-9_]([A-Za-z0-9_.-]{0,251}[A-Za-z0-9_])?\.?$/;
 // EndpointSlices are not reviewed. Without a limit, one object could make every check run out of memory.
 export const MAX_SERVERS = 5000;
 
 /** The servers of a backend. Warns and returns none if its Service or port cannot be used. */
-export function serversOf(instance: Instance, { service: name, port, namespace }: Target): Server[] {
+export function serversOf(instance: Instance, target: Target): Server[] {
+  return lookUpServers(instance, target).servers;
+}
+
+export function lookUpServers(
+  instance: Instance,
+  { service: name, port, namespace }: Target,
+): Pick<Upstream, 'servers' | 'problem'> {
   const { resources } = instance;
-  const unusable = (reason: string, problem: string): never[] => {
-    warn(instance, reason, `Service ${namespace}/${name} ${problem}, requests get a 503`);
-    return [];
+  const unusable = (reason: string, cause: string) => {
+    const problem = `Service ${namespace}/${name} ${cause}`;
+    warn(instance, reason, `${problem}, requests get a 503`);
+    return { servers: [], problem };
   };
   const service = resources.services.find(namespace, name);
   if (!service) return unusable('ServiceMissing', 'is missing');
   const servicePort = findTcpPort(service, port);
   if (service.spec?.type !== 'ExternalName') {
     if (!servicePort) return unusable('PortMissing', `has no TCP port ${port}`);
-    return endpointServers(resources.endpointslices.get(namespace, name), servicePort.name ?? '');
+    return { servers: endpointServers(resources.endpointslices.get(namespace, name), servicePort.name ?? '') };
   }
 
   const { externalName } = service.spec;
@@ -36,7 +44,7 @@ export function serversOf(instance: Instance, { service: name, port, namespace }
   // The API server rejects loopback and link-local addresses in endpoints, but accepts them as an externalName.
   if (isIp(host)) return unusable('ExternalNameAddress', 'has an IP address as its externalName');
   // HAProxy prefers IPv6 by default, which few clusters can reach.
-  return [{ name: host, address, resolvePrefer: clusterIpFamily(resources) }];
+  return { servers: [{ name: host, address, resolvePrefer: clusterIpFamily(resources) }] };
 }
 
 export function appProtocolOf({ resources }: Instance, { service: name, port, namespace }: Target): string | undefined {

@@ -1,4 +1,4 @@
-import type { EventOptions, FailDetails, ResourceAccessor } from 'rendergate';
+import type { EventOptions, FailDetails, ResourceAccessor, Traffic } from 'rendergate';
 import type { Gateway, GatewayClass, HttpRoute, ReferenceGrant } from '../gateway/api.js';
 import type { Shared } from './cells.js';
 import type {
@@ -47,6 +47,7 @@ export interface Instance<Item = KubernetesObject> {
   renderSubject: Subject;
   resources: Resources;
   shared: Shared;
+  traffic: Traffic;
   extraContext: ExtraContext;
   event: (type: 'Normal' | 'Warning', reason: string, message: string, options?: EventOptions) => void;
 }

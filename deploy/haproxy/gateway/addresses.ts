@@ -11,6 +11,7 @@ import { gatewaySettings } from './settings.js';
 import type { GatewayAddress, GatewayInstance, Problem } from './types.js';
 
 const MAX_STATUS_ADDRESSES = 16;
+const NOT_ALLOWED = 'is not in extraContext.gateway.staticAddresses';
 
 /** Reads spec.addresses and publishes the claims. The Gateway whose Service has an address wins it, and otherwise the oldest. */
 export function claimAddresses(instance: GatewayInstance): {
@@ -31,7 +32,10 @@ export function claimAddresses(instance: GatewayInstance): {
   }
   const at = given.findIndex((address) => !addresses.includes(address));
   const message = `spec.addresses[${at}] is not supported; use the type IPAddress with an IP address`;
-  return { addresses, problem: at === -1 ? undefined : { reason: 'UnsupportedAddress', message } };
+  return {
+    addresses,
+    problem: at === -1 ? undefined : { reason: 'UnsupportedAddress', message, field: `spec.addresses[${at}]` },
+  };
 }
 
 /** Splits the requested IP addresses into those that the Gateway can have, and the problems of the others. */
@@ -44,7 +48,7 @@ export function grantAddresses(
   const objection = (address: GatewayAddress) => {
     if (!hasServices && isAssigned(address, assignedAddresses(instance))) return undefined;
     if (!staticAddresses.some((network) => isInNetwork(address.value, network))) {
-      return 'is not in extraContext.gateway.staticAddresses';
+      return NOT_ALLOWED;
     }
     const owner = instance.shared.select('routing', 'gateway-address', bitsOf(address.value));
     if (owner !== objectKey(instance)) return `belongs to Gateway ${owner}`;
@@ -56,6 +60,7 @@ export function grantAddresses(
     if (cause)
       unusable.push({
         reason: 'AddressNotUsable',
+        ...(cause === NOT_ALLOWED && { field: 'spec.addresses' }),
         message: `spec.addresses: ${quote(address.value)} ${cause}; change or remove it`,
       });
     else granted.push(address.value);

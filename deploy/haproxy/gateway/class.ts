@@ -1,5 +1,6 @@
 import { isName } from '../common/fields.js';
 import type { Instance } from '../common/instance.js';
+import { declareFault } from '../common/traffic.js';
 import type { GatewayClass } from './api.js';
 import { condition } from './conditions.js';
 import type { Condition, GatewayInstance } from './types.js';
@@ -45,7 +46,11 @@ export function servedGatewayClass({ item, resources, extraContext }: GatewayIns
   return found?.spec?.controllerName === extraContext.controller ? found : undefined;
 }
 
-export function gatewayClassStatus({ item, event }: Pick<Instance<GatewayClass>, 'item' | 'event'>): {
+export function gatewayClassStatus({
+  item,
+  event,
+  traffic,
+}: Pick<Instance<GatewayClass>, 'item' | 'event' | 'traffic'>): {
   conditions: Condition[];
   supportedFeatures: { name: string }[];
 } {
@@ -54,6 +59,7 @@ export function gatewayClassStatus({ item, event }: Pick<Instance<GatewayClass>,
     return { conditions: [condition(item, 'Accepted', true, 'Accepted', 'The class is served')], supportedFeatures };
   }
   const message = 'spec.parametersRef is not supported; remove it, and use extraContext.gateway';
+  declareFault(traffic, message, { field: 'spec.parametersRef' });
   event('Warning', 'InvalidParameters', `${item.metadata.name}: ${message}`);
   return { conditions: [condition(item, 'Accepted', false, 'InvalidParameters', message)], supportedFeatures };
 }

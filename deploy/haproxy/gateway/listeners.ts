@@ -4,7 +4,7 @@ import { includesHost, parseHost } from '../common/hostnames.js';
 import { warn } from '../common/instance.js';
 import type { GatewayListener } from './api.js';
 import { GATEWAY_GROUP } from './conditions.js';
-import type { GatewayInstance, ListenerSpec } from './types.js';
+import type { GatewayInstance, ListenerSpec, Problem } from './types.js';
 
 const MAX_LISTENERS = 64;
 const MAX_ID_LENGTH = 120;
@@ -80,27 +80,29 @@ function readListener(
   if ((hostname ?? '') !== '') listener.hostname = parseHost(hostname, `${field}.hostname`);
   if (!isHttp(listener)) {
     const message = `protocol ${quote(protocol)} is not supported; use HTTP or HTTPS`;
-    listener.rejected = { reason: 'UnsupportedProtocol', message };
+    listener.rejected = { reason: 'UnsupportedProtocol', message, field: 'protocol' };
   }
   return listener;
 }
 
 /** The standard allows no winner among conflicting listeners. Unsupported protocols conflict with nothing. */
-function conflictOf(
-  listener: ListenerSpec,
-  listeners: ListenerSpec[],
-): { reason: string; message: string } | undefined {
+function conflictOf(listener: ListenerSpec, listeners: ListenerSpec[]): Problem | undefined {
   const others = listeners.filter((other) => other !== listener && other.port === listener.port && isHttp(other));
   const mixed = others.find(({ protocol }) => protocol !== listener.protocol);
   if (mixed) {
     return {
       reason: 'ProtocolConflict',
+      field: 'port',
       message: `listener ${mixed.name} uses the same port for ${mixed.protocol}; change one port`,
     };
   }
   const same = others.find(({ hostname }) => hostname === listener.hostname);
   return (
-    same && { reason: 'HostnameConflict', message: `listener ${same.name} has the same port and hostname; change one` }
+    same && {
+      reason: 'HostnameConflict',
+      field: 'hostname',
+      message: `listener ${same.name} has the same port and hostname; change one`,
+    }
   );
 }
 

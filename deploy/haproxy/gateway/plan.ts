@@ -6,6 +6,7 @@ import { podPortOf } from './ports.js';
 import { keepService, readInfrastructure, serviceName, serviceOf, withoutTakenAddresses } from './service.js';
 import { gatewaySettings } from './settings.js';
 import { gatewayStatus } from './status.js';
+import { declareGateway } from './traffic.js';
 import type { GatewayInstance, GatewaySpec, Listener, ListenerSpec, Problem, Socket } from './types.js';
 
 /** Applies the outcome of a Gateway's claims. Each reader gets its own cell, so a new address or certificate runs no route. */
@@ -22,6 +23,7 @@ export function publishGatewayPlan(instance: GatewayInstance): void {
   // A Gateway that gets none of its addresses must not be exposed at another one.
   const isServed = !spec.rejected && (unusable.length === 0 || unusable.length < spec.addresses.length);
   const planned = listeners.map((listener) => planListener(listener, isServed));
+  declareGateway(instance, listeners, sockets, isServed ? [] : spec.rejected ? [spec.rejected] : unusable);
   shared.publish('plan', key, { listeners: planned });
   shared.publish('status', key, gatewayStatus(instance, { ...spec, listeners }, unusable, isServed));
   for (const socket of sockets) {

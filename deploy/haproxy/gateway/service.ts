@@ -84,12 +84,12 @@ export function readInfrastructure(instance: GatewayInstance): {
   for (const message of labels.refused) warn(instance, 'LabelIgnored', message);
   labels.merged['gateway.rendergate.dev/namespace'] = namespace;
   labels.merged[`${GATEWAY_GROUP}/gateway-name`] = LABEL_VALUE.test(name) ? name : serviceName(instance);
-  const message = instance.item.spec?.infrastructure?.parametersRef
-    ? 'spec.infrastructure.parametersRef is not supported; remove it'
-    : annotations.refused[0];
+  const hasParameters = Boolean(instance.item.spec?.infrastructure?.parametersRef);
+  const field = `spec.infrastructure.${hasParameters ? 'parametersRef' : 'annotations'}`;
+  const message = hasParameters ? `${field} is not supported; remove it` : annotations.refused[0];
   return {
     metadata: { labels: labels.merged, annotations: annotations.merged },
-    problem: message ? { reason: 'InvalidParameters', message } : undefined,
+    problem: message ? { reason: 'InvalidParameters', message, field } : undefined,
   };
 }
 

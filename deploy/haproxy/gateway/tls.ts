@@ -3,6 +3,7 @@ import { unique } from 'rendergate';
 import { isName, listOf, quote } from '../common/fields.js';
 import { warn } from '../common/instance.js';
 import type { Optional } from '../common/kubernetes.js';
+import { gatewayEntryPoint } from '../common/traffic.js';
 import { type Candidate, covers } from '../tls/certificate-choice.js';
 import { certificateFile, warnOutsideValidity } from '../tls/certificates.js';
 import { type FileSource, publishCaBundle, readCaBundle } from '../tls/secret-files.js';
@@ -15,15 +16,21 @@ import { isValid, matchesName } from './listeners.js';
 import { isGranted } from './reference-grants.js';
 import type { ClientValidation, GatewayInstance, ListenerSpec, Problem, SocketTls } from './types.js';
 
+const CERTIFICATES = 'tls.certificateRefs';
+
 /** Publishes the files for the HTTPS listeners of one port, and adds their problems to them. */
 export function readSocketTls(instance: GatewayInstance, port: number, listeners: ListenerSpec[]): SocketTls {
   const resolved = listeners.map((listener) => ({ listener, candidates: readCertificates(instance, listener) }));
   const validation = readValidation(instance, port, listeners);
   const served = resolved.filter(({ listener }) => isValid(listener));
   const tls = crtListOf(served);
+  const entryPoint = gatewayEntryPoint(instance.renderSubject.namespace, instance.renderSubject.name, port);
   for (const secret of unique(served.flatMap(({ candidates }) => candidates.map((one) => one.secret)))) {
     const file = certificateFile(secret);
-    if (tls.entries.some((entry) => entry.file === file)) instance.shared.publish('secret', secret, file);
+    const entries = tls.entries.filter((entry) => entry.file === file);
+    for (const { host } of entries)
+      instance.traffic.certificate({ entryPoint, host: host === '_default' ? '*' : host, secret });
+    if (entries.length > 0) instance.shared.publish('secret', secret, file);
     else warn(instance, 'CertificateUnused', `Secret ${secret} is not used on port ${port}: another takes precedence`);
   }
   return validation ? { ...tls, validation } : tls;
@@ -33,14 +40,18 @@ function readCertificates(instance: GatewayInstance, listener: ListenerSpec): Ca
   const { name, hostname, unresolved } = listener;
   const tls = listOf(instance.item.spec?.listeners).find((given) => given?.name === name)?.tls;
   if ((tls?.mode || 'Terminate') !== 'Terminate') {
-    listener.rejected ??= { reason: 'UnsupportedValue', message: 'tls.mode must be Terminate' };
+    listener.rejected ??= { reason: 'UnsupportedValue', message: 'tls.mode must be Terminate', field: 'tls.mode' };
   }
   if (Object.keys(tls?.options ?? {}).length > 0) {
     warn(instance, 'FieldIgnored', `listener ${name}: tls.options is not supported and has no effect`);
   }
   const results = listOf(tls?.certificateRefs).map((ref) => readCertificate(instance, ref));
   if (results.length === 0)
-    unresolved.push({ reason: 'InvalidCertificateRef', message: 'tls.certificateRefs is empty; name a TLS Secret' });
+    unresolved.push({
+      reason: 'InvalidCertificateRef',
+      message: 'tls.certificateRefs is empty; name a TLS Secret',
+      field: CERTIFICATES,
+    });
   unresolved.push(...results.filter((result) => 'reason' in result));
   const candidates = results.filter((result) => 'secret' in result);
   if (candidates.length === 0) {
@@ -61,7 +72,10 @@ function readCertificates(instance: GatewayInstance, listener: ListenerSpec): Ca
 
 function readCertificate(instance: GatewayInstance, ref: Optional<ObjectReference>): Candidate | Problem {
   const reason = 'InvalidCertificateRef';
-  const target = resolve(instance, { ...ref, kind: ref?.kind ?? 'Secret' }, ['Secret'], reason);
+  const target = resolve(instance, { ...ref, kind: ref?.kind ?? 'Secret' }, ['Secret'], {
+    reason,
+    field: CERTIFICATES,
+  });
   if ('reason' in target) return target;
   const secret = `${target.namespace}/${target.name}`;
   const found = instance.resources.secrets.find(target.namespace, target.name);
@@ -111,7 +125,10 @@ function readCa(
   instance: GatewayInstance,
   ref: Optional<ObjectReference>,
 ): { pem: string; source: FileSource | undefined } | Problem {
-  const target = resolve(instance, ref ?? {}, ['ConfigMap', 'Secret'], 'InvalidCACertificateKind');
+  const target = resolve(instance, ref ?? {}, ['ConfigMap', 'Secret'], {
+    reason: 'InvalidCACertificateKind',
+    field: 'spec.tls.frontend',
+  });
   if ('reason' in target) return target;
   const { kind, namespace, name } = target;
   const { pem, source, problem } = readCaBundle(instance.resources, target);
@@ -123,18 +140,18 @@ function readCa(
 /**
  * Checks the grant before anything is read, so that a message does not reveal what exists in another namespace.
  * @param kinds The supported kinds, all of the core group.
- * @param reason For any other reference.
+ * @param invalid For any other reference.
  */
 function resolve(
   { resources, renderSubject }: GatewayInstance,
   ref: ObjectReference,
   kinds: string[],
-  reason: string,
+  invalid: Omit<Problem, 'message'>,
 ): { kind: string; namespace: string; name: string } | Problem {
   const { kind, name } = ref;
   const [group, namespace] = [ref.group ?? '', ref.namespace ?? renderSubject.namespace];
   if (!isName(kind) || !isName(namespace) || !isName(name)) {
-    return { reason, message: `the reference to ${quote(name ?? null)} needs a valid kind, namespace and name` };
+    return { ...invalid, message: `the reference to ${quote(name ?? null)} needs a valid kind, namespace and name` };
   }
   const from = { group: GATEWAY_GROUP, kind: 'Gateway', namespace: renderSubject.namespace };
   if (!isGranted(resources, from, { group, kind, namespace, name })) {
@@ -144,7 +161,10 @@ function resolve(
     };
   }
   if (group !== '' || !kinds.includes(kind)) {
-    return { reason, message: `${kind} of group ${quote(group)} is not supported; refer to a ${kinds.join(' or ')}` };
+    return {
+      ...invalid,
+      message: `${kind} of group ${quote(group)} is not supported; refer to a ${kinds.join(' or ')}`,
+    };
   }
   return { kind, namespace, name };
 }

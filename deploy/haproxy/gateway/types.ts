@@ -28,7 +28,12 @@ export type Listener = {
 export type GatewayPlan = { listeners: Listener[] };
 
 /** Why a condition does not have its normal value. `message` is also a warning. */
-export type Problem = { reason: string; message: string };
+export type Problem = {
+  reason: string;
+  message: string;
+  /** Set if the cause lies in the Gateway itself. Unless it starts with "spec.", a listener's is relative to the listener. */
+  field?: string;
+};
 
 /** A validated listener. */
 export type ListenerSpec = Omit<Listener, 'programmed'> & {

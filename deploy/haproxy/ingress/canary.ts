@@ -7,9 +7,11 @@ import { NGINX_PREFIX, PREFIX } from '../annotations/table.js';
 import { type Server, type Upstream, WEIGHT_SCALE } from '../backend/model.js';
 import { stableSubset } from '../backend/server-budget.js';
 import { MAX_SERVERS, serversOf, withStableIds } from '../backend/servers.js';
+import { serviceTitle } from '../backend/traffic.js';
 import { winnerOf } from '../common/cells.js';
 import { isOtherNamespace, ownerOf } from '../common/claims.js';
 import { objectKey, warn } from '../common/instance.js';
+import { INGRESS_ENTRY_POINT } from '../common/traffic.js';
 import { routeKey } from './claims.js';
 import { defaultHosts } from './route-patterns.js';
 import type { BackendRef, CanaryClaim, IngressInstance, IngressPlan, IngressRules } from './types.js';
@@ -124,7 +126,13 @@ function serverName({ name }: BackendRef, { address }: Server): string {
 export function canaryEntries(instance: IngressInstance): [key: string, value: string | number][] {
   const plan = instance.shared.select('routing', 'canary-plan', objectKey(instance));
   if (!plan) return [];
-  const mains = new Set(plan.keys.flatMap((key) => mainOf(instance, plan, key) ?? []));
+  const mains = new Set<string>();
+  for (const key of plan.keys) {
+    const main = mainOf(instance, plan, key);
+    if (main === undefined) continue;
+    mains.add(main);
+    declareCanary(instance, plan, key);
+  }
   for (const main of mains) warnAboutOwnSettings(instance, main);
   const event: IngressInstance['event'] = (type, reason, message) =>
     instance.event(type, reason, message.replace('get a 503', 'go to the main Service'));
@@ -135,6 +143,21 @@ export function canaryEntries(instance: IngressInstance): [key: string, value: s
       [`${backend.name}/servers`, servers.length],
       ...servers.map((server, i): [string, string] => [`${backend.name}/${i}`, serverName(backend, server)]),
     ];
+  });
+}
+
+/** @param key The `routeKey` of a route whose canary this Ingress is. */
+function declareCanary(instance: IngressInstance, { threshold }: CanaryPlan, key: string): void {
+  const claim = canaryOf(instance, key);
+  const [, exact, host = '', path] = /^(=?)([^/]*)(.*)$/.exec(key) ?? [];
+  if (!claim) return;
+  const { header, cookie, backend } = claim;
+  const when = [header && `header ${header}`, cookie && `cookie ${cookie}`, `${(100 * threshold) / WEIGHT_SCALE}%`];
+  instance.traffic.canary({
+    ...{ entryPoint: INGRESS_ENTRY_POINT, table: host, host, path: path || '/' },
+    pathType: path ? (exact ? 'exact' : 'prefix') : 'default',
+    service: serviceTitle(targetOf(instance, backend)),
+    when: when.filter(Boolean).join(', '),
   });
 }
 

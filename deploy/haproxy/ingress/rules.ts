@@ -33,7 +33,7 @@ export function readRules(instance: IngressInstance, settings: Settings = {}): I
     const exact = parsePathType(given.pathType, `${field}.pathType`) === 'Exact';
     const path = parsePath(given.path, `${field}.path`);
     const backend = addBackend(instance, backends, given.backend, `${field}.backend`);
-    if (backend === null) return;
+    if (backend === null) return declareIgnored(instance, `${field}.backend`, field);
     // A prefix ends in "/" so that it matches whole path elements.
     const route: PathRule = { backend, exact, path: exact || path.endsWith('/') ? path : `${path}/` };
     const regex = readRegex(instance, settings, String(given.path || '/'), `${field}.path`);
@@ -58,14 +58,22 @@ export function readRules(instance: IngressInstance, settings: Settings = {}): I
       if (given !== null && typeof given === 'object') addRoute(host, given, `spec.rules[${i}].http.paths[${j}]`);
     });
   });
+  const fallback =
+    defaultBackend === null ? null : addBackend(instance, backends, defaultBackend, 'spec.defaultBackend');
+  if (defaultBackend !== null && fallback === null) declareIgnored(instance, 'spec.defaultBackend');
   const read = separateChallenges({
     backends,
-    fallback: defaultBackend === null ? null : addBackend(instance, backends, defaultBackend, 'spec.defaultBackend'),
+    fallback,
     hosts: [...hosts].map(([host, routes]) => ({ host, routes })),
   });
   if (settings.appRoot && !settings.canary) addRootRoutes(read);
   checkIngressSize(instance, settings, read);
   return read;
+}
+
+function declareIgnored({ traffic }: IngressInstance, field: string, scope = field): void {
+  const fix = 'set service.name and service.port';
+  traffic.fault({ field, cause: 'names no Service port', fix, scope, omitsRoutes: true });
 }
 
 /** app-root applies even if no path of the Ingress covers "/". */

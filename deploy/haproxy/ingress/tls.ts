@@ -2,6 +2,7 @@ import { unique } from 'rendergate';
 import { isName, listOf } from '../common/fields.js';
 import { parseHost, wildcardOf } from '../common/hostnames.js';
 import { warn } from '../common/instance.js';
+import { INGRESS_ENTRY_POINT } from '../common/traffic.js';
 import { aliasRank, type Candidate, chooseCertificates, covers } from '../tls/certificate-choice.js';
 import { certificateFile, warnOutsideValidity } from '../tls/certificates.js';
 import { isPlaceholder, leafOf } from '../tls/secret.js';
@@ -67,7 +68,7 @@ export function publishTls(
 }
 
 function claimHost(
-  { shared }: IngressInstance,
+  { shared, traffic }: IngressInstance,
   host: string,
   byHost: Map<string, Candidate[]>,
   rank: string,
@@ -79,12 +80,9 @@ function claimHost(
   if (!chosen.some((one) => one.isExplicit || fits(one)) && byHost.get(wildcard)?.some(fits)) return [];
   const files = chosen.map(({ secret }) => certificateFile(secret));
   const ecdsa = chosen.some(({ keyType }) => keyType === 'ec');
-  shared.publish(
-    'certificate',
-    host,
-    { ecdsa, file: files[0] ?? '', files, rank },
-    { rank: isAlias ? aliasRank(rank) : rank },
-  );
+  const byAge = { rank: isAlias ? aliasRank(rank) : rank };
+  shared.publish('certificate', host, { ecdsa, file: files[0] ?? '', files, rank }, byAge);
+  for (const { secret } of chosen) traffic.certificate({ entryPoint: INGRESS_ENTRY_POINT, host, secret, ...byAge });
   if (!ecdsa && wildcard !== host) shared.publish(`rsa-hosts ${wildcard}`, host, host);
   return chosen;
 }

@@ -1,7 +1,7 @@
 import { fail } from 'rendergate';
 import { annotationField, type Settings } from '../annotations/read.js';
 import type { Target, Upstream } from '../backend/model.js';
-import { serversOf, withStableIds } from '../backend/servers.js';
+import { lookUpServers, withStableIds } from '../backend/servers.js';
 import { emptyUpstream, protocolOf, upstreamOf, type UpstreamTls, usesTls } from '../backend/upstream.js';
 import { type Instance, warn } from '../common/instance.js';
 import {
@@ -20,7 +20,7 @@ export function targetOf({ renderSubject }: Instance, { service, port }: Backend
 export function ingressUpstream(instance: Instance, ref: BackendRef, settings: Settings): Upstream {
   const target = targetOf(instance, ref);
   if (settings.blocked) return emptyUpstream(target);
-  const found = serversOf(instance, target);
+  const { servers: found, problem } = lookUpServers(instance, target);
   const servers = settings.upstreamHashBy || settings.loadBalance?.usesIds ? withStableIds(found) : found;
   const protocol = settings.backendProtocol ?? protocolOf(instance, target);
   const { proxySslName: name, proxySslServerName: sni } = settings;
@@ -28,10 +28,11 @@ export function ingressUpstream(instance: Instance, ref: BackendRef, settings: S
     if (settings.proxySslSecret || settings.proxySslVerify || name || sni) {
       warn(instance, 'AnnotationIgnored', `proxy-ssl-* is ignored for ${target.service}: backend-protocol has no TLS`);
     }
-    return upstreamOf(instance, target, servers, protocol);
+    return { ...upstreamOf(instance, target, servers, protocol), problem };
   }
   const files = tlsFilesOf(instance, settings);
-  return files ? upstreamOf(instance, target, servers, protocol, { ...files, name, sni }) : emptyUpstream(target);
+  if (!files) return { ...emptyUpstream(target), problem: 'the Secret of proxy-ssl-secret cannot be used' };
+  return { ...upstreamOf(instance, target, servers, protocol, { ...files, name, sni }), problem };
 }
 
 /** Publishes the files of the Secret that proxy-ssl-secret names. */

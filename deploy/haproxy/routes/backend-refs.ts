@@ -20,16 +20,16 @@ export function resolveBackendRef(
   field: string,
   unresolved: RouteProblem[],
 ): ServiceRef | undefined {
-  const invalid = (reason: string, cause: string, fix: string): undefined =>
-    void unresolved.push({ field, reason, message: `${cause} (HTTP 500); ${fix}` });
+  const invalid = (reason: string, cause: string, fix: string, isOwn = false): undefined =>
+    void unresolved.push({ field, reason, message: `${cause} (HTTP 500); ${fix}`, isOwn });
   const group = ref.group ?? '';
   const kind = ref.kind ?? 'Service';
   if (group !== '' || kind !== 'Service') {
     const inGroup = group === '' ? '' : ` of ${quote(group)}`;
-    return invalid('InvalidKind', `kind ${quote(kind)}${inGroup} is not supported`, 'use a Service');
+    return invalid('InvalidKind', `kind ${quote(kind)}${inGroup} is not supported`, 'use a Service', true);
   }
   const named = namedService(renderSubject, ref);
-  if (!named) return invalid('BackendNotFound', 'names no Service port', 'give a valid name and a port number');
+  if (!named) return invalid('BackendNotFound', 'names no Service port', 'give a valid name and a port number', true);
 
   const { namespace, name, port } = named;
   const title = `Service ${namespace === renderSubject.namespace ? name : `${namespace}/${name}`}`;

@@ -84,7 +84,7 @@ export function titleOf({ site, match: { path, exact, method, headers = [], quer
 }
 
 /** The standard compares "namespace/name", which puts shop-eu/a before shop/a. A rank would not. */
-function routeOrder({ rank }: RoutePlan): string {
+export function routeOrder({ rank }: RoutePlan): string {
   const [created, , , kind] = rank.split(' ');
   return `${created} ${ownerOf(rank)} ${kind}`;
 }

@@ -10,6 +10,7 @@ import { claimMatches } from './matches.js';
 import { attach } from './parents.js';
 import { attempt, describeProblem, reportProblem } from './problems.js';
 import { readRouteRules } from './rules.js';
+import { declareRoute, declareRouteFaults } from './traffic.js';
 import type {
   Attachment,
   RouteFindings,
@@ -44,7 +45,7 @@ export function publishRoute(
     attempt(excess, () => checkAdmissionLimits(largest));
     if (excess.length > 0) checkPlanLength(plan);
     const served = fittingSites(largest);
-    if (served.length > 0) publishPlan(instance, { ...plan, sites: served });
+    if (served.length > 0) publishPlan(instance, parents, { ...plan, sites: served }, findings);
     if (served.length === sites.length) return;
     if (served.length === 0 && excess.length > 0) findings.rejection.push(...excess);
     else reportOmitted(instance, parents, attachments, served);
@@ -53,6 +54,7 @@ export function publishRoute(
     for (const id of listeners.keys()) instance.shared.publish(`attached ${id}`, routeId(instance), true);
   }
 
+  declareRouteFaults(instance, findings);
   const refusals = attachments.flatMap(({ refusal }) => refusal ?? []);
   const problems = [...refusals, ...excess, ...findings.rejection, ...findings.invalid, ...findings.unresolved];
   for (const problem of new Map(problems.map((one) => [describeProblem(one), one])).values()) {
@@ -74,7 +76,8 @@ function sitesOf(listeners: Attachment['listeners']): { listener: string; hostna
     .flatMap(({ id, hostnames }) => hostnames.map((hostname) => ({ listener: id, hostname })));
 }
 
-function publishPlan(instance: RouteInstance, plan: RoutePlan): void {
+function publishPlan(instance: RouteInstance, parents: RouteParent[], plan: RoutePlan, findings: RouteFindings): void {
+  declareRoute(instance, parents, plan, findings);
   claimMatches(instance, plan);
   instance.shared.publish('plan', routeId(instance), plan);
 }

@@ -51,7 +51,14 @@ export type RouteBackend = {
 export type ServiceRef = { namespace: string; name: string; port: number };
 
 /** Something that the status and a warning report. `reason` is that of the condition; `message` has the cause and the fix. */
-export type RouteProblem = { field: string; reason: string; message: string; deny?: Denial };
+export type RouteProblem = {
+  field: string;
+  reason: string;
+  message: string;
+  deny?: Denial;
+  /** For a reference: no other object can resolve it. */
+  isOwn?: boolean;
+};
 
 export type RouteFindings = {
   /** Why no parent accepts the route. */

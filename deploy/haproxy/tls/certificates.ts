@@ -1,6 +1,7 @@
 import { type CertificateInfo, identifier, isoTime, sha256 } from 'rendergate';
 import { type Instance, objectKey, warn } from '../common/instance.js';
 import type { Secret } from '../common/kubernetes.js';
+import { INGRESS_ENTRY_POINT } from '../common/traffic.js';
 import {
   bundleFault,
   chainDefect,
@@ -31,7 +32,10 @@ export function publishCertificate(instance: Omit<Instance<Secret>, 'resources'>
     const deny = { ...defect, ownChangesOnly: true };
     instance.event('Warning', 'CertificateChainDefect', `${secret}: ${defect.reason}; ${defect.fix}`, { deny });
   }
-  if (isDefault) shared.publish('default', secret, file);
+  if (isDefault) {
+    shared.publish('default', secret, file);
+    instance.traffic.certificate({ entryPoint: INGRESS_ENTRY_POINT, host: '*', secret });
+  }
   if (hasUnorderedIntermediates(item.data)) {
     warn(instance, 'CertificateChainOrder', 'the chain is in the wrong order; follow each certificate with its issuer');
   }

@@ -64,6 +64,10 @@ export class OutputIo extends TrackedReads implements TemplateIo {
     throw new TemplateFault('an output has no object whose status it could patch; status() belongs in a component');
   }
 
+  declareTraffic(): never {
+    throw new TemplateFault('an output has no object that could serve traffic; call traffic in a component');
+  }
+
   profile(): never {
     throw new TemplateFault('an output declares no profile; profile() belongs in a component, profiles() mounts them');
   }

@@ -21,6 +21,7 @@ import type {
   QuarantineEntry,
   StoredQuarantine,
 } from './objects.js';
+import type { TrafficApi } from './traffic.js';
 import type { ValidationApi } from './validation.js';
 
 /**
@@ -170,7 +171,7 @@ export interface ThreadStatus {
 }
 
 /** The body and the reply of each request. */
-export interface ThreadApi extends AuditApi, InspectionApi, ProfileApi, RetryApi, ValidationApi {
+export interface ThreadApi extends AuditApi, InspectionApi, ProfileApi, RetryApi, TrafficApi, ValidationApi {
   /** Stores changes. `replace` first empties the named aliases. With `relist`, the changes are the complete list. */
   store: [
     {

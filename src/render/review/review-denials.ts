@@ -1,16 +1,23 @@
-import { type Denial, sameDenial } from '../../template/denial.js';
+import { type Denial, parseDenial, sameDenial } from '../../template/denial.js';
 import { FieldFault } from '../../template/faults.js';
 import { parseInstanceKey, refKey } from '../protocol/keys.js';
 import type { ObjectRef } from '../protocol/objects.js';
 import type { RenderFault } from '../protocol/render-fault.js';
 import type { RenderSession } from '../session/render-session.js';
+import { storedIn } from '../session/render-state.js';
 import { deriverOf } from '../stages/derived-fields.js';
 import { itemOf } from '../stages/instance-call.js';
-import { DERIVE_WAVE, type PlannedInstance } from '../stages/planned-instance.js';
+import { DERIVE_WAVE, type PlannedInstance, plannedInstance } from '../stages/planned-instance.js';
 import { faultId, faultOf } from '../stages/template-fault.js';
+import type { TrafficChange } from '../traffic/compare.js';
+import { outagesOf } from '../traffic/outages.js';
 
 /** The denials that the reviewed change introduces. One that an object already has does not block other edits. */
-export function denialsOf(session: RenderSession, reviewed: ObjectRef): readonly RenderFault[] {
+export function denialsOf(
+  session: RenderSession,
+  reviewed: ObjectRef,
+  traffic: readonly TrafficChange[],
+): readonly RenderFault[] {
   const faults = new Map<string, RenderFault>();
   for (const { instance, before, after } of session.changed.values()) {
     for (const { denial } of after?.events ?? []) {
@@ -21,7 +28,17 @@ export function denialsOf(session: RenderSession, reviewed: ObjectRef): readonly
       faults.set(faultId(fault), fault);
     }
   }
-  return [...faults.values()];
+  return faults.size > 0 ? [...faults.values()] : outageFaults(session, reviewed, traffic);
+}
+
+/** Only an update is denied. Gateway API requires that an object with an unsupported value can be created. */
+function outageFaults(session: RenderSession, reviewed: ObjectRef, traffic: readonly TrafficChange[]): RenderFault[] {
+  if (traffic.length === 0 || storedIn(session.base, reviewed) === undefined) return [];
+  return outagesOf(reviewed, traffic, session.base.traffic, session.traffic).map(({ fault, reason }) => {
+    const instance = plannedInstance(session.context.plan, parseInstanceKey(fault.owner), fault.owner);
+    const { field, fix } = fault.record;
+    return faultOfDenial(session, instance, parseDenial({ field, reason, fix }));
+  });
 }
 
 /** Shows a value only if the stored object contains it, because the template may have read a Secret. */

@@ -18,6 +18,8 @@ import { RenderSession } from '../session/render-session.js';
 import type { RenderState } from '../session/render-state.js';
 import { runBounded, TimedOut } from '../worker/run-bounded.js';
 import { sameAnswer } from './same-answer.js';
+import { compareTraffic, MAX_INDIRECT_STEPS } from '../traffic/compare.js';
+import { trafficWarnings } from '../traffic/warnings.js';
 import { RenderFailure } from '../stages/template-fault.js';
 
 /** What shared checks and the ledger need to know about a review's render. */
@@ -37,6 +39,10 @@ interface Finished extends ReviewedSession {
   readonly unchanged: boolean;
   /** A tenant's raw lines were rendered. */
   readonly raw: boolean;
+}
+
+interface Reviewed extends Finished {
+  readonly trafficWarnings: readonly string[];
 }
 
 /** How long reviews may still see an expired ledger entry. */
@@ -193,13 +199,16 @@ export class Reviewer {
     return this.#render({ ...body, without: 'all' });
   }
 
-  #run(review: OpenReview): Finished {
+  #run(review: OpenReview): Reviewed {
     const session = review.session ?? this.#overlaid(review);
     const done = this.#finish(session, review.parent, review.base);
+    const { change } = review.body;
+    const { config } = this.renderer.context.plan;
+    const traffic = compareTraffic(config, review.parent.traffic, session.traffic, MAX_INDIRECT_STEPS);
     // A deletion is never denied. Its author gets the Events as warnings.
-    const denials = review.body.change.text === undefined ? [] : denialsOf(session, review.body.change);
+    const denials = change.text === undefined ? [] : denialsOf(session, change, traffic);
     if (denials.length > 0) throw new RenderFailure(denials);
-    return { ...done, raw: done.raw || review.raw };
+    return { ...done, raw: done.raw || review.raw, trafficWarnings: trafficWarnings(config, traffic) };
   }
 
   #overlaid(review: OpenReview): RenderSession {
@@ -245,7 +254,7 @@ export class Reviewer {
     };
   }
 
-  #rendered({ body, parentTouched, includesLedger, stats }: OpenReview, done: Finished): ReviewRender {
+  #rendered({ body, parentTouched, includesLedger, stats }: OpenReview, done: Reviewed): ReviewRender {
     const { session, parent, base, outputs, digest, unchanged, raw } = done;
     const render = this.renderer.renders.keep({ outputs, hasRawLines: raw, includesLedger, ...readsOf(session) });
     const footprint = raw || body.leaveOut !== undefined ? undefined : footprintOf(session);
@@ -256,7 +265,7 @@ export class Reviewer {
       unchanged,
       digest,
       executed: session.executedKeys.length,
-      warnings: warningsOf(session, body.change),
+      warnings: [...done.trafficWarnings, ...warningsOf(session, body.change)],
       shareable: footprint !== undefined,
       access: accessOf(session),
       dependsOnLedger: this.#readsDiffer(session, parent, base, [parentTouched]),

@@ -151,6 +151,10 @@ export class RenderSession {
     return this.#results.backendPlan;
   }
 
+  get traffic(): RenderState['traffic'] {
+    return this.#results.traffic.toIndex();
+  }
+
   get absent(): ReadonlySet<string> {
     return this.#bindings.absent;
   }
@@ -385,6 +389,7 @@ export class RenderSession {
       outputs,
       outputRuns: this.outputRuns.all(),
       effects: effects.toIndex(),
+      traffic: this.traffic,
       hasLost: NOBODY_LOST,
     });
   }

@@ -12,6 +12,7 @@ import { rawAlias } from '../protocol/keys.js';
 import type { HttpContents } from './pinned-contents.js';
 import type { HasLost } from '../effects/plan-faults.js';
 import { type Outputs, outputsDigest, type TextPiece } from '../output/output-tree.js';
+import { NO_TRAFFIC, type TrafficIndex } from '../traffic/traffic-index.js';
 import type { ObjectRef } from '../protocol/objects.js';
 
 /**
@@ -44,6 +45,7 @@ export interface RenderState {
   readonly outputRuns: ReadonlyMap<string, OutputRun>;
   /** The status patches and Events of all instances. */
   readonly effects: EffectIndex;
+  readonly traffic: TrafficIndex;
   /** For an empty state, whose indexes cannot show who won earlier conflicts. */
   readonly hasLost: HasLost;
 }
@@ -77,6 +79,7 @@ export function emptyState(absent: ReadonlySet<string> = new Set(), hasLost: Has
     outputs: new Map(),
     outputRuns: new Map(),
     effects: NO_EFFECTS,
+    traffic: NO_TRAFFIC,
   };
 }
 

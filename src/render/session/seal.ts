@@ -21,9 +21,9 @@ export function isSealed(state: RenderState): boolean {
   return seal?.length === roots.length && roots.every((root, at) => root === seal[at]);
 }
 
-function rootsOf({ generation, groups, effects, backendPlan }: RenderState): unknown[] {
+function rootsOf({ generation, groups, effects, traffic, backendPlan }: RenderState): unknown[] {
   const { backends, profiles, needs, backendTexts, profileTexts } = backendPlan;
-  const roots: unknown[] = [generation, effects, backends, profiles, needs, backendTexts, profileTexts];
+  const roots: unknown[] = [generation, effects, traffic, backends, profiles, needs, backendTexts, profileTexts];
   for (const [name, { texts, uniqueTexts, uniques, publications, mentions }] of groups)
     roots.push(name, texts, uniqueTexts, uniques, publications, mentions);
   return roots;

@@ -5,6 +5,7 @@ import type { DeclaredPlan } from '../effects/declared-plan.js';
 import { EffectDraft } from '../effects/effect-index.js';
 import { GroupDrafts } from '../effects/group-drafts.js';
 import { EMPTY_RESULT } from '../stages/instance-result.js';
+import { TrafficDraft } from '../traffic/traffic-index.js';
 import type { RenderPlan } from './plan.js';
 import type { DeclarationFault } from '../effects/plan-faults.js';
 import type { ChangedInstance } from '../stages/planned-instance.js';
@@ -20,6 +21,7 @@ export class SessionResults {
   readonly changed = new Map<string, ChangedInstance>();
   readonly groups: GroupDrafts;
   readonly effects: EffectDraft;
+  readonly traffic: TrafficDraft;
   readonly backendPlan: PlanDraft;
   readonly files: Map<string, ChunkTree>;
   readonly #selections: SelectionInvalidation;
@@ -42,6 +44,7 @@ export class SessionResults {
     });
     this.groups = new GroupDrafts(base.groups, plan.hasBackendPlan ? this.backendPlan.isInForce : undefined);
     this.effects = new EffectDraft(base.effects);
+    this.traffic = new TrafficDraft(base.traffic);
     this.files = new Map(base.files);
     this.#selections = new SelectionInvalidation(plan.waves, {
       winner: (group, cell, key) => this.groups.winner(group, cell, key),
@@ -75,6 +78,7 @@ export class SessionResults {
     const { key, spec } = instance;
     if (!this.#isCold) this.#remember(change);
     this.effects.install(key, before, after);
+    this.traffic.install(before?.traffic, after?.traffic);
     const { group } = spec;
     this.backendPlan.install(group, key, before?.declared, after?.declared);
     const changes = this.groups.draft(group).install(key, before ?? EMPTY_RESULT, after ?? EMPTY_RESULT);

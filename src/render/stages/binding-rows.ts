@@ -147,6 +147,7 @@ const REFUSING_IO: Omit<TemplateIo, 'isPresent'> = {
   count: refuse,
   event: refuse,
   status: refuse,
+  declareTraffic: refuse,
   derive: refuse,
   fetch: refuse,
   mount: refuse,

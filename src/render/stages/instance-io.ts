@@ -4,7 +4,7 @@ import { type JsonBudget, JsonTooLarge, jsonValue } from '../../store/json-value
 import type { EventOptions } from '../../template/event-options.js';
 import { shown, SizeFault, TemplateFault } from '../../template/faults.js';
 import type { SafeText } from '../../template/safe-text.js';
-import type { PlanPart, PublishedKeys, TemplateIo } from '../../template/template-io.js';
+import type { PlanPart, PublishedKeys, TemplateIo, TrafficKind } from '../../template/template-io.js';
 import { backendName, isBackendName, jsonWithNames } from '../../template/backend-name.js';
 import { Contribution } from '../effects/contribution.js';
 import { type DeclaredPlan, PlanDeclarations } from '../effects/declared-plan.js';
@@ -12,6 +12,7 @@ import { EMPTY_RESULT, type InstanceResult, type LogicalEvent } from './instance
 import { stringsIn } from './largest-field.js';
 import { isOwner, type RenderPlan } from '../session/plan.js';
 import { statusText } from '../effects/status-patch.js';
+import { TrafficDeclarations } from '../traffic/traffic-declarations.js';
 import { type ReadableRender, TrackedReads } from '../session/tracked-reads.js';
 
 const CONTROL = /[\u0000-\u001f\u007f-\u009f\u2028\u2029]/;
@@ -41,6 +42,7 @@ export class InstanceIo extends TrackedReads implements TemplateIo {
   #scheduledEvents = 0;
   #status: string | undefined;
   #declarations: PlanDeclarations | undefined;
+  #traffic: TrafficDeclarations | undefined;
   #budget: JsonBudget | undefined;
 
   constructor(
@@ -156,6 +158,16 @@ export class InstanceIo extends TrackedReads implements TemplateIo {
     this.#status = statusText(patch);
   }
 
+  declareTraffic(kind: TrafficKind, record: unknown): void {
+    this.#requireEffect('declareTraffic', `traffic.${kind}`);
+    this.#traffic ??= new TrafficDeclarations(
+      this.owner,
+      this.plan.config.render.maxInstanceBytes,
+      this.before.traffic,
+    );
+    this.#traffic.add(kind, record);
+  }
+
   profile(record: unknown, text: string): void {
     this.#requireEffect('backendPlan', 'profile');
     this.#plan.profile(record, this.chargedCopy(text) as string);
@@ -209,11 +221,16 @@ export class InstanceIo extends TrackedReads implements TemplateIo {
     if (Number(text !== '') + Number(uniques.length > 0) + others > 1)
       this.#refuseMixing(text, uniques, publications, declared);
     const events = this.#allEvents();
-    // Most results omit `status` and `declared`, which saves memory.
-    const status = this.#status;
+    // Most results omit the optional fields, which saves memory.
+    const [status, traffic] = [this.#status, this.#traffic?.all];
     const result = { text, uniques, publications, events, derived: undefined };
-    if (status === undefined && declared === undefined) return result;
-    return { ...result, ...(status === undefined ? {} : { status }), ...(declared === undefined ? {} : { declared }) };
+    if (status === undefined && declared === undefined && traffic === undefined) return result;
+    return {
+      ...result,
+      ...(status !== undefined && { status }),
+      ...(declared && { declared }),
+      ...(traffic && { traffic }),
+    };
   }
 
   #refuseMixing(

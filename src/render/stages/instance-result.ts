@@ -1,5 +1,7 @@
 import { sameContribution, type Contribution } from '../effects/contribution.js';
 import { type DeclaredPlan, needOf } from '../effects/declared-plan.js';
+import type { Declaration } from '../traffic/declaration.js';
+import { sameDeclarations } from '../traffic/traffic-index.js';
 import type { StoredObject } from '../../store/canonical.js';
 import { sameContent } from '../../store/object-store.js';
 import { referencesIn } from '../../template/backend-name.js';
@@ -25,6 +27,8 @@ export interface InstanceResult {
   readonly status?: string;
   /** Backends and profiles that it declares (`backendPlan`). */
   readonly declared?: DeclaredPlan;
+  /** What the object serves (`declareTraffic`). */
+  readonly traffic?: readonly Declaration[];
   /** The object that other templates see instead of the stored one (`deriveResource`). */
   readonly derived: StoredObject | undefined;
 }
@@ -40,6 +44,7 @@ export function sameResult(left: InstanceResult, right: InstanceResult): boolean
     sameList(left.uniques, right.uniques, sameContribution) &&
     sameList(left.events, right.events, sameEvent) &&
     samePlan(left.declared, right.declared) &&
+    sameDeclarations(left.traffic, right.traffic) &&
     sameContent(left.derived, right.derived)
   );
 }

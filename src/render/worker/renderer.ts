@@ -29,6 +29,7 @@ import { instancesOf, readsOf } from './render-report.js';
 import { renderedResources } from '../output/rendered-resources.js';
 import type { RenderedResource } from '../protocol/outputs.js';
 import type { RenderContext } from '../session/render-context.js';
+import { lossEvents } from '../traffic/warnings.js';
 import { RenderSession } from '../session/render-session.js';
 import { completeState, emptyState, readsContent, type RenderState } from '../session/render-state.js';
 import { runBounded, TimedOut } from './run-bounded.js';
@@ -241,12 +242,13 @@ export class Renderer {
 
   /** The statuses and Events in which this render differs from the accepted root. */
   effects(id: number): EffectNews {
-    const { snapshots, effects } = this.renders.committed(id).state;
-    const news = this.#timeline.news(this.#accepted?.state.effects, effects, ({ alias, namespace, name }) =>
-      uidOf(snapshots.get(alias)?.find(namespace, name)),
-    );
+    const { snapshots, effects, traffic } = this.renders.committed(id).state;
+    const uid = ({ alias, namespace, name }: ObjectRef): string | undefined =>
+      uidOf(snapshots.get(alias)?.find(namespace, name));
+    const news = this.#timeline.news(this.#accepted?.state.effects, effects, uid);
+    const losses = lossEvents(this.context.plan.config, this.accepted?.traffic ?? traffic, traffic, uid);
     // Those Events would describe fields that the author never wrote.
-    return { ...news, events: news.events.filter((event) => !this.quarantine.isSubstituted(event)) };
+    return { ...news, events: [...news.events, ...losses].filter((event) => !this.quarantine.isSubstituted(event)) };
   }
 
   /** Returns null if the render read new URL contents whose readers' inputs have changed since. */

@@ -18,6 +18,7 @@ import { deferrable, quarantinedReaders, suspects } from '../quarantine/suspects
 import { latentFaults } from '../review/latent-faults.js';
 import { Reviewer } from '../review/reviewer.js';
 import type { ThreadData } from '../protocol/thread-data.js';
+import { trafficHandlers } from './traffic-handlers.js';
 import { winningPublications } from './winning-publications.js';
 
 /** A render stops with a message at this share of the heap. The rest is left for the garbage collector. */
@@ -62,6 +63,7 @@ function createHandlers(renderer: Renderer, reviewer: Reviewer): Omit<Handlers, 
     release: ({ render }) => nothing(reviewer.release(render)),
     status: () => renderer.status(),
     ...inspectionHandlers(renderer, reviewer),
+    ...trafficHandlers(renderer, reviewer),
     ...profileHandlers(renderer),
     ...new RetryRenders(renderer).handlers,
     ...auditHandlers(new AuditedRoots(renderer)),

@@ -1,0 +1,89 @@
+// Declares what a backend does to requests, for traffic impacts and `explain --url`.
+import type { AccessRule, Traffic, TrafficAction, TrafficFailure } from 'rendergate';
+import type { Backend, Policy, Redirect, Rewrite, Target } from './model.js';
+
+/** The variables of a redirect's URL, as annotations spell them. */
+const VARIABLES: Record<string, string> = {
+  pathq: '$request_uri',
+  path: '$uri',
+  query: '$args',
+  'var(txn.host)': '$host',
+  'req.hdr(host)': '$host',
+  'req.hdr(x-forwarded-proto)': '$scheme',
+};
+const REFUSING_ACTION = /\b(auth|deny|reject|silent-drop|tarpit)\b/;
+
+export function declareBackends(traffic: Traffic, backends: Backend[]): void {
+  for (const backend of backends) {
+    const { name, policy, upstream } = backend;
+    const [access, actions] = policy.blocked ? [[], []] : [accessOf(policy), actionsOf(policy)];
+    traffic.backend({
+      name,
+      service: upstream && serviceTitle(upstream.target),
+      access: access.length > 0 ? access : undefined,
+      actions: actions.length > 0 ? actions : undefined,
+      failure: failureOf(backend),
+    });
+  }
+}
+
+export function serviceTitle({ namespace, service, port }: Target): string {
+  return `${namespace}/${service}:${port}`;
+}
+
+function failureOf({ policy, upstream }: Backend): TrafficFailure | undefined {
+  if (policy.blocked) return { status: 403, cause: 'an access rule cannot be enforced; see the Events' };
+  if (policy.basicAuth && !policy.basicAuth.userlist)
+    return { status: 403, cause: 'basic authentication has no usable Secret' };
+  if (policy.redirects?.some(({ onlyRoot }) => !onlyRoot)) return undefined;
+  if (!upstream) return { status: 500, cause: 'no valid backend' };
+  return upstream.problem === undefined ? undefined : { status: 503, cause: upstream.problem };
+}
+
+function accessOf({ clientCertificates = [], sourceRanges, basicAuth, rawLines }: Policy): AccessRule[] {
+  const rules: AccessRule[] = clientCertificates
+    .filter(({ verify, subject }) => verify === 'on' || subject)
+    .map(({ site }) => ({ type: 'client certificate', status: 400, hosts: site === undefined ? undefined : [site] }));
+  const { allow, deny } = sourceRanges ?? {};
+  // A list with all addresses of both families refuses nobody.
+  if (allow && !(allow.includes('0.0.0.0/0') && allow.includes('::/0')))
+    rules.push({ type: 'allow list', values: allow, sources: 'allow', status: 403 });
+  if (deny) rules.push({ type: 'deny list', values: deny, sources: 'deny', status: 403 });
+  if (basicAuth) rules.push({ type: 'basic authentication', status: 401 });
+  if (rawLines && REFUSING_ACTION.test(rawLines.toString()))
+    rules.push({ type: 'rule in config-backend', status: 403 });
+  return rules;
+}
+
+function actionsOf({ https, redirects = [], rewrites = [] }: Policy): TrafficAction[] {
+  const hosts = Array.isArray(https?.redirect) ? https.redirect : undefined;
+  return [
+    ...(https?.redirect ? [{ description: 'redirect to HTTPS', status: 308, scheme: 'http' as const, hosts }] : []),
+    ...redirects.map(redirectAction),
+    ...rewrites.flatMap(rewriteTitles).map((title) => ({ description: `rewrite of ${title}` })),
+  ];
+}
+
+function redirectAction({ code, url, onlyRoot, change }: Redirect): TrafficAction {
+  const description = `${code} redirect to `;
+  if (url) {
+    const unquoted = url.toString().replace(/'\\''|'/g, (quote) => (quote === "'" ? '' : "'"));
+    const location = unquoted.replace(/%%|%\[([^\]]*)\]/g, (all, name?: string) =>
+      name ? (VARIABLES[name] ?? all) : '%',
+    );
+    return { description: description + location, status: code, path: onlyRoot && '/' };
+  }
+  const { scheme = '$scheme', hostname = '$host', port, path } = change;
+  const rest = path ? ` with ${rewriteTitles(path).join()}` : '$request_uri';
+  return { description: `${description}${scheme}://${hostname}${port ? `:${port}` : ''}${rest}`, status: code };
+}
+
+function rewriteTitles(rewrite: Rewrite): string[] {
+  if (rewrite.type === 'full') return [`the path as ${rewrite.value}`];
+  if (rewrite.type === 'prefix') return [`the matched prefix as ${rewrite.value || '/'}`];
+  if (rewrite.type === 'regex') return [`${rewrite.regex} as ${rewrite.replacement}`];
+  const targets = rewrite.captures.flatMap(({ target }) =>
+    target ? [(target.origin ?? '') + target.replacement] : [],
+  );
+  return [...new Set(targets)].map((target) => `the path as ${target.replace(/\\(\d)/g, '$$$1')}`);
+}

@@ -1,0 +1,71 @@
+// Declares the matches and faults of a route, for traffic impacts and `explain --url`.
+import type { TrafficFailure } from 'rendergate';
+import { declareFault, gatewayEntryPoint } from '../common/traffic.js';
+import { isChallengePath } from '../ingress/acme.js';
+import { candidatesOf, routeOrder } from './matches.js';
+import { describeProblem } from './problems.js';
+import type { RouteFindings, RouteInstance, RouteParent, RoutePlan, RouteProblem, RouteRule } from './types.js';
+
+const MAX_CAUSE_LENGTH = 200;
+
+/** A match that another route wins is declared too, and its rank decides. */
+export function declareRoute(
+  { traffic }: RouteInstance,
+  parents: RouteParent[],
+  plan: RoutePlan,
+  findings: RouteFindings,
+): void {
+  const entryPoints = new Map(
+    parents.flatMap(({ namespace, parentRef, listeners }) =>
+      listeners.map(({ id, port }) => [id, gatewayEntryPoint(namespace, String(parentRef.name), port)] as const),
+    ),
+  );
+  const backendsOf = (rule: RouteRule) =>
+    rule.targets.flatMap(({ backend, weight }) => {
+      const { name = '', service, filters } = plan.backends[backend] ?? {};
+      const answers = service ?? filters?.redirect ?? filters?.blocked;
+      return { name, weight, failure: answers ? undefined : failureOf(rule, findings) };
+    });
+  const backends = new Map(plan.rules.map((rule) => [rule, backendsOf(rule)]));
+  const order = routeOrder(plan);
+  for (const { site, rule, match, position } of candidatesOf(plan)) {
+    const { exact, ...conditions } = match;
+    traffic.route({
+      ...{ entryPoint: entryPoints.get(site.listener) ?? '', table: site.listener, host: site.hostname },
+      ...{ ...conditions, pathType: exact ? 'exact' : 'prefix' },
+      rank: `${order} ${String(position).padStart(7, '0')}`,
+      field: rule.field,
+      backends: backends.get(rule) ?? [],
+      isExpected: isChallengePath(match.path) || undefined,
+    });
+  }
+}
+
+function failureOf({ field }: RouteRule, { invalid, rejection, unresolved }: RouteFindings): TrafficFailure {
+  const isOfRule = (problem: RouteProblem): boolean => ruleOf(problem) === field;
+  const problem = invalid.find(isOfRule) ?? rejection[0] ?? unresolved.find(isOfRule);
+  const cause = problem
+    ? withoutStatus(describeProblem(problem))
+    : `${field}.backendRefs: no backend has a weight above 0`;
+  return { status: 500, cause: cause.slice(0, MAX_CAUSE_LENGTH) };
+}
+
+/** The problems that no other object can repair. */
+export function declareRouteFaults(
+  { traffic }: RouteInstance,
+  { invalid, rejection, unresolved }: RouteFindings,
+): void {
+  for (const problem of new Set([...invalid, ...rejection, ...unresolved.filter(({ isOwn }) => isOwn)])) {
+    const { field, message } = problem;
+    const scope = rejection.includes(problem) && !invalid.includes(problem) ? undefined : ruleOf(problem);
+    declareFault(traffic, withoutStatus(message), { field, scope, omitsRoutes: field.includes('.matches[') });
+  }
+}
+
+function ruleOf({ field }: RouteProblem): string | undefined {
+  return /^spec\.rules\[\d+\]/.exec(field)?.[0];
+}
+
+function withoutStatus(message: string): string {
+  return message.replace(' (HTTP 500)', '');
+}

@@ -1,0 +1,51 @@
+import { BlockList, isIPv6 } from 'node:net';
+import type { AccessRule, Answer } from '../protocol/traffic.js';
+
+/**
+ * The access rules that no longer protect some requests. On one route, editing a rule is an ordinary change. Another route's
+ * rule has to be as strict.
+ */
+export function lostRules(before: Answer, after: Answer, isSameRoute: boolean): readonly AccessRule[] {
+  if (!forwards(after)) return [];
+  if (before.failure?.status === 403 && before.access.length + after.access.length === 0) return [{ type: 'block' }];
+  return before.access.filter(
+    (rule) => !after.access.some((other) => other.type === rule.type && (isSameRoute || isAsStrict(other, rule))),
+  );
+}
+
+/** A Service that is missing counts, because creating it causes no warning. */
+function forwards({ backends, actions, failure }: Answer): boolean {
+  const redirects = actions.some(({ status, scheme, path }) => status !== undefined && (scheme ?? path) === undefined);
+  return !redirects && failure?.status !== 403 && backends.some(({ service }) => service !== undefined);
+}
+
+function isAsStrict(rule: AccessRule, other: AccessRule): boolean {
+  if (rule.sources === undefined) return true;
+  return rule.sources === 'allow' ? includes(other.values, rule.values) : includes(rule.values, other.values);
+}
+
+/** Whether each of the parts is within one of the networks. */
+function includes(networks: readonly string[] = [], parts: readonly string[] = []): boolean {
+  const listed = new Set(networks);
+  const others = parts.filter((part) => !listed.has(part)).map(parseNetwork);
+  if (others.length === 0) return true;
+  const byLength = new Map<number, BlockList>();
+  try {
+    for (const { address, length, family } of networks.map(parseNetwork)) {
+      const list = byLength.get(length) ?? new BlockList();
+      list.addSubnet(address, length, family);
+      byLength.set(length, list);
+    }
+  } catch {
+    return false;
+  }
+  return others.every((part) =>
+    [...byLength].some(([length, list]) => length <= part.length && list.check(part.address, part.family)),
+  );
+}
+
+function parseNetwork(network: string): { address: string; length: number; family: 'ipv4' | 'ipv6' } {
+  const [address = '', length] = network.split('/');
+  const family = isIPv6(address) ? 'ipv6' : 'ipv4';
+  return { address, family, length: Number(length ?? (family === 'ipv6' ? 128 : 32)) };
+}

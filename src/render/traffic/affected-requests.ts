@@ -1,0 +1,107 @@
+import { sameJson } from '../../store/json-value.js';
+import type { Condition, RouteRecord } from './declaration.js';
+import { byPrecedence, type Listener, patternsOf, type Requests, type Route, type Router } from './router.js';
+import { type Difference, reversed, scan } from './traffic-index.js';
+
+/** The requests of the changed routes themselves. There are as many as the change has declarations. */
+export function* directRequests(differences: readonly Difference[], routers: readonly Router[]): Generator<Requests> {
+  for (const { kind, declaration } of differences) {
+    for (const router of routers) {
+      if (kind === 'route') yield* withAliases(router, declaration.record);
+      if (kind !== 'backend') continue;
+      for (const { record } of scan(router.index, 'use', [declaration.record.name])) yield* withAliases(router, record);
+    }
+  }
+}
+
+/** The requests that a change can move to or from other routes. Other objects decide how many there are. */
+export function* indirectRequests(
+  differences: readonly Difference[],
+  before: Router,
+  after: Router,
+): Generator<Requests> {
+  const routers = [before, after];
+  for (const { kind, declaration, change } of differences) {
+    if (kind === 'route' && change !== 'changed') {
+      const other = change === 'added' ? before : after;
+      for (const requests of overlaps(other, declaration)) yield* withAliases(other, requests);
+    } else if (kind === 'listener') {
+      const { entryPoint, host } = declaration.record;
+      if (sameListener(before.listener(entryPoint, host), after.listener(entryPoint, host))) continue;
+      for (const router of routers) yield* requestsOfHost(router, entryPoint, host);
+    } else if (kind === 'certificate') {
+      const { entryPoint, host } = declaration.record;
+      if (before.certificate(entryPoint, host) === after.certificate(entryPoint, host)) continue;
+      const below = host.startsWith('*') ? scan(after.index, 'listener', [entryPoint], startOf(host)) : [];
+      for (const name of new Set([host, ...below.map(({ record }) => record.host)]))
+        yield* requestsOfHost(after, entryPoint, name);
+    } else if (kind === 'canary') {
+      const { entryPoint, table = '', host } = declaration.record;
+      for (const { record } of scan(after.index, 'route', [entryPoint, table, reversed(host)]))
+        yield* withAliases(after, record);
+    }
+  }
+}
+
+function sameListener(left: Listener | undefined, right: Listener | undefined): boolean {
+  const [one, other] = [left, right].map((listener) => ({ ...listener?.record, field: '', rank: '' }));
+  return sameJson(one, other);
+}
+
+function* withAliases({ index }: Router, requests: Requests): Generator<Requests> {
+  yield requests;
+  for (const { record } of scan(index, 'alias', [requests.entryPoint, requests.host]))
+    yield { ...requests, host: record.host };
+}
+
+/** The start of the reversed names below a wildcard. */
+function startOf(wildcard: string): string {
+  return reversed(wildcard).slice(0, -1);
+}
+
+/** The requests of every route that can serve this host, or a name below it. */
+function* requestsOfHost(router: Router, entryPoint: string, host: string): Generator<Requests> {
+  const listener = router.listener(entryPoint, host)?.record;
+  for (const table of ['', ...(listener ? [listener.table] : [])]) {
+    const name = (table !== '' && listener?.aliasOf) || host;
+    for (const pattern of patternsOf(name)) {
+      for (const { record } of scan(router.index, 'route', [entryPoint, table, reversed(pattern)]))
+        yield { ...record, host };
+    }
+    if (name !== host || !host.startsWith('*')) continue;
+    for (const { record } of scan(router.index, 'route', [entryPoint, table], startOf(host))) yield record;
+  }
+}
+
+/** The requests that a route has in common with each route that it takes precedence over. */
+function* overlaps(router: Router, route: Route): Generator<Requests> {
+  const { record } = route;
+  const { entryPoint, table = '', host, path, pathType } = record;
+  const isLower = (other: Route): boolean => byPrecedence(route, other) < 0;
+  for (const other of router.onPath(record, table, host)) {
+    if (isLower(other) && router.coversPath(other.record, record)) yield* intersection(record, other.record, record);
+  }
+  if (pathType !== 'prefix' && pathType !== 'default') return;
+  // On the same host, the routes below the path take precedence.
+  for (const pattern of [...patternsOf(host)].slice(1)) {
+    const below = scan(router.index, 'route', [entryPoint, table, reversed(pattern)], path.slice(0, -1));
+    router.steps += below.length;
+    for (const other of below)
+      if (router.coversPath(record, other.record)) yield* intersection(record, other.record, other.record);
+  }
+}
+
+/** Yields nothing if their conditions exclude each other. */
+function* intersection(route: RouteRecord, other: RouteRecord, narrower: RouteRecord): Generator<Requests> {
+  const method = route.method ?? other.method;
+  const [headers, query] = [merged(route.headers, other.headers), merged(route.query, other.query)];
+  if (headers === undefined || query === undefined || method !== (other.method ?? method)) return;
+  const { path, pathType, regex } = narrower;
+  yield { entryPoint: route.entryPoint, host: route.host, path, pathType, regex, method, headers, query };
+}
+
+function merged(left: readonly Condition[] = [], right: readonly Condition[] = []): readonly Condition[] | undefined {
+  const byName = new Map([...right, ...left].map((condition) => [condition.name, condition]));
+  if (right.some(({ name, value }) => byName.get(name)?.value !== value)) return undefined;
+  return [...byName.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
+}

@@ -1,0 +1,79 @@
+import type { RenderConfig } from '../../config/render-config.js';
+import { objectOfInstance, parseInstanceKey } from '../protocol/keys.js';
+import type { AccessRule, Action, Answer, Match, NamedObject } from '../protocol/traffic.js';
+import type { BackendRecord, Declaration } from './declaration.js';
+import type { Requests, Resolution, Route, Router } from './router.js';
+import { first } from './traffic-index.js';
+
+export type Kinds = Pick<RenderConfig, 'watchedResources'>;
+
+export function objectOf({ watchedResources }: Kinds, { owner }: Declaration): NamedObject {
+  const ref = objectOfInstance(parseInstanceKey(owner));
+  return { ...ref, kind: watchedResources.find(({ alias }) => alias === ref.alias)?.kind ?? ref.alias };
+}
+
+export function matchOf({ host, path, pathType, regex, method, headers = [], query = [] }: Requests): Match {
+  return {
+    host,
+    path: regex?.source ?? (pathType === 'exact' ? path : path.replace(/(?<=.)\/$/, '')),
+    pathType: pathType === 'default' ? 'prefix' : pathType,
+    ...(method !== undefined && { method }),
+    ...(headers.length > 0 && { headers: headers.map(({ name }) => name) }),
+    ...(query.length > 0 && { query: query.map(({ name }) => name) }),
+  };
+}
+
+/** Joins a route with its listener, certificate and backends. Undefined for a 404. */
+export function answerOf(
+  kinds: Kinds,
+  router: Router,
+  requests: Requests,
+  { listener, route }: Resolution,
+): Answer | undefined {
+  if (route === undefined) {
+    if (listener?.record.failure === undefined) return undefined;
+    const { host, field, failure } = listener.record;
+    const match: Match = { host, path: '/', pathType: 'prefix' };
+    return { object: objectOf(kinds, listener), rule: field, match, access: [], actions: [], backends: [], failure };
+  }
+  const { record } = route;
+  const declared = record.backends.map(({ name }) => first(router.index, 'backend', [name])?.record);
+  const backends = record.backends.map(({ name, weight = 1, failure }, at) => ({
+    name,
+    service: declared[at]?.service,
+    weight,
+    failure: failure ?? declared[at]?.failure,
+  }));
+  const rules = <T extends AccessRule | Action>(
+    of: (backend: BackendRecord) => readonly (T & { hosts?: readonly string[] | undefined })[] | undefined,
+  ): T[] => {
+    const all = declared.flatMap((backend) => (backend && of(backend)) ?? []);
+    const own = all.flatMap(({ hosts, ...rule }) => (hosts?.includes(record.host) === false ? [] : [rule as T]));
+    return declared.length === 1 ? own : [...new Map(own.map((rule) => [JSON.stringify(rule), rule])).values()];
+  };
+  return {
+    object: objectOf(kinds, route),
+    rule: record.field,
+    match: matchOf(record),
+    certificate: router.certificate(requests.entryPoint, requests.host),
+    access: [...(listener?.record.access ?? []), ...rules<AccessRule>(({ access }) => access)],
+    actions: rules<Action>(({ actions }) => actions).filter(
+      ({ path }) => path === undefined || router.coversPath(requests, { ...requests, ...exactly(path) }),
+    ),
+    backends,
+    canary: canaryOf(router, route),
+    failure: backends.find(({ failure }) => failure !== undefined)?.failure,
+  };
+}
+
+function exactly(path: string): Pick<Requests, 'path' | 'pathType' | 'regex'> {
+  return { path, pathType: 'exact', regex: undefined };
+}
+
+/** A route that has become a regular expression keeps the canary of its path. */
+function canaryOf({ index }: Router, { record }: Route): Answer['canary'] {
+  const { entryPoint, table = '', host, path, pathType } = record;
+  const parts = [entryPoint, table, host, path, ...(pathType === 'regex' ? [] : [pathType])];
+  const canary = first(index, 'canary', parts)?.record;
+  return canary && { service: canary.service, when: canary.when };
+}

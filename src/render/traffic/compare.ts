@@ -1,0 +1,118 @@
+import { isDeepStrictEqual } from 'node:util';
+import { refKey } from '../protocol/keys.js';
+import type { AccessRule, Answer, ImpactType } from '../protocol/traffic.js';
+import { lostRules } from './access.js';
+import { directRequests, indirectRequests } from './affected-requests.js';
+import { answerOf, type Kinds } from './answer.js';
+import { type Requests, type Resolution, Router, sameMatch, samePath } from './router.js';
+import { differencesOf, matchKey, scan, type TrafficIndex } from './traffic-index.js';
+
+export interface Side extends Resolution {
+  readonly answer: Answer | undefined;
+}
+
+/** Requests that two renders serve differently. */
+export interface TrafficChange {
+  readonly requests: Requests;
+  readonly before: Side;
+  readonly after: Side;
+  readonly types: readonly ImpactType[];
+  readonly lostRules: readonly AccessRule[];
+  /** Their former route is still declared, but another route or listener takes them now. */
+  readonly isTaken: boolean;
+}
+
+/** Bounds the work that other objects can add to a review or a cycle. It is enough for several thousand routes. */
+export const MAX_INDIRECT_STEPS = 100_000;
+
+/** Routes the requests that a change can affect through both renders, so the cost is that of the change. */
+export function compareTraffic(
+  kinds: Kinds,
+  was: TrafficIndex,
+  is: TrafficIndex,
+  maxIndirectSteps = Infinity,
+): readonly TrafficChange[] {
+  if (was === is) return [];
+  const differences = differencesOf(was, is);
+  const [before, after] = [new Router(was), new Router(is)];
+  const changes: TrafficChange[] = [];
+  const seen = new Set<string>();
+  const visit = (requests: Requests): void => {
+    const key = [requests.entryPoint, requests.host, requests.path, matchKey(requests)].join('\0');
+    if (seen.size === seen.add(key).size) return;
+    const change = changeOf(kinds, requests, before, after);
+    if (change.types.length > 0) changes.push(change);
+  };
+  for (const requests of directRequests(differences, [before, after])) visit(requests);
+  [before.steps, after.steps] = [0, 0];
+  for (const requests of indirectRequests(differences, before, after)) {
+    if (before.steps++ + after.steps > maxIndirectSteps) break;
+    visit(requests);
+  }
+  return changes;
+}
+
+function changeOf(kinds: Kinds, requests: Requests, older: Router, newer: Router): TrafficChange {
+  const sideOf = (router: Router): Side => {
+    const resolution = router.resolve(requests);
+    return { ...resolution, answer: answerOf(kinds, router, requests, resolution) };
+  };
+  const [before, after] = [sideOf(older), sideOf(newer)];
+  const isKept = before.route !== undefined && newer.has(before.route);
+  const change = { requests, before, after, lostRules: [], isTaken: false };
+  const [was, is] = [before.answer, after.answer];
+  if (before.route === undefined || was === undefined) {
+    if (after.route === undefined) return { ...change, types: [] };
+    if (is?.failure !== undefined) return { ...change, types: ['added', 'failing'] };
+    return { ...change, types: [was === undefined ? 'added' : 'repaired'] };
+  }
+  if (is === undefined) {
+    const types: ImpactType[] = !isKept && staysWithoutTls(newer, before) ? ['removed', 'tls-removed'] : ['removed'];
+    return { ...change, types, isTaken: isKept };
+  }
+  if (after.route === undefined) return { ...change, types: ['failing'] };
+
+  const [old, next] = [before.route.record, after.route.record];
+  if (next.isExpected === true && old.isExpected !== true) return { ...change, types: ['added'] };
+  const isSameMatch = sameMatch(old, next) && old.table === next.table;
+  const isOtherOwner = refKey(was.object) !== refKey(is.object);
+  const isRemoved = !isSameMatch && !isKept && (older.has(after.route) || samePath(old, requests));
+  const lost = lostRules(was, is, isSameMatch && !isOtherOwner);
+  const found: Record<ImpactType, boolean> = {
+    added: !isSameMatch && !isRemoved && !older.has(after.route),
+    removed: isRemoved,
+    backend: !isDeepStrictEqual(targetsOf(was), targetsOf(is)),
+    owner: isOtherOwner,
+    failing: is.failure !== undefined && !isDeepStrictEqual(failuresOf(was), failuresOf(is)),
+    repaired: was.failure !== undefined && is.failure === undefined,
+    'tls-removed': was.certificate !== undefined && is.certificate === undefined,
+    tls: is.certificate !== undefined && is.certificate !== was.certificate,
+    'access-removed': lost.length > 0,
+    access: lost.length === 0 && !isDeepStrictEqual(was.access, is.access),
+    action: !isDeepStrictEqual(was.actions, is.actions),
+  };
+  const types = (Object.keys(found) as ImpactType[]).filter((type) => found[type]);
+  return { ...change, types, lostRules: lost, isTaken: isKept && isOtherOwner && !isSameMatch };
+}
+
+/** Multiplying all weights changes nothing. */
+function targetsOf({ backends, canary }: Answer): unknown {
+  const total = backends.reduce((sum, { weight }) => sum + weight, 0);
+  const shares = new Map<string | undefined, number>();
+  for (const { service, weight } of backends) shares.set(service, (shares.get(service) ?? 0) + weight);
+  return [new Map([...shares].map(([service, weight]) => [service, weight / total])), canary];
+}
+
+function failuresOf({ backends }: Answer): ReadonlySet<number | undefined> {
+  return new Set(backends.map(({ failure }) => failure?.status));
+}
+
+/** Whether a route that had TLS is served on other entry points now, and on none of them with TLS. */
+function staysWithoutTls(router: Router, { route, answer }: Side): boolean {
+  const [backend] = route?.record.backends ?? [];
+  if (route === undefined || backend === undefined || answer?.certificate === undefined) return false;
+  const others = scan(router.index, 'use', [backend.name]).filter(
+    ({ owner, record }) => owner === route.owner && sameMatch(record, route.record),
+  );
+  return others.length > 0 && others.every(({ record }) => !router.certificate(record.entryPoint, record.host));
+}

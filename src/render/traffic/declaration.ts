@@ -1,0 +1,181 @@
+// The records of the effect `declareTraffic` (docs/reference/traffic.md).
+import { isRecord } from '../../util/is-record.js';
+import { TemplateFault } from '../../template/faults.js';
+import type { TrafficKind } from '../../template/template-io.js';
+import type { AccessRule, Action, Failure, Scheme } from '../protocol/traffic.js';
+
+/** Takes the requests for a host to one table of routes. They do not fall back to a less specific listener. */
+export interface ListenerRecord {
+  readonly entryPoint: string;
+  readonly host: string;
+  readonly table: string;
+  /** A wildcard covers one label instead of any number. */
+  readonly isSingleLabel?: boolean;
+  /** Routes see this host instead of the request's. */
+  readonly aliasOf?: string;
+  readonly scheme?: Scheme;
+  readonly port?: number;
+  readonly rank?: string;
+  readonly field?: string;
+  readonly access?: readonly AccessRule[];
+  readonly failure?: Failure;
+}
+
+export interface CertificateRecord {
+  readonly entryPoint: string;
+  /** A wildcard covers one label, and * is the default. */
+  readonly host: string;
+  readonly secret: string;
+  readonly rank?: string;
+}
+
+export interface Condition {
+  readonly name: string;
+  readonly value: string;
+}
+
+export interface RouteRecord {
+  readonly entryPoint: string;
+  /** Without it, the route applies under every listener, and without one. */
+  readonly table?: string;
+  readonly host: string;
+  /** In the form of `pathKey`. A prefix ends in "/". */
+  readonly path: string;
+  /** A `default` route is a prefix that all others take precedence over. */
+  readonly pathType: 'exact' | 'regex' | 'prefix' | 'default';
+  /** For `regex`: matches the start of the decoded path, in any case. Every match starts with `prefix`. */
+  readonly regex?: { readonly source: string; readonly prefix: string } | undefined;
+  readonly method?: string | undefined;
+  readonly headers?: readonly Condition[];
+  readonly query?: readonly Condition[];
+  readonly rank?: string;
+  readonly field?: string;
+  readonly backends: readonly { readonly name: string; readonly weight?: number; readonly failure?: Failure }[];
+  /** It is meant to take these requests from other routes, so that causes no warning. */
+  readonly isExpected?: boolean;
+}
+
+export interface BackendRecord {
+  readonly name: string;
+  readonly service?: string;
+  /** `hosts` restricts a rule to the routes with these hosts. */
+  readonly access?: readonly (AccessRule & { readonly hosts?: readonly string[] })[];
+  readonly actions?: readonly Action[];
+  readonly failure?: Failure;
+}
+
+/** Sends some requests of another object's route to another Service. */
+export interface CanaryRecord extends Pick<RouteRecord, 'entryPoint' | 'table' | 'host' | 'path' | 'pathType'> {
+  readonly service: string;
+  readonly when: string;
+}
+
+/** A cause of failures that lies in the object itself. */
+export interface FaultRecord {
+  readonly field: string;
+  readonly cause: string;
+  readonly fix?: string;
+  /** The field of the routes or listeners that it affects. Default: all. */
+  readonly scope?: string;
+  /** The affected routes are left out, instead of being declared with a failure. */
+  readonly omitsRoutes?: boolean;
+}
+
+export interface TrafficRecords {
+  listener: ListenerRecord;
+  certificate: CertificateRecord;
+  route: RouteRecord;
+  backend: BackendRecord;
+  canary: CanaryRecord;
+  fault: FaultRecord;
+}
+
+export type Declaration<Kind extends TrafficKind = TrafficKind> = {
+  [K in Kind]: {
+    readonly kind: K;
+    /** The key of the instance. */
+    readonly owner: string;
+    readonly record: TrafficRecords[K];
+  };
+}[Kind];
+
+/** Tells whether a value has a type. A shape is a mapping of fields; a name that ends in "?" is optional. */
+type Type = ((value: unknown) => boolean) | { readonly [field: string]: Type } | readonly [Type];
+
+const text: Type = (value) => typeof value === 'string';
+/** Becomes a part of an index key. */
+const key: Type = (value) => typeof value === 'string' && !value.includes('\0');
+const number: Type = (value) => typeof value === 'number';
+const flag: Type = (value) => typeof value === 'boolean';
+const path: Type = (value) => key(value) && (value as string).startsWith('/');
+const oneOf =
+  (...choices: readonly unknown[]): Type =>
+  (value) =>
+    choices.includes(value);
+
+const scheme = oneOf('http', 'https');
+const failure: Type = { 'status?': number, cause: text };
+const conditions: Type = [{ name: text, value: text }];
+const access: Type = [
+  { type: text, 'values?': [text], 'sources?': oneOf('allow', 'deny'), 'status?': number, 'hosts?': [text] },
+];
+const place = {
+  entryPoint: key,
+  'table?': key,
+  host: key,
+  path,
+  pathType: oneOf('exact', 'regex', 'prefix', 'default'),
+};
+
+const TYPES: Readonly<Record<TrafficKind, Type>> = {
+  listener: {
+    ...{ entryPoint: key, host: key, table: key, 'isSingleLabel?': flag, 'aliasOf?': key, 'scheme?': scheme },
+    ...{ 'port?': number, 'rank?': key, 'field?': text, 'access?': access, 'failure?': failure },
+  },
+  certificate: { entryPoint: key, host: key, secret: key, 'rank?': key },
+  route: {
+    ...place,
+    ...{ 'regex?': { source: text, prefix: text }, 'method?': text, 'headers?': conditions, 'query?': conditions },
+    ...{ 'rank?': key, 'field?': text, 'isExpected?': flag },
+    backends: [{ name: key, 'weight?': number, 'failure?': failure }],
+  },
+  backend: {
+    ...{ name: key, 'service?': text, 'access?': access, 'failure?': failure },
+    'actions?': [{ description: text, 'status?': number, 'scheme?': scheme, 'hosts?': [text], 'path?': text }],
+  },
+  canary: { ...place, service: text, when: text },
+  fault: { field: text, cause: text, 'fix?': text, 'scope?': text, 'omitsRoutes?': flag },
+};
+
+/** Returns the path of the first invalid field, or undefined. */
+type Check = (value: unknown) => string | undefined;
+
+function compile(type: Type): Check {
+  if (typeof type === 'function') return (value) => (type(value) ? undefined : '');
+  if (Array.isArray(type)) {
+    const check = compile((type as readonly [Type])[0]);
+    return (value) => (Array.isArray(value) ? value.map(check).find((found) => found !== undefined) : '');
+  }
+  const fields = new Map(Object.entries(type).map(([name, one]) => [name.replace('?', ''), compile(one)]));
+  const required = Object.keys(type).filter((name) => !name.endsWith('?'));
+  return (value) => {
+    if (!isRecord(value)) return '';
+    for (const name of required) if (value[name] === undefined) return `.${name}`;
+    for (const name in value) {
+      const found = fields.has(name) ? fields.get(name)?.(value[name]) : '';
+      if (found !== undefined) return `.${name}${found}`;
+    }
+    return undefined;
+  };
+}
+
+const CHECKS = new Map(Object.entries(TYPES).map(([kind, type]) => [kind, compile(type)]));
+
+/** `record` is plain JSON. */
+export function declarationOf(kind: TrafficKind, owner: string, record: unknown): Declaration {
+  const field = CHECKS.get(kind)?.(record);
+  if (field === undefined) return { kind, owner, record } as Declaration;
+  throw new TemplateFault(
+    `traffic.${kind}(record): record${field} is missing, unknown or invalid; see docs/reference/traffic.md`,
+  );
+}

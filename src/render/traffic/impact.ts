@@ -1,0 +1,119 @@
+// Describes traffic changes in words.
+import { isDeepStrictEqual } from 'node:util';
+import type { AccessRule, Answer, Failure, Impact, ImpactReport, ImpactType, Match } from '../protocol/traffic.js';
+import type { NamedObject } from '../protocol/traffic.js';
+import { matchOf } from './answer.js';
+import type { TrafficChange } from './compare.js';
+
+const LISTED_VALUES = 3;
+
+export function reportOf(changes: readonly TrafficChange[], isDeclared: boolean, limit = Infinity): ImpactReport {
+  const counts: Partial<Record<ImpactType, number>> = {};
+  for (const { types } of changes) for (const type of types) counts[type] = (counts[type] ?? 0) + 1;
+  const keyOf = ({ requests }: TrafficChange): string => `${requests.host}\0${requests.path}\0${requests.entryPoint}`;
+  const sorted = changes.map((change) => ({ change, key: keyOf(change) }));
+  sorted.sort((a, b) => (a.key === b.key ? 0 : a.key < b.key ? -1 : 1));
+  const impacts = sorted.slice(0, limit).map(({ change }) => impactOf(change));
+  return { impacts, total: changes.length, counts, isDeclared };
+}
+
+function impactOf(change: TrafficChange): Impact {
+  const { requests, types } = change;
+  const [before, after] = [change.before.answer, change.after.answer];
+  const match = matchOf(requests);
+  const sign = types.includes('removed') ? '-' : types.includes('added') ? '+' : '~';
+  const { object } = (sign === '-' || change.after.route === undefined ? before : after) as Answer;
+  const summary = phrasesOf(change).join('; ');
+  return {
+    types,
+    entryPoint: requests.entryPoint,
+    match,
+    before,
+    after,
+    sign,
+    route: routeTitle(match),
+    summary,
+    object,
+  };
+}
+
+function phrasesOf({
+  before: { answer: was, route },
+  after: { answer: is },
+  types,
+  lostRules,
+}: TrafficChange): string[] {
+  if (is === undefined) return [types.includes('tls-removed') ? 'now only without TLS' : 'now 404'];
+  if (was === undefined || route === undefined) {
+    const extras = [...(is.certificate === undefined ? [] : ['TLS']), ...is.access.map(ruleTitle)];
+    return [[destinationOf(is), ...extras].join(', ')];
+  }
+  if (is.backends.length === 0) return [`now ${destinationOf(is)}`];
+  const has = (...some: ImpactType[]): boolean => some.some((type) => types.includes(type));
+  const phrases: string[] = [];
+  if (has('removed')) phrases.push(`falls through to ${routeTitle(is.match)}: ${destinationOf(is)}`);
+  else if (has('failing')) phrases.push(`now ${destinationOf(is)}`);
+  else if (has('backend', 'repaired') && destinationOf(is) !== destinationOf(was))
+    phrases.push(`${destinationOf(is)} instead of ${destinationOf(was)}`);
+  else if (has('added')) phrases.push(destinationOf(is));
+  if (has('owner'))
+    phrases.push(has('removed') ? `served by ${titleOf(is.object)}` : `taken from ${titleOf(was.object)}`);
+  if (has('tls-removed')) phrases.push('TLS removed');
+  if (has('tls')) phrases.push(was.certificate === undefined ? 'TLS added' : `certificate ${is.certificate}`);
+  if (has('access', 'access-removed')) {
+    const gone = was.access.filter(({ type }) => !is.access.some((rule) => rule.type === type));
+    phrases.push(...[...new Set([...lostRules, ...gone])].map((rule) => `${ruleTitle(rule)} removed`));
+    for (const rule of onlyIn(is.access, was.access)) {
+      const isEdit = was.access.some((old) => old.type === rule.type && !lostRules.includes(old));
+      phrases.push(isEdit ? `${ruleTitle({ ...rule, type: `${rule.type} is now` })}` : `${ruleTitle(rule)} added`);
+    }
+  }
+  if (has('action')) {
+    phrases.push(...onlyIn(was.actions, is.actions).map(({ description }) => `${description} removed`));
+    phrases.push(...onlyIn(is.actions, was.actions).map(({ description }) => `${description} added`));
+  }
+  return phrases.length > 0 ? phrases : [destinationOf(is)];
+}
+
+function onlyIn<T>(list: readonly T[], other: readonly T[]): readonly T[] {
+  return list.filter((one) => !other.some((another) => isDeepStrictEqual(one, another)));
+}
+
+function destinationOf({ backends, actions, canary, failure }: Answer): string {
+  const redirect = actions.find(({ status, scheme, path }) => status !== undefined && (scheme ?? path) === undefined);
+  if (backends.length === 0 || (redirect && !failure))
+    return failure ? failureTitle(failure) : `${redirect?.description}`;
+  const total = backends.reduce((sum, { weight }) => sum + weight, 0);
+  const shares = backends.map(({ name, service = name, weight, failure }) => {
+    const share = backends.length > 1 ? ` ${Number(((100 * weight) / total).toFixed(1))}%` : '';
+    return (failure ? failureTitle(failure) : service) + share;
+  });
+  return [...shares, ...(canary ? [`canary ${canary.service} (${canary.when})`] : [])].join(', ');
+}
+
+function failureTitle({ status, cause }: Failure): string {
+  return `${status ?? 'closed'} (${cause})`;
+}
+
+function ruleTitle({ type, values = [] }: AccessRule): string {
+  const more = values.length > LISTED_VALUES ? ` and ${values.length - LISTED_VALUES} more` : '';
+  return `${type} ${values.slice(0, LISTED_VALUES).join(', ')}${more}`.trimEnd();
+}
+
+export function titleOf({ kind, namespace, name }: NamedObject): string {
+  return `${kind} ${namespace === '' ? '' : `${namespace}/`}${name}`;
+}
+
+export function routeTitle({ host, path, pathType, method, headers = [], query = [] }: Match): string {
+  const names = [...headers, ...query].join(', ');
+  const type = pathType === 'prefix' ? undefined : `(${pathType})`;
+  return [method, host + path, type, names && `with ${names}`].filter(Boolean).join(' ');
+}
+
+/** The first route of some changes, and the number of the others. */
+export function routesTitle(changes: readonly TrafficChange[], listed = 1): string {
+  const titles = [...new Set(changes.map(({ requests }) => routeTitle(matchOf(requests))))].sort();
+  const more = titles.length - listed;
+  const others = more > 0 ? ` and ${more} more ${more === 1 ? 'route' : 'routes'}` : '';
+  return titles.slice(0, listed).join(', ') + others;
+}

@@ -1,0 +1,167 @@
+import { BoundedRegex } from './bounded-regex.js';
+import type { Condition, Declaration, RouteRecord } from './declaration.js';
+import { first, matchKey, reversed, routeKey, scan, type TrafficIndex } from './traffic-index.js';
+
+export type Route = Declaration<'route'>;
+export type Listener = Declaration<'listener'>;
+
+/** The requests of one entry point that have a host, a path and some conditions. A single request has an exact path. */
+export type Requests = Pick<
+  RouteRecord,
+  'entryPoint' | 'host' | 'path' | 'pathType' | 'regex' | 'method' | 'headers' | 'query'
+>;
+
+export interface Resolution {
+  readonly listener: Listener | undefined;
+  readonly route: Route | undefined;
+}
+
+const PATH_ORDER = { exact: 0, regex: 1, prefix: 1, default: 2 };
+const compiled = new WeakMap<object, BoundedRegex>();
+
+/** Finds the route of requests in the declarations of one render. */
+export class Router {
+  /** Measures the work done so far. */
+  steps = 0;
+
+  constructor(readonly index: TrafficIndex) {}
+
+  has(route: Route): boolean {
+    return this.index.has(routeKey(route));
+  }
+
+  listener(entryPoint: string, host: string): Listener | undefined {
+    for (const pattern of patternsOf(host)) {
+      const found = first(this.index, 'listener', [entryPoint, reversed(pattern)]);
+      if (found && (found.record.isSingleLabel !== true || singleLabelPatternsOf(host).includes(pattern))) return found;
+    }
+    return undefined;
+  }
+
+  /** The Secrets of the most specific certificate. A host can have one for each type of key. */
+  certificate(entryPoint: string, host: string): string | undefined {
+    for (const pattern of singleLabelPatternsOf(host)) {
+      const parts = [entryPoint, reversed(pattern)];
+      const winner = first(this.index, 'certificate', parts);
+      if (winner === undefined) continue;
+      const own = scan(this.index, 'certificate', [...parts, winner.record.rank ?? '', winner.owner]);
+      return own.map(({ record }) => record.secret).join(', ');
+    }
+    return undefined;
+  }
+
+  /** The route that takes these requests, apart from those that a more specific route takes. */
+  resolve(requests: Requests): Resolution {
+    const { entryPoint, host } = requests;
+    const listener = this.listener(entryPoint, host);
+    if (listener?.record.failure !== undefined) return { listener, route: undefined };
+    const candidates = this.onPath(requests, '', host);
+    if (listener) candidates.push(...this.onPath(requests, listener.record.table, listener.record.aliasOf ?? host));
+    const covering = candidates.filter(({ record }) => this.#covers(record, requests)).sort(byPrecedence);
+    // A regular expression may match the path that stands for a set of requests, and still leave most of the set to its own route.
+    const isOwn = ({ record }: Route): boolean => samePath(record, requests);
+    const isCertain = (route: Route): boolean => route.record.pathType !== 'regex' || isOwn(route);
+    const route = requests.pathType !== 'exact' && covering.some(isOwn) ? covering.find(isCertain) : covering[0];
+    return { listener, route };
+  }
+
+  /** The routes of a table whose host includes this one, and whose path may include that of the requests. */
+  onPath(requests: Requests, table: string, host: string): Route[] {
+    const { entryPoint } = requests;
+    const routes: Route[] = [];
+    if (first(this.index, 'route', [entryPoint, table]) === undefined) return routes;
+    for (const pattern of patternsOf(host)) {
+      const parts = [entryPoint, table, reversed(pattern)];
+      if (first(this.index, 'route', parts) === undefined) continue;
+      for (const path of pathsAbove(samplePath(requests))) {
+        const found = scan(this.index, 'route', [...parts, path]);
+        this.steps += 1 + found.length;
+        for (const route of found) routes.push(route);
+      }
+    }
+    return routes;
+  }
+
+  #covers(route: RouteRecord, requests: Requests): boolean {
+    return missingCondition(route, requests) === undefined && this.coversPath(route, requests);
+  }
+
+  coversPath(route: Requests, requests: Requests): boolean {
+    const path = samplePath(requests);
+    if (route.pathType === 'exact') return requests.pathType === 'exact' && path === route.path;
+    if (route.regex === undefined) return `${path}/`.startsWith(route.path);
+    if (route.regex.source === requests.regex?.source) return true;
+    const decoded = path.replace(/%([0-9A-F]{2})/g, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16)));
+    if (!decoded.toLowerCase().startsWith(route.regex.prefix.toLowerCase())) return false;
+    const regex = compiled.get(route.regex) ?? new BoundedRegex(asBytes(route.regex.source));
+    compiled.set(route.regex, regex);
+    const isMatch = regex.test(decoded);
+    this.steps += regex.steps >> 4;
+    return isMatch;
+  }
+}
+
+/** HAProxy matches bytes, not characters. */
+function asBytes(source: string): string {
+  return source.replace(/[^\0-\x7f]/gu, (character) => `(?:${Buffer.from(character).toString('latin1')})`);
+}
+
+/** A regular expression stands for its literal prefix. */
+function samplePath({ path, regex }: Requests): string {
+  return regex === undefined ? path : regex.prefix || '/';
+}
+
+export function samePath(left: Requests, right: Requests): boolean {
+  if (left.pathType !== right.pathType) return false;
+  return left.regex === undefined ? left.path === right.path : left.regex.source === right.regex?.source;
+}
+
+export function sameMatch(left: Requests, right: Requests): boolean {
+  return left.host === right.host && samePath(left, right) && matchKey(left) === matchKey(right);
+}
+
+/** The keys of the routes that can match a path: regular expressions, the path itself and each prefix. */
+function pathsAbove(path: string): ReadonlySet<string> {
+  const directory = `${path}/`;
+  return new Set(['', path, ...[...directory.matchAll(/\//g)].map(({ index }) => directory.slice(0, index + 1))]);
+}
+
+/** The first condition of a route that the requests do not meet, in words. */
+export function missingCondition(route: Requests, requests: Requests): string | undefined {
+  if (route.method !== undefined && route.method !== requests.method) return `the method ${route.method}`;
+  const unmet = (wanted: readonly Condition[] = [], given: readonly Condition[] = []): string | undefined =>
+    wanted.find(({ name, value }) => !given.some((one) => one.name === name && one.value === value))?.name;
+  const header = unmet(route.headers, requests.headers);
+  if (header !== undefined) return `a certain value of the header ${header}`;
+  const parameter = unmet(route.query, requests.query);
+  return parameter === undefined ? undefined : `a certain value of the query parameter ${parameter}`;
+}
+
+/** The order of Gateway API. A regular expression counts like a prefix of its length. */
+export function byPrecedence(left: Route, right: Route): number {
+  const [one, other] = [scoresOf(left.record), scoresOf(right.record)];
+  const difference = one.map((score, at) => (other[at] ?? 0) - score).find((found) => found !== 0);
+  if (difference !== undefined) return difference;
+  const [a, b] = [`${left.record.rank ?? ''}\0${left.owner}`, `${right.record.rank ?? ''}\0${right.owner}`];
+  return a === b ? 0 : a < b ? -1 : 1;
+}
+
+function scoresOf({ host, path, pathType, regex, method, headers = [], query = [] }: RouteRecord): readonly number[] {
+  return [
+    host.startsWith('*') ? host.length : 1000,
+    -PATH_ORDER[pathType],
+    regex?.source.length ?? Math.max(path.length - 1, 1),
+    method === undefined ? 0 : 1,
+    headers.length,
+    query.length,
+  ];
+}
+
+/** The host and the wildcards that include it, the most specific first. */
+export function patternsOf(host: string): ReadonlySet<string> {
+  return new Set([host, ...[...host.matchAll(/\./g)].map(({ index }) => `*${host.slice(index)}`), '*']);
+}
+
+function singleLabelPatternsOf(host: string): readonly string[] {
+  return [host, host.replace(/^[^.]+/, '*'), '*'];
+}

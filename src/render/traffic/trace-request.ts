@@ -1,0 +1,103 @@
+import { pathKey } from '../../template/helpers.js';
+import type { Failure, NearMiss, RequestTrace, TrafficRequest } from '../protocol/traffic.js';
+import { answerOf, type Kinds, matchOf, objectOf } from './answer.js';
+import type { Condition } from './declaration.js';
+import { byPrecedence, type Listener, missingCondition, patternsOf, type Requests, type Route } from './router.js';
+import { Router } from './router.js';
+import { entryPointsOf, first, scan, type TrafficIndex } from './traffic-index.js';
+
+export function traceRequest(kinds: Kinds, index: TrafficIndex, request: TrafficRequest): readonly RequestTrace[] {
+  const router = new Router(index);
+  const listens = (entryPoint: string): boolean => {
+    const listener = router.listener(entryPoint, request.host) ?? first(index, 'listener', [entryPoint]);
+    const { scheme = request.scheme, port = request.port } = listener?.record ?? {};
+    return scheme === request.scheme && port === request.port;
+  };
+  const traces = [...entryPointsOf(index)].filter(listens).map((name) => traceAt(kinds, router, name, request));
+  return [...traces.filter(({ answer }) => answer), ...traces.filter(({ answer }) => !answer)];
+}
+
+function traceAt(kinds: Kinds, router: Router, entryPoint: string, request: TrafficRequest): RequestTrace {
+  const { scheme, host, method, target } = request;
+  const [, path = '', query = ''] = /^([^?]*)\??(.*)$/s.exec(target) ?? [];
+  const headers = request.headers.map(([name, value]) => ({ name, value }));
+  const requests: Requests = {
+    entryPoint,
+    host,
+    path: pathKey(path),
+    pathType: 'exact',
+    method,
+    headers,
+    query: parameters(query),
+  };
+  const resolution = router.resolve(requests);
+  const { listener } = resolution;
+  const certificate = scheme === 'https' ? router.certificate(entryPoint, host) : undefined;
+  const trace = {
+    entryPoint,
+    listener: listener && { object: objectOf(kinds, listener), field: listener.record.field },
+    certificate,
+  };
+  const refuse = (refusal: Failure): RequestTrace => ({ ...trace, refusal });
+  if (scheme === 'https' && certificate === undefined && listener?.record.failure === undefined)
+    return refuse({ cause: `the TLS handshake fails, because there is no certificate for ${host}` });
+  if (/%(?![0-9a-f]{2})/i.test(path) || /\/\.\.?(\/|$)/.test(requests.path))
+    return refuse({ status: 400, cause: 'the path has an invalid percent-encoding, or an element "." or ".."' });
+  const answer = answerOf(kinds, router, requests, resolution);
+  if (answer !== undefined)
+    return {
+      ...trace,
+      answer: { ...answer, actions: answer.actions.filter((one) => (one.scheme ?? scheme) === scheme) },
+    };
+  const cause =
+    listener === undefined || listener.record.host === '*'
+      ? 'no rule matches this host and path'
+      : `no rule of ${listener.record.host} matches`;
+  return { ...refuse({ status: 404, cause }), nearest: nearestMiss(kinds, router, requests, listener) };
+}
+
+/** Of a repeated parameter, the first value counts. */
+function parameters(query: string): readonly Condition[] {
+  const given = new URLSearchParams(query);
+  return [...new Set(given.keys())].map((name) => ({ name, value: given.get(name) ?? '' }));
+}
+
+/** The route that differs in the fewest parts. Among those, the one that shares most with the request. */
+function nearestMiss(kinds: Kinds, router: Router, requests: Requests, listener?: Listener): NearMiss | undefined {
+  const hosts = patternsOf(listener?.record.aliasOf ?? requests.host);
+  const missOf = (route: Route): { route: Route; reason: string; distance: number } => {
+    const { record } = route;
+    const { host, path } = matchOf(record);
+    const condition = missingCondition(record, requests);
+    const misses: (false | readonly [number, string])[] = [
+      !hosts.has(host) && [8 - 4 * similarity(host, requests.host), `its host is ${host}`],
+      !router.coversPath(record, requests) && [
+        3 - similarity(path, requests.path),
+        `its path is ${record.pathType === 'exact' ? 'exactly ' : ''}${path}`,
+      ],
+      condition !== undefined && [1, `it needs ${condition}`],
+      hosts.has(host) &&
+        record.table !== listener?.record.table && [
+          1.5,
+          'it belongs to a listener or wildcard that does not get this host',
+        ],
+    ];
+    const found = misses.filter((miss) => miss !== false);
+    const distance = found.reduce((sum, [cost]) => sum + cost, 0);
+    return { route, distance, reason: found.map(([, reason]) => reason).join(', and ') };
+  };
+  const misses = scan(router.index, 'route', [requests.entryPoint]).map(missOf);
+  const [nearest] = misses.sort((a, b) => a.distance - b.distance || byPrecedence(a.route, b.route));
+  if (nearest === undefined) return undefined;
+  const { route, reason } = nearest;
+  return { object: objectOf(kinds, route), rule: route.record.field, match: matchOf(route.record), reason };
+}
+
+/** The share of the longer text that is in a common start or end, from 0 to 1. */
+function similarity(left: string, right: string): number {
+  const shortest = Math.min(left.length, right.length);
+  let [start, end] = [0, 0];
+  while (start < shortest && left[start] === right[start]) start++;
+  while (start + end < shortest && left.at(-1 - end) === right.at(-1 - end)) end++;
+  return (start + end) / Math.max(left.length, right.length, 1);
+}

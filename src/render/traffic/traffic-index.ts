@@ -1,0 +1,160 @@
+import differences from 'sorted-btree/extended/diffAgainst.js';
+import { sameJson } from '../../store/json-value.js';
+import { type BTree, emptyTree, SEPARATOR } from '../../store/snapshot.js';
+import type { TrafficKind } from '../../template/template-io.js';
+import type { Declaration, RouteRecord } from './declaration.js';
+
+/**
+ * The traffic declarations of all instances. It is persistent, so the time to compare two renders depends only on their
+ * differences. `keysOf` has the layout.
+ */
+export type TrafficIndex = BTree<Declaration>;
+
+export const NO_TRAFFIC: TrafficIndex = emptyTree();
+
+/** The sections of the index, and the kind of declaration in each. */
+interface Sections {
+  listener: 'listener';
+  alias: 'listener';
+  certificate: 'certificate';
+  route: 'route';
+  use: 'route';
+  backend: 'backend';
+  canary: 'canary';
+  fault: 'fault';
+}
+
+/** A session's copy-on-write view of the index. */
+export class TrafficDraft {
+  #own: TrafficIndex | undefined;
+
+  constructor(private readonly base: TrafficIndex) {}
+
+  install(before: readonly Declaration[] = [], after: readonly Declaration[] = []): void {
+    if (sameDeclarations(before, after)) return;
+    const draft = (this.#own ??= this.base.clone());
+    for (const declaration of before) for (const key of keysOf(declaration)) draft.delete(key);
+    // Of an instance's declarations with one key, the first counts.
+    for (const declaration of after) for (const key of keysOf(declaration)) draft.set(key, declaration, false);
+  }
+
+  toIndex(): TrafficIndex {
+    return this.#own?.clone() ?? this.base;
+  }
+}
+
+export function sameDeclarations(left: readonly Declaration[] = [], right: readonly Declaration[] = []): boolean {
+  return left.length === right.length && left.every((one, at) => sameDeclaration(one, right[at]));
+}
+
+function sameDeclaration(left: Declaration, right: Declaration | undefined): boolean {
+  return left === right || (left.kind === right?.kind && sameJson(left.record, right.record));
+}
+
+/** Where several objects declare one thing, the first key wins. */
+function keysOf(declaration: Declaration): readonly string[] {
+  const { kind, record, owner } = declaration;
+  switch (kind) {
+    case 'listener': {
+      const { entryPoint, host, aliasOf, rank = '' } = record;
+      const key = join(kind, entryPoint, reversed(host), rank, owner);
+      return aliasOf === undefined ? [key] : [key, join('alias', entryPoint, aliasOf, key)];
+    }
+    case 'certificate':
+      return [join(kind, record.entryPoint, reversed(record.host), record.rank ?? '', owner, record.secret)];
+    case 'route': {
+      const key = routeKey(declaration);
+      return [key, ...record.backends.map(({ name }) => join('use', name, key))];
+    }
+    case 'backend':
+      return [join(kind, record.name, owner)];
+    case 'canary':
+      return [join(kind, record.entryPoint, record.table ?? '', record.host, record.path, record.pathType, owner)];
+    case 'fault':
+      return [join(kind, owner.slice(owner.indexOf(SEPARATOR) + 1), owner, JSON.stringify(record))];
+  }
+}
+
+/** Regular expressions have the empty path, because a lookup has to try all of a host's. */
+export function routeKey({ record, owner }: Declaration<'route'>): string {
+  const { entryPoint, table = '', host, path, pathType } = record;
+  return join('route', entryPoint, table, reversed(host), pathType === 'regex' ? '' : path, matchKey(record), owner);
+}
+
+/** What distinguishes the routes of one host and path. */
+export function matchKey({ pathType, regex, method, headers = [], query = [] }: Partial<RouteRecord>): string {
+  const isPlain = regex === undefined && method === undefined && headers.length + query.length === 0;
+  return isPlain ? `${pathType}` : JSON.stringify([pathType, regex?.source, method, headers, query]);
+}
+
+function join(...parts: readonly string[]): string {
+  return parts.join(SEPARATOR);
+}
+
+/** `*.example.com` becomes `com.example.*`, so that the hosts below a wildcard are adjacent. */
+export function reversed(host: string): string {
+  return host.split('.').reverse().join('.');
+}
+
+/** The declarations whose keys have these parts, followed by a part that starts with `start`. */
+export function scan<S extends keyof Sections>(
+  index: TrafficIndex,
+  section: S,
+  parts: readonly string[],
+  start = '',
+): readonly Declaration<Sections[S]>[] {
+  const prefix = join(section, ...parts, start);
+  const found: Declaration[] = [];
+  index.forRange(prefix, `${prefix}\uffff`, false, (_, declaration) => void found.push(declaration));
+  return found as Declaration<Sections[S]>[];
+}
+
+/** The first declaration that `scan` would return. */
+export function first<S extends keyof Sections>(
+  index: TrafficIndex,
+  section: S,
+  parts: readonly string[],
+): Declaration<Sections[S]> | undefined {
+  const prefix = join(section, ...parts, '');
+  const [key, declaration] = index.getPairOrNextHigher(prefix) ?? [];
+  return key?.startsWith(prefix) === true ? (declaration as Declaration<Sections[S]>) : undefined;
+}
+
+export function entryPointsOf(index: TrafficIndex): ReadonlySet<string> {
+  const names = new Set<string>();
+  for (const section of ['listener', 'route']) {
+    let key = index.nextHigherKey(section + SEPARATOR);
+    while (key?.startsWith(section + SEPARATOR) === true) {
+      const [, name = ''] = key.split(SEPARATOR);
+      names.add(name);
+      key = index.nextHigherKey(`${join(section, name)}\u0001`);
+    }
+  }
+  return names;
+}
+
+export type Difference<Kind extends TrafficKind = TrafficKind> = {
+  [K in Kind]: {
+    readonly kind: K;
+    /** The newer one, unless it was removed. */
+    readonly declaration: Declaration<K>;
+    readonly change: 'added' | 'removed' | 'changed';
+  };
+}[Kind];
+
+export function differencesOf(before: TrafficIndex, after: TrafficIndex): readonly Difference[] {
+  const found: Difference[] = [];
+  const note = (key: string, declaration: Declaration, change: Difference['change']): void => {
+    const { kind } = declaration;
+    if (key.startsWith(kind + SEPARATOR)) found.push({ kind, declaration, change } as Difference);
+  };
+  // sorted-btree is CommonJS, so its default export is nested.
+  differences.default<string, Declaration, never>(
+    before,
+    after,
+    (key, was) => note(key, was, 'removed'),
+    (key, is) => note(key, is, 'added'),
+    (key, was, is) => (sameDeclaration(was, is) ? undefined : note(key, is, 'changed')),
+  );
+  return found;
+}
