@@ -15,13 +15,18 @@ function validName(value: string, { pattern, requirement }: NameFormat): string 
   return value;
 }
 
-export function withInputs(command: Command, validate: ValidationMode): Command {
+function clusterResources(): Option {
+  return new Option(
+    '--resources <path>',
+    'file or directory with the objects of the cluster, or - for stdin; repeatable',
+  )
+    .argParser(repeatable)
+    .default(DEFAULT_RESOURCES, 'the current directory');
+}
+
+export function withInputs(command: Command, validate: ValidationMode, resources = clusterResources()): Command {
   return withCredentials(withConfig(command))
-    .addOption(
-      new Option('--resources <path>', 'file or directory with the objects of the cluster, or - for stdin; repeatable')
-        .argParser(repeatable)
-        .default(DEFAULT_RESOURCES, 'the current directory'),
-    )
+    .addOption(resources)
     .option('-n, --namespace <name>', 'namespace of objects that do not set one (default: "default")', (value) =>
       validName(value, DNS_LABEL),
     )

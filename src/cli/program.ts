@@ -3,6 +3,7 @@ import { addBenchCommand } from './commands/bench.js';
 import { addCheckerCommand } from './commands/checker.js';
 import { addConfigCommand } from './commands/config.js';
 import { addDemoCommand } from './commands/demo.js';
+import { addDiffCommand } from './commands/diff.js';
 import { addExplainCommand } from './commands/explain.js';
 import { addFollowCommand } from './commands/follow.js';
 import { addManifestsCommand } from './commands/manifests.js';
@@ -28,6 +29,7 @@ export function program(): Command {
   addCheckerCommand(root);
   addFollowCommand(root);
   addReviewCommand(root);
+  addDiffCommand(root);
   addRenderCommand(root);
   addExplainCommand(root);
   addValidateCommand(root);

@@ -1,3 +1,4 @@
+import { devNull } from 'node:os';
 import { type Decision, denied, unjudged } from '../admission/decision.js';
 import { UsageError } from '../util/usage-error.js';
 import type { InputOptions } from './options.js';
@@ -16,7 +17,7 @@ import type { ObjectChange } from '../render/protocol/objects.js';
 import { whyReplaced } from './gateway/gateways.js';
 import { type InputConfig, isExcluded } from './gateway/opt-in.js';
 import { isIngressClass } from './ingress-classes.js';
-import { type InputObject, readInput, withDefaultNamespace } from './read-input.js';
+import { type InputObject, readInput, type ReadOptions, withDefaultNamespace } from './read-input.js';
 import { isSupportingObject } from './resources.js';
 import type { TypeMeta } from './schemas.js';
 import { type Summary, titleOf, warn } from './summary.js';
@@ -43,6 +44,9 @@ export interface Changes {
 export interface ChangeOptions extends InputOptions {
   readonly filename: readonly string[];
   readonly operation: string;
+  readonly flag?: ReadOptions['flag'];
+  /** Accepts a directory without objects. */
+  readonly allowsEmpty?: boolean;
 }
 
 const RENDER_CONFIG: TypeMeta = { apiVersion: API_VERSION, kind: KIND };
@@ -55,15 +59,16 @@ const NOT_WATCHED = 'kind is not watched';
 export function changedObjects(options: ChangeOptions, config: InputConfig, summary: Summary): Changes {
   const watched = [...withoutSupporting(config.watchedResources), RENDER_CONFIG];
   const inputs = options.filename.map((path) => {
-    const input = readInput(path, { flag: '-f', watched, namespace: options.namespace });
+    const input = readInput(path, { flag: options.flag ?? '-f', watched, namespace: options.namespace });
     // Empty output of a failed `helm template` must not pass because another argument has objects.
-    if (input.objects.length + input.skipped.length === 0) throw noObjects(path);
+    const mayBeEmpty = options.allowsEmpty === true && (input.isDirectory || path === devNull);
+    if (!mayBeEmpty && input.objects.length + input.skipped.length === 0) throw noObjects(path);
     return input;
   });
   const errors = inputs.flatMap((input) => input.errors);
   if (errors.length > 0) throw new UsageError(errors.join('\n'));
   for (const skip of inputs.flatMap((input) => input.skipped)) summary.skip(skip);
-  if (inputs.every(({ objects, warnings }) => objects.length + warnings.length === 0)) {
+  if (options.allowsEmpty !== true && inputs.every(({ objects, warnings }) => objects.length + warnings.length === 0)) {
     summary.print();
     throw noObjects(options.filename.join(', '));
   }

@@ -6,6 +6,7 @@ import { comparePaths, decode, type FileReading, readManifestFile, walk } from '
 import { type ManifestObject, parseManifests } from '../manifests/manifest.js';
 import type { ManifestProblem } from '../manifests/manifest-problem.js';
 import { systemErrorCode } from '../util/system-error.js';
+import { UsageError } from '../util/usage-error.js';
 import { CLUSTER_SCOPED } from '../config/cluster-scoped.js';
 import {
   isHelmTemplate,
@@ -33,7 +34,8 @@ export interface Input {
 }
 
 export interface ReadOptions {
-  readonly flag: '-f' | '--resources';
+  /** What the path was passed to, for messages. */
+  readonly flag: '-f' | '--resources' | 'rendergate diff';
   readonly watched: readonly TypeMeta[];
   /** For objects that do not set one. */
   readonly namespace: string | undefined;
@@ -43,6 +45,10 @@ export interface ReadOptions {
 
 /** The content of stdin and of pipes, which can be read only once. */
 const streams = new Map<string, FileReading>();
+
+export function assertOneStdin(paths: readonly string[]): void {
+  if (paths.filter((path) => path === '-').length > 1) throw new UsageError('standard input (-) can be read only once');
+}
 
 /** Reads a file, a pipe, stdin (`-`) or a directory tree. Throws ManifestPathError if the path cannot be opened. */
 export function readInput(path: string, options: ReadOptions): Input {

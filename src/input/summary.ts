@@ -16,9 +16,10 @@ const MAX_EXAMPLES = 5;
 
 /** Counts what a command used and skipped, and prints that to stderr. */
 export class Summary {
+  /** The skipped input that may matter. */
+  readonly gaps: Skip[] = [];
   readonly #counts = new Map<string, number>();
   readonly #skipped = new Map<string, string[]>();
-  readonly #gaps = new Set<Gap>();
   readonly #withoutSchema = new Set<string>();
 
   constructor(
@@ -35,11 +36,11 @@ export class Summary {
     const subjects = this.#skipped.get(reason) ?? [];
     subjects.push(subject);
     this.#skipped.set(reason, subjects);
-    if (gap !== undefined) this.#gaps.add(gap);
+    if (gap !== undefined) this.gaps.push({ subject, reason, gap });
   }
 
   has(...gaps: readonly Gap[]): boolean {
-    return gaps.some((gap) => this.#gaps.has(gap));
+    return this.gaps.some(({ gap }) => gap !== undefined && gaps.includes(gap));
   }
 
   lines(): readonly string[] {

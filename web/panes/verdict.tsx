@@ -3,6 +3,7 @@ import type { Evaluation, Position, Reload } from '../api.js';
 import { count, formatPosition } from '../format.js';
 import { problemsOf } from '../problems.js';
 import type { Answer } from '../use-answer.js';
+import { ImpactTable } from './impact.js';
 
 interface Props {
   readonly answer: Answer<Evaluation>;
@@ -29,7 +30,7 @@ function headline({ value, error }: Answer<Evaluation>): [title: string, tone: '
 
 export function VerdictPane({ answer, onOpen, onRetry }: Props): VNode {
   const [title, tone] = headline(answer);
-  const { verdict, reload, diagnostics = [], milliseconds } = answer.value ?? {};
+  const { verdict, impact, reload, diagnostics = [], milliseconds } = answer.value ?? {};
   const problems = problemsOf(diagnostics, verdict);
   const printed = problems.flatMap(({ inVerdict, positions }) => (inVerdict ? positions : []));
   const links = (positions: readonly Position[]): VNode[] =>
@@ -58,6 +59,7 @@ export function VerdictPane({ answer, onOpen, onRetry }: Props): VNode {
             {verdict.text}
           </pre>
         )}
+        {impact && <ImpactTable impact={impact} />}
         {answer.value && tone === 'neutral' && <p>Paste a manifest into Proposed change to see its verdict.</p>}
         {problems
           .filter(({ inVerdict }) => !inVerdict)

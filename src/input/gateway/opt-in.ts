@@ -21,7 +21,7 @@ export interface InputConfig extends RenderConfig {
  * then must not fail a command. So their kinds are watched only if an option or a GatewayClass names this controller.
  */
 export function configForInput(
-  options: InputOptions & { readonly filename?: readonly string[] },
+  options: InputOptions & { readonly filename?: readonly string[]; readonly flag?: ReadOptions['flag'] },
   config: RenderConfig,
 ): InputConfig {
   const controller = gatewayController(config);
@@ -32,7 +32,7 @@ export function configForInput(
         (path) => readInput(path, { flag, watched: [], namespace: undefined, containing: 'GatewayClass' }).objects,
       )
       .some((object) => object.kind === 'GatewayClass' && namedOwner(object, config) === controller);
-  if (hasClass('-f', options.filename) || hasClass('--resources', options.resources)) return config;
+  if (hasClass(options.flag ?? '-f', options.filename) || hasClass('--resources', options.resources)) return config;
   const excluded = gatewayFamily(config.watchedResources);
   const watchedResources = withoutSupporting(config.watchedResources).filter(
     (one) => !excluded.some((other) => isSameKind(one, other)),

@@ -29,6 +29,7 @@ const CHANGES = [
   { file: '7-good-route.yaml', operation: 'CREATE', says: 'a route that matches a path and a header' },
   { file: '8-route-without-grant.yaml', operation: 'CREATE', says: "a route to another namespace's Service" },
   { file: '9-route-with-line-break.yaml', operation: 'CREATE', says: 'a header filter with a line break' },
+  { file: '10-allow-list-removed.yaml', operation: 'UPDATE', says: 'an update that opens an admin page to everyone' },
 ] as const;
 const EARLY = {
   file: '6-during-first-render.yaml',

@@ -107,6 +107,18 @@ export interface Reload {
   readonly commands: readonly string[];
 }
 
+export interface TrafficImpact {
+  /** One sentence, which also counts the impacts that have no row. */
+  readonly summary: string;
+  readonly rows: readonly {
+    readonly sign: '+' | '-' | '~';
+    readonly route: string;
+    readonly change: string;
+    /** For example `Ingress shop/web`. */
+    readonly object: string;
+  }[];
+}
+
 export interface Instance {
   /** For example `Ingress shop/web`. */
   readonly object: string;
@@ -132,6 +144,8 @@ export interface Evaluation {
   readonly diagnostics: readonly Diagnostic[];
   /** Absent without a change, or if an error prevented the review. */
   readonly verdict?: Verdict;
+  /** Absent unless the change is allowed and rendered. */
+  readonly impact?: TrafficImpact;
   /** The main file is first. Empty if nothing renders. */
   readonly outputs: readonly OutputFile[];
   readonly reload?: Reload;

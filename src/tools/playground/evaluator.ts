@@ -4,12 +4,14 @@ import { ConfigError, type RenderConfig } from '../../config/render-config.js';
 import { ThreadLost } from '../../render/host/render-thread.js';
 import { identityKey, refKey } from '../../render/protocol/keys.js';
 import { UsageError } from '../../util/usage-error.js';
+import { impactRows, impactSummary } from '../offline/impact.js';
+import { reloadOf } from '../offline/reload.js';
 import type { Diagnostic, Evaluation, ExportedTest, Mapping, SourceMap, Workspace } from './api.js';
 import { Baseline } from './baseline.js';
 import { distinct, errorAt, filePosition, hasErrors } from './diagnostics.js';
 import { exportTest } from './export-test.js';
 import { readEditor } from './manifests.js';
-import { compareOutputs, NOT_ADMITTED, reloadOf } from './outputs.js';
+import { compareOutputs, NOT_ADMITTED } from './outputs.js';
 import { type Review, reviewChange } from './review-change.js';
 import { kubectlVerdict } from './verdict.js';
 import { describeWork } from './work.js';
@@ -89,13 +91,14 @@ export class Evaluator {
     await this.#last?.baseline?.engine.close();
   }
 
-  #describe({ config, files }: Baseline, review: Review): Pick<Evaluation, 'verdict' | 'reload' | 'work'> {
+  #describe({ config, files }: Baseline, review: Review): Pick<Evaluation, 'verdict' | 'impact' | 'reload' | 'work'> {
     const { rendered, judgement } = review;
     const verdict = kubectlVerdict(review, config.admission);
     const isAllowed = judgement.decision.kind === 'allowed';
     if (rendered === undefined) return isAllowed ? { verdict } : { verdict, reload: NOT_ADMITTED };
     const reload = isAllowed ? reloadOf(files, rendered.files, config, this.options.majorVersion) : NOT_ADMITTED;
-    return { verdict, reload, work: describeWork(rendered.work, config) };
+    const impact = rendered.impact && { summary: impactSummary(rendered.impact), rows: impactRows(rendered.impact) };
+    return { verdict, ...(impact && { impact }), reload, work: describeWork(rendered.work, config) };
   }
 
   async #stateOf(workspace: Workspace): Promise<State> {

@@ -1,7 +1,6 @@
 import { structuredPatch } from 'diff';
-import type { RenderConfig } from '../../config/render-config.js';
-import { planBetween } from '../../dataplane/runtime/plan-update.js';
 import type { FlatFile } from '../../render/protocol/outputs.js';
+import { textsOf } from '../offline/reload.js';
 import type { Hunk, OutputFile, Reload } from './api.js';
 
 const WITHHELD = '# This output is sensitive, so its content is not shown.\n';
@@ -29,24 +28,3 @@ function hunksOf(from: string, to: string): Hunk[] {
 }
 
 export const NOT_ADMITTED: Reload = { action: 'none', reason: 'HAProxy keeps its configuration.', commands: [] };
-
-export function reloadOf(
-  before: readonly FlatFile[],
-  after: readonly FlatFile[],
-  config: RenderConfig,
-  majorVersion: number | undefined,
-): Reload {
-  const isLoaded = ({ name }: FlatFile): boolean =>
-    !config.outputs.some((output) => output.kind === 'resources' && output.name === name);
-  const plan = planBetween(textsOf(before.filter(isLoaded)), textsOf(after.filter(isLoaded)), majorVersion);
-  if (plan.reload !== undefined) return { action: 'reload', reason: `Cause: ${plan.reload.message}.`, commands: [] };
-  // Payloads are left out, because they can be private keys.
-  const commands = plan.commands.map(({ verb, subject, words = [] }) => [verb, subject, ...words].join(' '));
-  return commands.length === 0
-    ? { action: 'none', reason: 'Nothing that HAProxy uses changes.', commands }
-    : { action: 'runtime', reason: 'The Runtime API applies the change.', commands };
-}
-
-function textsOf(files: readonly FlatFile[]): Map<string, string> {
-  return new Map(files.map(({ name, text }) => [name, text]));
-}

@@ -8,9 +8,11 @@ import type { ReviewWork } from '../../render/protocol/inspection.js';
 import { refKey } from '../../render/protocol/keys.js';
 import type { ObjectChange } from '../../render/protocol/objects.js';
 import type { FlatFile } from '../../render/protocol/outputs.js';
+import type { ImpactReport } from '../../render/protocol/traffic.js';
 import { UsageError } from '../../util/usage-error.js';
 import { requestAbout } from '../offline/admission-request.js';
 import type { Engine } from '../offline/engine.js';
+import { impactOf } from '../offline/impact.js';
 import type { Diagnostic, Workspace } from './api.js';
 import type { Baseline } from './baseline.js';
 import { errorAt, faultDiagnostics, hasErrors } from './diagnostics.js';
@@ -21,7 +23,12 @@ export interface Review {
   readonly operation: 'CREATE' | 'UPDATE' | 'DELETE';
   readonly judgement: Judgement;
   /** Absent if the change does not render or is not watched. */
-  readonly rendered?: { readonly change: ObjectChange; readonly files: readonly FlatFile[]; readonly work: ReviewWork };
+  readonly rendered?: {
+    readonly change: ObjectChange;
+    readonly files: readonly FlatFile[];
+    readonly work: ReviewWork;
+    readonly impact: ImpactReport | undefined;
+  };
 }
 
 /** Adds the mistakes of the change to `diagnostics`. Undefined if there is nothing that can be reviewed. */
@@ -69,11 +76,12 @@ export async function reviewChange(
     diagnostics.push(...faults.flatMap((fault) => faultDiagnostics(fault, byRef)));
   }
   if (render === undefined || change === undefined) return { object, operation, judgement };
-  const [files, work] = await Promise.all([
+  const [files, work, impact] = await Promise.all([
     host.request('files', { render, all: true }),
     host.request('reviewWork', { render }),
+    impactOf(judgement, engine),
   ]);
-  return { object, operation, judgement, rendered: { change, files, work } };
+  return { object, operation, judgement, rendered: { change, files, work, impact } };
 }
 
 /** The API server stores such a change without asking, but it still affects the outputs. */

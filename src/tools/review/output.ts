@@ -8,8 +8,12 @@ import { gatewayKindOf } from '../../manifests/gateway-kinds.js';
 import type { ManifestObject } from '../../manifests/manifest.js';
 import { singleLine, titleOf } from '../../input/summary.js';
 import type { FlatFile } from '../../render/protocol/outputs.js';
+import type { ImpactReport } from '../../render/protocol/traffic.js';
 import type { Engine } from '../offline/engine.js';
+import { impactLines } from '../offline/impact.js';
 import { redactUsers } from '../../util/userlist-passwords.js';
+
+const MAX_IMPACT_LINES = 20;
 
 /** What `--output json` prints for one review; a list of them for several. */
 export interface ReviewJson extends ScopeFields {
@@ -19,6 +23,8 @@ export interface ReviewJson extends ScopeFields {
   readonly warnings: readonly string[];
   /** Why the object is allowed without a check of its content. */
   readonly skipped?: string;
+  /** What an allowed change does to traffic. Absent if the change was not rendered. */
+  readonly impact?: ImpactReport;
   readonly executed: number;
   readonly checkerRuns: number;
   readonly phasesMs: Judgement['phasesMs'];
@@ -60,6 +66,8 @@ export function printText(result: ReviewJson): void {
   const detail = isUnchecked ? singleLine(`not checked: ${result.skipped}`) : work;
   process.stdout.write(`${titleOf(result.object)}: ${result.verdict} (${detail})\n`);
   if (result.message !== '') process.stdout.write(`${result.message}\n`);
+  if (result.impact === undefined) return;
+  for (const line of impactLines(result.impact, { max: MAX_IMPACT_LINES })) process.stdout.write(`  ${line}\n`);
 }
 
 /** A unified diff of every rendered file; of a sensitive one only its SHA-256. */

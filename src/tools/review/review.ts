@@ -1,32 +1,25 @@
-import pino from 'pino';
-import { isConfigReview, reviewConfig } from '../../admission/config-review.js';
-import { type Judgement, unjudged, withoutWork } from '../../admission/decision.js';
-import type { AdmissionRequest } from '../../admission/decode-review.js';
-import { type ReviewedChange, scopeOf } from '../../admission/reviewed-change.js';
+import { scopeOf } from '../../admission/reviewed-change.js';
 import type { RenderConfig } from '../../config/render-config.js';
 import { type ChangedObject, changedObjects, type Changes } from '../../input/changed-objects.js';
-import type { Gateways, NotServed } from '../../input/gateway/gateways.js';
-import { configForInput, isExcluded, NO_GATEWAY_CLASS, warnNotChecked } from '../../input/gateway/opt-in.js';
+import { configForInput, warnNotChecked } from '../../input/gateway/opt-in.js';
 import { IngressClasses } from '../../input/ingress-classes.js';
+import type { InputOptions } from '../../input/options.js';
+import { assertOneStdin } from '../../input/read-input.js';
 import { loadResources } from '../../input/resources.js';
-import { Summary, titleOf } from '../../input/summary.js';
-import type { RenderHandles } from '../../render/host/render-handles.js';
+import { Summary } from '../../input/summary.js';
 import { refKey } from '../../render/protocol/keys.js';
 import type { ObjectChange } from '../../render/protocol/objects.js';
 import { compileDropped, ingest } from '../../store/canonical.js';
-import { UsageError } from '../../util/usage-error.js';
-import type { InputOptions } from '../../input/options.js';
-import { configCheck } from '../../app/config-check.js';
-import { parseCheckedObject } from '../../app/load.js';
 import { loadCommandConfig } from '../command-config.js';
 import { requestAbout } from '../offline/admission-request.js';
 import type { Engine } from '../offline/engine.js';
+import { impactOf } from '../offline/impact.js';
 import { withEngine } from '../offline/with-engine.js';
 import { findingsOf } from './findings.js';
-import { whyNotRendered } from './not-rendered.js';
 import { formatGithub, guardStderr } from './github.js';
+import { formatJson, printDiff, printText, type ReviewJson } from './output.js';
+import { countResult, exitCodeOf, type Posted, reviewObject, type ReviewContext } from './review-object.js';
 import { formatSarif } from './sarif.js';
-import { formatJson, printDiff, printText, type ReviewJson, toJson } from './output.js';
 
 export interface ReviewOptions extends InputOptions {
   readonly filename: readonly string[];
@@ -34,22 +27,8 @@ export interface ReviewOptions extends InputOptions {
   readonly output: 'text' | 'json' | 'diff' | 'sarif' | 'github';
 }
 
-/** One object, and what an API server would ask about it. */
-interface Posted {
-  readonly object: ChangedObject;
-  readonly request: AdmissionRequest;
-}
-
-interface ReviewRun {
+interface ReviewRun extends ReviewContext {
   readonly options: ReviewOptions;
-  readonly engine: Engine;
-  readonly handles: RenderHandles;
-  /** The result of `configForInput`. */
-  readonly inputConfig: RenderConfig;
-  readonly classes: IngressClasses;
-  readonly gateways: Gateways;
-  /** Set when there are Ingresses but no IngressClass of this controller. */
-  readonly classProblem: string | undefined;
   readonly summary: Summary;
 }
 
@@ -58,8 +37,7 @@ export async function review(options: ReviewOptions): Promise<void> {
   if (options.output === 'github' || options.output === 'sarif') guardStderr();
   // Report usage errors before the first render, which can be slow.
   const config = loadCommandConfig(options.config);
-  if ([...options.filename, ...options.resources].filter((path) => path === '-').length > 1)
-    throw new UsageError('standard input (-) can be read only once');
+  assertOneStdin([...options.filename, ...options.resources]);
   const summary = new Summary('Review', 'judged');
   const classes = new IngressClasses(config, options.ingressClass);
   const inputConfig = configForInput(options, config);
@@ -76,7 +54,7 @@ export async function review(options: ReviewOptions): Promise<void> {
 async function reviewAll(
   { objects, supporting }: Changes,
   config: RenderConfig,
-  run: Omit<ReviewRun, 'engine' | 'handles' | 'gateways' | 'classProblem'>,
+  run: Omit<ReviewRun, 'engine' | 'gateways' | 'classProblem'>,
 ): Promise<number> {
   const { options, classes } = run;
   // An invalid field in an object that is not under review must not fail the review.
@@ -95,9 +73,7 @@ async function reviewAll(
   await withEngine({ ...options, config, cluster }, async (engine) => {
     await removeFaulty(valid, engine);
     for (const one of new Set([...newClasses, ...ordered]))
-      results[posted.indexOf(one)] = await engine.host.withRenders((handles) =>
-        reviewOne(one, { ...run, engine, handles, gateways, classProblem }),
-      );
+      results[posted.indexOf(one)] = await reviewOne(one, { ...run, engine, gateways, classProblem });
   });
   printReport(options, objects, results);
   const isIncomplete = resources.summary.has('unreadable');
@@ -125,10 +101,6 @@ function printNothing(options: ReviewOptions): number {
   printReport(options, [], []);
   if (output === 'text') process.stdout.write(`nothing to review: everything in ${filename.join(', ')} was skipped\n`);
   return 0;
-}
-
-function exitCodeOf(result: ReviewJson): number {
-  return { allowed: 0, denied: 1 }[result.verdict] ?? 2;
 }
 
 /**
@@ -168,74 +140,13 @@ function hasSameContent(one: ObjectChange, other: ObjectChange | undefined): boo
 }
 
 async function reviewOne(posted: Posted, run: ReviewRun): Promise<ReviewJson> {
-  const { object } = posted;
-  const { options, engine, gateways, summary } = run;
-  const isJudged = object.rejection === undefined && object.skipped === undefined;
-  const notServed = isJudged ? gateways.whyNotServed(object) : undefined;
-  const { judgement, reviewed } = await judge(posted, run, notServed);
-  const { kind } = judgement.decision;
-  const warnings = [...judgement.warnings];
-  const unchecked = isExcluded(object, run.inputConfig) ? NO_GATEWAY_CLASS : notServed?.message;
-  if (kind === 'allowed' && unchecked !== undefined) warnings.push(`not checked: ${unchecked}`);
-  const result = { ...toJson(object, judgement), warnings };
-  if (options.output === 'diff') await printDiff(result, judgement, engine);
-  const skipped = kind === 'allowed' ? await admit(object, reviewed, run) : undefined;
-  const reason = kind === 'unjudged' ? 'could not be judged' : skipped;
-  if (reason === undefined) summary.count(object, kind);
-  else summary.skip({ subject: titleOf(object), reason });
-  const reported = { ...result, ...(skipped !== undefined && { skipped }) };
-  if (options.output === 'text') printText(reported);
-  return reported;
-}
-
-/** Stores an allowed change. Returns why its content was not checked, if so. */
-async function admit(
-  object: ChangedObject,
-  reviewed: ReviewedChange | undefined,
-  { engine, classes, gateways }: ReviewRun,
-): Promise<string | undefined> {
-  const skipped =
-    object.skipped ?? classes.whyNotServed(object, engine.cluster) ?? gateways.whyNotServed(object)?.reason;
-  if (reviewed === undefined) return skipped;
-  await engine.store([reviewed.change]);
-  return skipped ?? whyNotRendered(object, reviewed.change, engine);
-}
-
-async function judge(
-  { object, request }: Posted,
-  { engine, handles, inputConfig, classProblem }: ReviewRun,
-  notServed: NotServed | undefined,
-): Promise<{ judgement: Judgement; reviewed?: ReviewedChange }> {
-  if (object.rejection !== undefined) return { judgement: withoutWork(object.rejection) };
-  if (isConfigReview(request)) return { judgement: await judgeConfig(request, engine) };
-  const scope = scopeOf(request, inputConfig);
-  if (scope.kind === 'refused') throw new UsageError(scope.message);
-  if (scope.kind === 'outside') return { judgement: withoutWork({ kind: 'allowed', reason: scope.reason }) };
-  if (classProblem !== undefined && object.skipped === undefined)
-    return { judgement: withoutWork(unjudged('no-ingress-class', classProblem)) };
-  if (notServed?.isError === true) return { judgement: withoutWork(unjudged('no-gateway', notServed.message)) };
-  return { judgement: explainNoRoot(await engine.judge(scope.change, { handles }), engine), reviewed: scope.change };
-}
-
-/** Offline, a RenderConfig under review is assumed to be the one that the server follows. */
-function judgeConfig(request: AdmissionRequest, { config, runtime }: Engine): Promise<Judgement> {
-  const followed = request.operation === 'DELETE' ? undefined : request;
-  const inUse = { config, checker: runtime.checker };
-  const check = configCheck({ inUse: () => inUse, trustsCallers: false, log: pino({ level: 'silent' }) });
-  const call = { timeout: undefined, receivedAt: performance.now(), signal: new AbortController().signal };
-  // Offline an update has no stored object to differ from.
-  return reviewConfig({ ...request, oldObject: undefined }, { parse: parseCheckedObject, followed, check }, call);
-}
-
-/** Offline there is no later render, so report why the first one was not accepted. */
-function explainNoRoot(judgement: Judgement, { problem }: Engine): Judgement {
-  const { decision } = judgement;
-  if (decision.kind !== 'unjudged' || decision.reason !== 'cold' || problem === undefined) return judgement;
-  return {
-    ...judgement,
-    decision: {
-      ...decision,
-      message: `not judged: the manifests fail even without the change: ${problem}`,
-    },
-  };
+  const { options, engine, summary } = run;
+  const result = await reviewObject(posted, run, async (judged, judgement) => {
+    if (options.output === 'diff') await printDiff(judged, judgement, engine);
+    const impact = await impactOf(judgement, engine);
+    return { ...judged, ...(impact && { impact }) };
+  });
+  countResult(result, summary);
+  if (options.output === 'text') printText(result);
+  return result;
 }

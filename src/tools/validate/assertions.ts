@@ -6,8 +6,9 @@ import type { FieldPath } from '../../manifests/manifest-problem.js';
 import type { Mapping } from '../../manifests/manifest.js';
 import type { FlatFile } from '../../render/protocol/outputs.js';
 import type { WinningPublication } from '../../render/protocol/validation.js';
+import { impactRows, impactSummary } from '../offline/impact.js';
 import { conditionLines } from './conditions.js';
-import type { Executor, Rendered } from './executor.js';
+import type { Executor, Rendered, Reviewed } from './executor.js';
 import { diffTexts, matchText, type Mismatch } from './match-text.js';
 import { describeRejection, type Failure, labelOf, originOf } from './result.js';
 import { joinLines, type PublicationAssertion, type TextMatcher } from './schema.js';
@@ -27,7 +28,7 @@ export class AssertionRunner {
     private readonly snapshots: Snapshots,
   ) {}
 
-  async run(judgement: Judgement | undefined): Promise<readonly Failure[]> {
+  async run(judgement: Reviewed | undefined): Promise<readonly Failure[]> {
     const { outputs = {}, publications = [], status = {}, conditions = {} } = this.test.assert;
     if (judgement !== undefined) this.#verdict(judgement);
     await this.#quarantine();
@@ -36,6 +37,7 @@ export class AssertionRunner {
     if (judgement !== undefined) {
       this.#text('message', messageOf(judgement));
       this.#text('warnings', joinLines(judgement.warnings));
+      this.#impact(judgement);
     }
     this.#executed((judgement ?? this.rendered).executed);
     this.#events();
@@ -73,7 +75,17 @@ export class AssertionRunner {
     this.#text('events', joinLines(lines.sort()));
   }
 
-  #text(field: 'message' | 'warnings' | 'events' | 'quarantined', text: string): void {
+  #impact({ impact }: Reviewed): void {
+    if (this.test.assert.impact === undefined) return;
+    if (impact?.isDeclared === false) return this.#fail(['impact'], { message: `impact: ${impactSummary(impact)}` });
+    const rows = impact === undefined ? [] : impactRows(impact);
+    this.#text(
+      'impact',
+      joinLines(rows.map(({ sign, route, change, object }) => `${sign} ${route}: ${change} (${object})`)),
+    );
+  }
+
+  #text(field: 'message' | 'warnings' | 'impact' | 'events' | 'quarantined', text: string): void {
     for (const { path, problem, diff } of matchText(text, this.test.assert[field] ?? {}))
       this.#fail([field, ...path], { message: `${field}: ${problem}`, diff });
   }

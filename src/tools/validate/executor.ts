@@ -13,9 +13,11 @@ import type { EffectNews, ReconcileReply, TracedFault } from '../../render/proto
 import { describeNeed, type HttpAnswer, type HttpNeed } from '../../render/protocol/need.js';
 import type { ObjectChange, ObjectRef } from '../../render/protocol/objects.js';
 import type { FlatFile } from '../../render/protocol/outputs.js';
+import type { ImpactReport } from '../../render/protocol/traffic.js';
 import type { WinningPublication } from '../../render/protocol/validation.js';
 import { requestAbout } from '../offline/admission-request.js';
 import { Engine } from '../offline/engine.js';
+import { ALL_IMPACTS, impactOf } from '../offline/impact.js';
 import type { Change, Fixtures } from './fixtures.js';
 import { describeRenderFault, TestAborted } from './result.js';
 
@@ -24,6 +26,10 @@ export interface Rendered extends Extract<ReconcileReply, { kind: 'rendered' }> 
   readonly files: readonly FlatFile[];
   readonly effects: EffectNews;
   readonly publications: readonly WinningPublication[];
+}
+
+export interface Reviewed extends Judgement {
+  readonly impact?: ImpactReport | undefined;
 }
 
 /** Fixed, so that results do not depend on the Pod in which CI runs. */
@@ -68,7 +74,7 @@ export class Executor {
   }
 
   /** `base` must have passed the checker. */
-  async review(base: Rendered, { object, operation }: Change): Promise<Judgement> {
+  async review(base: Rendered, { object, operation }: Change): Promise<Reviewed> {
     const scope = scopeOf(requestAbout(object, operation), this.config);
     if (scope.kind === 'refused') throw new TestAborted('error', { message: scope.message });
     if (scope.kind === 'outside') return withoutWork({ kind: 'allowed', reason: scope.reason });
@@ -77,7 +83,7 @@ export class Executor {
     const judgement = await this.#engine.judge({ ...scope.change, dryRun: true }, { isolated: true });
     this.#requireHttpFixtures();
     if (judgement.decision.kind === 'unjudged') throw new TestAborted('error', { message: judgement.decision.message });
-    return judgement;
+    return { ...judgement, impact: await impactOf(judgement, this.#engine, ALL_IMPACTS) };
   }
 
   /** Runs the checker on the whole output. */

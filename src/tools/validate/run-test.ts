@@ -1,8 +1,7 @@
-import type { Judgement } from '../../admission/decision.js';
 import { ThreadLost } from '../../render/host/render-thread.js';
 import { AssertionRunner } from './assertions.js';
 import { compareRenders, shuffled } from './determinism.js';
-import type { Executor } from './executor.js';
+import type { Executor, Reviewed } from './executor.js';
 import { withChange } from './fixtures.js';
 import { describeRejection, type Failure, TestAborted, type TestResult } from './result.js';
 import type { Snapshots } from './snapshots.js';
@@ -26,7 +25,7 @@ export async function runTest(test: TestCase, executor: Executor, snapshots: Sna
 
 async function evaluate(test: TestCase, executor: Executor, snapshots: Snapshots): Promise<readonly Failure[]> {
   let { fixtures } = test;
-  let judgement: Judgement | undefined;
+  let judgement: Reviewed | undefined;
   if (test.change !== undefined) {
     const base = await executor.render(fixtures);
     const { passed, faults } = await executor.check(base);

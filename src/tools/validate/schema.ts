@@ -78,6 +78,7 @@ const assertions = fields({
   verdict: z.enum(['allowed', 'denied']).optional(),
   message: textMatcher.optional(),
   warnings: linesMatcher.optional(),
+  impact: linesMatcher.optional(),
   checker: z.enum(['passes', 'fails']).optional(),
   executed: z.union([count, fields({ max: count })], 'must be a whole number or { max: NUMBER }').optional(),
 });
@@ -107,7 +108,7 @@ const test = fields({
   change: change.optional(),
   assert: z.preprocess((value) => value ?? {}, nonEmpty(assertions)),
 }).superRefine(({ change, assert }, context) => {
-  for (const key of ['verdict', 'message', 'warnings'] as const) {
+  for (const key of ['verdict', 'message', 'warnings', 'impact'] as const) {
     if (change === undefined && assert[key] !== undefined)
       context.addIssue({ code: 'custom', path: ['assert', key], message: 'needs a change to review' });
   }

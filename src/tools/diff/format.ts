@@ -1,0 +1,104 @@
+import { singleLine, titleOf } from '../../input/summary.js';
+import { impactLines, impactSummary } from '../offline/impact.js';
+import { withoutCommands } from '../review/github.js';
+import type { ChangeResult, DiffReport } from './report.js';
+
+export type DiffFormat = 'text' | 'json' | 'markdown';
+
+const MAX_IMPACT_LINES = 200;
+const MAX_LINE_LENGTH = 1000;
+/** A GitHub comment holds 65,536 characters. The rest is for the text of the CI job. */
+const MAX_MARKDOWN_BYTES = 60_000;
+const OPERATIONS = { CREATE: 'new', UPDATE: 'changed', DELETE: 'deleted' } as const;
+const VERDICTS = { allowed: 'allowed', denied: 'denied', unjudged: 'not judged' } as const;
+
+/** Only `lines` may contain text from manifests. */
+interface Section {
+  readonly title: string;
+  readonly summary: string;
+  readonly lines: readonly string[];
+  readonly language?: 'diff';
+}
+
+/** No format can start a workflow command in a CI log, or control a terminal. */
+export function formatReport(report: DiffReport, format: DiffFormat): string {
+  if (format === 'json') return `${JSON.stringify(report, null, 2).replace(/[#\u007f-\u009f]/g, unicodeEscape)}\n`;
+  return format === 'text' ? formatText(report) : formatMarkdown(report);
+}
+
+function unicodeEscape(character: string): string {
+  return `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
+}
+
+function formatText(report: DiffReport): string {
+  const blocks = sectionsOf(report, Infinity).map(({ title, summary, lines }) =>
+    [`${title}: ${summary}`, ...lines.map((line) => `  ${line}`)].join('\n'),
+  );
+  return `${blocks.join('\n\n')}\n`;
+}
+
+/** Text from manifests is only in code blocks, where GitHub interprets no HTML, link or mention. */
+function formatMarkdown(report: DiffReport, maxLines = 2 * MAX_IMPACT_LINES): string {
+  const blocks = sectionsOf(report, maxLines).flatMap(({ title, summary, lines, language = 'text' }) => {
+    const heading = `**${title}:** ${summary}`;
+    if (lines.length === 0) return [heading];
+    const code = lines
+      .map((line) => (line.length > MAX_LINE_LENGTH ? `${line.slice(0, MAX_LINE_LENGTH)}...` : line))
+      .join('\n');
+    const longest = (code.match(/`+/g) ?? []).reduce((length, run) => Math.max(length, run.length), 2);
+    const fence = '`'.repeat(longest + 1);
+    return [heading, `${fence}${language}\n${code}\n${fence}`];
+  });
+  const text = `${['### rendergate diff', ...blocks].join('\n\n')}\n`;
+  return Buffer.byteLength(text) <= MAX_MARKDOWN_BYTES ? text : formatMarkdown(report, Math.floor(maxLines * 0.75));
+}
+
+function sectionsOf(report: DiffReport, maxLines: number): readonly Section[] {
+  const { verdict, changes, errors, notes, impact, deleted, reload, failedOn } = report;
+  const isPartial = changes.some((change) => change.verdict !== 'allowed');
+  const sections: Section[] = [
+    {
+      title: 'Verdict',
+      summary: `${VERDICTS[verdict]} (${countChanges(changes)}).`,
+      lines: firstLines(
+        [...errors.map((error) => `error: ${error}`), ...notes.map((note) => `note: ${note}`), ...changeLines(changes)],
+        maxLines,
+      ),
+    },
+    {
+      title: isPartial ? 'Traffic, with only the allowed changes' : 'Traffic',
+      summary: impactSummary(impact),
+      lines: impactLines(impact, { max: Math.min(maxLines, MAX_IMPACT_LINES), deleted }),
+      language: 'diff',
+    },
+    reload.action === 'reload'
+      ? { title: 'Reload', summary: 'yes.', lines: [reload.reason] }
+      : { title: 'Reload', summary: `no. ${reload.reason}`, lines: [] },
+  ];
+  if (failedOn.length > 0) sections.push({ title: 'Failed on', summary: `${failedOn.join(', ')}.`, lines: [] });
+  return sections.map((one) => ({ ...one, lines: one.lines.map((line) => withoutCommands(singleLine(line))) }));
+}
+
+function countChanges(changes: readonly ChangeResult[]): string {
+  const counts = Object.entries(OPERATIONS).flatMap(([operation, word]) => {
+    const { length } = changes.filter((change) => change.operation === operation);
+    return length === 0 ? [] : `${length} ${word}`;
+  });
+  return counts.length === 0 ? 'no object to review' : `objects: ${counts.join(', ')}`;
+}
+
+/** Refused changes come first. An allowed one is listed only if it has a warning. */
+function changeLines(changes: readonly ChangeResult[]): readonly string[] {
+  const refused = changes.filter(({ verdict }) => verdict !== 'allowed');
+  const warned = changes.filter(({ verdict, warnings }) => verdict === 'allowed' && warnings.length > 0);
+  return [...refused, ...warned].flatMap(({ object, operation, verdict, message, warnings }) => [
+    `${titleOf(object)} (${OPERATIONS[operation]}): ${verdict}`,
+    ...(message === '' ? [] : message.split('\n')).map((line) => `  ${line}`),
+    ...warnings.map((warning) => `  Warning: ${warning}`),
+  ]);
+}
+
+function firstLines(lines: readonly string[], max: number): readonly string[] {
+  if (lines.length <= max) return lines;
+  return [...lines.slice(0, max), `... and ${lines.length - max} more lines; --output text prints them all`];
+}

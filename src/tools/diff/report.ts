@@ -1,0 +1,42 @@
+import type { ObjectRef } from '../../render/protocol/objects.js';
+import { IMPACT_TYPES, type ImpactReport, type ImpactType } from '../../render/protocol/traffic.js';
+import type { Reload } from '../offline/reload.js';
+import type { ReviewJson } from '../review/output.js';
+import type { TreeChange } from './changes.js';
+
+export type FailOn = ImpactType | 'any' | 'reload';
+
+export interface ChangeResult extends Pick<
+  ReviewJson,
+  'object' | 'verdict' | 'code' | 'message' | 'warnings' | 'skipped'
+> {
+  readonly operation: TreeChange['operation'];
+}
+
+/** What `--output json` prints. */
+export interface DiffReport {
+  /** The worst verdict of the changes, or `unjudged` if there are `errors`. */
+  readonly verdict: 'allowed' | 'denied' | 'unjudged';
+  /** Why the report may be wrong. */
+  readonly errors: readonly string[];
+  /** What the report does not cover. */
+  readonly notes: readonly string[];
+  readonly changes: readonly ChangeResult[];
+  readonly deleted: readonly ObjectRef[];
+  /** These two are the result of the allowed changes. */
+  readonly impact: ImpactReport;
+  readonly reload: Reload;
+  /** What `--fail-on` selected and the change has. */
+  readonly failedOn: readonly FailOn[];
+}
+
+export function verdictOf(changes: readonly ChangeResult[], errors: readonly string[]): DiffReport['verdict'] {
+  const has = (verdict: string): boolean => changes.some((change) => change.verdict === verdict);
+  if (errors.length > 0 || has('unjudged')) return 'unjudged';
+  return has('denied') ? 'denied' : 'allowed';
+}
+
+export function failuresOf(failOn: readonly FailOn[], { counts }: ImpactReport, { action }: Reload): readonly FailOn[] {
+  const types = IMPACT_TYPES.filter((type) => counts[type] && (failOn.includes(type) || failOn.includes('any')));
+  return action === 'reload' && failOn.includes('reload') ? [...types, 'reload'] : types;
+}
