@@ -6,6 +6,7 @@ import type { ChangedObject } from '../../input/changed-objects.js';
 import type { OfflineCluster } from '../../input/offline-cluster.js';
 import type { InputObject } from '../../input/read-input.js';
 import type { Resources } from '../../input/resources.js';
+import { type Skip, titleOf } from '../../input/summary.js';
 import { acceptsOf } from '../../manifests/embedded-cluster.js';
 import { placesOf } from '../../manifests/manifest-set.js';
 import { refKey } from '../../render/protocol/keys.js';
@@ -27,6 +28,7 @@ export interface TreeChanges {
   readonly reviewed: readonly TreeChange[];
   /** What the API server would store without calling the webhook. */
   readonly unreviewed: readonly ObjectChange[];
+  readonly skipped: readonly Skip[];
 }
 
 /**
@@ -74,9 +76,11 @@ export function prepareChanges(old: Tree, next: Tree, resources: Resources, conf
     old.supporting,
     next.supporting.map((place) => aged(place, [place])),
   );
+  const ignored = all.filter((change) => !isReviewed(change));
   return {
-    reviewed: all.filter((change) => isReviewed(change)),
-    unreviewed: [...supporting, ...all.flatMap((change) => (isReviewed(change) ? [] : change.writes))],
+    reviewed: all.filter(isReviewed),
+    unreviewed: [...supporting, ...ignored.flatMap(({ writes }) => writes)],
+    skipped: ignored.map(({ object }) => ({ subject: titleOf(object), reason: object.skipped ?? '' })),
   };
 }
 

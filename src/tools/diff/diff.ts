@@ -58,6 +58,7 @@ export async function diff(oldPath: string, newPath: string, options: DiffOption
   process.stdout.write(formatReport(report, options.output));
 
   for (const result of comparison.results.values()) countResult(result, summary);
+  for (const skip of changes.skipped) summary.skip(skip);
   if (options.resources.length > 0) resources.summary.print();
   summary.print();
   process.exitCode = Math.max(exitCodeOf(report), report.failedOn.length > 0 ? 1 : 0);
@@ -73,7 +74,7 @@ async function compare(changes: TreeChanges, context: ReviewContext): Promise<Co
   const errors = engine.problem === undefined ? [] : [`the new tree would not be published: ${engine.problem}`];
   const impact = await host.request('impactSinceMark', { limit: ALL_IMPACTS });
   const after = await host.request('acceptedFiles', null);
-  const reload = reloadOf(before, after, config, majorVersionOf(await runtime.checker.probeVersion()));
+  const reload = reloadOf(before, after, config, majorVersionOf(await runtime.checker.probeVersion?.()));
   await dropTransientWarnings(results, context);
   return { results, impact, reload, errors };
 }

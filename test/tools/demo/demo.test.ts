@@ -8,13 +8,13 @@ import { rendergate, withoutHaproxy } from '../../cli/run-cli.js';
 
 /** `1. CREATE Ingress a/b: ...` with the line of its verdict below. */
 function verdicts(stdout: string): string[] {
-  return [...stdout.matchAll(/^(\d)\. (\w+) (\w+) [\w/-]+: .*\n {3}(allowed|denied) \(([\w-]+)/gm)].map(
+  return [...stdout.matchAll(/^(\d+)\. (\w+) (\w+) [\w/-]+: .*\n {3}(allowed|denied) \(([\w-]+)/gm)].map(
     ([, number, operation, kind, verdict, reason]) => `${number} ${operation} ${kind} ${verdict} ${reason}`,
   );
 }
 
 describe('rendergate demo', () => {
-  it('shows nine verdicts in order, with what kubectl shows and where the time went, and exits with 0', async () => {
+  it('shows ten verdicts in order, with what kubectl shows and where the time went, and exits with 0', async () => {
     // Without the optimizer, the demo's deliberately slow first render takes ten times as long.
     const { code, stdout, stderr } = await rendergate(['demo'], { nodeFlags: [] });
     expect([code, stderr]).toEqual([0, '']);
@@ -28,11 +28,13 @@ describe('rendergate demo', () => {
       '7 CREATE HTTPRoute allowed passed',
       '8 CREATE HTTPRoute allowed passed',
       '9 CREATE HTTPRoute denied refused',
+      '10 UPDATE Ingress allowed passed',
     ]);
     expect(stdout.match(/time: queue [\d.]+ ms, overlay [\d.]+ ms, render [\d.]+ ms, check [\d.]+ ms/g)).toHaveLength(
-      9,
+      10,
     );
     expect(stdout.match(/(?:Error from server \(\w+\)|The request is invalid): admission webhook/g)).toHaveLength(4);
+    expect(stdout).toMatch(/^ +Warning: .*blog\.example\.com\/admin.*allow list/m);
     expect(stdout).toMatch(/retryAfterSeconds: 1/);
     expect(stdout).toMatch(/^ +Warning: .*shop\/api/m);
     expect(stdout).toMatch(/^ +Warning: .*shop\/stories.*ReferenceGrant/m);

@@ -128,10 +128,12 @@ describe('evaluation', () => {
     const first = await evaluate(example('new-ingress'));
     expect(first).toMatchObject({ diagnostics: [], warm: false, reload: { action: 'reload' } });
     expect(first.verdict?.text).toBe('ingress.networking.k8s.io/checkout created');
+    expect(first.impact?.rows).toMatchObject([{ sign: '+', object: 'Ingress shop/checkout' }]);
     expect(first.outputs[0]?.hunks.flatMap(({ lines }) => lines)).toContain('+  timeout server 90s');
 
     const denied = await evaluate(example('new-ingress', 0));
     expect(denied).toMatchObject({ warm: true, verdict: { allowed: false }, reload: { action: 'none' } });
+    expect(denied.impact).toBeUndefined();
     expect(denied.verdict?.text).toMatch(/^The request is invalid: error when creating .* unexpected character/);
     expect(denied.diagnostics).toMatchObject([
       { position: { editor: 'change', line: 7 } },
