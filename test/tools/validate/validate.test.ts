@@ -50,6 +50,7 @@ describe('assertions', () => {
     ['an unknown object', {}, { status: { 'apps shop/z': null } }, /no object/],
     ['events', stored({ timeout: '1h' }), { events: [] }, /\+apps shop\/a: Warning Slow/],
     ['warnings', patch('1h'), { warnings: [] }, /\+.*an hour is long/],
+    ['an impact without declared traffic', patch('5s'), { impact: [] }, /impact: unknown, .*declareTraffic/],
     ['message', patch('never'), { verdict: 'denied', message: { lacks: 'finite' } }, /should lack/],
     ['verdict', patch('5s'), { verdict: 'denied' }, /but it was allowed/],
     ['an unexpected denial', patch('never'), { warnings: [] }, /was denied.*backends.eta:2/s],
