@@ -74,6 +74,7 @@ afterAll(() => playground?.close());
 describe('the first example', () => {
   test('opens on an allowed change with its diff, reload and executed instances', async () => {
     expect(await verdict()).toMatch(/^Allowed[^]*checkout created[^]*Reload/);
+    expect(await page.getByLabel('Traffic impact').innerText()).toMatch(/^\+\s+checkout[^]*Ingress shop\/checkout/);
     expect(await page.locator('ins').allTextContents()).toContain('+  timeout server 90s');
     expect(await page.getByLabel('What ran again').innerText()).toMatch(
       /[1-9]\d* executed\s+[1-9]\d* reused[^]*Ingress shop\/checkout/,
