@@ -28,17 +28,17 @@ export async function applyChanges({ reviewed, unreviewed }: TreeChanges, contex
 
 /**
  * A warning may be about a state between the two trees, such as a path whose former owner is deleted later. So each allowed
- * change with warnings is reverted and reviewed again, as the last one.
+ * change with warnings is reverted and reviewed again, as the last one. That also finds a fault which such a state hid.
  */
-export async function dropTransientWarnings(results: Results, context: ReviewContext): Promise<void> {
+export async function reviewInFinalState(results: Results, context: ReviewContext): Promise<void> {
   const allowed = [...results].filter(([, { verdict }]) => verdict === 'allowed');
   if (allowed.length < 2) return;
   for (const [change, first] of allowed) {
     if (first.warnings.length === 0 || change.writes.length === 0) continue;
     await context.engine.store(change.undo);
-    const { verdict, warnings } = await apply(change, context);
-    if (verdict === 'allowed') results.set(change, { ...first, warnings });
-    else await context.engine.store(change.writes);
+    const last = await apply(change, context);
+    if (last.verdict === 'unjudged') await context.engine.store(change.writes);
+    else results.set(change, last);
   }
 }
 

@@ -5,6 +5,7 @@ import type { InputOptions } from '../../input/options.js';
 import { assertOneStdin } from '../../input/read-input.js';
 import { loadResources } from '../../input/resources.js';
 import { Summary } from '../../input/summary.js';
+import { objectLabel, refKey } from '../../render/protocol/keys.js';
 import { refOf } from '../../render/protocol/objects.js';
 import { UsageError } from '../../util/usage-error.js';
 import { loadCommandConfig } from '../command-config.js';
@@ -13,7 +14,7 @@ import { majorVersionOf, reloadOf } from '../offline/reload.js';
 import { withEngine } from '../offline/with-engine.js';
 import { guardStderr } from '../review/github.js';
 import { countResult, exitCodeOf, type ReviewContext } from '../review/review-object.js';
-import { applyChanges, dropTransientWarnings, type Results } from './apply-changes.js';
+import { applyChanges, reviewInFinalState, type Results } from './apply-changes.js';
 import { prepareChanges, type TreeChanges } from './changes.js';
 import { type DiffFormat, formatReport } from './format.js';
 import { type ChangeResult, type DiffReport, type FailOn, failuresOf, verdictOf } from './report.js';
@@ -24,7 +25,7 @@ export interface DiffOptions extends InputOptions {
   readonly failOn: readonly FailOn[];
 }
 
-interface Comparison extends Pick<DiffReport, 'impact' | 'reload' | 'errors'> {
+interface Comparison extends Pick<DiffReport, 'impact' | 'reload' | 'errors' | 'notes'> {
   readonly results: Results;
 }
 
@@ -70,13 +71,17 @@ async function compare(changes: TreeChanges, context: ReviewContext): Promise<Co
   if (!host.rooted) throw new UsageError(`not judged: the manifests fail even without the change: ${engine.problem}`);
   await host.request('markTraffic', null);
   const before = await host.request('acceptedFiles', null);
+  const wasQuarantined = new Set(runtime.coordinator.quarantined.map(refKey));
   const results = await applyChanges(changes, context);
   const errors = engine.problem === undefined ? [] : [`the new tree would not be published: ${engine.problem}`];
+  const notes = runtime.coordinator.quarantined
+    .filter((entry) => !wasQuarantined.has(refKey(entry)))
+    .map((entry) => `${objectLabel(entry.alias, entry.namespace, entry.name)} would be quarantined: ${entry.reason}`);
   const impact = await host.request('impactSinceMark', { limit: ALL_IMPACTS });
   const after = await host.request('acceptedFiles', null);
   const reload = reloadOf(before, after, config, majorVersionOf(await runtime.checker.probeVersion?.()));
-  await dropTransientWarnings(results, context);
-  return { results, impact, reload, errors };
+  await reviewInFinalState(results, context);
+  return { results, impact, reload, errors, notes };
 }
 
 function gapsOf(summary: Summary): readonly string[] {
@@ -87,7 +92,7 @@ function gapsOf(summary: Summary): readonly string[] {
 
 function reportOf(comparison: Comparison, inputNotes: readonly string[], failOn: readonly FailOn[]): DiffReport {
   const { results, impact, reload } = comparison;
-  const [errors, notes] = [[...comparison.errors], [...inputNotes]];
+  const [errors, notes] = [[...comparison.errors], [...inputNotes, ...comparison.notes]];
   if (!impact.isDeclared && failOn.some((type) => type !== 'reload'))
     errors.push('--fail-on needs a configuration that declares its traffic');
   const changes = [...results].map(([{ operation }, result]): ChangeResult => {

@@ -19,7 +19,7 @@ export interface DiffReport {
   readonly verdict: 'allowed' | 'denied' | 'unjudged';
   /** Why the report may be wrong. */
   readonly errors: readonly string[];
-  /** What the report does not cover. */
+  /** What the report does not cover, and the objects that would be quarantined. */
   readonly notes: readonly string[];
   readonly changes: readonly ChangeResult[];
   readonly deleted: readonly ObjectRef[];

@@ -98,6 +98,14 @@ describe('rendergate diff', () => {
     expect(impact.counts).toEqual({ owner: 1 });
   });
 
+  it('denies a faulty object that takes over from a deleted one', async () => {
+    const faulty = ingress('new', '/', { 'rendergate.dev/timeout-server': '5 parsecs' });
+    expect(await report([ingress('old', '/')], [faulty])).toMatchObject({
+      code: 1,
+      changes: [{ verdict: 'denied', message: expect.stringContaining('timeout-server') }, { verdict: 'allowed' }],
+    });
+  });
+
   it('applies a kind that is not reviewed, and finds that it needs no reload', async () => {
     const web = ingress('web', '/');
     expect(await report([web], [web, endpoints('192.0.2.2')], '--fail-on', 'any,reload')).toMatchObject({
