@@ -38,7 +38,7 @@ export async function reviewInFinalState(results: Results, context: ReviewContex
     await context.engine.store(change.undo);
     const last = await apply(change, context);
     if (last.verdict === 'unjudged') await context.engine.store(change.writes);
-    else results.set(change, last);
+    else results.set(change, last.verdict === 'allowed' ? { ...first, warnings: last.warnings } : last);
   }
 }
 

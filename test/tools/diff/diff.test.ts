@@ -142,8 +142,11 @@ describe('rendergate diff', () => {
 describe('rendergate review', () => {
   it('shows the same impact', async () => {
     const [before, after] = [[ingress('admin', '/admin', ALLOW_LIST)], [ingress('admin', '/admin')]];
-    const review = (...flags) => rendergate(['review', '-f', tree(after), '--resources', tree(before), ...INPUT, ...flags]);
-    expect((await review()).stdout).toMatch(/allowed .*\n {2}~ shop.example.com\/admin +allow list 10.0.0.0\/8 removed/);
+    const review = (...flags) =>
+      rendergate(['review', '-f', tree(after), '--resources', tree(before), ...INPUT, ...flags]);
+    expect((await review()).stdout).toMatch(
+      /allowed .*\n {2}~ shop.example.com\/admin +allow list 10.0.0.0\/8 removed/,
+    );
     expect(JSON.parse((await review('--output', 'json')).stdout).impact).toEqual((await report(before, after)).impact);
   });
 });

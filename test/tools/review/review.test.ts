@@ -42,7 +42,9 @@ describe('rendergate review', () => {
   it('prints the verdict and the work in words, and exits with 0 when allowed', async () => {
     const { code, stdout, stderr } = await review([ingress('new')]);
     expect([code, stderr]).toEqual([0, '']);
-    expect(stdout).toMatch(/^Ingress shop\/new: allowed \(\d+ instances rendered, 1 checker run\)\n$/);
+    expect(stdout).toMatch(
+      /^Ingress shop\/new: allowed \(\d+ instances rendered, 1 checker run\)\n {2}\+ new.example.com\/ {3}shop\/web:80 {3}Ingress shop\/new\n$/,
+    );
   });
 
   it('prints the message of a deny, and exits with 1', async () => {
@@ -62,6 +64,7 @@ describe('rendergate review', () => {
     const { code, stdout } = await review([LABELLED], ['--operation', 'UPDATE', '--output', 'json']);
     expect(code).toBe(0);
     expect(JSON.parse(stdout)).toEqual({
+      impact: { impacts: [], total: 0, counts: {}, isDeclared: true },
       verdict: 'allowed',
       code: 200,
       message: '',
@@ -100,7 +103,7 @@ describe('rendergate review', () => {
       ...['review', '--resources', resources, '-f', folder, '--operation', 'CREATE'],
     ]);
     expect(code).toBe(1);
-    expect(stdout).toMatch(/^Ingress shop\/one: allowed .*\nIngress shop\/two: allowed .*\n/);
+    expect(stdout).toMatch(/^Ingress shop\/one: allowed .*\n {2}\+ one.*\nIngress shop\/two: allowed .*\n/);
     expect(stdout.match(/^Ingress shop\/: denied/gm)).toHaveLength(2);
   });
 
