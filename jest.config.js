@@ -23,7 +23,7 @@ const INTEGRATION = `test/(${[
   'server/(https-server|shutdown)',
   'support/left-out',
   'template/raw-lines',
-  'tools/(explain|diff/diff|review/.*)',
+  'tools/(explain/(object|url)|diff/diff|review/.*)',
   'util/(heap-tuning|or-close)',
 ].join('|')})\\.test\\.ts$`;
 

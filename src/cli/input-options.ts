@@ -1,6 +1,6 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { DNS_LABEL, DNS_SUBDOMAIN, type NameFormat } from '../input/names.js';
-import { withConfig, withCredentials } from './options.js';
+import { withConfig, withCredentials, withKubeconfig } from './options.js';
 import type { ValidationMode } from '../input/options.js';
 
 const DEFAULT_RESOURCES: readonly string[] = ['.'];
@@ -40,6 +40,14 @@ export function withInputs(command: Command, validate: ValidationMode, resources
         .choices(['strict', 'warn', 'ignore'])
         .default(validate),
     );
+}
+
+/** Adds the options that read a cluster. `manifestOptions` are the options of the command that they exclude. */
+export function withKube(command: Command, manifestOptions: readonly string[]): Command {
+  for (const option of command.options) {
+    if (manifestOptions.includes(option.attributeName())) option.conflicts(['kube', 'kubeconfig', 'context']);
+  }
+  return withKubeconfig(command.option('--kube', "read the objects from a cluster, with kubectl's kubeconfig"));
 }
 
 function validGateway(value: string): string {

@@ -10,7 +10,7 @@ const LONG = [
   'fuzz/fuzz',
   'e2e/serve',
   'reconcile/coordinator',
-  'tools/explain',
+  'tools/explain/url',
 ];
 
 /** A fresh clone knows no durations, so jest would go by the size of the files. */

@@ -1,21 +1,30 @@
 import { type Command, Option } from 'commander';
-import type { ExplainOptions } from '../../tools/explain.js';
+import type { ExplainOptions } from '../../tools/explain/explain.js';
 import { examples } from '../examples.js';
-import { withGateways, withInputs } from '../input-options.js';
+import { repeatable, withGateways, withInputs, withKube } from '../input-options.js';
 
 const EXAMPLES = examples(
+  ['Explain what the current cluster does with a request', 'explain --url https://shop.example.com/cart --kube'],
   ['Explain the Ingress "web" in the namespace "shop"', 'explain ingresses/shop/web --resources manifests/'],
   ['Explain an HTTPRoute whose Gateway is not in the manifests', 'explain httproutes/shop/web --gateway infra/public'],
 );
 
 export function addExplainCommand(root: Command): void {
-  withGateways(withInputs(root.command('explain'), 'warn'))
-    .summary('Show how an object affects the configuration')
-    .description('Show which templates read an object, what they rendered for it, and which objects it conflicts with.')
-    .argument('<object>', 'ALIAS/NAMESPACE/NAME, such as ingresses/shop/web, or ALIAS/NAME')
+  const command = withGateways(withInputs(root.command('explain'), 'warn'))
+    .summary('Show how a request is routed, or what an object renders')
+    .description(
+      'With --url, show which rule takes a request and how it is answered, without sending it. ' +
+        'With an object, show which templates read it, what they rendered for it, and which objects it conflicts with.',
+    )
+    .argument('[object]', 'ALIAS/NAMESPACE/NAME, such as ingresses/shop/web, or ALIAS/NAME')
+    .option('--url <url>', 'explain a request for this http or https URL')
+    .option('--method <method>', 'method of the request (default: GET)')
+    .option('--header <header>', "header of the request, as 'Name: value'; repeatable", repeatable)
+    .option('--source <address>', 'IP address of the client, for allow and deny lists');
+  withKube(command, ['resources', 'gateway', 'gatewayClass'])
     .addOption(new Option('--output <format>', 'output format').choices(['text', 'json']).default('text'))
     .addHelpText('after', EXAMPLES)
-    .action(async (object: string, options: ExplainOptions) =>
-      (await import('../../tools/explain.js')).explain(object, options),
+    .action(async (object: string | undefined, options: ExplainOptions) =>
+      (await import('../../tools/explain/explain.js')).explain(object, options),
     );
 }

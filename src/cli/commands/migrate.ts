@@ -1,8 +1,7 @@
 import { type Command, Option } from 'commander';
 import type { MigrateOptions } from '../../tools/migrate/migrate.js';
 import { examples } from '../examples.js';
-import { withInputs } from '../input-options.js';
-import { withKubeconfig } from '../options.js';
+import { withInputs, withKube } from '../input-options.js';
 
 const EXAMPLES = examples(
   ['Check the Ingresses of the current cluster', 'migrate --kube'],
@@ -15,13 +14,9 @@ export function addMigrateCommand(root: Command): void {
     .description(
       'Report whether each Ingress of another class would work in a class with ingress-nginx compatibility. ' +
         'Changes nothing. Exit codes: 0 none is blocked, 1 some are blocked, 2 incomplete report or usage error.',
-    )
-    .option('--kube', "read the objects from a cluster, with kubectl's kubeconfig");
-  withKubeconfig(command)
+    );
+  withKube(command, ['resources', 'namespace'])
     .addOption(new Option('--output <format>', 'output format').choices(['text', 'json']).default('text'))
     .addHelpText('after', EXAMPLES)
     .action(async (options: MigrateOptions) => (await import('../../tools/migrate/migrate.js')).migrate(options));
-  for (const option of command.options) {
-    if (['resources', 'namespace'].includes(option.name())) option.conflicts(['kube', 'kubeconfig', 'context']);
-  }
 }

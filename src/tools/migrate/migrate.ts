@@ -1,18 +1,14 @@
+import { type KubeOptions, readsCluster, withClusterCopy } from '../cluster-copy.js';
 import { loadCommandConfig } from '../command-config.js';
-import { apiClient, type ClusterOptions } from '../../app/startup/open-cluster.js';
-import { inNamespace } from '../../config/controller-resources.js';
 import type { RenderConfig } from '../../config/render-config.js';
 import { IngressClasses } from '../../input/ingress-classes.js';
 import type { InputOptions } from '../../input/options.js';
 import { configForInput } from '../../input/gateway/opt-in.js';
 import { loadResources } from '../../input/resources.js';
-import { warn } from '../../input/summary.js';
-import { ownNamespace } from '../../util/own-namespace.js';
 import { assess } from './assess.js';
-import { ClusterCopy } from './cluster-copy.js';
 import { type IngressReport, reportJson, reportText } from './report.js';
 
-export interface MigrateOptions extends InputOptions, Omit<ClusterOptions, 'resources'> {
+export interface MigrateOptions extends InputOptions, KubeOptions {
   readonly output: 'text' | 'json';
 }
 
@@ -24,8 +20,7 @@ interface Assessment {
 export async function migrate(options: MigrateOptions): Promise<void> {
   const config = loadCommandConfig(options.config);
   const classes = new IngressClasses(config, options.ingressClass);
-  const isKube = (options.kube ?? options.kubeconfig ?? options.context) !== undefined;
-  const { reports, isComplete } = await (isKube ? fromCluster : fromManifests)(options, config, classes);
+  const { reports, isComplete } = await (readsCluster(options) ? fromCluster : fromManifests)(options, config, classes);
   process.stdout.write(options.output === 'json' ? reportJson(reports) : reportText(reports));
   if (!isComplete) process.stderr.write('error: the report is incomplete because some objects could not be read\n');
   process.exitCode = isComplete ? Number(reports.some(({ status }) => status === 'blocked')) : 2;
@@ -44,20 +39,14 @@ async function fromManifests(
   return { reports, isComplete: !summary.has('unreadable', 'omitted', 'link') };
 }
 
-async function fromCluster(
+function fromCluster(
   options: Omit<MigrateOptions, 'resources'>,
   config: RenderConfig,
   classes: IngressClasses,
 ): Promise<Assessment> {
-  const client = await apiClient(options);
-  try {
-    const cluster = new ClusterCopy(client, inNamespace(ownNamespace(undefined), config.watchedResources));
-    await cluster.load();
+  return withClusterCopy(options, config, async (cluster) => {
     cluster.apply(classes.assumed());
     const reports = await assess({ ...options, config, cluster }, classes);
-    for (const error of cluster.errors) warn(error);
     return { reports, isComplete: cluster.errors.size === 0 };
-  } finally {
-    await client.close();
-  }
+  });
 }

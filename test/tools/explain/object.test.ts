@@ -3,7 +3,7 @@ import { join } from 'node:path';
 
 import { describe, expect, it } from '@jest/globals';
 
-import { CLI, PROJECT_ROOT } from '../support/project.js';
+import { CLI, PROJECT_ROOT } from '../../support/project.js';
 
 const RESOURCES = join(PROJECT_ROOT, 'deploy/demo/manifests');
 

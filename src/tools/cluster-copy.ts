@@ -1,14 +1,41 @@
-import type { ApiClient } from '../../cluster/client/api-client.js';
-import { hasStatus } from '../../cluster/client/api-error.js';
-import { isAbsence, listObjects } from '../../cluster/client/list-objects.js';
-import { objectPath } from '../../cluster/client/object-path.js';
-import type { WatchedResource } from '../../config/render-config.js';
-import { OfflineCluster } from '../../input/offline-cluster.js';
-import { warn } from '../../input/summary.js';
-import { objectLabel } from '../../render/protocol/keys.js';
-import type { ObjectChange, ObjectRef } from '../../render/protocol/objects.js';
-import { messageOf } from '../../util/system-error.js';
-import { UsageError } from '../../util/usage-error.js';
+import { apiClient, type ClusterOptions } from '../app/startup/open-cluster.js';
+import type { ApiClient } from '../cluster/client/api-client.js';
+import { hasStatus } from '../cluster/client/api-error.js';
+import { isAbsence, listObjects } from '../cluster/client/list-objects.js';
+import { objectPath } from '../cluster/client/object-path.js';
+import { inNamespace } from '../config/controller-resources.js';
+import type { RenderConfig, WatchedResource } from '../config/render-config.js';
+import { OfflineCluster } from '../input/offline-cluster.js';
+import { warn } from '../input/summary.js';
+import { objectLabel } from '../render/protocol/keys.js';
+import type { ObjectChange, ObjectRef } from '../render/protocol/objects.js';
+import { ownNamespace } from '../util/own-namespace.js';
+import { messageOf } from '../util/system-error.js';
+import { UsageError } from '../util/usage-error.js';
+
+export type KubeOptions = Omit<ClusterOptions, 'resources'>;
+
+export function readsCluster({ kube, kubeconfig, context }: KubeOptions): boolean {
+  return (kube ?? kubeconfig ?? context) !== undefined;
+}
+
+/** Runs `work` on a copy of the cluster, then warns about the objects that could not be read. */
+export async function withClusterCopy<T>(
+  options: KubeOptions,
+  config: RenderConfig,
+  work: (cluster: ClusterCopy) => Promise<T>,
+): Promise<T> {
+  const client = await apiClient(options);
+  try {
+    const cluster = new ClusterCopy(client, inNamespace(ownNamespace(undefined), config.watchedResources));
+    await cluster.load();
+    const result = await work(cluster);
+    for (const error of cluster.errors) warn(error);
+    return result;
+  } finally {
+    await client.close();
+  }
+}
 
 /** A local copy of a cluster's objects. It sends only GET requests, and `apply` changes only the copy. */
 export class ClusterCopy extends OfflineCluster {

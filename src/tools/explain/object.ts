@@ -1,42 +1,25 @@
-import { CLUSTER_SCOPED } from '../config/cluster-scoped.js';
-import type { WatchedResource } from '../config/render-config.js';
-import { loadServedResources } from '../input/resources.js';
-import type { Claim, ExplainedInstance, Explanation, Reader, WrittenLines } from '../render/protocol/explanation.js';
-import { objectLabel } from '../render/protocol/keys.js';
-import { type ObjectRef, quarantineEffect } from '../render/protocol/objects.js';
-import { UsageError } from '../util/usage-error.js';
-import type { InputOptions } from '../input/options.js';
-import { loadCommandConfig } from './command-config.js';
-import { withEngine } from './offline/with-engine.js';
+import { CLUSTER_SCOPED } from '../../config/cluster-scoped.js';
+import type { WatchedResource } from '../../config/render-config.js';
+import type { Claim, ExplainedInstance, Explanation, Reader, WrittenLines } from '../../render/protocol/explanation.js';
+import { objectLabel } from '../../render/protocol/keys.js';
+import { type ObjectRef, quarantineEffect } from '../../render/protocol/objects.js';
+import { UsageError } from '../../util/usage-error.js';
+import type { Engine } from '../offline/engine.js';
+import { printable, type Report } from './report.js';
 
-export interface ExplainOptions extends InputOptions {
-  readonly output: 'text' | 'json';
-}
-
-/** Exit codes: 1 if the object is not stored (the templates that look it up are still printed), 2 if nothing was rendered. */
-export async function explain(object: string, options: ExplainOptions): Promise<void> {
-  const config = loadCommandConfig(options.config);
-  const ref = parseObject(object, config.watchedResources, options.namespace);
-  const { cluster, summary } = loadServedResources(options, config);
-  process.exitCode = await withEngine({ ...options, config, cluster }, async (engine) => {
-    const { problem, result } = engine;
-    if (result === 'failed') {
-      process.stderr.write(`error: there is nothing to explain: ${problem ?? 'the render failed'}\n`);
-      return 2;
-    }
-    if (problem !== undefined)
-      process.stderr.write(`warning: this configuration has not passed the check: ${problem}\n`);
-    if (result === 'refused') await engine.render();
-    const explanation = await engine.host.request('explain', { object: ref });
-    const text = options.output === 'json' ? JSON.stringify(explanation, null, 2) : describe(explanation).join('\n');
-    process.stdout.write(`${text}\n`);
-    return explanation.stored ? 0 : 1;
-  });
-  summary.print();
+/** The exit code is 1 if the object is not stored. The templates that look it up are still reported. */
+export async function reportOnObject(engine: Engine, object: ObjectRef): Promise<Report> {
+  if (engine.result === 'refused') await engine.render();
+  const explanation = await engine.host.request('explain', { object });
+  return { json: explanation, lines: describe(explanation), exitCode: explanation.stored ? 0 : 1 };
 }
 
 /** `ALIAS/NAMESPACE/NAME`, or `ALIAS/NAME` for a cluster-scoped object or one in the default namespace. Throws UsageError. */
-function parseObject(text: string, watched: readonly WatchedResource[], defaultNamespace = 'default'): ObjectRef {
+export function parseObject(
+  text: string,
+  watched: readonly WatchedResource[],
+  defaultNamespace = 'default',
+): ObjectRef {
   const [alias = '', ...rest] = text.split('/');
   const resource = watched.find((candidate) => candidate.alias === alias);
   if (resource === undefined)
@@ -108,11 +91,6 @@ function claimLine({ cell, key, won, winner, next }: Claim): string {
   const holder = won ? 'won by this object' : rival;
   const after = next === undefined ? '' : `, next is ${label(next)}`;
   return `${printable(`${cell} ${key}`)}: ${holder}${after}`;
-}
-
-/** Names and messages come from tenants: they must not send control sequences to a terminal. */
-function printable(text: string): string {
-  return text.replace(/[^\x20-\x7e]/g, '?');
 }
 
 function label({ alias, namespace, name }: ObjectRef): string {

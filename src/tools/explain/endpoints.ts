@@ -1,0 +1,28 @@
+import { splitWords } from '../../haproxy/tokenize.js';
+
+export interface Endpoints {
+  /** As HOST:PORT. */
+  readonly main: readonly string[];
+  /** The servers with weight 0, which get only the requests that a canary rule selects. */
+  readonly canary: readonly string[];
+}
+
+/** The servers of the named backends of a haproxy.cfg. */
+export function readEndpoints(config: string, backends: ReadonlySet<string>): Map<string, Endpoints> {
+  const found = new Map<string, Endpoints>();
+  let section: { main: string[]; canary: string[] } | undefined;
+  for (const line of config.split('\n')) {
+    const [keyword, name = '', address, ...options] = splitWords(line) ?? [];
+    if (keyword === 'backend' || keyword === 'listen') {
+      section = backends.has(name) ? { main: [], canary: [] } : undefined;
+      if (section !== undefined) found.set(name, section);
+    } else if (keyword === 'peers' || keyword === 'ring') {
+      // These sections have server lines too.
+      section = undefined;
+    } else if (keyword === 'server' && address !== undefined) {
+      const isCanary = options.some((word, at) => word === 'weight' && options[at + 1] === '0');
+      section?.[isCanary ? 'canary' : 'main'].push(address);
+    }
+  }
+  return found;
+}

@@ -1,0 +1,83 @@
+import { BlockList, isIPv6 } from 'node:net';
+import type { AccessRule, Answer, AnswerBackend, RequestTrace } from '../../render/protocol/traffic.js';
+import type { Endpoints } from './endpoints.js';
+
+/** What happens to a request. A rule with several backends has an outcome for each. */
+export interface Outcome {
+  readonly type: 'forward' | 'redirect' | 'failure';
+  /** The part of the requests, from 0 to 1. */
+  readonly share: number;
+  /** HAProxy's own answer. A failure without a status is a refused connection. */
+  readonly status?: number | undefined;
+  readonly cause?: string | undefined;
+  /** The section of haproxy.cfg. */
+  readonly backend?: string | undefined;
+  readonly service?: string | undefined;
+  readonly endpoints?: readonly string[] | undefined;
+  readonly canaryEndpoints?: readonly string[] | undefined;
+}
+
+export interface Prediction {
+  /** For a client that passes the rules in `unevaluated`. */
+  readonly outcomes: readonly Outcome[];
+  /** The access rules that come before the outcomes, and that depend on credentials or on an unknown address. */
+  readonly unevaluated: readonly AccessRule[];
+}
+
+/** Follows the order of a backend's rules: the redirect to HTTPS, access rules, other redirects, and the servers. */
+export function predict(
+  { answer, refusal }: RequestTrace,
+  endpoints: ReadonlyMap<string, Endpoints>,
+  source: string | undefined,
+): Prediction {
+  const unevaluated: AccessRule[] = [];
+  const only = (outcome: Omit<Outcome, 'share'>): Prediction => ({ outcomes: [{ ...outcome, share: 1 }], unevaluated });
+  if (answer === undefined) return only({ type: 'failure', ...refusal });
+  if (failsAsAWhole(answer)) return only({ type: 'failure', ...answer.failure });
+  const action = answer.actions.find(({ status }) => status !== undefined);
+  const redirect = action && ({ type: 'redirect', status: action.status, cause: action.description } as const);
+  if (redirect !== undefined && action?.scheme === 'http') return only(redirect);
+  // An access rule that cannot be enforced refuses every client.
+  if (answer.backends.every(({ failure }) => failure?.status === 403))
+    return only({ type: 'failure', ...answer.failure });
+  for (const rule of answer.access) {
+    if (rule.sources === undefined || source === undefined) unevaluated.push(rule);
+    else if (isListed(source, rule.values ?? []) === (rule.sources === 'deny')) {
+      const cause = `${source} is ${rule.sources === 'deny' ? 'in' : 'not in'} the ${rule.type}`;
+      return only({ type: 'failure', status: rule.status, cause });
+    }
+  }
+  if (redirect !== undefined) return only(redirect);
+  const backends = answer.backends.filter(({ weight }) => weight > 0);
+  const total = backends.reduce((sum, { weight }) => sum + weight, 0);
+  const outcomes = backends.map((one) => outcomeOf(one, one.weight / total, endpoints.get(one.name)));
+  return { outcomes: outcomes.sort((a, b) => b.share - a.share), unevaluated };
+}
+
+function failsAsAWhole({ failure, backends }: Answer): boolean {
+  return failure !== undefined && !backends.some((one) => one.failure !== undefined && one.weight > 0);
+}
+
+function outcomeOf(
+  { name, service, failure }: AnswerBackend,
+  share: number,
+  endpoints: Endpoints | undefined,
+): Outcome {
+  const { main = [], canary = [] } = endpoints ?? {};
+  const target = { share, backend: name, service, canaryEndpoints: canary.length > 0 ? canary : undefined };
+  if (failure !== undefined) return { type: 'failure', ...failure, ...target };
+  if (main.length > 0) return { type: 'forward', ...target, endpoints: main };
+  const cause = `${service === undefined ? `backend ${name}` : `Service ${service}`} has no ready endpoints`;
+  return { type: 'failure', status: 503, cause, ...target, endpoints: [] };
+}
+
+function isListed(address: string, networks: readonly string[]): boolean {
+  const familyOf = (text: string): 'ipv4' | 'ipv6' => (isIPv6(text) ? 'ipv6' : 'ipv4');
+  const list = new BlockList();
+  for (const network of networks) {
+    const [base = '', length] = network.split('/');
+    if (length === undefined) list.addAddress(base, familyOf(base));
+    else list.addSubnet(base, Number(length), familyOf(base));
+  }
+  return list.check(address, familyOf(address));
+}

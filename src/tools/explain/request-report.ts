@@ -1,0 +1,95 @@
+import type { AccessRule, Match, NamedObject } from '../../render/protocol/traffic.js';
+import type { Engine } from '../offline/engine.js';
+import type { Outcome } from './outcomes.js';
+import { type ClientRequest, DEFAULT_PORTS } from './parse-request.js';
+import { printable, type Report } from './report.js';
+import { type ExplainedEntryPoint, explainRequest } from './request.js';
+
+type Row = readonly [label: string, text: string];
+
+/** The text shows this many items of a list. JSON has them all. */
+const MAX_LISTED = 10;
+const LABEL_WIDTH = 13;
+
+/** The exit code is 1 unless an entry point forwards or redirects the request. */
+export async function reportOnRequest(engine: Engine, request: ClientRequest): Promise<Report> {
+  const all = await explainRequest(engine, request);
+  const answering = all.filter(({ answer }) => answer !== undefined);
+  const entryPoints = answering.length > 0 ? answering : all;
+  const { scheme, host, port, target, method, headers, source } = request;
+  // The query and the values of headers can be credentials.
+  const url = `${scheme}://${host}${port === DEFAULT_PORTS[scheme] ? '' : `:${port}`}${target.replace(/\?.*/, '')}`;
+  const lines = [
+    `${method} ${url}${source === undefined ? '' : ` from ${source}`}`,
+    ...(all.length === 0 ? ['', `connection refused: nothing listens for ${scheme} on port ${port}`] : []),
+    ...entryPoints.flatMap((entryPoint) => [
+      '',
+      `Entry point: ${entryPoint.entryPoint}`,
+      ...rowsOf(entryPoint).map(([label, text]) => `  ${label.padEnd(LABEL_WIDTH)}${text}`),
+    ]),
+  ];
+  return {
+    json: { request: { method, url, headers: headers.map(([name]) => name), source }, entryPoints },
+    lines: lines.map(printable),
+    exitCode: entryPoints.some(({ outcomes }) => outcomes.some(({ type }) => type !== 'failure')) ? 0 : 1,
+  };
+}
+
+function rowsOf({ listener, certificate, answer, nearest, ...rest }: ExplainedEntryPoint): Row[] {
+  const { outcomes, unevaluated, quarantined, warnings } = rest;
+  const canaryEndpoints = outcomes.flatMap((outcome) => outcome.canaryEndpoints ?? []);
+  const row = (label: string, text: string | undefined): Row[] => (text === undefined ? [] : [[label, text]]);
+  return [
+    ...row('listener', listener && fieldOf(listener.object, listener.field)),
+    ...row('certificate', certificate && `Secret ${certificate}`),
+    ...row('rule', answer && fieldOf(answer.object, answer.rule)),
+    ...row('match', answer && matchText(answer.match)),
+    ...(answer?.access ?? []).flatMap((rule) => row('access', accessText(rule, unevaluated.includes(rule)))),
+    ...(answer?.actions ?? []).flatMap(({ description }) => row('action', description)),
+    ...outcomes.flatMap((outcome) => [
+      ...row('result', outcomeText(outcome)),
+      ...row('endpoints', outcome.type === 'forward' ? listed(outcome.endpoints ?? []) : undefined),
+    ]),
+    ...row('canary', answer?.canary && `Service ${answer.canary.service} for ${answer.canary.when}`),
+    ...row('endpoints', canaryEndpoints.length > 0 ? listed(canaryEndpoints) : undefined),
+    ...warnings.slice(0, MAX_LISTED).flatMap((message) => row('event', message)),
+    ...row('nearest', nearest && `${fieldOf(nearest.object, nearest.rule)}: ${nearest.reason}`),
+    ...quarantined.flatMap(({ object, reason, effect }) =>
+      row('quarantined', `${fieldOf(object)}: ${reason}; ${effect}`),
+    ),
+  ];
+}
+
+function fieldOf({ kind, namespace, name }: NamedObject, field?: string): string {
+  return `${kind} ${namespace === '' ? '' : `${namespace}/`}${name}${field === undefined ? '' : `, ${field}`}`;
+}
+
+function matchText({ host, path, pathType, method, headers = [], query = [] }: Match): string {
+  return [
+    host === '*' ? 'any host' : `host ${host}`,
+    `${{ exact: 'exact path', prefix: 'prefix', regex: 'regular expression' }[pathType]} ${path}`,
+    ...(method === undefined ? [] : [`method ${method}`]),
+    ...headers.map((name) => `header ${name}`),
+    ...query.map((name) => `query parameter ${name}`),
+  ].join(', ');
+}
+
+function accessText({ type, values = [], sources, status }: AccessRule, isUnevaluated: boolean): string {
+  const rule = values.length === 0 ? type : `${type} ${listed(values)}`;
+  if (!isUnevaluated) return rule;
+  const clients =
+    sources === undefined ? 'clients that fail it' : sources === 'allow' ? 'other clients' : 'these clients';
+  return `${rule}: ${clients} get ${status ?? 'a failed TLS handshake'}`;
+}
+
+function outcomeText({ type, share, status, cause = '', service, backend = '' }: Outcome): string {
+  const part = share === 1 ? '' : `${Number((share * 100).toPrecision(3))}%: `;
+  if (type === 'redirect') return `${part}${status} redirect`;
+  if (type === 'failure') return `${part}${status ?? 'connection refused'}: ${cause}`;
+  return `${part}forwarded to ${service === undefined ? `backend ${backend}` : `Service ${service}`}`;
+}
+
+function listed(items: readonly string[]): string {
+  const more = items.length - MAX_LISTED;
+  return `${items.slice(0, MAX_LISTED).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
+}
