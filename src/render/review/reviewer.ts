@@ -18,7 +18,7 @@ import { RenderSession } from '../session/render-session.js';
 import type { RenderState } from '../session/render-state.js';
 import { runBounded, TimedOut } from '../worker/run-bounded.js';
 import { sameAnswer } from './same-answer.js';
-import { compareTraffic, MAX_INDIRECT_STEPS } from '../traffic/compare.js';
+import { compareServedTraffic } from '../traffic/compare.js';
 import { trafficWarnings } from '../traffic/warnings.js';
 import { RenderFailure } from '../stages/template-fault.js';
 
@@ -204,7 +204,7 @@ export class Reviewer {
     const done = this.#finish(session, review.parent, review.base);
     const { change } = review.body;
     const { config } = this.renderer.context.plan;
-    const traffic = compareTraffic(config, review.parent.traffic, session.traffic, MAX_INDIRECT_STEPS);
+    const traffic = compareServedTraffic(config, review.parent.traffic, session.traffic);
     // A deletion is never denied. Its author gets the Events as warnings.
     const denials = change.text === undefined ? [] : denialsOf(session, change, traffic);
     if (denials.length > 0) throw new RenderFailure(denials);

@@ -4,13 +4,17 @@ import { byPrecedence, type Listener, patternsOf, type Requests, type Route, typ
 import { type Difference, reversed, scan } from './traffic-index.js';
 
 /** The requests of the changed routes themselves. There are as many as the change has declarations. */
-export function* directRequests(differences: readonly Difference[], routers: readonly Router[]): Generator<Requests> {
+export function* directRequests(
+  differences: readonly Difference[],
+  before: Router,
+  after: Router,
+): Generator<Requests> {
   for (const { kind, declaration } of differences) {
-    for (const router of routers) {
-      if (kind === 'route') yield* withAliases(router, declaration.record);
-      if (kind !== 'backend') continue;
-      for (const { record } of scan(router.index, 'use', [declaration.record.name])) yield* withAliases(router, record);
-    }
+    if (kind === 'route') yield* withAliases(after, declaration.record);
+    if (kind !== 'backend') continue;
+    // The routes that only one render has are differences themselves.
+    for (const route of scan(after.index, 'use', [declaration.record.name]))
+      if (before.has(route)) yield* withAliases(after, route.record);
   }
 }
 

@@ -23,41 +23,47 @@ export interface TrafficChange {
 }
 
 /** Bounds the work that other objects can add to a review or a cycle. It is enough for several thousand routes. */
-export const MAX_INDIRECT_STEPS = 100_000;
+const MAX_INDIRECT_STEPS = 100_000;
 
 /** Routes the requests that a change can affect through both renders, so the cost is that of the change. */
-export function compareTraffic(
-  kinds: Kinds,
-  was: TrafficIndex,
-  is: TrafficIndex,
-  maxIndirectSteps = Infinity,
-): readonly TrafficChange[] {
+export function compareTraffic(kinds: Kinds, was: TrafficIndex, is: TrafficIndex): readonly TrafficChange[] {
+  return compare(kinds, was, is, false);
+}
+
+/** Only the changes of requests that had a route, which is all that warnings and denials need. */
+export function compareServedTraffic(kinds: Kinds, was: TrafficIndex, is: TrafficIndex): readonly TrafficChange[] {
+  return compare(kinds, was, is, true);
+}
+
+function compare(kinds: Kinds, was: TrafficIndex, is: TrafficIndex, isServedOnly: boolean): readonly TrafficChange[] {
   if (was === is) return [];
   const differences = differencesOf(was, is);
   const [before, after] = [new Router(was), new Router(is)];
   const changes: TrafficChange[] = [];
   const seen = new Set<string>();
   const visit = (requests: Requests): void => {
+    const resolution = before.resolve(requests);
+    if (isServedOnly && resolution.route === undefined) return;
     const key = [requests.entryPoint, requests.host, requests.path, matchKey(requests)].join('\0');
     if (seen.size === seen.add(key).size) return;
-    const change = changeOf(kinds, requests, before, after);
+    const change = changeOf(kinds, requests, resolution, before, after);
     if (change.types.length > 0) changes.push(change);
   };
-  for (const requests of directRequests(differences, [before, after])) visit(requests);
+  for (const requests of directRequests(differences, before, after)) visit(requests);
   [before.steps, after.steps] = [0, 0];
   for (const requests of indirectRequests(differences, before, after)) {
-    if (before.steps++ + after.steps > maxIndirectSteps) break;
+    if (isServedOnly && before.steps++ + after.steps > MAX_INDIRECT_STEPS) break;
     visit(requests);
   }
   return changes;
 }
 
-function changeOf(kinds: Kinds, requests: Requests, older: Router, newer: Router): TrafficChange {
-  const sideOf = (router: Router): Side => {
-    const resolution = router.resolve(requests);
-    return { ...resolution, answer: answerOf(kinds, router, requests, resolution) };
-  };
-  const [before, after] = [sideOf(older), sideOf(newer)];
+function changeOf(kinds: Kinds, requests: Requests, former: Resolution, older: Router, newer: Router): TrafficChange {
+  const sideOf = (router: Router, resolution: Resolution): Side => ({
+    ...resolution,
+    answer: answerOf(kinds, router, requests, resolution),
+  });
+  const [before, after] = [sideOf(older, former), sideOf(newer, newer.resolve(requests))];
   const isKept = before.route !== undefined && newer.has(before.route);
   const change = { requests, before, after, lostRules: [], isTaken: false };
   const [was, is] = [before.answer, after.answer];

@@ -3,7 +3,7 @@ import type { ObjectEvent } from '../protocol/messages.js';
 import type { ObjectRef } from '../protocol/objects.js';
 import type { NamedObject } from '../protocol/traffic.js';
 import { type Kinds, objectOf } from './answer.js';
-import { compareTraffic, MAX_INDIRECT_STEPS, type TrafficChange } from './compare.js';
+import { compareServedTraffic, type TrafficChange } from './compare.js';
 import { routesTitle, titleOf } from './impact.js';
 import type { TrafficIndex } from './traffic-index.js';
 
@@ -43,7 +43,7 @@ export function lossEvents(
   after: TrafficIndex,
   uidOf: (object: ObjectRef) => string | undefined,
 ): readonly ObjectEvent[] {
-  return lossesOf(kinds, compareTraffic(kinds, before, after, MAX_INDIRECT_STEPS)).map(({ object, message }) => {
+  return lossesOf(kinds, compareServedTraffic(kinds, before, after)).map(({ object, message }) => {
     const { alias, namespace, name } = object;
     const uid = uidOf(object);
     return {
