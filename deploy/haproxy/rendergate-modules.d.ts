@@ -113,6 +113,7 @@ declare module 'rendergate' {
     scheme?: 'http' | 'https' | undefined;
     hosts?: string[] | undefined;
     path?: string | undefined;
+    except?: string | undefined;
   }
 
   interface TrafficFailure {

@@ -11,6 +11,17 @@ const VARIABLES: Record<string, string> = {
   'req.hdr(host)': '$host',
   'req.hdr(x-forwarded-proto)': '$scheme',
 };
+const HTTPS_REDIRECT: TrafficAction = {
+  description: 'redirect to HTTPS',
+  status: 308,
+  scheme: 'http',
+  except: '^\\S+ /[.]well-known/acme-challenge/',
+};
+const ONLY_CHALLENGES: TrafficAction = {
+  description: 'an ACME solver takes only GET and HEAD for the plain path, without a query',
+  status: 403,
+  except: '^(GET|HEAD) /[.]well-known/acme-challenge/[\\w-]+$',
+};
 const REFUSING_ACTION = /\b(auth|deny|reject|silent-drop|tarpit)\b/;
 
 export function declareBackends(traffic: Traffic, backends: Backend[]): void {
@@ -58,10 +69,19 @@ function accessOf({ clientCertificates = [], sourceRanges, basicAuth, rawLines }
 function actionsOf({ https, redirects = [], rewrites = [] }: Policy): TrafficAction[] {
   const hosts = Array.isArray(https?.redirect) ? https.redirect : undefined;
   return [
-    ...(https?.redirect ? [{ description: 'redirect to HTTPS', status: 308, scheme: 'http' as const, hosts }] : []),
+    ...(https?.acmeOnly ? [ONLY_CHALLENGES] : []),
+    ...(https?.redirect ? [{ ...HTTPS_REDIRECT, hosts }] : []),
     ...redirects.map(redirectAction),
-    ...rewrites.flatMap(rewriteTitles).map((title) => ({ description: `rewrite of ${title}` })),
+    ...rewrites.flatMap(rewriteActions),
   ];
+}
+
+/** A rewrite to a URL is a redirect. */
+function rewriteActions(rewrite: Rewrite): TrafficAction[] {
+  const isRedirect = rewrite.type === 'captures' && rewrite.captures.some(({ target }) => target?.origin);
+  return rewriteTitles(rewrite).map((title) =>
+    isRedirect ? { description: `302 redirect with ${title}`, status: 302 } : { description: `rewrite of ${title}` },
+  );
 }
 
 function redirectAction({ code, url, onlyRoot, change }: Redirect): TrafficAction {

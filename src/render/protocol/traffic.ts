@@ -20,16 +20,18 @@ export interface AccessRule {
   readonly status?: number | undefined;
 }
 
-/** A redirect or a rewrite. */
+/** A redirect, a rewrite, or a refusal that does not depend on the client. */
 export interface Action {
   /** Such as "redirect to https://example.com/". */
   readonly description: string;
-  /** Set for a redirect, which answers the request. */
+  /** Set if it answers the request. */
   readonly status?: number | undefined;
   /** These restrict it to some requests. A host can be a wildcard for one label. */
   readonly scheme?: Scheme | undefined;
   readonly hosts?: readonly string[] | undefined;
   readonly path?: string | undefined;
+  /** A regular expression for "METHOD TARGET". The action skips the requests that match. */
+  readonly except?: string | undefined;
 }
 
 export interface NamedObject extends ObjectRef {

@@ -15,7 +15,9 @@ export function lostRules(before: Answer, after: Answer, isSameRoute: boolean): 
 
 /** A Service that is missing counts, because creating it causes no warning. */
 function forwards({ backends, actions, failure }: Answer): boolean {
-  const redirects = actions.some(({ status, scheme, path }) => status !== undefined && (scheme ?? path) === undefined);
+  const redirects = actions.some(
+    ({ status, scheme, path, except }) => status !== undefined && (scheme ?? path ?? except) === undefined,
+  );
   return !redirects && failure?.status !== 403 && backends.some(({ service }) => service !== undefined);
 }
 

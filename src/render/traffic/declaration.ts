@@ -141,7 +141,9 @@ const TYPES: Readonly<Record<TrafficKind, Type>> = {
   },
   backend: {
     ...{ name: key, 'service?': text, 'access?': access, 'failure?': failure },
-    'actions?': [{ description: text, 'status?': number, 'scheme?': scheme, 'hosts?': [text], 'path?': text }],
+    'actions?': [
+      { description: text, 'status?': number, 'scheme?': scheme, 'hosts?': [text], 'path?': text, 'except?': text },
+    ],
   },
   canary: { ...place, service: text, when: text },
   fault: { field: text, cause: text, 'fix?': text, 'scope?': text, 'omitsRoutes?': flag },

@@ -1,5 +1,5 @@
 import { pathKey } from '../../template/helpers.js';
-import type { Failure, NearMiss, RequestTrace, TrafficRequest } from '../protocol/traffic.js';
+import type { Action, Failure, NearMiss, RequestTrace, TrafficRequest } from '../protocol/traffic.js';
 import { answerOf, type Kinds, matchOf, objectOf } from './answer.js';
 import type { Condition } from './declaration.js';
 import { byPrecedence, type Listener, missingCondition, patternsOf, type Requests, type Route } from './router.js';
@@ -39,21 +39,33 @@ function traceAt(kinds: Kinds, router: Router, entryPoint: string, request: Traf
     certificate,
   };
   const refuse = (refusal: Failure): RequestTrace => ({ ...trace, refusal });
-  if (scheme === 'https' && certificate === undefined && listener?.record.failure === undefined)
-    return refuse({ cause: `the TLS handshake fails, because there is no certificate for ${host}` });
+  const answer = answerOf(kinds, router, requests, resolution);
+  const closed = whyClosed(router, entryPoint);
+  if (closed !== undefined) return answer === undefined ? { ...trace, refusal: closed } : { ...trace, answer };
+  if (scheme === 'https' && certificate === undefined) {
+    const reason = listener?.record.failure?.cause ?? `there is no certificate for ${host}`;
+    return refuse({ cause: `the TLS handshake fails: ${reason}` });
+  }
   if (/%(?![0-9a-f]{2})/i.test(path) || /\/\.\.?(\/|$)/.test(requests.path))
     return refuse({ status: 400, cause: 'the path has an invalid percent-encoding, or an element "." or ".."' });
-  const answer = answerOf(kinds, router, requests, resolution);
   if (answer !== undefined)
-    return {
-      ...trace,
-      answer: { ...answer, actions: answer.actions.filter((one) => (one.scheme ?? scheme) === scheme) },
-    };
+    return { ...trace, answer: { ...answer, actions: answer.actions.filter((action) => applies(action, request)) } };
   const cause =
     listener === undefined || listener.record.host === '*'
       ? 'no rule matches this host and path'
       : `no rule of ${listener.record.host} matches`;
   return { ...refuse({ status: 404, cause }), nearest: nearestMiss(kinds, router, requests, listener) };
+}
+
+/** An entry point takes no connections if all its listeners refuse them. */
+function whyClosed({ index }: Router, entryPoint: string): Failure | undefined {
+  const failures = scan(index, 'listener', [entryPoint]).map(({ record }) => record.failure);
+  return failures.every((failure) => failure !== undefined && failure.status === undefined) ? failures[0] : undefined;
+}
+
+function applies({ scheme, except }: Action, request: TrafficRequest): boolean {
+  if (scheme !== undefined && scheme !== request.scheme) return false;
+  return except === undefined || !new RegExp(except).test(`${request.method} ${request.target}`);
 }
 
 /** Of a repeated parameter, the first value counts. */

@@ -35,8 +35,9 @@ export function predict(
   if (answer === undefined) return only({ type: 'failure', ...refusal });
   if (failsAsAWhole(answer)) return only({ type: 'failure', ...answer.failure });
   const action = answer.actions.find(({ status }) => status !== undefined);
-  const redirect = action && ({ type: 'redirect', status: action.status, cause: action.description } as const);
-  if (redirect !== undefined && action?.scheme === 'http') return only(redirect);
+  const type = (action?.status ?? 0) < 400 ? 'redirect' : 'failure';
+  const response = action && ({ type, status: action.status, cause: action.description } as const);
+  if (response !== undefined && action?.scheme === 'http') return only(response);
   // An access rule that cannot be enforced refuses every client.
   if (answer.backends.every(({ failure }) => failure?.status === 403))
     return only({ type: 'failure', ...answer.failure });
@@ -47,7 +48,7 @@ export function predict(
       return only({ type: 'failure', status: rule.status, cause });
     }
   }
-  if (redirect !== undefined) return only(redirect);
+  if (response !== undefined) return only(response);
   const backends = answer.backends.filter(({ weight }) => weight > 0);
   const total = backends.reduce((sum, { weight }) => sum + weight, 0);
   const outcomes = backends.map((one) => outcomeOf(one, one.weight / total, endpoints.get(one.name)));

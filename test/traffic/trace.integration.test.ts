@@ -1,0 +1,63 @@
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { OfflineCluster } from '../../src/input/offline-cluster.js';
+import { parseRequest } from '../../src/tools/explain/parse-request.js';
+import { explainRequest } from '../../src/tools/explain/request.js';
+import { Engine } from '../../src/tools/offline/engine.js';
+import { gateway, gatewayClass, shippedWith, stored } from '../deploy/gateway-support.js';
+import { ingress, ingressClass, rule, service } from '../deploy/objects.js';
+import { issue, tlsSecret } from '../deploy/tls-objects.js';
+import { PASSED, ScriptedChecker } from '../support/scripted-checker.js';
+
+const CHALLENGE = '/.well-known/acme-challenge/token';
+
+const site = (name: string, annotations: Record<string, string>, ...more: [string, string, string][]) =>
+  ingress('shop', name, { rules: [rule(`${name}.test`, ['Prefix', '/', 'web'], ...more)] }, annotations);
+const listener = (port: number, host: string, secret: string) => ({
+  ...{ name: `${host}-${port}`, port, protocol: 'HTTPS', hostname: `${host}.test` },
+  tls: { certificateRefs: [{ name: secret }] },
+});
+
+const cluster = new OfflineCluster();
+cluster.apply(
+  [
+    ingressClass,
+    gatewayClass,
+    ...service('shop', 'web', 8001),
+    ...service('shop', 'solver', 8002),
+    tlsSecret('shop/tls', await issue('shop', ['good.test'])),
+    site('secure', { 'force-ssl-redirect': 'true' }),
+    site('solved', {}, ['Exact', CHALLENGE, 'solver']),
+    site('moved', { 'rewrite-target': 'https://other.test/' }),
+    site('staff', { 'auth-secret': 'gone' }),
+    gateway('shop', 'edge', [
+      listener(443, 'good', 'tls'),
+      listener(443, 'bad', 'gone'),
+      listener(8443, 'bad', 'gone'),
+    ]),
+  ].map(stored),
+);
+const engine = new Engine({ config: shippedWith(), cluster, checker: new ScriptedChecker(() => PASSED) });
+beforeAll(() => engine.start());
+afterAll(() => engine.close());
+
+it.each([
+  ['GET', 'http://secure.test/', 308],
+  ['GET', `http://secure.test${CHALLENGE}`, 'forward'],
+  ['GET', `http://solved.test${CHALLENGE}`, 'forward'],
+  ['GET', `http://solved.test${CHALLENGE}?a=1`, 403],
+  ['POST', `http://solved.test${CHALLENGE}`, 403],
+  ['GET', 'http://moved.test/', 302],
+  ['GET', 'http://staff.test/', 403],
+])('answers %s %s with %s', async (method, url, expected) => {
+  const [{ outcomes, unevaluated }] = await explainRequest(engine, parseRequest({ url, method }));
+  expect([outcomes.map(({ status, type }) => status ?? type), unevaluated]).toEqual([[expected], []]);
+});
+
+it.each(['https://bad.test/', 'https://bad.test:8443/..', 'https://other.test:8443/'])(
+  'says that a missing Secret refuses the connection for %s',
+  async (url) => {
+    const entryPoints = await explainRequest(engine, parseRequest({ url }));
+    const { outcomes } = entryPoints.find(({ entryPoint }) => entryPoint.startsWith('Gateway'));
+    expect(outcomes).toEqual([{ type: 'failure', share: 1, cause: expect.stringContaining('gone') }]);
+  },
+);
