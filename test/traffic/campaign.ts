@@ -1,0 +1,168 @@
+import { isDeepStrictEqual } from 'node:util';
+import { OfflineCluster } from '../../src/input/offline-cluster.js';
+import type { ObjectChange } from '../../src/render/protocol/objects.js';
+import type { ImpactReport } from '../../src/render/protocol/traffic.js';
+import { parseRequest } from '../../src/tools/explain/parse-request.js';
+import { explainRequest } from '../../src/tools/explain/request.js';
+import { Engine } from '../../src/tools/offline/engine.js';
+import { deleted, shippedWith, stored } from '../deploy/gateway-support.js';
+import { Random } from '../fuzz/random.js';
+import { Tally } from '../isolation/tally.js';
+import { PASSED, ScriptedChecker } from '../support/scripted-checker.js';
+import { randomAim } from './aims.js';
+import { Changes, type Step } from './changes.js';
+import { type Fixtures, openFixtures } from './fixtures.js';
+import { covers, hasChanged, misprediction, type Sample } from './properties.js';
+import { observe, PROXY_SETTINGS } from './proxy.js';
+import { entryPointOf, randomRequest, type TestRequest, urlOf } from './requests.js';
+
+export interface CampaignOptions {
+  /** That of the first history. The others count up from it. */
+  readonly seed: number;
+  readonly histories: number;
+  readonly onViolation: (text: string) => void;
+}
+
+interface Violation {
+  readonly seed: number;
+  readonly property: string;
+  readonly evidence: object;
+  readonly objects: readonly ObjectChange[];
+}
+
+type Finding = Pick<Violation, 'property' | 'evidence'>;
+
+const STEPS = 4;
+/** A history sends the same requests at its start and after each step: 250 in all. */
+const REQUESTS = 50;
+const GENERATED = ['ingresses', 'gateways', 'httproutes', 'referencegrants'];
+const NO_LIMIT = { limit: 100_000 };
+
+/** Each history ends at its first violation. */
+export async function runCampaign({ seed, histories, onViolation }: CampaignOptions): Promise<Tally> {
+  const fixtures = await openFixtures();
+  // HAProxy is started on every render, so a check would add nothing.
+  const checker = new ScriptedChecker(() => PASSED);
+  const config = shippedWith(PROXY_SETTINGS, { admission: { budget: '29s', renderTimeout: '25s' } });
+  const engine = new Engine({ config, cluster: new OfflineCluster(), checker });
+  const tally = new Tally();
+  try {
+    await engine.start();
+    for (let current = seed; current < seed + histories; current++) {
+      const finding = await new History(engine, tally, fixtures, new Random(current)).run();
+      const objects = GENERATED.flatMap((alias) => engine.cluster.objectsOf(alias));
+      if (finding !== undefined) {
+        tally.add('violations');
+        onViolation(violationText({ seed: current, ...finding, objects }));
+      }
+      await engine.store(objects.map(deleted));
+    }
+  } finally {
+    await engine.close();
+    fixtures.close();
+  }
+  return tally;
+}
+
+class History {
+  readonly #initial: readonly ObjectChange[];
+  readonly #steps: readonly Step[];
+  readonly #requests: readonly TestRequest[];
+
+  constructor(
+    private readonly engine: Engine,
+    private readonly tally: Tally,
+    fixtures: Fixtures,
+    random: Random,
+  ) {
+    const changes = new Changes(random, fixtures);
+    this.#initial = [...[...fixtures.permanent, ...fixtures.removable].map(stored), ...changes.initial()];
+    this.#steps = Array.from({ length: STEPS }, () => changes.next());
+    const changed = this.#steps.map(({ change }) => change);
+    this.#requests = Array.from({ length: REQUESTS }, () =>
+      randomRequest(random, randomAim(random, this.#initial, changed)),
+    );
+  }
+
+  async run(): Promise<Finding | undefined> {
+    await this.#store(this.#initial);
+    let before = await this.#sample();
+    let finding = mispredicted(before);
+    for (const [step, { change, isNeutral }] of this.#steps.entries()) {
+      if (finding !== undefined) break;
+      const previous = this.engine.cluster.get(change)?.text;
+      const { reviewed, report } = await this.#apply(change);
+      const after = await this.#sample();
+      finding = mispredicted(after) ?? this.#uncovered(before, after, report);
+      if (isNeutral) this.tally.add('neutral changes');
+      if (isNeutral && report.total > 0) finding ??= { property: 'neutral', evidence: { report } };
+      if (reviewed !== undefined && !isDeepStrictEqual(reviewed, report))
+        finding ??= { property: 'review', evidence: { reviewed, report } };
+      finding &&= { ...finding, evidence: { ...finding.evidence, step, change, previous } };
+      before = after;
+    }
+    return finding;
+  }
+
+  /** Returns the impact that a review predicts, if it renders the change, and the impact once it is stored. */
+  async #apply(change: ObjectChange): Promise<{ reviewed: ImpactReport | undefined; report: ImpactReport }> {
+    const { host, runtime } = this.engine;
+    const quarantine = (): string => JSON.stringify(runtime.coordinator.quarantined);
+    const quarantineBefore = quarantine();
+    const reviewed = await host.withRenders(async (handles) => {
+      const preview = await this.engine.preview(change, handles);
+      return 'render' in preview ? host.request('reviewImpact', { render: preview.render, ...NO_LIMIT }) : undefined;
+    });
+    await host.request('markTraffic', null);
+    await this.#store([change]);
+    const report = await host.request('impactSinceMark', NO_LIMIT);
+    // A review does not predict what enters or leaves quarantine.
+    return { reviewed: quarantine() === quarantineBefore ? reviewed : undefined, report };
+  }
+
+  async #store(changes: readonly ObjectChange[]): Promise<void> {
+    await this.engine.store(changes);
+    if (this.engine.problem !== undefined) throw new Error(this.engine.problem);
+  }
+
+  async #sample(): Promise<Sample[]> {
+    const observations = await observe(await this.engine.host.request('acceptedFiles', null), this.#requests);
+    const samples: Sample[] = [];
+    for (const [index, request] of this.#requests.entries()) {
+      const header = Object.entries(request.headers).map(([name, value]) => `${name}: ${value}`);
+      const entryPoints = await explainRequest(this.engine, parseRequest({ ...request, url: urlOf(request), header }));
+      const explained = entryPoints.find(({ entryPoint }) => entryPoint === entryPointOf(request));
+      const observed = observations[index] ?? {};
+      samples.push({ request, observed, explained });
+      this.tally.add('requests');
+      this.tally.add(`status ${observed.status ?? 'none'}`);
+    }
+    return samples;
+  }
+
+  #uncovered(samples: readonly Sample[], later: readonly Sample[], { impacts }: ImpactReport): Finding | undefined {
+    for (const [index, before] of samples.entries()) {
+      const after = later[index];
+      if (after === undefined || !hasChanged(before, after)) continue;
+      this.tally.add('changed answers');
+      if (!impacts.some((impact) => covers(impact, before.request))) {
+        const reported = impacts.map(({ entryPoint, route, summary }) => `${entryPoint}: ${route}: ${summary}`);
+        return { property: 'coverage', evidence: { before, after, reported } };
+      }
+    }
+    return undefined;
+  }
+}
+
+function mispredicted(samples: readonly Sample[]): Finding | undefined {
+  const sample = samples.find((one) => misprediction(one) !== undefined);
+  return sample && { property: 'explain', evidence: { wrong: misprediction(sample), ...sample } };
+}
+
+function violationText({ seed, property, evidence, objects }: Violation): string {
+  return [
+    `violation of "${property}"; replay: npm run traffic -- --seed ${seed} --histories 1`,
+    ...Object.entries(evidence).map(([key, value]) => `  ${key}: ${JSON.stringify(value)}`),
+    ...objects.map(({ text }) => `  object: ${text}`),
+  ].join('\n');
+}

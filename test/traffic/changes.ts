@@ -1,0 +1,112 @@
+import { refKey } from '../../src/render/protocol/keys.js';
+import type { ObjectChange } from '../../src/render/protocol/objects.js';
+import { deleted, stored } from '../deploy/gateway-support.js';
+import type { Random } from '../fuzz/random.js';
+import type { Fixtures } from './fixtures.js';
+import { GENERATORS, type Kind, randomAnnotations } from './objects.js';
+
+interface Manifest {
+  readonly kind: string;
+  readonly metadata: { readonly creationTimestamp?: string; readonly labels?: object; readonly annotations?: object };
+  readonly spec: Readonly<Record<string, unknown>>;
+}
+
+export interface Step {
+  readonly change: ObjectChange;
+  /** The change must have no impact. */
+  readonly isNeutral: boolean;
+}
+
+const KINDS: Readonly<Record<Kind, number>> = { ingress: 8, route: 7, gateway: 3, grant: 1 };
+
+/** The generated objects of one history, and its random changes. */
+export class Changes {
+  readonly #objects = new Map<string, Manifest>();
+  readonly #removed = new Set<object>();
+  #created = 0;
+
+  constructor(
+    private readonly random: Random,
+    private readonly fixtures: Fixtures,
+  ) {}
+
+  /** Objects to start with. */
+  initial(): ObjectChange[] {
+    const kinds = Array.from({ length: 4 + this.random.int(9) }, () => this.random.weighted(KINDS));
+    for (const kind of ['gateway', 'gateway', 'route', 'ingress', ...kinds] as const)
+      this.#put(GENERATORS[kind](this.random));
+    return [...this.#objects.values()].map(stored);
+  }
+
+  next(): Step {
+    const { random } = this;
+    const existing = [...this.#objects.values()];
+    const type = random.weighted({ put: 5, edit: 8, delete: 2, reference: 3, label: 1, endpoints: 1 });
+    if (type === 'endpoints') return { change: stored(random.pick(this.fixtures.movedSlices)), isNeutral: true };
+    if (type === 'reference') return { change: this.#toggle(), isNeutral: false };
+    if (type === 'put' || existing.length === 0)
+      return { change: this.#put(GENERATORS[random.weighted(KINDS)](random)), isNeutral: false };
+    const object = random.pick(existing);
+    if (type === 'edit') return { change: this.#put(this.#edited(object)), isNeutral: false };
+    if (type === 'label') {
+      const metadata = { ...object.metadata, labels: { revision: String(random.int(1000)) } };
+      return { change: this.#put({ ...object, metadata }), isNeutral: true };
+    }
+    this.#objects.delete(refKey(stored(object)));
+    return { change: deleted(object), isNeutral: false };
+  }
+
+  #put(generated: object): ObjectChange {
+    const object = generated as Manifest;
+    const key = refKey(stored(object));
+    const creationTimestamp =
+      this.#objects.get(key)?.metadata.creationTimestamp ??
+      new Date(Date.UTC(2025, 0, 1, this.#created++)).toISOString().replace('.000', '');
+    const stamped = { ...object, metadata: { ...object.metadata, creationTimestamp } };
+    this.#objects.set(key, stamped);
+    return stored(stamped);
+  }
+
+  /** Deletes a Service or Secret, or creates it again. */
+  #toggle(): ObjectChange {
+    const restores = this.#removed.size > 0 && this.random.chance(50);
+    const object = this.random.pick(restores ? [...this.#removed] : this.fixtures.removable);
+    if (this.#removed.delete(object)) return stored(object);
+    this.#removed.add(object);
+    return deleted(object);
+  }
+
+  /** Changes one part of an object, because a small change has a small impact that hides no omission. */
+  #edited(object: Manifest): Manifest {
+    const { random } = this;
+    if (object.kind === 'Ingress' && random.chance(40)) {
+      const added = Object.entries(randomAnnotations(random)).map(
+        ([key, value]) => [`rendergate.dev/${key}`, value] as const,
+      );
+      const kept = random.some(Object.entries(object.metadata.annotations ?? {}), 50);
+      return { ...object, metadata: { ...object.metadata, annotations: Object.fromEntries([...kept, ...added]) } };
+    }
+    const kind = ({ Ingress: 'ingress', HTTPRoute: 'route', Gateway: 'gateway' } as const)[object.kind] ?? 'grant';
+    const other = GENERATORS[kind](random) as Manifest;
+    return { ...object, spec: crossed(random, object.spec, other.spec) as Manifest['spec'] };
+  }
+}
+
+/** Fields that are valid only together with their siblings. */
+const DEPENDENT = ['protocol', 'type', 'service', 'filters'];
+
+/** `value` with one random part taken from `other`. */
+function crossed(random: Random, value: unknown, other: unknown): unknown {
+  if (typeof value !== 'object' || typeof other !== 'object' || value === null || other === null) return other;
+  if (Array.isArray(value) && Array.isArray(other)) {
+    const at = random.int(value.length);
+    if (at >= value.length || at >= other.length) return other;
+    return value.map((item: unknown, index) => (index === at ? crossed(random, item, other[at]) : item));
+  }
+  if (DEPENDENT.some((key) => key in value || key in other)) return other;
+  const [own, theirs] = [value, other] as Record<string, unknown>[];
+  const differing = Object.keys(other).filter((key) => JSON.stringify(own?.[key]) !== JSON.stringify(theirs?.[key]));
+  if (differing.length === 0) return value;
+  const key = random.pick(differing);
+  return { ...value, [key]: crossed(random, own?.[key], theirs?.[key]) };
+}

@@ -1,0 +1,20 @@
+import { randomInt } from 'node:crypto';
+import { Command, InvalidArgumentError } from 'commander';
+import { type CampaignOptions, runCampaign } from './campaign.js';
+
+const options = new Command('npm run traffic --')
+  .description('Compares "explain --url" and traffic impacts with the answers of the haproxy on PATH.')
+  .option('--histories <n>', 'histories to run, of 250 requests each', positive, 40)
+  .option('--seed <n>', 'seed of the first history', positive, randomInt(1, 1e9))
+  .parse()
+  .opts<CampaignOptions>();
+
+console.log(`traffic: seed ${options.seed}`);
+const tally = await runCampaign({ ...options, onViolation: console.log });
+console.log(`${tally}\n${tally.count('violations')} violations in ${Math.round(process.uptime())} s`);
+process.exitCode = Number(tally.count('violations') > 0);
+
+function positive(text: string): number {
+  if (/^[1-9]\d{0,8}$/.test(text)) return Number(text);
+  throw new InvalidArgumentError('Expected a whole number from 1 to 999999999.');
+}

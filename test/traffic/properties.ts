@@ -1,0 +1,71 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { Impact } from '../../src/render/protocol/traffic.js';
+import type { ExplainedEntryPoint } from '../../src/tools/explain/request.js';
+import type { Observation } from './proxy.js';
+import { entryPointOf, type TestRequest } from './requests.js';
+
+/** One request in one state of the cluster. */
+export interface Sample {
+  readonly request: TestRequest;
+  readonly observed: Observation;
+  /** Undefined if `explain` says that the entry point does not listen. */
+  readonly explained: ExplainedEntryPoint | undefined;
+}
+
+/** What `explain` got wrong, if anything. */
+export function misprediction({ request, observed, explained }: Sample): string | undefined {
+  if (explained === undefined) return observed.status === undefined ? undefined : 'entry point';
+  const { answer, outcomes, unevaluated, certificate } = explained;
+  if (observed.status !== undefined && observed.certificate !== certificate) return 'certificate';
+  // The client has no credentials, so it fails the first rule that needs some.
+  if (unevaluated[0] !== undefined) return observed.status === unevaluated[0].status ? undefined : 'access rule';
+  if (observed.target !== undefined && observed.target !== request.target && answer?.actions.length === 0)
+    return 'rewrite';
+  const isCanary = answer?.canary !== undefined && observed.service === answer.canary.service;
+  const matches = outcomes.some(({ type, status, backend, service, endpoints = [], canaryEndpoints = [] }) => {
+    if (backend !== undefined && backend !== observed.backend) return false;
+    if (isCanary && canaryEndpoints.includes(observed.endpoint ?? '')) return true;
+    if (type !== 'forward') return status === observed.status;
+    return service === observed.service && endpoints.includes(observed.endpoint ?? '');
+  });
+  return matches ? undefined : 'outcome';
+}
+
+export function hasChanged(before: Sample, after: Sample): boolean {
+  const isRandom = ({ explained }: Sample): boolean =>
+    explained !== undefined && (explained.outcomes.length > 1 || explained.answer?.canary !== undefined);
+  const view = isRandom(before) || isRandom(after) ? distributionOf : responseOf;
+  return !isDeepStrictEqual(view(before), view(after));
+}
+
+/** Requests without a route are all alike, whether they get a 404 or no connection. */
+function responseOf({ observed: { backend, status, location, certificate, service, target } }: Sample): unknown {
+  return backend === undefined ? undefined : { status, location, certificate, service, target };
+}
+
+/** One response says little if HAProxy chooses at random. Then the prediction stands in, which `misprediction` checks. */
+function distributionOf({ explained }: Sample): unknown {
+  const shares = new Map<unknown, number>();
+  for (const { status, service, share } of explained?.outcomes ?? [])
+    shares.set(status ?? service, (shares.get(status ?? service) ?? 0) + share);
+  const rounded = new Map([...shares].map(([key, share]) => [key, share.toFixed(6)]));
+  return { rounded, canary: explained?.answer?.canary, certificate: explained?.certificate };
+}
+
+export function covers({ entryPoint, match }: Impact, request: TestRequest): boolean {
+  const { host, path, pathType, method = request.method, headers = [], query = [] } = match;
+  const sent = Object.keys(request.headers).map((name) => name.toLowerCase());
+  const isInPath = {
+    exact: () => request.path === decodeURIComponent(path),
+    prefix: () => path === '/' || `${request.path}/`.startsWith(`${decodeURIComponent(path)}/`),
+    regex: () => new RegExp(`^(?:${path})`, 'i').test(request.path),
+  }[pathType];
+  return (
+    entryPoint === entryPointOf(request) &&
+    (host.startsWith('*') ? request.host.endsWith(host.slice(1)) : host === request.host) &&
+    isInPath() &&
+    method === request.method &&
+    headers.every((name) => sent.includes(name.toLowerCase())) &&
+    query.every((name) => request.query.includes(name))
+  );
+}

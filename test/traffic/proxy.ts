@@ -1,0 +1,117 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { request as httpRequest } from 'node:http';
+import { request as httpsRequest } from 'node:https';
+import { dirname, join } from 'node:path';
+import type { TLSSocket } from 'node:tls';
+import { HELPERS } from '../../src/template/helpers.js';
+import { findHaproxy } from '../cases/checker-shim.js';
+import { untilHealthy } from '../deploy/site.js';
+import { freePorts } from '../support/free-ports.js';
+import { makeScratch } from '../support/scratch.js';
+import { PORTS } from './objects.js';
+import { type TestRequest } from './requests.js';
+
+/** What a client got. It is empty if the connection or the handshake was refused. */
+export interface Observation {
+  readonly status?: number | undefined;
+  /** The section of haproxy.cfg, if a route took the request. */
+  readonly backend?: string | undefined;
+  readonly location?: string | undefined;
+  /** The common name, which is the "namespace/name" of the Secret. */
+  readonly certificate?: string | undefined;
+  /** These three come from the Pod. */
+  readonly service?: string | undefined;
+  readonly endpoint?: string | undefined;
+  readonly target?: string | undefined;
+}
+
+const STATUS_PORT = 1024;
+
+/** `observe` replaces these addresses, and those of the Gateways, with free ports. */
+export const PROXY_SETTINGS = {
+  bind: { http: ['127.0.0.1:80'], https: ['127.0.0.1:443'] },
+  status: { bind: `127.0.0.1:${STATUS_PORT}` },
+  gateway: { bindAddresses: ['127.0.0.1'] },
+  nbthread: 1,
+  // Spares HAProxy the allocations for 50,000 files at each start.
+  global: { maxconn: 100 },
+};
+
+/** Starts HAProxy on loopback with these files, and sends the requests. */
+export async function observe(
+  files: readonly { readonly name: string; readonly text: string }[],
+  requests: readonly TestRequest[],
+): Promise<Observation[]> {
+  const scratch = makeScratch('rg-traffic-');
+  const ports = new Map<string, number>();
+  for (const { name, text } of files) {
+    mkdirSync(dirname(join(scratch.path, name)), { recursive: true });
+    writeFileSync(join(scratch.path, name), name === 'haproxy.cfg' ? await instrumented(text, ports) : text);
+  }
+  const haproxy = spawn(findHaproxy() ?? 'haproxy', ['-db', '-C', scratch.path, '-f', 'haproxy.cfg'], {
+    stdio: ['ignore', 'ignore', 'pipe'],
+  });
+  const exited = once(haproxy, 'exit');
+  try {
+    await untilHealthy(haproxy, ports.get(String(STATUS_PORT)) ?? 0);
+    const observations: Observation[] = [];
+    for (const request of requests) {
+      const { gateway, port } = request;
+      const local = ports.get(gateway === undefined ? String(port) : HELPERS.identifier(...gateway, port));
+      observations.push(local === undefined ? {} : await send(request, local));
+    }
+    return observations;
+  } finally {
+    haproxy.kill('SIGKILL');
+    await exited;
+    scratch.remove();
+  }
+}
+
+/** Moves each socket to a free port, stored under its name or former port, and adds the backend to each response. */
+async function instrumented(config: string, ports: Map<string, number>): Promise<string> {
+  const lines: string[] = [];
+  for (const line of config.split('\n')) {
+    const [, former, name] = /^\s*bind \S+:(\d+)(?:.* name (\S+))?/.exec(line) ?? [];
+    if (former === undefined) lines.push(line);
+    else {
+      const [port = 0] = await freePorts(1);
+      ports.set(name ?? former, port);
+      lines.push(line.replace(/bind \S+/, `bind 127.0.0.1:${port}`));
+    }
+    if (line.startsWith('frontend ')) lines.push('  http-after-response set-header x-backend %[be_name]');
+  }
+  return lines.join('\n');
+}
+
+function send(
+  { port, host, authority, target, method, headers, source }: TestRequest,
+  local: number,
+): Promise<Observation> {
+  const connection = { host: '127.0.0.1', port: local, localAddress: source, agent: false };
+  const options = { ...connection, path: target, method, headers: { host: authority, ...headers } };
+  const isTls = PORTS[port] === 'https';
+  const request = isTls
+    ? httpsRequest({ ...options, servername: host, rejectUnauthorized: false })
+    : httpRequest(options);
+  return new Promise((resolve, reject) => {
+    request.on('error', (error) => (isTls && /alert/.test(error.message) ? resolve({}) : reject(error)));
+    request.on('response', (response) => {
+      const header = (name: string): string | undefined => response.headersDistinct[name]?.[0];
+      resolve({
+        status: response.statusCode,
+        // The names of the sections that no object owns have no underscore.
+        backend: header('x-backend')?.includes('_') ? header('x-backend') : undefined,
+        location: header('location'),
+        certificate: isTls ? String((response.socket as TLSSocket).getPeerCertificate().subject.CN) : undefined,
+        service: header('x-service'),
+        endpoint: header('x-endpoint'),
+        target: header('x-target'),
+      });
+      response.resume();
+    });
+    request.end();
+  });
+}

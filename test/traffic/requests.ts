@@ -1,0 +1,75 @@
+import type { Random } from '../fuzz/random.js';
+import type { Aim } from './aims.js';
+import { HEADERS, METHODS, NAMES, PARAMETERS, PATHS, PORTS, SOURCES, VALUES } from './objects.js';
+
+export interface TestRequest {
+  /** Undefined for the entry point of the Ingresses. */
+  readonly gateway: readonly [namespace: string, name: string] | undefined;
+  readonly port: keyof typeof PORTS;
+  /** The host and path that the request means. */
+  readonly host: string;
+  readonly path: string;
+  /** How it spells them, with its query. */
+  readonly authority: string;
+  readonly target: string;
+  readonly method: string;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly query: readonly string[];
+  readonly source: string;
+}
+
+const HOSTS = [
+  ...NAMES,
+  ...NAMES,
+  'c.shop.test',
+  'y.b.shop.test',
+  'z.x.a.shop.test',
+  'www.a.shop.test',
+  'other.test',
+  'other.example',
+];
+const ENDINGS = ['', '', '', '', '', '', '', '/', '/x', 'x', '/1', '/c', 'b'];
+
+/** Spellings that do not change the path. */
+const SPELLINGS: readonly ((path: string) => string)[] = [
+  (path) => `/${path}`,
+  (path) => path.replace('a', '%61'),
+  (path) => path.replace(/(?<=.)\//, '%2F'),
+  (path) => path.replace(/(?<=.)\//, '\\'),
+  (path) => path.replace(/(?<=[^/])(?=\/|$)/, ';v=1'),
+];
+const MALFORMED = ['/..', '/./a', '/%2e%2e/b', '/%zz', '/%'];
+
+export function randomRequest(random: Random, aim: Aim): TestRequest {
+  const { gateway } = aim;
+  const near = <T>(aimed: T | undefined, others: readonly T[]): T =>
+    aimed !== undefined && random.chance(88) ? aimed : random.pick(others);
+  const port = near(aim.port, gateway === undefined ? [80, 80, 443] : [80, 443, 8080, 8443]);
+  const host = near(aim.host, HOSTS).replace('*', random.pick(['a', 'b', 'c', 'shop', 'x.a']));
+  const isLiteral = /^[\w/.%-]*$/.test(aim.path ?? '');
+  const path = `${near(isLiteral ? aim.path : undefined, PATHS)}${random.pick(ENDINGS)}`.replace('//', '/');
+  const spelled = random.chance(20) ? random.pick(SPELLINGS)(path) : path;
+  const query = random.shuffled(random.some([...PARAMETERS, 'q'], 30));
+  const search = query.map((name) => `${name}=${random.pick(VALUES)}`).join('&');
+  const headers = random.some(HEADERS, 45).map((name) => [name, random.pick(VALUES)] as const);
+  return {
+    gateway,
+    port,
+    host,
+    path: decodeURIComponent(path),
+    authority: `${random.chance(10) ? random.pick([host.toUpperCase(), `${host}.`]) : host}:${port}`,
+    target: `${spelled}${random.chance(2) ? random.pick(MALFORMED) : ''}${search && `?${search}`}`,
+    method: random.pick(METHODS),
+    headers: { ...Object.fromEntries(headers), ...(random.chance(10) ? { 'x-canary': 'always' } : {}) },
+    query,
+    source: random.pick(SOURCES),
+  };
+}
+
+export function entryPointOf({ gateway, port }: TestRequest): string {
+  return gateway === undefined ? 'Ingress' : `Gateway ${gateway.join('/')} port ${port}`;
+}
+
+export function urlOf({ port, authority, target }: TestRequest): string {
+  return `${PORTS[port]}://${authority}${target}`;
+}

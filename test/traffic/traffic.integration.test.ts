@@ -1,0 +1,14 @@
+import { expect, it } from '@jest/globals';
+import { runCampaign } from './campaign.js';
+
+it('explains the answers of HAProxy, and reports an impact for each answer that changes', async () => {
+  const violations: string[] = [];
+  const tally = await runCampaign({ seed: 1, histories: 8, onViolation: (text) => violations.push(text) });
+  expect(violations).toEqual([]);
+  const cases = [
+    'changed answers',
+    'neutral changes',
+    ...[200, 400, 403, 404, 500, 503].map((code) => `status ${code}`),
+  ];
+  expect(cases.filter((name) => tally.count(name) === 0)).toEqual([]);
+});
