@@ -6,6 +6,7 @@ import { dirname, join } from 'node:path';
 import type { Checker } from '../../src/check/checker.js';
 import type { RenderConfig } from '../../src/config/render-config.js';
 import { refKey } from '../../src/render/protocol/keys.js';
+import type { ObjectEvent } from '../../src/render/protocol/messages.js';
 import type { ObjectChange } from '../../src/render/protocol/objects.js';
 import type { StatusPatch } from '../../src/render/protocol/status.js';
 import { HELPERS } from '../../src/template/helpers.js';
@@ -51,6 +52,7 @@ export function deleted(object: object): ObjectChange {
 /** The shipped configuration with a real render thread, coordinator and admission. */
 export interface GatewayCluster {
   readonly world: World;
+  readonly events: readonly ObjectEvent[];
   /** Takes objects or changes, and resolves when they are reconciled. */
   store(...objects: object[]): Promise<void>;
   /** A dry run. The operation is CREATE or UPDATE unless it is given. */
@@ -70,6 +72,7 @@ export async function openCluster(
   spec: object = {},
 ): Promise<GatewayCluster> {
   const statuses = new Map<string, string | undefined>();
+  const events: ObjectEvent[] = [];
   const texts = new Map<string, string | undefined>();
   const remember = (object: object): ObjectChange => {
     const change = stored(object);
@@ -83,7 +86,10 @@ export async function openCluster(
     checker,
     ...(output === undefined ? {} : { output }),
     outcome: {
-      accepted: ({ effects }) => effects.statuses.forEach((news) => statuses.set(refKey(news), news.patch)),
+      accepted: ({ effects }) => {
+        for (const news of effects.statuses) statuses.set(refKey(news), news.patch);
+        for (const event of effects.events) events.push(event);
+      },
       refused: ignore,
       deployed: ignore,
       notDeployed: ignore,
@@ -91,6 +97,7 @@ export async function openCluster(
   });
   return {
     world,
+    events,
     store: (...changed) => world.store(...changed.map(remember)),
     review: (object, operation) => {
       const { apiVersion, kind, metadata } = object as Manifest;

@@ -23,7 +23,10 @@ it('executes as many instances with 200 routes as with 6, and keeps the check sc
     const counts: number[] = [];
     for (const object of [...pair(0, 'next'), ...pair(999)]) {
       counts.push((await cluster.review(object)).executed);
-      expect(cluster.world.records.at(-1)).toMatchObject({ message: '', warnings: [], checkScope: 'change' });
+      const record = cluster.world.records.at(-1);
+      expect(record).toMatchObject({ message: '', checkScope: 'change' });
+      // A new path takes precedence over the header matches of the shared hostname.
+      expect(record.warnings.filter((warning) => !/ loses? /.test(warning))).toEqual([]);
     }
     const annotated = gateway('a', 'edge', undefined, {}, { annotations: { note: 'x' } });
     const moved = gateway('a', 'edge', undefined, { addresses: [{ value: '192.0.2.7' }] }, { generation: 2 });

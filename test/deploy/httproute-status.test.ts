@@ -138,6 +138,7 @@ describe('an HTTPRoute', () => {
     ],
   ])('with %s is admitted, and its warnings agree with its status', async (_name, spec, ...[warning, problem]) => {
     const object = route(spec);
+    await cluster.store(deleted(object));
     const { message, warnings } = await cluster.review(object);
     expect({ message, warnings }).toEqual({ message: '', warnings: warning ? [expect.stringContaining(warning)] : [] });
     expect(warnings.join()).not.toContain('…');

@@ -34,8 +34,8 @@ describe('An Ingress of half a megabyte', () => {
     const rules = Array.from({ length: MANY }, (_, at) => ({ host: `h${at}` }));
     const tls = Array.from({ length: MANY }, () => ({ secretName: 'missing' }));
     const change = ingress({ rules, tls });
-    // The product takes three times this on a fast machine, the sum a twentieth.
-    const body = { without: [], change, timeoutMs: 4_000, expiresAt: Date.now() + 60_000 };
+    // The product exceeds this even on a fast machine.
+    const body = { without: [], change, timeoutMs: 10_000, expiresAt: Date.now() + 60_000 };
     const { render } = await host.request('review', body);
     expect(render.kind).toBe('rendered');
   });

@@ -31,7 +31,7 @@ describe('a routing change', () => {
           'x-forwarded-prefix': '/$1',
         }),
       ],
-      [nginx('neighbour', paths('main.test', { '/v[0-9]': 'web' }))],
+      [nginx('neighbour', paths('main.test', { '/v[0-9]': 'web' })), 'a/main loses main.test/v[0-9]'],
       [canary('main', { 'canary-by-header': 'x', 'canary-by-cookie': 'y', 'canary-weight': '5' })],
       [native('solver', paths('solver.test', { '/': 'web', [CHALLENGE]: 'next' }), RESTRICTED)],
       [

@@ -116,7 +116,8 @@ function groups(
     byWording.set(words.join(), group);
     group.members.push(change);
   }
-  return [...byWording.values()].map(({ words, members }) => ({ members, message: words.join(routesTitle(members)) }));
+  const sorted = [...byWording].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, group]) => group);
+  return sorted.map(({ words, members }) => ({ members, message: words.join(routesTitle(members)) }));
 }
 
 function capped(messages: readonly string[], rest: string): readonly string[] {
