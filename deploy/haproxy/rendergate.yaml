@@ -204,6 +204,8 @@ spec:
     backend-rewrite: { templateFile: backend/rewrite.eta }
     backend-servers: { templateFile: backend/servers.eta }
     backend-userlist: { templateFile: backend/userlist.eta }
+    # The end of haproxy.cfg: everything below the frontends.
+    backend-sections: { templateFile: proxy/backend-sections.eta }
     # Rules that both frontends have.
     frontend-headers: { templateFile: proxy/frontend-headers.eta }
     frontend-target: { templateFile: proxy/frontend-target.eta }

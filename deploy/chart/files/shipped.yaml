@@ -289,6 +289,8 @@ spec:
       templateFile: backend/servers.eta
     backend-userlist:
       templateFile: backend/userlist.eta
+    backend-sections:
+      templateFile: proxy/backend-sections.eta
     frontend-headers:
       templateFile: proxy/frontend-headers.eta
     frontend-target:

@@ -39,6 +39,7 @@ export interface Snippets {
   'backend-rewrite': Rewrite;
   'backend-servers': Upstream;
   'backend-userlist': Userlist;
+  'backend-sections': undefined;
 
   'frontend-headers': { port: LogFormat };
   'frontend-target': undefined;
