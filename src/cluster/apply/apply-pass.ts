@@ -171,6 +171,9 @@ export class ApplyPass {
 
   async #applyOne(one: Wanted): Promise<void> {
     const uid = this.#uidOf(one);
+    if (this.options.cache?.isCurrent(one.key, one.resource.text, uid) === true)
+      return void this.#applied.add(one.resource);
+    this.options.cache?.forget(one.key);
     try {
       await this.#send(one);
     } catch (error) {
@@ -198,8 +201,10 @@ export class ApplyPass {
     if (uid === '' && !this.#isCreatedByUs(one, answer)) return this.#releaseFields(one, answer.value);
     const { metadata } = answer.value;
     this.#ours.set(keyText(one.key), metadata.uid);
-    if (metadata.deletionTimestamp === undefined) this.#applied.add(one.resource);
-    else this.#fail(one, 'unavailable', explainDeletion(metadata.finalizers));
+    if (metadata.deletionTimestamp !== undefined)
+      return this.#fail(one, 'unavailable', explainDeletion(metadata.finalizers));
+    this.#applied.add(one.resource);
+    this.options.cache?.record(one.key, one.resource.text, answer.value);
   }
 
   /**
@@ -240,6 +245,7 @@ export class ApplyPass {
     const gone = [...this.#ours.keys()].filter((id) => !names.has(identityOf(keyOf(id))) && !sources.isQuarantined(id));
     const targets = gone.map((id) => ({ id, key: keyOf(id) }));
     await this.#each(targets, async ({ id, key }) => {
+      this.options.cache?.forget(key);
       if (await this.#pruneOne(key, id, sources)) this.#ours.delete(id);
     });
   }

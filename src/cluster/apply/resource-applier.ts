@@ -6,9 +6,9 @@ import { ApplyPass } from './apply-pass.js';
 import type { ApplyResult, ResourceApplierOptions } from './types.js';
 
 /**
- * Applies all rendered resources by server-side apply, including unchanged ones, which may have drifted (decision
- * 0024). Prunes the ones that it created and that are no longer rendered. It never changes or deletes another client's
- * object: ownership is proven by the owned set and by a label that our field manager owns.
+ * Applies rendered resources by server-side apply, except those that `ApplyCache` knows to be current. Prunes the ones
+ * that it created and that are no longer rendered. It never changes or deletes another client's object: ownership is
+ * proven by the owned set and by a label that our field manager owns.
  */
 export class ResourceApplier {
   /** The term in which the last pass found nothing to apply and left nothing to prune. */

@@ -3,6 +3,7 @@ import type { AppliedKind } from '../../config/render-config.js';
 import type { ObjectRef } from '../../render/protocol/objects.js';
 import type { ApiClient } from '../client/api-client.js';
 import type { RetryTimes } from '../client/retried-call.js';
+import type { ApplyCache } from './apply-cache.js';
 import type { ApplyFailure } from './apply-failure.js';
 
 /** An object for which a resource was rendered but not applied. */
@@ -24,6 +25,8 @@ export interface ResourceApplierOptions {
   readonly namespace: string;
   readonly conflicts: 'report' | 'force';
   readonly log: Pick<Logger, 'info' | 'warn'>;
+  /** Without one, every pass applies every object. */
+  readonly cache?: ApplyCache;
   readonly retry?: RetryTimes;
   readonly kinds?: readonly AppliedKind[];
   /** The aliases of the watched resources that are absent now. */

@@ -5,7 +5,7 @@ import { parsePath } from '../../store/json-path.js';
 
 /**
  * Drops watch events that change only a status that templates cannot read. Without it, each status write would start a
- * reconcile cycle, which applies all rendered resources again.
+ * reconcile cycle.
  */
 export class StatusChangeFilter {
   /** By alias, then by `namespace/name`: the digest of the object without its status. */
