@@ -41,11 +41,14 @@ export class Changes {
   next(): Step {
     const { random } = this;
     const existing = [...this.#objects.values()];
-    const type = random.weighted({ put: 5, edit: 8, delete: 2, reference: 3, label: 1, endpoints: 1 });
+    const type = random.weighted({ put: 4, edit: 6, annotate: 5, delete: 2, reference: 3, label: 1, endpoints: 1 });
     if (type === 'endpoints') return { change: stored(random.pick(this.fixtures.movedSlices)), isNeutral: true };
     if (type === 'reference') return { change: this.#toggle(), isNeutral: false };
     if (type === 'put' || existing.length === 0)
       return { change: this.#put(GENERATORS[random.weighted(KINDS)](random)), isNeutral: false };
+    const ingresses = existing.filter(({ kind }) => kind === 'Ingress');
+    if (type === 'annotate' && ingresses.length > 0)
+      return { change: this.#put(this.#annotated(random.pick(ingresses))), isNeutral: false };
     const object = random.pick(existing);
     if (type === 'edit') return { change: this.#put(this.#edited(object)), isNeutral: false };
     if (type === 'label') {
@@ -76,16 +79,17 @@ export class Changes {
     return deleted(object);
   }
 
-  /** Changes one part of an object, because a small change has a small impact that hides no omission. */
+  #annotated(object: Manifest): Manifest {
+    const added = Object.entries(randomAnnotations(this.random, 20)).map(
+      ([key, value]) => [`rendergate.dev/${key}`, value] as const,
+    );
+    const kept = this.random.some(Object.entries(object.metadata.annotations ?? {}), 50);
+    return { ...object, metadata: { ...object.metadata, annotations: Object.fromEntries([...kept, ...added]) } };
+  }
+
+  /** Changes one part of the spec, because a broad impact could hide an omission. */
   #edited(object: Manifest): Manifest {
     const { random } = this;
-    if (object.kind === 'Ingress' && random.chance(40)) {
-      const added = Object.entries(randomAnnotations(random)).map(
-        ([key, value]) => [`rendergate.dev/${key}`, value] as const,
-      );
-      const kept = random.some(Object.entries(object.metadata.annotations ?? {}), 50);
-      return { ...object, metadata: { ...object.metadata, annotations: Object.fromEntries([...kept, ...added]) } };
-    }
     const kind = ({ Ingress: 'ingress', HTTPRoute: 'route', Gateway: 'gateway' } as const)[object.kind] ?? 'grant';
     const other = GENERATORS[kind](random) as Manifest;
     return { ...object, spec: crossed(random, object.spec, other.spec) as Manifest['spec'] };

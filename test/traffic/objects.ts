@@ -74,11 +74,12 @@ function randomIngress(random: Random): object {
     { 'rewrite-target': '/new/$1' },
     { 'rewrite-target': 'https://other.test/new' },
   ]);
-  const annotations = { ...(isRegex ? regex : {}), ...randomAnnotations(random) };
+  const annotations = { ...(isRegex ? regex : {}), ...randomAnnotations(random, 10) };
   return ingress(random.pick(NAMESPACES), `site-${random.int(3)}`, spec, annotations);
 }
 
-export function randomAnnotations(random: Random): Record<string, string> {
+/** Each annotation has a chance of `percent`. */
+export function randomAnnotations(random: Random, percent: number): Record<string, string> {
   const choices: Record<string, string>[] = [
     { 'allow-source-range': random.pick(NETWORKS) },
     { 'allow-source-range': random.pick(NETWORKS) },
@@ -95,7 +96,7 @@ export function randomAnnotations(random: Random): Record<string, string> {
     // An invalid value quarantines the Ingress.
     random.chance(50) ? { [random.pick(['app-root', 'allow-source-range'])]: 'invalid' } : {},
   ];
-  return Object.assign({}, ...random.some(choices, 10)) as Record<string, string>;
+  return Object.assign({}, ...random.some(choices, percent)) as Record<string, string>;
 }
 
 function randomGateway(random: Random): object {

@@ -8,13 +8,17 @@ import { entryPointOf, type TestRequest } from './requests.js';
 export interface Sample {
   readonly request: TestRequest;
   readonly observed: Observation;
-  /** Undefined if `explain` says that the entry point does not listen. */
+  /** Undefined if `explain` does not know the entry point. */
   readonly explained: ExplainedEntryPoint | undefined;
 }
 
 /** What `explain` got wrong, if anything. */
 export function misprediction({ request, observed, explained }: Sample): string | undefined {
-  if (explained === undefined) return observed.status === undefined ? undefined : 'entry point';
+  if (explained === undefined) {
+    // Without Ingresses, nothing declares their entry point, but its port stays open.
+    const answered = request.gateway === undefined ? observed.backend : observed.status;
+    return answered === undefined ? undefined : 'entry point';
+  }
   const { answer, outcomes, unevaluated, certificate } = explained;
   if (observed.status !== undefined && observed.certificate !== certificate) return 'certificate';
   // The client has no credentials, so it fails the first rule that needs some.

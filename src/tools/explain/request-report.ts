@@ -21,7 +21,9 @@ export async function reportOnRequest(engine: Engine, request: ClientRequest): P
   const url = `${scheme}://${host}${port === DEFAULT_PORTS[scheme] ? '' : `:${port}`}${target.replace(/\?.*/, '')}`;
   const lines = [
     `${method} ${url}${source === undefined ? '' : ` from ${source}`}`,
-    ...(all.length === 0 ? ['', `connection refused: nothing listens for ${scheme} on port ${port}`] : []),
+    ...(all.length === 0
+      ? ['', `not served: no object declares a listener or rule for ${scheme} on port ${port}`]
+      : []),
     ...entryPoints.flatMap((entryPoint) => [
       '',
       `Entry point: ${entryPoint.entryPoint}`,

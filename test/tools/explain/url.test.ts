@@ -137,7 +137,10 @@ describe('rendergate explain --url', () => {
     const { code, stdout } = await rendergate(['explain', '--resources', '-', '--url', 'http://shop.test:81/'], {
       input: documents([gatewayClass, gateway('shop', 'edge')]),
     });
-    expect([code, stdout]).toEqual([1, expect.stringContaining('nothing listens for http on port 81')]);
+    expect([code, stdout]).toEqual([
+      1,
+      expect.stringContaining('no object declares a listener or rule for http on port 81'),
+    ]);
   });
 
   it.each([
