@@ -65,6 +65,7 @@ function specOf(parts: readonly Part[]): object {
   http'client'.ssl.verify none
   nbthread 1
 ${shared('global')}
+<%~ group('profiles') %>
 defaults
   mode http
   timeout connect 1s
@@ -83,6 +84,7 @@ ${shared('last')}
     watchedResources: { parts: { apiVersion: 'example.org/v1', kind: 'Part', resource: 'parts', review: true } },
     check: { scope: 'change' },
     components: {
+      profiles: component('profiles', 'haproxy'),
       rules: component('rules', 'haproxy'),
       sections: component('sections', 'haproxy'),
       map: component('map', 'map'),

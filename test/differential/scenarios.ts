@@ -11,6 +11,8 @@ export interface Variant {
   readonly last?: Lines;
   /** Written by components: in the frontend, between backends, in test.map and in crt-list.txt. */
   readonly rules?: Lines;
+  /** Before the output's own `defaults` section. */
+  readonly profiles?: Lines;
   readonly sections?: Lines;
   readonly map?: Lines;
   readonly list?: Lines;
@@ -34,6 +36,9 @@ const section = (header: string, ...lines: Lines): Variant => ({
   sections: [header, ...lines.map((line) => `  ${line}`)],
 });
 const backend = (name: string, ...lines: Lines): Variant => section(`backend ${name}`, ...lines);
+const profile = (header: string, ...lines: Lines): Variant => ({
+  profiles: [`defaults ${header}`, ...lines.map((line) => `  ${line}`)],
+});
 const header = (expression: string): string => `http-request set-header X %[${expression}]`;
 
 // These return one variant for each alternative.
@@ -268,6 +273,24 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     one: [backend('a'), backend('a', EXTRA_SERVER), section('userlist u')],
     two: [backend('b'), backend('b', EXTRA_SERVER), section('# comment')],
     headless: [section(EXTRA_SERVER), { sections: [EXTRA_SERVER, 'backend c'] }, backend('c')],
+  },
+  profiles: {
+    profile: [
+      profile('p', 'mode http'),
+      profile('p', 'mode tcp'),
+      profile('p', 'mode http', 'timeout server soon'),
+      profile('p', 'mode http', 'http-request track-sc0 src table t'),
+      profile('p', 'mode http', header('path,map_reg(test.map)')),
+      profile('p', 'mode http', 'default-server track t/s'),
+      profile('p from q', 'timeout server 1s'),
+      profile('other', 'mode http'),
+    ],
+    parent: [profile('q', 'mode http'), profile('q', 'mode tcp'), profile('p', 'mode http'), profile('t')],
+    heir: [backend('a from p', SERVER), backend('a from p', 'stick on path', TABLE), backend('a from q'), backend('a')],
+    second: [backend('b from p'), backend('b from p', 'cookie c insert', 'http-send-name-header x', 'balance uri')],
+    shared: [backend('c'), section('defaults d from p'), { profiles: ['backend c', '  balance uri'] }],
+    target: [backend('t', TABLE, `${SERVER} check`), backend('t', TABLE, SERVER), backend('t', `${SERVER} check`)],
+    entry: each('map', '/a a', '/( b'),
   },
   defaults: {
     defaults: [backend('d'), section('defaults', 'mode tcp'), section('defaults named', 'mode http')],

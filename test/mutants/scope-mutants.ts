@@ -73,8 +73,8 @@ export const SCOPE_MUTANTS: readonly ScopeMutant[] = [
   {
     what: 'scope: the readers of a changed file are left out',
     file: 'render/scope/selection.js',
-    find: 'affect(index.find(role, path));',
-    replace: ';',
+    find: 'for (const unit of index.find(role, path))',
+    replace: 'for (const unit of [])',
     scenario: 'ca-files',
   },
   {
@@ -111,6 +111,13 @@ export const SCOPE_MUTANTS: readonly ScopeMutant[] = [
     find: 'before.tlsSettings !== after.tlsSettings',
     replace: 'false',
     scenario: 'tls-settings',
+  },
+  {
+    what: 'scope: a proxy is checked without its profile',
+    file: 'render/scope/unit-facts.js',
+    find: 'facts.name(words[from + 1]);',
+    replace: ';',
+    scenario: 'profiles',
   },
   {
     what: 'scope: a changed shared section does not widen the check',

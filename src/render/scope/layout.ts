@@ -8,6 +8,8 @@ import { inSegment, type Unit } from './units.js';
 /** What the shared units of an output allow a check to leave out. */
 export interface Layout {
   readonly shared: readonly Unit[];
+  /** The profiles that a proxy without `from` may inherit from. They count as shared. */
+  readonly exposedProfiles: readonly Unit[];
   /** Why no certificate can be left out. */
   readonly needsFull: ScopeReason | undefined;
   /** Why no section can be left out. */
@@ -28,12 +30,25 @@ export function layoutOf(index: ScopeIndex): Layout {
   const limit = Math.min(globals.get('fd-hard-limit') || Infinity, globals.get('ulimit-n') || Infinity);
   return {
     shared,
+    exposedProfiles: exposedProfiles(index, shared),
     needsFull: whyFull(index, facts),
     // Some warnings depend on all sections together, and `zero-warning` makes them errors.
     needsText: globals.has('zero-warning') ? 'unknown-directive' : isSeparable(index, shared) ? undefined : 'layout',
     tlsSettings: tlsSettingsOf(index, shared, facts),
     spareDescriptors: limit - 2 * (globals.get('maxconn') || 0),
   };
+}
+
+function exposedProfiles(index: ScopeIndex, shared: readonly Unit[]): readonly Unit[] {
+  const exposed = new Set<string>();
+  let pending: string[] = [];
+  for (const segment of index.units.segmentsOf(MAIN_FILE)) {
+    if (index.has('profile', segment.id)) pending.push(segment.id);
+    if (index.has('inherits', segment.id)) for (const id of pending) exposed.add(id);
+    if (segment.kind === 'template' && inSegment(shared, segment).some((unit) => index.factsOf(unit).hasDefaults))
+      pending = [];
+  }
+  return [...exposed].flatMap((id) => [...index.find('profile', id)]);
 }
 
 function whyFull({ units }: ScopeIndex, shared: readonly UnitFacts[]): ScopeReason | undefined {

@@ -24,13 +24,19 @@ export function planCheck(base: ScopeIndex, outputs: Outputs, hasRawLines = fals
   if (needsFull !== undefined) return { scope: 'full', reason: needsFull };
   if (before.tlsSettings !== after.tlsSettings) return { scope: 'full', reason: 'tls-settings' };
 
+  const changed = new Set([...changes.removed, ...changes.added].map(({ id }) => id));
   const selection = new Selection(base, index);
   selection.addAffected(changes);
   selection.add(after.shared);
+  selection.add(after.exposedProfiles);
   selection.addDependencies();
 
   const changesShared =
-    changes.removed.some(({ id }) => base.shared.has(id)) || changes.added.some(({ id }) => index.shared.has(id));
+    [...before.exposedProfiles, ...after.exposedProfiles].some(
+      ({ id }) => changed.has(id) || selection.affectedProfiles.has(id),
+    ) ||
+    changes.removed.some(({ id }) => base.shared.has(id)) ||
+    changes.added.some(({ id }) => index.shared.has(id));
   const needsText = after.needsText ?? before.needsText;
   const { descriptors, httpClientUsers } = index.totals;
   if (changesShared) return widenToText(selection, 'shared-section');

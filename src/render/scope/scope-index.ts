@@ -4,8 +4,8 @@ import type { FileRole } from './references.js';
 import { factsOf, type UnitFacts } from './unit-facts.js';
 import { OutputUnits, type Unit, type UnitChanges } from './units.js';
 
-/** How a unit relates to a name or a path. `loads` relates it to a converter and a map. */
-export type Relation = 'defines' | 'names' | 'mentions' | 'loads' | 'reads' | FileRole;
+/** How a unit relates to a name or a path. `loads` relates it to a converter and a map, and `profile` and `inherits` to its segment. */
+export type Relation = 'defines' | 'names' | 'mentions' | 'loads' | 'reads' | 'profile' | 'inherits' | FileRole;
 
 /** Almost every key has one unit, which is stored without a set. */
 type Postings = PersistentMap<string, string | PersistentSet<string>>;
@@ -89,9 +89,12 @@ export class ScopeIndex {
   }
 }
 
-function keysOf({ segment }: Unit, { defines, names, mentions, files }: UnitFacts): ReadonlySet<string> {
+function keysOf({ segment }: Unit, facts: UnitFacts): ReadonlySet<string> {
+  const { defines, names, mentions, files } = facts;
   return new Set([
     ...(segment.syntax === 'config' && files.length > 0 ? ['reads files'] : []),
+    ...(facts.isProfile ? [`profile ${segment.id}`] : []),
+    ...(facts.inheritsByPosition ? [`inherits ${segment.id}`] : []),
     ...defines.map((name) => `defines ${name}`),
     ...names.map((name) => `names ${name}`),
     ...mentions.map((name) => `mentions ${name}`),

@@ -11,6 +11,8 @@ export class Selection {
   readonly wholeFiles = new Set<string>();
   /** The change involves a line that is not understood. */
   reachesUnknown = false;
+  /** The ids of the profiles whose heirs the change can break. */
+  readonly affectedProfiles = new Set<string>();
   readonly #followed = new Set<string>();
 
   constructor(
@@ -33,8 +35,10 @@ export class Selection {
     const affect = (units: Iterable<Unit>): void => {
       for (const unit of units) {
         this.add([unit]);
-        const { isShared, defines } = index.factsOf(unit);
+        const { isShared, isProfile, defines } = index.factsOf(unit);
+        if (isProfile) this.affectedProfiles.add(unit.id);
         if (!isShared) for (const name of defines) names.add(name);
+        if (isProfile) this.reachesUnknown ||= this.#hasSharedHeir(defines);
       }
     };
     affect(added);
@@ -47,7 +51,13 @@ export class Selection {
     files.delete(MAIN_FILE);
     for (const path of new Set([...files].flatMap(pathsReaching))) {
       this.reachesUnknown ||= index.has('unknown', path);
-      for (const role of FILE_ROLES) affect(index.find(role, path));
+      for (const role of FILE_ROLES) {
+        for (const unit of index.find(role, path)) {
+          const isLineBased = role === 'map' || role === 'patterns';
+          if (isLineBased && index.factsOf(unit).isProfile) this.#addWithOneHeir(unit);
+          else affect([unit]);
+        }
+      }
     }
     // The loop also visits the names that `affect` adds.
     for (const name of names) {
@@ -68,6 +78,20 @@ export class Selection {
         if (this.#isFirstVisit(`name ${name}`)) this.add(index.find('defines', name));
       }
       for (const use of files) if (this.#isFirstVisit(`${use.role} ${use.path}`)) this.#addFile(use);
+    }
+  }
+
+  /** A shared `defaults` section passes a profile on to proxies that do not name it. */
+  #hasSharedHeir(profiles: readonly string[]): boolean {
+    return [...this.index.shared.values()].some(({ names }) => profiles.some((profile) => names.includes(profile)));
+  }
+
+  /** The entries of a map load in the same way for every proxy that inherits its reader. */
+  #addWithOneHeir(profile: Unit): void {
+    this.add([profile]);
+    for (const name of this.index.factsOf(profile).defines) {
+      const [heir] = this.index.find('names', name);
+      if (heir !== undefined) this.add([heir]);
     }
   }
 

@@ -16,6 +16,11 @@ const LOCAL_SETTINGS = keywordsOf('directive', 'localGlobal');
 export class UnitFacts extends References {
   /** Every check needs the unit. */
   isShared = false;
+  /** It has only named `defaults` sections, which a check can leave out unless a proxy inherits from them. */
+  isProfile = false;
+  hasDefaults = false;
+  /** It has a proxy without `from` that inherits from the last `defaults` section before the unit. */
+  inheritsByPosition = false;
   /** It has lines that belong to a section which started before it. */
   isContinuation = false;
   /** A conditional block crosses the unit's boundary or contains a section header. */
@@ -42,6 +47,11 @@ const NO_FACTS = new UnitFacts();
 
 export function factsOf({ segment, text }: Unit): UnitFacts {
   if (segment.syntax === 'data') return NO_FACTS;
+  if (segment.syntax === 'config' && segment.kind === 'group' && /^\s*defaults\s/m.test(text)) {
+    const profile = configFacts(text, true);
+    const isPlain = profile.isUnderstood && !profile.isIndirect && profile.tlsSettings.length === 0;
+    if (profile.isProfile && isPlain && !profile.isShared) return profile;
+  }
   const facts = segment.syntax === 'config' ? configFacts(text) : crtListFacts(text);
   facts.isShared ||= facts.isIndirect || (segment.syntax === 'config' && segment.kind === 'template');
   return facts;
@@ -59,8 +69,9 @@ function crtListFacts(text: string): UnitFacts {
   return facts;
 }
 
-function configFacts(text: string): UnitFacts {
+function configFacts(text: string, mayBeProfile = false): UnitFacts {
   const facts = new UnitFacts();
+  facts.isProfile = mayBeProfile;
   let depth = 0;
   for (const line of text.split('\n')) {
     const words = wordsOf(line);
@@ -81,7 +92,7 @@ function configFacts(text: string): UnitFacts {
       facts.tlsSettings.push({ line: line.trim(), crtLists: [] });
       continue;
     }
-    const references = readLine(words, facts.lastSection);
+    const references = readLine(words, facts.isProfile, facts.lastSection);
     facts.add(references, depth > 0);
     if (facts.lastSection === 'global') facts.globals.push(words);
     if (affectsTls(words, facts.lastSection, references)) {
@@ -101,24 +112,30 @@ function wordsOf(line: string): readonly string[] {
   );
 }
 
-/** `from` needs no reference, because every check has all `defaults` sections in their original order. */
 function readHeader(words: readonly string[], facts: UnitFacts): void {
   const [section = '', name = ''] = words;
+  const from = words.indexOf('from', section === 'defaults' && words.length === 3 ? 1 : 2);
+  const isDefaults = section === 'defaults';
   facts.lastSection = section;
   if (name !== '') facts.define(name);
   if (section === 'userlist') facts.userlists.push(name);
-  if (!SEPARABLE_SECTIONS.has(section)) facts.isShared = true;
+  if (PROXY_SECTIONS.has(section) && from !== -1) facts.name(words[from + 1]);
+  else if (PROXY_SECTIONS.has(section) && !isDefaults) facts.inheritsByPosition ||= !facts.hasDefaults;
+  facts.hasDefaults ||= isDefaults;
+  facts.isProfile &&= isDefaults && name !== '' && from !== 1;
+  if (!SEPARABLE_SECTIONS.has(section) && !facts.isProfile) facts.isShared = true;
 }
 
 /** Lines before the unit's first header are read as a proxy's. `layoutOf` verifies that assumption. */
-function readLine(words: readonly string[], section = 'frontend'): References {
+function readLine(words: readonly string[], isProfile: boolean, section = 'frontend'): References {
   const line = new References();
   const isPeer = section === 'peers' && PEER_KEYWORDS.has(words[0] ?? '');
   if (PROXY_SECTIONS.has(section) || isPeer) readDirective(words, line);
   else if (!isLocal(words, section)) line.unknown();
   // HAProxy resolves some references of these sections only for the proxies that use them, which may be left out.
+  // A profile is checked with those proxies.
   const refers = line.names.length > 0 || line.files.some(({ role }) => role !== 'unknown');
-  if (refers && (section === 'defaults' || isPeer)) line.unknown();
+  if (refers && ((section === 'defaults' && !isProfile) || isPeer)) line.unknown();
   if (!line.isUnderstood) line.mention(words.slice(1));
   return line;
 }

@@ -61,7 +61,7 @@ function planned(accepted: Parts, change: Parts, settings: Partial<CheckSettings
     planner,
     render,
     files,
-    backends: keys('haproxy.cfg', /(?<=^backend ).*/gm),
+    backends: keys('haproxy.cfg', /(?<=^backend )\S*/gm),
     paths: keys('paths.map', /(?<=^\/)./gm),
     entries: keys('list', /(?<=^certs\/)./gm),
     certificates: [...files.keys()].flatMap((name) => name.split('/')[1] ?? []).join(' '),
@@ -196,6 +196,39 @@ describe('widening', () => {
     const { planner, render } = planned({}, {});
     expect(planner.plan({ ...render, hasRawLines: true })).toMatchObject({ scope: 'text', reason: 'raw-lines' });
     expect(planner.plan(render, true)).toEqual({ scope: 'full', reason: 'requested' });
+  });
+});
+
+describe('a profile', () => {
+  const profiles = {
+    'cfg:a': 'backend a from p',
+    'cfg:b': 'backend b from p',
+    'cfg:c': 'backend c from q',
+    'cfg:P': 'defaults p\n  http-request set-var(txn.x) path,map_str(other.map)',
+    'cfg:Q': 'defaults q\n  mode http',
+  };
+  const checked = (change) => {
+    const { scope, backends, files } = planned(profiles, change);
+    return [
+      scope,
+      backends,
+      files
+        .get('haproxy.cfg')
+        .match(/(?<=^defaults ).*/gm)
+        ?.join(''),
+    ];
+  };
+
+  it('is checked only with the backends that inherit from it', () => {
+    expect(checked({ 'cfg:d': 'backend d from p' })).toEqual(['change', 'd', 'p']);
+    expect(checked({ 'cfg:P': 'defaults p\n  mode tcp' })).toEqual(['change', 'ab', 'p']);
+    expect(checked({ 'cfg:R': 'defaults r\n  mode http', 'cfg:c': 'backend c from r' })).toEqual(['change', 'c', 'r']);
+    expect(checked({ 'cfg:Q': undefined })).toEqual(['change', 'c', undefined]);
+  });
+
+  it('counts as shared while a proxy without `from` can follow it', () => {
+    expect(checked({ 'cfg:d': 'backend d' })).toEqual(['change', 'd', 'pq']);
+    expect(checked({ 'cfg:d': 'backend d', 'cfg:Q': 'defaults q\n  mode tcp' })[0]).toBe('text');
   });
 });
 
