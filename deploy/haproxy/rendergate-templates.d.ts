@@ -112,6 +112,9 @@ declare function status(patch: {
  */
 declare function derive(patch: { readonly [field: string]: Json }): KubernetesObject;
 
+/** `profile` names a declared profile. `from` names a `defaults` section that the output writes itself. */
+type BackendRecord = { readonly name: string; readonly profile?: string; readonly from?: string };
+
 /**
  * Declares a backend of the plan (effect backendPlan); `text` holds the lines below `backend NAME from PROFILE`. Of all
  * declarations of one name the first in the order of component, source, namespace, name and call is in force; the others
@@ -119,10 +122,10 @@ declare function derive(patch: { readonly [field: string]: Json }): KubernetesOb
  * be written by other components and outputs as well; lines with it are left out while this declaration is not in force. To lead
  * to whoever has the name, write it as a plain string.
  */
-declare function backend(record: { readonly name: string; readonly profile?: string }, text: SafeText): SafeText;
+declare function backend(record: BackendRecord, text: SafeText): SafeText;
 /** The same, in force only while this very instance has the winning publication of one of these keys of the cell. */
 declare function backendWhenAny(
-  record: { readonly name: string; readonly profile?: string },
+  record: BackendRecord,
   text: SafeText,
   cell: string,
   keys: readonly string[],

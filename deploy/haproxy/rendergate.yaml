@@ -202,6 +202,7 @@ spec:
     backend-paths: { templateFile: backend/paths.eta }
     backend-canary: { templateFile: backend/canary.eta }
     backend-rewrite: { templateFile: backend/rewrite.eta }
+    backend-status: { templateFile: backend/status.eta }
     backend-servers: { templateFile: backend/servers.eta }
     backend-userlist: { templateFile: backend/userlist.eta }
     # The end of haproxy.cfg: everything below the frontends.
@@ -261,7 +262,7 @@ spec:
       kind: haproxy
       templateFile: proxy/backends.eta
       consumes: [routing]
-      effects: [recordEvent, declareTraffic]
+      effects: [backendPlan, recordEvent, declareTraffic]
     crt-list:
       sources: [ingresses]
       group: crt-list
@@ -338,7 +339,7 @@ spec:
       kind: haproxy
       templateFile: proxy/backends.eta
       consumes: [routes]
-      effects: [recordEvent, declareTraffic]
+      effects: [backendPlan, recordEvent, declareTraffic]
     gateway-listener-map:
       sources: [gateways]
       requires: [gatewayclasses, gateways]
@@ -432,6 +433,9 @@ spec:
     nameservers: []
     # Keeps rate-limit counters across reloads. Needs the section `peers reload`, so it is off if you replace haproxy.cfg.
     keepRateLimits: true
+    # Writes the rules of backends as shared `defaults` sections, so that HAProxy 3.4 can add a backend without a reload.
+    # Needs the end of the shipped haproxy.cfg, so it is off if you replace that file.
+    backendProfiles: true
     # Adds or overrides directives in these sections of proxy/haproxy.cfg.eta. A key is the start of a line and its value
     # is the rest, in HAProxy's syntax (log-format: '"%ci %ST"'). `true` writes the key alone, and `false` removes the line.
     # Without maxconn, HAProxy accepts 25,000 connections, or fewer if the limit on open files is low.

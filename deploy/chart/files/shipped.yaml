@@ -285,6 +285,8 @@ spec:
       templateFile: backend/canary.eta
     backend-rewrite:
       templateFile: backend/rewrite.eta
+    backend-status:
+      templateFile: backend/status.eta
     backend-servers:
       templateFile: backend/servers.eta
     backend-userlist:
@@ -374,6 +376,7 @@ spec:
       consumes:
         - routing
       effects:
+        - backendPlan
         - recordEvent
         - declareTraffic
     crt-list:
@@ -508,6 +511,7 @@ spec:
       consumes:
         - routes
       effects:
+        - backendPlan
         - recordEvent
         - declareTraffic
     gateway-listener-map:
@@ -651,6 +655,7 @@ spec:
     nbthread: null
     nameservers: []
     keepRateLimits: true
+    backendProfiles: true
     global: {}
     defaults:
       timeout server: 60s

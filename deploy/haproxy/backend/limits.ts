@@ -1,6 +1,6 @@
 // Rate limits use the generic cell rate algorithm (GCRA). A tag of the stick table holds the time at which the client's
 // bucket is empty.
-import type { RateLimit } from './model.js';
+import type { ClientLimits, RateLimit } from './model.js';
 
 // Time is counted in millionths of a limit's period. The largest burst must fit in a 32-bit tag.
 const TICKS = 1_000_000;
@@ -30,4 +30,20 @@ export function bucketsOf(rates: RateLimit[]): Bucket[] {
 /** How long the stick table must remember an idle client. */
 export function expireSeconds(buckets: Bucket[]): number {
   return Math.max(10, ...buckets.map(({ maxBacklog, seconds }) => Math.ceil(maxBacklog / TICKS) * seconds));
+}
+
+/**
+ * The stick tables that all backends share, with the time for which they remember an idle client. That time must stay
+ * below the 4,294 seconds after which the tags wrap around. A full table drops the entries that expire first, so with one
+ * table, the clients of limits per minute would displace those of limits per second.
+ */
+export const SHARED_TABLES = [
+  { name: 'limits-10s', seconds: 10 },
+  { name: 'limits-10m', seconds: 600 },
+];
+
+/** Undefined if the limits need to remember a client for longer than any shared table does. */
+export function sharedTableOf({ rates }: ClientLimits): string | undefined {
+  const needed = expireSeconds(bucketsOf(rates));
+  return SHARED_TABLES.find(({ seconds }) => seconds >= needed)?.name;
 }

@@ -166,7 +166,14 @@ export interface User {
 }
 
 export type Redirect = { code: number } & (
-  { url: LogFormat; onlyRoot?: true; change?: undefined } | { change: UrlChange; url?: undefined; onlyRoot?: undefined }
+  | {
+      url: LogFormat;
+      /** Written in place of `url`. It gives the same result without naming a host, so that backends can share a profile. */
+      genericUrl?: LogFormat;
+      onlyRoot?: true;
+      change?: undefined;
+    }
+  | { change: UrlChange; url?: undefined; genericUrl?: undefined; onlyRoot?: undefined }
 );
 
 /** The parts of the request's URL that a redirect replaces. */
@@ -197,7 +204,8 @@ export interface SessionCookie {
 }
 
 export interface PathPattern {
-  host: string;
+  /** Undefined if every host that leads to the backend has this path. */
+  host: string | undefined;
   /** For the decoded path. */
   pattern: string;
 }

@@ -22,6 +22,7 @@ export interface ExtraContext {
   status?: { bind?: string; page?: boolean; metrics?: boolean };
   nbthread?: number | string | null;
   keepRateLimits?: boolean;
+  backendProfiles?: boolean;
   nameservers?: string[];
   global?: Directives;
   defaults?: Directives;

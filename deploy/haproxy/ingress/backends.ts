@@ -1,7 +1,7 @@
 // Translates an Ingress into the backend model: one backend for each Service port, and one for each redirected host.
 import { text } from 'rendergate';
 import { readAnnotations, type Settings } from '../annotations/read.js';
-import type { Backend, ClientCertificateRule, Upstream } from '../backend/model.js';
+import type { Backend, ClientCertificateRule, LogFormat, Redirect, Upstream } from '../backend/model.js';
 import { serverBudget, SERVERS_LENGTH } from '../backend/server-budget.js';
 import { basicAuthOf } from './basic-auth.js';
 import { canariesOf, hasCanary, type ServedCanary } from './canary.js';
@@ -40,11 +40,18 @@ export function ingressBackends(instance: IngressInstance): Backend[] {
       policy: policyOf(instance, draft, draft.solver ? undefined : basicAuth),
       upstream: draft.upstream,
     })),
-    ...hostRedirects(instance, plan).map(({ backend, host }) => ({
+    ...hostRedirects(instance, plan).map(({ backend, name, host }) => ({
       name: backend,
-      policy: { redirects: [{ code: 308, url: text`%[req.hdr(x-forwarded-proto)]://${host}%[pathq]` }] },
+      policy: { redirects: [wwwRedirect(name, host)] },
     })),
   ];
+}
+
+/** One of the two hosts is the other with "www." in front. */
+function wwwRedirect(from: string, to: string): Redirect {
+  const urlOf = (host: string | LogFormat): LogFormat => text`%[req.hdr(x-forwarded-proto)]://${host}%[pathq]`;
+  const computed = to.length > from.length ? text`www.%[var(txn.site)]` : text`%[var(txn.site),bytes(4)]`;
+  return { code: 308, url: urlOf(to), genericUrl: urlOf(computed) };
 }
 
 function draftsOf(instance: IngressInstance, plan: IngressPlan): BackendDraft[] {

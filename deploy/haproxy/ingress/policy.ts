@@ -30,13 +30,14 @@ import { MATCH_LIMIT, regexGroup } from '../common/regex.js';
 import type { BackendDraft } from './backends.js';
 import type { ServedCanary } from './canary.js';
 import { rewritesOf } from './rewrites.js';
+import { withoutHosts } from './route-patterns.js';
 import { sessionCookieOf } from './session-cookie.js';
 import type { IngressInstance } from './types.js';
 
 const DEFAULT_READ_SECONDS = 60;
 
 export function policyOf(instance: IngressInstance, draft: BackendDraft, basicAuth: BasicAuth | undefined): Policy {
-  const { name, settings, upstream, clientAuth, routes } = draft;
+  const { name, settings, upstream, clientAuth } = draft;
   const { allowSourceRange: allow, denySourceRange: deny, corsAllowOrigin, upstreamHashBy, upstreamVhost } = settings;
   const balance = settings.loadBalance?.directive;
   const timeouts = { server: settings.timeoutServer, connect: settings.timeoutConnect };
@@ -48,6 +49,8 @@ export function policyOf(instance: IngressInstance, draft: BackendDraft, basicAu
   if (upstreamHashBy && balance) {
     warn(instance, 'AnnotationIgnored', 'load-balance is ignored because upstream-hash-by is set');
   }
+  // Canaries refer to the routes by index.
+  const routes = draft.canaries.length > 0 ? draft.routes : withoutHosts(draft.routes);
   const { rewrites, requestHeaders } = rewritesOf(settings, routes);
   if (upstreamVhost) requestHeaders.push({ action: 'set', name: 'Host', value: format(upstreamVhost) });
   const idle = idleTimeout(settings);

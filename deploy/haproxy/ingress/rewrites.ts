@@ -11,7 +11,7 @@ export function usesCaptures({ rewriteTarget, forwardedPrefix }: Settings): bool
 
 export function rewritesOf(
   settings: Settings,
-  routes: RoutePattern[],
+  routes: Pick<RoutePattern, 'regex'>[],
 ): { rewrites: Rewrite[]; requestHeaders: HeaderChange[] } {
   const rewrites: Rewrite[] = [];
   const requestHeaders: HeaderChange[] = [];

@@ -7,6 +7,7 @@ import { routeKey } from './claims.js';
 import type { IngressPlan, PathRule } from './types.js';
 
 export interface RoutePattern extends PathPattern {
+  host: string;
   /** The key of the route's claim. */
   key: string;
   regex?: string | undefined;
@@ -56,6 +57,21 @@ export function routesTo(instance: Pick<Instance, 'shared'>, plan: IngressPlan, 
     ...match,
     pattern: `${MATCH_LIMIT}^${match.pattern}`,
   }));
+}
+
+/** The routes of one host without its name, if all hosts have the same. Then Ingresses can share a profile. */
+export function withoutHosts(routes: RoutePattern[]): (PathPattern & Pick<RoutePattern, 'regex'>)[] {
+  const byHost = new Map<string, RoutePattern[]>();
+  for (const route of routes) {
+    const own = byHost.get(route.host) ?? [];
+    byHost.set(route.host, own);
+    own.push(route);
+  }
+  const [first = [], ...others] = byHost.values();
+  const isSame = (own: RoutePattern[]): boolean =>
+    own.length === first.length &&
+    own.every(({ pattern, regex }, at) => pattern === first[at]?.pattern && regex === first[at].regex);
+  return others.every(isSame) ? first.map(({ pattern, regex }) => ({ host: undefined, pattern, regex })) : routes;
 }
 
 /** The hosts for which an Ingress offers its default backend. If every rule has a host, it serves only those. */

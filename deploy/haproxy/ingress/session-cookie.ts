@@ -22,7 +22,8 @@ export function sessionCookieOf(
   const name = settings.sessionCookieName ?? 'INGRESSCOOKIE';
   return {
     name,
-    key: backend,
+    // A key for each backend would need a profile for each.
+    key: instance.extraContext.backendProfiles ? 'rendergate' : backend,
     path: settings.sessionCookiePath ?? '/',
     // Browsers refuse a __Host- cookie with any path but "/".
     paths: settings.sessionCookiePath || name.startsWith('__Host-') ? [] : routePaths(instance, backend),

@@ -37,6 +37,7 @@ export interface Snippets {
   'backend-paths': { paths: PathPattern[] };
   'backend-canary': { canaries: Canary[] };
   'backend-rewrite': Rewrite;
+  'backend-status': { status: 403 | 500 };
   'backend-servers': Upstream;
   'backend-userlist': Userlist;
   'backend-sections': undefined;

@@ -237,6 +237,13 @@ export class PlanDraft {
   }
 }
 
+/** The instances that declare the profile with this chunk key. Undefined if the chunk is no profile. */
+export function declarersOf(profiles: Contributions, key: string): readonly string[] | undefined {
+  const head = profileHead('');
+  const profile = key.startsWith(head) ? profiles.first(key.slice(head.length)) : undefined;
+  return profile && [...new Set(profiles.contenders(profile.cell, profile.key).map(({ owner }) => owner))];
+}
+
 function isConditional(backend: Contribution): boolean {
   return declaredBackend(backend).when !== undefined;
 }

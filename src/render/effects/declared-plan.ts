@@ -13,7 +13,7 @@ export interface DeclaredPlan {
 }
 
 export interface DeclaredBackend {
-  /** The named `defaults` section that it inherits from, or '' for none. */
+  /** The declared profile that it inherits from, or '' for none. */
   readonly profile: string;
   /** Text of its section. */
   readonly text: string;
@@ -31,6 +31,11 @@ export function declaredBackend({ value }: Contribution): DeclaredBackend {
   return value as DeclaredBackend;
 }
 
+/** All sections that an instance declares, whether or not they are in force. */
+export function sectionsOf({ profiles, backends }: DeclaredPlan): string {
+  return [...profiles.map(({ key }) => key), ...backends.map((backend) => declaredBackend(backend).text)].join('');
+}
+
 /** The entry in `BackendPlan.needs` for a winning backend's profile. */
 export function needOf(backend: Contribution | undefined): readonly Contribution[] {
   if (backend === undefined) return [];
@@ -39,7 +44,7 @@ export function needOf(backend: Contribution | undefined): readonly Contribution
 }
 
 /** The section names that HAProxy accepts. */
-const SECTION_NAME = /^[A-Za-z0-9_.:-]{1,255}$/;
+const SECTION_NAME = /^[A-Za-z0-9_.:-]{1,1024}$/;
 
 /** Collects the declarations of one instance. */
 export class PlanDeclarations {
@@ -58,11 +63,14 @@ export class PlanDeclarations {
 
   /** `call` is the backend's index among the instance's declarations. */
   backend(record: unknown, text: string, when: PublishedKeys | undefined): { name: string; call: number } {
-    const { name, profile } = fieldsOf(when === undefined ? 'backend' : 'backendWhenAny', record, ['name', 'profile']);
+    const called = when === undefined ? 'backend' : 'backendWhenAny';
+    const { name, profile, from } = fieldsOf(called, record, ['name', 'profile', 'from']);
+    if (profile !== '' && from !== '')
+      throw new TemplateFault(`${called}() takes either a profile, or with from a defaults section of the output`);
     const call = this.#backends.length;
     const value: DeclaredBackend = {
       profile,
-      text: sectionOf(backendHead(name), profile, text),
+      text: sectionOf(backendHead(name), profile || from, text),
       ...(when === undefined ? {} : { when }),
     };
     this.#backends.push(new Contribution(this.owner, call, BACKENDS, name, '', value));

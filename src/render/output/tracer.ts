@@ -6,7 +6,7 @@ import type { GivenText, TracePiece } from '../../template/template-io.js';
 import type { TextTrace } from '../../template/text-trace.js';
 import { uidOf } from '../../store/canonical.js';
 import { SEPARATOR } from '../../store/snapshot.js';
-import type { PlannedRender } from '../effects/backend-plan.js';
+import { declarersOf, type PlannedRender } from '../effects/backend-plan.js';
 import { backendHead, profileHead } from '../effects/declared-plan.js';
 import { deriverOf } from '../stages/derived-fields.js';
 import { instanceCall } from '../stages/instance-call.js';
@@ -14,7 +14,7 @@ import { fileSource } from './file-source.js';
 import { fileEvidence, lineEvidence } from './evidence.js';
 import { OutputIo, splitAtMarks } from './output-io.js';
 import type { ReadableRender } from '../session/tracked-reads.js';
-import type { InstanceResult } from '../stages/instance-result.js';
+import { type InstanceResult, writtenBy } from '../stages/instance-result.js';
 import type { RenderFault } from '../protocol/render-fault.js';
 import { type InstanceId, objectLabel, parseInstanceKey, rawAlias } from '../protocol/keys.js';
 import { RenderSuspended } from '../protocol/need.js';
@@ -36,9 +36,10 @@ const NO_READER = { input: () => undefined };
 
 /**
  * Maps a checker message to the object, field and template line that wrote the line (docs/internals/architecture.md#admission).
- * Components are pure, so the source map is built on demand by running one instance again.
+ * Components are pure, so the source map is built on demand by running one instance again. A line of a profile gives a
+ * fault for each instance that declares it.
  */
-export function traceFinding(context: RenderContext, render: TraceableRender, finding: CheckFinding): TracedFault {
+export function traceFinding(context: RenderContext, render: TraceableRender, finding: CheckFinding): TracedFault[] {
   const { file: blamed, line } = finding;
   const tree = blamed === undefined ? undefined : render.outputs.get(blamed);
   const owner = tree === undefined || line === undefined ? undefined : lineOwner(tree, line);
@@ -48,14 +49,16 @@ export function traceFinding(context: RenderContext, render: TraceableRender, fi
     const instance = fileOwner(render.outputs, file);
     if (instance === undefined) continue;
     const evidence = fileEvidence(render.outputs, file, finding);
-    return { ...ofFile(context, render, finding, instance, file), instance, evidence };
+    return [{ ...ofFile(context, render, finding, instance, file), instance, evidence }];
   }
-  if (tree === undefined || owner === undefined) return unplaced(finding);
-  if (owner.kind === 'template') return ofTemplate(context, render, finding, tree, owner.line);
-  const traced = unlessSuspended(() => ofInstance(context, render, finding, owner));
-  // The object is known even without a trace.
-  const object = blamedRef(context.plan, render, parseInstanceKey(owner.owner));
-  return { ...(traced ?? { ...unplaced(finding), object }), instance: owner.owner };
+  if (tree === undefined || owner === undefined) return [unplaced(finding)];
+  if (owner.kind === 'template') return [ofTemplate(context, render, finding, tree, owner.line)];
+  return (declarersOf(render.backendPlan.profiles, owner.key) ?? [owner.owner]).map((instance) => {
+    const traced = unlessSuspended(() => ofInstance(context, render, finding, { ...owner, owner: instance }));
+    // The object is known even without a trace.
+    const object = blamedRef(context.plan, render, parseInstanceKey(instance));
+    return { ...(traced ?? { ...unplaced(finding), object }), instance };
+  });
 }
 
 /** Whether the line's own object spells the file's name. Such a value must not move the blame to the file's owner. */
@@ -173,11 +176,8 @@ function ofInstance(
     label: objectLabel(id.source, id.namespace, id.name),
     rendered,
   });
-  const isOwnText = owner.key === owner.owner;
-  return {
-    ...fault,
-    evidence: isOwnText ? lineEvidence(owner.owner, textOf(trace.pieces), owner.text, finding) : undefined,
-  };
+  const written = owner.key === owner.owner ? textOf(trace.pieces) : writtenBy(result);
+  return { ...fault, evidence: written === '' ? undefined : lineEvidence(owner.owner, written, owner.text, finding) };
 }
 
 /** The text that the instance passed to the call that made a chunk, and the number of generated lines before it. */

@@ -5,7 +5,7 @@ import { RenderSuspended } from '../protocol/need.js';
 import type { BlamedObject, ObjectRef } from '../protocol/objects.js';
 import type { RetryApi, RetryReply } from '../protocol/retries.js';
 import { RenderSession } from '../session/render-session.js';
-import type { InstanceResult } from '../stages/instance-result.js';
+import { type InstanceResult, writtenBy } from '../stages/instance-result.js';
 import { RenderFailure, RenderStopped } from '../stages/template-fault.js';
 import { instancesOfObject } from '../worker/object-instances.js';
 import { readsOf } from '../worker/render-report.js';
@@ -59,7 +59,7 @@ export class RetryRenders {
     const { context, quarantine, renders, verdictContext } = this.renderer;
     const outputs = session.outputs();
     const textOf = (instance: string): string =>
-      (session.graph.valueOf(instance) as InstanceResult | undefined)?.text ?? '';
+      writtenBy(session.graph.valueOf(instance) as InstanceResult | undefined);
     const unchanged = objects.filter((ref) => {
       const verdict = quarantine.verdictOf(ref);
       if (verdict?.checker !== checker || verdict.context !== verdictContext) return false;

@@ -39,6 +39,7 @@ export class InstanceIo extends TrackedReads implements TemplateIo {
   #moreEvents = 0;
   #files: Map<string, string> | undefined;
   #fileLength = 0;
+  #sectionLength = 0;
   #scheduledEvents = 0;
   #status: string | undefined;
   #declarations: PlanDeclarations | undefined;
@@ -170,12 +171,20 @@ export class InstanceIo extends TrackedReads implements TemplateIo {
 
   profile(record: unknown, text: string): void {
     this.#requireEffect('backendPlan', 'profile');
-    this.#plan.profile(record, this.chargedCopy(text) as string);
+    this.#plan.profile(record, this.#section(text));
   }
 
   backend(record: unknown, text: string, when: PublishedKeys | undefined): SafeText {
     this.#requireEffect('backendPlan', when === undefined ? 'backend' : 'backendWhenAny');
-    return backendName({ owner: this.owner, ...this.#plan.backend(record, this.chargedCopy(text) as string, when) });
+    return backendName({ owner: this.owner, ...this.#plan.backend(record, this.#section(text), when) });
+  }
+
+  /** Declared sections can be as long as written ones: the instance's own limit, plus that of `separateLimit`. */
+  #section(text: string): string {
+    const limit = this.plan.config.render.maxInstanceBytes;
+    this.#sectionLength += text.length;
+    if (this.#sectionLength > 2 * limit) throw new SizeFault('contributes', 2 * limit, [text]);
+    return text;
   }
 
   get #plan(): PlanDeclarations {

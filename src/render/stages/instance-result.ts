@@ -1,5 +1,5 @@
 import { sameContribution, type Contribution } from '../effects/contribution.js';
-import { type DeclaredPlan, needOf } from '../effects/declared-plan.js';
+import { type DeclaredPlan, needOf, sectionsOf } from '../effects/declared-plan.js';
 import type { Declaration } from '../traffic/declaration.js';
 import { sameDeclarations } from '../traffic/traffic-index.js';
 import type { StoredObject } from '../../store/canonical.js';
@@ -91,6 +91,11 @@ function sameEvent(a: LogicalEvent, b: LogicalEvent): boolean {
     a.schedule?.until === b.schedule?.until &&
     a.schedule?.metric === b.schedule?.metric
   );
+}
+
+/** What the instance wrote, as text or as declared sections. */
+export function writtenBy(result: InstanceResult | undefined): string {
+  return result?.declared === undefined ? (result?.text ?? '') : sectionsOf(result.declared);
 }
 
 /** The backends that the instance declares, or refers to through the result of `backend()`. */
