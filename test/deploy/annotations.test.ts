@@ -41,8 +41,8 @@ it('every example changes its backend or gets a warning, and passes haproxy -c a
   const sections = readFileSync(`${output}/haproxy.cfg`, 'utf8').split(/^backend /m);
   const backendOf = (name: string): string | undefined =>
     sections
-      .find((text) => text.startsWith(`shop_${name}_web_80\n`))
-      ?.replace(/.*/, '')
+      .find((text) => text.split(/\s/)[0] === `shop_${name}_web_80`)
+      ?.replace(/\S+/, '')
       .trim();
   const silent = examples
     .map(([name]) => name)

@@ -41,7 +41,7 @@ it('routes of two kinds with one name have their own plans, backends and attachm
   );
   try {
     const files = await cluster.files();
-    expect(files.get('haproxy.cfg').match(/(?<=^backend )\w+:.*/gm)).toEqual([
+    expect(files.get('haproxy.cfg').match(/(?<=^backend )\w+:\S*/gm)).toEqual([
       'route:shop_web_web_80',
       'twin:shop_web_web_80',
     ]);

@@ -164,7 +164,7 @@ tests:
         haproxy.cfg:
           contains:
             - acl rendergate_exempt src -n 10.0.0.0/8
-            - track-sc0 src unless rendergate_exempt
+            - table limits-10s unless rendergate_exempt
 
   - name: rate-limit-rps charges a request 1/50 of a second
     change:

@@ -32,7 +32,7 @@ tests:
       warnings: []
       outputs:
         haproxy.cfg:
-          contains: "://shop.example.com%[pathq] code 308"
+          contains: "://%[var(txn.site),bytes(4)]%[pathq] code 308"
 
   - name: path-rewrite replaces the path
     change:
