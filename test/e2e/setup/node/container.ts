@@ -6,6 +6,7 @@ import type { Readable } from 'node:stream';
 import { json } from 'node:stream/consumers';
 import type { V1Container, V1Pod } from '@kubernetes/client-node';
 import { systemErrorCode } from '../../../../src/util/system-error.js';
+import { findHaproxy } from '../../../cases/checker-shim.js';
 import type { Image } from '../images.js';
 import { environmentOf, expand, unsupported } from './environment.js';
 import type { PodNetwork } from './network.js';
@@ -44,7 +45,12 @@ const BASE_IMAGE = [
   '/etc/passwd',
   '/etc/group',
 ];
-const PATH = '/usr/sbin:/usr/bin:/sbin:/bin';
+const SYSTEM_FOLDERS = ['/usr/sbin', '/usr/bin', '/sbin', '/bin'];
+/** The folder of the test's HAProxy, unless that is the system's. It also has to hold any libraries that the system lacks. */
+const HAPROXY_FOLDERS = [dirname(findHaproxy() ?? '/usr/sbin/haproxy')].filter(
+  (path) => !SYSTEM_FOLDERS.includes(path),
+);
+const PATH = [...HAPROXY_FOLDERS, ...SYSTEM_FOLDERS].join(':');
 
 /** Starts the container's command as PID 1, with its own root file system, in the Pod's network namespace. */
 export async function startContainer(options: ContainerOptions): Promise<Container> {
@@ -114,7 +120,7 @@ function fileSystem({ spec, image, volumes }: ContainerOptions): string[] {
     return bind(join(volume.directory, subPath), mountPath, writable ? '--bind' : '--ro-bind');
   });
   return [
-    ...BASE_IMAGE.flatMap((path) => bind(path, path, '--ro-bind-try')),
+    ...[...BASE_IMAGE, ...HAPROXY_FOLDERS].flatMap((path) => bind(path, path, '--ro-bind-try')),
     ...bind(dirname(dirname(process.execPath)), '/opt/node'),
     ...bind('/run/resolv.conf', '/etc/resolv.conf'),
     ...['--proc', '/proc', '--dev', '/dev', '--chmod', '1777', '/dev/shm', '--perms', '1777', '--dir', '/tmp'],
