@@ -29,10 +29,17 @@ const LIVE_ROWS = [
   'live-reloads',
   'live-failed-requests',
   'live-websockets-cut',
-  'live-new-ingress-ms',
   'live-create-p99',
   'live-create-unjudged',
 ];
+
+const TRAEFIK_ROWS = [
+  ...['create', 'delete', 'endpoint', 'cpu', 'memory', 'start'].map((figure) => `traefik-${figure}-3000`),
+  'traefik-create-300',
+  'traefik-reloads',
+];
+
+const CHURN_ROWS = ['churn-reloads', 'churn-failed-requests', 'churn-websockets-cut'];
 
 const ROUTES_LIVE_ROWS = [
   'routes-with-status',
@@ -56,6 +63,10 @@ const THROUGHPUT_ROWS = [
   'throughput-route-to-ingress',
   'throughput-header-to-ingress',
 ];
+
+async function downloadGatewayCrds(): Promise<void> {
+  (await import('../test/conformance/gateway/go-module.js')).gatewayCrdDirectory();
+}
 
 /** Each runs in a process of its own, one after the other, so that none meets the heap or the JIT state of another. */
 export const SUITES: Readonly<Record<string, Suite>> = {
@@ -84,6 +95,26 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     isolated: true,
     run: async () => (await import('./tls/live-rows.js')).liveRows(LIVE_ROWS),
   },
+  traefik: {
+    rows: TRAEFIK_ROWS,
+    isolated: true,
+    run: async () => (await import('./creation/traefik-rows.js')).traefikRows(TRAEFIK_ROWS),
+  },
+  'create-10000': {
+    rows: ['create-10000-to-300'],
+    isolated: true,
+    run: async () => (await import('./creation/growth-rows.js')).creationGrowthRows(),
+  },
+  churn: {
+    rows: CHURN_ROWS,
+    isolated: true,
+    prepare: downloadGatewayCrds,
+    run: async () => (await import('./creation/churn-rows.js')).churnRows(CHURN_ROWS),
+  },
+  chart: {
+    rows: ['chart-create-300-ms'],
+    run: async () => (await import('./creation/chart-rows.js')).chartRows(),
+  },
   routes: {
     rows: [
       ...['', '-one-host'].flatMap((suffix) =>
@@ -96,7 +127,7 @@ export const SUITES: Readonly<Record<string, Suite>> = {
   'routes-live': {
     rows: ROUTES_LIVE_ROWS,
     isolated: true,
-    prepare: async () => void (await import('../test/conformance/gateway/go-module.js')).gatewayCrdDirectory(),
+    prepare: downloadGatewayCrds,
     run: async () => (await import('./routes/live-rows.js')).routeLiveRows(ROUTES_LIVE_ROWS),
   },
   quarantine: {

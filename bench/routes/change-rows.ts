@@ -3,7 +3,7 @@ import { type Manifest, placeOf } from '../data.js';
 import { median, percentile } from '../statistics.js';
 import { atMost, reported, type Row } from '../table.js';
 import type { LiveCluster } from '../tls/live-cluster.js';
-import { timeUntil } from '../tls/live-rows.js';
+import { timeUntil } from '../time-until.js';
 import { sendTraffic } from '../tls/traffic.js';
 import { answeringApplication, gatewayPort } from './traffic.js';
 

@@ -7,7 +7,7 @@ import { ingressClass } from '../data.js';
 import { median } from '../statistics.js';
 import { atLeast, atMost, reported, type Row, skipped } from '../table.js';
 import { type LiveCluster, withLiveCluster } from '../tls/live-cluster.js';
-import { timeUntil } from '../tls/live-rows.js';
+import { timeUntil } from '../time-until.js';
 import { peakResidentMiB } from '../tls/server.js';
 import { changeRows } from './change-rows.js';
 import { acceptedRoutes, attachedRoutes, footprint, metric, serviceCount } from './observations.js';
@@ -88,7 +88,7 @@ async function firstResponseRow({ store, server }: LiveCluster, size: number): P
     await setTimeout(QUIET_MS);
     times.push(await timeUntil(() => store.create([httpRoute(number)]), isServed));
   }
-  const note = `from the create to the first 200 beside ${size} routes, with a reload; median of ${times.map(Math.round).join(', ')}, each after a pause`;
+  const note = `from the create to the first 200 beside ${size} routes; median of ${times.map(Math.round).join(', ')}, each after a pause`;
   return reported('routes-first-200-ms', median(times), 'ms', note);
 }
 

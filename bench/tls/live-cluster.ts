@@ -2,22 +2,26 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ApiClient } from '../../src/cluster/client/api-client.js';
 import type { Assets } from '../../test/e2e/setup/assets.js';
-import { startControlPlane } from '../../test/e2e/setup/control-plane.js';
+import { type ControlPlane, startControlPlane } from '../../test/e2e/setup/control-plane.js';
 import { type HaproxyMaster, startHaproxyMaster } from '../../test/support/haproxy-master.js';
 import { until } from '../../test/support/until.js';
 import { type Manifest, placeOf, refusedIngress } from '../data.js';
 import { KubeStore } from '../kube-store.js';
-import { configWith, fastestFullCheckMs, serve, type Server, temporaryDirectory } from './server.js';
+import { configWith, serve, type Server, temporaryDirectory } from './server.js';
 import { HTTP_PORT, HTTPS_PORT, startPods } from './traffic.js';
 
-export interface LiveCluster {
+export interface ApiServer {
+  readonly plane: ControlPlane;
   readonly store: KubeStore;
+}
+
+interface Rendergate {
   readonly server: Server;
   readonly haproxy: HaproxyMaster;
   readonly masterSocket: string;
-  /** One bare `haproxy -c` of the first output. */
-  readonly fullCheckMs: number;
 }
+
+export type LiveCluster = ApiServer & Rendergate;
 
 interface LiveOptions {
   /** A directory of CustomResourceDefinitions to install first. */
@@ -27,49 +31,70 @@ interface LiveOptions {
   readonly nodeArgs?: readonly string[];
 }
 
-/** Runs an API server with these objects, rendergate as its webhook, and HAProxy. Needs a network namespace of its own. */
-export async function withLiveCluster<T>(
-  assets: Assets,
-  objects: readonly Manifest[],
-  measure: (cluster: LiveCluster) => Promise<T>,
-  { crds, extraContext, nodeArgs = [] }: LiveOptions = {},
-): Promise<T> {
+/** Runs an API server, and a server that answers for all Pods. Needs a network namespace of its own. */
+export async function withApiServer<T>(assets: Assets, measure: (api: ApiServer) => Promise<T>): Promise<T> {
   const plane = await startControlPlane(assets, [
     '--service-cluster-ip-range=127.96.0.0/16',
     '--advertise-address=10.255.0.1',
   ]);
-  let haproxy: HaproxyMaster | undefined;
   try {
-    if (crds !== undefined) {
-      plane.mustKubectl(['apply', '--server-side', '-f', crds]);
-      plane.mustKubectl(['wait', '--for=condition=Established', 'crd', '--all']);
-    }
     plane.mustKubectl(['create', 'namespace', 'rendergate']);
-    const store = new KubeStore(new ApiClient({ kubeconfig: plane.kubeconfig }));
-    await store.create(objects);
     await startPods();
-    const { path } = temporaryDirectory();
-    const socket = join(path, 'master.sock');
-    const server = await serve({
-      config: trafficConfig(extraContext),
-      nodeArgs,
-      args: ['--kubeconfig', plane.kubeconfig, '--reload-socket', socket],
-    });
-    const fullCheckMs = fastestFullCheckMs(server.current);
-    haproxy = await startHaproxyMaster(server.current, socket);
-    await until(() => server.log.lines.some(({ msg }) => msg === 'HAProxy reloaded'), 120_000, 'the first reload');
-    plane.mustKubectl(['create', '-f', '-'], JSON.stringify(webhookFor(server)));
-    const bad = JSON.stringify(refusedIngress({ ...placeOf(0), name: 'probe' }));
-    await until(
-      () => plane.kubectl(['create', '--dry-run=server', '-f', '-'], bad).text.includes('denied'),
-      30_000,
-      'a denial',
-    );
-    return await measure({ store, server, haproxy, masterSocket: socket, fullCheckMs });
+    return await measure({ plane, store: new KubeStore(new ApiClient({ kubeconfig: plane.kubeconfig })) });
   } finally {
-    await haproxy?.stop();
     await plane.stop();
   }
+}
+
+/** Runs an API server with these objects, rendergate as its webhook, and HAProxy. */
+export function withLiveCluster<T>(
+  assets: Assets,
+  objects: readonly Manifest[],
+  measure: (cluster: LiveCluster) => Promise<T>,
+  options: LiveOptions = {},
+): Promise<T> {
+  return withApiServer(assets, async (api) => {
+    if (options.crds !== undefined) {
+      api.plane.mustKubectl(['apply', '--server-side', '-f', options.crds]);
+      api.plane.mustKubectl(['wait', '--for=condition=Established', 'crd', '--all']);
+    }
+    await api.store.create(objects);
+    const running = await startRendergate(api, options);
+    try {
+      await enableWebhook(api, running.server);
+      return await measure({ ...api, ...running });
+    } finally {
+      await running.haproxy.stop();
+    }
+  });
+}
+
+/** Starts the server, and then HAProxy on its first output. */
+export async function startRendergate(
+  { plane }: ApiServer,
+  { extraContext, nodeArgs = [] }: LiveOptions = {},
+): Promise<Rendergate> {
+  const masterSocket = join(temporaryDirectory().path, 'master.sock');
+  const server = await serve({
+    config: trafficConfig(extraContext),
+    nodeArgs,
+    args: ['--kubeconfig', plane.kubeconfig, '--reload-socket', masterSocket],
+  });
+  return { server, masterSocket, haproxy: await startHaproxyMaster(server.current, masterSocket) };
+}
+
+/** Waits until the server is in control of HAProxy and denies a bad Ingress. Returns a function that removes the webhook. */
+export async function enableWebhook({ plane }: ApiServer, server: Server): Promise<() => void> {
+  await until(() => server.log.lines.some(({ msg }) => msg === 'HAProxy reloaded'), 120_000, 'the first reload');
+  const webhook = JSON.stringify(webhookFor(server));
+  plane.mustKubectl(['create', '-f', '-'], webhook);
+  const bad = JSON.stringify(refusedIngress({ ...placeOf(0), name: 'probe' }));
+  await until(
+    () => plane.kubectl(['create', '--dry-run=server', '-f', '-'], bad).text.includes('denied'),
+    30_000,
+    'a denial',
+  );
+  return () => void plane.mustKubectl(['delete', '-f', '-'], webhook);
 }
 
 /** The shipped configuration, with the Pods' port left free. */

@@ -1,11 +1,12 @@
 import { X509Certificate } from 'node:crypto';
-import { setTimeout } from 'node:timers/promises';
 import { findAssets, HOW_TO_GET } from '../../test/e2e/setup/assets.js';
 import { median, percentile } from '../statistics.js';
 import { atMost, reported, type Row, skipped } from '../table.js';
+import { timeUntil } from '../time-until.js';
 import { endpointSliceWith, tlsCluster, tlsIngress, tlsSecret } from './data.js';
 import { type LiveCluster, withLiveCluster } from './live-cluster.js';
 import { fractionOfFull } from './review-rows.js';
+import { fastestFullCheckMs } from './server.js';
 import { answeringPod, openWebSocket, sendTraffic, servedSerialNumber } from './traffic.js';
 
 const SIZE = 3_000;
@@ -19,15 +20,17 @@ const UNRELATED = [20, 710, 1_410, 2_110, 2_810];
 export async function liveRows(names: readonly string[]): Promise<readonly Row[]> {
   const assets = findAssets();
   if (assets === undefined) return names.map((name) => skipped(name, `there is no control plane: ${HOW_TO_GET}`));
-  return withLiveCluster(assets, tlsCluster(SIZE, CREATES + 1), async (cluster) => [
-    reported('live-full-check-ms', cluster.fullCheckMs, 'ms', 'F: one bare haproxy -c of the whole output'),
-    ...(await churnRows(cluster)),
-    await firstResponseRow(cluster),
-    ...(await createRows(cluster)),
-  ]);
+  return withLiveCluster(assets, tlsCluster(SIZE, CREATES), async (cluster) => {
+    const fullCheckMs = fastestFullCheckMs(cluster.server.current);
+    return [
+      reported('live-full-check-ms', fullCheckMs, 'ms', 'F: one bare haproxy -c of the whole output'),
+      ...(await churnRows(cluster, fullCheckMs)),
+      ...(await createRows(cluster, fullCheckMs)),
+    ];
+  });
 }
 
-async function churnRows(cluster: LiveCluster): Promise<readonly Row[]> {
+async function churnRows(cluster: LiveCluster, fullCheckMs: number): Promise<readonly Row[]> {
   const before = await cluster.haproxy.state();
   const sockets = await Promise.all(UNRELATED.map(openWebSocket));
   const stop = new AbortController();
@@ -44,7 +47,7 @@ async function churnRows(cluster: LiveCluster): Promise<readonly Row[]> {
   const churn = `${ENDPOINT_CHANGES} endpoint changes and ${RENEWALS} renewals, each seen by a client`;
   const method = `from the write to the new Pod's first response, median; p99 ${percentile(times, 0.99).toFixed(0)} ms`;
   return [
-    fractionOfFull('live-endpoint', median(times), cluster.fullCheckMs, 25, method),
+    fractionOfFull('live-endpoint', median(times), fullCheckMs, 25, method),
     atMost('live-reloads', reloads - before.reloads, 0, 'reloads', churn),
     atMost('live-failed-requests', failed, 0, 'requests', `of ${sent} to the changing applications`),
     atMost(
@@ -73,16 +76,7 @@ async function renew({ store }: LiveCluster, number: number): Promise<void> {
   );
 }
 
-async function firstResponseRow({ store }: LiveCluster): Promise<Row> {
-  const number = SIZE + CREATES;
-  const ms = await timeUntil(
-    () => store.create([tlsIngress(number)]),
-    async () => (await answeringPod(number)) !== undefined,
-  );
-  return reported('live-new-ingress-ms', ms, 'ms', 'from the create to its first 200; a new backend needs a reload');
-}
-
-async function createRows({ store, server, fullCheckMs }: LiveCluster): Promise<readonly Row[]> {
+async function createRows({ store, server }: LiveCluster, fullCheckMs: number): Promise<readonly Row[]> {
   const times: number[] = [];
   let failed = 0;
   for (let number = SIZE; number < SIZE + CREATES; number++) {
@@ -98,14 +92,4 @@ async function createRows({ store, server, fullCheckMs }: LiveCluster): Promise<
     fractionOfFull('live-create-p99', percentile(times, 0.99), fullCheckMs, 10, method),
     atMost('live-create-unjudged', Math.max(failed, unjudged), 0, 'reviews', 'the same'),
   ];
-}
-
-export async function timeUntil(change: () => Promise<void>, isServed: () => Promise<boolean>): Promise<number> {
-  const started = performance.now();
-  await change();
-  while (!(await isServed())) {
-    if (performance.now() - started > 120_000) throw new Error('a change was not served within 2 minutes');
-    await setTimeout(4);
-  }
-  return performance.now() - started;
 }

@@ -10,6 +10,7 @@ import { findHaproxy } from '../cases/checker-shim.js';
 const STOP_MS = 5_000;
 
 export interface HaproxyMaster {
+  readonly pid: number;
   state(): Promise<MasterState>;
   /** What it wrote to its log. */
   said(): string;
@@ -55,7 +56,7 @@ export async function startHaproxyMaster(
     await stop();
     throw error;
   }
-  return { state, said: () => said, stop };
+  return { pid: child.pid ?? 0, state, said: () => said, stop };
 }
 
 /** '' while it does not answer. */

@@ -1,0 +1,92 @@
+// Applications whose Ingress is created and deleted, and the client that observes it.
+import { once } from 'node:events';
+import { type ClientRequest, get as getHttp, type IncomingMessage } from 'node:http';
+import { get as getHttps } from 'node:https';
+import { text } from 'node:stream/consumers';
+import type { TLSSocket } from 'node:tls';
+import { application, type Manifest, placeOf } from '../data.js';
+import type { KubeStore } from '../kube-store.js';
+import { timeUntil } from '../time-until.js';
+import { endpointSliceWith, tlsIngress, tlsSecret } from '../tls/data.js';
+import { HTTP_PORT, HTTPS_PORT } from '../tls/traffic.js';
+
+export interface ProxyAddress {
+  readonly host: string;
+  readonly http: number;
+  readonly https: number;
+}
+
+interface Answer {
+  /** 0 if the request failed. */
+  readonly status: number;
+  readonly body?: string;
+  readonly certificateNames?: string | undefined;
+}
+
+const LOCAL_PROXY: ProxyAddress = { host: '127.0.0.1', http: HTTP_PORT, https: HTTPS_PORT };
+const POLL_MS = 10;
+
+export function range(from: number, count: number): number[] {
+  return Array.from({ length: count }, (_, at) => from + at);
+}
+
+/** Everything except the Ingress. The Service is headless, because allocating addresses would dominate the set-up. */
+export function dependencies(number: number, addresses?: readonly string[]): readonly Manifest[] {
+  const [, service, slice] = application(number) as [Manifest, { spec: { ports: Manifest[] } }, Manifest];
+  return [
+    { ...service, spec: { clusterIP: 'None', ports: service.spec.ports } },
+    addresses === undefined ? slice : endpointSliceWith(number, addresses),
+    tlsSecret(number),
+  ];
+}
+
+/** One request on a new connection. */
+export function askHttp(number: number, port = HTTP_PORT, host = LOCAL_PROXY.host): Promise<Answer> {
+  return answerOf(getHttp({ host, port, ...requestTo(number) }));
+}
+
+/** Whether the application answers over HTTP, and over TLS with its own certificate. */
+export async function isServed(number: number, { host, http, https } = LOCAL_PROXY): Promise<boolean> {
+  if ((await askHttp(number, http, host)).status !== 200) return false;
+  const servername = placeOf(number).host;
+  const request = getHttps({ host, port: https, servername, rejectUnauthorized: false, ...requestTo(number) });
+  const { status, certificateNames } = await answerOf(request);
+  return status === 200 && certificateNames === `DNS:${servername}`;
+}
+
+/** Until every proxy serves it. */
+export function timeCreate(store: KubeStore, number: number, proxies = [LOCAL_PROXY]): Promise<number> {
+  const isOnAll = async (): Promise<boolean> =>
+    (await Promise.all(proxies.map((proxy) => isServed(number, proxy)))).every(Boolean);
+  return timeUntil(() => store.create([tlsIngress(number)]), isOnAll, POLL_MS);
+}
+
+export function timeEndpointChange(store: KubeStore, number: number, address: string): Promise<number> {
+  const isMoved = async (): Promise<boolean> => (await askHttp(number)).body === address;
+  return timeUntil(() => store.put(endpointSliceWith(number, [address])), isMoved, POLL_MS);
+}
+
+export function timeDelete(store: KubeStore, number: number): Promise<number> {
+  const isGone = async (): Promise<boolean> => (await askHttp(number)).status === 404;
+  return timeUntil(() => store.remove(tlsIngress(number)), isGone, POLL_MS);
+}
+
+export async function inTurn(numbers: readonly number[], time: (number: number) => Promise<number>): Promise<number[]> {
+  const times: number[] = [];
+  for (const number of numbers) times.push(await time(number));
+  return times;
+}
+
+function requestTo(number: number): object {
+  return { path: '/v0', headers: { host: placeOf(number).host }, agent: false, signal: AbortSignal.timeout(30_000) };
+}
+
+async function answerOf(request: ClientRequest): Promise<Answer> {
+  try {
+    const [response] = (await once(request.on('error', String), 'response')) as [IncomingMessage];
+    const certificateNames = (response.socket as Partial<TLSSocket>).getPeerCertificate?.().subjectaltname;
+    return { status: response.statusCode ?? 0, body: await text(response), certificateNames };
+  } catch {
+    return { status: 0 };
+  }
+}
