@@ -13,6 +13,8 @@ export interface IterationOptions extends RuntimeOptions {
   readonly cluster: Cluster;
   /** Writes statuses and Events. Undefined without a cluster. */
   readonly reports?: ClusterReports | undefined;
+  /** Follows the watches for the applier. */
+  readonly applyCache?: ClusterSink;
 }
 
 /**
@@ -48,7 +50,7 @@ export class Iteration {
 
   /** Starts the watches and the render thread. Nothing is rendered before `start`, or published before `lead`. */
   static async open(options: IterationOptions): Promise<Iteration> {
-    const { config, cluster, log, reports } = options;
+    const { config, cluster, log, reports, applyCache } = options;
     // Changes that arrive before the runtime exists are replayed to it.
     const early: ((runtime: Runtime) => void)[] = [];
     let dispatch = (deliver: (runtime: Runtime) => void): void => void early.push(deliver);
@@ -56,10 +58,12 @@ export class Iteration {
     const sink: ClusterSink = {
       listed: (part, changes) => {
         owners.listed(part, changes);
+        applyCache?.listed(part, changes);
         dispatch(({ coordinator }) => coordinator.relist(part, changes));
       },
       changed: (changes) => {
         owners.changed(changes);
+        applyCache?.changed(changes);
         dispatch(({ admission, coordinator }) => admission.shown(changes, coordinator.change(changes)));
       },
     };
