@@ -38,12 +38,21 @@ export class DerReader {
     return this.at < this.limit ? this.bytes.readUInt8(this.at) & ~CONSTRUCTED : undefined;
   }
 
+  /** Whether the next element consists of other elements. */
+  get isConstructed(): boolean {
+    return ((this.bytes[this.at] ?? 0) & CONSTRUCTED) !== 0;
+  }
+
+  /** The bytes that have not been read, as text. */
+  text(encoding: 'hex' | 'latin1'): string {
+    return this.bytes.toString(encoding, this.at, this.limit);
+  }
+
   /** Returns a reader for the content of the next element, which must have the tag if one is given. */
   read(expected?: number): DerReader {
-    const { bytes, tag = 0 } = this;
-    const isConstructed = ((bytes[this.at] ?? 0) & CONSTRUCTED) !== 0;
+    const { bytes, tag = 0, isConstructed } = this;
     const content = this.#next(expected);
-    if (isConstructed && tag !== SEQUENCE && tag !== SET && tag < CONTEXT) throw new UnsupportedBer();
+    if (tag < CONTEXT && isConstructed !== (tag === SEQUENCE || tag === SET)) throw new UnsupportedBer();
     if (!isConstructed && !isValidPrimitive(tag, bytes, content.at, content.limit - content.at))
       throw new MalformedDer();
     return content;
@@ -90,8 +99,7 @@ export class DerReader {
 
   /** The encoded object identifier in hexadecimal. */
   oid(): string {
-    const { at, limit } = this.read(OID);
-    return this.bytes.toString('hex', at, limit);
+    return this.read(OID).text('hex');
   }
 }
 

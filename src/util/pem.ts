@@ -56,6 +56,10 @@ function inspect(block: string, key: string): PemReport {
 
 function decode(block: string): Buffer | undefined {
   const body = block.slice(block.indexOf('\n') + 1, block.indexOf('\n-----END ') + 1);
+  // Most blocks are canonical, and to encode them again is faster than to validate them.
+  const bytes = Buffer.from(body, 'base64');
+  if (bytes.length > 0 && !body.includes('\n\n') && bytes.toString('base64') === body.replaceAll('\n', ''))
+    return bytes;
   // An empty line ends the headers, so it may only come first.
   if (/\n\r?\n/.test(body)) return undefined;
   const base64 = body.split('-', 1)[0]?.replace(/[ \t\r\n]+/g, '') ?? '';

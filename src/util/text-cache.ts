@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 
 /** Limits a cache by the length of the parsed texts. It holds about 30,000 typical certificates. */
 const MAX_CACHED_LENGTH = 64 * 1024 * 1024;
@@ -9,9 +9,7 @@ export function cachedByText<T>(parse: (...texts: string[]) => T): (...texts: st
   const cache = new Map<string, { readonly result: T; readonly length: number }>();
   let cachedLength = 0;
   return (...texts) => {
-    const hash = createHash('sha256');
-    for (const text of texts) hash.update(`${text.length} `).update(text);
-    const digest = hash.digest('base64');
+    const digest = hash('sha256', texts.map((text) => `${text.length} ${text}`).join(''), 'base64');
     const known = cache.get(digest);
     if (known !== undefined) return known.result;
     const entry = { result: parse(...texts), length: Math.max(texts[0]?.length ?? 0, MIN_ENTRY_LENGTH) };

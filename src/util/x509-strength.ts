@@ -59,6 +59,10 @@ export function signatureStrength({ oid, parameters }: Algorithm): number | unde
   }
 }
 
+export function isCommonCurve(parameters: Buffer): boolean {
+  return CURVES.has(parameters.toString('hex'));
+}
+
 /** The modulus and the exponent of an RSA public key. */
 export function rsaNumbers(bytes: Buffer): readonly [Buffer, Buffer] {
   return new DerReader(bytes).within(SEQUENCE, (key) => [key.unsigned(), key.unsigned()]);

@@ -103,7 +103,7 @@ function readName(reader: DerReader): string {
   const readAttribute = (attribute: DerReader): void => {
     attribute.read(OID);
     if (!NAME_VALUE_TAGS.has(attribute.tag)) throw new MalformedDer();
-    const value = attribute.read().rest.toString('latin1');
+    const value = attribute.read().text('latin1');
     values.push(value.replace(/[^!-~]/g, '').toLowerCase());
   };
   reader.each(SEQUENCE, (parts) => parts.each(SET, (part) => part.within(SEQUENCE, readAttribute)));

@@ -1,5 +1,6 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { cachedByText } from './text-cache.js';
+import { type CertificateFields, readCommonCertificate } from './x509-common.js';
 
 export interface CertificateInfo {
   /** The DNS names among the subject alternative names, in lower case. Without any, the common names. */
@@ -16,24 +17,32 @@ export interface CertificateInfo {
   readonly keyMatches?: boolean;
 }
 
-/** Describes the first certificate in a PEM text. Results are cached, because OpenSSL is slow to decode public keys. */
-export const parseCertificate: (pem: string) => CertificateInfo | undefined = cachedByText(parse);
+/** Describes the first certificate in a PEM text. */
+export const parseCertificate: (pem: string) => CertificateInfo | undefined = cachedByText((pem) => {
+  const fields = readCommonCertificate(pem);
+  return fields === undefined ? parseWithOpenssl(pem) : Object.freeze(infoOf(fields));
+});
 
-function parse(pem: string): CertificateInfo | undefined {
+export function parseWithOpenssl(pem: string): CertificateInfo | undefined {
   try {
     const certificate = new X509Certificate(pem);
     const { subject = '', issuer = '', subjectAltName = '', publicKey, ca, validFrom, validTo } = certificate;
     const [notBefore, notAfter] = [Date.parse(validFrom), Date.parse(validTo)];
     if (Number.isNaN(notBefore + notAfter)) return undefined;
     // Node escapes the commas inside a name.
-    const found = subjectAltName.match(/(?<=(?:^|, )DNS:)[^,]+/g) ?? subject.match(/(?<=^CN=).+/gm) ?? [];
-    const names = Object.freeze(found.map((name) => name.toLowerCase()));
+    const dnsNames = subjectAltName.match(/(?<=(?:^|, )DNS:)[^,]+/g) ?? [];
     const keyType = publicKey.asymmetricKeyType ?? 'unknown';
-    const info = { names, keyType, subject, issuer, isCa: ca, notBefore, notAfter };
+    const info = infoOf({ dnsNames, keyType, subject, issuer, isCa: ca, notBefore, notAfter });
     return Object.freeze(pem.includes('PRIVATE KEY-----') ? { ...info, keyMatches: hasKey(certificate, pem) } : info);
   } catch {
     return undefined;
   }
+}
+
+function infoOf({ dnsNames, keyType, subject, issuer, isCa, notBefore, notAfter }: CertificateFields): CertificateInfo {
+  const found = dnsNames.length > 0 ? dnsNames : (subject.match(/(?<=^CN=).+/gm) ?? []);
+  const names = Object.freeze(found.map((name) => name.toLowerCase()));
+  return { names, keyType, subject, issuer, isCa, notBefore, notAfter };
 }
 
 function hasKey(certificate: X509Certificate, pem: string): boolean {

@@ -46,6 +46,8 @@ interface CertificateOptions {
   readonly subject?: string;
   readonly issuer?: string;
   readonly signature?: keyof typeof SIGNATURES;
+  /** Further extensions: the values by their identifiers, both in hexadecimal. */
+  readonly extensions?: Readonly<Record<string, string>>;
 }
 
 /** The signature is a placeholder: HAProxy verifies none when it loads a file. */
@@ -56,11 +58,14 @@ function signed(signature: Buffer, ...fields: Buffer[]): Buffer {
 export function certificateDer({ publicKey }: Keys, options: CertificateOptions = {}): Buffer {
   const { subject = 'a.test', issuer = 'issuer', signature = 'sha256' } = options;
   const names = sequence(oid('551d11'), element(4, sequence(element(0x82, subject))));
+  const others = Object.entries(options.extensions ?? {}).map(([id, value]) =>
+    sequence(oid(id), element(4, Buffer.from(value, 'hex'))),
+  );
   return signed(
     SIGNATURES[signature],
     ...[element(0xa0, element(2, '\x02')), element(2, '\x01\x02'), SIGNATURES[signature]],
     ...[name(issuer, 19), sequence(FROM, UNTIL), name(subject), publicKey.export({ type: 'spki', format: 'der' })],
-    element(0xa3, sequence(names)),
+    element(0xa3, sequence(names, ...others)),
   );
 }
 
