@@ -1,6 +1,7 @@
-import { closeSync, fchownSync, openSync, writeFileSync } from 'node:fs';
+import { closeSync, fchownSync, openSync, unlinkSync, writeFileSync } from 'node:fs';
 import { chown, lstat, mkdir, mkdtemp, open, readdir, rm, unlink } from 'node:fs/promises';
 import { dirname, join, posix } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 
 /** User and group a checker runs as, when this process may choose. */
 export interface RunAs {
@@ -16,11 +17,11 @@ export interface FileToWrite {
   readonly sensitive: boolean;
 }
 
-/** File operations of one check at a time. Node.js has four threads for them, and other checks wait behind any more. */
-const PARALLEL_FILES = 4;
+/** Up to this size, writing synchronously takes a fraction of the time of the round trips to the thread pool. */
+const SMALL_FILE_LENGTH = 256 * 1024;
 
-/** Up to this size, writing synchronously takes less time than the round trips to those threads. */
-const SMALL_CHECK = { files: 32, length: 256 * 1024 } as const;
+/** How long synchronous file operations may keep the event loop from other work. */
+const SLICE_MS = 4;
 
 export const UNSAFE_NAME = 'CHECK_FILE_NAME';
 
@@ -73,13 +74,10 @@ export async function writeFiles(
 ): Promise<void> {
   files.forEach((file) => requireSafeName(file.name));
   await makeFolders(directory, files, owner);
-  if (isSmall(files)) for (const file of files) writeSync(directory, file, owner);
-  else await eachFile(files, isBackground, (file) => write(directory, file, owner));
-}
-
-function isSmall(files: readonly FileToWrite[]): boolean {
-  return (
-    files.length <= SMALL_CHECK.files && files.reduce((sum, { text }) => sum + text.length, 0) <= SMALL_CHECK.length
+  await eachFile(files, (file) =>
+    isBackground || file.text.length > SMALL_FILE_LENGTH
+      ? write(directory, file, owner)
+      : writeSync(directory, file, owner),
   );
 }
 
@@ -96,7 +94,8 @@ export async function removeFiles(
   const folders = [...new Set(files.flatMap((file) => parentsOf(file.name))), '.'];
   const stats = await Promise.all(folders.map((folder) => lstat(join(directory, folder)).catch(() => undefined)));
   if (!stats.every((stat) => stat?.isDirectory() === true)) return;
-  await eachFile(files, isBackground, ({ name }) => unlink(join(directory, name)).catch(() => undefined));
+  const remove = isBackground ? unlink : unlinkSync;
+  await eachFile(files, ({ name }) => remove(join(directory, name))).catch(() => undefined);
 }
 
 /** Removes it with its content; true when nothing is left. */
@@ -129,17 +128,15 @@ function parentsOf(name: string): string[] {
 
 async function eachFile(
   files: readonly FileToWrite[],
-  isBackground: boolean,
-  work: (file: FileToWrite) => Promise<void>,
+  work: (file: FileToWrite) => Promise<void> | void,
 ): Promise<void> {
-  const queue = files.values();
-  const writer = async (): Promise<void> => {
-    for (const file of queue) await work(file);
-  };
-  // Every writer is waited for, so that none still writes while the caller removes the directory.
-  const ends = await Promise.allSettled(Array.from({ length: isBackground ? 1 : PARALLEL_FILES }, writer));
-  const failed = ends.find((end) => end.status === 'rejected');
-  if (failed !== undefined) throw failed.reason;
+  let sliceEnd = performance.now() + SLICE_MS;
+  for (const file of files) {
+    await work(file);
+    if (performance.now() < sliceEnd) continue;
+    await setImmediate();
+    sliceEnd = performance.now() + SLICE_MS;
+  }
 }
 
 async function write(directory: string, file: FileToWrite, owner: RunAs | undefined): Promise<void> {
