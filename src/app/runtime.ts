@@ -137,7 +137,13 @@ export function createRuntime(options: RuntimeOptions): Runtime {
     checker:
       options.boundsCold === true
         ? observed
-        : new ReconcileChecker({ checker: observed, host, timeoutMs: config.check.timeoutMs, log }),
+        : new ReconcileChecker({
+            checker: observed,
+            host,
+            timeoutMs: config.check.timeoutMs,
+            concurrency: config.check.concurrency,
+            log,
+          }),
     verdicts,
     settings: config.render,
     publisher:

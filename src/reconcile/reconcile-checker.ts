@@ -1,5 +1,7 @@
+import { availableParallelism } from 'node:os';
 import type { Logger } from 'pino';
 import { type Checker, type CheckOutcome, type CheckRequest, NO_TIMEOUT } from '../check/checker.js';
+import { checkInParts } from '../check/split-check.js';
 import type { RenderHost } from '../render/host/render-host.js';
 import { AdaptiveTimeout } from '../util/adaptive-timeout.js';
 
@@ -8,6 +10,8 @@ export interface ReconcileCheckerOptions {
   readonly host: Pick<RenderHost, 'rooted' | 'trackFirstCheck'>;
   /** `check.timeout`. */
   readonly timeoutMs: number;
+  /** `check.concurrency`. Default: 1. */
+  readonly concurrency?: number;
   readonly log: Pick<Logger, 'warn'>;
 }
 
@@ -47,7 +51,11 @@ export class ReconcileChecker implements Checker {
   async #checkToCompletion(request: CheckRequest): Promise<CheckOutcome> {
     const timer = setTimeout(() => this.#warnOnce(), this.options.timeoutMs);
     try {
-      return await this.options.checker.check({ ...request, timeoutMs: NO_TIMEOUT });
+      const { checker, concurrency = 1 } = this.options;
+      const unbounded = { ...request, timeoutMs: NO_TIMEOUT };
+      // Other reasons mean that the configuration asks for whole checks.
+      if (request.plan?.reason !== 'no-accepted-root') return await checker.check(unbounded);
+      return await checkInParts(checker, unbounded, Math.min(concurrency, availableParallelism()));
     } finally {
       clearTimeout(timer);
     }
