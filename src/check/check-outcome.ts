@@ -6,6 +6,8 @@ import { checkerTrouble } from './checker-trouble.js';
 import { parseFindings } from './findings.js';
 import { UNSAFE_NAME } from './private-directory.js';
 import { haproxyInstallCommand } from './haproxy-location.js';
+import { memoryLimitMiB } from './memory-limit.js';
+import { isCrash } from './run-program.js';
 
 export const ABORTED: Trouble = { reason: 'aborted', message: 'the check was canceled' };
 
@@ -20,20 +22,23 @@ export function outcomeOf(
   settings: CheckSettings,
   durationMs: number,
 ): CheckOutcome {
+  if (end.kind === 'crashed') return { kind: 'refused', findings: [crash(end.signal)], durationMs };
   if (end.kind !== 'exited') return { kind: 'unavailable', ...troubleOf(end, settings), durationMs };
   if (end.code === 0) return { kind: 'passed', warnings: parseFindings(end.output, files), durationMs };
-  const message = checkerTrouble(end.output, files, settings.memoryMiB);
+  const message = checkerTrouble(end.output, files, memoryLimitMiB(settings, files));
   if (message !== undefined) return { kind: 'unavailable', reason: 'failed', message, durationMs };
   const findings = parseFindings(end.output, files);
   return { kind: 'refused', findings: findings.length > 0 ? findings : [silentRefusal(end)], durationMs };
 }
 
-function troubleOf(end: Exclude<CheckEnd, { kind: 'exited' }>, settings: CheckSettings): Trouble {
+function troubleOf(end: Exclude<CheckEnd, { kind: 'exited' | 'crashed' }>, settings: CheckSettings): Trouble {
   switch (end.kind) {
     case 'signalled':
       return {
         reason: 'killed',
-        message: `the checker was killed (${end.signal}) before it reported a result; if this repeats, raise check.memory and the container's memory limit`,
+        message: isCrash(end)
+          ? `the checker crashed (${end.signal}), and the files are not shown to be the cause; if this repeats, run check.command by hand`
+          : `the checker was killed (${end.signal}) before it reported a result; if this repeats, raise check.memory and the container's memory limit`,
       };
     case 'timeout':
       return {
@@ -51,6 +56,10 @@ function troubleOf(end: Exclude<CheckEnd, { kind: 'exited' }>, settings: CheckSe
     case 'none':
       return end.trouble;
   }
+}
+
+function crash(signal: string): CheckFinding {
+  return { severity: 'alert', mentions: [], text: `HAProxy crashes (${signal}) when it loads this configuration` };
 }
 
 function missing(problem: string): Trouble {

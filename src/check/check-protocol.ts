@@ -107,6 +107,7 @@ export function decodeHello(line: Buffer): Hello | undefined {
   return hello.safeParse(jsonOf(line)).data;
 }
 
+const signal = z.string().regex(/^(?:SIG[A-Z0-9]{1,12}|unknown)$/);
 const ERROR_CODE = /^[A-Z][A-Z0-9_]{1,30}$/;
 
 /**
@@ -114,7 +115,8 @@ const ERROR_CODE = /^[A-Z][A-Z0-9_]{1,30}$/;
  */
 const ends = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('exited'), code: z.int().min(0).max(255), output: z.string() }),
-  z.strictObject({ kind: z.literal('signalled'), signal: z.string().regex(/^(?:SIG[A-Z0-9]{1,12}|unknown)$/) }),
+  z.strictObject({ kind: z.literal('signalled'), signal, isOutOfMemory: z.literal(true).exactOptional() }),
+  z.strictObject({ kind: z.literal('crashed'), signal }),
   z.strictObject({ kind: z.literal('unprepared'), code: z.string().regex(ERROR_CODE) }),
   z.strictObject({ kind: z.enum(['timeout', 'aborted', 'missing', 'failed']) }),
 ]);
@@ -136,6 +138,7 @@ function encodeEnd(end: CheckEnd): z.infer<typeof ends> {
     case 'exited':
       return { kind: 'exited', code: end.code, output: end.output.toString('base64') };
     case 'signalled':
+    case 'crashed':
       return end;
     case 'unprepared':
       return { kind: 'unprepared', code: ERROR_CODE.test(end.code) ? end.code : 'EUNKNOWN' };

@@ -10,6 +10,8 @@ export type Trouble = Pick<Unavailable, 'reason' | 'message'>;
 /** How one local or remote run ended. */
 export type CheckEnd =
   | RunEnd
+  /** These files crash the checker repeatably, and others do not. */
+  | { readonly kind: 'crashed'; readonly signal: string }
   /** The files could not be written. The code is the system's, or that of UnsafeNameError. */
   | { readonly kind: 'unprepared'; readonly code: string }
   /** The checker did not run. */

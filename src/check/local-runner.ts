@@ -1,10 +1,11 @@
 import { rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename } from 'node:path';
-import type { CheckSettings } from '../config/render-config.js';
+import { type CheckSettings, MAIN_FILE } from '../config/render-config.js';
 import type { CheckPool } from './check-pools.js';
 import type { CheckEnd, CheckRunner } from './check-runner.js';
 import { findProgram, stampOf, type FoundProgram } from './find-program.js';
+import { memoryLimitMiB } from './memory-limit.js';
 import {
   type FileToWrite,
   makePrivateDirectory,
@@ -14,7 +15,7 @@ import {
   type RunAs,
   writeFiles,
 } from './private-directory.js';
-import { errorCode, killGroup, type ProgramRun, runProgram, type RunEnd } from './run-program.js';
+import { errorCode, isCrash, killGroup, type ProgramRun, runProgram, type RunEnd } from './run-program.js';
 
 export interface LocalRunnerOptions {
   readonly settings: CheckSettings;
@@ -37,7 +38,10 @@ interface VersionProbe {
   version?: string | undefined;
 }
 
-type RunControl = Required<Pick<ProgramRun, 'signal' | 'timeoutMs' | 'isBackground'>>;
+type RunControl = Required<Pick<ProgramRun, 'signal' | 'timeoutMs' | 'isBackground'>> & { readonly memoryMiB: number };
+
+/** A checker that crashes on this too is broken, whatever it is given. */
+const TRIVIAL_FILES: readonly FileToWrite[] = [{ name: MAIN_FILE, text: 'global\n', sensitive: false }];
 
 /** Whether this process has made private directories already. */
 let hasStarted = false;
@@ -102,7 +106,10 @@ export class LocalRunner implements CheckRunner {
   ): Promise<CheckEnd> {
     if (this.program.kind === 'missing') return this.program;
     try {
-      return await this.runInPlace(files, this.program.path, { signal, timeoutMs, isBackground: pool === 'audit' });
+      const memoryMiB = memoryLimitMiB(this.settings, files);
+      const control = { signal, timeoutMs, memoryMiB, isBackground: pool === 'audit' };
+      const end = await this.runInPlace(files, this.program.path, control);
+      return isCrash(end) ? await this.examineCrash(end, files, this.program.path, control) : end;
     } catch (error) {
       return { kind: 'unprepared', code: errorCode(error) };
     }
@@ -112,6 +119,20 @@ export class LocalRunner implements CheckRunner {
     this.closing.abort();
     await Promise.allSettled([this.swept, this.probe?.answer]);
     process.off('exit', this.onExit);
+  }
+
+  /** A crash is a verdict on the files if the checker survives other files and crashes on these again. */
+  private async examineCrash(
+    first: RunEnd,
+    files: readonly FileToWrite[],
+    program: string,
+    control: RunControl,
+  ): Promise<CheckEnd> {
+    if ((await this.runInPlace(TRIVIAL_FILES, program, control)).kind !== 'exited') return first;
+    const second = await this.runInPlace(files, program, control);
+    if (isCrash(second)) return { kind: 'crashed', signal: second.signal };
+    // Files that crash HAProxy only sometimes must not pass.
+    return second.kind === 'exited' && second.code === 0 ? first : second;
   }
 
   private async runInPlace(files: readonly FileToWrite[], program: string, control: RunControl): Promise<RunEnd> {
@@ -132,18 +153,17 @@ export class LocalRunner implements CheckRunner {
   private start(program: string, directory: string, control: RunControl): Promise<RunEnd> {
     return runProgram({
       program,
-      args: this.argumentsFor(program, directory),
+      args: this.argumentsFor(program, directory, control.memoryMiB),
       directory,
       runAs: this.runAs,
-      memoryMiB: this.settings.memoryMiB,
       ...control,
       groups: this.groups,
     });
   }
 
-  private argumentsFor(program: string, directory: string): readonly string[] {
+  private argumentsFor(program: string, directory: string, memoryMiB: number): readonly string[] {
     const args = this.settings.command.slice(1).map((arg) => arg.replaceAll('{dir}', directory));
-    return isHaproxy(program) && !args.includes('-m') ? ['-m', String(this.settings.memoryMiB), ...args] : args;
+    return isHaproxy(program) && !args.includes('-m') ? ['-m', String(memoryMiB), ...args] : args;
   }
 
   private async askVersion(): Promise<string | undefined> {

@@ -13,6 +13,7 @@ import {
   TIMEOUT_HEADER,
   transferLimits,
 } from './check-protocol.js';
+import { largestMemoryMiB } from './memory-limit.js';
 import type { CheckEnd, CheckRunner, Trouble } from './check-runner.js';
 import { type CheckFile, NO_TIMEOUT } from './checker.js';
 import { type HaproxyChecker, LanedChecker } from './laned-checker.js';
@@ -70,7 +71,7 @@ class RemoteRunner implements CheckRunner {
     if (signal.aborted) return { kind: 'aborted' };
     const { parts, bytes } = encodeFiles(files);
     const { settings, graceMs = GRACE_MS } = this.options;
-    const limits = transferLimits(settings.memoryMiB);
+    const limits = transferLimits(largestMemoryMiB(settings));
     if (bytes > limits.bytes) return none('failed', tooLarge(`${bytes} bytes`, limits.bytes));
     if (files.length > limits.files) return none('failed', tooLarge(`${files.length} files`, limits.files));
     const call = new AbortController();

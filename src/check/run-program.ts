@@ -2,6 +2,7 @@ import { spawn, type ChildProcess, type ChildProcessByStdio } from 'node:child_p
 import { existsSync } from 'node:fs';
 import type { Readable } from 'node:stream';
 import { BoundedOutput } from './bounded-output.js';
+import { watchDataSize } from './data-size.js';
 import type { RunAs } from './private-directory.js';
 
 export interface ProgramRun {
@@ -23,7 +24,8 @@ export interface ProgramRun {
 /** How one run ended. */
 export type RunEnd =
   | { readonly kind: 'exited'; readonly code: number; readonly output: Buffer }
-  | { readonly kind: 'signalled'; readonly signal: string }
+  /** `isOutOfMemory`: it was close to its memory limit, so a failed allocation may be the cause. */
+  | { readonly kind: 'signalled'; readonly signal: string; readonly isOutOfMemory?: true }
   | { readonly kind: 'timeout' }
   | { readonly kind: 'aborted' }
   /** Not found, or not executable for the user it runs as. */
@@ -73,6 +75,13 @@ export function runProgram(run: ProgramRun): Promise<RunEnd> {
   }
 }
 
+/** Whether the program ended itself with a fault, for a reason other than its memory limit. */
+export function isCrash(end: RunEnd): end is RunEnd & { readonly kind: 'signalled' } {
+  return (
+    end.kind === 'signalled' && end.isOutOfMemory !== true && /^SIG(?:SEGV|BUS|ILL|FPE|ABRT|TRAP)$/.test(end.signal)
+  );
+}
+
 /** Kills a process group; nothing happens when it is gone already. */
 export function killGroup(group: number | undefined): void {
   // Never 0 or 1, which would signal this process's group or every process.
@@ -110,7 +119,8 @@ function supervise(run: ProgramRun, child: Child): Promise<RunEnd> {
   const stderr = new BoundedOutput(child.stderr, OUTPUT_LIMIT_BYTES);
   const { pid } = child;
   if (pid !== undefined) run.groups.add(pid);
-  return new Promise<RunEnd>((resolve) => {
+  const dataSize = watchDataSize(pid, run.memoryMiB);
+  const ended = new Promise<RunEnd>((resolve) => {
     const stop = onStop(run, (end) => {
       killGroup(pid);
       setTimeout(() => resolve(end), KILL_GRACE_MS).unref();
@@ -124,7 +134,12 @@ function supervise(run: ProgramRun, child: Child): Promise<RunEnd> {
       );
     });
     void exited(child).then(stop.disarm);
-  }).finally(() => {
+  });
+  const explained = ended.then((end): RunEnd =>
+    end.kind === 'signalled' && dataSize.wasNearLimit() ? { ...end, isOutOfMemory: true } : end,
+  );
+  return explained.finally(() => {
+    dataSize.stop();
     if (pid !== undefined) run.groups.delete(pid);
     stdout.destroy();
     stderr.destroy();

@@ -18,6 +18,7 @@ import {
   type OutputSpec,
   type RenderConfig,
   type TemplateSource,
+  DEFAULT_CHECK_MEMORY,
   USUAL_COMMAND,
   type WatchedResource,
 } from './render-config.js';
@@ -178,7 +179,7 @@ function complete({ metadata, spec }: ConfigDocument, templates: TemplateLookup)
       command: check.command ?? USUAL_COMMAND,
       scope: check.scope,
       timeoutMs: check.timeout,
-      memoryMiB: check.memory,
+      ...(check.memory === undefined ? DEFAULT_CHECK_MEMORY : { memoryMiB: check.memory }),
       concurrency: check.concurrency,
     },
     admission: {

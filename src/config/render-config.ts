@@ -171,6 +171,9 @@ export const MAIN_FILE = 'haproxy.cfg';
 /** `haproxy -m` has no effect with `-c`; the checker sets the memory limit itself. */
 export const USUAL_COMMAND: readonly string[] = ['haproxy', '-c', '-C', '{dir}', '-f', 'haproxy.cfg'];
 
+/** The checker container's default limit has room for one check of the larger size. */
+export const DEFAULT_CHECK_MEMORY = { memoryMiB: 1_024, maxMemoryMiB: 3_072 } as const;
+
 export interface CheckSettings {
   /**
    * Program and arguments; `{dir}` stands for the directory that holds the files to check.
@@ -183,6 +186,8 @@ export interface CheckSettings {
   readonly timeoutMs: number;
   /** Memory limit of one run (`haproxy -m`), MiB. */
   readonly memoryMiB: number;
+  /** The limit grows to this for large outputs. Absent if `check.memory` is set. */
+  readonly maxMemoryMiB?: number;
   /** The number of concurrent checks, for reviews and reconcile together. */
   readonly concurrency: number;
 }

@@ -12,6 +12,7 @@ import {
   TIMEOUT_HEADER,
   transferLimits,
 } from '../check/check-protocol.js';
+import { largestMemoryMiB } from '../check/memory-limit.js';
 import { CHECK_POOLS, type CheckPool, CheckPools } from '../check/check-pools.js';
 import { Lanes } from '../check/lanes.js';
 import type { LocalRunner } from '../check/local-runner.js';
@@ -40,7 +41,7 @@ export interface CheckerLimits {
 }
 
 function limitsOf({ settings, limits }: CheckerServerOptions): CheckerLimits {
-  const { bytes, files, ms } = transferLimits(settings.memoryMiB);
+  const { bytes, files, ms } = transferLimits(largestMemoryMiB(settings));
   return { bodyBytes: bytes, files, waiting: 16, bodyMs: ms, connections: 64, ...limits };
 }
 

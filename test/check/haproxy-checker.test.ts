@@ -42,6 +42,43 @@ describe('the verdict of a checker process', () => {
     expect(await outcomeOf(`kill -${signal} $$`)).toMatchObject({ kind: 'unavailable', reason: 'killed' });
   });
 
+  describe('after a crash', () => {
+    const files = [file('haproxy.cfg', 'userlist u\n')];
+    const crash = 'grep -q userlist haproxy.cfg || exit 0; kill -SEGV $$';
+
+    it('is refused if these files repeat it and others do not', async () => {
+      expect(await outcomeOf(crash, files)).toEqual({
+        kind: 'refused',
+        findings: [{ severity: 'alert', mentions: [], text: expect.stringContaining('crashes (SIGSEGV)') }],
+      });
+      expect(shop.leftOver()).toEqual([]);
+    });
+
+    it.each([
+      ['every file causes it', 'kill -SEGV $$'],
+      ['the files pass the second time', `[ -e {here}/once ] && exit 0; : > {here}/once; ${crash}`],
+    ])('is none, without advice on memory, if %s', async (_title, body) => {
+      const message = expect.stringMatching(/^the checker crashed \(SIGSEGV\)(?!.*memory)/);
+      expect(await outcomeOf(body, files)).toEqual({ kind: 'unavailable', reason: 'killed', message });
+    });
+
+    it('is none if the process was near its memory limit', async () => {
+      const outcome = await shop.checker([shop.script(crash)], { memoryMiB: 64 }).check(request(files));
+      expect(outcome).toMatchObject({ reason: 'killed', message: expect.stringContaining('raise check.memory') });
+    });
+  });
+
+  it.each([
+    [1, { maxMemoryMiB: 3072 }, 1024],
+    [7, { maxMemoryMiB: 3072 }, 2048],
+    [20, { maxMemoryMiB: 3072 }, 3072],
+    [20, {}, 1024],
+  ])('is reached for %i MiB of files and %j within %i MiB', async (size, settings, limit) => {
+    const checker = shop.checker([shop.script('ulimit -d > {here}/limit')], settings);
+    await checker.check(request([file('haproxy.cfg', '#'.repeat(size * 2 ** 20))]));
+    expect(await shop.written('limit')).toBe(String(limit * 1024));
+  });
+
   it('is none when the program is missing, and the message says how to get HAProxy', async () => {
     const outcome = await shop.checker(['no-such-checker', '-c']).check(request());
     expect(outcome).toMatchObject({ kind: 'unavailable', reason: 'missing' });

@@ -14,6 +14,7 @@ describe('a RenderConfig', () => {
       scope: 'full',
       timeoutMs: 5_000,
       memoryMiB: 1_024,
+      maxMemoryMiB: 3_072,
       concurrency: 2,
     });
     expect(config.admission).toEqual({
