@@ -130,7 +130,7 @@ export class LocalRunner implements CheckRunner {
   ): Promise<CheckEnd> {
     if ((await this.runInPlace(TRIVIAL_FILES, program, control)).kind !== 'exited') return first;
     const second = await this.runInPlace(files, program, control);
-    if (isCrash(second)) return { kind: 'crashed', signal: second.signal };
+    if (second.kind === 'signalled' && isCrash(second)) return { kind: 'crashed', signal: second.signal };
     // Files that crash HAProxy only sometimes must not pass.
     return second.kind === 'exited' && second.code === 0 ? first : second;
   }

@@ -76,7 +76,7 @@ export function runProgram(run: ProgramRun): Promise<RunEnd> {
 }
 
 /** Whether the program ended itself with a fault, for a reason other than its memory limit. */
-export function isCrash(end: RunEnd): end is RunEnd & { readonly kind: 'signalled' } {
+export function isCrash(end: RunEnd): boolean {
   return (
     end.kind === 'signalled' && end.isOutOfMemory !== true && /^SIG(?:SEGV|BUS|ILL|FPE|ABRT|TRAP)$/.test(end.signal)
   );
