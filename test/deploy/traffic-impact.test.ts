@@ -152,6 +152,7 @@ describe('a review warns about', () => {
 describe('an ordinary change', () => {
   it.each([
     ['a new host', ingress('other', 'new', paths('new.test', '/'))],
+    ['a host below a wildcard of its namespace', ingress('shop', 'a', paths('a.wild.test', '/x'))],
     ['a new path', ingress('shop', 'web', { ...paths('shop.test', '/', '/more'), ...TLS })],
     ['another Service', ingress('shop', 'office', { rules: [rule('office.test', ['Prefix', '/', 'next'])] }, OFFICE)],
     [

@@ -60,7 +60,9 @@ export function lossEvents(
 
 /** One entry for each object that loses requests to another, although it still asks for them. */
 function lossesOf(kinds: Kinds, changes: readonly TrafficChange[]): readonly Loss[] {
-  const taken = changes.filter((change) => change.isTaken && !leavesCatchAll(change));
+  const taken = changes.filter(
+    (change) => change.isTaken && !leavesCatchAll(change) && !leavesOwnWildcard(kinds, change),
+  );
   return groups(taken, (change) => lossWarning(kinds, change)).flatMap(({ members: [first], message }) =>
     first?.before.answer === undefined ? [] : [{ object: first.before.answer.object, message }],
   );
@@ -69,6 +71,13 @@ function lossesOf(kinds: Kinds, changes: readonly TrafficChange[]): readonly Los
 /** A route for any host is there for the hosts that nobody else serves, so serving a new one is an ordinary change. */
 function leavesCatchAll({ requests, before, isTaken }: TrafficChange): boolean {
   return isTaken && before.route?.record.host === '*' && requests.host !== '*';
+}
+
+/** The same holds for a wildcard, within its namespace. */
+function leavesOwnWildcard(kinds: Kinds, { requests, before, after }: TrafficChange): boolean {
+  const [host = '', winner] = [before.route?.record.host, after.route ?? after.listener];
+  if (!host.startsWith('*') || host === requests.host || winner === undefined) return false;
+  return objectOf(kinds, winner).namespace === before.answer?.object.namespace;
 }
 
 /** The text before and after the routes in a message. Undefined if there is nothing to say. */
