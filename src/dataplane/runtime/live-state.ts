@@ -1,10 +1,12 @@
+import { hash } from 'node:crypto';
 import { dirname } from 'node:path/posix';
 import { Map as PersistentMap, Set as PersistentSet } from 'immutable';
 import type { Server } from './backend.js';
 import { type CrtList, filesOf, parseCrtList } from './crt-list.js';
+import { type Features, featuresOf } from './features.js';
 import { type FileUse, isTlsFile } from './file-uses.js';
 import { CONFIG_FILE, loadConfig, type LoadedConfig } from './loaded-config.js';
-import type { Section, Sections } from './sections.js';
+import type { Line, Section, Sections } from './sections.js';
 import { storeKey } from './tls-store.js';
 
 /** The text of a file of the output, or undefined if there is none. */
@@ -12,9 +14,15 @@ export type ReadFile = (name: string) => string | undefined;
 
 /** What one HAProxy worker runs, and how the published files differ from it. */
 export interface LiveState {
-  readonly majorVersion: number;
+  readonly features: Features;
   readonly config: LoadedConfig;
-  /** For each loaded backend that was updated, the version of the section whose servers are in service. */
+  /** By title, the backends that were created at runtime, without servers. Undefined for a loaded one that was deleted. */
+  readonly definitions: PersistentMap<string, Section | undefined>;
+  /** The titles of backends that were removed from the file. They take no new requests. */
+  readonly unpublished: PersistentSet<string>;
+  /** The last version of haproxy.cfg whose backends are exactly those that take requests. */
+  readonly applied: Sections;
+  /** For each backend that was updated, the version of the section whose servers are in service. */
   readonly backends: PersistentMap<Section, Section>;
   /** Servers in maintenance that are not deleted yet, by backend name. */
   readonly draining: PersistentMap<string, ReadonlyMap<string, Server>>;
@@ -25,6 +33,8 @@ export interface LiveState {
   readonly crtLists: ReadonlyMap<string, CrtList>;
   /** The `storeKey` of each file in HAProxy's TLS store. */
   readonly tlsStore: PersistentSet<string>;
+  /** The digests of the loaded files that cannot be updated, such as CA files. */
+  readonly digests: PersistentMap<string, string>;
   /** Files that a dynamic server has used. They stay in the store, because the server may still be draining. */
   readonly serverFiles: PersistentSet<string>;
   /** Directories of the output from which TLS files were loaded by name. */
@@ -37,8 +47,8 @@ export interface LiveState {
   readonly pending: PersistentMap<string, string | undefined>;
 }
 
-/** The state of a worker that has just loaded an output. Reads haproxy.cfg, maps and crt-lists, but no certificates. */
-export function initialState(read: ReadFile, majorVersion = 3): LiveState {
+/** The state of a worker that has just loaded an output. Reads the files that it uses, except certificates. */
+export function initialState(read: ReadFile, version?: string): LiveState {
   const text = read(CONFIG_FILE);
   if (text === undefined) throw new Error(`${CONFIG_FILE} cannot be read`);
   const config = loadConfig(text);
@@ -53,9 +63,17 @@ export function initialState(read: ReadFile, majorVersion = 3): LiveState {
   }
   const listed = [...crtLists.values()].flatMap(({ entries }) => entries.flatMap(filesOf));
   const tlsFiles = [...uses.filter(isTlsFile), ...listed];
+  const fixed = [...uses, ...listed].filter(
+    ({ kind }) => kind === 'ca-file' || kind === 'crl-file' || kind === 'other',
+  );
+  const digests = [...new Set(fixed.map(({ name }) => name))].map((name) => [name, digestOf(read(name))] as const);
   return {
-    majorVersion,
+    features: featuresOf(version),
     config,
+    definitions: PersistentMap(),
+    unpublished: PersistentSet(),
+    applied: config.sections,
+    digests: PersistentMap(digests),
     backends: PersistentMap(),
     draining: PersistentMap(),
     retained: new Set(),
@@ -68,6 +86,22 @@ export function initialState(read: ReadFile, majorVersion = 3): LiveState {
     pendingBackends: new Set(),
     pending: PersistentMap(),
   };
+}
+
+export function digestOf(text: string | undefined): string {
+  return text === undefined ? '' : hash('sha256', text);
+}
+
+/** The section from which the worker created a proxy, if it has that proxy. */
+export function definitionOf({ config, definitions }: LiveState, title: string): Section | undefined {
+  return definitions.has(title) ? definitions.get(title) : config.byTitle.get(title);
+}
+
+/** Undefined if it depends on a conditional block. */
+export function inheritedBy({ config, definitions }: LiveState, definition: Section): readonly Line[] | undefined {
+  return definitions.has(definition.title)
+    ? config.profiles.get(definition.from ?? '')
+    : config.inherited.get(definition);
 }
 
 export function withDraining(state: LiveState, backend: string, servers: ReadonlyMap<string, Server>): LiveState {

@@ -1,5 +1,13 @@
 import { type FileUse, fileUses } from './file-uses.js';
-import { byTitle, type Line, linesOf, type Section, type Sections, splitSections } from './sections.js';
+import {
+  byTitle,
+  inheritsImplicitly,
+  type Line,
+  linesOf,
+  type Section,
+  type Sections,
+  splitSections,
+} from './sections.js';
 
 export const CONFIG_FILE = 'haproxy.cfg';
 
@@ -15,6 +23,12 @@ export interface LoadedConfig {
   readonly byTitle: ReadonlyMap<string, Section>;
   /** The directives that each section inherits from `defaults`. Absent if that depends on a conditional block. */
   readonly inherited: ReadonlyMap<Section, readonly Line[]>;
+  /** The directives of each named `defaults` section, including inherited ones. */
+  readonly profiles: ReadonlyMap<string, readonly Line[] | undefined>;
+  /** For each proxy without `from`, the title of the `defaults` section above it. */
+  readonly parents: ReadonlyMap<string, string | undefined>;
+  /** False if HAProxy discards its `defaults` sections, or if a conditional block spans sections. */
+  readonly allowsDynamicBackends: boolean;
   /** By file name, in order of first use. */
   readonly uses: ReadonlyMap<string, ReadonlySet<FileUse['kind']>>;
   /** The sections that use each file. */
@@ -56,10 +70,12 @@ export function loadConfig(text: string): LoadedConfig {
   }
   const bufsize = bytesOf(globals.get('tune.bufsize')) ?? DEFAULT_BUFSIZE;
   const payloadSize = bytesOf(globals.get('tune.cli.max-payload-size')) ?? Infinity;
+  const { hasConditionalSections, ...defaults } = resolveDefaults(sections);
   return {
     sections,
     byTitle: byTitle(sections),
-    inherited: resolveDefaults(sections),
+    ...defaults,
+    allowsDynamicBackends: !hasConditionalSections && !globals.has('tune.defaults.purge'),
     uses,
     users,
     selecting: new Map(sections.filter(({ text }) => USE_SERVER.test(text)).map((section) => [section.name, section])),
@@ -74,22 +90,32 @@ function bytesOf(size = ''): number | undefined {
   return amount === undefined ? undefined : Number(amount) * 1024 ** ['', 'k', 'm'].indexOf(unit);
 }
 
-function resolveDefaults(sections: Sections): Map<Section, readonly Line[]> {
+type Inheritance = Pick<LoadedConfig, 'inherited' | 'profiles' | 'parents'> & {
+  readonly hasConditionalSections: boolean;
+};
+
+function resolveDefaults(sections: Sections): Inheritance {
   const inherited = new Map<Section, readonly Line[]>();
-  const named = new Map<string, readonly Line[] | undefined>();
+  const profiles = new Map<string, readonly Line[] | undefined>();
   let last: readonly Line[] | undefined = [];
+  const parents = new Map<string, string | undefined>();
+  let parent: string | undefined;
+  let hasConditionalSections = false;
   let depth = 0;
   for (const section of sections) {
     const isDefaults = section.keyword === 'defaults';
-    const from = /^\n[^\n#]*[ \t]from[ \t]+([^\s#]+)/.exec(section.text)?.[1];
+    const { from } = section;
+    if (isDefaults) parent = section.title;
+    if (inheritsImplicitly(section)) parents.set(section.title, parent);
+    hasConditionalSections ||= depth > 0;
     let lines: readonly Line[] | undefined = isDefaults ? [] : last;
-    if (from !== undefined) lines = named.get(from);
+    if (from !== undefined) lines = profiles.get(from);
     if (depth > 0) lines = undefined;
     if (isDefaults) {
       last = lines && [...lines, ...linesOf(section)];
-      named.set(section.name, last);
+      profiles.set(section.name, last);
     } else if (lines !== undefined) inherited.set(section, lines);
     for (const word of section.text.match(/\n[ \t]*\.(if|endif)\b/g) ?? []) depth += word.endsWith('.if') ? 1 : -1;
   }
-  return inherited;
+  return { inherited, profiles, parents, hasConditionalSections };
 }

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type Backend, endpointOf, optionsOf, type Server, type ServerOptions } from './backend.js';
 import { type Command, ReloadRequired } from './command.js';
+import type { Features } from './features.js';
 import { fileUses, isTlsFile, type TlsFile } from './file-uses.js';
 
 export interface ServerChange {
@@ -10,7 +11,7 @@ export interface ServerChange {
   /** Servers in maintenance that are not deleted yet. */
   readonly draining: ReadonlyMap<string, Server>;
   readonly desired: ReadonlyMap<string, Server>;
-  readonly majorVersion: number;
+  readonly features: Features;
 }
 
 export interface ServerPlan {
@@ -47,7 +48,7 @@ export function planServers(change: ServerChange): ServerPlan {
     // A weight of 0 takes the server out of service, so it waits for the other servers like a removal.
     const stops = !returned && server.options.get('weight') === '0' && !before?.options.has('disabled');
     if (before) (stops ? removals : definitions).push(...modify(before, server));
-    else definitions.push(...create(server, change.majorVersion));
+    else definitions.push(...create(server, change.features));
     if (!before) tlsFiles.push(...fileUses(wordsOf(server.options)).filter(isTlsFile));
     const wasEnabled = before !== undefined && !returned && !before.options.has('disabled');
     const isEnabled = !server.options.has('disabled');
@@ -98,10 +99,10 @@ function asDynamic(subject: string, server: Server): DynamicServer {
   return { ...server, ...endpoint, subject, options };
 }
 
-function create({ subject, address, options }: DynamicServer, majorVersion: number): Command[] {
+function create({ subject, address, options }: DynamicServer, features: Features): Command[] {
   // HAProxy 2.6 opens a connection for every request to a dynamic HTTP/2 server, and refuses `cookie`.
   const usesHttp2 = options.get('proto') === 'h2' || options.get('alpn')?.includes('h2');
-  if (majorVersion < 3 && (usesHttp2 || options.has('cookie'))) {
+  if (!features.allServerOptions && (usesHttp2 || options.has('cookie'))) {
     const feature = usesHttp2 ? 'HTTP/2' : 'a cookie';
     throw new ReloadRequired('server', `adding server ${subject} with ${feature} at runtime needs HAProxy 3.0`);
   }

@@ -3,14 +3,24 @@ import type { FileChange } from '../publish/file-change.js';
 import { parseBackend } from './backend.js';
 import { assertSendable, type Command, type ReloadCause, ReloadRequired } from './command.js';
 import { filesOf, planCrtList } from './crt-list.js';
+import { changedItems } from './difference.js';
 import type { TlsFile } from './file-uses.js';
-import { initialState, type LiveState, type ReadFile, withDraining } from './live-state.js';
+import {
+  definitionOf,
+  digestOf,
+  inheritedBy,
+  initialState,
+  type LiveState,
+  type ReadFile,
+  withDraining,
+} from './live-state.js';
 import { CONFIG_FILE } from './loaded-config.js';
 import { planMap } from './plan-map.js';
 import { planServers } from './plan-servers.js';
-import { hasServers, type Section, splitSections, structuralChange } from './sections.js';
+import { hasServers, headerOf, type Section, splitSections } from './sections.js';
 import { mapsBeforeReload, retainSelected } from './server-selection.js';
 import { assertSniOrder, renewalConflicts } from './sni-order.js';
+import { compareStructure } from './structure.js';
 import { createTlsFile, deleteCertificate, isCompanionFile, replaceTlsFile, storeKey, TLS_KINDS } from './tls-store.js';
 
 export interface UpdatePlan {
@@ -18,6 +28,8 @@ export interface UpdatePlan {
   readonly commands: readonly Command[];
   /** The first difference that the commands leave. */
   readonly reload: ReloadRequired | undefined;
+  /** The titles of unpublished backends that would have to be deleted first to avoid the reload. */
+  readonly conflicts: readonly string[];
   /** The state after the commands. */
   readonly state: LiveState;
 }
@@ -29,7 +41,13 @@ export function planUpdate(state: LiveState, changes: readonly Change[], read: R
   const texts = state.pending.merge(changes.map(({ name, text }): [string, string | undefined] => [name, text]));
   const desired = texts.has(CONFIG_FILE) ? splitSections(texts.get(CONFIG_FILE) ?? '', state.desired) : state.desired;
   const published: ReadFile = (name) => (texts.has(name) ? texts.get(name) : read(name));
-  const changed = desired.filter((section, at) => section !== state.desired[at] || state.pendingBackends.has(section));
+  const { before, after } = changedItems(state.desired, desired);
+  const replaced = new Set(before);
+  const unapplied = [...state.pendingBackends].filter((section) => !replaced.has(section));
+  const changed = [
+    ...unapplied,
+    ...after.filter((section) => !replaced.has(section) || state.pendingBackends.has(section)),
+  ];
   return new Planner({ ...state, desired, pending: texts.delete(CONFIG_FILE) }, published).plan(changed);
 }
 
@@ -37,21 +55,22 @@ export function planUpdate(state: LiveState, changes: readonly Change[], read: R
 export function planBetween(
   before: ReadonlyMap<string, string>,
   after: ReadonlyMap<string, string>,
-  majorVersion?: number,
+  version?: string,
 ): UpdatePlan {
   const changes = [...new Set([...before.keys(), ...after.keys()])]
     .filter((name) => before.get(name) !== after.get(name))
     .map((name) => ({ name, text: after.get(name) }));
-  const state = initialState((name) => before.get(name), majorVersion);
+  const state = initialState((name) => before.get(name), version);
   return planUpdate(state, changes, (name) => after.get(name));
 }
 
 class Planner {
   readonly #commands: Command[] = [];
-  /** Take servers out of service. They run last, when no route needs those servers. */
+  /** Take certificates, backends and servers out of service. They run last, when no route needs those. */
   readonly #removals: Command[] = [];
   #reload: ReloadRequired | undefined;
-  #conflicts: ReadonlyMap<string, ReloadRequired> | undefined;
+  #renewalConflicts: ReadonlyMap<string, ReloadRequired> | undefined;
+  #titles: ReadonlySet<string> | undefined;
 
   constructor(
     private state: LiveState,
@@ -59,13 +78,13 @@ class Planner {
   ) {}
 
   plan(changed: readonly Section[]): UpdatePlan {
-    const { config, desired, pending } = this.state;
-    const change = structuralChange(config.sections, desired);
-    if (change !== undefined) this.#reload = new ReloadRequired('configuration', change);
+    const { desired, pending, unpublished } = this.state;
+    const { reason, added, removed, conflicts } = compareStructure(this.state);
+    if (reason !== undefined) this.#reload = new ReloadRequired('configuration', reason);
     for (const [name, text] of pending) this.#attempt(() => this.#planFile(name, text));
     const pendingBackends = new Set<Section>();
     for (const section of changed.filter(hasServers)) {
-      const loaded = config.byTitle.get(section.title);
+      const loaded = unpublished.has(section.title) ? undefined : definitionOf(this.state, section.title);
       if (loaded === undefined || this.state.backends.get(loaded, loaded) === section) continue;
       if (!this.#attempt(() => this.#planBackend(loaded, section))) pendingBackends.add(section);
     }
@@ -73,9 +92,11 @@ class Planner {
     // A new route can depend on anything that waits for the reload: its backend, or the rules that protect it.
     if (this.#reload === undefined) {
       this.#attempt(() => {
+        for (const section of added) this.#addBackend(section);
         this.#planCrtLists();
         this.#planMaps((name) => this.state.pending.get(name));
-        this.state = { ...this.state, pending: this.state.pending.deleteAll(this.state.maps.keys()) };
+        for (const section of removed) this.#removeBackend(section);
+        this.state = { ...this.state, applied: desired, pending: this.state.pending.deleteAll(this.state.maps.keys()) };
       });
     }
     const isReloadPending = this.#reload !== undefined;
@@ -84,7 +105,7 @@ class Planner {
       this.#attempt(() => this.#planMaps((name) => early.get(name)));
     }
     const { commands, retained } = retainSelected(this.state, [...this.#commands, ...this.#removals], isReloadPending);
-    return { commands, reload: this.#reload, state: { ...this.state, retained } };
+    return { commands, reload: this.#reload, conflicts, state: { ...this.state, retained } };
   }
 
   /** Plans a step completely or not at all, and tells which. */
@@ -111,9 +132,18 @@ class Planner {
 
   /** Renews a certificate. Maps and crt-lists stay pending for their own steps. */
   #planFile(name: string, text: string | undefined): void {
-    const { config, maps, crtLists, tlsStore, pending } = this.state;
-    const stored = TLS_KINDS.map((kind) => ({ kind, name })).filter((file) => tlsStore.has(storeKey(file)));
+    const { config, maps, crtLists, tlsStore, digests, pending } = this.state;
     const isRouting = maps.has(name) || crtLists.has(name);
+    const isAsLoaded =
+      digests.has(name) &&
+      !isRouting &&
+      !tlsStore.has(storeKey({ kind: 'cert', name })) &&
+      digests.get(name) === digestOf(text);
+    if (isAsLoaded || (text === undefined && this.#hasLostItsUsers(name))) {
+      this.state = { ...this.state, pending: pending.delete(name) };
+      return;
+    }
+    const stored = TLS_KINDS.map((kind) => ({ kind, name })).filter((file) => tlsStore.has(storeKey(file)));
     const isKnown = isRouting ? text !== undefined : stored.length > 0 || this.#isUnusedTlsFile(name, text);
     const directory = dirname(name);
     const isScanned = config.uses.has(directory) || config.uses.has(`${directory}/`);
@@ -124,12 +154,19 @@ class Planner {
     for (const file of text === undefined ? [] : stored) {
       // After `commit ssl ca-file` for a file in use, HAProxy 2.6 and 3.0 can skip renewals and then crash.
       if (file.kind !== 'cert') throw new ReloadRequired('certificate', `the ${file.kind} ${name} changed`);
-      this.#conflicts ??= renewalConflicts(config.binds, crtLists, this.read, (other) => pending.has(other));
-      const conflict = this.#conflicts.get(name);
+      this.#renewalConflicts ??= renewalConflicts(config.binds, crtLists, this.read, (other) => pending.has(other));
+      const conflict = this.#renewalConflicts.get(name);
       if (conflict !== undefined) throw conflict;
       this.#emit('certificate', replaceTlsFile(file, text));
     }
     this.state = { ...this.state, pending: pending.delete(name) };
+  }
+
+  #hasLostItsUsers(name: string): boolean {
+    const users = this.state.config.users.get(name);
+    if (users === undefined) return false;
+    const titles = (this.#titles ??= new Set(this.state.desired.map(({ title }) => title)));
+    return ![...users].some(({ title }) => titles.has(title));
   }
 
   /** Such a file is loaded when a server or a crt-list entry first needs it. */
@@ -142,15 +179,45 @@ class Planner {
   #load(files: readonly TlsFile[]): void {
     for (const file of files) {
       if (this.state.tlsStore.has(storeKey(file))) continue;
-      this.#emit('certificate', createTlsFile(file, this.read(file.name)));
-      this.state = { ...this.state, tlsStore: this.state.tlsStore.add(storeKey(file)) };
+      const text = this.read(file.name);
+      this.#emit('certificate', createTlsFile(file, text));
+      const { tlsStore, digests } = this.state;
+      this.state = {
+        ...this.state,
+        tlsStore: tlsStore.add(storeKey(file)),
+        digests: file.kind === 'cert' ? digests : digests.set(file.name, digestOf(text)),
+      };
     }
+  }
+
+  /** Creates a backend, or takes up one that was unpublished. It gets requests only when it has its servers. */
+  #addBackend(section: Section): void {
+    const { title, name: subject, from = '' } = section;
+    const { config, definitions, unpublished } = this.state;
+    let definition = definitionOf(this.state, title);
+    if (definition === undefined) {
+      const hasMode = config.profiles.get(from)?.some(({ words }) => words[0] === 'mode');
+      const words = ['from', from, ...(hasMode === true ? [] : ['mode', 'tcp'])];
+      this.#emit('configuration', [{ verb: 'add backend', subject, words, success: /New backend registered/ }]);
+      definition = headerOf(section);
+      this.state = { ...this.state, definitions: definitions.set(title, definition) };
+    }
+    this.#planBackend(definition, section);
+    this.#emit('configuration', [{ verb: 'publish backend', subject, success: /^Backend published/m }]);
+    this.state = { ...this.state, unpublished: unpublished.delete(title) };
+  }
+
+  /** Open requests continue. The updater deletes the backend when they have ended. */
+  #removeBackend({ title, name: subject }: Section): void {
+    const command = { verb: 'unpublish backend', subject, success: /^Backend unpublished/m };
+    this.#emit('configuration', [command], this.#removals);
+    this.state = { ...this.state, unpublished: this.state.unpublished.add(title) };
   }
 
   #planBackend(loaded: Section, section: Section): void {
     const { name } = loaded;
-    const { config, backends, draining, serverFiles, majorVersion } = this.state;
-    const inherited = config.inherited.get(loaded);
+    const { backends, draining, serverFiles, features } = this.state;
+    const inherited = inheritedBy(this.state, loaded);
     if (inherited === undefined) throw new ReloadRequired('server', `backend ${name} depends on a conditional block`);
     const { servers } = parseBackend(backends.get(loaded, loaded), inherited);
     const plan = planServers({
@@ -158,7 +225,7 @@ class Planner {
       live: { ...parseBackend(loaded, inherited), servers },
       draining: draining.get(name) ?? new Map(),
       desired: parseBackend(section, inherited).servers,
-      majorVersion,
+      features,
     });
     this.#load(plan.tlsFiles);
     this.#emit('server', plan.additions);
@@ -180,6 +247,7 @@ class Planner {
       const plan = planCrtList(name, list, text);
       this.#load(plan.added.flatMap(filesOf));
       this.#emit('certificate', plan.commands);
+      this.#emit('certificate', plan.removals, this.#removals);
       for (const { certificate } of plan.removed) unused.add(certificate);
       crtLists.set(name, plan.list);
     }
@@ -189,7 +257,7 @@ class Planner {
     let { tlsStore } = this.state;
     for (const name of unused) {
       if (config.uses.has(name) || serverFiles.has(name)) continue;
-      this.#emit('certificate', [deleteCertificate(name)]);
+      this.#emit('certificate', [deleteCertificate(name)], this.#removals);
       tlsStore = tlsStore.delete(storeKey({ kind: 'cert', name }));
     }
     this.state = { ...this.state, crtLists, tlsStore, pending: pending.deleteAll(before.keys()) };

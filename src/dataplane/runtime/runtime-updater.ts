@@ -4,10 +4,10 @@ import PQueue from 'p-queue';
 import type { Logger } from 'pino';
 import type { FileChange } from '../publish/file-change.js';
 import type { MasterTarget } from '../reload/master-socket.js';
-import type { Server } from './backend.js';
+import { deleteBackend, deleteDrained, isDeletable, type Session } from './cleanup.js';
 import { type ReloadCause, ReloadRequired } from './command.js';
-import { initialState, type LiveState, type ReadFile, withDraining } from './live-state.js';
-import { planUpdate } from './plan-update.js';
+import { initialState, type LiveState, type ReadFile } from './live-state.js';
+import { planUpdate, type UpdatePlan } from './plan-update.js';
 import { WorkerClient } from './worker-client.js';
 
 export interface UpdateResult {
@@ -16,11 +16,6 @@ export interface UpdateResult {
   /** Undefined when HAProxy now matches the files. */
   readonly reloadReason: string | undefined;
   readonly reloadCause: ReloadCause | undefined;
-}
-
-interface Session {
-  readonly worker: WorkerClient;
-  state: LiveState;
 }
 
 /**
@@ -50,7 +45,7 @@ export class RuntimeUpdater {
     return this.#queue.add(async () => {
       try {
         const worker = await WorkerClient.connect(this.target.socket, this.#closed.signal);
-        this.#session = { worker, state: initialState(readerOf(releasePath), worker.majorVersion) };
+        this.#session = { worker, state: initialState(readerOf(releasePath), worker.version) };
       } catch (error) {
         this.#invalidate(error);
       }
@@ -68,8 +63,8 @@ export class RuntimeUpdater {
       let commands = 0;
       try {
         if (changes === undefined) throw new ReloadRequired('unknown-state', 'the changes to the files are unknown');
-        const plan = planUpdate(session.state, changes, readerOf(this.target.directory));
         await session.worker.assertCurrent(signal);
+        const plan = await this.#plan(session, changes, signal);
         for (const command of plan.commands) {
           await session.worker.run(command, signal);
           this.log.debug({ command: command.verb, subject: command.subject }, 'Runtime API command succeeded');
@@ -85,10 +80,19 @@ export class RuntimeUpdater {
     });
   }
 
-  /** Stops deleting drained servers. They take no traffic, and the next reload removes them. */
+  /** Stops deleting drained servers and backends. They take no traffic, and the next reload removes them. */
   close(): void {
     this.#closed.abort();
     clearTimeout(this.#sweepTimer);
+  }
+
+  /** A removed backend is deleted early if a new one needs its name. */
+  async #plan(session: Session, changes: readonly FileChange[], signal: AbortSignal): Promise<UpdatePlan> {
+    const read = readerOf(this.target.directory);
+    const plan = planUpdate(session.state, changes, read);
+    if (plan.conflicts.length === 0) return plan;
+    for (const title of plan.conflicts) await deleteBackend(session, title, signal);
+    return planUpdate(session.state, changes, read);
   }
 
   #invalidate(error: unknown): ReloadRequired {
@@ -100,34 +104,36 @@ export class RuntimeUpdater {
   #scheduleSweep(): void {
     const session = this.#session;
     if (session instanceof ReloadRequired || this.#sweepTimer !== undefined || this.#closed.signal.aborted) return;
-    const { draining, retained } = session.state;
-    if (draining.isEmpty()) return;
+    const { draining, retained, unpublished } = session.state;
+    if (draining.isEmpty() && unpublished.isEmpty()) return;
+    const { signal } = this.#closed;
+    const jobs: (() => Promise<void>)[] = [];
+    for (const [backend, servers] of draining) {
+      const due = new Map([...servers].filter(([name]) => !retained.has(`${backend}/${name}`)));
+      jobs.push(() => deleteDrained(session, backend, due, signal));
+    }
+    for (const title of unpublished)
+      if (isDeletable(session.state, title)) jobs.push(() => deleteBackend(session, title, signal));
+    if (jobs.length === 0) return;
     const sweep = async (): Promise<void> => {
       // One job for each backend, so that an update does not wait for the whole sweep.
-      for (const [backend, servers] of draining) {
-        const due = new Map([...servers].filter(([name]) => !retained.has(`${backend}/${name}`)));
-        await this.#queue.add(() => this.#deleteDrained(session, backend, due));
-      }
+      for (const job of jobs) await this.#queue.add(() => this.#cleanUp(session, job));
       this.#sweepTimer = undefined;
       this.#scheduleSweep();
     };
-    const delayMs = this.sweepIntervalMs * Math.ceil(draining.size / BACKENDS_PER_INTERVAL);
+    const delayMs = this.sweepIntervalMs * Math.ceil(jobs.length / BACKENDS_PER_INTERVAL);
     this.#sweepTimer = setTimeout(() => void sweep(), delayMs).unref();
   }
 
-  async #deleteDrained(session: Session, backend: string, due: ReadonlyMap<string, Server>): Promise<void> {
-    const draining = new Map(session.state.draining.get(backend));
-    const names = [...due.keys()].filter((name) => draining.get(name) === due.get(name));
-    if (this.#session !== session || names.length === 0) return;
-    const { signal } = this.#closed;
+  async #cleanUp(session: Session, job: () => Promise<void>): Promise<void> {
+    if (this.#session !== session) return;
     try {
-      await session.worker.assertCurrent(signal);
-      for (const name of await session.worker.deleteUnused(backend, names, signal)) draining.delete(name);
-      session.state = withDraining(session.state, backend, draining);
+      await session.worker.assertCurrent(this.#closed.signal);
+      await job();
     } catch (error) {
       // A master that is reloading does not answer. If that reload fails, this worker remains.
       if (error instanceof ReloadRequired && error.kind === 'command-failed')
-        this.log.debug({ backend, reason: error.message }, 'drained servers were not deleted');
+        this.log.debug({ reason: error.message }, 'drained servers or backends were not deleted');
       else this.#invalidate(error);
     }
   }

@@ -6,6 +6,10 @@ export interface Section {
   readonly title: string;
   readonly keyword: string;
   readonly name: string;
+  /** The `defaults` section that its header names. */
+  readonly from: string | undefined;
+  /** It is `backend NAME from PROFILE` with nothing but servers, so the Runtime API can create it. */
+  readonly isDynamic: boolean;
   readonly text: string;
 }
 
@@ -19,14 +23,17 @@ export interface Line {
 
 const HEADER = new RegExp(`\\n[ \\t]*(${[...SECTION_KEYWORDS].join('|')})(?![^\\s#])[ \\t]*([^\\s#]*)`, 'g');
 
+const STARTS_SECTION = new RegExp(HEADER.source, 'y');
+const FROM = /^\n[^\n#]*[ \t]from[ \t]+([^\s#]+)/;
+const DYNAMIC_HEADER = /^\n[ \t]*backend[ \t]+[\w.:-]+[ \t]+from[ \t]+[\w.:-]+[ \t]*(#.*)?(\n|$)/;
+/** A line other than a comment or a server without environment variables. */
+const SETTING = /\n[ \t]*(?!server[ \t][^\n$]*(\n|$))[^\s#]/;
+
 /** Splits a configuration without parsing its lines. An unchanged section is the same object as in `previous`. */
 export function splitSections(config: string, previous?: Sections): Sections {
   const text = `\n${config}`;
   if (previous === undefined) return split(text);
-  const aligned = splitAlong(text, previous);
-  if (aligned !== undefined) return aligned;
-  const known = byTitle(previous);
-  return split(text).map((section) => reuse(section, known.get(section.title)));
+  return splitChanged(text, previous) ?? reuse(split(text), previous);
 }
 
 function split(text: string): Section[] {
@@ -37,7 +44,10 @@ function split(text: string): Section[] {
     const header = name === '' ? keyword : `${keyword} ${name}`;
     const count = (counts.get(header) ?? 0) + 1;
     counts.set(header, count);
-    sections.push({ title: count > 1 ? `${header} (${count})` : header, keyword, name, text: text.slice(start, end) });
+    const body = text.slice(start, end);
+    const isDynamic = count === 1 && DYNAMIC_HEADER.test(body) && !SETTING.test(body.slice(1));
+    const title = count > 1 ? `${header} (${count})` : header;
+    sections.push({ title, keyword, name, from: FROM.exec(body)?.[1], isDynamic, text: body });
   };
   for (const header of text.matchAll(HEADER)) {
     close(header.index);
@@ -47,24 +57,48 @@ function split(text: string): Section[] {
   return sections;
 }
 
-/** The common case, which needs no index: the headers are those of `previous`. Otherwise undefined. */
-function splitAlong(text: string, previous: Sections): Sections | undefined {
-  const headers = new RegExp(HEADER);
-  const sections: Section[] = [];
-  let start = 0;
-  for (const known of previous) {
-    const [header, next] = [headers.exec(text), previous[sections.length + 1]];
-    if (header?.[1] !== next?.keyword || header?.[2] !== next?.name) return undefined;
-    const body = text.slice(start, header?.index);
-    sections.push(body === known.text ? known : reuse({ ...known, text: body }, known));
-    start += body.length;
+/** Splits only the text between the unchanged sections at both ends. Undefined if its titles depend on those. */
+function splitChanged(text: string, previous: Sections): Sections | undefined {
+  let [first, last, start, end] = [0, previous.length, 0, text.length];
+  for (; first < last; first++) {
+    const known = previous[first]?.text ?? '';
+    if (text.slice(start, start + known.length) !== known) break;
+    start += known.length;
   }
-  return sections;
+  STARTS_SECTION.lastIndex = start;
+  // The last section that matched has more lines now.
+  if (first > 0 && start < end && !STARTS_SECTION.test(text)) start -= previous[--first]?.text.length ?? 0;
+  if (first === 0) return undefined;
+  for (; last > first; last--) {
+    const known = previous[last - 1]?.text ?? '';
+    if (end - known.length < start || text.slice(end - known.length, end) !== known) break;
+    end -= known.length;
+  }
+  const [preamble, ...changed] = split(text.slice(start, end));
+  const [head, replaced, tail] = [previous.slice(0, first), previous.slice(first, last), previous.slice(last)];
+  const names = new Set([...replaced, ...changed].map(({ name }) => name));
+  const isRepeated = ({ name }: Section): boolean => names.has(name);
+  if (preamble?.text !== '' || head.some(isRepeated) || tail.some(isRepeated)) return undefined;
+  return head.concat(reuse(changed, replaced), tail);
 }
 
 /** Without the copy, each changed section would keep its whole version of the file in memory. */
-function reuse(section: Section, known: Section | undefined): Section {
-  return known?.text === section.text ? known : structuredClone(section);
+function reuse(sections: Sections, previous: Sections): Sections {
+  const titles = byTitle(previous);
+  return sections.map((section) => {
+    const known = titles.get(section.title);
+    return known?.text === section.text ? known : structuredClone(section);
+  });
+}
+
+/** A dynamic backend without its servers. */
+export function headerOf(section: Section): Section {
+  return { ...section, text: `\n${section.title} from ${section.from}` };
+}
+
+/** Whether it takes its settings from the last `defaults` section above it. */
+export function inheritsImplicitly(section: Section): boolean {
+  return section.from === undefined && (hasServers(section) || section.keyword === 'frontend');
 }
 
 export function byTitle(sections: Sections): Map<string, Section> {

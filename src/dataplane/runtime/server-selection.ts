@@ -67,8 +67,9 @@ export function retainSelected(
   return { commands, retained };
 }
 
-function hasCurrentReaders({ config, desired, pendingBackends }: LiveState, map: string): boolean {
-  const readers = new Map([...(config.users.get(map) ?? [])].map((section) => [section.title, section]));
+function hasCurrentReaders({ config, desired, pendingBackends, unpublished }: LiveState, map: string): boolean {
+  const users = [...(config.users.get(map) ?? [])].filter(({ title }) => !unpublished.has(title));
+  const readers = new Map(users.map((section) => [section.title, section]));
   const current = desired.filter((section) => {
     const loaded = readers.get(section.title);
     return loaded && !pendingBackends.has(section) && settingsOf(loaded) === settingsOf(section);

@@ -5,6 +5,7 @@ import { X509Certificate } from 'node:crypto';
 import { parseCertificate } from '../../util/x509.js';
 import { ReloadRequired } from './command.js';
 import type { CrtList, CrtListEntry } from './crt-list.js';
+import { changedItems } from './difference.js';
 import type { ReadFile } from './live-state.js';
 import type { TlsBind } from './loaded-config.js';
 
@@ -25,7 +26,8 @@ export function renewalConflicts(
   for (const bind of binds) {
     const entries = entriesOf(bind, lists);
     try {
-      for (const group of sharingNames(entries, read)) {
+      const renewed = entries.filter(({ certificate }) => isChanged(certificate));
+      for (const group of sharingNames(entries, renewed, read)) {
         if (!group.some(({ certificate }) => isChanged(certificate)) || isKeyTypePair(group, read)) continue;
         for (const { certificate } of group) conflicts.set(certificate, shared(certificate));
       }
@@ -43,8 +45,10 @@ export function assertSniOrder(bind: TlsBind, before: Lists, after: Lists, read:
   const [old, now] = [entriesOf(bind, before), entriesOf(bind, after)];
   if (!bind.strictSni && old[0]?.text !== now[0]?.text)
     throw new ReloadRequired('certificate', `the default certificate in ${bind.sources[0]?.name} changed`);
+  const groups = sharingNames(now, changedItems(old, now).after, read);
+  if (groups.length === 0) return;
   const positions = new Map(old.map(({ text }, at) => [text, at]));
-  for (const group of sharingNames(now, read)) {
+  for (const group of groups) {
     let last = -1;
     for (const { text, certificate } of group) {
       const at = positions.get(text) ?? -1;
@@ -65,22 +69,25 @@ function shared(certificate: string): ReloadRequired {
 }
 
 function entriesOf({ sources }: TlsBind, lists: Lists): Entry[] {
-  return sources.flatMap<Entry>(
-    ({ name }) => lists.get(name)?.entries ?? [{ text: name, certificate: name, options: '', names: [] }],
+  const parts = sources.map(
+    ({ name }): readonly Entry[] =>
+      lists.get(name)?.entries ?? [{ text: name, certificate: name, options: '', names: [] }],
   );
+  // Much faster than flatMap.
+  return ([] as Entry[]).concat(...parts);
 }
 
-/** For each name that different entries serve, those entries in order. */
-function sharingNames(entries: readonly Entry[], read: ReadFile): Entry[][] {
-  if (entries.length < 2) return [];
+/** For each name of a changed entry that different entries serve, those entries in order. */
+function sharingNames(entries: readonly Entry[], changed: readonly Entry[], read: ReadFile): Entry[][] {
+  if (entries.length < 2 || changed.length === 0) return [];
   if (entries.filter(({ names }) => names.length === 0).length > MAX_UNFILTERED)
     throw new ReloadRequired('certificate', `more than ${MAX_UNFILTERED} crt-list entries have no SNI filter`);
-  const byName = new Map<string, Entry[]>();
+  const namesOf = ({ names, certificate }: Entry) => (names.length > 0 ? names : namesIn(certificate, read));
+  const byName = new Map(changed.flatMap(namesOf).map((name): [string, Entry[]] => [name, []]));
   for (const entry of entries) {
-    for (const name of entry.names.length > 0 ? entry.names : namesIn(entry.certificate, read)) {
+    for (const name of namesOf(entry)) {
       const group = byName.get(name);
-      if (group === undefined) byName.set(name, [entry]);
-      else if (group.at(-1)?.text !== entry.text) group.push(entry);
+      if (group !== undefined && group.at(-1)?.text !== entry.text) group.push(entry);
     }
   }
   return [...byName.values()].filter((group) => group.length > 1);

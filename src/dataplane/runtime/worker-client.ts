@@ -30,8 +30,8 @@ export class WorkerClient {
     return new WorkerClient(socket, master, `${pid} ${started}`);
   }
 
-  get majorVersion(): number {
-    return Number.parseInt(this.master.version ?? '', 10) || 2;
+  get version(): string {
+    return this.master.version ?? '2.6';
   }
 
   /** Throws unless this worker still takes the new connections. An old worker accepts commands too. */
@@ -71,6 +71,21 @@ export class WorkerClient {
         deleted.push(name);
     }
     return deleted;
+  }
+
+  /** Whether no request or tunnel is attached to the backend. */
+  async isIdle(backend: string, signal: AbortSignal): Promise<boolean> {
+    const table = await this.#send({ verb: 'show stat', subject: backend, words: ['2', '-1'] }, signal);
+    const [header = [], row = []] = table.split('\n').map((line) => line.split(','));
+    return row[header.indexOf('scur')] === '0';
+  }
+
+  /** False if HAProxy refuses, because something still refers to the backend. */
+  async deleteBackend(backend: string, signal: AbortSignal): Promise<boolean> {
+    // The answer can start with earlier log messages.
+    return /(Backend deleted|No such backend)\.\s*$/.test(
+      await this.#send({ verb: 'del backend', subject: backend }, signal),
+    );
   }
 
   #send(command: Command, signal: AbortSignal): Promise<string> {

@@ -10,7 +10,7 @@ import { refOf } from '../../render/protocol/objects.js';
 import { UsageError } from '../../util/usage-error.js';
 import { loadCommandConfig } from '../command-config.js';
 import { ALL_IMPACTS } from '../offline/impact.js';
-import { majorVersionOf, reloadOf } from '../offline/reload.js';
+import { reloadOf } from '../offline/reload.js';
 import { withEngine } from '../offline/with-engine.js';
 import { guardStderr } from '../review/github.js';
 import { countResult, exitCodeOf, type ReviewContext } from '../review/review-object.js';
@@ -79,7 +79,7 @@ async function compare(changes: TreeChanges, context: ReviewContext): Promise<Co
     .map((entry) => `${objectLabel(entry.alias, entry.namespace, entry.name)} would be quarantined: ${entry.reason}`);
   const impact = await host.request('impactSinceMark', { limit: ALL_IMPACTS });
   const after = await host.request('acceptedFiles', null);
-  const reload = reloadOf(before, after, config, majorVersionOf(await runtime.checker.probeVersion?.()));
+  const reload = reloadOf(before, after, config, await runtime.checker.probeVersion?.());
   await reviewInFinalState(results, context);
   return { results, impact, reload, errors, notes };
 }

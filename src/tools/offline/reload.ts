@@ -10,21 +10,16 @@ export interface Reload {
   readonly commands: readonly string[];
 }
 
-export function majorVersionOf(version: string | undefined): number | undefined {
-  const [major] = /\d+(?=\.)/.exec(version ?? '') ?? [];
-  return major === undefined ? undefined : Number(major);
-}
-
 /** How an HAProxy that was started from `before` gets to `after`. */
 export function reloadOf(
   before: readonly FlatFile[],
   after: readonly FlatFile[],
   config: RenderConfig,
-  majorVersion: number | undefined,
+  version: string | undefined,
 ): Reload {
   const isLoaded = ({ name }: FlatFile): boolean =>
     !config.outputs.some((output) => output.kind === 'resources' && output.name === name);
-  const plan = planBetween(textsOf(before.filter(isLoaded)), textsOf(after.filter(isLoaded)), majorVersion);
+  const plan = planBetween(textsOf(before.filter(isLoaded)), textsOf(after.filter(isLoaded)), version);
   if (plan.reload !== undefined) return { action: 'reload', reason: `Cause: ${plan.reload.message}.`, commands: [] };
   // Payloads are left out, because they can be private keys.
   const commands = plan.commands.map(({ verb, subject, words = [] }) => [verb, subject, ...words].join(' '));

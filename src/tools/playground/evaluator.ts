@@ -23,7 +23,7 @@ export interface EvaluatorOptions {
   readonly files: Workspace['files'];
   readonly checker: Checker;
   /** Of HAProxy. */
-  readonly majorVersion: number | undefined;
+  readonly haproxyVersion: string | undefined;
 }
 
 interface State {
@@ -96,7 +96,7 @@ export class Evaluator {
     const verdict = kubectlVerdict(review, config.admission);
     const isAllowed = judgement.decision.kind === 'allowed';
     if (rendered === undefined) return isAllowed ? { verdict } : { verdict, reload: NOT_ADMITTED };
-    const reload = isAllowed ? reloadOf(files, rendered.files, config, this.options.majorVersion) : NOT_ADMITTED;
+    const reload = isAllowed ? reloadOf(files, rendered.files, config, this.options.haproxyVersion) : NOT_ADMITTED;
     const impact = rendered.impact && { summary: impactSummary(rendered.impact), rows: impactRows(rendered.impact) };
     return { verdict, ...(impact && { impact }), reload, work: describeWork(rendered.work, config) };
   }

@@ -12,7 +12,6 @@ import { SHIPPED_CONFIG } from '../../util/package-root.js';
 import type { Example, Workspace } from './api.js';
 import { guardedChecker } from '../../check/check-guard.js';
 import { loadCompletions } from './completions.js';
-import { majorVersionOf } from '../offline/reload.js';
 import { Evaluator } from './evaluator.js';
 import { loadExamples, DEMO_OBJECTS } from './examples.js';
 import { type Manifest, toYaml } from './manifests.js';
@@ -52,8 +51,8 @@ export async function startPlayground(options: PlaygroundOptions): Promise<Playg
     notices.push('The playground runs haproxy -c instead of your spec.check.command.');
   const session = { examples, notices, completions: loadCompletions(config) };
   const checker = createHaproxyChecker({ settings: { ...config.check, command } });
-  const majorVersion = majorVersionOf(await checker.probeVersion());
-  const evaluator = new Evaluator({ config, files, checker: guardedChecker(checker), majorVersion });
+  const haproxyVersion = await checker.probeVersion();
+  const evaluator = new Evaluator({ config, files, checker: guardedChecker(checker), haproxyVersion });
   const server = await orClose(checker, () => startServer(options.port, session, evaluator));
   return {
     url: server.url,

@@ -2,9 +2,16 @@
 import fc from 'fast-check';
 import { freePorts } from '../../support/free-ports.js';
 import { until } from '../../support/until.js';
-import { type Files, pemOf, PREAMBLE, RunningProxy, SHORT_IDLE } from './running-proxy.js';
+import { type Files, hasDynamicBackends, pemOf, PREAMBLE, RunningProxy, SHORT_IDLE } from './running-proxy.js';
 
 const BACKENDS = ['plain', 'hashed', 'first', 'sticky', 'secure'];
+const DYNAMIC = ['d0', 'd1', 'd2'];
+/** The first is always in the file, and the others only while a backend uses them. */
+const PROFILES = [
+  'balance first\n  option forwardfor header x-client\n  http-response set-header x-profile %[be_name]',
+  'balance uri\n  cookie D insert dynamic\n  dynamic-cookie-key key\n  http-request deny if { path /b }',
+  'balance first\n  option httpchk\n  default-server check inter 30s ssl ca-file certs/ca.pem sni str(p0) verifyhost p0',
+];
 const HOSTS = ['a.test', 'b.test', 'c.test', '*.w.test !no.w.test', 'x.w.test'];
 const PATHS = ['/', '/a', '/a/', '/a/b', '/a/b/c', '/b', '/b;c', '/ab'];
 const KEYS = [...PATHS, '@1', 'quit', '<<', 'é', 'k\\', ' #k'];
@@ -17,6 +24,7 @@ const servers = fc.uniqueArray(fc.record({ id: fc.nat(5), port: index, weight: f
 const entries = (keys: readonly string[]) => fc.array(fc.tuple(fc.constantFrom(...keys), fc.constantFrom(...VALUES)));
 const parts = {
   servers: fc.tuple(...BACKENDS.map(() => servers)),
+  dynamic: fc.tuple(...DYNAMIC.map(() => fc.option(fc.record({ profile: fc.nat(2), servers }), { freq: 2 }))),
   prefixes: entries(KEYS),
   single: fc.constantFrom('', '/a/b/c/d one\n', '/a/b/c/d two\n'),
   patterns: entries(['^/a', 'b$', '^/a/.', '.', ';']),
@@ -48,20 +56,30 @@ beforeAll(async () => {
     'all.pem': pems.join(''),
     'haproxy.cfg': `${PREAMBLE}frontend origin
 ${ports.map((port, at) => `  bind 127.0.0.1:${port} ${at < 4 ? '' : tls}`).join('\n')}
-  http-request return status 200 hdr x-port %[dst_port] hdr x-tls %[ssl_fc_sni]/%[ssl_c_s_dn(cn)]
+  http-request return status 200 hdr x-port %[dst_port]/%[req.hdr_cnt(x-client)] hdr x-tls %[ssl_fc_sni]/%[ssl_c_s_dn(cn)]
 `,
   });
 });
 afterAll(() => Promise.all([origin, live, fresh].map((proxy) => proxy.stop())));
 
-function render(model: Model, structural = false): Files {
-  const lines = (at: number, options: (id: number) => string, offset = 0): string =>
-    (model.servers[at] ?? [])
+function render(model: Model, structural = false, hasAllProfiles = false): Files {
+  const lines = (at: number, options: (id: number) => string, offset = 0, list = model.servers[at]): string =>
+    (list ?? [])
       .map(
         ({ id, port, weight }) => `  server s${id} 127.0.0.1:${ports[port + offset]} weight ${weight} ${options(id)}`,
       )
       .join('\n');
   const withId = (id: number): string => `id ${id * 997 + 5}`;
+  const profiles = PROFILES.map((text, at) =>
+    at === 0 || hasAllProfiles || model.dynamic.some((backend) => backend?.profile === at)
+      ? `defaults p${at}\n${PREAMBLE.split('defaults\n')[1]}  default-server ${SHORT_IDLE}\n  ${text}\n`
+      : '',
+  );
+  const dynamic = model.dynamic.map((backend, at) =>
+    backend
+      ? `backend ${DYNAMIC[at]} from p${backend.profile}\n${lines(0, withId, backend.profile === 2 ? 4 : 0, backend.servers)}\n`
+      : '',
+  );
   const map = (list: readonly (readonly string[])[]): string => list.map((entry) => `${entry.join(' ')}\n`).join('');
   const filler = Array.from({ length: model.filler }, (_, at) => [`/filler/${at}/`, 'some-backend']);
   const list = model.hosts.map(({ host, file, options }) => `certs/${file}.pem ${options} ${host}\n`);
@@ -93,7 +111,7 @@ backend secure
   balance first
   option http-server-close
 ${lines(4, (id) => `${withId(id)} ssl ca-file certs/ca.pem crt certs/client.pem sni str(p0)`, 4)}
-${structural ? 'backend extra\n' : ''}`,
+${structural ? 'backend extra\n' : ''}${profiles.join('')}${dynamic.join('')}`,
     'prefix.map': map([...model.prefixes, ...filler]) + model.single,
     'regex.map': map(model.patterns),
     'list.txt': `# hosts\n${list.join('')}\n# end\n`,
@@ -122,9 +140,9 @@ async function observe(proxy: RunningProxy, model: Model): Promise<unknown> {
   const responses: string[] = [];
   for (const path of [...PATHS, '/a/b/c/d/e']) {
     responses.push(`${path} ${(await proxy.get(path)).headers['x-maps']}`);
-    for (const backend of path === '/' ? BACKENDS.slice(1) : ['hashed', 'sticky']) {
+    for (const backend of [...(path === '/' ? BACKENDS.slice(1) : ['hashed', 'sticky']), ...DYNAMIC]) {
       const { status, headers } = await proxy.get(path, { headers: { backend } });
-      const seen = ['x-server', 'x-port', 'x-tls', 'set-cookie'].map((name) => headers[name]);
+      const seen = ['x-server', 'x-port', 'x-tls', 'x-profile', 'set-cookie'].map((name) => headers[name]);
       responses.push([backend, path, status, ...seen].join(' '));
     }
   }
@@ -132,6 +150,7 @@ async function observe(proxy: RunningProxy, model: Model): Promise<unknown> {
   const usesCa = model.hosts.some(({ options }) => options.includes('ca-file'));
   return {
     responses,
+    backends: (await proxy.ask('show backend')).sort(),
     servers: await serversOf(proxy),
     prefixes: (await map('prefix.map')).sort(),
     patterns: await map('regex.map'),
@@ -144,6 +163,7 @@ async function observe(proxy: RunningProxy, model: Model): Promise<unknown> {
 }
 
 test('after any history, the running HAProxy equals a freshly started one', async () => {
+  const isDynamic = hasDynamicBackends();
   const step = fc.record({ edit: fc.record(parts, { requiredKeys: [] }), structural: fc.nat(4).map((n) => n === 4) });
   const property = fc.asyncProperty(
     models,
@@ -151,18 +171,30 @@ test('after any history, the running HAProxy equals a freshly started one', asyn
     parts.single,
     async (first, steps, single) => {
       let model = first;
-      await live.start(render(model));
+      await live.start(render(model, false, true));
       for (const { edit, structural } of [...steps, { edit: { single }, structural: false }]) {
+        if (edit.dynamic !== undefined || model === first) {
+          const before = model.dynamic;
+          model = { ...model, dynamic: edit.dynamic ?? before };
+          // Only a backend that keeps its name and changes its profile reloads. Here it is deleted first.
+          const kept = before.map((old, at) => (old?.profile === model.dynamic[at]?.profile ? old : null));
+          for (const dynamic of [kept as Model['dynamic'], model.dynamic]) {
+            const { reloadReason } = await live.publish(render({ ...model, dynamic }));
+            if (isDynamic) expect(reloadReason).toBeUndefined();
+            else if (reloadReason !== undefined && dynamic === model.dynamic) await live.reload();
+          }
+        }
         model = { ...model, ...edit };
         // A backend that comes and goes leaves a reload pending for some steps.
         const { reloadReason } = await live.publish(render(model, structural));
         expect(reloadReason).toBe(structural ? 'backend extra was added' : undefined);
         // Leaves idle connections for the next step.
-        await live.get('/', { headers: { backend: 'first' } });
+        for (const backend of ['first', ...DYNAMIC]) await live.get('/', { headers: { backend } });
       }
       await fresh.start(render(model));
-      const count = model.servers.flat().length;
-      await until(async () => (await serversOf(live)).length === count, 20_000, 'the deletion of drained servers');
+      const size = async (proxy: RunningProxy) => (await proxy.ask('show stat')).length;
+      const count = await size(fresh);
+      await until(async () => (await size(live)) === count, 20_000, 'the deletion of drained servers and backends');
       expect(await observe(live, model)).toEqual(await observe(fresh, model));
     },
   );

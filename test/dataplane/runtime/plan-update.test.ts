@@ -26,9 +26,9 @@ const BASE: Files = {
   'certs/ca.pem': A,
 };
 
-function plan(before: Files, after: Files, majorVersion?: number): UpdatePlan {
+function plan(before: Files, after: Files, version?: string): UpdatePlan {
   const files = (changed: Files) => new Map(Object.entries({ ...BASE, ...before, ...changed }));
-  return planBetween(files({}), files(after), majorVersion);
+  return planBetween(files({}), files(after), version);
 }
 const linesOf = ({ commands }: UpdatePlan) => commands.map((command) => formatCommand(command, '1').split('\n')[0]);
 const replaced = (map: string) => [`prepare map ${map}`, `add map @1 ${map} <<`, `commit map @1 ${map}`];
@@ -85,7 +85,6 @@ test.each<[string, Files, Files, string[]]>([
 
 test.each<[string, Files, Files]>([
   ['backend new was added', {}, { ...web(`${S1}\nbackend new`), 'paths.map': '/ new' }],
-  ['backend old was removed', web(`${S1}\nbackend old`), web(S1)],
   ['settings of backend web', web(`.if 0\n${S1}\n.endif`), web(`.if 0\n${S2}\n.endif`)],
   ['settings of backend web', {}, web(`${S1}\nserver s2 "$ADDRESS"`)],
   ['settings of peers p', web('', `peers p\n${S1}`), web('', `peers p\n${S2}`)],
@@ -118,8 +117,96 @@ test.each<[string, Files, Files]>([
   expect([result.reload?.message, linesOf(result)]).toEqual([expect.stringContaining(reason), []]);
 });
 
+describe('dynamic backends', () => {
+  const PROFILE = 'defaults p\nmode http\ndefault-server maxconn 5\n';
+  const GUARDED = 'userlist u\ndefaults q\nhttp-request deny if { src -f q.acl }\n';
+  const sections = (text: string): Files => web(`${S1}\n${text}`);
+  const APP = `backend app from p\n# note\n${S2}`;
+  const ROUTED = {
+    ...sections(PROFILE + APP),
+    'paths.map': '/ web\nd/ app\n',
+    list: `${LIST}certs/d.pem d.test\n`,
+    'certs/d.pem': C,
+  };
+  const next = ({ state }: UpdatePlan, files: Record<string, string | undefined>) =>
+    planUpdate(
+      state,
+      Object.entries(files).map(([name, text]) => ({ name, text })),
+      (name) => BASE[name],
+    );
+
+  test('a backend and its certificate come before their route, and leave after it', () => {
+    const created = plan(sections(PROFILE), ROUTED);
+    expect(linesOf(created)).toEqual([
+      'add backend app from p',
+      'add server app/s2 10.0.0.2:80 pool-max-conn -1 pool-purge-delay 5s maxconn 5 minconn 5',
+      'enable server app/s2',
+      'publish backend app',
+      'new ssl cert certs/d.pem',
+      ...renewed('certs/d.pem'),
+      'add ssl crt-list list <<',
+      'add map paths.map d/ app',
+    ]);
+    const deleted = next(created, {
+      ...sections(PROFILE),
+      'paths.map': '/ web\n',
+      list: LIST,
+      'certs/d.pem': undefined,
+    });
+    expect(linesOf(deleted)).toEqual([
+      'del map paths.map d/',
+      'del ssl crt-list list certs/d.pem:3',
+      'del ssl cert certs/d.pem',
+      'unpublish backend app',
+    ]);
+    expect([created.reload, deleted.reload]).toEqual([undefined, undefined]);
+  });
+
+  test('a profile can leave and return with its userlist, its file and a backend that has settings', () => {
+    const used = {
+      ...sections(`${GUARDED}backend app from q\nbackend table\nstick-table type ip size 1`),
+      'q.acl': '::1',
+    };
+    const gone = next(plan(used, used), { ...web(S1), 'q.acl': undefined });
+    expect([gone.reload, linesOf(gone)]).toEqual([undefined, ['unpublish backend app', 'unpublish backend table']]);
+    const back = next(gone, used);
+    expect([back.reload, linesOf(back)]).toEqual([undefined, ['publish backend app', 'publish backend table']]);
+    expect(next(gone, { ...used, 'q.acl': '::2' }).reload?.message).toBe('q.acl changed');
+  });
+
+  test('a backend that waited for a reload is created if the reload becomes unnecessary', () => {
+    const waiting = plan(sections(PROFILE), sections(`${PROFILE}defaults new\n${APP}`));
+    expect([waiting.reload?.message, linesOf(waiting)]).toEqual(['defaults new was added', []]);
+    expect(linesOf(next(waiting, sections(PROFILE + APP)))).toContain('publish backend app');
+  });
+
+  test.each([
+    ['backend app was added', PROFILE, PROFILE + APP, '3.3.1'],
+    ['backend app was removed', PROFILE + APP, PROFILE, '3.0.11'],
+    ['backend app was added', PROFILE, `${PROFILE}${APP}\nretries 1`],
+    ['backend app was added', PROFILE, `${PROFILE}${APP}\nserver s3 "$ADDRESS"`],
+    [
+      'backend app was added',
+      `global\ntune.defaults.purge\n${PROFILE}`,
+      `global\ntune.defaults.purge\n${PROFILE}${APP}`,
+    ],
+    ['backend app was added', `${PROFILE}.if 0\nbackend b\n.endif\n`, `${PROFILE}.if 0\n${APP}\nbackend b\n.endif\n`],
+    ['settings of defaults p', PROFILE, `${PROFILE}retries 1\n${APP}`],
+    ['settings of backend app', `${PROFILE}defaults q\n${APP}`, `${PROFILE}defaults q\nbackend app from q\n${S2}`],
+    ['backend b was moved', `${PROFILE}defaults q\nbackend b`, `${PROFILE}backend b`],
+    ['no IP address', PROFILE, `${PROFILE}backend app from p\nserver s example.test:80`],
+    ['static load-balancing', `${PROFILE}balance static-rr`, `${PROFILE}balance static-rr\n${APP}`],
+  ])('reloads: %s', (reason, before, after, version = '3.4.0') => {
+    const result = plan(sections(before), sections(after), version);
+    expect([result.reload?.message, linesOf(result)]).toEqual([expect.stringContaining(reason), []]);
+  });
+});
+
 test.each(['proto h2', 'cookie c'])('a new server with %s needs HAProxy 3.0', (option) => {
-  expect([2, 3].map((major) => plan({}, web(`${S2} ${option}`), major).reload?.kind)).toEqual(['server', undefined]);
+  expect(['2.6.12', '3.0.11'].map((version) => plan({}, web(`${S2} ${option}`), version).reload?.kind)).toEqual([
+    'server',
+    undefined,
+  ]);
 });
 
 test('while a reload is pending, servers and renewals apply and routes wait', () => {

@@ -1,10 +1,14 @@
+import { execFileSync } from 'node:child_process';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { type IncomingHttpHeaders, request, type RequestOptions } from 'node:http';
 import { dirname, join } from 'node:path';
 import { connect, createSecureContext } from 'node:tls';
 import { pino } from 'pino';
 import { askMaster } from '../../../src/dataplane/reload/master-socket.js';
+import { reloadBySocket } from '../../../src/dataplane/reload/reload-socket.js';
+import { featuresOf } from '../../../src/dataplane/runtime/features.js';
 import { RuntimeUpdater, type UpdateResult } from '../../../src/dataplane/runtime/runtime-updater.js';
+import { findHaproxy } from '../../cases/checker-shim.js';
 import { makeCa } from '../../support/client-pairs.js';
 import { type HaproxyMaster, startHaproxyMaster } from '../../support/haproxy-master.js';
 import { makeScratch } from '../../support/scratch.js';
@@ -15,6 +19,11 @@ export type Files = Readonly<Record<string, string>>;
 export const SHORT_IDLE = 'pool-purge-delay 50ms';
 
 export const NEVER = new AbortController().signal;
+
+/** Whether the HAProxy under test creates backends at runtime. */
+export function hasDynamicBackends(): boolean {
+  return featuresOf(execFileSync(findHaproxy() ?? 'haproxy', ['-v'], { encoding: 'utf8' })).dynamicBackends;
+}
 
 const secureContext = createSecureContext({ ca: [] });
 
@@ -71,6 +80,11 @@ export class RunningProxy {
   publish(files: Files): Promise<UpdateResult> {
     const changes = this.#write(files).map((name) => ({ name, text: files[name], sensitive: false }));
     return this.updater.update(changes, NEVER);
+  }
+
+  async reload(): Promise<void> {
+    await reloadBySocket(this.target, 60_000, NEVER);
+    await this.updater.loaded(this.target.directory);
   }
 
   /** The lines of the answer, without comments. */
