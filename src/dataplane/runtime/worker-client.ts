@@ -82,10 +82,9 @@ export class WorkerClient {
 
   /** False if HAProxy refuses, because something still refers to the backend. */
   async deleteBackend(backend: string, signal: AbortSignal): Promise<boolean> {
-    // The answer can start with earlier log messages.
-    return /(Backend deleted|No such backend)\.\s*$/.test(
-      await this.#send({ verb: 'del backend', subject: backend }, signal),
-    );
+    // The answer consists of earlier log messages, which can crowd out the confirmation.
+    await this.#send({ verb: 'del backend', subject: backend }, signal);
+    return /^Can't find backend/.test(await this.#send({ verb: 'show servers conn', subject: backend }, signal));
   }
 
   #send(command: Command, signal: AbortSignal): Promise<string> {
