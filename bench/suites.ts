@@ -81,14 +81,13 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     run: async () => (await import('./tls/review-rows.js')).tlsReviewRows(),
   },
   'tls-10000': {
-    rows: ['tls-review-10000-to-300', 'tls-start-10000-s', 'tls-resident-10000'],
+    rows: ['tls-review-10000-to-300', 'tls-first-verdict-10000-s', 'tls-start-10000-s', 'tls-resident-10000'],
     run: async () => (await import('./tls/review-rows.js')).tlsGrowthRows(10_000, { residentLimit: 800 }),
   },
   'tls-30000': {
-    rows: ['tls-review-30000-to-300', 'tls-start-30000-s', 'tls-resident-30000'],
+    rows: ['tls-review-30000-to-300', 'tls-first-verdict-30000-s', 'tls-start-30000-s', 'tls-resident-30000'],
     optional: true,
-    run: async () =>
-      (await import('./tls/review-rows.js')).tlsGrowthRows(30_000, { settings: { check: { memory: 4096 } } }),
+    run: async () => (await import('./tls/review-rows.js')).tlsGrowthRows(30_000),
   },
   live: {
     rows: LIVE_ROWS,

@@ -1,19 +1,23 @@
+import { existsSync } from 'node:fs';
+import { type ServeOptions, startServe } from '../../test/support/server.js';
+import { until } from '../../test/support/until.js';
 import type { Manifest } from '../data.js';
 import { reviewOf, verdictOf } from '../review-request.js';
 import { median, medianRatio } from '../statistics.js';
 import { atLeast, atMost, reported, type Row } from '../table.js';
 import { tlsCluster, tlsIngress } from './data.js';
 import {
-  configWith,
   fastestFullCheckMs,
   manifestDirectory,
   peakResidentMiB,
   serve,
   type Server,
   startChecker,
+  temporaryDirectory,
 } from './server.js';
 
 const WARM_UP = 10;
+const START_LIMIT_MS = 900_000;
 const ROUNDS = 40;
 export const SPARE = WARM_UP + ROUNDS;
 const METHOD = `dry-run create of an Ingress with its own certificate over HTTPS, median of ${ROUNDS}`;
@@ -41,28 +45,38 @@ export async function tlsReviewRows(): Promise<readonly Row[]> {
 
 export async function tlsGrowthRows(
   size: number,
-  { residentLimit, settings }: { readonly residentLimit?: number; readonly settings?: object },
+  { residentLimit }: { readonly residentLimit?: number } = {},
 ): Promise<readonly Row[]> {
   const small = await serve({ resources: manifestDirectory(tlsCluster(300, SPARE)) });
-  const large = await serve({
-    ...(settings && { config: configWith(settings) }),
-    resources: manifestDirectory(tlsCluster(size, SPARE)),
-  });
+  const large = await coldStart({ resources: manifestDirectory(tlsCluster(size, SPARE)) }, size);
   const times = await interleaved({ small: allowed(small, 300), large: allowed(large, size) });
   const both = `${median(times.large).toFixed(1)} ms against ${median(times.small).toFixed(1)} ms; ${METHOD}`;
   const [name, resident, note] = [`tls-resident-${size}`, peakResidentMiB(large.pid), 'peak of the server process'];
   return [
     atMost(`tls-review-${size}-to-300`, medianRatio(times.large, times.small), 1.5, 'x', both),
-    reported(
-      `tls-start-${size}-s`,
-      large.startMs / 1000,
-      's',
-      `until the first publication, settings: ${JSON.stringify(settings) ?? 'default'}`,
-    ),
+    reported(`tls-first-verdict-${size}-s`, large.verdictMs / 1000, 's', 'from the start until a review is allowed'),
+    reported(`tls-start-${size}-s`, large.startMs / 1000, 's', 'until the first publication, with default settings'),
     residentLimit === undefined
       ? reported(name, resident, 'MiB', note)
       : atMost(name, resident, residentLimit, 'MiB', note),
   ];
+}
+
+/** Starts a server on `size` Ingresses, and sends one review after another until it gives a verdict. */
+export async function coldStart(
+  options: Omit<ServeOptions, 'output'>,
+  size: number,
+): Promise<Server & { readonly verdictMs: number }> {
+  const body = reviewOf('CREATE', tlsIngress(size), null, { dryRun: true });
+  const started = performance.now();
+  const server = await startServe({ ...options, args: ['--host', '127.0.0.1'], output: temporaryDirectory().path });
+  process.prependOnceListener('exit', () => server.kill());
+  const isAllowed = async (): Promise<boolean> =>
+    verdictOf((await server.send({ path: '/validate', body })).text).allowed;
+  await until(isAllowed, START_LIMIT_MS, 'the first verdict');
+  const verdictMs = performance.now() - started;
+  await until(() => existsSync(server.current), START_LIMIT_MS, 'the first publication');
+  return { ...server, verdictMs, startMs: performance.now() - started };
 }
 
 export function fractionOfFull(name: string, ms: number, fullMs: number, bound: number, method: string): Row {
