@@ -34,7 +34,8 @@ export function findDefect(value: unknown, budget: Budget, depth = 1): Defect | 
 }
 
 function findDefectBelow(value: object, budget: Budget, depth: number): Defect | undefined {
-  for (const [key, member] of Object.entries(value)) {
+  for (const key of Object.keys(value)) {
+    const member = (value as Record<string, unknown>)[key];
     const defect = countCharacters(key, budget) ?? findDefect(member, budget, depth + 1);
     if (defect === undefined) continue;
     return { message: defect.message, path: [Array.isArray(value) ? Number(key) : key, ...defect.path] };

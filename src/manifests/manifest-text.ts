@@ -1,4 +1,5 @@
 import { CORE_SCHEMA, load, Type, YAMLException, type LoadOptions } from 'js-yaml';
+import { endOfString } from '../util/json-string.js';
 import { MAX_DEPTH } from './manifest-defect.js';
 import type { ManifestProblem } from './manifest-problem.js';
 
@@ -168,13 +169,6 @@ function isPlainJson(text: string): boolean {
     } else if (code === 44) atKey = open.at(-1) !== undefined;
   }
   return true;
-}
-
-/** Index after the closing quote of the string that opens at `start`. */
-function endOfString(text: string, start: number): number {
-  let at = start + 1;
-  while (at < text.length && text.charCodeAt(at) !== 34) at += text.charCodeAt(at) === 92 ? 2 : 1;
-  return at + 1;
 }
 
 /** False when the key was there already, or is no JSON string. */

@@ -1,4 +1,5 @@
 import { hash } from 'node:crypto';
+import { endOfString } from '../util/json-string.js';
 import { setOwn, sortedKeys } from './json-value.js';
 import { ANY, parsePath, type Path } from './json-path.js';
 
@@ -91,13 +92,9 @@ function parsedObject(text: string): object {
 /** Counts brackets outside strings, so that a hostile text is refused before anything recursive sees it. */
 export function refuseDeepNesting(text: string): void {
   let depth = 0;
-  let inString = false;
   for (let i = 0; i < text.length; i++) {
     const code = text.charCodeAt(i);
-    if (inString) {
-      if (code === 92) i++;
-      else if (code === 34) inString = false;
-    } else if (code === 34) inString = true;
+    if (code === 34) i = endOfString(text, i) - 1;
     else if (code === 123 || code === 91) {
       if (++depth > MAX_DEPTH) throw new IngestError(`nests deeper than ${MAX_DEPTH} levels`);
     } else if (code === 125 || code === 93) depth--;

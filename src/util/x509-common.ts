@@ -42,7 +42,8 @@ class Unusual extends Error {}
 
 /** Returns undefined if OpenSSL has to decide. */
 export function readCommonCertificate(pem: string): CertificateFields | undefined {
-  const base64 = pem.length <= MAX_PEM_LENGTH ? PEM.exec(pem)?.[1]?.replace(/\r?\n/g, '') : undefined;
+  const base64 =
+    pem.length <= MAX_PEM_LENGTH ? PEM.exec(pem)?.[1]?.replaceAll('\r', '').replaceAll('\n', '') : undefined;
   if (base64 === undefined) return undefined;
   const der = Buffer.from(base64, 'base64');
   if (der.toString('base64') !== base64) return undefined;
