@@ -124,12 +124,7 @@ type BackendRecord = { readonly name: string; readonly profile?: string; readonl
  */
 declare function backend(record: BackendRecord, text: SafeText): SafeText;
 /** The same, in force only while this very instance has the winning publication of one of these keys of the cell. */
-declare function backendWhenAny(
-  record: BackendRecord,
-  text: SafeText,
-  cell: string,
-  keys: readonly string[],
-): SafeText;
+declare function backendWhenAny(record: BackendRecord, text: SafeText, cell: string, keys: readonly string[]): SafeText;
 /**
  * Declares a profile of the plan: the lines below `defaults NAME from FROM`. It is written once, while a backend in force
  * names it; if none of this instance's own backends does, always. Everybody who declares it has to say the same.

@@ -26,7 +26,10 @@ export function inheritedSpec(base: unknown, document: unknown): unknown {
   let spec = withNamespaces(ownValue(base, 'spec'), own);
   // The shipped haproxy.cfg has the profiles and the peers section that backends refer to, and the frontend of the Gateways.
   if (replacesMainFile(own))
-    spec = merge(spec, { extraContext: { keepRateLimits: false, backendProfiles: false }, watchedResources: { gateways: { enabled: false } } });
+    spec = merge(spec, {
+      extraContext: { keepRateLimits: false, backendProfiles: false },
+      watchedResources: { gateways: { enabled: false } },
+    });
   const isWanted = valueAt(own, ['watchedResources', GATEWAYS, 'enabled']) === true;
   if (!isWanted && gatewayClash(spec, own) !== undefined) return withoutResources(spec, [GATEWAYS]);
   // A watch that the document defines in full must not inherit a dependency on Gateways.

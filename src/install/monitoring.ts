@@ -15,7 +15,7 @@ import { HEALTH_PORT } from './server.js';
 const OPERATOR = 'monitoring.coreos.com/v1';
 const SCRAPED = { 'rendergate.dev/metrics': 'true' };
 /** Leaves out HAProxy's per-server series, which grow with the number of Pods. */
-const HAPROXY_PARAMS = { scope: ['global', 'frontend', 'backend'] };
+const HAPROXY_PARAMS = { scope: ['global', 'frontend', 'backend', 'sticktable'] };
 
 /** The objects for Prometheus and Grafana that the values enable. */
 export function monitoring(_config: RenderConfig, options: InstallOptions): Manifest[] {

@@ -67,3 +67,12 @@ export function serversByBackend(config: string): string[][] {
     .map((section) => [...(section.match(/^ {2}server .*/gm) ?? [])])
     .filter((lines) => lines.length > 0);
 }
+
+/** The lines of the first backend whose name starts with the prefix, after those of its profile. */
+export function backendLines(config: string, prefix: string): string | undefined {
+  const sections = config.split(/^(?=[a-z])/m);
+  const own = sections.find((text) => text.startsWith(`backend ${prefix}`));
+  const profile = /^.* from (\S+)/.exec(own ?? '')?.[1];
+  const inherited = sections.find((text) => text.startsWith(`defaults ${profile} `)) ?? '';
+  return own && [inherited, own].map((text) => text.replace(/.*\n/, '')).join('');
+}

@@ -1,4 +1,5 @@
 import { ec, pairOf } from '../support/x509-builder.js';
+import { backendLines } from './checked-cluster.js';
 import { type GatewayCluster, openCluster } from './gateway-support.js';
 import { ingress, ingressClass, rule } from './objects.js';
 import { secret, tlsIngress } from './tls-objects.js';
@@ -48,7 +49,7 @@ it('the Ingresses that would inherit an ignored CA fail closed', async () => {
   const nginxClass = { ...ingressClass, metadata: { ...ingressClass.metadata, annotations } };
   const sibling = ingress('other', 'sibling', { rules: [rule('shop.test', ['Prefix', '/sibling', 'web'])] });
   cluster = await openCluster([nginxClass, ...objects.slice(1), newcomer, sibling]);
-  const backends = (await cluster.files()).get('haproxy.cfg')?.split('\nbackend ') ?? [];
-  const refuses = (name: string) => backends.find((text) => text.startsWith(name))?.includes('deny_status 403');
+  const config = (await cluster.files()).get('haproxy.cfg') ?? '';
+  const refuses = (name: string) => backendLines(config, name)?.includes('deny_status 403');
   expect(['shop_web', 'other_private', 'other_sibling'].map(refuses)).toEqual([false, true, true]);
 });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 
 import { makeCa } from '../support/client-pairs.js';
-import { serversByBackend, serviceWithEndpoints, withCheckedCluster } from './checked-cluster.js';
+import { backendLines, serversByBackend, serviceWithEndpoints, withCheckedCluster } from './checked-cluster.js';
 import { deleted } from './gateway-support.js';
 import { longLabel, longName, times } from './largest-objects.js';
 import { ingress, ingressClass, rule, service } from './objects.js';
@@ -102,7 +102,7 @@ describe('an Ingress stays served', () => {
       await cluster.admit(ingress('a', 'web', { rules, tls }));
       await cluster.store(deleted(first));
       const listed = (await cluster.file('haproxy.cfg')).match(/(?<=acl rendergate_has_tls .* )\S+$/gm);
-      expect(listed).toEqual(hosts.slice(1));
+      expect(listed?.sort()).toEqual(hosts.slice(1).sort());
     });
   });
 
@@ -114,7 +114,8 @@ describe('an Ingress stays served', () => {
       async (cluster) => {
         await cluster.admit(web);
         await cluster.store(await certificate('all'));
-        expect((await cluster.file('haproxy.cfg')).match(/(?<=acl rendergate_own_ca_0 var.* )\S+$/gm)).toEqual(hosts);
+        const listed = (await cluster.file('haproxy.cfg')).match(/(?<=acl rendergate_own_ca_0 var.* )\S+$/gm);
+        expect(listed?.sort()).toEqual(hosts.toSorted());
       },
     );
   });
@@ -219,7 +220,7 @@ describe('a denial for size', () => {
       async (cluster) => {
         await cluster.store(ingress('a', 'web', ROOT, { 'allow-source-range': ranges(20_000) }));
         const config = await cluster.file('haproxy.cfg');
-        expect(config).toMatch(/^backend a_web_web_80\n.*\n {2}http-request deny deny_status 403\n/m);
+        expect(backendLines(config, 'a_web_web_80')).toMatch(/^.*\n {2}http-request deny deny_status 403\n/);
         expect(config).not.toContain(':8000');
       },
     );

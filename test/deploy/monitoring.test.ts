@@ -74,7 +74,7 @@ afterAll(() => scratch.remove());
     // A real follower needs an API server: test/e2e/follow.test.ts scrapes one.
     const follower = createMetrics();
     follower.addCondition('rendergate_proxy_stale', () => false);
-    const proxy = await fetch(`http://${status}/metrics?scope=global&scope=frontend&scope=backend`);
+    const proxy = await fetch(`http://${status}/metrics?scope=global&scope=frontend&scope=backend&scope=sticktable`);
     const scraped = [
       await scrape(),
       await proxy.text(),
@@ -132,13 +132,14 @@ afterAll(() => scratch.remove());
       // One disagreement is enough.
       ['RendergateAuditFailed', 'rendergate_audit_disagreements_total', '0 1x19', '0x20'],
       ['RendergateAuditStuck', 'rendergate_audit_failing'],
+      ['RendergateLimitTableFull', 'haproxy_sticktable_used', '204800x20', '204800 204800 0x18', ', name="limits-10s"'],
     ];
     expect(cases.map(([alert]) => alert)).toEqual(rules.map(({ alert }) => alert));
-    const tests = cases.map(([alert, metric, lasting = '1x20', brief = '1 1 0x18']) => ({
+    const tests = cases.map(([alert, metric, lasting = '1x20', brief = '1 1 0x18', labels = '']) => ({
       interval: '1m',
       input_series: [
-        { series: `${metric}{namespace="lasting"}`, values: lasting },
-        { series: `${metric}{namespace="brief"}`, values: brief },
+        { series: `${metric}{namespace="lasting"${labels}}`, values: lasting },
+        { series: `${metric}{namespace="brief"${labels}}`, values: brief },
       ],
       promql_expr_test: [
         {

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from '@jest/globals';
 import { fieldErrors } from '../../src/input/validate.js';
 import { parseManifests } from '../../src/manifests/manifest.js';
+import { factsOf } from '../../src/render/scope/unit-facts.js';
 import { ANNOTATION_ROWS } from '../../scripts/generate/annotations-page.js';
 import { httpRoute } from '../deploy/gateway-objects.js';
 import { caseNames, CASES, PREFIXES, readCase } from './case-file.js';
@@ -18,6 +19,14 @@ describe('golden outputs (npm run golden -- --update rewrites them)', () => {
     const { text, refusals } = await renderer.run(golden);
     expect(text).toBe(readFileSync(join(CASES, `${golden.name}.out`), 'utf8'));
     expect(refusals).toEqual([]);
+  });
+
+  it('has only profiles that a scoped check can leave out', () => {
+    const texts = cases.map(({ name }) => readFileSync(join(CASES, `${name}.out`), 'utf8'));
+    const profiles = texts.join('').match(/^defaults profile-[0-9a-f]{24} .*\n( .*\n)*/gm) ?? [];
+    const segment = { syntax: 'config', kind: 'group' };
+    expect(profiles.length).toBeGreaterThan(50);
+    expect(profiles.filter((text) => !factsOf({ segment, text }).isProfile)).toEqual([]);
   });
 
   it('has no output without a case', () => {

@@ -88,3 +88,13 @@ groups:
           description: >-
             rendergate in {{ $labels.namespace }} cannot finish an audit or repair what it found. /readyz?verbose of its
             replicas gives the cause.
+      - alert: RendergateLimitTableFull
+        expr: max by (namespace) (haproxy_sticktable_used{name=~"limits-.*"}) > 200000
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: A table that all rate limits share is full.
+          description: >-
+            A proxy in {{ $labels.namespace }} drops the counters of idle clients, who then get a new burst. Look for the
+            rate-limited backend with the most requests.

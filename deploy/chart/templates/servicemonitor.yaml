@@ -39,5 +39,5 @@ spec:
       path: /metrics
       interval: {{ .Values.serviceMonitor.interval }}
       # Leaves out HAProxy's per-server series, which grow with the number of Pods.
-      params: { scope: [global, frontend, backend] }
+      params: { scope: [global, frontend, backend, sticktable] }
 {{- end }}

@@ -32,7 +32,9 @@ export function preloadedProfileOf({ policy, upstream }: Backend): string | unde
   const isSet = (value: unknown): boolean => (Array.isArray(value) ? value.length > 0 : value !== undefined);
   if (clientCertificates || Object.values(timeouts).some(isSet) || Object.values(rest).some(isSet)) return undefined;
   const status = blocked ? 403 : upstream ? undefined : 500;
-  return Object.entries(PRELOADED_PROFILES).find(([, one]) => one.status === status && sameHttps(one.https, https))?.[0];
+  return Object.entries(PRELOADED_PROFILES).find(
+    ([, one]) => one.status === status && sameHttps(one.https, https),
+  )?.[0];
 }
 
 function sameHttps(a: Https = {}, b: Https = {}): boolean {

@@ -23,7 +23,8 @@ export function proxySettings(extraContext: ExtraContext): ProxySettings {
   if (typeof status.metrics !== 'boolean') throw invalidSetting('status.metrics', status.metrics, 'set true or false');
   if (typeof keepRateLimits !== 'boolean') throw invalidSetting('keepRateLimits', keepRateLimits, 'set true or false');
   const { backendProfiles = false } = extraContext;
-  if (typeof backendProfiles !== 'boolean') throw invalidSetting('backendProfiles', backendProfiles, 'set true or false');
+  if (typeof backendProfiles !== 'boolean')
+    throw invalidSetting('backendProfiles', backendProfiles, 'set true or false');
   if (!['deny', 'warn'].includes(extraContext.unsupportedAccessRules ?? 'deny')) {
     throw invalidSetting('unsupportedAccessRules', extraContext.unsupportedAccessRules, 'set deny or warn');
   }

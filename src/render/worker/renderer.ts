@@ -327,7 +327,9 @@ export class Renderer {
 
   trace(id: number, findings: readonly CheckFinding[], scope: CheckScope = 'full'): readonly TracedFault[] {
     const render = this.renders.of(id);
-    return findings.flatMap((finding) => traceFinding(this.context, render, this.checks.restore(render, scope, finding)));
+    return findings.flatMap((finding) =>
+      traceFinding(this.context, render, this.checks.restore(render, scope, finding)),
+    );
   }
 
   explain(ref: ObjectRef): Explanation {

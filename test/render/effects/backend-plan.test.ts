@@ -8,12 +8,12 @@ import { renderReview, rootedHost } from '../../support/rooted-host.js';
 /** Each site declares what its spec says; a claim is a publication with the name of the backend that it leads to. */
 const SITE = `<%
 for (const { name, from, timeout } of item.spec.profiles ?? []) profile({ name, from }, text\`  timeout server \${timeout}\`);
-for (const { name, profile, timeout, any } of item.spec.backends ?? []) {
+for (const { name, profile, from, timeout, any } of item.spec.backends ?? []) {
   const body = capture(() => { %>
   timeout server <%= timeout %>
   server <%= item.metadata.name %> 10.0.0.1:80
 <% });
-  const made = any ? backendWhenAny({ name, profile }, body, 'claim', any) : backend({ name, profile }, body);
+  const made = any ? backendWhenAny({ name, profile }, body, 'claim', any) : backend({ name, profile, from }, body);
   shared.publish('made', item.metadata.name + ' ' + name, { made, name });
 }
 for (const key of item.spec.claims ?? []) shared.publish('claim', key, item.metadata.name, { rank: item.spec.rank });
@@ -205,9 +205,15 @@ describe('a component that declares backends', () => {
     ['no name', { name: '' }, '"" is not a valid name of letters'],
     ['a second section', { name: 'x\nbackend y' }, 'is not a valid name of letters'],
     ['another field', { name: 'x', profile: 'a b' }, '"a b" is not a valid profile of letters'],
+    ['two sections to inherit from', { profile: 'a', from: 'b' }, 'takes either a profile, or with from'],
   ])('gives it %s that HAProxy would not take', async (_, fields, reason) => {
     const render = await reviewed(site('a', { backends: [{ ...BACKEND, ...fields }] }));
     expect(render.kind === 'fault' && render.faults[0]?.text).toContain(reason);
+  });
+
+  it('can inherit from a section of the output, which nothing declares', async () => {
+    const { lines } = await rendered(site('a', { backends: [{ ...BACKEND, from: 'common' }] }));
+    expect(of(lines, 'backend')).toEqual(['backend x from common']);
   });
 
   it('needs an output that mounts them', async () => {
