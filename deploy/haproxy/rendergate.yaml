@@ -382,7 +382,7 @@ spec:
     kinds:
       - { apiVersion: v1, kind: Service, resource: services, requires: [gateways], isolateFailures: true }
 
-  check: { scope: change, timeout: 10s, memory: 1024, concurrency: 2 }
+  check: { scope: change, timeout: 10s, concurrency: 2 }
 
   extraContext:
     # The Service in rendergate's namespace whose address is written to the status of served Ingresses.

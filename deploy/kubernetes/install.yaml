@@ -1061,7 +1061,7 @@ spec:
         app.kubernetes.io/name: rendergate
         app.kubernetes.io/component: server
       annotations:
-        rendergate.dev/check-digest: 844f1a03b2842370de2ee24febb5ad853bc43e4bb98733b81383d8c638ac6c79
+        rendergate.dev/check-digest: ef041e8e50bce0c038a31f8ab9a8d66817138008b099df8eac94a63a053cd647
     spec:
       serviceAccountName: rendergate
       automountServiceAccountToken: false

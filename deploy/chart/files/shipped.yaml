@@ -617,7 +617,6 @@ spec:
   check:
     scope: change
     timeout: 10s
-    memory: 1024
     concurrency: 2
   extraContext:
     publishService: ""
