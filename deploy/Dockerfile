@@ -2,8 +2,10 @@
 #
 #     docker build -f deploy/Dockerfile -t rendergate:0.2.0 .
 #
-# Debian 13 provides HAProxy 3.0 LTS. The checker and the proxy both run from this image, so they are the same build.
-ARG NODE_IMAGE=node:24-trixie-slim
+# The checker and the proxy both run from this image, so they are the same build of HAProxy.
+# The node binary is copied into the HAProxy image, so both images must be of the same Debian release.
+ARG NODE_IMAGE=docker.io/library/node:24-trixie-slim
+ARG HAPROXY_IMAGE=docker.io/library/haproxy:3.4-trixie
 
 FROM ${NODE_IMAGE} AS build
 WORKDIR /app
@@ -16,11 +18,11 @@ COPY deploy/haproxy/ deploy/haproxy/
 COPY deploy/frozen/ deploy/frozen/
 RUN npm run build
 
-FROM ${NODE_IMAGE}
-RUN apt-get update \
-  && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends ca-certificates haproxy \
-  && rm -rf /var/lib/apt/lists/* \
-  && useradd --uid 65532 --user-group --no-create-home --home-dir /tmp --shell /usr/sbin/nologin rendergate
+FROM ${HAPROXY_IMAGE}
+USER 0:0
+COPY --from=build /usr/local/bin/node /usr/local/bin/
+RUN useradd --uid 65532 --user-group --no-create-home --home-dir /tmp --shell /usr/sbin/nologin rendergate \
+  && node --version && haproxy -v
 WORKDIR /app
 COPY --from=build /app/package.json ./
 COPY --from=build /app/dist/bin/ dist/bin/
@@ -28,9 +30,15 @@ COPY LICENSE ./
 COPY deploy/haproxy/ deploy/haproxy/
 COPY deploy/frozen/ deploy/frozen/
 COPY deploy/chart/ deploy/chart/
+COPY deploy/demo/ deploy/demo/
 COPY deploy/no-network.pl deploy/
+# The playground completes annotations from this page.
+COPY docs/reference/annotations.md docs/reference/
 ENV NODE_ENV=production
 # By number: the kubelet proves runAsNonRoot by it. All files belong to root.
 USER 65532:65532
 EXPOSE 8443 8081
+# The base image's SIGUSR1 would open Node's inspector.
+STOPSIGNAL SIGTERM
 ENTRYPOINT ["node", "/app/dist/bin/rendergate.js"]
+CMD []

@@ -49,6 +49,8 @@ function changeOf(instruction: string, value: string, image: Image, checkout: st
   const words = value.split(/\s+/).filter((word) => !word.startsWith('--from='));
   switch (instruction) {
     case 'COPY': {
+      // Containers have the host's Node.js.
+      if (words[0] === '/usr/local/bin/node') return {};
       const destination = words.pop() ?? '';
       const files = words.map((word) => {
         const source = join(checkout, word.replace(/^\/app\//, ''));
@@ -67,6 +69,9 @@ function changeOf(instruction: string, value: string, image: Image, checkout: st
     }
     case 'ENTRYPOINT':
       return { entrypoint: JSON.parse(value) as string[] };
+    case 'CMD':
+      if (value !== '[]') throw new Error('the test cluster supports only an empty CMD');
+      return {};
     case 'WORKDIR':
       return { workingDir: value };
     case 'STOPSIGNAL':
