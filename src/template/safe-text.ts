@@ -4,16 +4,34 @@ export interface SafeText {
   toString(): string;
 }
 
-const texts = new WeakMap<object, string>();
+/** The mark is a private field, because a WeakMap with this many short-lived keys slows the garbage collector. */
+class MarkedText implements SafeText {
+  readonly #text: string;
 
-/** Only code of ours can make one: the mark is membership in a WeakMap that no template reaches. */
+  constructor(text: string) {
+    this.#text = text;
+    Object.freeze(this);
+  }
+
+  static textOf(value: object): string | undefined {
+    return #text in value ? value.#text : undefined;
+  }
+
+  toString(): string {
+    return this.#text;
+  }
+}
+
+// Templates reach the prototype. It must not lead to the constructor or hold state.
+Reflect.deleteProperty(MarkedText.prototype, 'constructor');
+Object.freeze(Reflect.get(MarkedText.prototype, 'toString'));
+Object.freeze(Object.setPrototypeOf(MarkedText.prototype, null));
+
 export function safeText(text: string): SafeText {
-  const made = Object.freeze(Object.assign(Object.create(null) as object, { toString: () => text }));
-  texts.set(made, text);
-  return made;
+  return new MarkedText(text);
 }
 
 /** The text, or undefined for anything that is no SafeText. */
 export function textOf(value: unknown): string | undefined {
-  return typeof value === 'object' && value !== null ? texts.get(value) : undefined;
+  return typeof value === 'object' && value !== null ? MarkedText.textOf(value) : undefined;
 }

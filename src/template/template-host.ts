@@ -389,10 +389,13 @@ function checkedText(value: unknown): unknown {
 
 /** A template's own strings stand as they are; SafeText too; everything else is interpolated safely. */
 function taggedParts(strings: readonly string[], values: readonly unknown[], kind: TemplateKind): readonly unknown[] {
-  return strings.flatMap((text, at) => {
+  const parts: unknown[] = [];
+  strings.forEach((text, at) => {
     const value = values[at - 1];
-    return at === 0 ? [text] : [textOf(value) === undefined ? interpolate(value, kind) : value, text];
+    if (at > 0) parts.push(textOf(value) === undefined ? interpolate(value, kind) : value);
+    parts.push(text);
   });
+  return parts;
 }
 
 function rawLines(field: string, value: string): SafeText {

@@ -58,7 +58,8 @@ describe('checkInParts', () => {
     const runs: string[] = [];
     const checker: Checker = {
       identity: '',
-      check: async (run) => outcomes[runs.push(await run.files().then(({ length }) => `${run.lane} ${length}`)) - 1]!,
+      check: async (run) =>
+        outcomes[runs.push(await run.files().then(({ length }) => `${run.lane} ${length}`)) - 1] ?? timeout,
     };
     expect(await checkInParts(checker, request(files, { lane: 'reconcile' }), 2)).toEqual(expected);
     expect(runs).toEqual(['reconcile 503', 'retry 503', 'reconcile 1003'].slice(0, outcomes.length));
