@@ -10,7 +10,7 @@ import { SHIPPED_CONFIG } from '../test/support/project.js';
 import { makeScratch } from '../test/support/scratch.js';
 import { type ServeProcess, startServe } from '../test/support/server.js';
 import { bareCheckMs } from './counted-checker.js';
-import { application, ingressClass } from './data.js';
+import { application, ingressClass, withoutClusterIp } from './data.js';
 import { shippedConfig } from './engine.js';
 import { IngressChanges } from './ingress-changes.js';
 import { KubeStore } from './kube-store.js';
@@ -21,6 +21,7 @@ import { atMost, reported, type Row, skipped } from './table.js';
 const SIZE = 3_000;
 const LARGE = 10_000;
 const STARTS = 3;
+const START_LIMIT_MS = 900_000;
 const WARM_UP = 8;
 const ROUNDS = 25;
 const MIB = 1024;
@@ -66,7 +67,7 @@ class World {
   /** Up to so many applications. */
   async grow(size: number): Promise<void> {
     const more = Array.from({ length: size - this.#size }, (_, at) => application(this.#size + at)).flat();
-    await this.#store.create(size === 0 ? [ingressClass()] : more);
+    await this.#store.create(size === 0 ? [ingressClass()] : more.map(withoutClusterIp));
     this.#size = size;
   }
 
@@ -143,7 +144,7 @@ class World {
     rmSync(output, { recursive: true, force: true });
     const args = ['--kubeconfig', this.plane.kubeconfig];
     const server = await startServe({ config: SHIPPED_CONFIG, output, args });
-    await server.published();
+    await server.log.wait(({ msg }) => msg === 'published', 0, START_LIMIT_MS);
     return server;
   }
 }

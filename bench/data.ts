@@ -19,6 +19,12 @@ export function refusedIngress(place: Place): Manifest {
   return { ...good, metadata: { ...good.metadata, annotations } };
 }
 
+/** Makes a Service headless, because allocating thousands of cluster IPs would dominate a set-up. Other kinds are unchanged. */
+export function withoutClusterIp(object: Manifest): Manifest {
+  if (object['kind'] !== 'Service') return object;
+  return { ...object, spec: { ...(object['spec'] as Manifest), clusterIP: 'None' } };
+}
+
 /** File of one application below the resources directory. */
 export function fileOf(number: number): string {
   return join(placeOf(number).namespace, `${placeOf(number).name}.yaml`);

@@ -5,7 +5,7 @@ import { messageOf } from '../src/util/system-error.js';
 import { inNetworkNamespace } from './network-namespace.js';
 import { withReportOnly } from './report-only.js';
 import { SUITES, type Suite } from './suites.js';
-import { isFailed, type Row, skipped, tableOf } from './table.js';
+import { crashed, isCrashed, isFailed, type Row, skipped, tableOf } from './table.js';
 
 const HELP = `usage: npm run bench -- [--json] [--only NAME] [--report-only]
 
@@ -15,7 +15,8 @@ const HELP = `usage: npm run bench -- [--json] [--only NAME] [--report-only]
   --report-only  exit with 0 whatever the bounds say
   --list         print the names of all rows
 
-Exit code: 0 when every row keeps its bound or is report-only, 1 when one misses it, 2 when a benchmark could not run.
+Exit code: 0 when every row keeps its bound or is report-only, 1 when one misses it, 2 when a suite crashed.
+The suites after a crashed one still run.
 `;
 
 interface Options {
@@ -28,13 +29,19 @@ async function main(): Promise<number> {
   const options = readOptions();
   if (typeof options === 'number') return options;
   const rows: Row[] = [];
-  for (const [name, suite] of Object.entries(SUITES)) {
-    if (!isWanted(name, suite, options)) continue;
+  const suites = Object.entries(SUITES).filter(([name, suite]) => isWanted(name, suite, options));
+  for (const [name, suite] of suites) {
     if (!options.json) process.stderr.write(`bench: ${suite.rows.join(', ')} ...\n`);
-    rows.push(...(await runSuite(name, suite)).map(withReportOnly));
+    const measured = await runSuite(name, suite).then(
+      (sent) => sent.map(withReportOnly),
+      (error: unknown) => suite.rows.map((row) => crashed(row, messageOf(error))),
+    );
+    if (!options.json && suites.length > 1) process.stderr.write(`${tableOf(measured)}\n`);
+    rows.push(...measured);
   }
   const shown = rows.filter((row) => options.only === undefined || options.only in SUITES || row.name === options.only);
   process.stdout.write(options.json ? `${JSON.stringify(shown, undefined, 2)}\n` : tableOf(shown));
+  if (rows.some(isCrashed)) return 2;
   return options.reportOnly || !shown.some(isFailed) ? 0 : 1;
 }
 

@@ -37,11 +37,22 @@ export function skipped(name: string, why: string): Row {
   return { name, value: null, unit: '', bound: null, ok: null, skipped: true, note: why };
 }
 
+/** A row whose suite crashed. */
+export function crashed(name: string, why: string): Row {
+  return { name, value: null, unit: '', bound: null, ok: false, note: why };
+}
+
+export function isCrashed({ value, ok }: Row): boolean {
+  return value === null && ok === false;
+}
+
 export function isFailed({ ok, reportOnly }: Row): boolean {
   return ok === false && reportOnly === undefined;
 }
 
-function verdictOf({ bound, ok, reportOnly }: Row): string {
+function verdictOf(row: Row): string {
+  const { bound, ok, reportOnly } = row;
+  if (isCrashed(row)) return 'CRASHED';
   if (ok === null) return 'skipped';
   if (bound === null) return 'reported';
   if (reportOnly !== undefined) return `${ok ? 'ok' : 'missed'} (report-only)`;

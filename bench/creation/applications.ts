@@ -4,7 +4,7 @@ import { type ClientRequest, get as getHttp, type IncomingMessage } from 'node:h
 import { get as getHttps } from 'node:https';
 import { text } from 'node:stream/consumers';
 import type { TLSSocket } from 'node:tls';
-import { application, type Manifest, placeOf } from '../data.js';
+import { application, type Manifest, placeOf, withoutClusterIp } from '../data.js';
 import type { KubeStore } from '../kube-store.js';
 import { timeUntil } from '../time-until.js';
 import { endpointSliceWith, tlsIngress, tlsSecret } from '../tls/data.js';
@@ -30,11 +30,11 @@ export function range(from: number, count: number): number[] {
   return Array.from({ length: count }, (_, at) => from + at);
 }
 
-/** Everything except the Ingress. The Service is headless, because allocating addresses would dominate the set-up. */
+/** Everything except the Ingress. The Service has no selector, so no controller adds EndpointSlices. */
 export function dependencies(number: number, addresses?: readonly string[]): readonly Manifest[] {
   const [, service, slice] = application(number) as [Manifest, { spec: { ports: Manifest[] } }, Manifest];
   return [
-    { ...service, spec: { clusterIP: 'None', ports: service.spec.ports } },
+    withoutClusterIp({ ...service, spec: { ports: service.spec.ports } }),
     addresses === undefined ? slice : endpointSliceWith(number, addresses),
     tlsSecret(number),
   ];

@@ -22,7 +22,7 @@ export async function chartRows(size = 300): Promise<readonly Row[]> {
       return output;
     };
     await run('load');
-    await installChart(cluster);
+    await installChart(cluster, 'ingressClass.name=haproxy');
     const { times, proxies } = JSON.parse(await run('measure')) as { times: number[]; proxies: number };
     const note = `until all ${proxies} proxies answer 200 with its certificate; median of ${times.map(Math.round).join(', ')}`;
     return [reported(NAME, median(times), 'ms', note)];

@@ -5,10 +5,12 @@ import type { Assets } from '../../test/e2e/setup/assets.js';
 import { type ControlPlane, startControlPlane } from '../../test/e2e/setup/control-plane.js';
 import { type HaproxyMaster, startHaproxyMaster } from '../../test/support/haproxy-master.js';
 import { until } from '../../test/support/until.js';
-import { type Manifest, placeOf, refusedIngress } from '../data.js';
+import { type Manifest, placeOf, refusedIngress, withoutClusterIp } from '../data.js';
 import { KubeStore } from '../kube-store.js';
 import { configWith, serve, type Server, temporaryDirectory } from './server.js';
 import { HTTP_PORT, HTTPS_PORT, startPods } from './traffic.js';
+
+const IN_CONTROL = ['HAProxy reloaded', 'resumed updates of the running HAProxy'];
 
 export interface ApiServer {
   readonly plane: ControlPlane;
@@ -58,7 +60,7 @@ export function withLiveCluster<T>(
       api.plane.mustKubectl(['apply', '--server-side', '-f', options.crds]);
       api.plane.mustKubectl(['wait', '--for=condition=Established', 'crd', '--all']);
     }
-    await api.store.create(objects);
+    await api.store.create(objects.map(withoutClusterIp));
     const running = await startRendergate(api, options);
     try {
       await enableWebhook(api, running.server);
@@ -85,7 +87,7 @@ export async function startRendergate(
 
 /** Waits until the server is in control of HAProxy and denies a bad Ingress. Returns a function that removes the webhook. */
 export async function enableWebhook({ plane }: ApiServer, server: Server): Promise<() => void> {
-  await until(() => server.log.lines.some(({ msg }) => msg === 'HAProxy reloaded'), 120_000, 'the first reload');
+  await server.log.wait(({ msg }) => IN_CONTROL.includes(String(msg)), 0, 300_000);
   const webhook = JSON.stringify(webhookFor(server));
   plane.mustKubectl(['create', '-f', '-'], webhook);
   const bad = JSON.stringify(refusedIngress({ ...placeOf(0), name: 'probe' }));

@@ -10,7 +10,7 @@ interface Waiter {
   readonly reject: (error: Error) => void;
 }
 
-/** Nothing that is waited for takes this long, cold renders on a busy machine included. */
+/** Nothing that a test waits for takes this long, cold renders on a busy machine included. */
 const WAIT_LIMIT_MS = 45_000;
 
 /** Collects a process's log and lets others wait for a line instead of sleeping. */
@@ -27,11 +27,11 @@ export class LogLines {
    * The first line that matches, those that came already included (from index `from` on). Rejects, with the log's last
    * lines, when the process ends before it or nothing comes for a long time.
    */
-  wait(matches: (line: LogLine) => boolean, from = 0): Promise<LogLine> {
+  wait(matches: (line: LogLine) => boolean, from = 0, limitMs = WAIT_LIMIT_MS): Promise<LogLine> {
     const known = this.lines.slice(from).find(matches);
     if (known !== undefined) return Promise.resolve(known);
     if (this.ended !== undefined) return Promise.reject(new Error(this.describe(this.ended)));
-    return new Promise((resolve, reject) => this.register(matches, resolve, reject));
+    return new Promise((resolve, reject) => this.register(matches, resolve, reject, limitMs));
   }
 
   /** Tells everybody who still waits that no line will come. */
@@ -44,14 +44,19 @@ export class LogLines {
     return this.lines.map((line) => (typeof line['raw'] === 'string' ? line['raw'] : JSON.stringify(line))).join('\n');
   }
 
-  private register(matches: Waiter['matches'], resolve: Waiter['resolve'], reject: Waiter['reject']): void {
+  private register(
+    matches: Waiter['matches'],
+    resolve: Waiter['resolve'],
+    reject: Waiter['reject'],
+    limitMs: number,
+  ): void {
     const leave = (): void => {
       clearTimeout(timer);
       this.waiters.delete(waiter);
     };
     const timer = setTimeout(
-      () => waiter.reject(new Error(this.describe(`no such line in the log in ${WAIT_LIMIT_MS} ms`))),
-      WAIT_LIMIT_MS,
+      () => waiter.reject(new Error(this.describe(`no such line in the log in ${limitMs} ms`))),
+      limitMs,
     );
     const waiter: Waiter = {
       matches,
