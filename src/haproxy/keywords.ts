@@ -52,7 +52,7 @@ const KEYWORDS = {
       nbthread spread-checks thread-hard-limit ulimit-n`,
     indirect: `ca-base crt-base default-path issuers-chain-path key-base lua-load lua-load-per-thread module-load
       ssl-f-use ssl-load-extra-del-ext`,
-    localGlobal: `node server-state-base server-state-file tune.h2.initial-window-size
+    localGlobal: `node server-state-base server-state-file tune.bufsize.small tune.h2.initial-window-size
       tune.h2.max-concurrent-streams`,
     playground: `.elif .else .endif .if accepted_payload_size acl balance bind capture cpu-map daemon declare
       default-server default_backend error-log-format errorfile errorfiles errorloc errorloc302 errorloc303
@@ -67,7 +67,8 @@ const KEYWORDS = {
       httpclose prefer-last-server redispatch srvtcpka`,
     local: `checkcache clitcpka contstats dontlog-normal dontlognull http-ignore-probes http-pretend-keepalive httpchk
       httplog httpslog idle-close-on-response independent-streams log-health-checks log-separate-errors logasap nolinger
-      originalto persist splice-auto splice-request splice-response tcp-smart-accept tcp-smart-connect tcpka tcplog`,
+      originalto persist splice-auto splice-request splice-response tcp-smart-accept tcp-smart-connect tcpka tcplog
+      use-small-buffers`,
   },
   action: {
     local: `accept add-header allow auth del-header disable-l7-retry early-hint normalize-uri redirect reject

@@ -153,11 +153,12 @@ export interface GatewaySite {
   close(): Promise<void>;
 }
 
-/** Serves the objects. The address of every Gateway socket is replaced by a free port on loopback. */
+/** Serves the objects. Every Gateway socket gets a free port on loopback, and `edit` can change haproxy.cfg further. */
 export async function openGatewaySite(
   objects: readonly object[],
   extraContext: object = {},
   spec: object = {},
+  edit = (config: string): string => config,
 ): Promise<GatewaySite> {
   const [http = 0, https, status = 0] = await freePorts(3);
   const files = await renderCluster(
@@ -177,7 +178,7 @@ export async function openGatewaySite(
     lines.push(socket === undefined ? line : line.replace(/bind \S+/, `bind 127.0.0.1:${ports.get(socket)}`));
   }
   const scratch = makeScratch('rg-gateway-');
-  for (const [name, text] of new Map(files).set('haproxy.cfg', lines.join('\n'))) {
+  for (const [name, text] of new Map(files).set('haproxy.cfg', edit(lines.join('\n')))) {
     mkdirSync(dirname(join(scratch.path, name)), { recursive: true });
     writeFileSync(join(scratch.path, name), text);
   }

@@ -107,11 +107,13 @@ test('changes of paths, matches, hostnames and weights need no reload and fail n
 }, 120_000);
 
 test('a review costs the same however many routes share its hostname and path', async () => {
-  const tenant = (name: string): object =>
-    routeWith(name, [{ path: { value: `/${name}` } }, { headers: [{ name: 'tenant', value: name }] }]);
+  const tenant = (name: string, creationTimestamp = '2024-01-01T00:00:00Z'): object =>
+    routeWith(name, [{ path: { value: `/${name}` } }, { headers: [{ name: 'tenant', value: name }] }], {
+      creationTimestamp,
+    });
   const costAmong = async (routes: number): Promise<object> => {
     await cluster.store(...Array.from({ length: routes }, (_, at) => tenant(`t${at}`)));
-    const { allowed, executed } = await cluster.review(tenant(`new${routes}`));
+    const { allowed, executed } = await cluster.review(tenant(`new${routes}`, '2025-01-01T00:00:00Z'));
     return { allowed, executed, ...lastCheck };
   };
   const few = await costAmong(3);
@@ -135,9 +137,10 @@ test('an identical match gets a warning, and is served when the older route is d
     expect.stringContaining(`spec.rules[0]: b.test/same ${rest}`),
   ]);
   await cluster.store(newer);
-  expect(await owners()).toEqual(['older', 'older']);
+  // The match with conditions is in a pattern and in its marker's list.
+  expect(await owners()).toEqual(['older', 'older', 'older']);
   await cluster.store(deleted(older));
-  expect(await owners()).toEqual(['newer', 'newer']);
+  expect(await owners()).toEqual(['newer', 'newer', 'newer']);
 });
 
 test('matches that do not fit in the map are denied', async () => {

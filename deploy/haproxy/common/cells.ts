@@ -79,6 +79,8 @@ interface Cells {
     plan: RoutePlan;
     /** The claims to a match, by `SiteMatch.id`. */
     match: Rank;
+    /** The claims to the marker of a host and path with conditions, by its key without the "~". */
+    marker: Rank;
     /** By `routeId`. */
     [routesOfListener: `attached ${string}`]: true;
   };

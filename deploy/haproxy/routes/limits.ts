@@ -2,7 +2,7 @@
 // So the limits that deny a route are far below what can be served, and they assume that every reference resolves.
 import { fail, toJson } from 'rendergate';
 import type { Filters } from './filters/types.js';
-import { checkMapEntries, mapEntryLengths, MAX_LINE_LENGTH } from './map.js';
+import { checkMapEntries, claimedMarkers, mapEntryLengths, MAX_LINE_LENGTH } from './map.js';
 import type { RoutePlan, RouteSite } from './types.js';
 
 // These deny a change of the route. They keep it within the render time of a review.
@@ -68,7 +68,8 @@ export function fittingSites(plan: RoutePlan): RouteSite[] {
   for (const site of plan.sites.slice(0, Math.floor(MAX_SERVED_COMBINATIONS / matches))) {
     const lengths = mapEntryLengths({ ...plan, sites: [site] });
     entries += lengths.reduce((sum, length) => sum + length + 2, 0);
-    claims += matches * (plan.rank.length + 2) + site.listener.length + site.hostname.length + 40;
+    const markers = claimedMarkers({ ...plan, sites: [site] }).length;
+    claims += (matches + markers) * (plan.rank.length + 2) + site.listener.length + site.hostname.length + 40;
     if (entries > MAX_SERVED_ENTRIES_LENGTH || claims > MAX_SERVED_CLAIMS_LENGTH) break;
     if (lengths.every((length) => length <= MAX_LINE_LENGTH)) sites.push(site);
   }

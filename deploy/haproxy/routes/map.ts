@@ -1,12 +1,15 @@
 // The entries of httproutes.map. httproutes.map.eta describes their format.
-import { fail, sha256, unique } from 'rendergate';
-import type { PlanReader } from '../common/instance.js';
+import { fail, sha256, sortBy } from 'rendergate';
+import { winnerOf } from '../common/cells.js';
+import type { Instance, PlanReader } from '../common/instance.js';
 import { MAX_KEY_LENGTH } from '../common/url-paths.js';
 import { routePlanOf } from './kinds.js';
+import { isListable, matchList } from './match-list.js';
 import {
   candidatesOf,
   hasConditions,
   precedenceOf,
+  routeOrder,
   type SiteMatch,
   specificityOf,
   titleOf,
@@ -14,6 +17,8 @@ import {
 } from './matches.js';
 import { requestPattern } from './pattern.js';
 import type { RoutePlan } from './types.js';
+
+type Placed = Pick<SiteMatch, 'site' | 'match'>;
 
 /** The frontend has a lookup for each number of labels after "*.". A longer wildcard gets a pattern. */
 export const INDEXED_WILDCARD_LABELS = 5;
@@ -25,6 +30,8 @@ export const MAX_LINE_LENGTH = 15000;
 const KEY_LENGTH_MODULUS = 8192;
 // Leaves room in the size limit of an instance for more listeners.
 const MAX_TOTAL_LENGTH = 400000;
+// The list shares a buffer with the request's headers.
+const MAX_LIST_LENGTH = 4000;
 
 /** Fails if the map cannot hold the matches of the route. */
 export function checkMapEntries(plan: RoutePlan): void {
@@ -62,11 +69,53 @@ export function indexEntries(instance: PlanReader): { key: string; value: string
   if (!plan) return [];
   const candidates = candidatesOf(plan);
   const indexed = wonCandidates(instance, plan, candidates.filter(isIndexed));
-  const markers = unique(candidates.filter((candidate) => !isIndexed(candidate)).map(markerKey));
   return [
     ...indexed.map((candidate) => entryOf(plan, candidate)),
-    ...markers.map((key) => ({ key, value: 'patterns' })),
+    ...[...patternsByPlace(candidates)].map(([place, patterns]) =>
+      isOfHost(place) && winnerOf(instance.shared, 'routes', 'marker', place) === plan.rank
+        ? { key: `~${place}`, value: listValue(plan, place, patterns) ?? 'patterns' }
+        : { key: `!${place}`, value: 'patterns' },
+    ),
   ];
+}
+
+/** The order is that of the claims to matches, so the route that wins a marker also wins all its matches there. */
+export function claimMarkers({ shared }: Pick<Instance, 'shared'>, plan: RoutePlan): void {
+  for (const place of claimedMarkers(plan)) shared.publish('marker', place, plan.rank, { rank: routeOrder(plan) });
+}
+
+export function claimedMarkers(plan: RoutePlan): string[] {
+  const matches = plan.rules.flatMap((rule) => rule.matches);
+  const placed = plan.sites.flatMap((site) => matches.map((match) => ({ site, match })));
+  return [...patternsByPlace(placed).keys()].filter(isOfHost);
+}
+
+/** The candidates that are not in the index, by the key of their marker without its first character. */
+function patternsByPlace<T extends Placed>(candidates: readonly T[]): Map<string, T[]> {
+  const groups = new Map<string, T[]>();
+  for (const candidate of candidates.filter((each) => !isIndexed(each))) {
+    const { hostname } = candidate.site;
+    const place = `${hostname.startsWith('*') ? '' : hostname}${locationOf(candidate)}`.slice(0, MAX_KEY_LENGTH - 1);
+    groups.set(place, [...(groups.get(place) ?? []), candidate]);
+  }
+  return groups;
+}
+
+function isOfHost(place: string): boolean {
+  return !place.startsWith('@');
+}
+
+/** SPECIFICITY|PARENT|LIST, if the matches fit in a list. A lookup of the path PARENT finds the next shorter marker. */
+function listValue(plan: RoutePlan, place: string, candidates: SiteMatch[]): string | undefined {
+  const [first] = candidates;
+  const mayBeCut = place.length === MAX_KEY_LENGTH - 1;
+  if (!first || mayBeCut || !candidates.every(({ match }) => isListable(match))) return undefined;
+  const ordered = sortBy(candidates, (candidate) => precedenceOf(plan, candidate));
+  const list = matchList(ordered.map((candidate) => ({ match: candidate.match, value: valueOf(plan, candidate) })));
+  const value = [specificityOf(first), place.slice(place.indexOf('/'), -1), list].join('|');
+  // The size limits of a route count only its patterns, so the entry must not be longer than those.
+  const room = candidates.reduce((sum, candidate) => sum + entryLength(plan, candidate), 0) - place.length;
+  return value.length <= Math.min(room, MAX_LIST_LENGTH) ? value : undefined;
 }
 
 /** The entries for map_reg, which have to be written in the order of `precedence`. */
@@ -80,7 +129,7 @@ export function patternEntries(instance: PlanReader): { precedence: string; key:
   }));
 }
 
-function isIndexed(candidate: SiteMatch): boolean {
+function isIndexed(candidate: Placed): boolean {
   const { hostname } = candidate.site;
   const wildcardLabels = hostname.startsWith('*') ? hostname.split('.').length - 1 : 0;
   if (hasConditions(candidate.match) || wildcardLabels > INDEXED_WILDCARD_LABELS) return false;
@@ -88,18 +137,13 @@ function isIndexed(candidate: SiteMatch): boolean {
 }
 
 /** A prefix of the frontend's req.location. That ends in "/$", so an exact path is the longest possible prefix. */
-function locationOf({ site, match }: SiteMatch): string {
+function locationOf({ site, match }: Placed): string {
   return `@${site.listener}${match.path}${match.exact ? '/$' : ''}`;
 }
 
-function indexKey(candidate: SiteMatch): string {
+function indexKey(candidate: Placed): string {
   const { hostname } = candidate.site;
   return (hostname.startsWith('*') ? hostname.slice(2) : `=${hostname}`) + locationOf(candidate);
-}
-
-function markerKey(candidate: SiteMatch): string {
-  const { hostname } = candidate.site;
-  return `~${hostname.startsWith('*') ? '' : hostname}${locationOf(candidate)}`.slice(0, MAX_KEY_LENGTH);
 }
 
 /**
@@ -114,10 +158,13 @@ function patternKey(candidate: SiteMatch): string {
   return key.length % KEY_LENGTH_MODULUS < comment.length ? key + comment : key;
 }
 
-function entryOf({ backends }: RoutePlan, candidate: SiteMatch): { key: string; value: string } {
+function entryOf(plan: RoutePlan, candidate: SiteMatch): { key: string; value: string } {
+  return { key: isIndexed(candidate) ? indexKey(candidate) : patternKey(candidate), value: valueOf(plan, candidate) };
+}
+
+function valueOf({ backends }: RoutePlan, candidate: SiteMatch): string {
   const { rule, match } = candidate;
-  const key = isIndexed(candidate) ? indexKey(candidate) : patternKey(candidate);
   let total = 0;
   const targets = rule.targets.flatMap(({ backend, weight }) => [backends[backend]?.name, (total += weight)]);
-  return { key, value: [specificityOf(candidate), match.path, ...targets].join('|') };
+  return [specificityOf(candidate), match.path, ...targets].join('|');
 }

@@ -19,6 +19,8 @@ export interface SiteMatch {
 
 const EXACT_HOST = 999;
 const EXACT_PATH = 9999;
+/** No match of a wildcard reaches it. */
+export const EXACT_HOST_SPECIFICITY = EXACT_HOST * (EXACT_PATH + 1);
 
 export function claimMatches({ shared }: Pick<Instance, 'shared'>, plan: RoutePlan): void {
   const byAge = { rank: routeOrder(plan) };

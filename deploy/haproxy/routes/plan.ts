@@ -6,6 +6,7 @@ import type { Optional } from '../common/kubernetes.js';
 import { checkAnnotations } from '../gateway/annotations.js';
 import { routeId, routeKindOf, routeRank } from './kinds.js';
 import { checkAdmissionLimits, checkPlanLength, fittingSites } from './limits.js';
+import { claimMarkers } from './map.js';
 import { claimMatches } from './matches.js';
 import { attach } from './parents.js';
 import { attempt, describeProblem, reportProblem } from './problems.js';
@@ -79,6 +80,7 @@ function sitesOf(listeners: Attachment['listeners']): { listener: string; hostna
 function publishPlan(instance: RouteInstance, parents: RouteParent[], plan: RoutePlan, findings: RouteFindings): void {
   declareRoute(instance, parents, plan, findings);
   claimMatches(instance, plan);
+  claimMarkers(instance, plan);
   instance.shared.publish('plan', routeId(instance), plan);
 }
 
