@@ -59,6 +59,8 @@ const ROUTES_LIVE_ROWS = [
 
 const THROUGHPUT_ROWS = [
   'throughput-to-minimal',
+  'throughput-route-to-minimal',
+  'throughput-header-3000-to-30',
   'throughput-3000-to-30',
   'throughput-route-to-ingress',
   'throughput-header-to-ingress',

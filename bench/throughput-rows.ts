@@ -20,7 +20,10 @@ const DEFAULTS = 'defaults\n  mode http\n  timeout connect 5s\n  timeout client 
 const PODS = `global\n  nbthread 1\n${DEFAULTS}frontend pods\n  bind :${POD_PORT}
   http-request return status 200 content-type text/plain lf-string %[dst] if { path /v0/address }
   http-request return status 200\n`;
-const MINIMAL = `${DEFAULTS}listen proxy\n  bind :${HTTP_PORT}\n  server pod 10.0.0.1:${POD_PORT}\n`;
+const MINIMAL = `global\n  log stdout format raw local0\n${DEFAULTS}  log global\n  option httplog
+listen proxy\n  bind :${HTTP_PORT}\n`;
+
+type LoadName = 'minimal' | 'small' | 'large' | 'ingress' | 'route' | 'header' | 'fewHeaders';
 
 interface Load {
   readonly output: string;
@@ -42,11 +45,26 @@ export async function throughputRows(names: readonly string[], size = 3_000): Pr
     const both = (a: number[], b: number[]): string =>
       `${Math.round(median(a))} against ${Math.round(median(b))} requests/s`;
     return [
-      reported(
+      atLeast(
         'throughput-to-minimal',
-        medianRatio(rates.small, rates.minimal),
+        medianRatio(rates.ingress, rates.minimal),
+        0.8,
         'x',
-        `${both(rates.small, rates.minimal)}; the minimal proxy has no rules and no log`,
+        `${both(rates.ingress, rates.minimal)}; ${size} plain Ingresses, and a proxy with the same log and Pods but no rules`,
+      ),
+      atLeast(
+        'throughput-route-to-minimal',
+        medianRatio(rates.route, rates.minimal),
+        0.8,
+        'x',
+        `${both(rates.route, rates.minimal)}; a path match among ${size} routes, and the same minimal proxy`,
+      ),
+      atLeast(
+        'throughput-header-3000-to-30',
+        medianRatio(rates.header, rates.fewHeaders),
+        0.9,
+        'x',
+        `${both(rates.header, rates.fewHeaders)}; the last header match among ${size} routes, and among 30`,
       ),
       atLeast(
         'throughput-3000-to-30',
@@ -73,7 +91,7 @@ export async function throughputRows(names: readonly string[], size = 3_000): Pr
   }
 }
 
-function loads(size: number): Record<'minimal' | 'small' | 'large' | 'ingress' | 'route' | 'header', Load> {
+function loads(size: number): Record<LoadName, Load> {
   const numbers = (length: number): number[] => Array.from({ length }, (_, number) => number);
   const lastHosts = (output: string, hosts: number): Load => ({
     output,
@@ -83,20 +101,34 @@ function loads(size: number): Record<'minimal' | 'small' | 'large' | 'ingress' |
   const output = rendered(routeCluster(size));
   const gateway = { output, port: gatewayPort(output) };
   const plainRoutes = numbers(size).filter((number) => number % 2 === 0);
+  const small = rendered(cluster(30).map(withAnnotationMix));
+  const fewRoutes = rendered(routeCluster(30));
   return {
-    minimal: lastHosts(directoryWith('haproxy.cfg', MINIMAL), 30),
-    small: lastHosts(rendered(cluster(30).map(withAnnotationMix)), 30),
+    minimal: lastHosts(directoryWith('haproxy.cfg', MINIMAL + podLines(small)), 30),
+    small: lastHosts(small, 30),
     large: lastHosts(rendered(cluster(size).map(withAnnotationMix)), size),
     ingress: lastHosts(rendered(cluster(size)), size),
     route: { ...gateway, applications: plainRoutes.slice(-ACTIVE_HOSTS) },
     header: { ...gateway, applications: [lastHeaderMatch(output)], isCanary: true },
+    fewHeaders: {
+      output: fewRoutes,
+      port: gatewayPort(fewRoutes),
+      applications: [lastHeaderMatch(fewRoutes)],
+      isCanary: true,
+    },
   };
 }
 
-/** HAProxy tries header matches in the order of the map. */
+/** The minimal proxy gets as many Pods as the active hosts have, because more connections cost more in any proxy. */
+function podLines(output: string): string {
+  const addresses = new Set(readFileSync(join(output, 'haproxy.cfg'), 'utf8').match(/\b10(\.\d+){3}:\d+/g));
+  return [...addresses].map((address) => `  server ${address} ${address}\n`).join('');
+}
+
+/** The worst case if HAProxy searched the patterns, which it tries in the order of the map. */
 function lastHeaderMatch(output: string): number {
   const lines = readFileSync(join(output, 'httproutes.map'), 'utf8').split('\n');
-  const number = /app-(\d+)/.exec(lines.findLast((line) => /canary/i.test(line)) ?? '')?.[1];
+  const number = /app-(\d+)/.exec(lines.findLast((line) => /^\^.*canary/i.test(line)) ?? '')?.[1];
   if (number === undefined) throw new Error('httproutes.map has no header match');
   return Number(number);
 }
@@ -122,7 +154,7 @@ async function requestRate(load: Load): Promise<number> {
   const proxy = await startHaproxyMaster(load.output, join(directory, 'master.sock'));
   try {
     if (load.isCanary) await verifyHeaderMatch(load);
-    const args = ['-t1', '-c32', '-d3s', '-s', join(directory, 'requests.lua'), `http://127.0.0.1:${load.port}`];
+    const args = ['-t1', '-c32', '-d2s', '-s', join(directory, 'requests.lua'), `http://127.0.0.1:${load.port}`];
     const report = execFileSync('wrk', args, { encoding: 'utf8' });
     if (/Non-2xx|Socket errors/.test(report)) throw new Error(`requests failed:\n${report}`);
     return Number(/Requests\/sec:\s+(\S+)/.exec(report)?.[1]);
