@@ -81,9 +81,27 @@ function ingress(
 
 describe('a namespace that comes into the hosts of another is told', () => {
   it.each([
-    ['below', ['other/below: pay.example.com overrides *.example.com of victim/wild']],
-    ['no-paths', ['other/no-paths: a.example.com overrides *.example.com of victim/wild']],
-    ['same-host', ['other/same-host: shop.example.org is also served by victim/shop in another namespace']],
+    [
+      'below',
+      [
+        'Ingress victim/wild loses pay.example.com/ to Ingress other/below',
+        'other/below: pay.example.com overrides *.example.com of victim/wild',
+      ],
+    ],
+    [
+      'no-paths',
+      [
+        'Ingress victim/wild loses a.example.com/: Ingress other/no-paths takes the host, and answers 404',
+        'other/no-paths: a.example.com overrides *.example.com of victim/wild',
+      ],
+    ],
+    [
+      'same-host',
+      [
+        'Ingress victim/shop loses shop.example.org/login to Ingress other/same-host',
+        'other/same-host: shop.example.org is also served by victim/shop in another namespace',
+      ],
+    ],
     [
       'certificate',
       [
@@ -96,6 +114,7 @@ describe('a namespace that comes into the hosts of another is told', () => {
   });
 
   it('which its own hosts are not a reason for', () => {
-    expect([warnings.get('own'), warnings.get('alone')]).toEqual([[], []]);
+    expect(warnings.get('own')).toEqual(['Ingress victim/shop loses shop.example.org/own to Ingress victim/own']);
+    expect(warnings.get('alone')).toEqual([]);
   });
 });

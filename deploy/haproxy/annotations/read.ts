@@ -65,6 +65,7 @@ interface RowMatch {
 function matchRows(keys: string[], nginx: boolean): RowMatch[] {
   const ownNames = namesUnder(PREFIX, keys);
   const nginxNames = namesUnder(NGINX_PREFIX, nginx ? keys : []);
+  if (ownNames.size + nginxNames.size === 0) return [];
   const matches: RowMatch[] = [];
   for (const [setting, row] of Object.entries(ANNOTATIONS) as [string, Annotation][]) {
     const first = matches.length;

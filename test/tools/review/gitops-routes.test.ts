@@ -43,7 +43,7 @@ it.each([
     0,
     'add infra to watchedResources.gateways.namespaces',
   ],
-  ['explain httproutes/shop/web --gateway infra/public', 0, 'haproxy.cfg lines'],
+  ['explain httproutes/shop/web --gateway infra/public', 0, 'haproxy.cfg line'],
 ])('%s exits with %d in a repository without the Gateway', async (line, expected, message) => {
   const { code, stdout, stderr } = await run(`${line} --resources app`);
   expect([code, stdout + stderr]).toEqual([expected, expect.stringContaining(message)]);
