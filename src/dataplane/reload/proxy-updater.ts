@@ -1,7 +1,7 @@
 import { realpath } from 'node:fs/promises';
 import type { Logger } from 'pino';
 import { Notifier } from '../../util/notifier.js';
-import type { FileChange } from '../publish/file-change.js';
+import type { Change } from '../runtime/plan-update.js';
 import type { RuntimeUpdater } from '../runtime/runtime-updater.js';
 import type { Reloader, WrittenRelease } from './reload.js';
 
@@ -17,9 +17,11 @@ export interface ProxyUpdaterOptions {
   readonly current: string;
   readonly reloader: Pick<Reloader, 'reload'>;
   /** Without it, every publication needs a reload. */
-  readonly runtime: Pick<RuntimeUpdater, 'loaded' | 'update' | 'close'> | undefined;
+  readonly runtime: Pick<RuntimeUpdater, 'loaded' | 'resume' | 'update' | 'close'> | undefined;
   /** Minimum time from the end of one reload to the start of the next. */
   readonly intervalMs: number;
+  /** Called with the version of an HAProxy that is taken over without a reload. */
+  readonly onRunning: (version: string) => void;
   readonly metrics: ProxyMetrics;
   readonly log: Pick<Logger, 'info'>;
 }
@@ -42,7 +44,7 @@ export class ProxyUpdater implements Reloader {
   #published: string | undefined;
   #running: string | undefined;
   #pending: ReloadReason | undefined = START;
-  /** False until a reload succeeds, and after one fails. Only a reload clears `#pending` then. */
+  /** False until a reload succeeds or the worker is taken over, and after a reload fails. Only a reload clears `#pending` then. */
   #isLoaded = false;
   /** A publication failed, possibly after it had switched the directory. */
   #missedChanges = false;
@@ -71,8 +73,9 @@ export class ProxyUpdater implements Reloader {
       this.#missedChanges = true;
       const written = await write();
       this.#missedChanges = false;
+      const resumed = this.#published === undefined ? await this.#resume(signal) : undefined;
       this.#published = occurrence;
-      const needed = await this.#update(missedChanges ? undefined : written.changes, signal);
+      const needed = await this.#update(resumed ?? (missedChanges ? undefined : written.changes), signal);
       this.#setPending(this.#isLoaded ? needed : this.#pending);
       this.#updated.notify();
       return written;
@@ -109,7 +112,18 @@ export class ProxyUpdater implements Reloader {
     this.options.runtime?.close();
   }
 
-  async #update(changes: readonly FileChange[] | undefined, signal: AbortSignal): Promise<ReloadReason | undefined> {
+  /** The changes since the release that an earlier process left HAProxy with, if that is known. */
+  async #resume(signal: AbortSignal): Promise<readonly Change[] | undefined> {
+    const { runtime, onRunning, log } = this.options;
+    const resumed = await runtime?.resume(signal);
+    if (resumed === undefined) return undefined;
+    this.#isLoaded = true;
+    log.info({ version: resumed.version, changedFiles: resumed.changes.length }, 'resumed updates of the running HAProxy');
+    onRunning(resumed.version);
+    return resumed.changes;
+  }
+
+  async #update(changes: readonly Change[] | undefined, signal: AbortSignal): Promise<ReloadReason | undefined> {
     const { runtime, metrics, log } = this.options;
     if (runtime === undefined) return NO_RUNTIME;
     const started = performance.now();

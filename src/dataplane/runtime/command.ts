@@ -33,7 +33,7 @@ const MAX_LINE_BYTES = 15_360 - PREFIX_BYTES;
 
 /** The master and the worker each parse a command line, with different rules. Words that need escaping are not sent. */
 export function isPlainWord(word: string): boolean {
-  return /^(?![#@])[!-~]+$/.test(word) && !/[;\\<]/.test(word);
+  return /^(?!#)[!-~]+$/.test(word) && !/[;\\<]/.test(word);
 }
 
 /** A payload is not interpreted, except that an empty line ends it. */
@@ -60,7 +60,8 @@ export function fitsBuffers(command: Command, maxBytes: number): boolean {
 export function assertSendable(commands: readonly Command[], maxBytes: number, kind: ReloadCause): void {
   for (const command of commands) {
     const { subject, words = [], payload = [] } = command;
-    if (![subject, ...words].every(isPlainWord) || !payload.every(isPayloadLine))
+    // In place of a map's name, `@` starts a version.
+    if (subject.startsWith('@') || ![subject, ...words].every(isPlainWord) || !payload.every(isPayloadLine))
       throw new ReloadRequired(kind, `${subject} has characters that the Runtime API does not accept`);
     if (words.length > MAX_WORDS || !fitsBuffers(command, maxBytes))
       throw new ReloadRequired(kind, `the change to ${subject} is too large for a Runtime API command`);

@@ -1,4 +1,6 @@
 import { hash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { isAbsolute, join } from 'node:path';
 import { dirname } from 'node:path/posix';
 import { Map as PersistentMap, Set as PersistentSet } from 'immutable';
 import type { Server } from './backend.js';
@@ -85,6 +87,18 @@ export function initialState(read: ReadFile, version?: string): LiveState {
     desired: config.sections,
     pendingBackends: new Set(),
     pending: PersistentMap(),
+  };
+}
+
+/** A file that cannot be read counts as missing, and a change that needs it leads to a reload. */
+export function readerOf(directory: string): ReadFile {
+  return (name) => {
+    if (isAbsolute(name) || name.split('/').includes('..')) return undefined;
+    try {
+      return readFileSync(join(directory, name), 'utf8');
+    } catch {
+      return undefined;
+    }
   };
 }
 

@@ -1,4 +1,5 @@
 import { type FileUse, fileUses } from './file-uses.js';
+import { declaredOrders, type MapOrder } from './map-order.js';
 import {
   byTitle,
   inheritsImplicitly,
@@ -35,6 +36,7 @@ export interface LoadedConfig {
   readonly users: ReadonlyMap<string, ReadonlySet<Section>>;
   /** The backends that have a `use-server` rule, by name. */
   readonly selecting: ReadonlyMap<string, Section>;
+  readonly mapOrders: ReadonlyMap<string, MapOrder>;
   readonly binds: readonly TlsBind[];
   /** A directive that makes HAProxy's names for TLS files differ from their names in the output. */
   readonly pathDirective: string | undefined;
@@ -79,6 +81,7 @@ export function loadConfig(text: string): LoadedConfig {
     uses,
     users,
     selecting: new Map(sections.filter(({ text }) => USE_SERVER.test(text)).map((section) => [section.name, section])),
+    mapOrders: declaredOrders(sections),
     binds,
     pathDirective: PATH_DIRECTIVES.find((directive) => globals.has(directive)),
     maxCommandBytes: Math.min(bufsize, payloadSize, MAX_COMMAND_BYTES),

@@ -1,5 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type Command, commandBytes, fitsBuffers, isPlainWord, ReloadRequired } from './command.js';
+import { changedLines, type Span } from './difference.js';
+import { type MapOrder, rankOf } from './map-order.js';
 
 export type Entry = readonly [key: string, value: string];
 
@@ -9,27 +11,73 @@ export interface MapChange {
   readonly after: string;
   /** The first matching line wins, as with `map_reg`. */
   readonly ordered: boolean;
+  readonly order: MapOrder | undefined;
   readonly maxCommandBytes: number;
 }
 
-export interface MapPlan {
-  readonly additions: readonly Command[];
-  readonly removals: readonly Command[];
+interface Step {
+  readonly commands: readonly Command[];
+  readonly isRemoval: boolean;
+  readonly stage: number;
+}
+
+/** Beyond this, a transaction is faster than a command for each entry. */
+const MAX_EDITS = 200;
+/** No lookup with `map_reg` gets past this key, so the entries below it are only for other lookups. */
+const LAST_PATTERN = /^\^[ \t]/m;
+
+/**
+ * `changes` are in the order in which the configuration first uses the maps. One lookup often leads to the next (host, then
+ * path), so later maps gain entries first. Removals come last, in the opposite order.
+ */
+export function planMaps(changes: readonly MapChange[]): Command[] {
+  const steps = changes
+    .toReversed()
+    .flatMap((change) => editEntries(change) ?? replaceEntries(change))
+    .sort((a, b) => a.stage - b.stage);
+  const [additions, removals] = [steps.filter((step) => !step.isRemoval), steps.filter((step) => step.isRemoval)];
+  return [...additions, ...removals.reverse()].flatMap(({ commands }) => commands);
 }
 
 /**
- * Changes a single entry in place. Any other change replaces the map in one transaction, so that no request sees half
- * of it: with only `/` added, a request for the new `/admin` would reach the wrong backend.
+ * A step for each changed entry, preferred keys first. A request thus finds either its old entry or its new one: with
+ * `/` added before `/admin`, it would reach the wrong backend. Undefined if that order is unknown, or an entry cannot be
+ * addressed by its key.
  */
-export function planMap(change: MapChange): MapPlan {
+function editEntries({ name, before, after, ordered, order, maxCommandBytes }: MapChange): Step[] | undefined {
+  const span = changedLines(before, after);
+  if (ordered && (order === undefined || !LAST_PATTERN.test(before.slice(0, span.start)))) return undefined;
+  const [old, now] = [valuesByKey(parseMap(span.before)), valuesByKey(parseMap(span.after))];
+  const keys = changedKeys(old, now);
+  if (keys.length > (order === undefined ? 1 : MAX_EDITS)) return undefined;
+  const steps: Step[] = [];
+  for (const key of keys.sort((a, b) => rankOf(a, order?.lookups) - rankOf(b, order?.lookups) || b.length - a.length)) {
+    const command = edit(name, key, old.get(key), now.get(key));
+    if (command === undefined || !fitsBuffers(command, maxCommandBytes) || hasKeyOutside(before, span, key)) return undefined;
+    steps.push({ commands: [command], isRemoval: !now.has(key), stage: rankOf(key, order?.stages) });
+  }
+  return steps;
+}
+
+function hasKeyOutside(text: string, { start, before }: Span<string>, key: string): boolean {
+  for (let at = text.indexOf(key); at >= 0; at = text.indexOf(key, at + 1)) {
+    if ((at >= start && at < start + before.length) || /[^ \t\r\n]/.test(text.charAt(at + key.length))) continue;
+    if (text.slice(text.lastIndexOf('\n', at) + 1, at).trim() === '') return true;
+  }
+  return false;
+}
+
+function changedKeys(old: ReadonlyMap<string, string>, now: ReadonlyMap<string, string>): string[] {
+  return [...new Set([...now.keys(), ...old.keys()])].filter((key) => old.get(key) !== now.get(key));
+}
+
+/** Replaces the map in one transaction, so that no request sees half of the change. */
+function replaceEntries(change: MapChange): Step[] {
   const [before, after] = [parseMap(change.before), parseMap(change.after)];
   const [old, now] = [valuesByKey(before), valuesByKey(after)];
-  const written = [...now.keys()].filter((key) => old.get(key) !== now.get(key));
-  const keys = [...written, ...[...old.keys()].filter((key) => !now.has(key))];
-  if (change.ordered ? isDeepStrictEqual(before, after) : keys.length === 0) return { additions: [], removals: [] };
-  const [key = ''] = keys;
-  const single = !change.ordered && keys.length === 1 ? edit(change.name, key, old.get(key), now.get(key)) : undefined;
-  let commands = single ? [single] : replace(change, after);
+  const keys = changedKeys(old, now);
+  if (change.ordered ? isDeepStrictEqual(before, after) : keys.length === 0) return [];
+  let commands = replace(change, after);
   if (!commands.every((command) => fitsBuffers(command, change.maxCommandBytes))) {
     // An entry that is too long to send again must not make changes to the values of other entries reload.
     const edits = keys.map((key) => edit(change.name, key, old.get(key), now.get(key)));
@@ -39,7 +87,7 @@ export function planMap(change: MapChange): MapPlan {
     );
     if (hasSameKeys && edits.every((command) => command !== undefined)) commands = edits;
   }
-  return written.length > 0 ? { additions: commands, removals: [] } : { additions: [], removals: commands };
+  return [{ commands, isRemoval: !keys.some((key) => now.has(key)), stage: 0 }];
 }
 
 /** Map files have no quoting, and only a `#` in the first column starts a comment. */

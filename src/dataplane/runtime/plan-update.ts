@@ -15,7 +15,7 @@ import {
   withDraining,
 } from './live-state.js';
 import { CONFIG_FILE } from './loaded-config.js';
-import { planMap } from './plan-map.js';
+import { planMaps } from './plan-map.js';
 import { planServers } from './plan-servers.js';
 import { hasServers, headerOf, type Section, splitSections } from './sections.js';
 import { mapsBeforeReload, retainSelected } from './server-selection.js';
@@ -34,7 +34,7 @@ export interface UpdatePlan {
   readonly state: LiveState;
 }
 
-type Change = Pick<FileChange, 'name' | 'text'>;
+export type Change = Pick<FileChange, 'name' | 'text'>;
 
 /** Plans the commands that bring a worker up to date. `read` supplies unchanged TLS files. Does no I/O of its own. */
 export function planUpdate(state: LiveState, changes: readonly Change[], read: ReadFile): UpdatePlan {
@@ -263,19 +263,17 @@ class Planner {
     this.state = { ...this.state, crtLists, tlsStore, pending: pending.deleteAll(before.keys()) };
   }
 
-  /** One lookup often leads to the next (host, then path), so later maps gain entries first and lose them last. */
   #planMaps(textOf: ReadFile): void {
     const { config } = this.state;
     const maps = new Map(this.state.maps);
-    const plans = [...maps].flatMap(([name, before]) => {
+    const changes = [...maps].flatMap(([name, before]) => {
       const after = textOf(name);
       if (after === undefined) return [];
       maps.set(name, after);
       const ordered = config.uses.get(name)?.has('ordered-map') ?? false;
-      return planMap({ name, before, after, ordered, maxCommandBytes: config.maxCommandBytes });
+      return { name, before, after, ordered, order: config.mapOrders.get(name), maxCommandBytes: config.maxCommandBytes };
     });
-    for (const { additions } of plans.toReversed()) this.#emit('map', additions);
-    for (const { removals } of plans) this.#emit('map', removals);
+    this.#emit('map', planMaps(changes));
     this.state = { ...this.state, maps };
   }
 }

@@ -1,13 +1,12 @@
-import { readFileSync } from 'node:fs';
-import { isAbsolute, join } from 'node:path';
 import PQueue from 'p-queue';
 import type { Logger } from 'pino';
-import type { FileChange } from '../publish/file-change.js';
+import { messageOf } from '../../util/system-error.js';
 import type { MasterTarget } from '../reload/master-socket.js';
 import { deleteBackend, deleteDrained, isDeletable, type Session } from './cleanup.js';
 import { type ReloadCause, ReloadRequired } from './command.js';
-import { initialState, type LiveState, type ReadFile } from './live-state.js';
-import { planUpdate, type UpdatePlan } from './plan-update.js';
+import { initialState, readerOf } from './live-state.js';
+import { type Change, planUpdate, type UpdatePlan } from './plan-update.js';
+import { checkpointOf, resume } from './resume.js';
 import { WorkerClient } from './worker-client.js';
 
 export interface UpdateResult {
@@ -46,8 +45,27 @@ export class RuntimeUpdater {
       try {
         const worker = await WorkerClient.connect(this.target.socket, this.#closed.signal);
         this.#session = { worker, state: initialState(readerOf(releasePath), worker.version) };
+        await worker.writeCheckpoint(checkpointOf(releasePath, this.#session.state), this.#closed.signal);
       } catch (error) {
         this.#invalidate(error);
+      }
+    });
+  }
+
+  /**
+   * Takes over a worker that an earlier process kept up to date. Resolves with the changes for the next `update`, or with
+   * undefined if the worker's state is unknown.
+   */
+  resume(signal: AbortSignal): Promise<{ version: string; changes: readonly Change[] } | undefined> {
+    return this.#queue.add(async () => {
+      try {
+        const worker = await WorkerClient.connect(this.target.socket, signal);
+        const { state, changes } = await resume(worker, this.target.directory, signal);
+        this.#session = { worker, state };
+        return { version: worker.version, changes };
+      } catch (error) {
+        this.log.debug({ reason: messageOf(error) }, 'the running configuration is unknown');
+        return undefined;
       }
     });
   }
@@ -56,7 +74,7 @@ export class RuntimeUpdater {
    * Applies the changes since the previous call, as far as possible. Every call reports a reload reason for as long as
    * HAProxy differs from the files. `changes` is undefined if they are unknown.
    */
-  update(changes: readonly FileChange[] | undefined, signal: AbortSignal): Promise<UpdateResult> {
+  update(changes: readonly Change[] | undefined, signal: AbortSignal): Promise<UpdateResult> {
     return this.#queue.add(async () => {
       const session = this.#session;
       if (session instanceof ReloadRequired) return resultOf(0, session);
@@ -65,11 +83,13 @@ export class RuntimeUpdater {
         if (changes === undefined) throw new ReloadRequired('unknown-state', 'the changes to the files are unknown');
         await session.worker.assertCurrent(signal);
         const plan = await this.#plan(session, changes, signal);
+        if (plan.commands.length > 0) await session.worker.writeCheckpoint('', signal);
         for (const command of plan.commands) {
           await session.worker.run(command, signal);
           this.log.debug({ command: command.verb, subject: command.subject }, 'Runtime API command succeeded');
           commands++;
         }
+        if (plan.reload === undefined) await session.worker.writeCheckpoint(checkpointOf(this.target.directory, plan.state), signal);
         if (commands > 0) await session.worker.assertCurrent(signal);
         session.state = plan.state;
         this.#scheduleSweep();
@@ -87,7 +107,7 @@ export class RuntimeUpdater {
   }
 
   /** A removed backend is deleted early if a new one needs its name. */
-  async #plan(session: Session, changes: readonly FileChange[], signal: AbortSignal): Promise<UpdatePlan> {
+  async #plan(session: Session, changes: readonly Change[], signal: AbortSignal): Promise<UpdatePlan> {
     const read = readerOf(this.target.directory);
     const plan = planUpdate(session.state, changes, read);
     if (plan.conflicts.length === 0) return plan;
@@ -109,6 +129,7 @@ export class RuntimeUpdater {
     const { signal } = this.#closed;
     const jobs: (() => Promise<void>)[] = [];
     for (const [backend, servers] of draining) {
+      if (isDeletable(session.state, `backend ${backend}`)) continue;
       const due = new Map([...servers].filter(([name]) => !retained.has(`${backend}/${name}`)));
       jobs.push(() => deleteDrained(session, backend, due, signal));
     }
@@ -141,16 +162,4 @@ export class RuntimeUpdater {
 
 function resultOf(commands: number, reload: ReloadRequired | undefined): UpdateResult {
   return { commands, reloadReason: reload?.message, reloadCause: reload?.kind };
-}
-
-/** A file that cannot be read counts as missing, and a change that needs it leads to a reload. */
-function readerOf(directory: string): ReadFile {
-  return (name) => {
-    if (isAbsolute(name) || name.split('/').includes('..')) return undefined;
-    try {
-      return readFileSync(join(directory, name), 'utf8');
-    } catch {
-      return undefined;
-    }
-  };
 }

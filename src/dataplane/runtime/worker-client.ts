@@ -6,13 +6,16 @@ import { type Command, formatCommand, ReloadRequired } from './command.js';
 
 /** For each command. Exceeding it leads to a reload. */
 const TIMEOUT_MS = 10_000;
-/** `show servers conn` prints a line for each server of a backend. */
-const ANSWER_LIMIT_BYTES = 8 * 1024 * 1024;
+/** `show servers state` prints a line for each server. */
+const ANSWER_LIMIT_BYTES = 64 * 1024 * 1024;
+const CHECKPOINT = 'proc.rendergate_checkpoint';
+const SENDABLE_CHECKPOINT = /^[\w./-]{1,8000}$/;
 
 /** Sends commands to one worker through the master socket. Every failure is a ReloadRequired. */
 export class WorkerClient {
   /** The map version that was prepared last. */
   #mapVersion: string | undefined;
+  #checkpoint: string | undefined;
 
   private constructor(
     private readonly socket: string,
@@ -55,6 +58,25 @@ export class WorkerClient {
       throw new ReloadRequired('command-failed', `${command.verb} ${command.subject} failed${cause && `: ${cause}`}`);
     }
     this.#mapVersion = match.groups?.['version'] ?? this.#mapVersion;
+  }
+
+  show(topic: string, subject: string, signal: AbortSignal): Promise<string> {
+    return this.#send({ verb: `show ${topic}`, subject }, signal);
+  }
+
+  /** Empty if there is none. */
+  async readCheckpoint(signal: AbortSignal): Promise<string> {
+    return /value=<(.*)>/.exec(await this.#send({ verb: 'get var', subject: CHECKPOINT }, signal))?.[1] ?? '';
+  }
+
+  /** Stores a text for a later rendergate process. An empty one removes it. */
+  async writeCheckpoint(text: string, signal: AbortSignal): Promise<void> {
+    const value = SENDABLE_CHECKPOINT.test(text) ? text : '-';
+    if (value === this.#checkpoint) return;
+    const command = `experimental-mode on; @!${this.master.workers[0]} set var ${CHECKPOINT} str(${value})`;
+    if (!/^\s+$/.test(await ask(this.socket, command, signal)))
+      throw new ReloadRequired('command-failed', `set var ${CHECKPOINT} failed`);
+    this.#checkpoint = value;
   }
 
   /** Deletes those of the servers that have no connection left, and returns their names. */

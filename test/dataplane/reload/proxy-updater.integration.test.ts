@@ -78,13 +78,28 @@ backend app
   async function start(flags: Partial<ReloadFlags>): Promise<void> {
     await write('old', 1);
     await startMaster();
+    await open(flags, 1);
+  }
+
+  async function open(flags: Partial<ReloadFlags>, endpoint: number): Promise<void> {
     const log = pino({}, { write: (line: string) => void lines.push(JSON.parse(line)) });
     const observers = { registry, onRunning: () => undefined };
     updater = openReloader({ output: scratch.path, reloadSocket: socket(), ...flags }, log, observers) as ProxyUpdater;
     loop = new ReloadLoop(updater, log, () => undefined);
-    await publish('old', 1);
-    await confirmed('old1');
+    await publish('old', endpoint);
+    await confirmed(`old${endpoint}`);
   }
+
+  it('is not reloaded when rendergate restarts, and gets what changed in the meantime', async () => {
+    await start({});
+    for (const endpoint of [1, 2, 2]) {
+      loop.reset();
+      updater.close();
+      [registry, publisher] = [new Registry(), createPublisher({ directory: scratch.path })];
+      await open({}, endpoint);
+      expect([await answer(), (await master.state()).reloads]).toEqual([`old ${ports[endpoint]}`, 1]);
+    }
+  });
 
   it('takes endpoints while a reload waits for the interval, and confirms only what it runs in full', async () => {
     await start({ reloadInterval: 3_600 });

@@ -52,13 +52,24 @@ export class RunningProxy {
   readonly #scratch = makeScratch();
   readonly target = { socket: this.path('master.sock'), directory: this.#scratch.path };
   readonly logs: string[] = [];
-  readonly updater: RuntimeUpdater;
+  updater: RuntimeUpdater;
   #files: Files = {};
   #master: HaproxyMaster | undefined;
 
-  constructor(sweepIntervalMs = 100) {
+  constructor(private readonly sweepIntervalMs = 100) {
+    this.updater = this.#newUpdater();
+  }
+
+  #newUpdater(): RuntimeUpdater {
     const log = pino({ level: 'debug' }, { write: (line) => void this.logs.push(line) });
-    this.updater = new RuntimeUpdater(this.target, log, sweepIntervalMs);
+    return new RuntimeUpdater(this.target, log, this.sweepIntervalMs);
+  }
+
+  /** Like a restart of rendergate. False if the new updater cannot take over the worker. */
+  async replaceUpdater(): Promise<boolean> {
+    this.updater.close();
+    this.updater = this.#newUpdater();
+    return (await this.updater.resume(NEVER)) !== undefined;
   }
 
   path(name: string): string {

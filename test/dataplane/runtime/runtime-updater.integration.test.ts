@@ -1,9 +1,9 @@
 import { once } from 'node:events';
 import { Agent, createServer, type Server } from 'node:http';
-import { type AddressInfo, connect } from 'node:net';
+import { type AddressInfo, connect, type Socket } from 'node:net';
 import { reloadBySocket } from '../../../src/dataplane/reload/reload-socket.js';
 import { until } from '../../support/until.js';
-import { type Files, NEVER, pemOf, PREAMBLE, RunningProxy, SHORT_IDLE } from './running-proxy.js';
+import { type Files, hasDynamicBackends, NEVER, pemOf, PREAMBLE, RunningProxy, SHORT_IDLE } from './running-proxy.js';
 
 const proxy = new RunningProxy();
 let origins: Server[];
@@ -89,6 +89,92 @@ test('no request, handshake or tunnel fails while servers, routes and certificat
   tunnel.destroy();
   await until(async () => (await serverNames()).join() === 's1', 20_000, 'the deletion of the first server');
 }, 900_000);
+
+/** Adds a backend with its route, if it has a profile. */
+function withApp(n: number, profile?: string): Files {
+  const files = version(0);
+  const { port } = origins[n % 3]?.address() as AddressInfo;
+  const profiles = ['p', 'q'].map(
+    (name) => `defaults ${name}\n${PREAMBLE.split('defaults\n')[1]}  option http-buffer-request\n  http-response set-header x-profile ${name}\n`,
+  );
+  const backend = profile ? `backend app from ${profile}\n  server s${n} 127.0.0.1:${port} ${SHORT_IDLE}\n` : '';
+  return {
+    ...files,
+    'haproxy.cfg': files['haproxy.cfg'] + profiles.join('') + backend,
+    'paths.map': files['paths.map'] + (profile ? '/app app\n' : ''),
+  };
+}
+
+test('backends come and go without a failed request or a cut tunnel, and from HAProxy 3.4 without a reload', async () => {
+  const isDynamic = hasDynamicBackends();
+  const apply = async (files: Files): Promise<void> => {
+    const { reloadCause } = await proxy.publish(files);
+    expect(reloadCause).toBe(isDynamic ? undefined : 'configuration');
+    if (!isDynamic) await proxy.reload();
+  };
+  const app = async () => {
+    const { headers } = await proxy.get('/app');
+    return `${headers['x-origin']} ${headers['x-profile']}`;
+  };
+  await proxy.start(withApp(0));
+  await apply(withApp(1, 'p'));
+  const [tunnel, upload] = [0, 1].map(() => connect(proxy.path('http.sock')).setEncoding('utf8')) as [Socket, Socket];
+  upload.write('POST /app HTTP/1.1\r\nHost: a.test\r\nContent-Length: 2\r\n\r\na');
+  tunnel.write('GET /app HTTP/1.1\r\nHost: a.test\r\nConnection: upgrade\r\nUpgrade: echo\r\n\r\n');
+  expect(await once(tunnel, 'data')).toEqual([expect.stringContaining(' 101 ')]);
+  const outcomes = new Set<unknown>();
+  let running = true;
+  const client = (async () => {
+    while (running) outcomes.add(await proxy.get('/app').then(({ status }) => status, String));
+  })();
+  try {
+    for (let n = 2; n < (isDynamic ? Number(process.env['RUNTIME_CHANGES'] ?? 16) : 3); n++) {
+      await apply(withApp(n));
+      expect(await app()).toBe('0 undefined');
+      await apply(withApp(n, 'p'));
+      expect(await app()).toBe(`${n % 3} p`);
+    }
+    await apply(withApp(0));
+  } finally {
+    running = false;
+    await client;
+  }
+  expect(outcomes).toEqual(new Set([200]));
+  // The open connections keep the name from another profile.
+  expect((await proxy.publish(withApp(1, 'q'))).reloadCause).toBe('configuration');
+  await proxy.publish(withApp(0));
+  upload.write('b');
+  expect(await once(upload, 'data')).toEqual([expect.stringContaining(' 200 ')]);
+  tunnel.write('still open');
+  expect(await once(tunnel, 'data')).toEqual(['still open']);
+  for (const socket of [tunnel, upload]) socket.destroy();
+  await until(async () => !(await proxy.ask('show backend')).includes('app'), 20_000, 'the deletion of the backend');
+  await apply(withApp(1, 'q'));
+  expect(await app()).toBe('1 q');
+}, 900_000);
+
+test('a new updater continues with the crt-list of an earlier one, and deletes what that one left', async () => {
+  await proxy.start(withApp(1, hasDynamicBackends() ? 'p' : undefined));
+  const next = (n: number): Files => ({ ...version(n), 'haproxy.cfg': `${version(n)['haproxy.cfg']}defaults p${withApp(0)['haproxy.cfg']?.split('defaults p')[1]}` });
+  for (const n of [5, 8, 13]) {
+    expect((await proxy.publish(next(n))).reloadReason).toBeUndefined();
+    expect(await proxy.replaceUpdater()).toBe(true);
+    expect([await origin(), await proxy.handshake('a.test')]).toEqual([String(n % 3), `p${n % 2} h2`]);
+  }
+  expect(await proxy.publish(next(13))).toMatchObject({ commands: 0, reloadReason: undefined });
+  await until(async () => (await serverNames()).join() === 's13', 20_000, 'the deletion of drained servers');
+  await until(async () => (await proxy.ask('show backend')).join() === 'a,b', 20_000, 'the deletion of the backend');
+});
+
+test('a new updater does not take over a worker that was restarted, or that has part of an output', async () => {
+  const files = version(1);
+  await proxy.publish({ ...files, 'haproxy.cfg': `${files['haproxy.cfg']}  retries 1\n` });
+  expect(await proxy.replaceUpdater()).toBe(false);
+  await proxy.reload();
+  expect(await proxy.replaceUpdater()).toBe(true);
+  await proxy.restart();
+  expect(await proxy.replaceUpdater()).toBe(false);
+});
 
 test('connections to an added server are reused', async () => {
   await proxy.publish(version(1, ''));
