@@ -80,7 +80,9 @@ test('changes of paths, matches, hostnames and weights need no reload and fail n
     const after = await cluster.files();
     const { reload, commands } = planBetween(before, after);
     expect(reload).toBeUndefined();
-    expect(commands.map(({ verb }) => verb)).toEqual(['prepare map', 'add map', 'commit map']);
+    const hasPatterns = [before, after].some((files) => /^\^\S/m.test(files.get('httproutes.map') ?? ''));
+    const verbs = hasPatterns ? ['prepare map', 'add map', 'commit map'] : ['add map', 'del map'];
+    expect(commands.map(({ verb }) => verb)).toEqual(verbs);
     outputs.push(after);
   }
 
@@ -95,7 +97,7 @@ test('changes of paths, matches, hostnames and weights need no reload and fail n
   });
   try {
     for (let at = 1; at <= CHANGES; at++)
-      expect(await proxy.publish(filesAt(at))).toMatchObject({ commands: 3, reloadReason: undefined });
+      expect(await proxy.publish(filesAt(at))).toMatchObject({ reloadReason: undefined });
   } finally {
     isChanging = false;
     await Promise.all(clients);

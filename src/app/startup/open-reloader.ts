@@ -59,7 +59,15 @@ export function openReloader(
   const runtime = 'socket' in target && flags.runtimeUpdates !== false ? new RuntimeUpdater(target, log) : undefined;
   // Without the Runtime API, an interval would delay endpoint changes too.
   const intervalMs = 1000 * (flags.reloadInterval ?? (runtime === undefined ? 0 : RELOAD_INTERVAL_SECONDS));
-  return new ProxyUpdater({ current: join(flags.output, 'current'), reloader, runtime, intervalMs, onRunning, metrics, log });
+  return new ProxyUpdater({
+    current: join(flags.output, 'current'),
+    reloader,
+    runtime,
+    intervalMs,
+    onRunning,
+    metrics,
+    log,
+  });
 }
 
 function targetOf({ output, reloadSocket, reloadCommand }: ReloadFlags): ReloadTarget | undefined {

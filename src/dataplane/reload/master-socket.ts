@@ -69,12 +69,15 @@ export function parseProcesses(answer: string): MasterState | undefined {
   const master = MASTER.exec(answer);
   if (master === null) return undefined;
   const [, pid, reloads, failed] = master.map(Number) as [number, number, number, number];
-  const [current, old] = answer.split('# old workers').map(workersIn);
+  const [listed = [], old = []] = answer.split('# old workers').map(workersIn);
+  old.sort((a, b) => a.reloads - b.reloads);
+  // After a failed reload, HAProxy 3.4 lists the worker that still serves among the old ones.
+  const current = failed > 0 && listed.length === 0 ? old.splice(0, 1) : listed;
   return {
     ...{ pid, reloads, failed },
-    workers: current?.map((worker) => worker.pid) ?? [],
-    oldWorkers: old?.sort((a, b) => a.reloads - b.reloads).map((worker) => worker.pid) ?? [],
-    version: current?.[0]?.version,
+    workers: current.map((worker) => worker.pid),
+    oldWorkers: old.map((worker) => worker.pid),
+    version: current[0]?.version,
   };
 }
 

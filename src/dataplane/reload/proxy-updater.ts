@@ -118,7 +118,10 @@ export class ProxyUpdater implements Reloader {
     const resumed = await runtime?.resume(signal);
     if (resumed === undefined) return undefined;
     this.#isLoaded = true;
-    log.info({ version: resumed.version, changedFiles: resumed.changes.length }, 'resumed updates of the running HAProxy');
+    log.info(
+      { version: resumed.version, changedFiles: resumed.changes.length },
+      'resumed updates of the running HAProxy',
+    );
     onRunning(resumed.version);
     return resumed.changes;
   }

@@ -53,7 +53,8 @@ function editEntries({ name, before, after, ordered, order, maxCommandBytes }: M
   const steps: Step[] = [];
   for (const key of keys.sort((a, b) => rankOf(a, order?.lookups) - rankOf(b, order?.lookups) || b.length - a.length)) {
     const command = edit(name, key, old.get(key), now.get(key));
-    if (command === undefined || !fitsBuffers(command, maxCommandBytes) || hasKeyOutside(before, span, key)) return undefined;
+    if (command === undefined || !fitsBuffers(command, maxCommandBytes) || hasKeyOutside(before, span, key))
+      return undefined;
     steps.push({ commands: [command], isRemoval: !now.has(key), stage: rankOf(key, order?.stages) });
   }
   return steps;

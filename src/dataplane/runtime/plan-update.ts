@@ -271,7 +271,14 @@ class Planner {
       if (after === undefined) return [];
       maps.set(name, after);
       const ordered = config.uses.get(name)?.has('ordered-map') ?? false;
-      return { name, before, after, ordered, order: config.mapOrders.get(name), maxCommandBytes: config.maxCommandBytes };
+      return {
+        name,
+        before,
+        after,
+        ordered,
+        order: config.mapOrders.get(name),
+        maxCommandBytes: config.maxCommandBytes,
+      };
     });
     this.#emit('map', planMaps(changes));
     this.state = { ...this.state, maps };

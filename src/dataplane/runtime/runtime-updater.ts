@@ -89,7 +89,8 @@ export class RuntimeUpdater {
           this.log.debug({ command: command.verb, subject: command.subject }, 'Runtime API command succeeded');
           commands++;
         }
-        if (plan.reload === undefined) await session.worker.writeCheckpoint(checkpointOf(this.target.directory, plan.state), signal);
+        if (plan.reload === undefined)
+          await session.worker.writeCheckpoint(checkpointOf(this.target.directory, plan.state), signal);
         if (commands > 0) await session.worker.assertCurrent(signal);
         session.state = plan.state;
         this.#scheduleSweep();

@@ -32,6 +32,11 @@ describe("the answer to 'show proc'", () => {
     expect(parseProcesses(TWO_RELOADS.replace('[failed: 0]', '[failed: 3]'))?.failed).toBe(3);
   });
 
+  it('finds the serving worker among the old ones after a failed reload, where HAProxy 3.4 lists it', () => {
+    const answer = '1 master 3 [failed: 1]\n# workers\n# old workers\n7 worker 3 0d 3.4.7\n8 worker 1 0d 3.4.7\n';
+    expect(parseProcesses(answer)).toMatchObject({ workers: [8], oldWorkers: [7], version: '3.4.7' });
+  });
+
   it.each(['', 'Unknown command', '4711 worker 0 0d 2.6\n'])('is none as %j', (text) => {
     expect(parseProcesses(text)).toBeUndefined();
   });

@@ -6,11 +6,21 @@ import { splitSections } from '../../../src/dataplane/runtime/sections.js';
 function edits(lines: readonly string[]): fc.Arbitrary<[string, string]> {
   const text = fc.array(fc.constantFrom(...lines, '', '# note'), { maxLength: 5 }).map((some) => some.join('\n'));
   const joint = fc.constantFrom('\n', '\n', '');
-  return fc.tuple(text, text, text, text, joint).map(([head, old, now, tail, by]) => [[head, old, tail].join('\n'), [head, now, tail].join(by)]);
+  return fc
+    .tuple(text, text, text, text, joint)
+    .map(([head, old, now, tail, by]) => [[head, old, tail].join('\n'), [head, now, tail].join(by)]);
 }
 
 test('splitting only the changed part of a configuration gives the same sections', () => {
-  const lines = ['defaults', 'defaults p', 'backend a from p', 'backend ab', ' backend c from p', ' server s :1', 'retries 1'];
+  const lines = [
+    'defaults',
+    'defaults p',
+    'backend a from p',
+    'backend ab',
+    ' backend c from p',
+    ' server s :1',
+    'retries 1',
+  ];
   const property = fc.property(edits(lines), ([before, after]) => {
     expect(splitSections(after, splitSections(before))).toEqual(splitSections(after));
   });

@@ -42,15 +42,21 @@ test('after each command, a request takes either its old route or its new one', 
     'paths.map': new Map(rules.map(([site, key, backend]) => [key.replace('S', site), `b${backend}`])),
   }));
   const texts = (all: Maps) =>
-    Object.fromEntries(Object.entries(all).map(([name, map]) => [name, [...map].map((entry) => `${entry.join(' ')}\n`).join('')]));
-  const requests = ['a.w', 'b.w', 'c'].flatMap((host) => ['/', '/a', '/a/b', '/a/c'].map((path) => [host, path] as const));
+    Object.fromEntries(
+      Object.entries(all).map(([name, map]) => [name, [...map].map((entry) => `${entry.join(' ')}\n`).join('')]),
+    );
+  const requests = ['a.w', 'b.w', 'c'].flatMap((host) =>
+    ['/', '/a', '/a/b', '/a/c'].map((path) => [host, path] as const),
+  );
   const property = fc.property(maps, maps, (before, after) => {
     const live = structuredClone(before);
     for (const command of commandsBetween(texts(before), texts(after))) {
       const [verb, , name = '', key = '', value = ''] = command.split(' ');
       if (verb === 'del') live[name]?.delete(key);
       else live[name]?.set(key, value);
-      const strays = requests.filter((one) => ![route(before, ...one), route(after, ...one)].includes(route(live, ...one)));
+      const strays = requests.filter(
+        (one) => ![route(before, ...one), route(after, ...one)].includes(route(live, ...one)),
+      );
       expect(strays).toEqual([]);
     }
     expect(requests.map((one) => route(live, ...one))).toEqual(requests.map((one) => route(after, ...one)));
@@ -59,10 +65,22 @@ test('after each command, a request takes either its old route or its new one', 
 });
 
 test.each([
-  ['the index below the last pattern', 'mixed.map', '^a 1\n^ 0\n@x 1\n', '^a 1\n^ 0\n@long 2\n=a 2\n', ['add', 'add', 'del']],
+  [
+    'the index below the last pattern',
+    'mixed.map',
+    '^a 1\n^ 0\n@x 1\n',
+    '^a 1\n^ 0\n@long 2\n=a 2\n',
+    ['add', 'add', 'del'],
+  ],
   ['a pattern', 'mixed.map', '^a 1\n^ 0\n', '^b 1\n^a 1\n^ 0\n', ['prepare', 'add', 'commit']],
   ['an invalid declaration', 'invalid.map', '', 'a 1\nb 1\n', ['prepare', 'add', 'commit']],
-  ['a key that is repeated elsewhere', 'paths.map', ' a 1\nb 1\nc 1\na 2\n', ' a 1\nb 1\nc 1\n', ['prepare', 'add', 'commit']],
+  [
+    'a key that is repeated elsewhere',
+    'paths.map',
+    ' a 1\nb 1\nc 1\na 2\n',
+    ' a 1\nb 1\nc 1\n',
+    ['prepare', 'add', 'commit'],
+  ],
   ['a key that is a value elsewhere', 'hosts.map', 'b a\nc c\na a\n', 'b a\nc c\n', ['del']],
 ])('changes %s', (_title, name, before, after, verbs) => {
   expect(commandsBetween({ [name]: before }, { [name]: after }).map((line) => line.split(' ')[0])).toEqual(verbs);

@@ -95,7 +95,8 @@ function withApp(n: number, profile?: string): Files {
   const files = version(0);
   const { port } = origins[n % 3]?.address() as AddressInfo;
   const profiles = ['p', 'q'].map(
-    (name) => `defaults ${name}\n${PREAMBLE.split('defaults\n')[1]}  option http-buffer-request\n  http-response set-header x-profile ${name}\n`,
+    (name) =>
+      `defaults ${name}\n${PREAMBLE.split('defaults\n')[1]}  option http-buffer-request\n  http-response set-header x-profile ${name}\n`,
   );
   const backend = profile ? `backend app from ${profile}\n  server s${n} 127.0.0.1:${port} ${SHORT_IDLE}\n` : '';
   return {
@@ -155,7 +156,10 @@ test('backends come and go without a failed request or a cut tunnel, and from HA
 
 test('a new updater continues with the crt-list of an earlier one, and deletes what that one left', async () => {
   await proxy.start(withApp(1, hasDynamicBackends() ? 'p' : undefined));
-  const next = (n: number): Files => ({ ...version(n), 'haproxy.cfg': `${version(n)['haproxy.cfg']}defaults p${withApp(0)['haproxy.cfg']?.split('defaults p')[1]}` });
+  const next = (n: number): Files => ({
+    ...version(n),
+    'haproxy.cfg': `${version(n)['haproxy.cfg']}defaults p${withApp(0)['haproxy.cfg']?.split('defaults p')[1]}`,
+  });
   for (const n of [5, 8, 13]) {
     expect((await proxy.publish(next(n))).reloadReason).toBeUndefined();
     expect(await proxy.replaceUpdater()).toBe(true);

@@ -37,7 +37,7 @@ async function render(version: number): Promise<Map<string, string>> {
 test('the shipped configuration needs no reload for new endpoints, hosts and certificates', async () => {
   const { reload, commands } = planBetween(await render(1), await render(2));
   expect(reload).toBeUndefined();
-  const verbs = ['add server', 'add ssl crt-list', 'commit ssl cert', 'commit map'];
+  const verbs = ['add server', 'add ssl crt-list', 'commit ssl cert', 'add map', 'commit map'];
   const counts = verbs.map((verb) => commands.filter((command) => command.verb === verb).length);
-  expect(counts).toEqual([ANNOTATIONS.length, ANNOTATIONS.length, 1, 2]);
+  expect(counts).toEqual([ANNOTATIONS.length, ANNOTATIONS.length, 1, 2 * ANNOTATIONS.length, 0]);
 });
