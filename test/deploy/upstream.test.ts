@@ -226,7 +226,7 @@ describe('changes', () => {
   it('of endpoints need no reload', async () => {
     const moved = JSON.parse(JSON.stringify(objects).replaceAll('127.0.0.1', '127.0.0.3')) as object[];
     const before = await rendered('before', resources);
-    const plan = planBetween(before, await rendered('after', manifests(scratch.folder('moved'), moved)), 3);
+    const plan = planBetween(before, await rendered('after', manifests(scratch.folder('moved'), moved)), '3.0');
     expect(before.get('haproxy.cfg')).toContain('timeout connect 7s');
     expect(plan.reload).toBeUndefined();
     expect(plan.commands.map(({ verb }) => verb)).toContain('add server');
