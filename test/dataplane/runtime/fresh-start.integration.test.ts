@@ -10,7 +10,7 @@ const DYNAMIC = ['d0', 'd1', 'd2'];
 const PROFILES = [
   'balance first\n  option forwardfor header x-client\n  http-response set-header x-profile %[be_name]',
   'balance uri\n  cookie D insert dynamic\n  dynamic-cookie-key key\n  http-request deny if { path /b }',
-  'balance first\n  option httpchk\n  default-server check inter 30s ssl ca-file certs/ca.pem sni str(p0) verifyhost p0',
+  'balance first\n  option httpchk\n  default-server check inter 30s ssl ca-file certs/ca.pem crt certs/client.pem sni str(p0)',
 ];
 const HOSTS = ['a.test', 'b.test', 'c.test', '*.w.test !no.w.test', 'x.w.test'];
 const PATHS = ['/', '/a', '/a/', '/a/b', '/a/b/c', '/b', '/b;c', '/ab'];

@@ -16,20 +16,20 @@ const ANNOTATIONS = [
 const scratch = makeScratch();
 afterAll(() => scratch.remove());
 
-async function render(version: number): Promise<Map<string, string>> {
+async function render(version: number, annotationSets: readonly object[] = ANNOTATIONS): Promise<Map<string, string>> {
   const { cert, key } = await makeCa('shop');
   const data = { 'tls.crt': btoa(cert), 'tls.key': btoa(key) };
-  const resources = manifests(join(scratch.path, `in-${version}`), [
+  const resources = manifests(join(scratch.path, `in-${version}-${annotationSets.length}`), [
     ingressClass,
     { apiVersion: 'v1', kind: 'Secret', type: 'kubernetes.io/tls', metadata: { namespace: 'shop', name: 'tls' }, data },
     ...service('shop', 'web', 8000 + version),
-    ...ANNOTATIONS.map((annotations, at) => {
+    ...annotationSets.map((annotations, at) => {
       const host = `v${version}.site${at}.test`;
       const spec = { rules: [rule(host, ['Prefix', '/', 'web'])], tls: [{ hosts: [host], secretName: 'tls' }] };
       return ingress('shop', `site${at}`, spec, annotations);
     }),
   ]);
-  const output = join(scratch.path, `out-${version}`);
+  const output = join(scratch.path, `out-${version}-${annotationSets.length}`);
   expect(await rendergate(['render', '--resources', resources, '-o', output])).toMatchObject({ code: 0 });
   return new Map(Object.entries(filesIn(output)));
 }
@@ -40,4 +40,14 @@ test('the shipped configuration needs no reload for new endpoints, hosts and cer
   const verbs = ['add server', 'add ssl crt-list', 'commit ssl cert', 'add map', 'commit map'];
   const counts = verbs.map((verb) => commands.filter((command) => command.verb === verb).length);
   expect(counts).toEqual([ANNOTATIONS.length, ANNOTATIONS.length, 1, 2 * ANNOTATIONS.length, 0]);
+});
+
+test('creating or deleting an Ingress reloads only before HAProxy 3.4', async () => {
+  const [one, two] = [await render(1, [{}]), await render(1, [{}, {}])];
+  const causes = (version: string) =>
+    [planBetween(one, two, version), planBetween(two, one, version)].map(({ reload }) => reload?.kind);
+  expect([causes('3.4.0'), causes('3.0.0')]).toEqual([
+    [undefined, undefined],
+    ['configuration', 'configuration'],
+  ]);
 });
