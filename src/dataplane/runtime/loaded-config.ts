@@ -36,6 +36,8 @@ export interface LoadedConfig {
   readonly users: ReadonlyMap<string, ReadonlySet<Section>>;
   /** The backends that have a `use-server` rule, by name. */
   readonly selecting: ReadonlyMap<string, Section>;
+  /** The `crt` files of `default-server` lines. HAProxy has loaded one only if a server uses it. */
+  readonly defaultCertificates: ReadonlySet<string>;
   readonly mapOrders: ReadonlyMap<string, MapOrder>;
   readonly binds: readonly TlsBind[];
   /** A directive that makes HAProxy's names for TLS files differ from their names in the output. */
@@ -57,6 +59,7 @@ export function loadConfig(text: string): LoadedConfig {
   const uses = new Map<string, Set<FileUse['kind']>>();
   const users = new Map<string, Set<Section>>();
   const binds: TlsBind[] = [];
+  const defaultCertificates = new Set<string>();
   const globals = new Map<string | undefined, string | undefined>();
   for (const section of sections) {
     const isGlobal = section.keyword === 'global' || section.keyword === 'crt-store';
@@ -67,6 +70,7 @@ export function loadConfig(text: string): LoadedConfig {
       for (const { name, kind } of found) uses.set(name, (uses.get(name) ?? new Set<FileUse['kind']>()).add(kind));
       for (const { name } of found) users.set(name, (users.get(name) ?? new Set<Section>()).add(section));
       const sources = found.filter(({ kind }) => kind === 'cert' || kind === 'crt-list');
+      if (words[0] === 'default-server') for (const { name } of sources) defaultCertificates.add(name);
       if (words[0] === 'bind' && sources.length > 0) binds.push({ sources, strictSni: words.includes('strict-sni') });
     }
   }
@@ -81,6 +85,7 @@ export function loadConfig(text: string): LoadedConfig {
     uses,
     users,
     selecting: new Map(sections.filter(({ text }) => USE_SERVER.test(text)).map((section) => [section.name, section])),
+    defaultCertificates,
     mapOrders: declaredOrders(sections),
     binds,
     pathDirective: PATH_DIRECTIVES.find((directive) => globals.has(directive)),

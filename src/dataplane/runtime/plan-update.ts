@@ -157,7 +157,7 @@ class Planner {
       this.#renewalConflicts ??= renewalConflicts(config.binds, crtLists, this.read, (other) => pending.has(other));
       const conflict = this.#renewalConflicts.get(name);
       if (conflict !== undefined) throw conflict;
-      this.#emit('certificate', replaceTlsFile(file, text));
+      this.#emit('certificate', (this.#mayBeMissing(file) ? createTlsFile : replaceTlsFile)(file, text));
     }
     this.state = { ...this.state, pending: pending.delete(name) };
   }
@@ -176,9 +176,13 @@ class Planner {
     return isPem && tlsDirectories.has(dirname(name)) && !isCompanionFile(name) && config.pathDirective === undefined;
   }
 
+  #mayBeMissing({ kind, name }: TlsFile): boolean {
+    return kind === 'cert' && this.state.config.defaultCertificates.has(name) && !this.state.serverFiles.has(name);
+  }
+
   #load(files: readonly TlsFile[]): void {
     for (const file of files) {
-      if (this.state.tlsStore.has(storeKey(file))) continue;
+      if (this.state.tlsStore.has(storeKey(file)) && !this.#mayBeMissing(file)) continue;
       const text = this.read(file.name);
       this.#emit('certificate', createTlsFile(file, text));
       const { tlsStore, digests } = this.state;

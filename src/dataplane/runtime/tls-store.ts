@@ -25,7 +25,9 @@ export function replaceTlsFile({ kind, name: subject }: TlsFile, text: string | 
 }
 
 export function createTlsFile(file: TlsFile, text: string | undefined): Command[] {
-  return [{ verb: `new ssl ${file.kind}`, subject: file.name, success: /^New / }, ...replaceTlsFile(file, text)];
+  // A certificate that is already in the store is simply replaced. That is not safe for the other kinds.
+  const success = file.kind === 'cert' ? /^New |already exists/ : /^New /;
+  return [{ verb: `new ssl ${file.kind}`, subject: file.name, success }, ...replaceTlsFile(file, text)];
 }
 
 export function deleteCertificate(subject: string): Command {

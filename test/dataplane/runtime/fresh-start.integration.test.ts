@@ -10,7 +10,7 @@ const DYNAMIC = ['d0', 'd1', 'd2'];
 const PROFILES = [
   'balance first\n  option forwardfor header x-client\n  http-response set-header x-profile %[be_name]',
   'balance uri\n  cookie D insert dynamic\n  dynamic-cookie-key key\n  http-request deny if { path /b }',
-  'balance first\n  option httpchk\n  default-server check inter 30s ssl ca-file certs/ca.pem crt certs/client.pem sni str(p0)',
+  'balance first\n  option httpchk\n  default-server check inter 30s ssl verify none crt certs/client.pem sni str(p0)',
 ];
 const HOSTS = ['a.test', 'b.test', 'c.test', '*.w.test !no.w.test', 'x.w.test'];
 const PATHS = ['/', '/a', '/a/', '/a/b', '/a/b/c', '/b', '/b;c', '/ab'];
@@ -110,7 +110,7 @@ ${lines(3, withId)}
 backend secure
   balance first
   option http-server-close
-${lines(4, (id) => `${withId(id)} ssl ca-file certs/ca.pem crt certs/client.pem sni str(p0)`, 4)}
+${lines(4, (id) => `${withId(id)} ssl verify none ca-file certs/ca.pem crt certs/client.pem sni str(p0)`, 4)}
 ${structural ? 'backend extra\n' : ''}${profiles.join('')}${dynamic.join('')}`,
     'prefix.map': map([...model.prefixes, ...filler]) + model.single,
     'regex.map': map(model.patterns),
