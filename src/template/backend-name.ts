@@ -24,8 +24,8 @@ export function backendName({ name, owner, call }: BackendReference): SafeText {
 }
 
 export function isBackendName(value: object): boolean {
-  // Nearly everything that is asked about is an ordinary object, and known sooner by that.
-  return Object.getPrototypeOf(value) === null && names.has(value);
+  // Nearly every value is an ordinary object, which the first test excludes faster.
+  return textOf(value) !== undefined && names.has(value);
 }
 
 /** JSON of a value that holds such names, different from that of every value that holds others, or none; they follow it. */
