@@ -1,6 +1,8 @@
+import { backendHead, profileHead, sectionOf } from '../src/render/effects/declared-plan.js';
+import { planMount } from '../src/render/output/output-io.js';
 import type { StoredObject } from '../src/store/canonical.js';
-import type { SafeText } from '../src/template/safe-text.js';
-import type { TemplateIo } from '../src/template/template-io.js';
+import { type SafeText, safeText } from '../src/template/safe-text.js';
+import type { PlanPart, TemplateIo } from '../src/template/template-io.js';
 import type { PlainStore } from './baseline.js';
 
 export interface Published {
@@ -17,13 +19,19 @@ export interface Cells {
   readonly publications: Map<string, Map<string, Published>>;
 }
 
+interface SectionRecord {
+  readonly name: string;
+  readonly profile?: string;
+  readonly from?: string;
+}
+
 const NONE: readonly StoredObject[] = Object.freeze([]);
 
 /** Reads and effects without any bookkeeping: plain Maps, values as they are given. */
 export class BaselineIo implements TemplateIo {
   constructor(
     private readonly stores: ReadonlyMap<string, PlainStore>,
-    private readonly groups: ReadonlyMap<string, Cells>,
+    private readonly groups: Map<string, Cells>,
     private readonly own: Cells | undefined,
     private readonly onMount?: (group: string) => SafeText,
   ) {}
@@ -88,16 +96,28 @@ export class BaselineIo implements TemplateIo {
     throw new Error('no component of these figures derives');
   }
 
-  profile(): never {
-    throw new Error('no component of these figures declares a profile');
+  /** Every profile is written, which is right as long as no two backends have one name. */
+  profile(record: unknown, text: string): void {
+    const { name, from = '' } = record as SectionRecord;
+    this.#declare('profiles', profileHead(name), from, text);
   }
 
-  backend(): never {
-    throw new Error('no component of these figures declares a backend');
+  backend(record: unknown, text: string): SafeText {
+    const { name, profile, from = '' } = record as SectionRecord;
+    this.#declare('backends', backendHead(name), profile ?? from, text);
+    return safeText(name);
   }
 
-  mountPlan(): never {
-    throw new Error('no output of these figures mounts the backend plan');
+  /** Each part of the plan is kept like the unique lines of a group. */
+  #declare(part: PlanPart, head: string, from: string, text: string): void {
+    const group = this.groups.get(planMount(part)) ?? { text: '', uniques: new Map(), publications: new Map() };
+    this.groups.set(planMount(part), group);
+    const sections = cellOf<string>(group.uniques, part);
+    if (!sections.has(head)) sections.set(head, sectionOf(head, from, text));
+  }
+
+  mountPlan(part: PlanPart): SafeText {
+    return this.mount(planMount(part));
   }
 
   mount(group: string): SafeText {

@@ -105,7 +105,7 @@ function refuseMissing({ key: name, value }: Contribution, publications: readonl
   );
 }
 
-function sectionOf(head: string, from: string, text: string): string {
+export function sectionOf(head: string, from: string, text: string): string {
   const end = text === '' || text.endsWith('\n') ? '' : '\n';
   return `${head}${from === '' ? '' : ` from ${from}`}\n${text}${end}`;
 }
