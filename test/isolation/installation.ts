@@ -128,7 +128,8 @@ export class Installation {
       const published = lines.findLast(({ msg }) => msg === 'published')?.['path'];
       if (basename(String(published)) !== basename(realpathSync(this.server.current))) return false;
       counters = await this.counters();
-      return counters.reloads > 0 && !counters.isReloadPending;
+      const hasResumed = lines.some(({ msg }) => msg === 'resumed updates of the running HAProxy');
+      return (counters.reloads > 0 || hasResumed) && !counters.isReloadPending;
     });
     return counters as Counters;
   }
