@@ -1,9 +1,15 @@
 import type { Row } from './table.js';
 
+const SHARED_CPUS =
+  'wrk, HAProxy and the Pods compete for the same CPUs, so two runs can differ by more than the bound allows';
+
 /** Rows whose bound is measured and shown, but does not decide the exit code, each with the reason. */
 export const REPORT_ONLY: Readonly<Record<string, string>> = {
-  'throughput-3000-to-30':
-    'wrk, HAProxy and the Pods compete for the same CPUs, so two runs can differ by more than the 10% that the bound allows',
+  'throughput-3000-to-30': SHARED_CPUS,
+  'throughput-header-3000-to-30': SHARED_CPUS,
+  'throughput-to-minimal': SHARED_CPUS,
+  'throughput-route-to-minimal': SHARED_CPUS,
+  'traefik-start-3000': 'HAProxy loads every certificate twice before it serves: for the first check, and to start',
   'burst-time':
     'the burst also has 150 TLS handshakes and 150 renders, which share the CPUs with the client and do not scale with ' +
     'the time of a check; burst-checker-runs bounds the checks',
