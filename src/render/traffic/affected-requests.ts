@@ -89,7 +89,7 @@ function* overlaps(router: Router, route: Route): Generator<Requests> {
   // On the same host, the routes below the path take precedence.
   for (const pattern of [...patternsOf(host)].slice(1)) {
     const below = scan(router.index, 'route', [entryPoint, table, reversed(pattern)], path.slice(0, -1));
-    router.steps += below.length;
+    router.spend(below.length);
     for (const other of below)
       if (router.coversPath(record, other.record)) yield* intersection(record, other.record, other.record);
   }

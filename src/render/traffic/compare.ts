@@ -22,8 +22,10 @@ export interface TrafficChange {
   readonly isTaken: boolean;
 }
 
-/** Bounds the work that other objects can add to a review or a cycle. It is enough for several thousand routes. */
-const MAX_INDIRECT_STEPS = 100_000;
+/** Keeps one tenant's routes from blocking the render thread in a review or a cycle. It is enough for several thousand routes. */
+const MAX_STEPS = 100_000;
+
+class OutOfSteps extends Error {}
 
 /** Routes the requests that a change can affect through both renders, so the cost is that of the change. */
 export function compareTraffic(kinds: Kinds, was: TrafficIndex, is: TrafficIndex): readonly TrafficChange[] {
@@ -38,7 +40,11 @@ export function compareServedTraffic(kinds: Kinds, was: TrafficIndex, is: Traffi
 function compare(kinds: Kinds, was: TrafficIndex, is: TrafficIndex, isServedOnly: boolean): readonly TrafficChange[] {
   if (was === is) return [];
   const differences = differencesOf(was, is);
-  const [before, after] = [new Router(was), new Router(is)];
+  let stepsLeft = isServedOnly ? MAX_STEPS : Infinity;
+  const spend = (steps: number): void => {
+    if ((stepsLeft -= steps) < 0) throw new OutOfSteps();
+  };
+  const [before, after] = [new Router(was, spend), new Router(is, spend)];
   const changes: TrafficChange[] = [];
   const seen = new Set<string>();
   const visit = (requests: Requests): void => {
@@ -49,11 +55,11 @@ function compare(kinds: Kinds, was: TrafficIndex, is: TrafficIndex, isServedOnly
     const change = changeOf(kinds, requests, resolution, before, after);
     if (change.types.length > 0) changes.push(change);
   };
-  for (const requests of directRequests(differences, before, after)) visit(requests);
-  [before.steps, after.steps] = [0, 0];
-  for (const requests of indirectRequests(differences, before, after)) {
-    if (isServedOnly && before.steps++ + after.steps > MAX_INDIRECT_STEPS) break;
-    visit(requests);
+  try {
+    for (const requests of directRequests(differences, before, after)) visit(requests);
+    for (const requests of indirectRequests(differences, before, after)) visit(requests);
+  } catch (error) {
+    if (!(error instanceof OutOfSteps)) throw error;
   }
   return changes;
 }
@@ -83,7 +89,11 @@ function changeOf(kinds: Kinds, requests: Requests, former: Resolution, older: R
   const isSameMatch = sameMatch(old, next) && old.table === next.table;
   const isOtherOwner = refKey(was.object) !== refKey(is.object);
   const isRemoved = !isSameMatch && !isKept && (older.has(after.route) || samePath(old, requests));
-  const lost = lostRules(was, is, isSameMatch && !isOtherOwner);
+  const isSameRoute = isSameMatch && !isOtherOwner;
+  // The networks of two routes are compared in pairs.
+  const [oldValues, newValues] = [accessValueCount(was), accessValueCount(is)];
+  newer.spend(isSameRoute ? (oldValues + newValues) >> 5 : oldValues + newValues + (oldValues * newValues) / 256);
+  const lost = lostRules(was, is, isSameRoute);
   const found: Record<ImpactType, boolean> = {
     added: !isSameMatch && !isRemoved && !older.has(after.route),
     removed: isRemoved,
@@ -99,6 +109,10 @@ function changeOf(kinds: Kinds, requests: Requests, former: Resolution, older: R
   };
   const types = (Object.keys(found) as ImpactType[]).filter((type) => found[type]);
   return { ...change, types, lostRules: lost, isTaken: isKept && isOtherOwner && !isSameMatch };
+}
+
+function accessValueCount({ access }: Answer): number {
+  return access.reduce((sum, { values = [] }) => sum + values.length, 0);
 }
 
 /** Multiplying all weights changes nothing. */

@@ -21,10 +21,11 @@ const compiled = new WeakMap<object, BoundedRegex>();
 
 /** Finds the route of requests in the declarations of one render. */
 export class Router {
-  /** Measures the work done so far. */
-  steps = 0;
-
-  constructor(readonly index: TrafficIndex) {}
+  constructor(
+    readonly index: TrafficIndex,
+    /** Is told of the work done, and may throw to end it. */
+    readonly spend: (steps: number) => void = () => undefined,
+  ) {}
 
   has(route: Route): boolean {
     return this.index.has(routeKey(route));
@@ -53,6 +54,7 @@ export class Router {
   /** The route that takes these requests, apart from those that a more specific route takes. */
   resolve(requests: Requests): Resolution {
     const { entryPoint, host } = requests;
+    this.spend(1);
     const listener = this.listener(entryPoint, host);
     if (listener?.record.failure !== undefined) return { listener, route: undefined };
     const candidates = this.onPath(requests, '', host);
@@ -75,7 +77,7 @@ export class Router {
       if (first(this.index, 'route', parts) === undefined) continue;
       for (const path of pathsAbove(samplePath(requests))) {
         const found = scan(this.index, 'route', [...parts, path]);
-        this.steps += 1 + found.length;
+        this.spend(1 + found.length);
         for (const route of found) routes.push(route);
       }
     }
@@ -96,7 +98,7 @@ export class Router {
     const regex = compiled.get(route.regex) ?? new BoundedRegex(asBytes(route.regex.source));
     compiled.set(route.regex, regex);
     const isMatch = regex.test(decoded);
-    this.steps += regex.steps >> 4;
+    this.spend(regex.steps >> 4);
     return isMatch;
   }
 }
