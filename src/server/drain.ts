@@ -1,4 +1,5 @@
 import type { ServerResponse } from 'node:http';
+import type { Socket } from 'node:net';
 
 import type { HealthCheck } from './contract.js';
 
@@ -6,6 +7,10 @@ import type { HealthCheck } from './contract.js';
 export interface Drain {
   /** Tracks a response until it finishes or its connection closes. */
   track(res: ServerResponse): void;
+  /** Tracks a connection that can carry requests, until it closes. */
+  trackConnection(socket: Socket): void;
+  /** Ends each connection that has no request in flight. A request that is just arriving on it is told to retry. */
+  closeIdle(): void;
   /** Fails the readiness check, and adds `Connection: close` to every response whose headers are not sent yet. */
   start(): void;
   /** Resolves when no request is in flight, or after `ms`. */
@@ -14,7 +19,15 @@ export interface Drain {
   readonly check: HealthCheck;
 }
 
+/**
+ * HTTP/1.1 cannot close an idle connection safely: the client may just have sent a request, and the API server does not
+ * repeat a POST after EOF. It does repeat one after this response, on another connection. An idle client discards it.
+ */
+const RETRY_RESPONSE =
+  'HTTP/1.1 503 Service Unavailable\r\nRetry-After: 0\r\nConnection: close\r\nContent-Length: 0\r\n\r\n';
+
 export function createDrain(): Drain {
+  const connections = new Set<Socket>();
   const open = new Set<ServerResponse>();
   const waiting = new Set<() => void>();
   let draining = false;
@@ -28,6 +41,14 @@ export function createDrain(): Drain {
       open.add(res);
       res.once('close', () => untrack(res));
       if (draining) closeAfter(res);
+    },
+    trackConnection(socket) {
+      connections.add(socket);
+      socket.once('close', () => connections.delete(socket));
+    },
+    closeIdle() {
+      const busy = new Set([...open].map((res) => res.req.socket));
+      for (const socket of connections) if (socket.writable && !busy.has(socket)) socket.end(RETRY_RESPONSE);
     },
     start() {
       draining = true;

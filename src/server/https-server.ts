@@ -3,7 +3,7 @@ import { createServer as createHttpServer } from 'node:http';
 import type { IncomingMessage, RequestListener, Server as HttpServer, ServerResponse } from 'node:http';
 import { createServer as createHttpsServer } from 'node:https';
 import type { Server as HttpsServer } from 'node:https';
-import type { Socket } from 'node:net';
+import { Server as TcpServer, type Socket } from 'node:net';
 import { createSecureContext, type SecureContextOptions } from 'node:tls';
 
 import type { Logger } from 'pino';
@@ -68,8 +68,8 @@ export interface RunningServer {
  */
 const TIMEOUTS: ServerTimeouts = { keepAliveMs: 125_000, headersMs: 20_000, requestMs: 30_000 };
 const HANDSHAKE_TIMEOUT_MS = 10_000;
-/** A grace period after the last request, for one that is just arriving on an open connection. */
-const LATE_REQUEST_MS = 100;
+/** How long a client has to close its connection after `Drain.closeIdle`. */
+const LINGER_MS = 100;
 
 /** The plain HTTP port for probes and metrics. It opens before the HTTPS port, and some commands have only this one. */
 export interface HealthServer {
@@ -162,6 +162,8 @@ function createMainServer(options: ServerOptions, probes: Probes, drain: Drain):
     },
   });
   const onRequest = (req: IncomingMessage, res: ServerResponse): void => {
+    // `Drain.closeIdle` has already told the client to send this request again.
+    if (req.socket.writableEnded) return void req.resume();
     arrivals.set(req, performance.now());
     if (gate?.isStale(req.socket) === true) res.setHeader('Connection', 'close');
     drain.track(res);
@@ -176,7 +178,10 @@ function createMainServer(options: ServerOptions, probes: Probes, drain: Drain):
     requestCert: gate !== undefined,
     rejectUnauthorized: false,
   });
-  server.on('secureConnection', (socket) => gate?.connected(socket));
+  server.on('secureConnection', (socket) => {
+    gate?.connected(socket);
+    drain.trackConnection(socket);
+  });
   const renew = (next: Partial<Secrets>): void => {
     setContext(server, { ...secrets, ...next });
     secrets = { ...secrets, ...next };
@@ -254,13 +259,13 @@ async function closeBoth(main: Listener<HttpServer>, health: HealthServer, drain
   drain.start();
   const deadline = performance.now() + drainMs;
   const left = (): number => Math.max(0, deadline - performance.now());
-  const ended = stopListening(main.server);
+  // The HTTP server's own `close` would destroy idle connections, on which a request may be arriving.
+  const ended = new Promise((resolve) => TcpServer.prototype.close.call(main.server, resolve));
   await drain.settled(left());
-  main.server.closeIdleConnections();
-  await Promise.race([ended, sleep(Math.min(LATE_REQUEST_MS, left()))]);
-  await drain.settled(left());
+  drain.closeIdle();
+  await Promise.race([ended, sleep(Math.min(LINGER_MS, left()))]);
   destroyAll(main.sockets);
-  await Promise.all([ended, health.close()]);
+  await Promise.all([stopListening(main.server), health.close()]);
 }
 
 function stopListening(server: HttpServer): Promise<void> {

@@ -86,7 +86,7 @@ const PER_SECOND = 50;
           '4',
         ],
         ...['--tls-secret', 'rendergate-tls', '--tls-propagation', '1', '--publish-secret', 'rendergate-published'],
-        ...['--host', host, '--port', String(port), '--propagation', '1'],
+        ...['--host', host, '--port', String(port), '--propagation', '2'],
       ],
     });
     network.add(pod);

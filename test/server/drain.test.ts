@@ -79,6 +79,26 @@ describe('draining (B19)', () => {
     await closed;
   });
 
+  it.each([
+    ['is unused', 0],
+    ['was used before', 1],
+  ])('tells a request to retry if it crosses the closing of a connection that %s', async (_name, earlier) => {
+    const running = await startTestServer();
+    const socket = openTls(running);
+    const review =
+      'POST /validate HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\nContent-Length: 2\r\n\r\n{}';
+    await once(socket, 'secureConnect');
+    // The server has finished this connection's handshake once it has answered a later one.
+    if (earlier === 0) await send(running, { method: 'GET', path: '/livez' });
+    else await Promise.all([once(socket, 'data'), socket.write(review)]);
+    const answer = readAll(socket);
+    const closed = running.server.close();
+    socket.write(review);
+    expect(await answer).toMatch(/^HTTP\/1\.1 503 [^]*Retry-After: 0\r\n[^]*Content-Length: 0\r\n\r\n$/);
+    await closed;
+    expect(running.calls).toHaveLength(earlier);
+  });
+
   it('ends a request that outlasts the drain time, and tells its review', async () => {
     const { running, entered } = await startHeld(50);
     const answer = send(running, { body: '{}' });

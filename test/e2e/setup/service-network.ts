@@ -68,6 +68,8 @@ export class ServiceNetwork {
     while (!this.#closing.signal.aborted) {
       const ready = await this.#readyNow();
       if (ready.some((pod, at) => pod !== this.#ready[at]) || ready.length !== this.#ready.length) {
+        // Stop routing to a Pod at once, so that a slow API server does not use up its propagation time.
+        this.#ready = this.#ready.filter((pod) => ready.includes(pod));
         await this.#tell(ready);
         this.#ready = ready;
       }
