@@ -404,6 +404,8 @@ spec:
     # Lets an untrusted client certificate pass the handshake, so that auth-tls-* can answer over HTTP.
     # This also disables the verification of any `verify` option that you add to a bind line or crt-list.
     deferClientCertificateErrors: false
+    # The Secrets that auth-tls-secret can name from any namespace: NAMESPACE/NAME, NAMESPACE/* or "*".
+    sharedClientCas: [] # [pki/client-ca]
     # Listening addresses. `*` is every IPv4 address and, in an IPv6 cluster, every IPv6 address.
     # `options` are added to each bind line, for example accept-proxy.
     bind: { http: ["*:8080"], https: ["*:8443"], options: [] }

@@ -12,6 +12,7 @@ export interface ExtraContext {
   opensslSecurityLevel?: number;
   defaultCertificate?: string;
   deferClientCertificateErrors?: boolean;
+  sharedClientCas?: string[];
   configBackend?: boolean;
   unsupportedAccessRules?: string;
   /** Set by `rendergate migrate`: record an Event for every invalid, ignored or differing annotation. */

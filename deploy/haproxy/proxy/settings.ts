@@ -38,6 +38,11 @@ export function proxySettings(extraContext: ExtraContext): ProxySettings {
   if (typeof deferClientCertificateErrors !== 'boolean') {
     throw invalidSetting('deferClientCertificateErrors', deferClientCertificateErrors, 'set true or false');
   }
+  const { sharedClientCas = [] } = extraContext;
+  const isSecretPattern = (one: unknown) => typeof one === 'string' && /^(\*|[a-z0-9-]+\/(\*|[a-z0-9.-]+))$/.test(one);
+  if (!Array.isArray(sharedClientCas) || !sharedClientCas.every(isSecretPattern)) {
+    throw invalidSetting('sharedClientCas', sharedClientCas, 'list Secrets as NAMESPACE/NAME, NAMESPACE/* or "*"');
+  }
   const global = Object.keys(extraContext.global ?? {});
   return {
     nbthread,

@@ -37,16 +37,20 @@ const BUNDLES = {
 };
 
 /**
- * Publishes ca.crt of a Secret in the instance's namespace. Only components of the group `routing` can call this.
+ * Publishes ca.crt of a Secret, by default in the instance's namespace. Only components of the group `routing` can call this.
  * Most Secrets are not reviewed, so a problem is returned instead of thrown: the caller must warn and fail closed.
  */
-export function publishCaFile(instance: Instance, name: string): SecretFile {
-  return publish(instance, 'ca', readOwnCa(instance, name));
+export function publishCaFile(
+  instance: Instance,
+  name: string,
+  namespace = instance.renderSubject.namespace,
+): SecretFile {
+  return publish(instance, 'ca', readCaBundle(instance.resources, { kind: 'Secret', namespace, name }));
 }
 
 /** Like publishCaFile, for the optional revocation lists in ca.crl. */
-export function publishCrlFile(instance: Instance, name: string): SecretFile {
-  const found = findSecret(instance.resources, instance.renderSubject.namespace, name);
+export function publishCrlFile(instance: Instance, name: string, namespace = instance.renderSubject.namespace): SecretFile {
+  const found = findSecret(instance.resources, namespace, name);
   if (!found?.data['ca.crl']) return {};
   return publish(instance, 'crl', readBundle(base64Decode(found.data['ca.crl']), 'ca.crl', found.source));
 }
