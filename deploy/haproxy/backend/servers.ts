@@ -10,13 +10,15 @@ const DNS_NAME = /^[A-Za-z0-9_]([A-Za-z0-9_.-]{0,251}[A-Za-z0-9_])?\.?$/;
 export const MAX_SERVERS = 5000;
 
 /** The servers of a backend. Warns and returns none if its Service or port cannot be used. */
-export function serversOf(instance: Instance, target: Target): Server[] {
-  return lookUpServers(instance, target).servers;
+export function serversOf(instance: Instance, target: Target, viaClusterIp = false): Server[] {
+  return lookUpServers(instance, target, viaClusterIp).servers;
 }
 
+/** @param viaClusterIp Whether the cluster IP, if the Service has one, takes the place of its endpoints. */
 export function lookUpServers(
   instance: Instance,
   { service: name, port, namespace }: Target,
+  viaClusterIp = false,
 ): Pick<Upstream, 'servers' | 'problem'> {
   const { resources } = instance;
   const unusable = (reason: string, cause: string) => {
@@ -29,6 +31,10 @@ export function lookUpServers(
   const servicePort = findTcpPort(service, port);
   if (service.spec?.type !== 'ExternalName') {
     if (!servicePort) return unusable('PortMissing', `has no TCP port ${port}`);
+    const clusterIp = service.spec?.clusterIP;
+    if (viaClusterIp && isServerIp(clusterIp) && isPort(servicePort.port)) {
+      return { servers: [serverAt(addressOf(clusterIp, servicePort.port))] };
+    }
     return { servers: endpointServers(resources.endpointslices.get(namespace, name), servicePort.name ?? '') };
   }
 
@@ -64,15 +70,26 @@ export function endpointServers(slices: readonly EndpointSlice[], portName: stri
     if (!isPort(port)) continue;
     for (const endpoint of listOf(slice.endpoints)) {
       const ip = endpoint?.addresses?.[0];
-      // An IPv6 address with a zone is valid only on its own node.
-      if (!isIp(ip) || ip.includes('%')) continue;
-      const address = ip.includes(':') ? `[${ip}]:${port}` : `${ip}:${port}`;
+      if (!isServerIp(ip)) continue;
+      const address = addressOf(ip, port);
       if (endpoint?.conditions?.ready !== false) ready.add(address);
       else if (endpoint.conditions.serving === true) terminating.add(address);
     }
   }
-  const addresses = [...(ready.size > 0 ? ready : terminating)].sort();
-  return addresses.map((address) => ({ name: address.replace(/[[\]]/g, ''), address }));
+  return [...(ready.size > 0 ? ready : terminating)].sort().map(serverAt);
+}
+
+/** An IPv6 address with a zone is valid only on its own node. */
+function isServerIp(ip: unknown): ip is string {
+  return isIp(ip) && !ip.includes('%');
+}
+
+function addressOf(ip: string, port: number): string {
+  return ip.includes(':') ? `[${ip}]:${port}` : `${ip}:${port}`;
+}
+
+function serverAt(address: string): Server {
+  return { name: address.replace(/[[\]]/g, ''), address };
 }
 
 /**

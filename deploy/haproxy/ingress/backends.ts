@@ -1,12 +1,14 @@
 // Translates an Ingress into the backend model: one backend for each Service port, and one for each redirected host.
 import { text } from 'rendergate';
 import { readAnnotations, type Settings } from '../annotations/read.js';
+import type { FallbackMarker } from '../backend/fallback.js';
 import type { Backend, ClientCertificateRule, LogFormat, Redirect, Upstream } from '../backend/model.js';
 import { serverBudget, SERVERS_LENGTH } from '../backend/server-budget.js';
 import { basicAuthOf } from './basic-auth.js';
 import { canariesOf, hasCanary, type ServedCanary } from './canary.js';
 import { ingressPlanOf } from './claims.js';
 import { clientAuthRules } from './client-auth.js';
+import { defaultBackendOf, upstreamOrDefault } from './default-backend.js';
 import { hostRedirects } from './host-aliases.js';
 import { httpsRedirects } from './https-redirects.js';
 import { policyOf } from './policy.js';
@@ -14,7 +16,6 @@ import { usesCaptures } from './rewrites.js';
 import { type RoutePattern, routesTo } from './route-patterns.js';
 import { fitRules } from './rule-budget.js';
 import type { IngressInstance, IngressPlan } from './types.js';
-import { ingressUpstream } from './upstream.js';
 
 /** The parts of a backend that depend on other objects. They are reduced to fit before the policy is made from them. */
 export interface BackendDraft {
@@ -22,6 +23,8 @@ export interface BackendDraft {
   settings: Settings;
   solver: boolean;
   upstream: Upstream;
+  /** Set if the Ingress has a default backend. */
+  marker?: FallbackMarker | undefined;
   canaries: ServedCanary[];
   clientAuth: ClientCertificateRule[];
   routes: RoutePattern[];
@@ -40,6 +43,7 @@ export function ingressBackends(instance: IngressInstance): Backend[] {
       policy: policyOf(instance, draft, draft.solver ? undefined : basicAuth),
       upstream: draft.upstream,
     })),
+    ...drafts.flatMap(({ marker }) => marker ?? []),
     ...hostRedirects(instance, plan).map(({ backend, name, host }) => ({
       name: backend,
       policy: { redirects: [wwwRedirect(name, host)] },
@@ -62,17 +66,18 @@ function draftsOf(instance: IngressInstance, plan: IngressPlan): BackendDraft[] 
   const toHttps = httpsRedirects(instance, plan, annotated);
   const clientAuth = clientAuthRules(instance, annotated);
   const withCanary = hasCanary(instance, plan);
+  const fallback = defaultBackendOf(instance, annotated);
   const budget = serverBudget(instance);
   const drafts = plan.backends.map((ref, index): BackendDraft => {
     const { name, solver = false } = ref;
     const settings = solver ? {} : annotated;
-    const upstream = ingressUpstream(budget.reader(), ref, settings);
+    const { upstream, marker } = upstreamOrDefault(budget.reader(), ref, settings, solver ? undefined : fallback);
     const candidates = withCanary || usesCaptures(settings) ? routesTo(instance, plan, index) : [];
     const canaries = withCanary ? canariesOf(budget.reader(), candidates, settings, upstream.servers) : [];
     const routes = canaries.length > 0 || usesCaptures(settings) ? candidates : [];
-    for (const one of [{ upstream }, ...canaries]) budget.add(one.upstream);
+    for (const one of [{ upstream }, marker, ...canaries]) if (one) budget.add(one.upstream);
     const rules = solver ? { clientAuth: [], toHttps: [] } : { clientAuth, toHttps };
-    return { name, settings, solver, upstream, canaries, routes, ...rules };
+    return { name, settings, solver, upstream, marker, canaries, routes, ...rules };
   });
   // A blocked Ingress has none of these rules.
   budget.finish(SERVERS_LENGTH - (annotated.blocked ? 0 : fitRules(instance, plan, drafts)));

@@ -20,9 +20,10 @@ export function targetOf({ renderSubject }: Instance, { service, port }: Backend
 export function ingressUpstream(instance: Instance, ref: BackendRef, settings: Settings): Upstream {
   const target = targetOf(instance, ref);
   if (settings.blocked) return emptyUpstream(target);
-  const { servers: found, problem } = lookUpServers(instance, target);
+  const { servers: found, problem } = lookUpServers(instance, target, settings.serviceUpstream);
   const servers = settings.upstreamHashBy || settings.loadBalance?.usesIds ? withStableIds(found) : found;
-  const protocol = settings.backendProtocol ?? protocolOf(instance, target);
+  // ingress-nginx does not read appProtocol.
+  const protocol = settings.backendProtocol ?? (settings.nginx ? 'http' : protocolOf(instance, target));
   const { proxySslName: name, proxySslServerName: sni } = settings;
   if (!usesTls(protocol)) {
     if (settings.proxySslSecret || settings.proxySslVerify || name || sni) {

@@ -1,6 +1,6 @@
 import type { Annotation } from '../types.js';
-import { parseChoice, parseRawConfig, parseTimeout } from '../values/basic.js';
-import { parseLoadBalance } from '../values/load-balance.js';
+import { parseBoolean, parseChoice, parseRawConfig, parseTimeout } from '../values/basic.js';
+import { parseLoadBalance, parseNginxLoadBalance } from '../values/load-balance.js';
 import {
   parseNginxProtocol,
   parseOnOff,
@@ -10,6 +10,7 @@ import {
 } from '../values/upstream.js';
 import { parseVariables } from '../values/variables.js';
 import { AFFINITY_ANNOTATIONS } from './affinity.js';
+import { RESPONSE_ANNOTATIONS } from './responses.js';
 
 const SECONDS = 'a positive whole number of seconds';
 const ON_OFF = '"on", "off", "true" or "false"';
@@ -27,6 +28,21 @@ export const UPSTREAM_ANNOTATIONS = {
       "Sets how a server is chosen. The syntax is that of HAProxy's `balance`, such as `uri depth 3 whole` or " +
       '`hdr(X-User)`.',
     example: 'leastconn',
+    nginx: {
+      names: ['load-balance'],
+      parse: parseNginxLoadBalance,
+      expected: 'round_robin or ewma',
+      example: 'ewma',
+      difference: '`ewma` chooses the server with the fewest open requests, not by response time.',
+    },
+  },
+  serviceUpstream: {
+    name: 'service-upstream',
+    parse: parseBoolean,
+    expected: '"true" or "false"',
+    description: "Sends requests to the Service's [cluster IP](backends.md#cluster-ip) instead of its endpoints.",
+    example: 'true',
+    nginx: { names: ['service-upstream'] },
   },
   configBackend: {
     name: 'config-backend',
@@ -169,4 +185,5 @@ export const UPSTREAM_ANNOTATIONS = {
     },
   },
   ...AFFINITY_ANNOTATIONS,
+  ...RESPONSE_ANNOTATIONS,
 } satisfies Record<string, Annotation>;

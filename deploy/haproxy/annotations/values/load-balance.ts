@@ -25,3 +25,12 @@ export function parseLoadBalance(value: string, context: ParseContext): { usesId
   if (algorithm === 'hash') return { usesIds, directive: parseDirectives(`balance ${words.join(' ')}`, context) };
   return { usesIds, directive: words.reduce((line, word) => text`${line} ${word}`, text`balance`) };
 }
+
+/** ingress-nginx uses round robin for a name that it does not know, such as the former `least_conn` and `ip_hash`. */
+export function parseNginxLoadBalance(value: string, context: ParseContext): ReturnType<typeof parseLoadBalance> {
+  if (!/^[\w-]{1,32}$/.test(value)) context.reject('is not the name of an algorithm');
+  if (value !== 'ewma' && value !== 'round_robin') {
+    context.warn('UnknownAlgorithm', `load-balance ${value} works as round_robin, as in ingress-nginx`);
+  }
+  return parseLoadBalance(value === 'ewma' ? 'leastconn' : 'roundrobin', context);
+}

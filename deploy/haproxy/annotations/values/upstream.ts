@@ -26,6 +26,10 @@ export function parseServerName(value: string, context: ParseContext): string {
   return isName(value) ? value : context.reject('is not a DNS name');
 }
 
+export function parseServiceName(value: string, context: ParseContext): string {
+  return isName(value) ? value : context.reject('is not the name of a Service');
+}
+
 export function parseSecretName(value: string, context: ParseContext): { namespace: string | undefined; name: string } {
   const [, namespace, name] = /^(?:([a-z0-9-]+)\/)?(.*)$/.exec(value) ?? [];
   return isName(name) ? { namespace, name } : context.reject('is not the name of a Secret');
