@@ -1,5 +1,5 @@
 import type { Annotation } from '../types.js';
-import { parseBoolean, parseChoice, parseNetworks, parseText } from '../values/basic.js';
+import { parseBoolean, parseChoice, parseNetworks, parseSize, parseText } from '../values/basic.js';
 import {
   DEFAULT_HEADERS,
   DEFAULT_MAX_AGE,
@@ -13,6 +13,7 @@ import { parseCountLimit, parseMultiplier, parseNginxCount, parseNginxSize, pars
 
 const NETWORKS = 'IP addresses or CIDR ranges, separated by commas or spaces';
 const COUNT = 'a whole number from 1 to 999999999';
+const SIZE = 'a whole number of bytes, optionally followed by k, m or g';
 const BOOLEAN = '"true" or "false"';
 const NGINX_LIMIT = {
   parse: parseNginxCount,
@@ -54,13 +55,13 @@ export const POLICY_ANNOTATIONS = {
     parse: (value, context) =>
       /^([a-z0-9-]{1,63}\/)?[a-z0-9.-]{1,253}$/.test(value) ? value : context.reject('is not a valid Secret name'),
     access: true,
-    expected: "the name of a Secret in the Ingress's namespace",
+    expected: 'the name of a Secret in the same namespace',
     description: 'Requires [basic authentication](access.md#basic-authentication) as one of the users in this Secret.',
     example: 'staff',
     nginx: {
       names: ['auth-secret'],
       difference:
-        'apr1 (the default of `htpasswd`), `{SHA}`, plain text and bcrypt above cost 8 are denied: use `htpasswd -B`. ' +
+        '`{SHA}`, plain text and bcrypt above cost 10 are denied. ' +
         'The Secret must be in the same namespace, and applies even without `auth-type`. A missing one gives a 403, not a 503.',
     },
   },
@@ -137,16 +138,46 @@ export const POLICY_ANNOTATIONS = {
   bodySizeMax: {
     name: 'body-size-max',
     parse: parseSizeLimit,
-    expected: 'a whole number of bytes, optionally followed by k, m or g',
-    description: 'Limits the request body. A larger body gets a 413, and a body without a `Content-Length` gets a 411.',
+    expected: SIZE,
+    description:
+      '[Limits the request body](backends.md#request-bodies). A larger body gets a 413. Unless the limit is small, ' +
+      'a body without a `Content-Length` can exceed it; `body-length-required` prevents that.',
     example: '10m',
     nginx: {
       names: ['proxy-body-size'],
       parse: parseNginxSize,
       difference:
-        'There is no default limit. With a limit other than `0`, a body of 8 kB or more without a `Content-Length` ' +
-        'gets a 411. Such a body is not limited in a GET request, or in a gRPC call to an HTTP/2 backend.',
+        'There is no default limit. A body without a `Content-Length` is not buffered, so it can exceed a limit above 32 kB.',
     },
+  },
+  bodyLengthRequired: {
+    name: 'body-length-required',
+    requires: ['body-size-max'],
+    parse: parseBoolean,
+    expected: BOOLEAN,
+    description:
+      'Answers a body without a `Content-Length` with a 411, so that `body-size-max` holds for every upload. ' +
+      'This refuses gRPC calls, and a `git push` of more than 1 MB.',
+    example: 'true',
+  },
+  proxyBufferSize: {
+    name: 'proxy-buffer-size',
+    parse: parseSize,
+    expected: SIZE,
+    description:
+      "States the size of the application's largest response headers. All routes share one " +
+      '[buffer size](backends.md#large-headers), so a larger value only gets a warning that names the setting to raise.',
+    example: '16k',
+    nginx: { names: ['proxy-buffer-size'] },
+  },
+  proxyHeaders: {
+    name: 'proxy-headers',
+    parse: parseBoolean,
+    expected: BOOLEAN,
+    description:
+      'Sets the request headers `X-Scheme` and `X-Forwarded-Scheme` to `http` or `https`, adds a random `X-Request-ID` ' +
+      'if there is none, and removes `Proxy`. The default is `true` in a class with ingress-nginx compatibility.',
+    example: 'true',
   },
   enableCors: {
     name: 'enable-cors',

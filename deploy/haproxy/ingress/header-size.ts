@@ -1,0 +1,15 @@
+import type { Settings } from '../annotations/read.js';
+import { type Instance, warn } from '../common/instance.js';
+import { bufferSizeFor, receivedSpace } from '../proxy/buffers.js';
+import { hasCompatibleClass } from '../proxy/compatibility.js';
+
+/** All routes share one buffer size, so only the operator can raise it. */
+export function warnAboutHeaderSize(instance: Instance, { proxyBufferSize: wanted, nginx }: Settings): void {
+  if (wanted === undefined) return;
+  const { extraContext } = instance;
+  const space = receivedSpace(extraContext, nginx ?? hasCompatibleClass(instance));
+  if (wanted <= space) return;
+  const fix = `ask the operator to set tune.bufsize to ${bufferSizeFor(extraContext, wanted)} in extraContext.global`;
+  const limit = `${Math.floor(space / 1024)} kB`;
+  warn(instance, 'BufferTooSmall', `despite proxy-buffer-size, response headers above ${limit} get a 502; ${fix}`);
+}
