@@ -190,6 +190,7 @@ spec:
     extra-frontend: { template: "" }
     extra-backend: { template: "" }
     # The parts of a backend, in the order in which proxy/backends.eta writes them.
+    backend-proxy-headers: { templateFile: backend/proxy-headers.eta }
     backend-https: { templateFile: backend/https.eta }
     backend-client-certificate: { templateFile: backend/client-certificate.eta }
     backend-source-ranges: { templateFile: backend/source-ranges.eta }

@@ -162,7 +162,7 @@ describe('traffic', () => {
     ['body', 1024, true, 200],
     ['body', 1025, true, 413],
     ['large', 50_000, false, 200],
-    ['large', 9000, true, 411],
+    ['large', 50_000, true, 200],
     ['off', 50_000, true, 200],
   ])('%s: a body of %i bytes (chunked: %s) gets %i', async (name, bytes, chunked, expected) => {
     const headers: Strings = chunked ? { 'transfer-encoding': 'chunked' } : {};

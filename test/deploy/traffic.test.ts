@@ -383,11 +383,13 @@ describe('annotations', () => {
     ]);
   });
 
-  it('body-size-max refuses a larger body, and one whose size is not told', async () => {
+  it('body-size-max refuses a larger body, with or without a length', async () => {
     const post = { host: 'small.example.com', method: 'POST' };
     expect(await statusOf({ ...post, body: '0123456789', headers: { 'content-length': '10' } })).toBe(200);
     expect(await statusOf({ ...post, body: '0123456789a', headers: { 'content-length': '11' } })).toBe(413);
-    expect(await statusOf({ ...post, body: '01', headers: { 'transfer-encoding': 'chunked' } })).toBe(411);
+    const headers = { 'transfer-encoding': 'chunked' };
+    expect(await statusOf({ ...post, body: '0123456789', headers })).toBe(200);
+    expect(await statusOf({ ...post, body: '0123456789a', headers })).toBe(413);
   });
 
   it('body-size-max lets requests without a body pass, whatever their method', async () => {
@@ -406,10 +408,11 @@ describe('annotations', () => {
     const answers = [
       post(),
       post('01'),
+      post('0123456789a'),
       post('01', { 'content-length': 2 }),
       post('0123456789a', { 'content-length': 11 }),
     ];
-    expect(await Promise.all(answers)).toEqual([200, 411, 200, 413]);
+    expect(await Promise.all(answers)).toEqual([200, 200, 413, 200, 413]);
     client.destroy();
   });
 

@@ -44,6 +44,8 @@ export interface Policy {
   timeouts?: Timeouts | undefined;
   /** An access rule cannot be enforced. Every request gets a 403, and the fields below do not apply. */
   blocked?: boolean | undefined;
+  /** Sets X-Scheme, X-Forwarded-Scheme and X-Request-ID, and removes Proxy. */
+  proxyHeaders?: true | undefined;
   https?: Https | undefined;
   /** An empty list only removes the headers that describe a client certificate. */
   clientCertificates?: ClientCertificateRule[] | undefined;
@@ -144,9 +146,8 @@ export interface RateLimit {
 export interface BodyLimit {
   /** In bytes. */
   max: number;
-  /** Accepts a body without a length if it fits in the buffer. */
-  measuresSmallBodies: boolean;
-  exemptsGrpc: boolean;
+  /** Refuses a body without a length. Otherwise, only its first buffer is measured. */
+  requiresLength: boolean;
 }
 
 export interface BasicAuth {

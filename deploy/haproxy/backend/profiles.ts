@@ -5,6 +5,7 @@ import { sharedTableOf } from './limits.js';
 import type { Backend, Https, Policy } from './model.js';
 
 interface CommonProfile {
+  proxyHeaders?: true | undefined;
   https?: Https | undefined;
   /** The status of every response. */
   status?: 403 | 500 | undefined;
@@ -14,8 +15,8 @@ interface CommonProfile {
 export const PRELOADED_PROFILES: Record<string, CommonProfile> = {
   'profile-plain': {},
   'profile-redirect': { https: { redirect: true } },
-  'profile-hsts': { https: { hsts: 'direct' } },
-  'profile-redirect-hsts': { https: { redirect: true, hsts: 'direct' } },
+  'profile-hsts': { proxyHeaders: true, https: { hsts: 'direct' } },
+  'profile-redirect-hsts': { proxyHeaders: true, https: { redirect: true, hsts: 'direct' } },
   'profile-acme': { https: { acmeOnly: true } },
   'profile-403': { status: 403 },
   'profile-500': { status: 500 },
@@ -28,12 +29,12 @@ export function profileName(rules: SafeText): string {
 
 /** The name of the preloaded profile that has exactly the backend's rules, if there is one. */
 export function preloadedProfileOf({ policy, upstream }: Backend): string | undefined {
-  const { https, blocked, timeouts = {}, clientCertificates, ...rest } = policy;
+  const { proxyHeaders, https, blocked, timeouts = {}, clientCertificates, ...rest } = policy;
   const isSet = (value: unknown): boolean => (Array.isArray(value) ? value.length > 0 : value !== undefined);
   if (clientCertificates || Object.values(timeouts).some(isSet) || Object.values(rest).some(isSet)) return undefined;
   const status = blocked ? 403 : upstream ? undefined : 500;
   return Object.entries(PRELOADED_PROFILES).find(
-    ([, one]) => one.status === status && sameHttps(one.https, https),
+    ([, one]) => one.status === status && one.proxyHeaders === proxyHeaders && sameHttps(one.https, https),
   )?.[0];
 }
 

@@ -7,6 +7,7 @@ import { publishCanary } from './canary.js';
 import { hostCell, routeKey } from './claims.js';
 import { usesNginx } from './class.js';
 import { publishClientAuth } from './client-auth.js';
+import { warnAboutHeaderSize } from './header-size.js';
 import { readAliases } from './host-aliases.js';
 import { defaultHosts } from './route-patterns.js';
 import { readRules } from './rules.js';
@@ -21,6 +22,7 @@ export function publishIngress(instance: IngressInstance): void {
   const byAge = { rank };
   const settings = readAnnotations(instance, usesNginx(instance));
   warnAboutUnusedRouting(instance, settings);
+  warnAboutHeaderSize(instance, settings);
   const rules = readRules(instance, settings);
   if (settings.canary) return publishCanary(instance, settings, rules, rank);
   const { challenges = [], hosts } = rules;

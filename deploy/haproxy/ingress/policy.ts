@@ -22,10 +22,8 @@ import type {
   Policy,
   RateLimit,
   Redirect,
-  Target,
 } from '../backend/model.js';
-import { appProtocolOf } from '../backend/servers.js';
-import { type Instance, warn } from '../common/instance.js';
+import { warn } from '../common/instance.js';
 import { MATCH_LIMIT, regexGroup } from '../common/regex.js';
 import type { BackendDraft } from './backends.js';
 import type { ServedCanary } from './canary.js';
@@ -57,6 +55,7 @@ export function policyOf(instance: IngressInstance, draft: BackendDraft, basicAu
   return {
     balance,
     timeouts: { ...timeouts, server: timeouts.server ?? idle, tunnel: idle },
+    proxyHeaders: (settings.proxyHeaders ?? settings.nginx) || undefined,
     https: httpsOf(draft),
     clientCertificates: clientAuth.length > 0 || settings.authTlsSecret ? clientAuth : undefined,
     sourceRanges: allow || deny ? { allow, deny } : undefined,
@@ -66,7 +65,7 @@ export function policyOf(instance: IngressInstance, draft: BackendDraft, basicAu
         ? [{ action: 'set', name: 'Access-Control-Allow-Origin', value: corsAllowOrigin }]
         : undefined,
     clientLimits: clientLimitsOf(settings),
-    bodyLimit: bodyLimitOf(instance, settings, upstream.target),
+    bodyLimit: bodyLimitOf(settings),
     basicAuth,
     redirects: redirectsOf(settings),
     hashKey: upstreamHashBy && format(upstreamHashBy),
@@ -132,11 +131,8 @@ function clientLimitsOf(settings: Settings): ClientLimits | undefined {
   };
 }
 
-function bodyLimitOf(instance: Instance, settings: Settings, target: Target): BodyLimit | undefined {
-  if (!settings.bodySizeMax) return undefined;
-  const { max, nginx } = settings.bodySizeMax;
-  const exemptsGrpc = nginx && /h2|http2|grpc/i.test(settings.backendProtocol ?? appProtocolOf(instance, target) ?? '');
-  return { max, measuresSmallBodies: nginx, exemptsGrpc };
+function bodyLimitOf({ bodySizeMax, bodyLengthRequired = false }: Settings): BodyLimit | undefined {
+  return bodySizeMax && { max: bodySizeMax.max, requiresLength: bodyLengthRequired };
 }
 
 function redirectsOf(settings: Settings): Redirect[] {

@@ -25,6 +25,7 @@ export interface Snippets {
   'extra-frontend': { name: 'http' | 'gateways' };
   'extra-backend': { name: string; object: KubernetesObject; service: Target | undefined };
 
+  'backend-proxy-headers': undefined;
   'backend-https': Https;
   'backend-client-certificate': { rules: ClientCertificateRule[] };
   'backend-source-ranges': SourceRanges;
@@ -42,7 +43,7 @@ export interface Snippets {
   'backend-userlist': Userlist;
   'backend-sections': undefined;
 
-  'frontend-headers': { port: LogFormat };
+  'frontend-headers': { port: LogFormat; scheme?: LogFormat };
   'frontend-target': undefined;
   'gateway-binds': undefined;
   'gateway-frontend': undefined;
