@@ -200,6 +200,8 @@ spec:
     backend-auth: { templateFile: backend/auth.eta }
     backend-redirect: { templateFile: backend/redirect.eta }
     backend-session-cookie: { templateFile: backend/session-cookie.eta }
+    backend-response-rewrite: { templateFile: backend/response-rewrite.eta }
+    backend-fallback: { templateFile: backend/fallback.eta }
     backend-paths: { templateFile: backend/paths.eta }
     backend-canary: { templateFile: backend/canary.eta }
     backend-rewrite: { templateFile: backend/rewrite.eta }

@@ -10,9 +10,11 @@ const COOKIE = { affinity: 'cookie' };
 
 /** The Ingress of each case has the host NAME.test. */
 export const CASES = {
-  'app-h2c': ['declared-h2c'],
-  'app-https': ['declared-https'],
-  'app-overridden': ['declared-wrongly', { 'backend-protocol': 'http' }],
+  'app-ignored': ['declared-wrongly'],
+  headless: ['web', { 'service-upstream': 'true' }],
+  'with-canary': ['web'],
+  'round-robin': ['web', { 'load-balance': 'round_robin' }],
+  ewma: ['web', { 'load-balance': 'ewma' }],
   external: ['external'],
   'external-tls': ['external-tls', VERIFY],
   grpc: ['h2', { 'backend-protocol': 'GRPC' }],
@@ -65,6 +67,7 @@ export function cluster(ports: Ports, server: IssuedCertificate, client: IssuedC
     },
     ...service('web', [ports.a, ports.b, ports.c]),
     ...service('half-dead', [ports.a, ports.dead]),
+    object('Service', 'meshed', { spec: { clusterIP: '127.0.0.1', ports: [{ port: ports.b, name: 'http' }] } }),
     ...service('h2', [ports.h2]),
     ...service('tls', [ports.tls]),
     ...service('declared-h2c', [ports.h2], { appProtocol: 'kubernetes.io/h2c' }),
@@ -78,8 +81,30 @@ export function cluster(ports: Ports, server: IssuedCertificate, client: IssuedC
     secret('pair', { 'ca.crt': server.ca, 'tls.crt': client.cert, 'tls.key': client.key }, 'kubernetes.io/tls'),
     secret('site', { 'tls.crt': server.cert, 'tls.key': server.key }, 'kubernetes.io/tls'),
     ingress('shop', 'own', own, { ...COOKIE, 'backend-protocol': 'h2-tls', 'session-cookie-samesite': 'lax' }),
+    { ...ingressClass, metadata: { name: 'plain' } },
+    plainIngress('app-h2c', 'declared-h2c'),
+    plainIngress('app-https', 'declared-https'),
+    plainIngress('app-overridden', 'declared-wrongly', { 'backend-protocol': 'http' }),
+    ingress('shop', 'cluster-ip', { rules: [meshed('cluster-ip.test')] }, { 'service-upstream': 'true' }),
+    ingress(
+      'shop',
+      'canary',
+      { rules: [meshed('with-canary.test')] },
+      { canary: 'true', 'canary-weight': '100', 'service-upstream': 'true' },
+    ),
     ...Object.entries<Case>(CASES).map(([name, one]) => nginxIngress(name, one)),
   ];
+}
+
+function plainIngress(name: string, service: string, annotations: Record<string, string> = {}): object {
+  const rules = [rule(`${name}.test`, ['Prefix', '/', service])];
+  return ingress('shop', name, { ingressClassName: 'plain', rules }, annotations);
+}
+
+/** The Service has a cluster IP and no endpoints. */
+function meshed(host: string): object {
+  const backend = { service: { name: 'meshed', port: { name: 'http' } } };
+  return { host, http: { paths: [{ pathType: 'Prefix', path: '/', backend }] } };
 }
 
 function object(kind: string, name: string, fields: object): object {

@@ -2,6 +2,8 @@
 // Its values are validated. It knows no annotation and no filter.
 import type { SafeText } from 'rendergate';
 import type { IpFamily } from '../common/ip-family.js';
+import type { Fallback } from './fallback.js';
+import type { ResponseRewrite } from './response-rewrites.js';
 
 export interface Backend {
   name: string;
@@ -60,6 +62,8 @@ export interface Policy {
   /** Chooses the server by a consistent hash of this value. It takes precedence over `balance`. */
   hashKey?: LogFormat | undefined;
   sessionCookie?: SessionCookie | undefined;
+  responseRewrites?: ResponseRewrite[] | undefined;
+  fallback?: Fallback | undefined;
   /** The paths that lead to the backend, in the frontend's order. Canaries and rewrites refer to them by index. */
   paths?: PathPattern[] | undefined;
   canaries?: Canary[] | undefined;

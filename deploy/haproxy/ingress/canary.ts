@@ -14,14 +14,14 @@ import { objectKey, warn } from '../common/instance.js';
 import { INGRESS_ENTRY_POINT } from '../common/traffic.js';
 import { routeKey } from './claims.js';
 import { defaultHosts } from './route-patterns.js';
-import type { BackendRef, CanaryClaim, IngressInstance, IngressPlan, IngressRules } from './types.js';
+import type { BackendRef, CanaryBackend, CanaryClaim, IngressInstance, IngressPlan, IngressRules } from './types.js';
 import { ingressUpstream, targetOf } from './upstream.js';
 
 /** `routes` are indexes in the routes of the main backend. */
 export type ServedCanary = CanaryClaim & { routes: number[]; upstream: Upstream };
 
 export interface CanaryPlan {
-  backends: BackendRef[];
+  backends: CanaryBackend[];
   keys: string[];
   rank: string;
   threshold: number;
@@ -48,6 +48,9 @@ export function publishCanary(instance: IngressInstance, settings: Settings, rul
     canaryCookie: cookie = null,
   } = settings;
   const access = accessSettings(settings);
+  const backends = rules.backends.map((one): CanaryBackend =>
+    settings.serviceUpstream ? { ...one, serviceUpstream: true } : one,
+  );
   const claims = [
     ...rules.hosts.flatMap(({ host, routes }) =>
       routes.map((route) => ({ host, key: routeKey(host, route), index: route.backend })),
@@ -55,7 +58,7 @@ export function publishCanary(instance: IngressInstance, settings: Settings, rul
     ...defaultHosts(rules).map((host) => ({ host, key: `=${host}`, index: rules.fallback ?? 0 })),
   ];
   for (const { host, key, index } of claims) {
-    const backend = rules.backends[index];
+    const backend = backends[index];
     if (!backend) continue;
     shared.publish('canary-host', `${namespace} ${host}`, true);
     shared.publish(
@@ -67,7 +70,7 @@ export function publishCanary(instance: IngressInstance, settings: Settings, rul
   }
   const threshold = Math.ceil((weight * WEIGHT_SCALE) / total);
   shared.publish('canary-plan', objectKey(instance), {
-    backends: rules.backends,
+    backends,
     keys: claims.map(({ key }) => key),
     rank,
     threshold,
@@ -107,7 +110,8 @@ export function canariesOf(
   let all = mainServers;
   return [...canaries.values()].map((canary) => {
     // The canary reports the problems of its Service itself.
-    const upstream = ingressUpstream({ ...instance, event: () => undefined }, canary.backend, settings);
+    const own = { ...settings, serviceUpstream: canary.backend.serviceUpstream ?? false };
+    const upstream = ingressUpstream({ ...instance, event: () => undefined }, canary.backend, own);
     const { servers } = upstream;
     const first = all.length;
     all = [...all, ...servers.map((server) => ({ ...server, name: serverName(canary.backend, server) }))];
@@ -137,7 +141,8 @@ export function canaryEntries(instance: IngressInstance): [key: string, value: s
   const event: IngressInstance['event'] = (type, reason, message) =>
     instance.event(type, reason, message.replace('get a 503', 'go to the main Service'));
   return plan.backends.flatMap((backend): [string, string | number][] => {
-    const servers = stableSubset(serversOf({ ...instance, event }, targetOf(instance, backend)), MAX_SERVERS);
+    const all = serversOf({ ...instance, event }, targetOf(instance, backend), backend.serviceUpstream);
+    const servers = stableSubset(all, MAX_SERVERS);
     return [
       [`${backend.name}/weight`, plan.threshold],
       [`${backend.name}/servers`, servers.length],
@@ -188,7 +193,7 @@ function warnAboutOwnSettings(instance: IngressInstance, main: string): void {
   const ignored = Object.entries(instance.item.metadata.annotations ?? {})
     .filter(([key, value]) => (key.startsWith(PREFIX) || key.startsWith(NGINX_PREFIX)) && inherited?.[key] !== value)
     .map(([key]) => key.slice(key.indexOf('/') + 1))
-    .filter((name) => !name.startsWith('canary'));
+    .filter((name) => !name.startsWith('canary') && name !== 'service-upstream');
   if (ignored.length === 0) return;
   warn(instance, 'CanarySettingIgnored', `a canary has the settings of ${main}; ignored: ${ignored.join(', ')}`);
 }

@@ -27,6 +27,8 @@ import { warn } from '../common/instance.js';
 import { MATCH_LIMIT, regexGroup } from '../common/regex.js';
 import type { BackendDraft } from './backends.js';
 import type { ServedCanary } from './canary.js';
+import { fallbackOf } from './default-backend.js';
+import { responseRewritesOf } from './response-rewrites.js';
 import { rewritesOf } from './rewrites.js';
 import { withoutHosts } from './route-patterns.js';
 import { sessionCookieOf } from './session-cookie.js';
@@ -70,6 +72,8 @@ export function policyOf(instance: IngressInstance, draft: BackendDraft, basicAu
     redirects: redirectsOf(settings),
     hashKey: upstreamHashBy && format(upstreamHashBy),
     sessionCookie,
+    responseRewrites: responseRewritesOf(instance, settings, format),
+    fallback: fallbackOf(instance, draft),
     paths: routes,
     canaries: draft.canaries.map(canaryPolicy),
     rewrites,

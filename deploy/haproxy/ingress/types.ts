@@ -30,13 +30,16 @@ export type IngressPlan = {
 export type Alias = { host: string; name: string; redirect: boolean };
 
 /** The canary of one route. Its weight is not here, so that changing it leaves the main backend alone. */
-export type CanaryClaim = { access: string[]; backend: BackendRef; rank: string } & Record<
+export type CanaryClaim = { access: string[]; backend: CanaryBackend; rank: string } & Record<
   'cookie' | 'header' | 'pattern' | 'value',
   string | null
 >;
 
 /** No annotation applies to a `solver`, which answers ACME challenges in an application's Ingress. */
 export type BackendRef = { name: string; port: number | string; service: string; solver?: true };
+
+/** A canary has the settings of its main Ingress, except for `serviceUpstream`. */
+export type CanaryBackend = BackendRef & { serviceUpstream?: true };
 
 /** `backend` is an index in `IngressPlan.backends`. `regex` applies while the host uses regular expressions. */
 export type PathRule = { backend: number; exact: boolean; path: string; regex?: string };

@@ -1,3 +1,4 @@
+import type { Fallback } from '../backend/fallback.js';
 import type {
   BasicAuth,
   BodyLimit,
@@ -16,6 +17,7 @@ import type {
   Upstream,
   Userlist,
 } from '../backend/model.js';
+import type { ResponseRewrite } from '../backend/response-rewrites.js';
 import type { KubernetesObject } from '../common/kubernetes.js';
 
 /** The arguments of each snippet. `npm run typecheck` checks the templates against them. */
@@ -35,6 +37,8 @@ export interface Snippets {
   'backend-auth': BasicAuth;
   'backend-redirect': Redirect;
   'backend-session-cookie': SessionCookie;
+  'backend-response-rewrite': ResponseRewrite;
+  'backend-fallback': Fallback;
   'backend-paths': { paths: PathPattern[] };
   'backend-canary': { canaries: Canary[] };
   'backend-rewrite': Rewrite;
