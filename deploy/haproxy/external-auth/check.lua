@@ -151,7 +151,7 @@ local function resolve(frontend, options, host, tenant, time)
   if entry then entry.refresh_at = time + 1 end
 
   local literal = match(host, '^[%d.]+$') or match(host, '^%x*:[%x:]*$') or ''
-  local check = 'resolve|' .. tenant .. '|' .. (options.trusted and 'trusted' or 'tenant') .. '|' .. literal
+  local check = 'external-auth-resolve|' .. tenant .. (options.trusted and '|trusted|0|' or '|tenant|0|') .. literal
   local name = literal == '' and host or 'address'
   local request = 'HEAD / HTTP/1.1\r\nhost:' .. name .. '\r\nx-rendergate-check:' .. check .. '\r\n\r\n'
   local response = exchange(frontend, request, 'HEAD', ADDRESS_HEADER, options.timeout, time)
@@ -175,7 +175,7 @@ core.register_action('external-auth', { 'http-req' }, function(txn, frontend, te
   local time, tenant = now(), sub(head, head_end + 4) .. '/' .. host
   local entry = resolve(frontend, options, host, tenant, time)
   if not entry then return end
-  local request = sub(head, 1, head_end + 1) .. 'x-rendergate-check:' .. options.scheme .. '|' .. tenant
+  local request = sub(head, 1, head_end + 1) .. 'x-rendergate-check:' .. options.backend .. '|' .. tenant
     .. options.route .. entry.address .. '\r\n' .. client_headers(block, options)
   local response = exchange(frontend, request, options.method, options.copy, options.timeout, time)
   -- The name may have another address that works.

@@ -1,11 +1,24 @@
 // The words of the rules that ask the service.
-import { fmt, isIpv6, type SafeText, text } from 'rendergate';
-import type { LogFormat } from '../backend/model.js';
+import { fmt, isIpv6, type SafeText, sha256, text } from 'rendergate';
+import type { Backend, LogFormat } from '../backend/model.js';
+import type { Subject } from '../common/instance.js';
 import type { ExternalAuth } from './model.js';
 import { FRAMING_HEADERS } from './values.js';
 
+export const SCRIPT = 'external-auth.lua';
+export const INTERNAL_DEFAULTS = 'external-auth-defaults';
 /** The most cookies that one answer can set. check.lua has the same number. */
 export const MAX_COOKIES = 8;
+
+/**
+ * The name of the internal proxy's backend for HTTPS, if these backends need it.
+ * @param owner An object that writes its backends as text cannot declare a shared one, so it gets its own.
+ */
+export function tlsBackendOf(backends: Backend[], owner: Subject | undefined): string | undefined {
+  if (!backends.some(({ policy }) => policy.externalAuth?.service.scheme === 'https')) return undefined;
+  const suffix = owner ? `-${sha256(`${owner.alias}/${owner.namespace}/${owner.name}`).slice(0, 24)}` : '';
+  return `external-auth-https${suffix}`;
+}
 
 /** The request line and the proxy's headers. The last line is the namespace, which check.lua takes off. */
 export function requestHead({ service, method, target, addedHeaders }: ExternalAuth): LogFormat {
@@ -25,13 +38,13 @@ export function requestHead({ service, method, target, addedHeaders }: ExternalA
 }
 
 /** The second argument of the Lua action. */
-export function checkOptions(auth: ExternalAuth): SafeText {
+export function checkOptions(auth: ExternalAuth, tlsBackend: string | undefined): SafeText {
   const { service, method, timeoutSeconds, addedHeaders, clientHeaders, copiedHeaders } = auth;
   const replaced = [...FRAMING_HEADERS, 'x-rendergate-check', ...addedHeaders.map(({ name }) => name)];
   // X-Rendergate-Hop ends a loop, and keeps the request from the status page of any proxy.
   const only = clientHeaders && [...clientHeaders.filter((name) => !replaced.includes(name)), 'x-rendergate-hop'];
   const options = {
-    scheme: service.scheme,
+    backend: service.scheme === 'https' ? tlsBackend : 'external-auth-http',
     host: service.host,
     port: service.port,
     trusted: service.isTrusted || undefined,

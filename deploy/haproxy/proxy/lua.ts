@@ -1,14 +1,9 @@
-// The Lua scripts of the shipped configuration. Each is an output, and HAProxy loads it only while a backend needs it.
-import type { Backend, Policy } from '../backend/model.js';
 import type { Shared } from '../common/cells.js';
 
-/** Whether a policy needs the script, by the name of its output. A script must use no file or section while it loads. */
-const SCRIPTS: Record<string, (policy: Policy) => boolean> = {
-  'external-auth.lua': ({ externalAuth }) => externalAuth !== undefined,
-};
-
-export function publishScripts(shared: Shared, backends: Backend[]): void {
-  for (const [script, isNeeded] of Object.entries(SCRIPTS)) {
-    if (backends.some(({ policy }) => !policy.blocked && isNeeded(policy))) shared.publish('script', script, script);
-  }
+/**
+ * Makes HAProxy load a Lua script for as long as the object needs it. Only the components that publish plans can call it.
+ * @param script The name of an output. The script must use no file or section while it loads.
+ */
+export function requireScript(shared: Shared, script: string): void {
+  shared.publish('script', script, script);
 }
