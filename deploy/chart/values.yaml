@@ -27,6 +27,7 @@ ingressClass:
   # It is false for `helm template` and `rendergate manifests`, which do not read the cluster.
   default: auto
   # ingress-nginx makes the class follow the annotations and defaults of ingress-nginx. See docs/reference/ingress-nginx.md.
+  # It also generates a default certificate, so set it even if you create the class yourself.
   compatibility: ""
 
 gatewayAPI:

@@ -26,6 +26,8 @@ export interface LeaderFlags {
   readonly tlsPropagation?: number;
   /** The ValidatingWebhookConfiguration to arm and maintain. With `tlsSecret` it defaults to `rendergate`. */
   readonly webhookConfiguration?: string;
+  /** A TLS Secret that the leader fills with a generated certificate. */
+  readonly generateCertificate?: string;
 }
 
 type TermListener = (term: AbortSignal) => void;
@@ -105,9 +107,12 @@ export async function openLeaderTasks(
   client: ApiClient | undefined,
   log: Logger,
 ): Promise<LeaderTasks> {
-  const { leaderElect = false, tlsSecret } = flags;
+  const { leaderElect = false, tlsSecret, generateCertificate } = flags;
   const configuration = registrationName(flags);
-  if (!leaderElect && configuration === undefined) return new LeaderTasks(undefined, undefined);
+  if (!leaderElect && configuration === undefined && generateCertificate === undefined)
+    return new LeaderTasks(undefined, undefined);
+  if (client === undefined && generateCertificate !== undefined)
+    throw new UsageError('--generate-certificate needs a cluster: pass --kube');
   if (client === undefined && flags.webhookConfiguration !== undefined)
     throw new UsageError('--webhook-configuration needs a cluster: pass --kube');
   if (client === undefined) throw new UsageError('--leader-elect and --tls-secret need a cluster: pass --kube');
@@ -117,6 +122,11 @@ export async function openLeaderTasks(
     leaderElect ? await leadershipIn(namespace, flags, client, log) : undefined,
     undefined,
   );
+  if (generateCertificate !== undefined) {
+    const { keepDefaultCertificate } = await import('../cluster/certificates/default-certificate.js');
+    const options = { client, namespace, secret: generateCertificate, log };
+    leaderTasks.eachTerm((term) => void keepDefaultCertificate(options, term));
+  }
   if (configuration === undefined) return leaderTasks;
   const target = { client, namespace, configuration, log };
   const registration = await keepRegistered(leaderTasks, config, target);

@@ -4,6 +4,7 @@ import type { RenderConfig, WatchedResource } from '../config/render-config.js';
 import { onlyName } from '../config/selection.js';
 import { groupOf } from '../cluster/client/api-group.js';
 import {
+  DEFAULT_TLS_SECRET,
   type InstallOptions,
   type Manifest,
   metadata,
@@ -111,7 +112,7 @@ const NAMESPACE_RULES: readonly Rule[] = [
   {
     apiGroups: [''],
     resources: ['secrets'],
-    resourceNames: [TLS_SECRET, QUARANTINE_SECRET],
+    resourceNames: [TLS_SECRET, DEFAULT_TLS_SECRET, QUARANTINE_SECRET],
     verbs: [...READ, 'patch'],
   },
   { apiGroups: ['rendergate.dev'], resources: ['renderconfigs'], verbs: READ },

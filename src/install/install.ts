@@ -7,6 +7,7 @@ import { gatewayClass, gatewayOwner } from './gateway-api.js';
 import { haproxy } from './haproxy.js';
 import { ingressClass } from './ingress-class.js';
 import {
+  DEFAULT_TLS_SECRET,
   type InstallOptions,
   type Manifest,
   NAME,
@@ -77,6 +78,7 @@ export function removal(config: RenderConfig, options: InstallOptions): Manifest
 /** What the server and cert-manager create in the install's namespace. */
 export function runtimeObjects({ namespace, values }: InstallOptions): Manifest[] {
   const secrets = [TLS_SECRET, QUARANTINE_SECRET, ...issuedSecrets(values)];
+  if (values.ingressClass.compatibility) secrets.push(DEFAULT_TLS_SECRET);
   return [
     { apiVersion: 'coordination.k8s.io/v1', kind: 'Lease', metadata: { name: NAME, namespace } },
     { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: OWNED_SET, namespace } },

@@ -2,23 +2,25 @@ import { isDeepStrictEqual } from 'node:util';
 import { parse, stringify } from 'yaml';
 import { valueAt } from '../config/schema-issues.js';
 import { API_VERSION, KIND } from '../config/schema.js';
-import { HAPROXY_NAME, NAME, selectorOf, withoutEmpty } from './manifest.js';
+import { DEFAULT_TLS_SECRET, HAPROXY_NAME, type InstallOptions, NAME, selectorOf, withoutEmpty } from './manifest.js';
 import { overlay, type ParsedValues } from './values.js';
+
+type Install = Pick<InstallOptions, 'fullname' | 'namespace'>;
 
 const HEAD = { apiVersion: API_VERSION, kind: KIND, metadata: { name: 'haproxy' } };
 
 /** The RenderConfig that the values describe. It extends the shipped one. */
-export function documentOfValues(parsed: ParsedValues, fullname: string): Record<string, unknown> {
+export function documentOfValues(parsed: ParsedValues, install: Install): Record<string, unknown> {
   const { mode } = parsed.values.admission;
-  const spec = { extends: 'shipped', admission: { mode }, extraContext: installContext(parsed, fullname) };
+  const spec = { extends: 'shipped', admission: { mode }, extraContext: installContext(parsed, install) };
   return { ...HEAD, spec: overlay(spec, overrides(parsed), 'keep') };
 }
 
 /** The user's own RenderConfig with the values applied. Its text is kept where they change nothing. */
-export function applyValues(text: string, parsed: ParsedValues, fullname: string): string {
+export function applyValues(text: string, parsed: ParsedValues, install: Install): string {
   const own: unknown = parse(text.replaceAll(/\r\n?/g, '\n'), { merge: true });
   const isExtension = valueAt(own, ['spec', 'extends']) !== undefined;
-  const extraContext = overlay(installContext(parsed, fullname), valueAt(own, ['spec', 'extraContext']) ?? {}, 'keep');
+  const extraContext = overlay(installContext(parsed, install), valueAt(own, ['spec', 'extraContext']) ?? {}, 'keep');
   const wired = isExtension ? overlay(own, { spec: { extraContext } }, 'keep') : own;
   const document = overlay(wired, { spec: overrides(parsed) }, isExtension ? 'keep' : 'remove');
   return isDeepStrictEqual(document, own) ? text : documentText(document);
@@ -29,11 +31,12 @@ export function documentText(document: unknown): string {
 }
 
 /** What ties the shipped templates to one install. */
-function installContext({ values }: ParsedValues, fullname: string): object {
+function installContext({ values }: ParsedValues, { fullname, namespace }: Install): object {
   const service = withoutEmpty({ ...values.service, nodePorts: undefined, selector: selectorOf('haproxy') });
   return {
     controller: `rendergate.dev/${fullname === NAME ? 'haproxy' : fullname}`,
     publishService: HAPROXY_NAME,
+    ...(values.ingressClass.compatibility && { defaultCertificate: `${namespace}/${DEFAULT_TLS_SECRET}` }),
     gateway: { service },
   };
 }

@@ -40,6 +40,8 @@ export const HAPROXY_NAME = `${NAME}-haproxy`;
 export const FOLLOWERS_NAME = `${HAPROXY_NAME}-followers`;
 /** The server's Secrets in its own namespace: its certificate, and the quarantine state that replicas share. */
 export const TLS_SECRET = `${NAME}-tls`;
+/** Only an install with ingress-nginx compatibility has it. */
+export const DEFAULT_TLS_SECRET = `${NAME}-default-tls`;
 export const QUARANTINE_SECRET = `${NAME}-quarantine`;
 /** The ConfigMap that records which rendered objects were applied. */
 export const OWNED_SET = `${NAME}-applied`;

@@ -3,6 +3,7 @@ import { ISSUED_SECRET } from './cert-manager.js';
 import { checkerContainer, CHECKER_SOCKET, CHECKER_SOCKET_MOUNT, CHECKER_VOLUMES } from './checker.js';
 import { checkDigest, CONFIG_FOLDER, configVolume } from './config-map.js';
 import {
+  DEFAULT_TLS_SECRET,
   FOLLOWERS_NAME,
   type InstallOptions,
   type Manifest,
@@ -139,6 +140,7 @@ function serveArguments({ namespace, fullname, renderConfig, values }: InstallOp
     ...(values.certManager.enabled
       ? ['--tls-cert', `${TLS_FOLDER}/tls.crt`, '--tls-key', `${TLS_FOLDER}/tls.key`]
       : ['--tls-secret', TLS_SECRET]),
+    ...(values.ingressClass.compatibility ? ['--generate-certificate', DEFAULT_TLS_SECRET] : []),
     ...(renderConfig === undefined ? ['--config', CONFIG_FOLDER] : ['--render-config', renderConfig]),
     ...['--output', `${RUN_FOLDER}/output`, '--certs', `${RUN_FOLDER}/certs`],
     ...['--port', String(HTTPS_PORT), '--health-port', String(HEALTH_PORT), '--propagation', String(PROPAGATION)],

@@ -58,7 +58,7 @@ export function resolveInstall(flags: ManifestsOptions): { config: RenderConfig;
   if (flags.gatewayClass) values.gatewayClass = { ...values.gatewayClass, create: true };
   checkNamespace(namespace, values);
   const fullname = flags.fullname ?? (values.fullnameOverride || (namespace === NAME ? NAME : `${NAME}-${namespace}`));
-  const { config, files } = installedConfig(flags.config ?? SHIPPED_CONFIG, parsed, fullname);
+  const { config, files } = installedConfig(flags.config ?? SHIPPED_CONFIG, parsed, { fullname, namespace });
   const image = flags.image ?? imageOf(values);
   const replicas = flags.replicas ?? values.server.replicas;
   const haproxyImage = flags.haproxyImage ?? (values.haproxy.image || image);
@@ -73,16 +73,16 @@ function imageOf({ image: { repository, tag, digest } }: Values): string {
 function installedConfig(
   path: string,
   parsed: ParsedValues,
-  fullname: string,
+  install: Pick<InstallOptions, 'fullname' | 'namespace'>,
 ): { config: RenderConfig; files: ConfigFile[] } {
   if (path === SHIPPED_CONFIG) {
-    const document = documentOfValues(parsed, fullname);
+    const document = documentOfValues(parsed, install);
     return { config: parseCheckedObject(document), files: [{ path: CONFIG_FILE, text: documentText(document) }] };
   }
   // Checked alone first, so that its mistakes are reported with their own line numbers.
   loadCheckedConfig(path);
   const file = configFileOf(path);
-  const text = applyValues(readOrThrow(file), parsed, fullname);
+  const text = applyValues(readOrThrow(file), parsed, install);
   const config = parseConfig(text, file, templateReader(dirname(file)), compileMistakes);
   return { config, files: [{ path: CONFIG_FILE, text }, ...templateFiles(file, config)] };
 }

@@ -103,5 +103,7 @@ it('keeps internal terms out of the pages for operators', () => {
 });
 
 it.each(yamlExamples('values'))('the values in $name are valid', (file) => {
-  expect(() => parseCheckedObject(documentOfValues(parseValues([file]), 'rendergate'))).not.toThrow();
+  expect(() =>
+    parseCheckedObject(documentOfValues(parseValues([file]), { fullname: 'rendergate', namespace: 'rendergate' })),
+  ).not.toThrow();
 });

@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { connect } from 'node:tls';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -5,6 +6,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from
 import { reviewScope } from '../../src/app/review-scope.js';
 import { ApiClient } from '../../src/cluster/client/api-client.js';
 import type { CertificatePair } from '../../src/cluster/certificates/certificate-pair.js';
+import { keepDefaultCertificate } from '../../src/cluster/certificates/default-certificate.js';
 import { issueCertificate } from '../../src/cluster/certificates/issue-certificate.js';
 import { certificatesIn } from '../../src/cluster/certificates/tls-secret.js';
 import {
@@ -14,6 +16,8 @@ import {
 import { readRegisteredBundle } from '../../src/cluster/webhook/webhook-configuration.js';
 import { WebhookRegistration } from '../../src/cluster/webhook/webhook-registration.js';
 import type { ReviewCall, ReviewReply } from '../../src/server/contract.js';
+import { ingressClass } from '../deploy/objects.js';
+import { openSite } from '../deploy/site.js';
 import { watching } from '../install/installed.js';
 import { recordingLog, startTestServer, type TestServer } from '../server/running-server.js';
 import { makeScratch } from '../support/scratch.js';
@@ -118,6 +122,61 @@ type Lines = Record<string, unknown>[];
       ]),
     ) as ConfigurationObject;
   const said = (message: string): Lines => log.filter(({ msg }) => msg === message);
+
+  describe('the default certificate', () => {
+    const generated = (count: number) => until(() => said('default certificate generated').length === count);
+    function lead(): { stop(): Promise<void> } {
+      const term = newTerm();
+      const options = { client: newClient(), namespace: NAMESPACE, secret: 'rendergate-tls', log: recordingLog(log) };
+      const ended = keepDefaultCertificate(options, term.signal);
+      return { stop: () => (term.abort(), ended) };
+    }
+
+    it('is generated once by competing leaders, and again after its deletion', async () => {
+      const leaders = [lead(), lead()];
+      await generated(1);
+      const first = secret().data['tls.key'];
+      await leaders[0]?.stop();
+      lead();
+      plane.mustKubectl(['delete', 'secret', 'rendergate-tls', '-n', NAMESPACE]);
+      await generated(2);
+      expect(secret().data['tls.key']).not.toBe(first);
+      expect(JSON.stringify(log)).not.toMatch(/PRIVATE KEY|LS0tLS1CRUdJT|cannot store/);
+    });
+
+    it('fills the empty Secret of the cleanup hook, and HAProxy serves it for any host', async () => {
+      const metadata = {
+        name: 'rendergate-tls',
+        namespace: NAMESPACE,
+        labels: { 'rendergate.dev/certificate': 'issued' },
+      };
+      apply({
+        apiVersion: 'v1',
+        kind: 'Secret',
+        type: 'kubernetes.io/tls',
+        metadata,
+        data: { 'tls.crt': '', 'tls.key': '' },
+      });
+      lead();
+      await generated(1);
+      const site = await openSite(
+        [ingressClass, secret()],
+        [],
+        {},
+        { defaultCertificate: `${NAMESPACE}/rendergate-tls` },
+      );
+      open.push(site);
+      const socket = connect({
+        host: '127.0.0.1',
+        port: site.https,
+        servername: 'any.test',
+        rejectUnauthorized: false,
+      });
+      await once(socket, 'secureConnect');
+      expect(socket.getPeerCertificate().subjectaltname).toBe('DNS:ingress.invalid');
+      socket.destroy();
+    });
+  });
 
   describe('WebhookCertificate', () => {
     it('is made once by whoever leads, and reaches every replica', async () => {

@@ -118,7 +118,7 @@ describe('access rights', () => {
       { resources: ['leases'], resourceNames: ['rendergate'], verbs: ['get', 'update', 'patch'] },
       {
         resources: ['secrets'],
-        resourceNames: ['rendergate-tls', 'rendergate-quarantine'],
+        resourceNames: ['rendergate-tls', 'rendergate-default-tls', 'rendergate-quarantine'],
         verbs: ['get', 'list', 'watch', 'patch'],
       },
       { resources: ['configmaps'], resourceNames: ['rendergate-applied'], verbs: ['get', 'update'] },

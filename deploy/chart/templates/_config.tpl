@@ -6,6 +6,9 @@
 {{- $service := dict "selector" (include "rendergate.selectorLabels" "haproxy" | fromYaml) }}
 {{- range $key, $value := omit .Values.service "nodePorts" }}{{ if $value }}{{ $_ := set $service $key (deepCopy $value) }}{{ end }}{{ end }}
 {{- $_ := set $context "gateway" (dict "service" $service) }}
+{{- if .Values.ingressClass.compatibility }}
+  {{- $_ := set $context "defaultCertificate" (printf "%s/rendergate-default-tls" .Release.Namespace) }}
+{{- end }}
 {{- include "rendergate.overlay" (list $context .Values.extraContext) }}
 {{- with .Values.haproxy.nbthread }}{{ $_ := set $context "nbthread" . }}{{ end }}
 {{- $spec := .Values.config | default dict | toJson | fromJson }}

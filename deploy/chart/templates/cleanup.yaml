@@ -3,6 +3,7 @@ Removes the objects that the server and cert-manager create at run time. Helm de
 and after the hook, so no Job is needed and uninstalling works even if the image cannot be pulled.
 */}}
 {{- $objects := dict "rendergate" "Lease" "rendergate-tls" "Secret" "rendergate-quarantine" "Secret" "rendergate-applied" "ConfigMap" }}
+{{- if .Values.ingressClass.compatibility }}{{ $_ := set $objects "rendergate-default-tls" "Secret" }}{{ end }}
 {{- if .Values.certManager.enabled }}
 {{- $_ := set $objects "rendergate-webhook-tls" "Secret" }}
 {{- if not .Values.certManager.issuerRef }}{{ $_ = set $objects "rendergate-ca" "Secret" }}{{ end }}
@@ -14,7 +15,7 @@ kind: {{ $kind }}
 metadata:
   name: {{ $name }}
   namespace: {{ $.Release.Namespace | quote }}
-  {{- if eq $name "rendergate-tls" }}
+  {{- if has $name (list "rendergate-tls" "rendergate-default-tls") }}
   # Lets the server fill the Secret if a tool applies hooks as ordinary objects.
   labels:
     rendergate.dev/certificate: issued
@@ -22,4 +23,8 @@ metadata:
   annotations:
     helm.sh/hook: post-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+{{- if eq $name "rendergate-default-tls" }}
+type: kubernetes.io/tls
+data: { tls.crt: "", tls.key: "" }
+{{- end }}
 {{- end }}

@@ -63,6 +63,10 @@ spec:
             - --tls-secret
             - rendergate-tls
             {{- end }}
+            {{- if .Values.ingressClass.compatibility }}
+            - --generate-certificate
+            - rendergate-default-tls
+            {{- end }}
             {{- with .Values.renderConfig }}
             - --render-config
             - {{ quote . }}

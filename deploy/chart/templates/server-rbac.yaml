@@ -48,7 +48,7 @@ rules:
   - { apiGroups: [""], resources: [secrets], verbs: [create] }
   - apiGroups: [""]
     resources: [secrets]
-    resourceNames: [rendergate-tls, rendergate-quarantine]
+    resourceNames: [rendergate-tls, rendergate-default-tls, rendergate-quarantine]
     verbs: [get, list, watch, patch]
   - { apiGroups: [rendergate.dev], resources: [renderconfigs], verbs: [get, list, watch] }
   - { apiGroups: [rendergate.dev], resources: [renderconfigs/status], verbs: [patch] }

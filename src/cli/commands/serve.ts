@@ -104,6 +104,11 @@ function addTlsOptions(serve: Command): void {
       'write the rules of this ValidatingWebhookConfiguration once a replica can answer (default with --tls-secret: rendergate)',
       objectName,
     )
+    .option(
+      '--generate-certificate <name>',
+      'create this TLS Secret with an untrusted certificate if it is missing, for use as a default certificate',
+      objectName,
+    )
     .option('--tls-cert <file>', 'serve this certificate chain (PEM)')
     .option('--tls-key <file>', 'private key for --tls-cert (PEM)')
     .option(
