@@ -176,6 +176,7 @@ spec:
     annotations: { directory: annotations }
     backend: { directory: backend }
     common: { directory: common }
+    external-auth: { directory: external-auth }
     gateway: { directory: gateway }
     ingress: { directory: ingress }
     proxy: { directory: proxy }
@@ -198,6 +199,7 @@ spec:
     backend-client-limits: { templateFile: backend/client-limits.eta }
     backend-body-limit: { templateFile: backend/body-limit.eta }
     backend-auth: { templateFile: backend/auth.eta }
+    backend-external-auth: { templateFile: external-auth/rules.eta }
     backend-redirect: { templateFile: backend/redirect.eta }
     backend-session-cookie: { templateFile: backend/session-cookie.eta }
     backend-response-rewrite: { templateFile: backend/response-rewrite.eta }
@@ -210,6 +212,11 @@ spec:
     backend-userlist: { templateFile: backend/userlist.eta }
     # The end of haproxy.cfg: everything below the frontends.
     backend-sections: { templateFile: proxy/backend-sections.eta }
+    # The parts of haproxy.cfg that exist only while a backend needs them.
+    lua-global: { templateFile: proxy/lua.eta }
+    lua-routes: { templateFile: proxy/lua-routes.eta, requires: [gatewayclasses, gateways, httproutes] }
+    external-auth-proxy: { templateFile: external-auth/proxy.eta }
+    external-auth-tls: { templateFile: external-auth/tls.eta }
     # Rules that both frontends have.
     frontend-headers: { templateFile: proxy/frontend-headers.eta }
     frontend-target: { templateFile: proxy/frontend-target.eta }
@@ -377,6 +384,7 @@ spec:
     httproutes.map: { kind: map, requires: [gateways], templateFile: routes/httproutes.map.eta }
     crt-list.txt: { kind: crtList, templateFile: ingress/crt-list.txt.eta }
     crt-lists/: { kind: crtList, requires: [gateways], cell: { group: gateways, name: crt-list } }
+    external-auth.lua: { kind: text, templateFile: external-auth/check.lua }
     gateway-services.yaml: { kind: resources, requires: [gateways], templateFile: gateway/services.yaml.eta }
     certs/: { kind: text, sensitive: true, cell: { group: certificates, name: file } }
     secrets/: { kind: text, sensitive: true, cell: { group: routing, name: secret-file } }
@@ -399,6 +407,8 @@ spec:
     # For an object with another controller's access rule that is not enforced here, such as auth-url or a snippet.
     # deny: the object is denied, and answers 403 if it is already stored. warn: it is served without the rule.
     unsupportedAccessRules: deny
+    # A global authentication service, and limits for the URLs of tenants. See docs/reference/external-authentication.md.
+    externalAuth: {} # { global: { url: ... }, allowedHosts: ["*.svc.cluster.local"], deniedNetworks: [10.0.0.0/16] }
     # The TLS Secret (namespace/name) for hosts without a certificate and for clients without SNI. See docs/reference/tls.md.
     defaultCertificate: ""
     # The default security level (0 to 5) of HAProxy's OpenSSL build. Certificates that are too weak for it are refused.

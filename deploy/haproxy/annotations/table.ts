@@ -1,3 +1,4 @@
+import { EXTERNAL_AUTH_ANNOTATIONS } from './rows/external-auth.js';
 import { POLICY_ANNOTATIONS } from './rows/policy.js';
 import { ROUTING_ANNOTATIONS } from './rows/routing.js';
 import { TLS_ANNOTATIONS } from './rows/tls.js';
@@ -13,6 +14,7 @@ export const NGINX_PREFIX = 'nginx.ingress.kubernetes.io/';
 export const ANNOTATIONS = {
   ...TLS_ANNOTATIONS,
   ...POLICY_ANNOTATIONS,
+  ...EXTERNAL_AUTH_ANNOTATIONS,
   ...ROUTING_ANNOTATIONS,
   ...UPSTREAM_ANNOTATIONS,
 };

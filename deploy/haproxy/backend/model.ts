@@ -2,6 +2,7 @@
 // Its values are validated. It knows no annotation and no filter.
 import type { SafeText } from 'rendergate';
 import type { IpFamily } from '../common/ip-family.js';
+import type { ExternalAuth } from '../external-auth/model.js';
 import type { Fallback } from './fallback.js';
 import type { ResponseRewrite } from './response-rewrites.js';
 
@@ -57,6 +58,7 @@ export interface Policy {
   clientLimits?: ClientLimits | undefined;
   bodyLimit?: BodyLimit | undefined;
   basicAuth?: BasicAuth | undefined;
+  externalAuth?: ExternalAuth | undefined;
   /** The first one that applies answers the request. */
   redirects?: Redirect[] | undefined;
   /** Chooses the server by a consistent hash of this value. It takes precedence over `balance`. */

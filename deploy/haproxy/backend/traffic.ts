@@ -51,7 +51,7 @@ function failureOf({ policy, upstream }: Backend): TrafficFailure | undefined {
   return upstream.problem === undefined ? undefined : { status: 503, cause: upstream.problem };
 }
 
-function accessOf({ clientCertificates = [], sourceRanges, basicAuth, rawLines }: Policy): AccessRule[] {
+function accessOf({ clientCertificates = [], sourceRanges, basicAuth, externalAuth, rawLines }: Policy): AccessRule[] {
   const rules: AccessRule[] = clientCertificates
     .filter(({ verify, subject }) => verify === 'on' || subject)
     .map(({ site }) => ({ type: 'client certificate', status: 400, hosts: site === undefined ? undefined : [site] }));
@@ -61,6 +61,7 @@ function accessOf({ clientCertificates = [], sourceRanges, basicAuth, rawLines }
     rules.push({ type: 'allow list', values: allow, sources: 'allow', status: 403 });
   if (deny) rules.push({ type: 'deny list', values: deny, sources: 'deny', status: 403 });
   if (basicAuth) rules.push({ type: 'basic authentication', status: 401 });
+  if (externalAuth) rules.push({ type: 'external authentication', status: externalAuth.signin ? 302 : 401 });
   if (rawLines && REFUSING_ACTION.test(rawLines.toString()))
     rules.push({ type: 'rule in config-backend', status: 403 });
   return rules;

@@ -14,6 +14,8 @@ interface Cells {
   routing: {
     /** By "namespace/name". */
     plan: IngressPlan;
+    /** The Lua scripts in use, by the name of their output. */
+    script: string;
     /** The claims to a host, by host. */
     host: Rank;
     /** The claims to a path or to the catch-all default backend, by `routeKey`. */
@@ -77,6 +79,8 @@ interface Cells {
   routes: {
     /** By `routeId`. */
     plan: RoutePlan;
+    /** As in `routing`. */
+    script: string;
     /** The claims to a match, by `SiteMatch.id`. */
     match: Rank;
     /** The claims to the marker of a host and path with conditions, by its key without the "~". */

@@ -19,6 +19,8 @@ export interface ExtraContext {
   migrationReport?: boolean;
   bind?: { http?: string[]; https?: string[]; options?: string[] };
   gateway?: GatewayOptions;
+  /** external-auth/settings.ts reads the rest. */
+  externalAuth?: { global?: { url?: string } };
   trustedProxies?: string[];
   status?: { bind?: string; page?: boolean; metrics?: boolean };
   nbthread?: number | string | null;

@@ -1,5 +1,6 @@
 // Translates an Ingress into the backend model: one backend for each Service port, and one for each redirected host.
 import { text } from 'rendergate';
+import { externalAuthOf } from '../annotations/external-auth.js';
 import { readAnnotations, type Settings } from '../annotations/read.js';
 import type { FallbackMarker } from '../backend/fallback.js';
 import type { Backend, ClientCertificateRule, LogFormat, Redirect, Upstream } from '../backend/model.js';
@@ -36,11 +37,15 @@ export function ingressBackends(instance: IngressInstance): Backend[] {
   if (!plan) return [];
   const drafts = draftsOf(instance, plan);
   // All backends but solvers have the same settings.
-  const basicAuth = basicAuthOf(instance, drafts.find(({ solver }) => !solver)?.settings ?? {});
+  const settings = drafts.find(({ solver }) => !solver)?.settings;
+  const basicAuth = basicAuthOf(instance, settings ?? {});
+  const externalAuth = settings && externalAuthOf(instance, settings);
   return [
     ...drafts.map((draft) => ({
       name: draft.name,
-      policy: policyOf(instance, draft, draft.solver ? undefined : basicAuth),
+      policy: draft.solver
+        ? policyOf(instance, draft, undefined)
+        : { ...policyOf(instance, draft, basicAuth), ...externalAuth },
       upstream: draft.upstream,
     })),
     ...drafts.flatMap(({ marker }) => marker ?? []),

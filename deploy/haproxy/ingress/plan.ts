@@ -1,4 +1,5 @@
 import { accessSettings } from '../annotations/access.js';
+import { publishExternalAuth } from '../annotations/external-auth.js';
 import { readAnnotations } from '../annotations/read.js';
 import { warnAboutUnusedRouting } from '../annotations/rows/routing.js';
 import { rankOf } from '../common/claims.js';
@@ -32,6 +33,7 @@ export function publishIngress(instance: IngressInstance): void {
   denyDamagedUpstreamSecret(instance, settings);
   const aliasNames = aliases.map(({ name }) => name);
   const certificates = publishTls(instance, namedHosts, rank, aliasNames);
+  publishExternalAuth(instance, settings);
   publishClientAuth(instance, settings, { hosts: namedHosts, aliases: aliasNames, rank });
 
   for (const { host, routes } of [...hosts, ...challenges]) {

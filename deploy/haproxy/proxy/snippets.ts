@@ -19,6 +19,7 @@ import type {
 } from '../backend/model.js';
 import type { ResponseRewrite } from '../backend/response-rewrites.js';
 import type { KubernetesObject } from '../common/kubernetes.js';
+import type { ExternalAuth } from '../external-auth/model.js';
 
 /** The arguments of each snippet. `npm run typecheck` checks the templates against them. */
 export interface Snippets {
@@ -35,6 +36,7 @@ export interface Snippets {
   'backend-client-limits': ClientLimits;
   'backend-body-limit': BodyLimit;
   'backend-auth': BasicAuth;
+  'backend-external-auth': ExternalAuth & { tlsBackend: string | undefined };
   'backend-redirect': Redirect;
   'backend-session-cookie': SessionCookie;
   'backend-response-rewrite': ResponseRewrite;
@@ -46,6 +48,11 @@ export interface Snippets {
   'backend-servers': Upstream;
   'backend-userlist': Userlist;
   'backend-sections': undefined;
+
+  'lua-global': undefined;
+  'lua-routes': undefined;
+  'external-auth-proxy': undefined;
+  'external-auth-tls': undefined;
 
   'frontend-headers': { port: LogFormat; scheme?: LogFormat };
   'frontend-target': undefined;

@@ -67,7 +67,8 @@ function choose<T extends Restrictable>(
   routesOf: (object: T) => string[],
   refusing: object[],
 ): Fallback[] {
-  if (restrictionsOf(stored).size === 0) return accepted ? [{ object: accepted }] : [];
+  const isOpen = restrictionsOf(stored).size === 0 && (!accepted || isAsRestricted(accepted, stored));
+  if (isOpen) return accepted ? [{ object: accepted }] : [];
   const fallbacks = refusing.map((object) => ({ object, effect: REFUSED }));
   if (!accepted || !isAsRestricted(accepted, stored)) return fallbacks;
   const covered = new Set(routesOf(accepted));

@@ -32,6 +32,7 @@ export function restrictionsOf(object: Restrictable): Map<string, string> {
 
 /** Whether `old` refuses every client that `stored` refuses. */
 export function isAsRestricted(old: Restrictable, stored: Restrictable): boolean {
+  if (leavesGlobalAuth(old) && !leavesGlobalAuth(stored)) return false;
   const [before, now] = [restrictionsOf(old), restrictionsOf(stored)];
   if (now.size === 0) return true;
   return [...new Set([...before.keys(), ...now.keys()])].every((key) => {
@@ -43,6 +44,11 @@ export function isAsRestricted(old: Restrictable, stored: Restrictable): boolean
     if (ALLOW_LIST.test(key)) return isSubset(was, is);
     return DENY_LIST.test(key) && isSubset(is, was);
   });
+}
+
+function leavesGlobalAuth({ metadata }: Restrictable): boolean {
+  const switches = Object.entries(metadata.annotations ?? {}).filter(([key]) => key.endsWith('/enable-global-auth'));
+  return switches.length > 0 && switches.every(([, value]) => /^\s*(false|f|0)\s*$/i.test(String(value)));
 }
 
 function isOnlyOneOfItsKind(key: string, others: Map<string, string>): boolean {

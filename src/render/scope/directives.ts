@@ -1,5 +1,6 @@
 import { keywordsOf, wordSet } from '../../haproxy/keywords.js';
 import { readAcl, readExpression, readOperand, readRule } from './expressions.js';
+import { isLuaKeyword } from './lua.js';
 import { readBind, readOptions } from './options.js';
 import type { References } from './references.js';
 
@@ -54,7 +55,7 @@ export function readDirective(words: readonly string[], into: References): void 
 
 function readAction(words: readonly string[], into: References): void {
   const [name = ''] = (words[0] ?? '').split('(');
-  (ACTIONS.get(name) ?? unknown)(words, into);
+  if (!isLuaKeyword(name)) (ACTIONS.get(name) ?? unknown)(words, into);
 }
 
 function readReply(words: readonly string[], into: References): void {

@@ -1,4 +1,5 @@
 import { keywordsOf } from '../../haproxy/keywords.js';
+import { isLuaKeyword } from './lua.js';
 import { type References, VARIABLE } from './references.js';
 
 const LOCAL_FETCHES = keywordsOf('fetch', 'local');
@@ -74,13 +75,13 @@ function readCalls(text: string, from: number, into: References, isCertain: bool
 }
 
 function readFetch(name: string, list: string, into: References): void {
-  if (LOCAL_FETCHES.has(name) || TLS_FETCH.test(name) || ACL_SHORTHAND.test(name)) return;
+  if (LOCAL_FETCHES.has(name) || TLS_FETCH.test(name) || ACL_SHORTHAND.test(name) || isLuaKeyword(name)) return;
   if (NAMING_FETCHES.has(name) || COUNTER.test(name)) into.name(plainArguments(list, into).at(-1));
   else into.unknown();
 }
 
 function readConverter(name: string, list: string, into: References, isCertain: boolean): void {
-  if (LOCAL_CONVERTERS.has(name)) return;
+  if (LOCAL_CONVERTERS.has(name) || isLuaKeyword(name)) return;
   if (MAP_CONVERTER.test(name)) into.file(plainArguments(list, into)[0], 'map', { converter: name, isCertain });
   else if (name === 'in_table' || COUNTER.test(name)) into.name(plainArguments(list, into).at(-1));
   else into.unknown();

@@ -1,6 +1,7 @@
 import { keywordsOf, SECTION_KEYWORDS, wordSet } from '../../haproxy/keywords.js';
 import { splitWords } from '../../haproxy/tokenize.js';
 import { readDirective } from './directives.js';
+import { readSelfContainedScript } from './lua.js';
 import { readCrtListEntry } from './options.js';
 import { References, VARIABLE } from './references.js';
 import type { Unit } from './units.js';
@@ -77,6 +78,11 @@ function configFacts(text: string, mayBeProfile = false): UnitFacts {
     const words = wordsOf(line);
     const [keyword] = words;
     if (keyword === undefined) continue;
+    const script = facts.lastSection === 'global' ? readSelfContainedScript(line) : undefined;
+    if (script !== undefined) {
+      facts.add(script);
+      continue;
+    }
     const isSpoe = keyword === 'filter' && words[1] === 'spoe';
     if (INDIRECT_KEYWORDS.has(keyword) || isSpoe || keyword.includes(VARIABLE)) facts.isIndirect = true;
     if (SECTION_KEYWORDS.has(keyword)) {
