@@ -1,6 +1,6 @@
 import { ec, pairOf } from '../support/x509-builder.js';
 import { backendLines } from './checked-cluster.js';
-import { type GatewayCluster, openCluster } from './gateway-support.js';
+import { type GatewayCluster, openCluster, referenceGrant } from './gateway-support.js';
 import { ingress, ingressClass, rule } from './objects.js';
 import { secret, tlsIngress } from './tls-objects.js';
 
@@ -52,4 +52,66 @@ it('the Ingresses that would inherit an ignored CA fail closed', async () => {
   const config = (await cluster.files()).get('haproxy.cfg') ?? '';
   const refuses = (name: string) => backendLines(config, name)?.includes('deny_status 403');
   expect(['shop_web', 'other_private', 'other_sibling'].map(refuses)).toEqual([false, true, true]);
+});
+
+describe('a CA in another namespace', () => {
+  const borrowing = (namespace: string, year = 2021) =>
+    createdIn(
+      year,
+      ingress(
+        namespace,
+        'private',
+        { rules: [rule('shop.test', ['Prefix', `/${namespace}`, 'web'])] },
+        { 'auth-tls-secret': 'pki/tls' },
+      ),
+    );
+  const grant = (from: object = {}, to: object = {}) =>
+    referenceGrant('pki', 'ca', { group: 'networking.k8s.io', kind: 'Ingress', namespace: 'shop', ...from } as never, {
+      kind: 'Secret',
+      name: 'tls',
+      ...to,
+    });
+  const base = [...objects, tls('pki')];
+  const noGateways = { watchedResources: { gateways: { enabled: false } } };
+  const refuses = async (name: string) =>
+    !backendLines((await cluster.files()).get('haproxy.cfg') ?? '', name)?.includes('shop.test');
+
+  it.each([
+    [['pki/tls'], true],
+    [['other/ca', 'pki/*'], true],
+    [['*'], true],
+    [['pki/other', 'other/*'], false],
+  ])('without Gateway API, sharedClientCas %j allows it: %s', async (sharedClientCas, allowed) => {
+    cluster = await openCluster(base, { sharedClientCas }, undefined, undefined, noGateways);
+    const review = await cluster.review(borrowing('shop'));
+    expect(review.allowed).toBe(allowed);
+    if (!allowed) expect(review.message).toMatch(/another namespace[^]*pki\/tls to extraContext.sharedClientCas/);
+    await cluster.store(borrowing('shop'));
+    expect((await crtList())?.includes('ca-file secrets/pki_tls.ca.pem')).toBe(allowed);
+    expect([...(await cluster.files()).keys()].filter((name) => name.includes('pki_'))).toEqual(
+      allowed ? ['secrets/pki_tls.ca.pem'] : [],
+    );
+  });
+
+  it('needs a grant for Ingresses of that namespace and for that Secret, which its owner can withdraw', async () => {
+    cluster = await openCluster(base);
+    for (const other of [grant({ namespace: 'other' }), grant({ kind: 'Gateway' }), grant({}, { name: 'other' })]) {
+      await cluster.store(other);
+      expect((await cluster.review(borrowing('shop'))).allowed).toBe(false);
+    }
+    await cluster.store(grant(), borrowing('shop'));
+    expect(await crtList()).toContain('ca-file secrets/pki_tls.ca.pem');
+    expect(await refuses('shop_private')).toBe(false);
+
+    const withdrawn = grant({ namespace: 'other' });
+    expect((await cluster.review(withdrawn)).allowed).toBe(true);
+    await cluster.store(withdrawn);
+    expect(await crtList()).not.toContain('ca-file');
+    expect(await refuses('shop_private')).toBe(true);
+  });
+
+  it('is not available to another namespace that shares the host', async () => {
+    cluster = await openCluster([...base, grant(), borrowing('shop'), borrowing('other', 2022)]);
+    expect([await refuses('shop_private'), await refuses('other_private')]).toEqual([false, true]);
+  });
 });

@@ -9,18 +9,17 @@ import type { ObjectReference } from './api.js';
  * @param to The core group is ''.
  */
 export function isGranted(
-  resources: Pick<Resources, 'referencegrants'>,
+  resources: Partial<Pick<Resources, 'referencegrants'>>,
   from: { group: string; kind: string; namespace: string },
   to: { group: string; kind: string; namespace: string; name: string },
 ): boolean {
   if (from.namespace === to.namespace) return true;
-  return resources.referencegrants
-    .get(to.namespace)
-    .some(
-      ({ spec }) =>
-        listOf(spec?.from).some((entry) => isKind(entry, from) && entry?.namespace === from.namespace) &&
-        listOf(spec?.to).some((entry) => isKind(entry, to) && (entry?.name ?? to.name) === to.name),
-    );
+  // The watch does not exist if Gateway API support is turned off.
+  return listOf(resources.referencegrants?.get(to.namespace)).some(
+    ({ spec }) =>
+      listOf(spec?.from).some((entry) => isKind(entry, from) && entry?.namespace === from.namespace) &&
+      listOf(spec?.to).some((entry) => isKind(entry, to) && (entry?.name ?? to.name) === to.name),
+  );
 }
 
 function isKind(entry: Optional<ObjectReference>, { group, kind }: { group: string; kind: string }): boolean {

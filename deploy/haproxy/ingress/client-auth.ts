@@ -4,15 +4,17 @@ import { annotationField, type Settings } from '../annotations/read.js';
 import type { ClientCertificateRule } from '../backend/model.js';
 import { winnerOf } from '../common/cells.js';
 import { isOtherNamespace, ownerOf } from '../common/claims.js';
+import { listOf } from '../common/fields.js';
 import { wildcardOf } from '../common/hostnames.js';
 import { rejectAccessRule, warn } from '../common/instance.js';
+import { isGranted } from '../gateway/reference-grants.js';
 import { aliasRank } from '../tls/certificate-choice.js';
 import { denyDamagedFile, publishCaFile, publishCrlFile } from '../tls/secret-files.js';
 import { ingressPlanOf } from './claims.js';
 import { clientAuthOf, hasCertificate } from './crt-list.js';
 import type { IngressInstance } from './types.js';
 
-/** `secret` is the "namespace/name" of the CA. */
+/** `secret` is the "namespace/name" of the CA. It is empty if the Ingress names no Secret that it may use. */
 type ClientPolicy = Pick<ClientCertificateRule, 'verify' | 'subject' | 'errorPage' | 'passCertificate'> & {
   secret: string;
 };
@@ -26,15 +28,24 @@ export interface ClientAuthClaim {
   defersErrors?: boolean;
 }
 
-function clientPolicyOf({ renderSubject }: IngressInstance, settings: Settings): ClientPolicy {
-  const given = settings.authTlsSecret ?? '';
+function clientPolicyOf(instance: IngressInstance, settings: Settings): ClientPolicy {
+  const given = settings.authTlsSecret;
+  const secret = given?.includes('/') ? given : `${instance.renderSubject.namespace}/${given}`;
   return {
-    secret: given.includes('/') ? given : `${renderSubject.namespace}/${given}`,
+    secret: given && mayUseSecret(instance, secret) ? secret : '',
     verify: settings.authTlsVerifyClient ?? 'on',
     subject: settings.authTlsMatchCn ?? null,
     errorPage: settings.authTlsErrorPage ?? null,
     passCertificate: settings.authTlsPassCertificate ?? false,
   };
+}
+
+/** A Secret in another namespace must be shared by the operator or by a ReferenceGrant. */
+function mayUseSecret({ extraContext, renderSubject, resources }: IngressInstance, secret: string): boolean {
+  const [namespace = '', name = ''] = secret.split('/');
+  if (listOf(extraContext.sharedClientCas).some((one) => [secret, `${namespace}/*`, '*'].includes(one))) return true;
+  const from = { group: 'networking.k8s.io', kind: 'Ingress', namespace: renderSubject.namespace };
+  return isGranted(resources, from, { group: '', kind: 'Secret', namespace, name });
 }
 
 function isRequested({ authTlsSecret, authTlsVerifyClient, authTlsMatchCn }: Settings): boolean {
@@ -68,19 +79,23 @@ function publishFiles(
   secret: string,
 ): { ca: string | null; crl: string | null } | undefined {
   const [namespace, name] = secret.split('/');
-  if (!name) {
+  if (!settings.authTlsSecret) {
     const field = annotationField(instance, settings.authTlsMatchCn ? 'authTlsMatchCn' : 'authTlsVerifyClient');
     rejectAccessRule(instance, field, 'needs a CA to verify clients with', {
       expected: 'the annotation auth-tls-secret as well',
       fix: 'add auth-tls-secret, or remove this annotation',
     });
-  } else if (namespace !== instance.renderSubject.namespace) {
+  } else if (!name) {
     rejectAccessRule(instance, annotationField(instance, 'authTlsSecret'), 'names a Secret in another namespace', {
-      expected: 'a Secret in the namespace of the Ingress',
-      fix: `copy the Secret to the namespace ${instance.renderSubject.namespace}`,
+      expected: 'a Secret in the namespace of the Ingress, or one that is shared with it',
+      fix:
+        `ask the operator to add ${settings.authTlsSecret} to extraContext.sharedClientCas, ` +
+        "add a ReferenceGrant in the Secret's namespace, or copy the Secret",
+      // The owner of the Secret can always withdraw a grant.
+      ownChangesOnly: true,
     });
   } else {
-    const [ca, crl] = [publishCaFile(instance, name), publishCrlFile(instance, name)];
+    const [ca, crl] = [publishCaFile(instance, name, namespace), publishCrlFile(instance, name, namespace)];
     const problem = ca.problem ?? crl.problem;
     if (!problem) return { ca: ca.path ?? null, crl: crl.path ?? null };
     warn(instance, 'ClientCaUnusable', `Secret ${secret} ${problem}; requests get 403`);

@@ -10,16 +10,17 @@ export const TLS_ANNOTATIONS = {
     access: true,
     parse: (value, context) =>
       value.split('/').length <= 2 && value.split('/').every(isName) ? value : context.reject('is not a Secret name'),
-    expected: 'NAME or NAMESPACE/NAME of a Secret in the namespace of the Ingress',
+    expected: 'NAME or NAMESPACE/NAME of a Secret',
     description:
       'Requires a [client certificate](tls.md#client-certificates) from a CA in `ca.crt` of this Secret. ' +
-      'An optional `ca.crl` lists revoked certificates.',
+      'An optional `ca.crl` lists revoked certificates. A Secret in another namespace must be ' +
+      '[shared](access.md#client-cas-in-other-namespaces).',
     example: 'client-ca',
     nginx: {
       names: ['auth-tls-secret'],
       difference:
-        'The Secret must be in the namespace of the Ingress. An untrusted certificate fails the handshake instead of ' +
-        'getting 400, unless the operator sets `deferClientCertificateErrors`.',
+        'A Secret in another namespace needs `sharedClientCas` or a ReferenceGrant. An untrusted certificate fails the ' +
+        'handshake instead of getting 400, unless the operator sets `deferClientCertificateErrors`.',
     },
   },
   authTlsVerifyClient: {
