@@ -1,0 +1,69 @@
+// extraContext.defaultAnnotations: the operator's values for annotations that an Ingress does not set.
+import type { Fault } from 'rendergate';
+import { isMapping } from '../common/fields.js';
+import type { Instance } from '../common/instance.js';
+import type { KubernetesObject } from '../common/kubernetes.js';
+import { type ExtraContext, invalidSetting } from '../common/settings.js';
+import { readAnnotations } from './read.js';
+import { ANNOTATIONS, isOwn, NGINX_PREFIX, PREFIX } from './table.js';
+import type { Annotation } from './types.js';
+
+/** These decide which requests an Ingress takes. Quarantine reads them from the object alone. */
+const MATCHING = /\/(canary.*|use-regex|rewrite-target|server-alias|from-to-www-redirect|app-root|ssl-passthrough)$/;
+
+/**
+ * The instance, with the default annotations added to its Ingress. A default applies unless the Ingress sets the same
+ * row under a name that its class reads.
+ * @param nginx Whether the class opts in to ingress-nginx compatibility.
+ */
+export function withDefaultAnnotations<T extends Instance>(instance: T, nginx = false): T {
+  const { item, extraContext } = instance;
+  const own = item.metadata.annotations ?? {};
+  const isRead = (key: string): boolean => nginx || isOwn(key);
+  const isSet = (key: string): boolean => isRead(key) && (own[key] ?? null) !== null;
+  const defaults = Object.entries(extraContext.defaultAnnotations ?? {}).filter(
+    ([key]) => isRead(key) && keysOfRow(key)?.some(isSet) === false,
+  );
+  if (defaults.length === 0) return instance;
+  const annotations = { ...own, ...Object.fromEntries(defaults) };
+  return { ...instance, item: { ...item, metadata: { ...item.metadata, annotations } } };
+}
+
+/** Refuses the configuration for a default that every Ingress would be denied for. */
+export function checkDefaultAnnotations(extraContext: ExtraContext): void {
+  const defaults = extraContext.defaultAnnotations ?? {};
+  if (!isMapping(defaults)) throw invalidSetting('defaultAnnotations', defaults, 'give a mapping of annotations');
+  for (const [key, value] of Object.entries(defaults)) {
+    const problem = problemOf(key, value, extraContext);
+    if (problem) throw invalidSetting(`defaultAnnotations["${key}"]`, value, problem);
+  }
+}
+
+function problemOf(key: string, value: unknown, extraContext: ExtraContext): string | undefined {
+  if (!keysOfRow(key)) return `use a supported annotation with the prefix ${PREFIX} or ${NGINX_PREFIX}`;
+  if (MATCHING.test(key)) return 'this annotation changes which requests an Ingress takes, so set it on the Ingress';
+  if (typeof value !== 'string') return 'put the value in quotes';
+  const faults: Partial<Fault>[] = [];
+  const item: KubernetesObject = { metadata: { name: 'defaults', annotations: { [key]: value } } };
+  const event: Instance['event'] = (_type, _reason, _message, options) => {
+    if (options?.deny) faults.push(options.deny);
+  };
+  const renderSubject = { alias: 'ingresses', namespace: 'default', name: 'defaults' };
+  try {
+    readAnnotations({ item, renderSubject, extraContext, event } as Instance, true);
+  } catch (error) {
+    if ((error as Fault).reason === undefined) throw error;
+    faults.push(error as Fault);
+  }
+  const [fault] = faults;
+  return fault && `${fault.reason}${fault.expected ? `; expected ${fault.expected}` : ''}`;
+}
+
+/** All keys of the row that has this key. */
+function keysOfRow(key: string): string[] | undefined {
+  const name = key.slice(key.indexOf('/') + 1);
+  const row = (Object.values(ANNOTATIONS) as Annotation[]).find((one) =>
+    isOwn(key) ? one.name === name : key.startsWith(NGINX_PREFIX) && one.nginx?.names.includes(name),
+  );
+  return row && [PREFIX + row.name, ...(row.nginx?.names ?? []).map((one) => NGINX_PREFIX + one)];
+}
