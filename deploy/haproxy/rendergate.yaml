@@ -402,6 +402,8 @@ spec:
     publishedAddresses: [] # [{ ip: 203.0.113.7 }] or [{ hostname: lb.example.com }]
     # rendergate serves the IngressClasses with this spec.controller.
     controller: rendergate.dev/haproxy
+    # Annotations for every Ingress that does not set them. Those of ingress-nginx apply only in a compatible class.
+    defaultAnnotations: {} # { rendergate.dev/body-size-max: 10m }
     # Enables the annotation config-backend, which adds raw directives from an allow-list.
     configBackend: false
     # For an object with another controller's access rule that is not enforced here, such as auth-url or a snippet.

@@ -35,7 +35,7 @@ export interface Input {
 
 export interface ReadOptions {
   /** What the path was passed to, for messages. */
-  readonly flag: '-f' | '--resources' | 'rendergate diff';
+  readonly flag: '-f' | '--resources' | '--configmap' | 'rendergate diff';
   readonly watched: readonly TypeMeta[];
   /** For objects that do not set one. */
   readonly namespace: string | undefined;

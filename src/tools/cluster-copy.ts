@@ -23,13 +23,13 @@ export function readsCluster({ kube, kubeconfig, context }: KubeOptions): boolea
 export async function withClusterCopy<T>(
   options: KubeOptions,
   config: RenderConfig,
-  work: (cluster: ClusterCopy) => Promise<T>,
+  work: (cluster: ClusterCopy, client: ApiClient) => Promise<T>,
 ): Promise<T> {
   const client = await apiClient(options);
   try {
     const cluster = new ClusterCopy(client, inNamespace(ownNamespace(undefined), config.watchedResources));
     await cluster.load();
-    const result = await work(cluster);
+    const result = await work(cluster, client);
     for (const error of cluster.errors) warn(error);
     return result;
   } finally {

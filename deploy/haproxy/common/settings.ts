@@ -13,6 +13,7 @@ export interface ExtraContext {
   defaultCertificate?: string;
   deferClientCertificateErrors?: boolean;
   sharedClientCas?: string[];
+  defaultAnnotations?: Record<string, string>;
   configBackend?: boolean;
   unsupportedAccessRules?: string;
   /** Set by `rendergate migrate`: record an Event for every invalid, ignored or differing annotation. */

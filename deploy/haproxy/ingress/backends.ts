@@ -1,6 +1,7 @@
 // Translates an Ingress into the backend model: one backend for each Service port, and one for each redirected host.
 import { text } from 'rendergate';
 import { externalAuthOf } from '../annotations/external-auth.js';
+import { withDefaultAnnotations } from '../annotations/defaults.js';
 import { readAnnotations, type Settings } from '../annotations/read.js';
 import type { FallbackMarker } from '../backend/fallback.js';
 import type { Backend, ClientCertificateRule, LogFormat, Redirect, Upstream } from '../backend/model.js';
@@ -66,7 +67,8 @@ function wwwRedirect(from: string, to: string): Redirect {
 function draftsOf(instance: IngressInstance, plan: IngressPlan): BackendDraft[] {
   if (plan.backends.length === 0) return [];
   // The component `ingress` has already recorded the Events.
-  const annotated = readAnnotations({ ...instance, event: () => undefined }, plan.nginx);
+  const silent = { ...withDefaultAnnotations(instance, plan.nginx), event: () => undefined };
+  const annotated = readAnnotations(silent, plan.nginx);
   if (plan.blocked) annotated.blocked = true;
   const toHttps = httpsRedirects(instance, plan, annotated);
   const clientAuth = clientAuthRules(instance, annotated);

@@ -1,5 +1,6 @@
 import { accessSettings } from '../annotations/access.js';
 import { publishExternalAuth } from '../annotations/external-auth.js';
+import { withDefaultAnnotations } from '../annotations/defaults.js';
 import { readAnnotations } from '../annotations/read.js';
 import { warnAboutUnusedRouting } from '../annotations/rows/routing.js';
 import { rankOf } from '../common/claims.js';
@@ -21,7 +22,8 @@ export function publishIngress(instance: IngressInstance): void {
   const { shared } = instance;
   const rank = rankOf(instance);
   const byAge = { rank };
-  const settings = readAnnotations(instance, usesNginx(instance));
+  const nginx = usesNginx(instance);
+  const settings = readAnnotations(withDefaultAnnotations(instance, nginx), nginx);
   warnAboutUnusedRouting(instance, settings);
   warnAboutHeaderSize(instance, settings);
   const rules = readRules(instance, settings);

@@ -1,3 +1,4 @@
+import { checkDefaultAnnotations } from '../annotations/defaults.js';
 import { type ExtraContext, invalidSetting } from '../common/settings.js';
 
 interface ProxySettings {
@@ -43,6 +44,7 @@ export function proxySettings(extraContext: ExtraContext): ProxySettings {
   if (!Array.isArray(sharedClientCas) || !sharedClientCas.every(isSecretPattern)) {
     throw invalidSetting('sharedClientCas', sharedClientCas, 'list Secrets as NAMESPACE/NAME, NAMESPACE/* or "*"');
   }
+  checkDefaultAnnotations(extraContext);
   const global = Object.keys(extraContext.global ?? {});
   return {
     nbthread,
