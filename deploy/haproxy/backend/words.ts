@@ -1,8 +1,9 @@
 // Words and patterns of HAProxy rules that are too involved to write in a template.
-import { fmt, type SafeText, text } from 'rendergate';
-import type { Cors, HeaderChange, LogFormat, UrlChange } from './model.js';
+import { fmt, type SafeText, sha256, text } from 'rendergate';
+import type { Cors, HeaderChange, LogFormat, Policy, UrlChange } from './model.js';
 
 const DEFAULT_PORTS = { http: 80, https: 443 };
+const ESCAPES: Record<string, string> = { '\t': '\\t', '\r': '\\r', '\n': '\\n' };
 const WILDCARDS = { label: '[a-z0-9-]{1,63}', labels: '[a-z0-9_.-]+' };
 
 // The spellings of a path element that the frontend treats as equal: it decodes the path, reads a backslash as a slash,
@@ -16,20 +17,66 @@ export const COUNTED_ELEMENTS = `^([?]|/(?1)${ELEMENT})`;
 export const MAX_PREFIX_ELEMENTS = 100;
 export const LEADING_SLASHES = `^!${SLASH}++`;
 
-/** The action of a header rule. Interpolation rejects tabs and percent signs, so they are written as escapes. */
-export function headerAction({ action, name, value }: HeaderChange): SafeText {
+/** The action and the condition of a header rule. */
+export function headerAction(change: HeaderChange): SafeText {
+  const { action, name, value, isPrefix, statuses, hosts, fixedResponses } = change;
+  // Interpolation rejects percent signs.
   const nameWord = join(name.split('%').map(fmt), text(['\\x25']));
-  return value === undefined ? text`del-header ${nameWord}` : text`${action}-header ${nameWord} ${valueWord(value)}`;
+  const saved = savedVariable(change);
+  const tests = [
+    hosts && text`${hostsAcl(hosts)}`,
+    statuses && text`{ status ${join(statuses.map(fmt), text` `)} }`,
+    fixedResponses &&
+      text`${fixedResponses.isExcluded ? text`!` : text``}{ var(txn.fixed) -m reg ${`^(${fixedResponses.indexes.join('|')})$`} }`,
+    saved === undefined ? undefined : text`{ var(${saved}) -m len gt 0 }`,
+  ].filter((test) => test !== undefined);
+  const condition = tests.length > 0 ? text` if ${join(tests, text` `)}` : text``;
+  if (value === undefined) return text`del-header ${nameWord}${isPrefix ? text` -m beg` : text``}${condition}`;
+  return text`${action}-header ${nameWord} ${saved ? text`%[var(${saved})]` : valueWord(value)}${condition}`;
+}
+
+/** The lines that must precede the header changes and fixed responses of a policy. */
+export function preparations({ requestHeaders = [], responseHeaders = [], fixedResponses = [] }: Policy): SafeText[] {
+  const lines = new Map<string, SafeText[]>();
+  for (const change of [...requestHeaders, ...responseHeaders]) {
+    const saved = savedVariable(change);
+    if (saved) lines.set(saved, [text`http-request set-var-fmt(${saved}) ${valueWord(change.value ?? '')}`]);
+  }
+  for (const hosts of new Set([...responseHeaders, ...fixedResponses].map((rule) => rule.hosts))) {
+    if (!hosts) continue;
+    const name = hostsAcl(hosts);
+    lines.set(
+      name,
+      hosts.map((host) => text`acl ${name} var(txn.site) -m str ${host}`),
+    );
+  }
+  return [...lines.values()].flat();
+}
+
+/** The host lists of one policy do not overlap, so the first host identifies a list. */
+export function hostsAcl([first = '']: string[]): string {
+  return `rendergate_hosts_${sha256(first).slice(0, 12)}`;
+}
+
+function savedVariable({ value, isSaved }: HeaderChange): string | undefined {
+  return isSaved ? `txn.saved_${sha256(String(value)).slice(0, 12)}` : undefined;
 }
 
 function valueWord(value: string | LogFormat): LogFormat {
   if (typeof value !== 'string') return value;
   // An empty word would end the line.
-  return value === '' ? text`%[str()]` : join(value.split('\t').map(fmt), text(['\\t']));
+  return value === '' ? text`%[str()]` : literalFormat(value);
 }
 
-function join(parts: SafeText[], separator: SafeText): SafeText {
-  return parts.reduce((word, part) => text`${word}${separator}${part}`);
+/** Any text, as a part of one word. Interpolation rejects tabs and line breaks, so they are written as escapes. */
+export function literalFormat(value: string): LogFormat {
+  const parts = value.split(/([\t\r\n])/).filter((part) => part !== '');
+  const escaped = parts.map((part) => (Object.hasOwn(ESCAPES, part) ? text([ESCAPES[part] ?? '']) : fmt(part)));
+  return join(escaped, text``);
+}
+
+export function join([first = text``, ...others]: SafeText[], separator: SafeText): SafeText {
+  return others.reduce((word, part) => text`${word}${separator}${part}`, first);
 }
 
 /** The Location is always absolute, so a path that starts with "//" cannot name another host. */

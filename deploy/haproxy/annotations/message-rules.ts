@@ -1,0 +1,63 @@
+// Translates parsed header changes and replies into the backend model.
+import { text } from 'rendergate';
+import type { FixedResponse } from '../backend/fixed-responses.js';
+import type { HeaderChange, LogFormat, Target } from '../backend/model.js';
+import { join, literalFormat } from '../backend/words.js';
+import type { Subject } from '../common/instance.js';
+import type { Settings } from './read.js';
+import type { Reply } from './values/fixed-responses.js';
+import type { HeaderEdit, Text } from './values/headers.js';
+import { formatVariables } from './values/variables.js';
+
+export interface MessageRules {
+  fixedResponses: FixedResponse[];
+  requestHeaders: HeaderChange[];
+  responseHeaders: HeaderChange[];
+}
+
+export type Formatter = (parts: Text) => LogFormat;
+
+export function formatterOf(subject: Subject, target: Target): Formatter {
+  const word = (part: string, index: number): LogFormat =>
+    index % 2 === 0 ? literalFormat(part) : formatVariables(['', part, ''], subject, target);
+  return (parts) => join(parts.map(word), text``);
+}
+
+/**
+ * The rules of request-headers, response-headers, deny-paths and fixed-responses.
+ * @param trusted The request headers that external authentication sets, in lower case.
+ */
+export function messageRulesOf(settings: Settings, format: Formatter, trusted: string[] = []): MessageRules {
+  const { requestHeaders = [], responseHeaders = [], denyPaths = [], fixedResponses = [] } = settings;
+  return {
+    fixedResponses: [...denyPaths, ...fixedResponses].map(({ path, reply }) => ({
+      ...responseOf(reply, format),
+      path,
+    })),
+    requestHeaders: headerChanges(requestHeaders, format, trusted),
+    responseHeaders: headerChanges(responseHeaders, format),
+  };
+}
+
+export function responseOf({ status, body, contentType, url }: Reply, format: Formatter): FixedResponse {
+  return { status, body: body && format(body), contentType, location: url && format(url) };
+}
+
+/**
+ * As in NGINX, variables describe the request as it arrived, and a header whose value turns out empty is not sent. Only
+ * Host keeps its old value then.
+ * @param trusted A value with one of these headers is computed later, when the client's copy is gone.
+ */
+export function headerChanges(edits: HeaderEdit[], format: Formatter, trusted: string[] = []): HeaderChange[] {
+  const variables = trusted.map((name) => `http_${name.replaceAll('-', '_')}`);
+  return edits.flatMap(({ value, ...change }): HeaderChange[] => {
+    if (!value) return [change];
+    const [literal = ''] = value;
+    const removal: HeaderChange[] = change.action === 'set' ? [{ ...change, action: 'del' }] : [];
+    if (value.length === 1) return literal === '' ? removal : [{ ...change, value: literal }];
+    if (value.some((part, index) => index % 2 === 1 && variables.includes(part.toLowerCase())))
+      return [{ ...change, value: format(value) }];
+    const saved = { ...change, value: format(value), isSaved: true };
+    return change.name.toLowerCase() === 'host' ? [saved] : [...removal, { ...saved, action: 'add' }];
+  });
+}

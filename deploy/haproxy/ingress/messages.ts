@@ -1,0 +1,202 @@
+// Adds header changes and fixed responses to the backends of an Ingress, from its annotations and its hosts' snippets.
+import { text, toJson } from 'rendergate';
+import { formatterOf, headerChanges, type MessageRules, messageRulesOf } from '../annotations/message-rules.js';
+import { annotationField, type Settings } from '../annotations/read.js';
+import type { Snippet } from '../annotations/snippets/directives.js';
+import { byteLength } from '../annotations/values/headers.js';
+import { isRefusal } from '../backend/fixed-responses.js';
+import type { Backend, HeaderChange, Policy, Target } from '../backend/model.js';
+import { ownerOf } from '../common/claims.js';
+import { rejectAccessRule, warn } from '../common/instance.js';
+import { filterSpace } from '../proxy/buffers.js';
+import { routeMatch, shadowing } from './locations.js';
+import {
+  claimOf,
+  digestOf,
+  hostsOf,
+  snippetOf,
+  unroutedBackend,
+  unroutedHosts,
+  usesRegex,
+  warnAboutOpenPaths,
+} from './server-snippets.js';
+import { type HostSnippets, snippetRules } from './snippet-rules.js';
+import type { IngressInstance, IngressPlan } from './types.js';
+
+/** The server-snippet that applies to the paths of the Ingress, by host. Equal snippets have the same id. */
+type ServerSnippets = Map<string, { id: string; snippet: Snippet }>;
+
+const SETTINGS = [
+  'configurationSnippet',
+  'serverSnippet',
+  'requestHeaders',
+  'responseHeaders',
+  'denyPaths',
+  'fixedResponses',
+] as const;
+/** For all backends of an Ingress, as `lengthOf` counts. It leaves a third of the size limit to other rules. */
+const MAX_LENGTH = 660000;
+
+/** @param backends They start with those of `plan.backends`. */
+export function withMessageRules(
+  instance: IngressInstance,
+  plan: IngressPlan,
+  settings: Settings,
+  backends: Backend[],
+): Backend[] {
+  warnAboutOpenPaths(instance, plan, settings);
+  const servers: ServerSnippets = plan.nginx ? serverSnippetsOf(instance, plan, settings) : new Map();
+  const setting = SETTINGS.find((name) => settings[name]);
+  if (!setting && servers.size === 0) return backends;
+
+  const field = setting ? annotationField(instance, setting) : 'spec.rules';
+  const space = filterSpace(instance.extraContext);
+  let problem: string | undefined;
+  let length = 0;
+  const changed = backends.map((backend, index): Backend => {
+    const { policy, upstream } = backend;
+    if (problem || !upstream || policy.blocked || !isApplication(plan, index)) return backend;
+    const groups = hostGroups(instance, plan, index, servers, settings);
+    const rules = rulesOf(instance, settings, groups, upstream.target, policy.externalAuth?.copiedHeaders);
+    length += lengthOf(rules);
+    if (length > MAX_LENGTH) problem = 'the header changes and fixed responses are too large for so many Services';
+    if (headerBytes(rules) > space) problem = `the annotations and snippets add more than ${space} bytes of headers`;
+    return { ...backend, policy: merged(policy, rules) };
+  });
+  if (problem)
+    rejectAccessRule(instance, field, problem, { fix: 'shorten them, or move some paths to another Ingress' });
+  const served = problem
+    ? backends.map((one, index) => (isApplication(plan, index) ? { ...one, policy: { blocked: true } } : one))
+    : changed;
+  return [...served, ...unrouted(instance, plan, settings)];
+}
+
+function isApplication({ backends }: IngressPlan, index: number): boolean {
+  return index < backends.length && !backends[index]?.solver;
+}
+
+function serverSnippetsOf(instance: IngressInstance, plan: IngressPlan, settings: Settings): ServerSnippets {
+  const own = settings.serverSnippet;
+  const ownDigest = own && digestOf(own);
+  const servers: ServerSnippets = new Map();
+  const ignored: string[] = [];
+  for (const host of hostsOf(plan)) {
+    const claim = claimOf(instance, host);
+    if (!claim) continue;
+    const snippet = snippetOf(instance, claim);
+    if (!own || claim.digest === ownDigest) {
+      servers.set(host, { id: claim.digest, snippet });
+      continue;
+    }
+    // ingress-nginx would drop the denied locations too.
+    const denied = own.locations.filter(({ reply }) => isRefusal(reply));
+    const reply = own.reply && isRefusal(own.reply) ? { reply: own.reply } : {};
+    const locations = [...denied, ...snippet.locations];
+    servers.set(host, { id: `${claim.digest} and own`, snippet: { ...reply, ...snippet, locations } });
+    ignored.push(`${host} has the server-snippet of ${ownerOf(claim.rank)}`);
+  }
+  if (ignored[0]) warn(instance, 'ServerSnippetIgnored', `${ignored[0]}; of this one, only the denials apply`);
+  if (own && own.proxy.length + own.grpc.length > 0) {
+    const message = 'as in ingress-nginx, a server-snippet sets no request headers; use configuration-snippet';
+    warn(instance, 'AnnotationIgnored', message);
+  }
+  return servers;
+}
+
+/** The hosts that lead to a backend, grouped by the snippets that apply to them. */
+function hostGroups(
+  instance: IngressInstance,
+  plan: IngressPlan,
+  index: number,
+  servers: ServerSnippets,
+  { configurationSnippet: configuration }: Settings,
+): (HostSnippets & { hosts: string[] })[] {
+  if (servers.size === 0) return [{ server: undefined, configuration, paths: [], hosts: [] }];
+  const groups = new Map<string, HostSnippets & { hosts: string[] }>();
+  for (const { host, routes } of plan.hosts.length > 0 ? plan.hosts : [{ host: '*', routes: [] }]) {
+    const own = routes.filter(({ backend }) => backend === index);
+    if (own.length === 0 && plan.fallback !== index) continue;
+    const { id = '', snippet: server } = servers.get(host) ?? {};
+    const locations = server?.locations ?? [];
+    const isRegex = locations.length > 0 && usesRegex(instance, host);
+    const paths = own
+      .map((route) => routeMatch(route, isRegex))
+      .filter((path) => locations.some((location) => shadowing(location.path, [path]).length > 0));
+    const key = id + toJson(paths);
+    const group = groups.get(key) ?? { server, configuration, paths, hosts: [] };
+    group.hosts.push(host);
+    groups.set(key, group);
+  }
+  return [...groups.values()];
+}
+
+function rulesOf(
+  { renderSubject }: IngressInstance,
+  settings: Settings,
+  groups: (HostSnippets & { hosts: string[] })[],
+  target: Target,
+  trusted: string[] | undefined,
+): MessageRules {
+  const format = formatterOf(renderSubject, target);
+  const own = messageRulesOf(settings, format, trusted);
+  const { proxy = [], grpc = [] } = settings.configurationSnippet ?? {};
+  const requestHeaders = headerChanges(settings.backendProtocol?.startsWith('h2') ? grpc : proxy, format, trusted);
+  const rules: MessageRules = { fixedResponses: own.fixedResponses, requestHeaders, responseHeaders: [] };
+  let length = 0;
+  for (const group of groups) {
+    // Without host names, backends can share a profile.
+    const hosts = groups.length > 1 ? group.hosts : undefined;
+    const added = snippetRules(group, format, rules.fixedResponses.length);
+    rules.fixedResponses.push(...added.fixedResponses.map((response) => ({ ...response, hosts })));
+    rules.responseHeaders.push(...added.responseHeaders.map((change) => ({ ...change, hosts })));
+    if ((length += lengthOf({ ...added, requestHeaders: [] })) > MAX_LENGTH) break;
+  }
+  rules.requestHeaders.push(...own.requestHeaders);
+  rules.responseHeaders.push(...own.responseHeaders);
+  return rules;
+}
+
+function merged(policy: Policy, { fixedResponses, requestHeaders, responseHeaders }: MessageRules): Policy {
+  return {
+    ...policy,
+    fixedResponses,
+    requestHeaders: [...(policy.requestHeaders ?? []), ...requestHeaders],
+    responseHeaders: [...(policy.responseHeaders ?? []), ...responseHeaders],
+  };
+}
+
+/** The backend for the requests that match no path, if the server-snippet answers some of them. */
+function unrouted(instance: IngressInstance, plan: IngressPlan, { serverSnippet: server }: Settings): Backend[] {
+  if (!server || unroutedHosts(instance, plan).length === 0) return [];
+  const { renderSubject } = instance;
+  const format = formatterOf(renderSubject, { namespace: renderSubject.namespace, service: '', port: '' });
+  const policy = snippetRules({ server, configuration: undefined, paths: [] }, format, 0);
+  if (!server.reply) policy.fixedResponses.push({ status: 404, body: text`'no route'` });
+  return [{ name: unroutedBackend(instance), policy }];
+}
+
+/** An upper bound of what the rules count toward the size limit. Text counts again in each step that writes it. */
+function lengthOf({ fixedResponses, requestHeaders, responseHeaders }: MessageRules): number {
+  let length = 0;
+  for (const { body = '', location = '', contentType = '', path, except = [] } of fixedResponses) {
+    length += 500 + 4 * `${body}${location}${contentType}`.length + 16 * (path?.value.length ?? 0);
+    for (const { value } of except) length += 150 + 4 * value.length;
+  }
+  const changes = [...requestHeaders, ...responseHeaders];
+  for (const { name, value = '' } of changes) length += 300 + 4 * `${name}${value}`.length;
+  for (const hosts of new Set([...fixedResponses, ...changes].map((rule) => rule.hosts)))
+    for (const host of hosts ?? []) length += 150 + 3 * host.length;
+  return length;
+}
+
+/** The most that the rules add to one message. */
+function headerBytes({ requestHeaders, responseHeaders }: MessageRules): number {
+  const bytesOf = (changes: HeaderChange[]): number =>
+    changes.reduce((sum, { name, value }) => sum + (typeof value === 'string' ? byteLength(name + value) : 0), 0);
+  const forwarded = responseHeaders.filter(({ fixedResponses }) => !fixedResponses || fixedResponses.isExcluded);
+  const byHosts = new Map<string[] | undefined, number>();
+  for (const change of forwarded) byHosts.set(change.hosts, (byHosts.get(change.hosts) ?? 0) + bytesOf([change]));
+  const common = byHosts.get(undefined) ?? 0;
+  byHosts.set(undefined, 0);
+  return Math.max(bytesOf(requestHeaders), common + Math.max(...byHosts.values()));
+}
