@@ -1,0 +1,130 @@
+// ssl-passthrough. A connection that is passed through skips the paths and rules of every Ingress of its host. If that
+// is not acceptable, HAProxy terminates TLS for the host as usual, so that all rules stay in force.
+import { text } from 'rendergate';
+import { accessSettings } from '../annotations/access.js';
+import { annotationField, readAnnotations, type Settings } from '../annotations/read.js';
+import { declarePassthroughHost, type PassthroughBackend } from '../backend/passthrough.js';
+import { serverBudget } from '../backend/server-budget.js';
+import { winnerOf } from '../common/cells.js';
+import { isOtherNamespace, ownerOf, type Rank } from '../common/claims.js';
+import { objectKey, rejectAccessRule, warn } from '../common/instance.js';
+import { restrictionsOf } from '../quarantine/restrictions.js';
+import { hostCell, ingressPlanOf } from './claims.js';
+import type { BackendRef, IngressInstance, IngressPlan, PathRule } from './types.js';
+import { ingressUpstream } from './upstream.js';
+
+/** The access rules that need only the client's address. */
+const CONNECTION_RULES = ['allowSourceRange', 'denySourceRange'];
+const NOT_PASSED = 'TLS is not passed through';
+
+export type PassthroughHost = { host: string; backend: BackendRef };
+
+/** Publishes the hosts of the Ingress that are passed through, and warns about the others. */
+export function publishPassthrough(instance: IngressInstance): void {
+  const plan = ingressPlanOf(instance);
+  if (!plan || plan.blocked) return;
+  const settings = settingsOf(instance, plan);
+  if (!settings.sslPassthrough) return;
+  const field = annotationField(instance, 'sslPassthrough');
+  if (hasRequestRules(instance, settings)) {
+    const fix = 'let the application enforce them and remove their annotations, or remove this annotation';
+    rejectAccessRule(instance, field, 'would bypass the access rules of this Ingress', { fix }, NOT_PASSED);
+    return;
+  }
+  if (plan.hosts.length === 0) warn(instance, 'PassthroughIgnored', `${NOT_PASSED}: no rule has a host`);
+  const hosts = plan.hosts.flatMap(({ host, routes }): PassthroughHost[] => {
+    const ref = backendFor(instance, plan, host, routes);
+    return ref && othersAllow(instance, plan, host, field)
+      ? [{ host, backend: { ...ref, name: `tls:${ref.name}` } }]
+      : [];
+  });
+  for (const { host, backend } of hosts) declarePassthroughHost(instance.traffic, host, backend.name, field);
+  if (hosts.length > 0) instance.shared.publish('passthrough-hosts', objectKey(instance), hosts);
+}
+
+export function passthroughHostsOf(instance: Pick<IngressInstance, 'renderSubject' | 'shared'>): PassthroughHost[] {
+  return instance.shared.select('passthrough', 'passthrough-hosts', objectKey(instance)) ?? [];
+}
+
+export function passthroughBackends(instance: IngressInstance): PassthroughBackend[] {
+  const refs = new Map(passthroughHostsOf(instance).map(({ backend }) => [backend.name, backend]));
+  const plan = refs.size > 0 && ingressPlanOf(instance);
+  if (!plan) return [];
+  const { allowSourceRange: allow, denySourceRange: deny } = settingsOf(instance, plan);
+  const budget = serverBudget(silenced(instance));
+  const backends = [...refs.values()].map((ref) => {
+    const upstream = { ...ingressUpstream(budget.reader(), ref, {}), options: text`` };
+    budget.add(upstream);
+    return { name: ref.name, policy: { sourceRanges: { allow, deny } }, upstream };
+  });
+  budget.finish();
+  return backends;
+}
+
+/** The Ingress's other components record the Events about its annotations and Services. */
+function silenced(instance: IngressInstance): IngressInstance {
+  return { ...instance, event: () => undefined };
+}
+
+function settingsOf(instance: IngressInstance, plan: IngressPlan): Settings {
+  return readAnnotations(silenced(instance), plan.nginx);
+}
+
+function hasRequestRules({ item }: IngressInstance, settings: Settings): boolean {
+  const isOn = (key: string): boolean => Boolean(settings[key as keyof Settings]);
+  return accessSettings(settings).some((key) => isOn(key) && !CONNECTION_RULES.includes(key)) || hasRawRule(item);
+}
+
+function hasRawRule(ingress: IngressInstance['item'] | undefined): boolean {
+  return ingress !== undefined && [...restrictionsOf(ingress).keys()].some((key) => key.endsWith('/config-backend'));
+}
+
+/** The backend that serves the whole host, if this Ingress has won it. At most one Ingress of a host gets a result. */
+function backendFor(
+  instance: IngressInstance,
+  plan: IngressPlan,
+  host: string,
+  routes: PathRule[],
+): BackendRef | undefined {
+  if (host.startsWith('*')) return ignore(instance, host, 'only exact host names are supported');
+  const { shared } = instance;
+  const first = winnerOf(shared, 'routing', 'host', host);
+  const winner = shared.select('routing', 'route', `${host}/`) ?? first;
+  if (winner !== plan.rank) return ignore(instance, host, `${ownerOf(winner)} serves it`);
+  const roots = routes.filter(({ path }) => path === '/');
+  const index = (roots.find(({ exact }) => !exact) ?? roots[0])?.backend ?? plan.fallback;
+  return index === null ? ignore(instance, host, 'its rule needs the path "/"') : plan.backends[index];
+}
+
+/**
+ * Whether the host's other Ingresses allow passthrough. A newcomer from another namespace cannot end it, and its rules
+ * protect only its own Services, which the connections do not reach.
+ */
+function othersAllow(instance: IngressInstance, { rank }: IngressPlan, host: string, field: string): boolean {
+  const others = instance.shared.selectValues('routing', hostCell(host)).filter((other) => other !== rank);
+  const isForeign = (other: Rank): boolean => isOtherNamespace(instance, other);
+  const older = others.find((other) => isForeign(other) && other < rank);
+  if (older) return Boolean(ignore(instance, host, `${ownerOf(older)} in another namespace served it first`));
+  const restricted = others.filter((other) => isRestricted(instance, other));
+  const own = restricted.find((other) => !isForeign(other));
+  for (const other of own ? [own] : restricted.slice(0, 1)) {
+    const reason = `passthrough for ${host} would bypass the access rules of ${ownerOf(other)}`;
+    const fix = 'give the two Ingresses different hosts';
+    rejectAccessRule(instance, field, reason, { fix }, own ? NOT_PASSED : 'another Ingress gets no HTTPS requests');
+  }
+  if (own) return false;
+  if (others[0]) {
+    warn(instance, 'PassthroughHidesPaths', `${ownerOf(others[0])} gets no HTTPS requests for ${host}`);
+  }
+  return true;
+}
+
+function isRestricted({ shared, resources }: IngressInstance, rank: Rank): boolean {
+  const [namespace = '', name = ''] = ownerOf(rank).split('/');
+  const plan = shared.select('routing', 'plan', ownerOf(rank));
+  return plan?.restricted === true || hasRawRule(resources.ingresses.find(namespace, name));
+}
+
+function ignore(instance: IngressInstance, host: string, cause: string): undefined {
+  warn(instance, 'PassthroughIgnored', `${NOT_PASSED} for ${host}: ${cause}`);
+}
