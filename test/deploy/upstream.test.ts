@@ -24,6 +24,7 @@ const origins: Server[] = [];
 let site: Site;
 let dns: DnsServer;
 let httpPort: number;
+let clusterIpPort: number;
 let ca: string;
 let objects: object[];
 let resources: string;
@@ -67,6 +68,7 @@ beforeAll(async () => {
     tls: await listen(http2.createSecureServer(tls, reportOrEcho)),
   };
   httpPort = port;
+  clusterIpPort = ports.b;
   ca = server.ca;
   dns = await startDnsServer(60);
   objects = cluster(ports, server, await issue('client.test'));
@@ -102,6 +104,7 @@ describe('connections to a Service', () => {
     ['app-h2c', { version: '2.0' }],
     ['app-https', { version: '1.1', sni: false }],
     ['app-overridden', { version: '1.1' }],
+    ['app-ignored', { version: '1.1' }],
     ['verified', { sni: false }],
     ['named', { sni: 'origin.test' }],
     ['mutual', { client: 'DNS:client.test' }],
@@ -113,6 +116,16 @@ describe('connections to a Service', () => {
   it("reach an ExternalName's targetPort when the DNS answer exceeds 512 bytes", async () => {
     while ((await ask('external')).status === 503) await delay(50);
     expect(seen(await ask('external-tls'))).toMatchObject({ sni: 'origin.test' });
+  });
+
+  it.each(['cluster-ip', 'with-canary'])('%s goes to the cluster IP and the Service port', async (name) => {
+    expect(portsOf(await repeat(3, () => ask(name)))).toEqual(Array(3).fill(clusterIpPort));
+  });
+
+  it.each(['headless', 'round-robin', 'ewma'])('%s uses every endpoint', async (name) => {
+    const ports = new Set<number>();
+    for (let sent = 0; sent < 100 && ports.size < 3; sent++) ports.add(seen(await ask(name)).port);
+    expect(ports.size).toBe(3);
   });
 
   it('fail if the server cannot be verified', async () => {
@@ -216,6 +229,9 @@ describe('changes', () => {
   it.each([
     [{ 'proxy-ssl-secret': 'other/ca' }, 'denied', 'names a Secret in another namespace'],
     [{ 'proxy-ssl-verify': 'on' }, 'denied', 'has no CA'],
+    [{ 'service-upstream': 'maybe' }, 'denied', 'is not a supported value'],
+    [{ 'load-balance': 'hash path' }, 'denied', 'round_robin or ewma'],
+    [{ 'load-balance': 'ip_hash' }, 'allowed', 'ip_hash works as round_robin'],
     [{ 'proxy-ssl-secret': 'missing' }, 'allowed', 'Secret shop/missing is missing'],
   ])('with %j are %s, with the cause', async (annotations, verdict, message) => {
     const result = await review({ 'backend-protocol': 'HTTPS', ...annotations });

@@ -1,12 +1,14 @@
 // While a Service has no endpoints, its backend can have the servers of another. The rules must be the same in both
 // states, or an endpoint change would reload HAProxy. So they test a marker: a backend that gets no requests, and has a
 // server only while the fallback is in use.
-import type { Backend, HeaderChange, Server, Target, Upstream } from './model.js';
+import type { Backend, LogFormat, Server, Target, Upstream } from './model.js';
 import { emptyUpstream } from './upstream.js';
 
+/** Tells a Service that answers in place of another which route the request took. */
+export type RouteNames = Record<'namespace' | 'object' | 'service' | 'port', LogFormat>;
+
 export interface Fallback {
-  /** For the requests that go to the fallback. */
-  headers: HeaderChange[];
+  route: RouteNames;
 }
 
 export const MARKER_SUFFIX = ':fallback';

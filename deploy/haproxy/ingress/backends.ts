@@ -3,6 +3,7 @@ import { text } from 'rendergate';
 import { externalAuthOf } from '../annotations/external-auth.js';
 import { withDefaultAnnotations } from '../annotations/defaults.js';
 import { readAnnotations, type Settings } from '../annotations/read.js';
+import { errorPagesBackend } from '../backend/error-pages.js';
 import type { FallbackMarker } from '../backend/fallback.js';
 import type { Backend, ClientCertificateRule, LogFormat, Redirect, Upstream } from '../backend/model.js';
 import { serverBudget, SERVERS_LENGTH } from '../backend/server-budget.js';
@@ -11,6 +12,7 @@ import { canariesOf, hasCanary, type ServedCanary } from './canary.js';
 import { ingressPlanOf } from './claims.js';
 import { clientAuthRules } from './client-auth.js';
 import { defaultBackendOf, upstreamOrDefault } from './default-backend.js';
+import { errorPagesUpstream } from './error-pages.js';
 import { hostRedirects } from './host-aliases.js';
 import { httpsRedirects } from './https-redirects.js';
 import { policyOf } from './policy.js';
@@ -27,6 +29,8 @@ export interface BackendDraft {
   upstream: Upstream;
   /** Set if the Ingress has a default backend. */
   marker?: FallbackMarker | undefined;
+  /** The Service for custom-http-errors. All backends of an Ingress share it. */
+  errorPages?: Upstream | undefined;
   canaries: ServedCanary[];
   clientAuth: ClientCertificateRule[];
   routes: RoutePattern[];
@@ -41,6 +45,8 @@ export function ingressBackends(instance: IngressInstance): Backend[] {
   const settings = drafts.find(({ solver }) => !solver)?.settings;
   const basicAuth = basicAuthOf(instance, settings ?? {});
   const externalAuth = settings && externalAuthOf(instance, settings);
+  const pages = drafts.find(({ errorPages }) => errorPages)?.errorPages;
+  const { namespace, name } = instance.renderSubject;
   return [
     ...drafts.map((draft) => ({
       name: draft.name,
@@ -50,6 +56,7 @@ export function ingressBackends(instance: IngressInstance): Backend[] {
       upstream: draft.upstream,
     })),
     ...drafts.flatMap(({ marker }) => marker ?? []),
+    ...(pages ? [errorPagesBackend(namespace, name, pages)] : []),
     ...hostRedirects(instance, plan).map(({ backend, name, host }) => ({
       name: backend,
       policy: { redirects: [wwwRedirect(name, host)] },
@@ -75,6 +82,8 @@ function draftsOf(instance: IngressInstance, plan: IngressPlan): BackendDraft[] 
   const withCanary = hasCanary(instance, plan);
   const fallback = defaultBackendOf(instance, annotated);
   const budget = serverBudget(instance);
+  const errorPages = errorPagesUpstream(instance, annotated, fallback);
+  if (errorPages) budget.add(errorPages);
   const drafts = plan.backends.map((ref, index): BackendDraft => {
     const { name, solver = false } = ref;
     const settings = solver ? {} : annotated;
@@ -83,7 +92,7 @@ function draftsOf(instance: IngressInstance, plan: IngressPlan): BackendDraft[] 
     const canaries = withCanary ? canariesOf(budget.reader(), candidates, settings, upstream.servers) : [];
     const routes = canaries.length > 0 || usesCaptures(settings) ? candidates : [];
     for (const one of [{ upstream }, marker, ...canaries]) if (one) budget.add(one.upstream);
-    const rules = solver ? { clientAuth: [], toHttps: [] } : { clientAuth, toHttps };
+    const rules = solver ? { clientAuth: [], toHttps: [] } : { clientAuth, toHttps, errorPages };
     return { name, settings, solver, upstream, marker, canaries, routes, ...rules };
   });
   // A blocked Ingress has none of these rules.

@@ -1,26 +1,33 @@
 // The default backend of an Ingress is the Service that answers for its other Services while they have no endpoints.
 import { text } from 'rendergate';
 import type { Settings } from '../annotations/read.js';
-import { type Fallback, fallbackMarker } from '../backend/fallback.js';
-import type { HeaderChange, Upstream } from '../backend/model.js';
+import { type Fallback, fallbackMarker, type RouteNames } from '../backend/fallback.js';
+import type { Target } from '../backend/model.js';
 import { isPort, listOf } from '../common/fields.js';
 import { type Instance, warn } from '../common/instance.js';
 import type { BackendDraft } from './backends.js';
 import type { BackendRef } from './types.js';
 import { ingressUpstream } from './upstream.js';
 
-/** The first TCP port of the Service that default-backend names. Warns if there is none. */
 export function defaultBackendOf(
   instance: Instance,
   { defaultBackend: service, blocked }: Settings,
-): BackendRef | undefined {
+): Target | undefined {
   if (service === undefined || blocked) return undefined;
-  const { namespace } = instance.renderSubject;
+  return firstPortOf(instance, { namespace: instance.renderSubject.namespace, service }, 'default-backend');
+}
+
+/** The first TCP port of a Service. Without one, warns that the setting is ignored. */
+export function firstPortOf(
+  instance: Instance,
+  { namespace, service }: Omit<Target, 'port'>,
+  setting: string,
+): Target | undefined {
   const found = instance.resources.services.find(namespace, service);
   const port = listOf(found?.spec?.ports).find((one) => (one?.protocol ?? 'TCP') === 'TCP')?.port;
-  if (isPort(port)) return { name: service, service, port };
+  if (isPort(port)) return { namespace, service, port };
   const [reason, cause] = found ? ['PortMissing', 'has no TCP port'] : ['ServiceMissing', 'is missing'];
-  warn(instance, reason, `default-backend is ignored: Service ${namespace}/${service} ${cause}`);
+  warn(instance, reason, `${setting} is ignored: Service ${namespace}/${service} ${cause}`);
   return undefined;
 }
 
@@ -29,46 +36,35 @@ export function upstreamOrDefault(
   instance: Instance,
   ref: BackendRef,
   settings: Settings,
-  fallback: BackendRef | undefined,
+  fallback: Target | undefined,
 ): Pick<BackendDraft, 'upstream' | 'marker'> {
   if (!fallback) return { upstream: ingressUpstream(instance, ref, settings) };
-  const saying = (consequence: string): Instance => ({
+  const own = ingressUpstream(withConsequence(instance, 'requests go to the default backend'), ref, settings);
+  if (own.servers.length > 0) return { upstream: own, marker: fallbackMarker(ref.name, own.target, []) };
+  const reader = withConsequence(instance, 'default-backend is ignored');
+  const other = ingressUpstream(reader, { ...ref, ...fallback }, { ...settings, serviceUpstream: false });
+  return {
+    upstream: { ...other, target: own.target, problem: other.problem && own.problem },
+    marker: fallbackMarker(ref.name, own.target, other.servers),
+  };
+}
+
+/** An instance whose warnings about an unusable Service end in another consequence than a 503. */
+export function withConsequence(instance: Instance, consequence: string): Instance {
+  return {
     ...instance,
     event: (type, reason, message) => instance.event(type, reason, message.replace(/requests get a 503$/, consequence)),
-  });
-  const own = ingressUpstream(saying('requests go to the default backend'), ref, settings);
-  if (own.servers.length > 0) return { upstream: own, marker: fallbackMarker(ref.name, own.target, []) };
-  const other = ingressUpstream(saying('so default-backend is ignored'), fallback, {
-    ...settings,
-    serviceUpstream: false,
-  });
-  const upstream: Upstream = { ...other, target: own.target, problem: other.problem && own.problem };
-  return { upstream, marker: fallbackMarker(ref.name, own.target, other.servers) };
+  };
+}
+
+/** They are read from the backend's name unless it is shortened, so that backends can share a profile. */
+export function routeNamesOf({ renderSubject }: Instance, { name, upstream: { target } }: BackendDraft): RouteNames {
+  const values = [target.namespace, renderSubject.name, target.service, String(target.port)];
+  const isInName = name === values.join('_');
+  const at = (index: number) => (isInName ? text`%[be_name,field(${index + 1},_)]` : text`${values[index] ?? ''}`);
+  return { namespace: at(0), object: at(1), service: at(2), port: at(3) };
 }
 
 export function fallbackOf(instance: Instance, draft: BackendDraft): Fallback | undefined {
-  if (!draft.marker) return undefined;
-  const headers: HeaderChange[] = [
-    { action: 'set', name: 'X-Code', value: '503' },
-    { action: 'set', name: 'X-Format', value: text`%[req.fhdr(accept)]` },
-    ...Object.entries(identityOf(instance, draft)).map(([name, value]): HeaderChange => ({
-      action: 'set',
-      name,
-      value,
-    })),
-  ];
-  return { headers };
-}
-
-/** The headers that name the route. They are read from the backend's name if it has them, so that profiles are shared. */
-function identityOf({ renderSubject }: Instance, { name, upstream: { target } }: BackendDraft) {
-  const values = [target.namespace, renderSubject.name, target.service, String(target.port)];
-  const value = (index: number) =>
-    name === values.join('_') ? text`%[be_name,field(${index + 1},_)]` : text`${values[index] ?? ''}`;
-  return {
-    'X-Namespace': value(0),
-    'X-Ingress-Name': value(1),
-    'X-Service-Name': value(2),
-    'X-Service-Port': value(3),
-  };
+  return draft.marker && { route: routeNamesOf(instance, draft) };
 }

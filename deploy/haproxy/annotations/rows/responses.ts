@@ -1,6 +1,6 @@
 import type { Annotation } from '../types.js';
 import { orIgnored, parseCookieRewrite, parseRedirectFrom, parseRedirectTo } from '../values/response-rewrites.js';
-import { parseServiceName } from '../values/upstream.js';
+import { parseErrorCodes, parseServiceName } from '../values/upstream.js';
 
 const REWRITES = '[rewrites](backends.md#redirects-and-cookies)';
 const TWO_WORDS = '"off", or the text or ~EXPRESSION to replace, a space and the replacement';
@@ -16,6 +16,21 @@ export const RESPONSE_ANNOTATIONS = {
       'endpoints.',
     example: 'maintenance',
     nginx: { names: ['default-backend'] },
+  },
+  customHttpErrors: {
+    name: 'custom-http-errors',
+    parse: parseErrorCodes,
+    expected: 'statuses from 400 to 599, separated by commas',
+    description:
+      "Replaces the Service's responses that have these statuses with an [error page](backends.md#error-pages) from " +
+      '`default-backend`.',
+    example: '404,500',
+    nginx: {
+      names: ['custom-http-errors'],
+      difference:
+        "A page must fit in one buffer, and is fetched with GET. HAProxy's own errors get no page, such as a 504 or " +
+        'the 404 for an unknown path.',
+    },
   },
   proxyRedirectFrom: {
     name: 'proxy-redirect-from',

@@ -1,3 +1,4 @@
+import { sortBy, unique } from 'rendergate';
 import { isName } from '../../common/fields.js';
 import type { ParseContext } from '../types.js';
 import { parseChoice } from './basic.js';
@@ -28,6 +29,14 @@ export function parseServerName(value: string, context: ParseContext): string {
 
 export function parseServiceName(value: string, context: ParseContext): string {
   return isName(value) ? value : context.reject('is not the name of a Service');
+}
+
+/** Returns the statuses in order, each once. */
+export function parseErrorCodes(value: string, context: ParseContext): number[] {
+  const codes = value.split(/[\s,]+/).filter((code) => code !== '');
+  if (codes.length === 0) context.reject('contains no status');
+  for (const code of codes) if (!/^[45]\d\d$/.test(code)) context.reject('contains an invalid status', { value: code });
+  return sortBy(unique(codes.map(Number)));
 }
 
 export function parseSecretName(value: string, context: ParseContext): { namespace: string | undefined; name: string } {
