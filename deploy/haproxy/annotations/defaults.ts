@@ -2,7 +2,6 @@
 import type { Fault } from 'rendergate';
 import { isMapping } from '../common/fields.js';
 import type { Instance } from '../common/instance.js';
-import type { KubernetesObject } from '../common/kubernetes.js';
 import { type ExtraContext, invalidSetting } from '../common/settings.js';
 import { readAnnotations } from './read.js';
 import { ANNOTATIONS, isOwn, NGINX_PREFIX, PREFIX } from './table.js';
@@ -43,10 +42,10 @@ function problemOf(key: string, value: unknown, extraContext: ExtraContext): str
   if (!keysOfRow(key)) return `use a supported annotation with the prefix ${PREFIX} or ${NGINX_PREFIX}`;
   if (MATCHING.test(key)) return 'this annotation changes which requests an Ingress takes, so set it on the Ingress';
   if (typeof value !== 'string') return 'put the value in quotes';
-  const faults: Partial<Fault>[] = [];
-  const item: KubernetesObject = { metadata: { name: 'defaults', annotations: { [key]: value } } };
+  const faults: Pick<Fault, 'reason' | 'expected'>[] = [];
+  const item = { metadata: { annotations: { [key]: value } } };
   const event: Instance['event'] = (_type, _reason, _message, options) => {
-    if (options?.deny) faults.push(options.deny);
+    if (options && 'deny' in options) faults.push(options.deny);
   };
   const renderSubject = { alias: 'ingresses', namespace: 'default', name: 'defaults' };
   try {
