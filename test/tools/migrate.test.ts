@@ -1,37 +1,119 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 
-import type { IngressReport } from '../../src/tools/migrate/report.js';
-import { FakeApiServer, list, refusal } from '../cluster/fake-api-server.js';
+import { IS_NOTICEABLE } from '../../src/tools/migrate/differences.js';
+import type { IngressReport, Report } from '../../src/tools/migrate/report.js';
+import { FakeApiServer, list, object, refusal } from '../cluster/fake-api-server.js';
 import { ANNOTATION_ROWS } from '../../scripts/generate/annotations-page.js';
 import { annotated, NGINX } from '../deploy/foreign-objects.js';
 import { ingressClass, rule, service } from '../deploy/objects.js';
 import { documents, rendergate } from '../cli/run-cli.js';
 
-const nginx = (name: string, annotations: Record<string, string>): object =>
-  annotated(name, Object.fromEntries(Object.entries(annotations).map(([key, value]) => [NGINX + key, value])), 'nginx');
+const nginx = (name: string, annotations: Record<string, string>, spec = {}): object =>
+  annotated(
+    name,
+    Object.fromEntries(Object.entries(annotations).map(([key, value]) => [NGINX + key, value])),
+    'nginx',
+    spec,
+  );
 
-it('reports on each Ingress of another class', async () => {
-  const input = documents([
-    ingressClass,
-    ...service('shop', 'web'),
+async function migrate(objects: readonly object[]) {
+  const input = documents([ingressClass, ...service('shop', 'web'), ...service('shop', 'api'), ...objects]);
+  const { code, stdout } = await rendergate(['migrate', '--resources', '-', '--output', 'json'], { input });
+  return { code, ...(JSON.parse(stdout) as Report & { summary: object; causes: object[] }) };
+}
+
+const causesOf = ({ findings }: IngressReport, type: string): string[] =>
+  findings.filter((one) => one.type === type).map(({ cause }) => cause.replace(NGINX, ''));
+
+it('reports on each Ingress of another class, and counts the causes', async () => {
+  const { code, summary, ingresses, causes, controllers } = await migrate([
     annotated('ours', {}),
     nginx('plain', {}),
     annotated('same-host', {}, 'internal', { rules: [rule('plain.example.com', ['Prefix', '/', 'missing'])] }),
-    nginx('differs', { 'limit-rps': '5', 'proxy-buffering': 'on' }),
-    nginx('blocked', { 'auth-url': 'https://login.example.com', 'proxy-body-size': '10MB' }),
+    nginx('differs', { 'limit-rate': '5', 'limit-rps': '5' }),
+    nginx('blocked', { 'enable-modsecurity': 'true', 'proxy-body-size': '10MB', 'limit-rate': '5' }),
     annotated('checked', { 'rendergate.dev/timeout-server': 'soon' }, 'nginx'),
   ]);
-  const { code, stdout } = await rendergate(['migrate', '--resources', '-', '--output', 'json'], { input });
-  const { summary, ingresses } = JSON.parse(stdout) as { summary: object; ingresses: IngressReport[] };
   const message = ANNOTATION_ROWS.find((row) => row.nginx?.names.includes('limit-rps'))?.nginx?.difference;
   expect(ingresses).toMatchObject([
-    { status: 'blocked', findings: [{ annotation: `${NGINX}auth-url` }, { annotation: `${NGINX}proxy-body-size` }] },
+    { name: 'blocked', status: 'blocked' },
     { status: 'blocked', findings: [{ annotation: 'rendergate.dev/timeout-server' }] },
-    { status: 'differs', findings: [{ annotation: `${NGINX}proxy-buffering` }, { message }] },
+    { status: 'differs', findings: [{ annotation: `${NGINX}limit-rate` }, { type: 'note', message }] },
     { name: 'plain', class: 'nginx', status: 'works', findings: [] },
     { name: 'same-host', class: 'internal', status: 'works', findings: [{ type: 'note' }] },
   ]);
-  expect({ code, summary }).toEqual({ code: 1, summary: { works: 2, differs: 1, blocked: 2 } });
+  expect(causes).toEqual([
+    { type: 'difference', cause: `${NGINX}limit-rate`, count: 2 },
+    { type: 'blocker', cause: `${NGINX}enable-modsecurity`, count: 1 },
+    { type: 'blocker', cause: `${NGINX}proxy-body-size`, count: 1 },
+    { type: 'blocker', cause: 'rendergate.dev/timeout-server', count: 1 },
+  ]);
+  expect({ code, summary, controllers }).toEqual({
+    code: 1,
+    summary: { works: 2, differs: 1, blocked: 2 },
+    controllers: [],
+  });
+});
+
+it('lists every blocker in one run, and invents none', async () => {
+  const paths = rule('many.example.com', ['Prefix', '/a(', 'web'], ['Prefix', '/ok', 'web'], ['Prefix', '/b(', 'web']);
+  const annotations = {
+    'use-regex': 'true',
+    'enable-modsecurity': 'true',
+    'backend-protocol': 'HTTPS',
+    'proxy-ssl-secret': 'pki/backend',
+    'proxy-ssl-verify': 'on',
+    'auth-secret': 'pki/users',
+    'auth-type': 'basic',
+    'limit-rate': '5',
+  };
+  const [report] = (await migrate([nginx('many', annotations, { rules: [paths] })])).ingresses as [IngressReport];
+  expect(causesOf(report, 'blocker').sort()).toEqual([
+    'auth-secret',
+    'enable-modsecurity',
+    'proxy-ssl-secret',
+    'spec.rules[].http.paths[].path',
+    'spec.rules[].http.paths[].path',
+  ]);
+  expect(causesOf(report, 'difference')).toEqual(['limit-rate']);
+  expect(JSON.stringify(report)).not.toContain('rendergate-migrate');
+});
+
+it('calls only a noticeable change a difference', async () => {
+  const twoServices = { rules: [rule('two.example.com', ['Prefix', '/', 'web'], ['Prefix', '/api', 'api'])] };
+  const redirect = { 'permanent-redirect': 'https://new.example.com' };
+  const traefik = { 'traefik.ingress.kubernetes.io/router.middlewares': 'login' };
+  const { ingresses } = await migrate([
+    nginx('differs-limit', { 'limit-rps': '5' }, twoServices),
+    nginx('differs-redirect', { ...redirect, 'whitelist-source-range': '10.0.0.0/8' }),
+    nginx('differs-retry', { 'proxy-next-upstream': 'error http_502' }),
+    nginx('differs-timeout', { 'proxy-read-timeout': '5', 'proxy-send-timeout': '600' }),
+    nginx('differs-unknown-balancer', { 'force-ssl-redirect': 'true' }),
+    annotated('differs-with-traefik', traefik, 'traefik'),
+    nginx('works-limit', { 'limit-rps': '5' }),
+    nginx('works-misspelled', { 'rate-limit': '100' }),
+    nginx('works-redirect', redirect),
+    nginx('works-retry', { 'proxy-next-upstream': 'error timeout' }),
+    nginx('works-timeout', { 'proxy-read-timeout': '600', 'proxy-send-timeout': '600' }),
+    nginx('works-tuning', { 'proxy-buffering': 'on', 'client-body-buffer-size': '1m' }),
+    annotated('works-with-traefik', traefik, 'nginx'),
+  ]);
+  expect(ingresses).toHaveLength(13);
+  expect(ingresses.filter(({ name, status, findings }) => !name.startsWith(status) || !findings[0])).toEqual([]);
+  expect(causesOf(ingresses[11] as IngressReport, 'note')).toContain('BodyNotBuffered');
+});
+
+it('prints and assumes the values that an annotation needs', async () => {
+  const { code, controllers } = await migrate([nginx('mutual', { 'auth-tls-secret': 'pki/client-ca' })]);
+  expect({ code, controllers }).toMatchObject({
+    code: 0,
+    controllers: [{ name: null, values: { extraContext: { sharedClientCas: ['pki/client-ca'] } } }],
+  });
+});
+
+it('classifies every difference of the annotation table, and nothing else', () => {
+  const names = ANNOTATION_ROWS.flatMap(({ nginx }) => (nginx?.difference === undefined ? [] : nginx.names));
+  expect(Object.keys(IS_NOTICEABLE).sort()).toEqual(names.sort());
 });
 
 it.each([
@@ -61,7 +143,45 @@ describe('with a cluster', () => {
     expect([...methods]).toEqual(['GET']);
   });
 
+  it('finds each controller, and gives its settings to its own class', async () => {
+    const deployment = (name: string, ...flags: string[]) => {
+      const args = ['/nginx-ingress-controller', `--configmap=$(POD_NAMESPACE)/${name}`, ...flags];
+      return { metadata: { namespace: 'edge', name }, spec: { template: { spec: { containers: [{ args }] } } } };
+    };
+    const lists = {
+      deployments: [deployment('public', '--tcp-services-configmap', 'edge/tcp'), object('web', 1)],
+      daemonsets: [deployment('internal', '--ingress-class=internal')],
+      ingresses: [
+        nginx('a', { 'proxy-read-timeout': '90' }),
+        annotated('b', { [`${NGINX}proxy-read-timeout`]: '90' }, 'internal'),
+      ],
+      services: service('shop', 'web'),
+    };
+    const configMaps = {
+      public: { 'proxy-send-timeout': '600' },
+      internal: { hsts: 'true' },
+      tcp: { 22: 'git/ssh:22' },
+    };
+    api.lists[0] = (response, query, request) => {
+      const name = /([^/?]*)(\?|$)/.exec(request.url ?? '')?.[1] ?? '';
+      if (name in configMaps) response.end(JSON.stringify({ data: configMaps[name] }));
+      else list(1, lists[name] ?? [])(response, query, request);
+    };
+    const { code, stdout } = await rendergate(['migrate', '--kubeconfig', api.kubeconfig]);
+    expect(code).toBe(0);
+    expect(stdout).toContain('shop/a (class nginx): works with differences\n');
+    expect(stdout).toContain('shop/b (class internal): works\n');
+    expect(stdout).toMatch(
+      /Deployment edge\/public \(class nginx\)[^]*proxy-send-timeout: "600"[^]*--tcp-services-configmap: /,
+    );
+    expect(stdout).toMatch(/DaemonSet edge\/internal \(class internal\)[^]*need no value: hsts\n/);
+    expect(stdout).toMatch(
+      /Ingresses by cause:\n {2}1 {2}difference: [^]*\nTotal: 1 working, 1 with differences, 0 blocked\n/,
+    );
+  });
+
   it.each([
+    [403, /\/apps\//, /cannot read the settings of ingress-nginx from deployments.*--configmap/],
     [404, /gateway\.networking/, /^$/],
     [403, /gateway\.networking|\/(?:configmaps|namespaces)\?/, /no permission to list gateway/],
     [403, /\/(?:configmaps|namespaces)\?/, /no permission to list configmaps/],

@@ -2,20 +2,35 @@ import { List } from 'immutable';
 import type { RenderConfig } from '../../config/render-config.js';
 import { classNameOf, type IngressClasses, isIngress, isIngressClass } from '../../input/ingress-classes.js';
 import { warn } from '../../input/summary.js';
+import { overlay } from '../../install/values.js';
 import { objectLabel, refKey } from '../../render/protocol/keys.js';
+import type { ObjectEvent } from '../../render/protocol/messages.js';
 import type { ObjectChange } from '../../render/protocol/objects.js';
+import { valuesAt } from '../../store/json-path.js';
 import { UsageError } from '../../util/usage-error.js';
 import type { Engine } from '../offline/engine.js';
 import { type CommandEngineOptions, withEngine } from '../offline/with-engine.js';
-import { type IngressReport, reportOn } from './report.js';
+import { PLACEHOLDER, withoutBlockers } from './bypass.js';
+import type { Controller } from './controller.js';
+import { blocker, type Finding, findingsOf, generalNotes, type Trial } from './findings.js';
+import { IngressFields, stringsAt } from './ingress.js';
+import { type ClassGroup, installationsOf } from './installations.js';
+import { type IngressReport, type Report, reportOn } from './report.js';
 
 const TRIAL_CLASS = 'rendergate-migrate';
+/** Each round runs the checker, and finds at least one more blocker of each Ingress that has one. */
+const MAX_ROUNDS = 50;
 
 /**
- * Moves the Ingresses of other classes to a compatible class in memory, then renders and checks the result.
- * Each class is tried separately, because an internal and a public class often have the same hosts.
+ * Moves the Ingresses of other classes to a compatible class in memory, then renders and checks the result with the
+ * chart values that the report prints. Each class is tried separately, because an internal and a public class often
+ * have the same hosts.
  */
-export async function assess(options: CommandEngineOptions, classes: IngressClasses): Promise<IngressReport[]> {
+export async function assess(
+  options: CommandEngineOptions,
+  classes: IngressClasses,
+  controllers: readonly Controller[],
+): Promise<Report> {
   const { config, cluster } = options;
   const trial = trialClass(config);
   const foreign = config.watchedResources
@@ -23,31 +38,89 @@ export async function assess(options: CommandEngineOptions, classes: IngressClas
     .flatMap(({ alias, apiVersion, kind }) =>
       cluster.objectsOf(alias).filter(({ text }) => classes.whyNotServed({ apiVersion, kind, text }, cluster)),
     );
-  const extraContext = { ...config.extraContext, migrationReport: true, unsupportedAccessRules: 'deny' };
-  const run = { ...options, config: { ...config, extraContext }, muted: ['object quarantined'] };
-  const reports: IngressReport[] = [];
+  const installations = installationsOf(controllers, foreign, cluster.objectsOf(trial.alias));
+  const ingresses: IngressReport[] = [];
   cluster.apply([trial, ...foreign.map(removed)]);
-  for (const group of List(foreign).groupBy(classNameOf).values()) {
-    const ingresses = group.toArray();
-    cluster.apply(ingresses.map(inTrialClass));
-    reports.push(...(await withEngine(run, (engine) => reportsOf(ingresses, engine))));
-    cluster.apply(ingresses.map(removed));
+  for (const { groups, trialSettings, report } of installations) {
+    const settings = { ...trialSettings, migrationReport: true, unsupportedAccessRules: 'deny' };
+    const extraContext = overlay(config.extraContext, settings, 'keep') as RenderConfig['extraContext'];
+    const run = { ...options, config: { ...config, extraContext }, muted: ['object quarantined'] };
+    for (const group of groups) {
+      cluster.apply(group.ingresses.map(inTrialClass));
+      ingresses.push(...(await withEngine(run, (engine) => reportsOf(group, report.name !== null, engine))));
+      cluster.apply(group.ingresses.map(removed));
+    }
   }
-  return reports.sort((a, b) => a.namespace.localeCompare(b.namespace, 'en') || a.name.localeCompare(b.name, 'en'));
+  ingresses.sort((a, b) => a.namespace.localeCompare(b.namespace, 'en') || a.name.localeCompare(b.name, 'en'));
+  const relevant = installations.map(({ report }) => report).filter(({ name, settings }) => name ?? settings[0]);
+  return { ingresses, controllers: relevant };
 }
 
-function reportsOf(ingresses: readonly ObjectChange[], { events, problem, runtime }: Engine): IngressReport[] {
-  if (problem !== undefined) throw new UsageError(`cannot check the Ingresses: ${problem}`);
-  const eventsOf = List(events).groupBy(refKey);
-  const faults = new Map(runtime.coordinator.quarantined.map((entry) => [refKey(entry), entry]));
-  const reports = ingresses.map((ingress) => {
-    const key = refKey(ingress);
-    return reportOn(ingress, classNameOf(ingress) ?? null, eventsOf.get(key)?.toArray() ?? [], faults.get(key)?.reason);
+interface Attempt {
+  readonly original: ObjectChange;
+  readonly trial: Trial;
+  readonly findings: Finding[];
+  /** The revision that is being tried. */
+  revision: ObjectChange;
+}
+
+async function reportsOf(group: ClassGroup, hasController: boolean, engine: Engine): Promise<IngressReport[]> {
+  if (engine.problem !== undefined) throw new UsageError(`cannot check the Ingresses: ${engine.problem}`);
+  const attempts = attemptsOf(group, hasController, engine.config);
+  const tried = new Set(group.ingresses.map(refKey));
+  for (const entry of engine.runtime.coordinator.quarantined) {
+    const { alias, namespace, name, reason } = entry;
+    if (!tried.has(refKey(entry))) warn(`${objectLabel(alias, namespace, name)} is left out: ${reason}`);
+  }
+  let open = collect(attempts, engine.events, engine);
+  for (let round = 1; open.length > 0 && round < MAX_ROUNDS; round++) {
+    // Deleting first discards the accepted revision, which quarantine would serve.
+    await engine.store(open.map(({ revision }) => removed(revision)));
+    engine.events.length = 0;
+    await engine.store(open.map(({ revision }) => revision));
+    open = collect(open, engine.events, engine);
+  }
+  for (const { findings } of open)
+    findings.push({ type: 'note', cause: 'TooManyBlockers', message: 'there may be more blockers than are listed' });
+  return attempts.map(({ original, trial, findings }) =>
+    reportOn(original, classNameOf(original) ?? null, [...findings, ...generalNotes(trial)]),
+  );
+}
+
+function attemptsOf({ ingresses, isNginx }: ClassGroup, hasController: boolean, config: RenderConfig): Attempt[] {
+  const { extraContext } = config;
+  const defaults = Object.fromEntries(stringsAt(extraContext, 'defaultAnnotations'));
+  const members = new Set(ingresses.map(({ namespace, name }) => `${namespace}/${name}`));
+  const exactHosts = new Set<unknown>();
+  return ingresses.map((original) => {
+    const ingress = new IngressFields(original, defaults);
+    for (const { host, paths } of ingress.rules)
+      if (paths.some((path) => valuesAt(path, ['pathType'])[0] === 'Exact')) exactHosts.add(host);
+    const trial = { ingress, extraContext, hasController, exactHosts, isNginx, members };
+    return { original, trial, findings: [], revision: inTrialClass(original) };
   });
-  for (const ingress of ingresses) faults.delete(refKey(ingress));
-  for (const { alias, namespace, name, reason } of faults.values())
-    warn(`${objectLabel(alias, namespace, name)} is left out: ${reason}`);
-  return reports;
+}
+
+/** Adds the findings of one round. Returns the attempts that have another revision to try. */
+function collect(attempts: readonly Attempt[], events: readonly ObjectEvent[], { runtime }: Engine): Attempt[] {
+  const eventsOf = List(events).groupBy(refKey);
+  const faults = new Map(runtime.coordinator.quarantined.map((entry) => [refKey(entry), entry.reason]));
+  return attempts.filter((attempt) => {
+    const key = refKey(attempt.original);
+    const fault = faults.get(key);
+    // The Events of a quarantined Ingress are those of its fallback.
+    const found =
+      fault === undefined ? findingsOf(eventsOf.get(key)?.toArray() ?? [], attempt.trial) : [blocker(fault)];
+    const blockers = found.filter(({ type }) => type === 'blocker');
+    const next = withoutBlockers(attempt.revision, blockers);
+    // Without an annotation, its options would be reported as unused.
+    const isOriginal = attempt.findings.length === 0;
+    const isReal = ({ type, message }: Finding): boolean =>
+      isOriginal || (!message.includes(PLACEHOLDER) && (type !== 'note' || !message.includes(' without ')));
+    attempt.findings.push(...found.filter(isReal));
+    attempt.revision = next ?? attempt.revision;
+    return next !== undefined;
+  });
 }
 
 function trialClass({ watchedResources, extraContext }: RenderConfig): ObjectChange {

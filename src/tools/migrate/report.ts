@@ -1,14 +1,9 @@
+import { List } from 'immutable';
+import { stringify } from 'yaml';
 import { singleLine } from '../../input/summary.js';
-import type { ObjectEvent } from '../../render/protocol/messages.js';
 import type { ObjectRef } from '../../render/protocol/objects.js';
-
-export interface Finding {
-  /** A note is about a missing object, which another controller would miss too. */
-  readonly type: 'blocker' | 'difference' | 'note';
-  readonly annotation?: string | undefined;
-  readonly message: string;
-  readonly fix?: string | undefined;
-}
+import type { Setting } from './chart-values.js';
+import type { Finding } from './findings.js';
 
 export interface IngressReport {
   readonly namespace: string;
@@ -18,35 +13,36 @@ export interface IngressReport {
   readonly findings: readonly Finding[];
 }
 
+export interface ControllerReport {
+  /** Null if the values follow from the Ingresses alone. */
+  readonly name: string | null;
+  readonly classes: readonly (string | null)[];
+  readonly values: object;
+  readonly settings: readonly Setting[];
+}
+
+export interface Report {
+  readonly ingresses: readonly IngressReport[];
+  readonly controllers: readonly ControllerReport[];
+}
+
+interface Cause extends Pick<Finding, 'type' | 'cause'> {
+  /** The number of Ingresses. */
+  readonly count: number;
+}
+
 const STATUS_TEXT = { works: 'works', differs: 'works with differences', blocked: 'blocked' };
 const ORDER: readonly Finding['type'][] = ['blocker', 'difference', 'note'];
-const MISSING_OBJECT = /(Service|Port|Secret)Missing$|^RedirectWithoutCertificate$/;
-const ANNOTATION_FIELD = /metadata\.annotations\["([^"]+)"\]:? ?/;
-const ANNOTATION_KEY = /^([\w-]+\.[\w.-]+\/[\w.-]+):? /;
 
-/** `fault` is the reason for which the Ingress could not be rendered or failed the check. */
 export function reportOn(
   { namespace, name }: ObjectRef,
   className: string | null,
-  events: readonly ObjectEvent[],
-  fault: string | undefined,
+  all: readonly Finding[],
 ): IngressReport {
-  const all = [...events.flatMap(findingsOf), ...(fault === undefined ? [] : [finding('blocker', fault)])];
   const findings = [...new Map(all.map((one) => [JSON.stringify(one), one])).values()];
   findings.sort((a, b) => ORDER.indexOf(a.type) - ORDER.indexOf(b.type));
   const status = ({ blocker: 'blocked', difference: 'differs', note: 'works' } as const)[findings[0]?.type ?? 'note'];
   return { namespace, name, class: className, status, findings };
-}
-
-function findingsOf({ namespace, name, type, reason, message, denial }: ObjectEvent): Finding[] {
-  if (denial !== undefined) return [{ ...finding('blocker', `${denial.field}: ${denial.reason}`), fix: denial.fix }];
-  if (type !== 'Warning') return [];
-  return [finding(MISSING_OBJECT.test(reason) ? 'note' : 'difference', message.replace(`${namespace}/${name}: `, ''))];
-}
-
-function finding(type: Finding['type'], text: string): Finding {
-  const [match = '', annotation] = ANNOTATION_FIELD.exec(text) ?? ANNOTATION_KEY.exec(text) ?? [];
-  return { type, annotation, message: text.replace(match, '') };
 }
 
 function totals(reports: readonly IngressReport[]): Record<IngressReport['status'], number> {
@@ -55,23 +51,93 @@ function totals(reports: readonly IngressReport[]): Record<IngressReport['status
   return counts;
 }
 
-export function reportJson(ingresses: readonly IngressReport[]): string {
-  return `${JSON.stringify({ summary: totals(ingresses), ingresses }, null, 2)}\n`;
+/** The blockers and differences, largest first. */
+function causesOf(reports: readonly IngressReport[]): Cause[] {
+  const causes = new Map<string, Cause>();
+  for (const { findings } of reports) {
+    const distinct = new Map(findings.map(({ type, cause }) => [`${type} ${cause}`, { type, cause }]));
+    for (const [key, one] of distinct)
+      if (one.type !== 'note') causes.set(key, { ...one, count: (causes.get(key)?.count ?? 0) + 1 });
+  }
+  return [...causes].sort(([a, x], [b, y]) => y.count - x.count || a.localeCompare(b, 'en')).map(([, cause]) => cause);
 }
 
-export function reportText(reports: readonly IngressReport[]): string {
-  if (reports.length === 0) return 'No Ingresses of other classes found.\n';
-  const { works, differs, blocked } = totals(reports);
-  const total = `Total: ${works} working, ${differs} with differences, ${blocked} blocked`;
-  return `${[...reports.flatMap(linesOf), '', total].map(singleLine).join('\n')}\n`;
+export function reportJson({ ingresses, controllers }: Report): string {
+  return `${JSON.stringify({ summary: totals(ingresses), ingresses, controllers, causes: causesOf(ingresses) }, null, 2)}\n`;
 }
 
-function linesOf({ namespace, name, class: className, status, findings }: IngressReport): string[] {
+export function reportText({ ingresses, controllers }: Report): string {
+  const notes = ingresses.flatMap(({ findings }) => findings.filter(({ type }) => type === 'note').map(textOf));
+  const repeated = List(notes)
+    .countBy((note) => note)
+    .filter((count) => count > 1);
+  const noteCounts = [...repeated].sort(([a, x], [b, y]) => y - x || a.localeCompare(b, 'en'));
+  const sections = [
+    ingresses.length === 0
+      ? ['No Ingresses of other classes found.']
+      : ingresses.flatMap((report) => ingressLines(report, (note) => !repeated.has(textOf(note)))),
+    countLines('Notes on several Ingresses:', noteCounts),
+    ...controllers.flatMap(controllerSections),
+    countLines(
+      'Ingresses by cause:',
+      causesOf(ingresses).map(({ type, cause, count }) => [`${type}: ${cause}`, count]),
+    ),
+    totalLines(ingresses, controllers),
+  ];
+  const paragraphs = sections.filter((lines) => lines.length > 0).map((lines) => lines.map(singleLine).join('\n'));
+  return `${paragraphs.join('\n\n')}\n`;
+}
+
+function ingressLines(report: IngressReport, showsNote: (note: Finding) => boolean): string[] {
+  const findings = report.findings.filter((one) => one.type !== 'note' || showsNote(one));
   return [
-    `${namespace}/${name} (${className === null ? 'no class' : `class ${className}`}): ${STATUS_TEXT[status]}`,
-    ...findings.flatMap(({ type, annotation, message, fix }) => [
-      `  ${type}: ${annotation === undefined ? '' : `${annotation}: `}${message}`,
-      ...(fix === undefined ? [] : [`    fix: ${fix}`]),
+    `${report.namespace}/${report.name} (${classText(report.class)}): ${STATUS_TEXT[report.status]}`,
+    ...findings.flatMap((one) => [
+      `  ${one.type}: ${textOf(one)}`,
+      ...(one.fix === undefined ? [] : [`    fix: ${one.fix}`]),
     ]),
+  ];
+}
+
+function textOf({ annotation, message }: Finding): string {
+  return annotation === undefined ? message : `${annotation}: ${message}`;
+}
+
+function classText(name: string | null): string {
+  return name === null ? 'no class' : `class ${name}`;
+}
+
+function controllerSections({ name, classes, values, settings }: ControllerReport): string[][] {
+  const subject = `${name ?? 'the Ingresses'} (${classes.map(classText).join(', ') || 'no Ingresses'})`;
+  const section = (title: string, status: Setting['status']): string[] => {
+    const lines = settings
+      .filter((setting) => setting.status === status && setting.message !== undefined)
+      .map((setting) => `  ${setting.name}: ${setting.message}`);
+    return lines.length === 0 ? [] : [title, ...lines];
+  };
+  const unneeded = settings.filter(({ status }) => status === 'unneeded').map((setting) => setting.name);
+  const yaml = stringify(values, { version: '1.1', lineWidth: 0 }).trimEnd().split('\n');
+  return [
+    [`Chart values for ${subject}. The results above assume them:`, ...yaml.map((line) => `  ${line}`)],
+    section('Check these values:', 'translated'),
+    section('Settings without an equivalent:', 'unsupported'),
+    unneeded.length === 0 ? [] : [`Settings that need no value: ${unneeded.join(', ')}`],
+  ];
+}
+
+/** @param rows Largest first. */
+function countLines(title: string, rows: readonly (readonly [text: string, count: number])[]): string[] {
+  const width = String(rows[0]?.[1]).length;
+  return rows.length === 0
+    ? []
+    : [title, ...rows.map(([text, count]) => `  ${String(count).padStart(width)}  ${text}`)];
+}
+
+function totalLines(ingresses: readonly IngressReport[], controllers: readonly ControllerReport[]): string[] {
+  const { works, differs, blocked } = totals(ingresses);
+  const lost = controllers.flatMap(({ settings }) => settings).filter(({ status }) => status === 'unsupported');
+  return [
+    ...(ingresses.length === 0 ? [] : [`Total: ${works} working, ${differs} with differences, ${blocked} blocked`]),
+    ...(lost.length === 0 ? [] : [`Settings without an equivalent, which can affect every Ingress: ${lost.length}`]),
   ];
 }

@@ -1,0 +1,64 @@
+import { overlay } from '../../install/values.js';
+import { valuesAt } from '../../store/json-path.js';
+import { isRecord } from '../../util/is-record.js';
+
+/** The result for one ConfigMap key or flag. It leaves out the value, which can be a key or a password. */
+export interface Setting {
+  readonly name: string;
+  /** `unneeded`: rendergate behaves the same without a value, or the setting only tunes NGINX. */
+  readonly status: 'translated' | 'unneeded' | 'unsupported';
+  readonly message?: string | undefined;
+}
+
+export type Outcome = Omit<Setting, 'name'>;
+
+export const TRANSLATED: Outcome = { status: 'translated' };
+export const UNNEEDED: Outcome = { status: 'unneeded' };
+
+export function unsupported(message = 'is not supported'): Outcome {
+  return { status: 'unsupported', message };
+}
+
+export function invalid(expected: string): Outcome {
+  return unsupported(`has an invalid value; expected ${expected}`);
+}
+
+/** Collects the chart values that replace one installation of ingress-nginx. */
+export class ChartValues {
+  readonly settings: Setting[] = [];
+  #values: unknown = { ingressClass: { compatibility: 'ingress-nginx' } };
+  readonly #frontendLines = new Set<string>();
+
+  set(path: readonly string[], value: unknown): Outcome {
+    const patch = path.reduceRight((inner, key) => ({ [key]: inner }), value);
+    this.#values = overlay(this.#values, patch, 'keep');
+    return TRANSLATED;
+  }
+
+  setDefaultAnnotation(key: string, value: string): Outcome {
+    return this.set(['extraContext', 'defaultAnnotations', key], value);
+  }
+
+  /** Adds HAProxy directives to the frontend of Ingresses. The caller must validate every word in them. */
+  addFrontendLines(...lines: readonly string[]): Outcome {
+    for (const line of lines) this.#frontendLines.add(line);
+    const template = ["<% if (args.name === 'http') { %>", ...this.#frontendLines, '<% } %>', ''].join('\n');
+    return this.set(['config', 'snippets', 'extra-frontend', 'template'], template);
+  }
+
+  record(name: string, status: Setting['status'], message?: string): void {
+    this.settings.push({ name, status, message });
+  }
+
+  toObject(): object {
+    return this.#values as object;
+  }
+
+  /** Without the TLS directives: the local HAProxy may lack a cipher, which says nothing about any Ingress. */
+  trialSettings(): object {
+    const [settings] = valuesAt(this.#values, ['extraContext']);
+    if (!isRecord(settings)) return {};
+    const directives = Object.entries(isRecord(settings['global']) ? settings['global'] : {});
+    return { ...settings, global: Object.fromEntries(directives.filter(([name]) => !name.startsWith('ssl-'))) };
+  }
+}

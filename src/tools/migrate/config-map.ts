@@ -1,0 +1,173 @@
+// Translates the ConfigMap of ingress-nginx into chart values.
+import { type ChartValues, invalid, UNNEEDED, unsupported } from './chart-values.js';
+import type { Controller } from './controller.js';
+import { FRONTEND_KEYS } from './frontend-keys.js';
+import { booleanOf, bytesOf, NGINX_PREFIX } from './ingress.js';
+import { ifChanged, NETWORKS, networksOf, onlyDefault, type Translation, when } from './translation.js';
+
+const SECONDS = [/^[1-9]\d{0,5}$/, 'a whole number of seconds'] as const;
+const SIZE = [/^\d{1,9}[kmg]?$/i, 'a size such as 8m'] as const;
+const WORD = /^[!-~]+$/;
+/** What the buffers of a compatible class hold, and what they need besides. */
+const HEADER_BYTES = 32 * 1024;
+const RESERVED_BYTES = 16 * 1024;
+const TLS_VERSIONS = ['TLSv1', 'TLSv1.1', 'TLSv1.2', 'TLSv1.3'];
+const RESPONSE_REWRITES = ['proxy-redirect-from', 'proxy-redirect-to', 'proxy-cookie-domain', 'proxy-cookie-path'];
+const HEADER_SIZES = ['proxy-buffer-size', 'client-header-buffer-size', 'large-client-header-buffers'];
+
+const asAnnotation: Translation = ({ key, value, values }) => values.setDefaultAnnotation(NGINX_PREFIX + key, value);
+
+const asBooleanAnnotation: Translation = (entry) =>
+  asAnnotation({ ...entry, value: String(booleanOf(entry.value) === true) });
+
+const responseRewrite = when(/^[ -~]+$/, 'one line of ASCII text', (entry) =>
+  entry.value === 'off' ? UNNEEDED : asAnnotation(entry),
+);
+
+const sourceRange: Translation = (entry) => {
+  const networks = networksOf(entry.value);
+  return networks ? asAnnotation({ ...entry, value: networks.join(',') }) : invalid(NETWORKS);
+};
+
+const timeout = (directive: string): Translation =>
+  when(...SECONDS, ({ value, values }) => values.set(['extraContext', 'defaults', directive], `${value}s`));
+
+const tlsDirective = (directive: string): Translation =>
+  when(/^[\w:+!@=.-]+$/, 'names separated by colons', ({ value, values }) =>
+    values.set(['extraContext', 'global', directive], value),
+  );
+
+const globalAuth =
+  (field: string, parse: (value: string) => unknown = String): Translation =>
+  ({ value, values, settings }) =>
+    settings.get('global-auth-url')?.trim()
+      ? values.set(['extraContext', 'externalAuth', 'global', field], parse(value))
+      : UNNEEDED;
+
+/** The last word, because large-client-header-buffers starts with a count. */
+const headerBytes = (value = '0'): number | undefined => bytesOf(value.trim().split(/\s+/).at(-1) ?? '');
+
+const headerSize: Translation = ({ value, values, settings }) => {
+  const bytes = headerBytes(value);
+  if (bytes === undefined || bytes > 1024 * 1024) return invalid('a size of at most 1m');
+  if (bytes <= HEADER_BYTES) return UNNEEDED;
+  const sizes = HEADER_SIZES.map((key) => headerBytes(settings.get(key)) ?? 0).filter((one) => one <= 1024 * 1024);
+  values.set(['extraContext', 'global', 'tune.bufsize'], Math.max(...sizes) + RESERVED_BYTES);
+  return { status: 'translated', message: 'tune.bufsize costs memory for each request; leave it out if 32 kB suffice' };
+};
+
+const protocols: Translation = ({ value, values }) => {
+  const versions = TLS_VERSIONS.filter((version) => value.split(/\s+/).includes(version));
+  const [min, max] = [versions[0], versions.at(-1)].map((version) => version?.replace(/v1$/, 'v1.0'));
+  if (min === undefined) return invalid(`some of ${TLS_VERSIONS.join(' ')}`);
+  if (min === 'TLSv1.2' && max === 'TLSv1.3') return UNNEEDED;
+  const options = `ssl-min-ver ${min} ssl-max-ver ${max} no-tls-tickets`;
+  values.set(['extraContext', 'global', 'ssl-default-bind-options'], options);
+  const message = min < 'TLSv1.2' ? 'OpenSSL 3 allows TLS 1.0 and 1.1 only at security level 0' : undefined;
+  return { status: 'translated', message };
+};
+
+const trustedProxies: Translation = ({ key, values, settings }) => {
+  // trustedProxies would let a client choose its address, which ingress-nginx takes from the PROXY header.
+  if (booleanOf(settings.get('use-proxy-protocol'))) {
+    return key === 'enable-real-ip'
+      ? UNNEEDED
+      : unsupported("with the PROXY protocol, clients' X-Forwarded-* headers are replaced; port 443 counts as HTTPS");
+  }
+  const ranges = settings.get('proxy-real-ip-cidr')?.trim() || '0.0.0.0/0';
+  const networks = networksOf(ranges);
+  if (!networks) return unsupported(`proxy-real-ip-cidr has an invalid value; expected ${NETWORKS}`);
+  values.set(['extraContext', 'trustedProxies'], networks);
+  const message = networks.some((network) => network.endsWith('/0'))
+    ? 'any client can claim any address, as it can now; narrow trustedProxies to your load balancers'
+    : 'applications get the whole X-Forwarded-For from trustedProxies, as with compute-full-forwarded-for';
+  return { status: 'translated', message };
+};
+
+const KEYS: Readonly<Record<string, Translation>> = {
+  ...FRONTEND_KEYS,
+
+  'proxy-body-size': when(...SIZE, asAnnotation),
+  'proxy-connect-timeout': when(...SECONDS, asAnnotation),
+  'proxy-read-timeout': when(...SECONDS, asAnnotation),
+  'proxy-send-timeout': when(...SECONDS, asAnnotation),
+  'ssl-redirect': ifChanged(true, asBooleanAnnotation),
+  'force-ssl-redirect': ifChanged(false, asBooleanAnnotation),
+  'whitelist-source-range': sourceRange,
+  'denylist-source-range': sourceRange,
+  'service-upstream': ifChanged(false, asBooleanAnnotation),
+  'load-balance': when(/^(round_robin|ewma)$/, 'round_robin or ewma', asAnnotation),
+  ...Object.fromEntries(RESPONSE_REWRITES.map((key) => [key, responseRewrite])),
+  hsts: ifChanged(true, ({ values }) => values.setDefaultAnnotation('rendergate.dev/hsts', 'false')),
+
+  'use-forwarded-headers': ifChanged(false, trustedProxies),
+  'enable-real-ip': ifChanged(false, trustedProxies),
+  'use-proxy-protocol': ifChanged(false, ({ values }) =>
+    values.set(['extraContext', 'bind', 'options'], ['accept-proxy']),
+  ),
+  'forwarded-for-header': onlyDefault('X-Forwarded-For', 'the client address is read only from X-Forwarded-For'),
+
+  'ssl-protocols': protocols,
+  'ssl-ciphers': tlsDirective('ssl-default-bind-ciphers'),
+  'ssl-ecdh-curve': (entry) => (entry.value === 'auto' ? UNNEEDED : tlsDirective('ssl-default-bind-curves')(entry)),
+
+  'keep-alive': timeout('timeout http-keep-alive'),
+  'client-header-timeout': timeout('timeout http-request'),
+  'client-body-timeout': timeout('timeout client'),
+  ...Object.fromEntries(HEADER_SIZES.map((key) => [key, headerSize])),
+
+  'global-auth-url': when(
+    /^https?:\/\/[\w.:-]+(\/[!-~]*)?$/,
+    'an http or https URL with a fixed host',
+    globalAuth('url'),
+  ),
+  'global-auth-method': when(/^[A-Z]+$/, 'an HTTP method', globalAuth('method')),
+  'global-auth-signin': when(WORD, 'a URL', globalAuth('signin')),
+  'global-auth-signin-redirect-param': when(WORD, 'a name', globalAuth('signinRedirectParam')),
+  'global-auth-request-redirect': when(WORD, 'a URL', globalAuth('requestRedirect')),
+  'global-auth-response-headers': globalAuth('responseHeaders'),
+  'global-auth-always-set-cookie': ifChanged(false, globalAuth('alwaysSetCookie', booleanOf)),
+
+  'http-redirect-code': onlyDefault('308', 'redirects to HTTPS and to www use 308'),
+  'limit-req-status-code': onlyDefault('503', 'limit-rps answers 503; rendergate.dev/rate-limit-rps answers 429'),
+  'limit-conn-status-code': onlyDefault('503', 'limit-connections answers 503, and 429 under rendergate.dev/'),
+  'limit-rate': onlyDefault('0', 'bandwidth is not limited'),
+  'no-auth-locations': onlyDefault('/.well-known/acme-challenge', 'give these paths an Ingress without the rule'),
+  'no-tls-redirect-locations': onlyDefault('/.well-known/acme-challenge', 'give these paths an Ingress of their own'),
+  'proxy-next-upstream': onlyDefault('error timeout', 'only failed connections and empty responses are retried'),
+  'proxy-http-version': onlyDefault('1.1', 'requests are sent with HTTP/1.1'),
+  'log-format-upstream': () => unsupported('write the format for HAProxy in extraContext.defaults.log-format'),
+  'use-http2': ifChanged(true, () => unsupported('HTTPS always offers HTTP/2')),
+  'generate-request-id': ifChanged(true, () => unsupported('X-Request-ID is always set')),
+};
+
+/** They tune NGINX, qualify another key, or allow what rendergate always allows. */
+const UNNEEDED_KEYS = new RegExp(
+  `^(${[
+    '(max-)?worker-.*|.*-hash-(bucket|max)-size|lua-shared-dicts|reuse-port|enable-(multi-accept|aio-write)',
+    'upstream-keepalive-.*|keep-alive-requests|http2-max-.*|client-body-buffer-size|disable-ipv6(-dns)?',
+    'proxy-(buffering|buffers-number|busy-buffers-size|max-temp-file-size|request-buffering|next-upstream-.*)',
+    'ssl-(session-.*|buffer-size|dh-param|early-data)|global-auth-cache-.*|proxy-stream-.*',
+    '(http-|stream-)?access-log-.*|error-log-.*|log-format-(escape-.*|stream)|enable-access-log-.*|nginx-status-.*',
+    '(gzip|brotli|zipkin|jaeger|datadog|otel|otlp|opentelemetry|opentracing|syslog)-.*|use-geoip2?|limit-rate-after',
+    'proxy-real-ip-cidr|proxy-protocol-header-timeout|compute-full-forwarded-for|server-tokens',
+    'allow-(snippet-annotations|cross-namespace-resources|backend-server-header)|annotations?-.*',
+    'strict-validate-path-type|enable-underscores-in-headers|ignore-invalid-headers|global-allowed-response-headers',
+  ].join('|')})$`,
+);
+
+const RESTRICTS = /snippet$|modsecurity|^block-|^global-rate-limit|^plugins$/;
+
+export function translateConfigMap({ settings, referenced }: Controller, values: ChartValues): void {
+  for (const [key, text] of [...settings].sort(([a], [b]) => a.localeCompare(b, 'en'))) {
+    const value = text.trim();
+    const translate = Object.hasOwn(KEYS, key) ? (KEYS[key] ?? other) : other;
+    const { status, message } = value === '' ? UNNEEDED : translate({ key, value, values, settings, referenced });
+    values.record(key, status, message);
+  }
+}
+
+const other: Translation = ({ key, value }) => {
+  if (UNNEEDED_KEYS.test(key) || value === 'off' || booleanOf(value) === false) return UNNEEDED;
+  return RESTRICTS.test(key) ? unsupported('is not enforced, and may restrict access') : unsupported();
+};

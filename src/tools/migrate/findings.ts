@@ -1,0 +1,128 @@
+// Turns the Events of a trial render into findings.
+import type { ObjectEvent } from '../../render/protocol/messages.js';
+import { always, IS_NOTICEABLE, type Subject } from './differences.js';
+import { ignoredAnnotation, NOT_BUFFERED } from './ignored.js';
+import { NGINX_PREFIX } from './ingress.js';
+
+export interface Finding {
+  /** A difference is one that a client or the application can notice. Anything else is a note. */
+  readonly type: 'blocker' | 'difference' | 'note';
+  /** What the summary groups by: the annotation, the field or the reason of the Event. */
+  readonly cause: string;
+  readonly annotation?: string | undefined;
+  readonly message: string;
+  readonly fix?: string | undefined;
+}
+
+export interface Trial extends Subject {
+  /** False if the class belongs to another controller, which does read its own annotations. */
+  readonly isNginx: boolean;
+  /** "namespace/name" of each Ingress of the class. */
+  readonly members: ReadonlySet<string>;
+}
+
+const ANNOTATION_FIELD = /metadata\.annotations\["([^"]+)"\]:? ?/;
+const ANNOTATION_KEY = /^([\w-]+\.[\w.-]+\/[\w.-]+):? /;
+export const SPEC_FIELD = /\bspec(?:\.\w+|\[\d+\])+/;
+
+/** Warnings about what ingress-nginx does too. Any other warning is a difference. */
+const SAME_IN_NGINX = new Set([
+  'CertificateExpired',
+  'CertificateNameMismatch',
+  'CertificateNarrowed',
+  'CertificateNotYetValid',
+  'CertificateOfOther',
+  'CertificateTaken',
+  'GroupMissing',
+  'HostShared',
+  'PassthroughHidesPaths',
+  'PathGivenTwice',
+  'PathIsLiteral',
+  'RedirectNotRewritten',
+  'RedirectWithoutCertificate',
+  'TimeoutTooLong',
+  'UnknownAlgorithm',
+  'UnknownAnnotation',
+  'WildcardNarrowed',
+]);
+/** Reasons that cover both kinds, with the messages that are not differences. */
+const SAME_FOR_MESSAGE: Readonly<Record<string, RegExp>> = {
+  AnnotationIgnored: /(no effect|ignored) without |because upstream-hash-by|has no TLS|has no tls\.crt/,
+  BackendSecretUnusable: / is missing\b/,
+  CanarySettingIgnored: /^a canary has the settings of /,
+  ClientCaUnusable: / is missing\b/,
+};
+/** Another controller would miss the object too. */
+const MISSING_OBJECT = /(Service|Port|Secret)Missing$/;
+/** The row of the annotation says the same. */
+const REPEATED = ['VerifyDepthIgnored'];
+const NAMES_HEADERS = ['auth-response-headers', 'configuration-snippet', 'server-snippet', 'custom-headers'];
+
+export function findingsOf(events: readonly ObjectEvent[], trial: Trial): Finding[] {
+  const lacksSecret = events.some(({ reason }) => reason === 'SecretMissing' || reason === 'NoTlsSecret');
+  return events.flatMap((event) => {
+    const { namespace, name, type, reason, denial } = event;
+    if (denial !== undefined) return [{ ...blocker(`${denial.field}: ${denial.reason}`), fix: denial.fix }];
+    if (type !== 'Warning' || REPEATED.includes(reason)) return [];
+    const found = finding('difference', event.message.replace(`${namespace}/${name}: `, ''), reason);
+    if (reason === 'ForeignAnnotation') return [judgeIgnored(found, trial)];
+    if (reason === 'AnnotationDiffers')
+      return judgeDifference({ ...found, message: withoutLinks(found.message) }, trial);
+    // The trial lacks the certificate that a compatible install generates.
+    if (reason === 'NoTlsSecret')
+      return [{ ...found, type: 'note', message: 'spec.tls has no secretName, so the default certificate is used' }];
+    const isSame =
+      SAME_IN_NGINX.has(reason) ||
+      MISSING_OBJECT.test(reason) ||
+      SAME_FOR_MESSAGE[reason]?.test(found.message) === true ||
+      (reason === 'ClientAuthWithoutTls' && lacksSecret) ||
+      (reason === 'RouteTaken' && trial.members.has(/ served by (\S+)/.exec(found.message)?.[1] ?? ''));
+    return [isSame ? { ...found, type: 'note' } : found];
+  });
+}
+
+/** Differences that every Ingress has, for those whose annotations suggest that they matter. */
+export function generalNotes({ ingress }: Trial): Finding[] {
+  const notes: Finding[] = [];
+  const uploads = ['proxy-body-size', 'client-body-buffer-size'].some((name) =>
+    ingress.annotations.has(NGINX_PREFIX + name),
+  );
+  if (uploads && !ingress.has('proxy-request-buffering'))
+    notes.push({ type: 'note', cause: 'BodyNotBuffered', message: NOT_BUFFERED });
+  if (ingress.has(...NAMES_HEADERS))
+    notes.push({ type: 'note', cause: 'HeaderCase', message: 'header names are sent in lower case' });
+  return notes;
+}
+
+/** @param text Names the field, if one is at fault. */
+export function blocker(text: string): Finding {
+  return finding('blocker', text, SPEC_FIELD.exec(text)?.[0].replaceAll(/\[\d+\]/g, '[]') ?? 'CheckFailed');
+}
+
+function finding(type: Finding['type'], text: string, cause: string): Finding {
+  const [match = '', annotation] = ANNOTATION_FIELD.exec(text) ?? ANNOTATION_KEY.exec(text) ?? [];
+  return { type, cause: annotation ?? cause, annotation, message: text.replace(match, '') };
+}
+
+/** The annotation table is written in Markdown. */
+function withoutLinks(text: string): string {
+  return text.replaceAll(/\[([^\]]+)\]\([^)]+\)/g, '$1');
+}
+
+function judgeDifference(found: Finding, trial: Trial): Finding[] {
+  const { annotation = '' } = found;
+  const name = annotation.slice(NGINX_PREFIX.length);
+  if ((IS_NOTICEABLE[name] ?? always)(trial.ingress.get(name) ?? '', trial)) return [found];
+  // The note on a default annotation would be repeated for every Ingress.
+  return trial.ingress.annotations.has(annotation) ? [{ ...found, type: 'note' }] : [];
+}
+
+function judgeIgnored(found: Finding, trial: Trial): Finding {
+  const { annotation = '' } = found;
+  if (!annotation.startsWith(NGINX_PREFIX))
+    return trial.isNginx ? { ...found, type: 'note', message: 'is ignored, as it is by ingress-nginx' } : found;
+  const name = annotation.slice(NGINX_PREFIX.length);
+  const { isNoticeable, effect } = ignoredAnnotation(name);
+  const type = isNoticeable(trial.ingress.get(name) ?? '', trial) ? 'difference' : 'note';
+  return { ...found, type, message: effect === undefined ? found.message : `is ignored: ${effect}` };
+}

@@ -1,0 +1,53 @@
+// Translates the command-line flags of ingress-nginx into chart values.
+import { isIP } from 'node:net';
+import { type ChartValues, invalid, type Outcome, UNNEEDED, unsupported } from './chart-values.js';
+import type { Controller } from './controller.js';
+import { booleanOf, NGINX_PREFIX } from './ingress.js';
+
+type Translation = (value: string, values: ChartValues, controller: Controller) => Outcome;
+
+const services: Translation = (value, _, { referenced }) =>
+  referenced.get(value)?.size === 0
+    ? UNNEEDED
+    : unsupported('TCP and UDP ports are not proxied; expose those Services with a load balancer');
+
+const FLAGS: Readonly<Record<string, Translation>> = {
+  'annotations-prefix': (value) =>
+    `${value}/` === NGINX_PREFIX
+      ? UNNEEDED
+      : unsupported(`only ${NGINX_PREFIX} is read; rename the annotations, including access rules, and run again`),
+  'default-backend-service': () =>
+    unsupported('create an Ingress that has only spec.defaultBackend, in the namespace of that Service'),
+  'default-ssl-certificate': (value, values) =>
+    /^[a-z0-9-]+\/[a-z0-9.-]+$/.test(value)
+      ? values.set(['extraContext', 'defaultCertificate'], value)
+      : invalid('NAMESPACE/NAME'),
+  'enable-ssl-chain-completion': (value) =>
+    booleanOf(value) ? unsupported('add the intermediate certificates to each Secret') : UNNEEDED,
+  'enable-ssl-passthrough': () => UNNEEDED,
+  'publish-status-address': (value, values) =>
+    values.set(
+      ['extraContext', 'publishedAddresses'],
+      value.split(',').map((address) => (isIP(address) ? { ip: address } : { hostname: address })),
+    ),
+  'tcp-services-configmap': services,
+  'udp-services-configmap': services,
+  'watch-ingress-without-class': (value, values) =>
+    booleanOf(value) ? values.set(['ingressClass', 'default'], true) : UNNEEDED,
+  'watch-namespace': (value, values) =>
+    value === '' ? UNNEEDED : values.set(['config', 'watchedResources', 'ingresses', 'namespaces'], [value]),
+  'watch-namespace-selector': () => unsupported('list the namespaces in config.watchedResources.ingresses.namespaces'),
+};
+
+/** They configure the process, its webhook, its metrics or its class. */
+const PROCESS_FLAGS =
+  /^(v$|configmap$|controller-class$|ingress-class|election-|validating-webhook|publish-service$|(enable-)?metrics|report-|update-status|health|profil|log|sync-|shutdown-|post-shutdown-|maxmind-|apiserver-host$|kubeconfig$|.*-(port|buckets)$|disable-(leader-election|full-test|sync-events)$|enable-annotation-validation$)/;
+
+export function translateFlags(controller: Controller, values: ChartValues): void {
+  for (const [name, value] of controller.flags ?? []) {
+    if (PROCESS_FLAGS.test(name)) continue;
+    const translate = Object.hasOwn(FLAGS, name) ? FLAGS[name] : undefined;
+    const { status, message } = translate?.(value, values, controller) ?? unsupported();
+    values.record(`--${name}`, status, message);
+  }
+}

@@ -1,0 +1,56 @@
+// What it means that rendergate ignores an annotation with the prefix of ingress-nginx.
+import { always, never, type Predicate } from './differences.js';
+import { booleanOf } from './ingress.js';
+
+export interface Ignored {
+  readonly isNoticeable: Predicate;
+  /** Completes "is ignored". */
+  readonly effect?: string;
+}
+
+export const NOT_BUFFERED = 'request bodies are not buffered, so a chunked upload reaches the application chunked';
+
+const isTrue: Predicate = (value) => booleanOf(value) === true;
+const TUNING: Ignored = { isNoticeable: never, effect: 'it only tunes NGINX' };
+const LOGGING: Ignored = { isNoticeable: never, effect: 'it only affects logs or traces' };
+const UNKNOWN: Ignored = { isNoticeable: never, effect: 'ingress-nginx has no such annotation and ignores it too' };
+
+/** The first match applies. A name that ingress-nginx reads must match one of them, or have a row in the annotation table. */
+const IGNORED: readonly (readonly [RegExp, Ignored])[] = [
+  [/^proxy-(buffering|buffers-number|busy-buffers-size|max-temp-file-size)$|^client-body-buffer-size$/, TUNING],
+  [/^(auth-(cache|keepalive).*|http2-push-preload|ssl-prefer-server-ciphers)$/, TUNING],
+  [/^proxy-next-upstream-(timeout|tries)$/, { isNoticeable: never, effect: 'a failed connection is retried 3 times' }],
+  [/^(enable-(access|rewrite)-log|open(tracing|telemetry)-.*|modsecurity-transaction-id)$/, LOGGING],
+  [/^enable-open(tracing|telemetry)$/, { isNoticeable: isTrue, effect: 'the proxy starts no traces' }],
+  [/^proxy-request-buffering$/, { isNoticeable: never, effect: NOT_BUFFERED }],
+  [/^proxy-http-version$/, { isNoticeable: (value) => value === '1.0', effect: 'requests are sent with HTTP/1.1' }],
+  [
+    /^proxy-next-upstream$/,
+    {
+      isNoticeable: (value) => /http_\d|non_idempotent|off/.test(value),
+      effect: 'only failed connections and empty responses are retried',
+    },
+  ],
+  [
+    /^connection-proxy-header$/,
+    {
+      isNoticeable: (value) => !/^(keep-alive|upgrade)$/i.test(value),
+      effect: 'connections are kept alive, and WebSockets need no setting',
+    },
+  ],
+  [/^preserve-trailing-slash$/, { isNoticeable: never, effect: 'a redirect to HTTPS always keeps the path' }],
+  [/^satisfy$/, { isNoticeable: (value) => value === 'any', effect: 'a request must pass all access rules' }],
+  [/^limit-rate(-after)?$/, { isNoticeable: (value) => Number(value) !== 0, effect: 'bandwidth is not limited' }],
+  [/^(use-port-in-redirects|relative-redirects|upstream-hash-by-subset)$/, { isNoticeable: isTrue }],
+  [/^(auth|mirror|fastcgi|global-rate-limit|proxy-ssl)(-|$)/, { isNoticeable: always }],
+  [/^(custom-headers|custom-http-errors)$/, { isNoticeable: always }],
+  [
+    /^(affinity-canary-behavior|disable-proxy-intercept-errors|ssl-ciphers|upstream-hash-by-subset-size)$/,
+    { isNoticeable: always },
+  ],
+];
+
+/** @param name Without the prefix. */
+export function ignoredAnnotation(name: string): Ignored {
+  return IGNORED.find(([pattern]) => pattern.test(name))?.[1] ?? UNKNOWN;
+}

@@ -1,0 +1,74 @@
+import type { ObjectChange } from '../../render/protocol/objects.js';
+import { valuesAt } from '../../store/json-path.js';
+import { isRecord } from '../../util/is-record.js';
+
+export const NGINX_PREFIX = 'nginx.ingress.kubernetes.io/';
+
+/** Reads an Ingress that may not match its schema. */
+export class IngressFields {
+  readonly annotations: ReadonlyMap<string, string>;
+  readonly #object: unknown;
+
+  /** @param defaults The annotations that apply unless the Ingress sets them. */
+  constructor(
+    { text = '{}' }: Pick<ObjectChange, 'text'>,
+    private readonly defaults: Readonly<Record<string, unknown>> = {},
+  ) {
+    this.#object = JSON.parse(text);
+    this.annotations = stringsAt(this.#object, 'metadata', 'annotations');
+  }
+
+  /** The value of an ingress-nginx annotation, or of its default. */
+  get(name: string): string | undefined {
+    const value = this.annotations.get(NGINX_PREFIX + name) ?? this.defaults[NGINX_PREFIX + name];
+    return typeof value === 'string' ? value.trim() : undefined;
+  }
+
+  has(...names: readonly string[]): boolean {
+    return names.some((name) => Boolean(this.get(name)));
+  }
+
+  get hasTls(): boolean {
+    return listAt(this.#object, 'spec', 'tls').length > 0;
+  }
+
+  get rules(): readonly { readonly host: unknown; readonly paths: readonly unknown[] }[] {
+    return listAt(this.#object, 'spec', 'rules').map((rule) => ({
+      host: valuesAt(rule, ['host'])[0],
+      paths: listAt(rule, 'http', 'paths'),
+    }));
+  }
+
+  /** The number of different Service ports. */
+  get backendCount(): number {
+    const backends = [
+      ...this.rules.flatMap(({ paths }) => paths.flatMap((path) => valuesAt(path, ['backend']))),
+      ...valuesAt(this.#object, ['spec', 'defaultBackend']),
+    ];
+    return new Set(backends.map((backend) => JSON.stringify(backend))).size;
+  }
+}
+
+export function listAt(object: unknown, ...path: string[]): readonly unknown[] {
+  const [value] = valuesAt(object, path);
+  return Array.isArray(value) ? value : [];
+}
+
+/** A mapping, with numbers and booleans as text. */
+export function stringsAt(object: unknown, ...path: string[]): Map<string, string> {
+  const [mapping] = valuesAt(object, path);
+  const entries = Object.entries(isRecord(mapping) ? mapping : {}).filter(([, value]) => value !== null);
+  return new Map(entries.map(([key, value]) => [key, typeof value === 'string' ? value : JSON.stringify(value)]));
+}
+
+/** The spellings of Go's strconv.ParseBool, which ingress-nginx uses. Undefined for any other text. */
+export function booleanOf(value: string | undefined): boolean | undefined {
+  if (/^(1|t|T|TRUE|true|True)$/.test(value ?? '')) return true;
+  return /^(0|f|F|FALSE|false|False)$/.test(value ?? '') ? false : undefined;
+}
+
+/** The bytes of an NGINX size, such as 16k. */
+export function bytesOf(value: string): number | undefined {
+  const [, number, unit = ''] = /^(\d{1,12})([kmg]?)$/i.exec(value) ?? [];
+  return number === undefined ? undefined : Number(number) * 1024 ** ['', 'k', 'm', 'g'].indexOf(unit.toLowerCase());
+}

@@ -1,0 +1,116 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, expect, it } from '@jest/globals';
+import { parseValues } from '../../src/install/values.js';
+import { controllersInFile } from '../../src/tools/migrate/controller.js';
+import { installationsOf } from '../../src/tools/migrate/installations.js';
+import { documents } from '../cli/run-cli.js';
+import { makeScratch } from '../support/scratch.js';
+
+const scratch = makeScratch();
+afterAll(() => scratch.remove());
+
+const configMap = (name: string, data: unknown): object => ({
+  apiVersion: 'v1',
+  kind: 'ConfigMap',
+  metadata: { namespace: 'edge', name },
+  data,
+});
+
+const deployment = (...flags: string[]): object => ({
+  apiVersion: 'apps/v1',
+  kind: 'Deployment',
+  metadata: { namespace: 'edge', name: 'controller' },
+  spec: { template: { spec: { containers: [{ args: ['/nginx-ingress-controller', ...flags] }] } } },
+});
+
+let count = 0;
+
+async function translate(input: string | object[]) {
+  const file = join(scratch.path, `${count++}.yaml`);
+  writeFileSync(file, typeof input === 'string' ? input : documents(input));
+  const [{ report }] = installationsOf(await controllersInFile(file, undefined), [], []);
+  parseValues([{ name: 'values.yaml', text: JSON.stringify(report.values) }]);
+  return report;
+}
+
+it.each([
+  [{ 'use-proxy-protocol': 'True' }, { bind: { options: ['accept-proxy'] } }],
+  [{ 'use-forwarded-headers': true }, { trustedProxies: ['0.0.0.0/0'] }],
+  [
+    { 'enable-real-ip': '1', 'proxy-real-ip-cidr': '10.0.0.0/8,\n fd00::/8' },
+    { trustedProxies: ['10.0.0.0/8', 'fd00::/8'] },
+  ],
+  // ingress-nginx then takes the client address from the PROXY header alone.
+  [{ 'use-proxy-protocol': 'true', 'use-forwarded-headers': 'true' }, { bind: { options: ['accept-proxy'] } }],
+  [{ 'proxy-buffer-size': '64k', 'large-client-header-buffers': '4 48k' }, { global: { 'tune.bufsize': 81920 } }],
+  [{ 'keep-alive': 120 }, { defaults: { 'timeout http-keep-alive': '120s' } }],
+  [{ hsts: 'false', 'hsts-preload': 'true' }, { defaultAnnotations: { 'rendergate.dev/hsts': 'false' } }],
+  [{ 'proxy-buffer-size': '16k', 'ssl-protocols': 'TLSv1.3 TLSv1.2', 'ssl-redirect': 'true' }, undefined],
+])('translates %j', async (data, extraContext) => {
+  const { values } = await translate([configMap('main', data)]);
+  expect(values).toEqual({ ingressClass: { compatibility: 'ingress-nginx' }, extraContext });
+});
+
+it.each([
+  ['http-snippet', 'deny all;', /may restrict access/],
+  ['enable-modsecurity', 'true', /may restrict access/],
+  ['enable-brotli', 'true', /not supported/],
+  ['constructor', 'true', /not supported/],
+  ['whitelist-source-range', '10.0.0.0/33', /expected IP addresses/],
+  ['proxy-body-size', '10MB', /expected a size/],
+  ['proxy-read-timeout', '60s', /expected a whole number/],
+  ['force-ssl-redirect', 'yes', /expected "true" or "false"/],
+  ['hide-headers', 'X-A <%= 1 %>', /expected header names/],
+  ['ssl-ciphers', 'HIGH\n  daemon', /expected names/],
+  ['add-headers', 'edge/absent', /not found/],
+])('gives no value for %s: %j', async (name, value, message) => {
+  const { values, settings } = await translate([configMap('main', { [name]: value })]);
+  expect(settings).toEqual([{ name, status: 'unsupported', message: expect.stringMatching(message) }]);
+  expect(Object.keys(values)).toEqual(['ingressClass']);
+});
+
+it('leaves out headers with variables or template code, and never prints a key', async () => {
+  const report = await translate([
+    configMap('main', { 'add-headers': 'edge/headers', 'ssl-session-ticket-key': 'c2VjcmV0' }),
+    configMap('headers', { 'X-Id': '$req_id', 'X-Code': '<%= 1 %>', 'X-Line': 'a\nb', 'X-Ok': 'yes' }),
+  ]);
+  expect(report.settings[0]?.message).toMatch(/not those of X-Id, X-Code, X-Line$/);
+  expect(JSON.stringify(report.values).match(/X-\w+/g)).toEqual(['X-Ok']);
+  expect(JSON.stringify(report)).not.toContain('c2VjcmV0');
+});
+
+it('reads the flags of a Deployment, and the ConfigMap that they name', async () => {
+  const { name, values, settings } = await translate([
+    configMap('other', { 'use-proxy-protocol': 'true' }),
+    configMap('main', null),
+    configMap('tcp', null),
+    deployment(
+      '--configmap=$(POD_NAMESPACE)/main',
+      '--watch-ingress-without-class',
+      ...['--default-ssl-certificate', 'edge/wildcard'],
+      '--tcp-services-configmap=$(POD_NAMESPACE)/tcp',
+      '--election-id=leader',
+      '--annotations-prefix=example.com',
+    ),
+  ]);
+  expect({ name, values }).toEqual({
+    name: 'Deployment edge/controller',
+    values: {
+      ingressClass: { compatibility: 'ingress-nginx', default: true },
+      extraContext: { defaultCertificate: 'edge/wildcard' },
+    },
+  });
+  expect(settings.filter(({ status }) => status === 'unsupported')).toMatchObject([{ name: '--annotations-prefix' }]);
+});
+
+it.each<[string | object[], RegExp]>([
+  ['', /has no ConfigMap/],
+  ['kind: ConfigMap\ndata: [', /\.yaml:\d/],
+  ['controller:\n  config:\n    hsts: "false"\n', /kubectl get configmap/],
+  [[configMap('main', 'hsts=false')], /is not a mapping/],
+  [[configMap('a', {}), configMap('b', {})], /several ConfigMaps \(edge\/a, edge\/b\)/],
+  [[deployment('--configmap=edge/main')], /lacks ConfigMap edge\/main/],
+])('refuses the file %j', async (input, message) => {
+  await expect(translate(input)).rejects.toThrow(message);
+});
