@@ -204,6 +204,7 @@ spec:
     backend-session-cookie: { templateFile: backend/session-cookie.eta }
     backend-response-rewrite: { templateFile: backend/response-rewrite.eta }
     backend-fallback: { templateFile: backend/fallback.eta }
+    backend-error-pages: { templateFile: backend/error-pages.eta }
     backend-paths: { templateFile: backend/paths.eta }
     backend-canary: { templateFile: backend/canary.eta }
     backend-rewrite: { templateFile: backend/rewrite.eta }
@@ -215,6 +216,7 @@ spec:
     # The parts of haproxy.cfg that exist only while a backend needs them.
     lua-global: { templateFile: proxy/lua.eta }
     lua-routes: { templateFile: proxy/lua-routes.eta, requires: [gatewayclasses, gateways, httproutes] }
+    error-pages-frontend: { templateFile: backend/error-pages-frontend.eta }
     external-auth-proxy: { templateFile: external-auth/proxy.eta }
     external-auth-tls: { templateFile: external-auth/tls.eta }
     # Rules that both frontends have.
@@ -384,6 +386,7 @@ spec:
     httproutes.map: { kind: map, requires: [gateways], templateFile: routes/httproutes.map.eta }
     crt-list.txt: { kind: crtList, templateFile: ingress/crt-list.txt.eta }
     crt-lists/: { kind: crtList, requires: [gateways], cell: { group: gateways, name: crt-list } }
+    error-pages.lua: { kind: text, templateFile: backend/error-pages.lua }
     external-auth.lua: { kind: text, templateFile: external-auth/check.lua }
     gateway-services.yaml: { kind: resources, requires: [gateways], templateFile: gateway/services.yaml.eta }
     certs/: { kind: text, sensitive: true, cell: { group: certificates, name: file } }
@@ -413,6 +416,8 @@ spec:
     externalAuth: {} # { global: { url: ... }, allowedHosts: ["*.svc.cluster.local"], deniedNetworks: [10.0.0.0/16] }
     # The TLS Secret (namespace/name) for hosts without a certificate and for clients without SNI. See docs/reference/tls.md.
     defaultCertificate: ""
+    # The Service (namespace/name) with the pages for custom-http-errors, for Ingresses without default-backend.
+    errorPageService: ""
     # The default security level (0 to 5) of HAProxy's OpenSSL build. Certificates that are too weak for it are refused.
     # It does not configure HAProxy; `ssl-security-level` in `global` does, and takes precedence.
     opensslSecurityLevel: 2

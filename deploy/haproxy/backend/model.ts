@@ -3,6 +3,7 @@
 import type { SafeText } from 'rendergate';
 import type { IpFamily } from '../common/ip-family.js';
 import type { ExternalAuth } from '../external-auth/model.js';
+import type { ErrorPages } from './error-pages.js';
 import type { Fallback } from './fallback.js';
 import type { ResponseRewrite } from './response-rewrites.js';
 
@@ -66,6 +67,7 @@ export interface Policy {
   sessionCookie?: SessionCookie | undefined;
   responseRewrites?: ResponseRewrite[] | undefined;
   fallback?: Fallback | undefined;
+  errorPages?: ErrorPages | undefined;
   /** The paths that lead to the backend, in the frontend's order. Canaries and rewrites refer to them by index. */
   paths?: PathPattern[] | undefined;
   canaries?: Canary[] | undefined;

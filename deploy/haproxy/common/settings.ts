@@ -11,6 +11,7 @@ export interface ExtraContext {
   publishedAddresses?: Address[];
   opensslSecurityLevel?: number;
   defaultCertificate?: string;
+  errorPageService?: string;
   deferClientCertificateErrors?: boolean;
   sharedClientCas?: string[];
   defaultAnnotations?: Record<string, string>;

@@ -10,6 +10,7 @@ import { hostCell, routeKey } from './claims.js';
 import { usesNginx } from './class.js';
 import { publishClientAuth } from './client-auth.js';
 import { warnAboutHeaderSize } from './header-size.js';
+import { requireErrorPages } from './error-pages.js';
 import { readAliases } from './host-aliases.js';
 import { defaultHosts } from './route-patterns.js';
 import { readRules } from './rules.js';
@@ -33,6 +34,7 @@ export function publishIngress(instance: IngressInstance): void {
   const aliases = readAliases(instance, settings, namedHosts);
   publishUpstreamTls(instance, settings);
   denyDamagedUpstreamSecret(instance, settings);
+  requireErrorPages(instance, settings);
   const aliasNames = aliases.map(({ name }) => name);
   const certificates = publishTls(instance, namedHosts, rank, aliasNames);
   publishExternalAuth(instance, settings);

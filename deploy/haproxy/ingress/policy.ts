@@ -28,6 +28,7 @@ import { MATCH_LIMIT, regexGroup } from '../common/regex.js';
 import type { BackendDraft } from './backends.js';
 import type { ServedCanary } from './canary.js';
 import { fallbackOf } from './default-backend.js';
+import { errorPagesOf } from './error-pages.js';
 import { responseRewritesOf } from './response-rewrites.js';
 import { rewritesOf } from './rewrites.js';
 import { withoutHosts } from './route-patterns.js';
@@ -74,6 +75,7 @@ export function policyOf(instance: IngressInstance, draft: BackendDraft, basicAu
     sessionCookie,
     responseRewrites: responseRewritesOf(instance, settings, format),
     fallback: fallbackOf(instance, draft),
+    errorPages: errorPagesOf(instance, draft),
     paths: routes,
     canaries: draft.canaries.map(canaryPolicy),
     rewrites,

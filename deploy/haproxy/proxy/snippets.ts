@@ -1,3 +1,4 @@
+import type { ErrorPages } from '../backend/error-pages.js';
 import type { Fallback } from '../backend/fallback.js';
 import type {
   BasicAuth,
@@ -41,6 +42,7 @@ export interface Snippets {
   'backend-session-cookie': SessionCookie;
   'backend-response-rewrite': ResponseRewrite;
   'backend-fallback': Fallback;
+  'backend-error-pages': ErrorPages & { stage: 'received' | 'forwarded' };
   'backend-paths': { paths: PathPattern[] };
   'backend-canary': { canaries: Canary[] };
   'backend-rewrite': Rewrite;
@@ -49,6 +51,7 @@ export interface Snippets {
   'backend-userlist': Userlist;
   'backend-sections': undefined;
 
+  'error-pages-frontend': undefined;
   'lua-global': undefined;
   'lua-routes': undefined;
   'external-auth-proxy': undefined;
