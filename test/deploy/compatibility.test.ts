@@ -11,6 +11,7 @@ import { renderReview, rootedHost } from '../support/rooted-host.js';
 import { makeScratch } from '../support/scratch.js';
 import { ANNOTATION_ROWS } from '../../scripts/generate/annotations-page.js';
 import { COMPATIBILITY_PAGE, compatibilityPage } from '../../scripts/generate/compatibility-page.js';
+import { loadModule } from '../../scripts/generate/load-module.js';
 import { annotated, compatibleClass, NGINX } from './foreign-objects.js';
 import { ingressClass, rule, service } from './objects.js';
 import { openSite } from './site.js';
@@ -146,6 +147,64 @@ it('lists other foreign annotations in one warning', async () => {
 it('warns when two names of one setting disagree', async () => {
   const both = annotated('web', { ...RANGE, 'rendergate.dev/allow-source-range': '10.0.0.0/8' }, 'compatible');
   expect(await review(both)).toMatchObject({ warnings: [expect.stringContaining('overridden by rendergate.dev/')] });
+});
+
+describe('a value that ingress-nginx accepts', () => {
+  const named = (given: Record<string, string>): Record<string, string> =>
+    Object.fromEntries(Object.entries(given).map(([name, value]) => [NGINX + name, value]));
+  const { readAnnotations } = loadModule<{ readAnnotations(instance: object, nginx: boolean): object }>(
+    'annotations/read',
+  );
+  const settingsOf = (annotations: object): object =>
+    readAnnotations({ item: { metadata: { annotations } }, renderSubject: {}, extraContext: {}, event() {} }, true);
+
+  it.each<[Record<string, string>, Record<string, string>]>([
+    [
+      { 'enable-cors': 'TRUE', 'ssl-redirect': 'False' },
+      { 'enable-cors': 'true', 'ssl-redirect': 'false' },
+    ],
+    [
+      { 'use-regex': '1', canary: 'f' },
+      { 'use-regex': 'true', canary: 'false' },
+    ],
+    [{ 'denylist-source-range': '10.0.0.1,\r\n\t10.0.0.2\n' }, { 'denylist-source-range': '10.0.0.1,10.0.0.2' }],
+    [{ 'server-alias': 'a.test,\nb.test' }, { 'server-alias': 'a.test,b.test' }],
+    [{ 'cors-allow-headers': 'A,\n  B\n' }, { 'cors-allow-headers': 'A, B' }],
+    [{ 'cors-allow-origin': 'a.test, https://b.test' }, { 'cors-allow-origin': 'https://b.test' }],
+    [
+      { 'limit-rps': '+05', 'limit-rpm': '-1' },
+      { 'limit-rps': '5', 'limit-rpm': '0' },
+    ],
+    [{ 'canary-weight-total': '10' }, { 'canary-weight-total': '100' }],
+    [{ 'allowlist-source-range': '', 'whitelist-source-range': '::1' }, { 'whitelist-source-range': '::1' }],
+    [{ 'rewrite-target': '', 'auth-type': ' ', 'limit-whitelist': '' }, {}],
+  ])('%j means %j', (given, plain) => {
+    expect(settingsOf(named(given))).toEqual(settingsOf(named(plain)));
+  });
+
+  it.each<[Record<string, string>, string?]>([
+    [{ ...RANGE, 'ingress.kubernetes.io/whitelist-source-range': '192.0.2.0/24' }],
+    [{ ...RANGE, 'ingress.kubernetes.io/whitelist-source-range': '::1' }, `overridden by ${NGINX}whitelist`],
+    [named({ 'app-root': '/' }), 'app-root is ignored'],
+    [named({ 'permanent-redirect': 'https://a.test', 'permanent-redirect-code': '200' }), '200 is ignored'],
+    [named({ 'limit-rps': '1', 'limit-burst-multiplier': '0', 'x-forwarded-prefix': 'api' })],
+  ])('is admitted: %j', async (annotations, warning = undefined) => {
+    const warnings = warning ? [expect.stringContaining(warning)] : [];
+    expect(await review(annotated('web', annotations, 'compatible'))).toMatchObject({ kind: 'rendered', warnings });
+  });
+
+  it.each([
+    ['ingress.kubernetes.io/whitelist-source-range', '192.0.2.0/24'],
+    [`${NGINX}whitelist-source-range`, ''],
+    [`${NGINX}cors-allow-origin`, 'a.test'],
+    [`${NGINX}app-root`, '/$pid'],
+    [`${NGINX}rewrite-target`, 'https://$1.a.test/'],
+    [`${NGINX}rewrite-target`, '/$host'],
+    ['rendergate.dev/ssl-redirect', 'True'],
+    ['rendergate.dev/app-root', '/'],
+  ])('does not include %s: %j', async (key, value) => {
+    expect(await review(annotated('web', { [key]: value }, 'compatible'))).toMatchObject(deniedFor(key));
+  });
 });
 
 describe('a bad value', () => {

@@ -1,9 +1,14 @@
 import { fail, type Fault } from 'rendergate';
 import { hasControlCharacter, quote } from '../common/fields.js';
 import { annotationPath, type Instance, rejectAccessRule, warn } from '../common/instance.js';
+import type { Annotations } from '../common/kubernetes.js';
 import { isForeign, reportForeign } from './foreign.js';
 import { ANNOTATIONS, isOwn, NGINX_PREFIX, PREFIX } from './table.js';
 import type { Annotation, ParseContext } from './types.js';
+import { parseNetworks } from './values/basic.js';
+
+/** The former prefix of ingress-nginx. Charts still repeat annotations under it. */
+const OLD_NGINX_PREFIX = 'ingress.kubernetes.io/';
 
 type Values = { [Key in keyof typeof ANNOTATIONS]?: ReturnType<(typeof ANNOTATIONS)[Key]['parse']> };
 
@@ -20,7 +25,7 @@ export function readAnnotations(instance: Instance, nginx = false): Settings {
   const keys = Object.keys(annotations).filter((key) => annotations[key] !== null && (isOwn(key) || isForeign(key)));
   if (keys.length === 0) return settings;
 
-  const matches = matchRows(keys, nginx);
+  const matches = matchRows(annotations, keys, nginx);
   const unmatched = keys.filter((key) => !matches.some((match) => match.key === key));
   for (const key of unmatched.filter(isOwn)) {
     warn(instance, 'UnknownAnnotation', `unknown annotation ${quote(key)} is ignored`);
@@ -62,25 +67,33 @@ interface RowMatch {
 }
 
 /** Finds the rows for these keys, in table order. The first key of a row overrides its others. */
-function matchRows(keys: string[], nginx: boolean): RowMatch[] {
+function matchRows(annotations: Annotations, keys: string[], nginx: boolean): RowMatch[] {
   const ownNames = namesUnder(PREFIX, keys);
   const nginxNames = namesUnder(NGINX_PREFIX, nginx ? keys : []);
   if (ownNames.size + nginxNames.size === 0) return [];
+  const oldNames = namesUnder(OLD_NGINX_PREFIX, nginx ? keys : []);
   const matches: RowMatch[] = [];
   for (const [setting, row] of Object.entries(ANNOTATIONS) as [string, Annotation][]) {
     const first = matches.length;
     if (ownNames.has(row.name)) matches.push({ setting, ownName: row.name, row, key: PREFIX + row.name });
-    for (const name of row.nginx?.names ?? []) {
-      if (!nginxNames.has(name)) continue;
+    const addNginx = (prefix: string, name: string): void => {
       const overriddenBy = matches[first]?.key;
       matches.push({
         setting,
         ownName: row.name,
         row: { ...row, ...row.nginx, name },
-        key: NGINX_PREFIX + name,
+        key: prefix + name,
         overriddenBy,
       });
-    }
+    };
+    const names = row.nginx?.names ?? [];
+    const given = names.filter((name) => nginxNames.has(name));
+    // ingress-nginx takes an empty value as not set, except that an empty source range refuses all requests.
+    const filled = given.filter((name) => String(annotations[NGINX_PREFIX + name]).trim() !== '');
+    const refusesEmpty = row.access && row.parse === parseNetworks;
+    for (const name of filled.length === 0 && refusesEmpty ? given : filled) addNginx(NGINX_PREFIX, name);
+    if (matches.length === first) continue;
+    for (const name of names) if (oldNames.has(name)) addNginx(OLD_NGINX_PREFIX, name);
   }
   return matches;
 }
@@ -107,6 +120,7 @@ function parseAnnotation(
   const context: ParseContext = {
     name,
     field,
+    nginx: key.startsWith(NGINX_PREFIX),
     extraContext: instance.extraContext,
     reject: (reason, details) => fail(field, reason, { value, expected, fix, ...details }),
     warn: (reason, message) => warn(instance, reason, message),
@@ -114,10 +128,12 @@ function parseAnnotation(
   if (multiline) return parse(String(value), context);
   if (typeof value !== 'string') context.reject('must be a string; put the value in quotes');
   if (value.trim() === '') context.reject('is empty');
-  if (hasControlCharacter(value)) {
+  // Lists are often written on several lines, and a YAML block ends with a line break.
+  const line = context.nginx ? value.replace(/[ \t\r\n]+/g, (gap) => (/[^ ]/.test(gap) ? ' ' : gap)) : value;
+  if (hasControlCharacter(line)) {
     context.reject('contains a line break or a control character', {
       fix: 'write the value as one line of plain text',
     });
   }
-  return parse(value.trim(), context);
+  return parse(line.trim(), context);
 }

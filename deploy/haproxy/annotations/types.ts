@@ -35,6 +35,8 @@ interface NginxAnnotation {
 export interface ParseContext {
   name: string;
   field: string;
+  /** The annotation has its ingress-nginx name, so the spellings that ingress-nginx accepts are valid. */
+  nginx?: boolean;
   extraContext: ExtraContext;
   /** Denies the object. Details that are left out come from the annotation and its row in the table. */
   reject(reason: string, details?: FailDetails): never;

@@ -1,6 +1,8 @@
 // Translates rewrite-target, x-forwarded-prefix and path-rewrite.
+import { text, unique } from 'rendergate';
 import type { Settings } from '../annotations/read.js';
-import type { Capture, CaptureTarget, HeaderChange, Rewrite } from '../backend/model.js';
+import { isRedirectTarget, redirectLocation } from '../annotations/values/rewrite-target.js';
+import type { Capture, CaptureRedirect, CaptureTarget, HeaderChange, Rewrite } from '../backend/model.js';
 import { groupCount, MATCH_LIMIT, regexGroup } from '../common/regex.js';
 import type { RoutePattern } from './route-patterns.js';
 
@@ -25,20 +27,39 @@ export function rewritesOf(
   return { rewrites, requestHeaders };
 }
 
-function captureOf({ rewriteTarget, forwardedPrefix }: Settings, regex: string, path: number): Capture {
+function captureOf({ rewriteTarget, forwardedPrefix, nginx }: Settings, regex: string, path: number): Capture {
+  const target = rewriteTarget === regex ? undefined : rewriteTarget;
   return {
     path,
     pattern: `${MATCH_LIMIT}(?i)^${regexGroup(regex, true)}.*`,
+    mergesSlashes: nginx && /\$[1-9]/.test(target ?? ''),
     forwardedPrefix: forwardedPrefix?.includes('$') ? replacementOf(forwardedPrefix, regex) : undefined,
-    target: rewriteTarget && rewriteTarget !== regex ? captureTarget(rewriteTarget, regex) : undefined,
+    ...(target &&
+      (isRedirectTarget(target)
+        ? { redirect: captureRedirect(target, regex) }
+        : { target: captureTarget(target, regex) })),
   };
 }
 
-/** As in NGINX, a URL is a redirect, and a final "?" drops the request's query. */
+/** The template puts the groups in a header, each after a "?", which no path has. */
+function captureRedirect(target: string, regex: string): CaptureRedirect {
+  const used = unique((target.match(/\$[1-9]/g) ?? []).map((group) => Number(group[1])));
+  return {
+    target,
+    groups:
+      used.length > 0 ? used.map((group) => (group <= groupCount(regex) ? `?\\${group}` : '?')).join('') : undefined,
+    location: redirectLocation(
+      target,
+      (group) => text`req.fhdr(x-rendergate-groups),field(${used.indexOf(group) + 2},?)`,
+    ),
+  };
+}
+
+/** As in NGINX, a final "?" drops the request's query. */
 function captureTarget(target: string, regex: string): CaptureTarget {
-  const [, origin, path = '', query] = /^(https?:\/\/[^/]+)?([^?]*)(?:\?(.*?))?\??$/.exec(target) ?? [];
+  const [, path = '', query] = /^([^?]*)(?:\?(.*?))?\??$/.exec(target) ?? [];
   const replacement = replacementOf(`${path.startsWith('/') ? '' : '/'}${path}${query ? `?${query}` : ''}`, regex);
-  return { replacement, setsQuery: Boolean(query), dropsQuery: target.endsWith('?'), origin };
+  return { replacement, setsQuery: Boolean(query), dropsQuery: target.endsWith('?') };
 }
 
 /** A group that the path does not have is empty. */

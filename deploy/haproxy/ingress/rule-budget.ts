@@ -1,5 +1,6 @@
 // The rules of an Ingress's backends that other objects add: canaries, and lists of hosts that depend on certificates.
 // They share `separateLimit` with the servers. The lengths here are upper bounds of what the snippets write.
+import { isRedirectTarget } from '../annotations/values/rewrite-target.js';
 import { rejectAccessRule, warn } from '../common/instance.js';
 import type { BackendDraft } from './backends.js';
 import { usesCaptures } from './rewrites.js';
@@ -78,9 +79,12 @@ function clientAuthLength({ clientAuth }: BackendDraft): number {
 /** With a canary, the paths and rewrites count too. */
 function canaryLength({ canaries, routes, settings }: BackendDraft): number {
   if (canaries.length === 0) return 0;
-  const targets = (settings.rewriteTarget?.length ?? 0) + (settings.forwardedPrefix?.length ?? 0);
+  const { rewriteTarget = '', forwardedPrefix = '' } = settings;
+  // In a redirect, each variable and group becomes a sample expression.
+  const samples = isRedirectTarget(rewriteTarget) ? 40 * rewriteTarget.split('$').length : 0;
+  const targets = rewriteTarget.length + forwardedPrefix.length + samples;
   const perRoute = sum(routes, ({ host, pattern }) => {
-    const rewrite = usesCaptures(settings) ? 1200 + 5 * pattern.length + 2 * targets : 0;
+    const rewrite = usesCaptures(settings) ? 1320 + 5 * pattern.length + 2 * targets : 0;
     return 200 + host.length + pattern.length + rewrite;
   });
   const perCanary = sum(canaries, ({ header, value, pattern, cookie, upstream }) => {

@@ -1,10 +1,16 @@
 import { type Instance, warn } from '../../common/instance.js';
 import { REGEX_SYNTAX, regexProblem } from '../../common/regex.js';
 import type { Annotation, ParseContext } from '../types.js';
-import { parseBoolean, parseCount } from '../values/basic.js';
+import { integerOf, parseBoolean, parseCount } from '../values/basic.js';
 import { parsePathRewrite } from '../values/path-rewrite.js';
-import { parseAliases, parseAppRoot, parseRedirectCode, parseRedirectUrl } from '../values/redirects.js';
-import { parsePathTemplate, parseRewriteTarget } from '../values/rewrite-target.js';
+import {
+  parseAliases,
+  parseAppRoot,
+  parseRedirectCode,
+  parseRedirectUrl,
+  VARIABLE_EXAMPLES,
+} from '../values/redirects.js';
+import { parsePathTemplate, parseRewriteTarget, parseTemplate } from '../values/rewrite-target.js';
 
 /** Matching, redirects, rewrites and canaries. */
 export const ROUTING_ANNOTATIONS = {
@@ -54,12 +60,12 @@ export const ROUTING_ANNOTATIONS = {
   permanentRedirect: {
     name: 'permanent-redirect',
     parse: parseRedirectUrl,
-    expected: 'an http or https URL, which may contain $request_uri, $uri, $host and $args',
+    expected: `an http or https URL, which may contain ${VARIABLE_EXAMPLES}`,
     description: 'Answers every request with a 301 to this URL.',
     example: 'https://new.example.com$request_uri',
     nginx: {
       names: ['permanent-redirect'],
-      difference: 'Access rules apply before the redirect. Other variables and groups such as `$1` are denied.',
+      difference: 'Access rules apply before the redirect. Groups such as `$1` are denied.',
     },
   },
   permanentRedirectCode: {
@@ -70,18 +76,18 @@ export const ROUTING_ANNOTATIONS = {
     example: '308',
     nginx: {
       names: ['permanent-redirect-code'],
-      difference: 'Other codes are denied instead of being replaced by the default.',
+      difference: '300, 304, 305 and 306 are denied.',
     },
   },
   temporalRedirect: {
     name: 'temporal-redirect',
     parse: parseRedirectUrl,
-    expected: 'an http or https URL, which may contain $request_uri, $uri, $host and $args',
+    expected: `an http or https URL, which may contain ${VARIABLE_EXAMPLES}`,
     description: 'Answers every request with a 302 to this URL. It takes precedence over `permanent-redirect`.',
     example: 'https://status.example.com/',
     nginx: {
       names: ['temporal-redirect'],
-      difference: 'Access rules apply before the redirect. Other variables and groups such as `$1` are denied.',
+      difference: 'Access rules apply before the redirect. Groups such as `$1` are denied.',
     },
   },
   temporalRedirectCode: {
@@ -92,16 +98,21 @@ export const ROUTING_ANNOTATIONS = {
     example: '307',
     nginx: {
       names: ['temporal-redirect-code'],
-      difference: 'Other codes are denied instead of being replaced by the default.',
+      difference: '300, 304, 305 and 306 are denied.',
     },
   },
   appRoot: {
     name: 'app-root',
     parse: parseAppRoot,
-    expected: 'an absolute path other than /',
+    expected: `an absolute path other than /, which may contain ${VARIABLE_EXAMPLES}`,
     description: 'Redirects requests for `/` on the hosts of the Ingress to this path with a 302.',
     example: '/app',
-    nginx: { names: ['app-root'], difference: 'Access rules apply before the redirect.' },
+    nginx: {
+      names: ['app-root'],
+      difference:
+        'Access rules apply before the redirect. Another Ingress of the host keeps `/` if it has an `Exact` path or a longer ' +
+        'expression for it, or is older and has the same path or annotation.',
+    },
   },
   wwwRedirect: {
     name: 'from-to-www-redirect',
@@ -141,7 +152,7 @@ export const ROUTING_ANNOTATIONS = {
   rewriteTarget: {
     name: 'rewrite-target',
     parse: parseRewriteTarget,
-    expected: 'a path or URL in which $1 to $9 refer to groups',
+    expected: `a path or URL in which $1 to $9 refer to groups; a URL may contain ${VARIABLE_EXAMPLES}`,
     description:
       'Replaces the whole path, and implies `use-regex`. `$1` is the first group of the path that matched. The ' +
       'query is kept unless the value ends with `?`. A URL redirects with a 302.',
@@ -149,8 +160,8 @@ export const ROUTING_ANNOTATIONS = {
     nginx: {
       names: ['rewrite-target'],
       difference:
-        "Groups keep the client's percent-encoding. NGINX variables are denied, and a result with `/../` gets a " +
-        '400.',
+        "Groups keep the client's percent-encoding. A result starts with one slash, and gets a 400 " +
+        'if it has `/../`. Only a URL can contain variables; with `$request_uri` or `$args`, it does not get the query twice.',
     },
   },
   forwardedPrefix: {
@@ -159,7 +170,11 @@ export const ROUTING_ANNOTATIONS = {
     expected: 'a path in which $1 to $9 refer to groups',
     description: 'Sets the request header `X-Forwarded-Prefix`.',
     example: '/shop',
-    nginx: { names: ['x-forwarded-prefix'], difference: 'The header is also set without `rewrite-target`.' },
+    nginx: {
+      names: ['x-forwarded-prefix'],
+      parse: parseTemplate,
+      difference: 'The header is also set without `rewrite-target`.',
+    },
   },
   canary: {
     name: 'canary',
@@ -211,7 +226,7 @@ export const ROUTING_ANNOTATIONS = {
   },
   canaryWeight: {
     name: 'canary-weight',
-    parse: (value, context) => (value === '0' ? 0 : parseCount(value, context)),
+    parse: (value, context) => ((integerOf(value, context) ?? 1) <= 0 ? 0 : parseCount(value, context)),
     expected: 'a whole number from 0 to canary-weight-total',
     description: 'Sends this share of the remaining requests to the canary. Changing it needs no reload.',
     example: '10',
@@ -223,7 +238,11 @@ export const ROUTING_ANNOTATIONS = {
     expected: 'a whole number from 1 to 999999999',
     description: 'Sets the weight that stands for all requests. The default is 100.',
     example: '1000',
-    nginx: { names: ['canary-weight-total'] },
+    nginx: {
+      names: ['canary-weight-total'],
+      // There a total below 100 counts as 100.
+      parse: (value, context) => Math.max(integerOf(value, context) ?? parseCount(value, context), 100),
+    },
   },
 } satisfies Record<string, Annotation>;
 

@@ -10,11 +10,20 @@ export function parseChoice<const T extends string>(value: string, context: Pars
 }
 
 export function parseBoolean(value: string, context: ParseContext): boolean {
+  // The spellings of Go's strconv.ParseBool.
+  if (context.nginx && /^(1|t|T|True|TRUE)$/.test(value)) return true;
+  if (context.nginx && /^(0|f|F|False|FALSE)$/.test(value)) return false;
   return parseChoice(value, context, ['true', 'false']) === 'true';
 }
 
 export function parseCount(value: string, context: ParseContext): number {
-  return /^[1-9]\d{0,8}$/.test(value) ? Number(value) : context.reject('is not a whole number in the allowed range');
+  const count = integerOf(value, context) ?? 0;
+  return count > 0 ? count : context.reject('is not a whole number in the allowed range');
+}
+
+/** A number of up to nine digits. ingress-nginx also takes a sign and leading zeros. */
+export function integerOf(value: string, { nginx }: ParseContext): number | undefined {
+  return (nginx ? /^[+-]?0*\d{1,9}$/ : /^(0|[1-9]\d{0,8})$/).test(value) ? Number(value) : undefined;
 }
 
 /** Returns bytes. */

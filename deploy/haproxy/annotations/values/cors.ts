@@ -1,4 +1,6 @@
+import { quote } from '../../common/fields.js';
 import type { ParseContext } from '../types.js';
+import { integerOf } from './basic.js';
 
 export const ORIGINS =
   '"*", or origins separated by commas, such as https://app.example.com or https://*.example.com:8443';
@@ -10,12 +12,15 @@ export const DEFAULT_MAX_AGE = 1728000;
 const ORIGIN = /^(\*|null|[a-z][a-z0-9+.-]{0,30}:\/\/((\*\.)?[\w.-]{1,253}|\[[0-9a-f:]{2,39}\])(:\d{1,5})?)$/i;
 const MAX_ORIGINS = 200;
 
-export function parseOrigins(value: string, context: Pick<ParseContext, 'reject'>): string[] {
-  const origins = itemsOf(value);
-  if (origins.length === 0) context.reject('contains no origins');
-  if (origins.length > MAX_ORIGINS) context.reject(`has more than ${MAX_ORIGINS} origins`);
-  for (const origin of origins) {
-    if (!ORIGIN.test(origin)) context.reject('contains an invalid origin', { value: origin });
+export function parseOrigins(value: string, context: Pick<ParseContext, 'reject'> & Partial<ParseContext>): string[] {
+  const items = itemsOf(value);
+  if (items.length === 0) context.reject('contains no origins');
+  if (items.length > MAX_ORIGINS) context.reject(`has more than ${MAX_ORIGINS} origins`);
+  const origins = items.filter((item) => ORIGIN.test(item));
+  for (const item of items.filter((one) => !origins.includes(one))) {
+    // ingress-nginx skips such an item, and applies the others.
+    if (!context.nginx || origins.length === 0) context.reject('contains an invalid origin', { value: item });
+    context.warn?.('AnnotationIgnored', `${quote(item)} in cors-allow-origin is ignored: it is not an origin`);
   }
   return origins;
 }
@@ -23,7 +28,7 @@ export function parseOrigins(value: string, context: Pick<ParseContext, 'reject'
 /** Validates a list of methods or header names. */
 export function parseNames(value: string, context: ParseContext, maxLength = 4000): string {
   if (value.length > maxLength) context.reject(`is longer than ${maxLength} characters`);
-  const names = itemsOf(value);
+  const names = itemsOf(context.nginx ? value.replaceAll(' ', ',') : value);
   if (names.length === 0) context.reject('contains no names');
   for (const name of names) {
     if (!/^(\*|[\w.-]+)$/.test(name)) context.reject('contains an invalid name', { value: name });
@@ -32,7 +37,8 @@ export function parseNames(value: string, context: ParseContext, maxLength = 400
 }
 
 export function parseMaxAge(value: string, context: ParseContext): number {
-  return /^(-1|\d{1,9})$/.test(value) ? Number(value) : context.reject('is not a whole number of seconds');
+  if (/^(-1|\d{1,9})$/.test(value)) return Number(value);
+  return integerOf(value, context) ?? context.reject('is not a whole number of seconds');
 }
 
 function itemsOf(list: string): string[] {

@@ -1,5 +1,5 @@
 import type { ParseContext } from '../types.js';
-import { parseCount, parseSize } from './basic.js';
+import { integerOf, parseCount, parseSize } from './basic.js';
 
 export interface Limit {
   max: number;
@@ -19,7 +19,7 @@ export function parseSizeLimit(value: string, context: ParseContext): Limit {
 }
 
 export function parseNginxCount(value: string, context: ParseContext): Limit | undefined {
-  return value === '0' ? undefined : { max: parseCount(value, context), nginx: true };
+  return (integerOf(value, context) ?? 1) <= 0 ? undefined : { max: parseCount(value, context), nginx: true };
 }
 
 export function parseNginxSize(value: string, context: ParseContext): Limit | undefined {
@@ -28,6 +28,7 @@ export function parseNginxSize(value: string, context: ParseContext): Limit | un
 }
 
 export function parseMultiplier(value: string, context: ParseContext): number {
+  if (context.nginx && value === '0') return 0;
   const multiplier = parseCount(value, context);
   return multiplier <= MAX_MULTIPLIER ? multiplier : context.reject('is too large');
 }

@@ -8,8 +8,11 @@ const MAX_LENGTH = 256;
 const CONSTANTS = ['namespace', 'ingress_name', 'service_name', 'service_port'];
 const SAMPLES: Record<string, string> = {
   args: 'query',
+  best_http_host: 'req.hdr(host)',
   binary_remote_addr: 'src',
   host: 'var(txn.host)',
+  http_host: 'req.hdr(host)',
+  is_args: 'query,regsub(.+,?)',
   query_string: 'query',
   remote_addr: 'src',
   request_method: 'method',
@@ -53,7 +56,8 @@ export function formatVariables(parts: string[], { namespace, name }: Subject, {
   );
 }
 
-function sampleOf(variable: string): string | undefined {
+/** The sample expression for a variable that depends on the request. */
+export function sampleOf(variable: string): string | undefined {
   if (Object.hasOwn(SAMPLES, variable)) return SAMPLES[variable];
   const [, source, name = ''] = /^(http|cookie|arg)_(\w+)$/.exec(variable) ?? [];
   if (source === 'http') return `req.fhdr(${name.replaceAll('_', '-')})`;
