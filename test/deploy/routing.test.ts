@@ -67,8 +67,33 @@ describe('HTTP-01 challenges', () => {
   ]);
 });
 
+describe('string prefixes', () => {
+  answers([
+    ['strings', '/admin.php', '403'],
+    ['strings', '/%61dmin-old/x', '403'],
+    ['strings', '/admi', 'web /admi'],
+    ['strings', '/admin', 'next /admin'],
+    ['strings', '/admin/x', 'next /admin/x'],
+    ['strings', '/doc', 'next /doc'],
+    ['strings', '/docs', 'next /docs'],
+    ['strings', '/doc/', 'other /doc/'],
+    ['strings', '/apis', 'other /apis'],
+  ]);
+});
+
+describe('a path that ends with a slash', () => {
+  answers([
+    ['slash', '/docs', '301 http://slash.test/docs/'],
+    ['slash', '//docs?a=1', '301 http://slash.test/docs/?a=1'],
+    ['slash', '/docs/', 'next /docs/'],
+    ['slash', '/one', '301 http://slash.test/one/'],
+    ['slash', '/native', 'other /native'],
+  ]);
+});
+
 describe('regular expressions', () => {
   answers([
+    ['tie', '/docs', 'next /docs'],
     ['prefix', '/API', 'web /API'],
     ['prefix', '/apis', '404'],
     ['prefix', '/api/v2', 'web /api/v2'],
@@ -104,7 +129,16 @@ describe('rewrite-target', () => {
     ['query', '/a', 'web /find?q=a'],
     ['no-query', '/a?c=1', 'web /a'],
     ['away', '/old/x?y', '302 https://example.com/x?y'],
+    ['away-host', '/old/x', '302 http://www.away-host.test/x'],
+    ['away-host', '/old.example.com', '302 http://www.away-host.test/.example.com'],
+    ['away-whole', '/x?y', '302 https://example.com/x?y'],
+    ['away-query', '/a&b?c', '302 https://example.com/?p=a%26b&h=&c'],
   ]);
+
+  it('keeps the backslashes in a variable as text', async () => {
+    const headers = { 'x-note': '\\1\\x0d\\x0a' };
+    expect(await outcome('away-query', '/a', { headers })).toBe('302 https://example.com/?p=a&h=\\1\\x0d\\x0a');
+  });
 
   it('keeps a long path whole', async () => {
     const rest = '/segment'.repeat(500);
@@ -124,6 +158,9 @@ describe('redirects and aliases', () => {
   answers([
     ['root', '/', '302 http://root.test/app'],
     ['root', '/app', 'web /app'],
+    ['root-query', '/', '302 http://root-query.test/app'],
+    ['root-query', '/?a=1', '302 http://root-query.test/app?a=1'],
+    ['root-itself', '/', 'web /'],
     ['moved', '/x?y', '301 https://example.com/a%20b/x?y'],
     ['moved-code', '/x', '308 https://example.com'],
     ['paused', '/', '302 https://example.com/#paused.test'],

@@ -14,6 +14,7 @@ import { objectKey, warn } from '../common/instance.js';
 import { INGRESS_ENTRY_POINT } from '../common/traffic.js';
 import { routeKey } from './claims.js';
 import { defaultHosts } from './route-patterns.js';
+import { pathTypeOf } from './traffic.js';
 import type { BackendRef, CanaryBackend, CanaryClaim, IngressInstance, IngressPlan, IngressRules } from './types.js';
 import { ingressUpstream, targetOf } from './upstream.js';
 
@@ -34,7 +35,8 @@ export function publishCanary(instance: IngressInstance, settings: Settings, rul
     renderSubject: { namespace },
   } = instance;
   const { canaryWeight: weight = 0, canaryWeightTotal: total = 100 } = settings;
-  if (weight > total) {
+  // ingress-nginx sends all requests to such a canary.
+  if (weight > total && !annotationField(instance, 'canaryWeight').includes(NGINX_PREFIX)) {
     fail(annotationField(instance, 'canaryWeight'), 'is greater than the total weight', {
       expected: `a whole number from 0 to ${total}`,
       fix: 'lower the weight, or raise canary-weight-total',
@@ -68,7 +70,7 @@ export function publishCanary(instance: IngressInstance, settings: Settings, rul
       { rank },
     );
   }
-  const threshold = Math.ceil((weight * WEIGHT_SCALE) / total);
+  const threshold = Math.ceil((Math.min(weight, total) * WEIGHT_SCALE) / total);
   shared.publish('canary-plan', objectKey(instance), {
     backends,
     keys: claims.map(({ key }) => key),
@@ -160,7 +162,7 @@ function declareCanary(instance: IngressInstance, { threshold }: CanaryPlan, key
   const when = [header && `header ${header}`, cookie && `cookie ${cookie}`, `${(100 * threshold) / WEIGHT_SCALE}%`];
   instance.traffic.canary({
     ...{ entryPoint: INGRESS_ENTRY_POINT, table: host, host, path: path || '/' },
-    pathType: path ? (exact ? 'exact' : 'prefix') : 'default',
+    pathType: path ? pathTypeOf({ exact: Boolean(exact), path }) : 'default',
     service: serviceTitle(targetOf(instance, backend)),
     when: when.filter(Boolean).join(', '),
   });

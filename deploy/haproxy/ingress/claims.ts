@@ -2,8 +2,13 @@ import { type Instance, objectKey } from '../common/instance.js';
 import type { IngressPlan, PathRule } from './types.js';
 
 /** The key of a route's claim and of its line in paths.map. */
-export function routeKey(host: string, { exact, path }: PathRule): string {
+export function routeKey(host: string, { exact, path }: Pick<PathRule, 'exact' | 'path'>): string {
   return `${exact ? '=' : ''}${host}${path}`;
+}
+
+/** Whether the route matches every path that starts with its own, as /admin matches /admin.php. */
+export function isStringPrefix({ exact, path }: Pick<PathRule, 'exact' | 'path'>): boolean {
+  return !exact && !path.endsWith('/');
 }
 
 /** The plan that this Ingress published, or undefined if it belongs to another controller. */

@@ -25,8 +25,10 @@ export function pathEntries(instance: PlanReader, plan: IngressPlan | undefined)
       if (route.regex && looksLikePattern(route.regex) && !regexOwner(instance, host))
         warnAboutLiteralPath(instance, route.regex);
       const key = routeKey(host, route);
-      const title = host + (route.exact || route.path === '/' ? route.path : route.path.slice(0, -1));
+      const title = host + (route.exact || route.needsSlash ? route.path : route.path.replace(/(?<=.)\/$/, ''));
       const lostTo = reportLoss(instance, plan, title, winnerOf(instance.shared, 'routing', 'route', key));
+      // The host's table has the route. Its key would also take the path without the slash.
+      if (!lostTo && route.needsSlash && !route.exact && regexOwner(instance, host)) continue;
       entries.push({ key, title, backend: backendNameAt(plan, route.backend), lostTo });
     }
   }

@@ -3,13 +3,13 @@
 //
 // Most expressions, such as /api(/|$)(.*), only test a prefix. A host that has no others gets keys in the prefix tree
 // of paths.map. Any other host gets lines in regex.map, which HAProxy tries in order.
-import { fail, sortBy, unique } from 'rendergate';
+import { fail, unique } from 'rendergate';
 import { winnerOf } from '../common/cells.js';
 import { ownerOf } from '../common/claims.js';
 import type { PlanReader } from '../common/instance.js';
 import { literalPrefix, MATCH_LIMIT } from '../common/regex.js';
 import { backendNameAt, hostCell, routeKey } from './claims.js';
-import { regexOwner, routeLength, routePattern } from './route-patterns.js';
+import { inRegexOrder, regexOwner, routePattern, tieBreaker } from './route-patterns.js';
 import type { IngressPlan, PathRule } from './types.js';
 
 interface Row {
@@ -164,21 +164,22 @@ function tablesOf(instance: TableReader, plan: IngressPlan | undefined): Table[]
   return fitTables(instance, tables, plan.rank);
 }
 
-/** Longest first, then oldest first. */
+/** In the order in which they are tried. */
 function rowsOf({ shared }: TableReader, host: string): Row[] {
   const rows = shared.selectValues('routing', hostCell(host)).flatMap((rank) => {
-    const { hosts, backends } = winnerOf(shared, 'routing', 'plan', ownerOf(rank));
-    return (hosts.find((one) => one.host === host)?.routes ?? [])
+    const plan = winnerOf(shared, 'routing', 'plan', ownerOf(rank));
+    return (plan.hosts.find((one) => one.host === host)?.routes ?? [])
       .filter(({ exact, regex }) => !exact || regex)
       .filter((route) => shared.select('routing', 'route', routeKey(host, route)) === rank)
       .map((route) => ({
         route,
         rank,
-        backend: backendNameAt({ backends }, route.backend),
+        tieBreaker: tieBreaker(plan, route),
+        backend: backendNameAt(plan, route.backend),
         prefixes: prefixesOf(route),
       }));
   });
-  return sortBy(rows, ({ route }) => -routeLength(route));
+  return inRegexOrder(rows);
 }
 
 function defaultRows({ shared }: TableReader, host: string): Row[] {

@@ -3,7 +3,7 @@ import { sortBy } from 'rendergate';
 import type { PathPattern } from '../backend/model.js';
 import type { Instance } from '../common/instance.js';
 import { MATCH_LIMIT, regexGroup } from '../common/regex.js';
-import { routeKey } from './claims.js';
+import { isStringPrefix, routeKey } from './claims.js';
 import type { IngressPlan, PathRule } from './types.js';
 
 export interface RoutePattern extends PathPattern {
@@ -18,9 +18,10 @@ export function regexOwner({ shared }: Pick<Instance, 'shared'>, host: string): 
   return shared.select('routing', 'regex-host', host);
 }
 
-function literalPattern({ exact, path }: PathRule): string {
-  const escaped = path.replaceAll('.', '\\.').replaceAll('%', '\\x');
-  return exact ? `${escaped}\\z` : `${escaped.slice(0, -1)}(?:/|\\z)`;
+function literalPattern(route: PathRule): string {
+  const escaped = route.path.replaceAll('.', '\\.').replaceAll('%', '\\x');
+  if (route.exact) return `${escaped}\\z`;
+  return route.needsSlash || isStringPrefix(route) ? escaped : `${escaped.slice(0, -1)}(?:/|\\z)`;
 }
 
 /** The pattern of a route on a host that uses regular expressions. */
@@ -28,9 +29,26 @@ export function routePattern(route: PathRule): string {
   return route.regex === undefined ? literalPattern(route) : `(?is:${regexGroup(route.regex)})`;
 }
 
-/** Longer routes are tried first. */
-export function routeLength({ regex, path }: PathRule): number {
-  return regex?.length ?? Math.max(path.length - 1, 1);
+/** Longer routes are tried first. A string prefix comes after the prefix of whole elements with the same path. */
+export function routeLength(route: PathRule): number {
+  return route.regex?.length ?? Math.max(route.path.length - (isStringPrefix(route) ? 0.5 : 1), 1);
+}
+
+/**
+ * Orders routes of one length. ingress-nginx sorts its paths in descending order, so that /docs comes before /(.*).
+ * They follow the routes of other classes, which are ordered by age.
+ */
+export function tieBreaker({ nginx, rank }: Pick<IngressPlan, 'nginx' | 'rank'>, { regex }: PathRule): string {
+  if (!nginx || regex === undefined) return rank;
+  const inverted = regex.replace(/[^]/g, (one) => String.fromCharCode(0xff - Math.min(one.charCodeAt(0), 0x7f)));
+  return `${inverted} ${rank}`;
+}
+
+export function inRegexOrder<Row extends { route: PathRule; tieBreaker: string }>(rows: Row[]): Row[] {
+  return sortBy(
+    sortBy(rows, (row) => row.tieBreaker),
+    ({ route }) => -routeLength(route),
+  );
 }
 
 /** The routes to one backend, in the frontend's order. With them, a backend can tell by which route a request came. */
@@ -47,9 +65,11 @@ export function routesTo(instance: Pick<Instance, 'shared'>, plan: IngressPlan, 
     const others = own.filter(({ exact, regex }) => !exact || (usesRegex && regex));
     return [
       ...own.filter(({ exact }) => exact).map((route) => match(route, literalPattern(route))),
-      ...sortBy(others, (route) => -routeLength(route)).map((route) =>
-        match(route, usesRegex ? routePattern(route) : literalPattern(route)),
-      ),
+      ...(usesRegex
+        ? inRegexOrder(others.map((route) => ({ route, tieBreaker: tieBreaker(plan, route) }))).map(({ route }) =>
+            match(route, routePattern(route)),
+          )
+        : sortBy(others, ({ path }) => -path.length).map((route) => match(route, literalPattern(route)))),
     ];
   });
   const defaults = plan.fallback === backend ? defaultHosts(plan) : [];

@@ -11,6 +11,7 @@ import { isChallengePath, separateChallenges } from './acme.js';
 import { addBackend } from './backend-refs.js';
 import { routeKey } from './claims.js';
 import { checkIngressSize } from './limits.js';
+import { matchOf, parsePathType, pathMatchingOf } from './path-types.js';
 import type { BackendRef, IngressInstance, IngressPlan, IngressRules, PathRule } from './types.js';
 
 /**
@@ -22,6 +23,7 @@ export function readRules(instance: IngressInstance, settings: Settings = {}): I
   const backends: BackendRef[] = [];
   const hosts = new Map<string, PathRule[]>();
   const keys = new Set<string>();
+  const matching = pathMatchingOf(instance, settings.nginx);
 
   const addHost = (host: string) => {
     const routes = hosts.get(host) ?? [];
@@ -30,12 +32,11 @@ export function readRules(instance: IngressInstance, settings: Settings = {}): I
   };
 
   const addRoute = (host: string, given: IngressPath, field: string) => {
-    const exact = parsePathType(given.pathType, `${field}.pathType`) === 'Exact';
+    const type = parsePathType(given.pathType, `${field}.pathType`);
     const path = parsePath(given.path, `${field}.path`);
     const backend = addBackend(instance, backends, given.backend, `${field}.backend`);
     if (backend === null) return declareIgnored(instance, `${field}.backend`, field);
-    // A prefix ends in "/" so that it matches whole path elements.
-    const route: PathRule = { backend, exact, path: exact || path.endsWith('/') ? path : `${path}/` };
+    const route: PathRule = { backend, ...matchOf(type, path, matching) };
     const regex = readRegex(instance, settings, String(given.path || '/'), `${field}.path`);
     if (regex !== undefined) route.regex = regex;
     const key = routeKey(host, route);
@@ -121,14 +122,4 @@ export function looksLikePattern(path: string): boolean {
 
 export function warnAboutLiteralPath(instance: Pick<Instance, 'renderSubject' | 'event'>, path: string): void {
   warn(instance, 'PathIsLiteral', `path ${quote(path)} is matched literally, not as a regular expression`);
-}
-
-function parsePathType(value: unknown, field: string): 'ImplementationSpecific' | 'Exact' | 'Prefix' {
-  const type = value ?? 'ImplementationSpecific';
-  if (type === 'Exact' || type === 'Prefix' || type === 'ImplementationSpecific') return type;
-  return fail(field, 'is not a supported path type', {
-    value,
-    expected: 'Exact, Prefix or ImplementationSpecific',
-    fix: 'use Prefix to match the path and everything below it',
-  });
 }

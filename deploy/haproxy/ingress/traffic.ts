@@ -5,10 +5,12 @@ import { literalPrefix } from '../common/regex.js';
 import { INGRESS_ENTRY_POINT as entryPoint } from '../common/traffic.js';
 import { parsePath } from '../common/url-paths.js';
 import { isChallengePath } from './acme.js';
-import { backendNameAt, routeKey } from './claims.js';
+import { backendNameAt, isStringPrefix, routeKey } from './claims.js';
 import { servedAliases } from './host-aliases.js';
-import { defaultHosts, regexOwner } from './route-patterns.js';
-import type { IngressInstance, IngressPlan } from './types.js';
+import { matchOf } from './path-types.js';
+import { defaultHosts, regexOwner, tieBreaker } from './route-patterns.js';
+import { ADD_SLASH, slashEntries } from './trailing-slash.js';
+import type { IngressInstance, IngressPlan, PathRule } from './types.js';
 
 type Reader = Pick<IngressInstance, 'item' | 'renderSubject' | 'shared' | 'traffic'>;
 
@@ -24,7 +26,9 @@ export function declareIngress(instance: Reader, plan: IngressPlan | undefined):
     traffic.listener(redirect ? { ...listener, table: name } : { ...listener, table: host, aliasOf: host });
     if (redirect) traffic.route(defaultRoute(name, `redirect:${name}`, 'metadata.annotations'));
   }
-  declarePaths(instance, plan);
+  const fields = fieldsOf(instance, plan);
+  declarePaths(instance, plan, fields);
+  declareSlashEntries(instance, plan, fields);
   for (const host of defaultHosts(plan)) {
     const winner = host === '*' ? shared.select('routing', 'route', '=*') : shared.select('routing', 'host', host);
     if (winner === rank)
@@ -36,9 +40,13 @@ function defaultRoute(host: string, name: string, field: string): TrafficRoute {
   return { entryPoint, table: host, host, path: '/', pathType: 'default', field, backends: [{ name }] };
 }
 
-function declarePaths(instance: Reader, plan: IngressPlan): void {
+export function pathTypeOf(route: Pick<PathRule, 'exact' | 'path'>): TrafficRoute['pathType'] {
+  if (route.exact) return 'exact';
+  return isStringPrefix(route) ? 'string-prefix' : 'prefix';
+}
+
+function declarePaths(instance: Reader, plan: IngressPlan, fields: Map<string, string>): void {
   const { traffic, shared } = instance;
-  const fields = fieldsOf(instance);
   for (const rule of [...plan.hosts, ...(plan.challenges ?? [])]) {
     const { host, routes } = rule;
     // The frontend finds a challenge by the request's own host, whichever table that has.
@@ -54,22 +62,38 @@ function declarePaths(instance: Reader, plan: IngressPlan): void {
         isExpected: isChallengePath(path) || undefined,
       };
       const isRegex = regex !== undefined && regexOwner(instance, host) !== undefined;
-      if (exact || !isRegex) traffic.route({ ...record, pathType: exact ? 'exact' : 'prefix' });
+      if (exact || !isRegex) traffic.route({ ...record, pathType: pathTypeOf(route) });
       if (!isRegex) return;
-      const rank = `${plan.rank} ${String(index).padStart(5, '0')}`;
+      const rank = `${tieBreaker(plan, route)} ${String(index).padStart(5, '0')}`;
       traffic.route({ ...record, pathType: 'regex', regex: { source: regex, prefix: literalPrefix(regex) }, rank });
     });
   }
 }
 
+function declareSlashEntries(instance: Reader, plan: IngressPlan, fields: Map<string, string>): void {
+  const { traffic } = instance;
+  const entries = slashEntries(instance, plan);
+  for (const { host, path, backend, route } of entries) {
+    traffic.route({
+      ...{ entryPoint, table: host, host, path, rank: plan.rank, backends: [{ name: backend }] },
+      pathType: 'exact',
+      field: fields.get(routeKey(host, route)) ?? 'spec.rules',
+      // The route with the slash has the warnings.
+      isExpected: (backend === ADD_SLASH && !route.exact) || undefined,
+    });
+  }
+  if (entries.some(({ backend }) => backend === ADD_SLASH))
+    traffic.backend({ name: ADD_SLASH, actions: [{ description: '301 redirect to $uri/', status: 301 }] });
+}
+
 /** The field of each path, by `routeKey`. In the plan, the fields would count toward its size limit. */
-function fieldsOf({ item }: Reader): Map<string, string> {
+function fieldsOf({ item }: Reader, { hosts }: IngressPlan): Map<string, string> {
+  const matching = { keepsSlash: false, stringPrefixes: hosts.some(({ routes }) => routes.some(isStringPrefix)) };
   const fields = new Map<string, string>();
   listOf(item.spec?.rules).forEach((rule, i) => {
     listOf(rule?.http?.paths).forEach((given, j) => {
-      const [exact, path] = [given?.pathType === 'Exact', parsePath(given?.path, '')];
       const host = String(rule?.host || '*').toLowerCase();
-      const key = routeKey(host, { backend: 0, exact, path: exact || path.endsWith('/') ? path : `${path}/` });
+      const key = routeKey(host, matchOf(given?.pathType, parsePath(given?.path, ''), matching));
       if (!fields.has(key)) fields.set(key, `spec.rules[${i}].http.paths[${j}]`);
     });
   });

@@ -1,7 +1,7 @@
 import { sameJson } from '../../store/json-value.js';
 import type { Condition, RouteRecord } from './declaration.js';
 import { byPrecedence, type Listener, patternsOf, type Requests, type Route, type Router } from './router.js';
-import { type Difference, reversed, scan } from './traffic-index.js';
+import { type Difference, first, reversed, scan } from './traffic-index.js';
 
 /** The requests of the changed routes themselves. There are as many as the change has declarations. */
 export function* directRequests(
@@ -12,8 +12,12 @@ export function* directRequests(
   for (const { kind, declaration } of differences) {
     if (kind === 'route') yield* withAliases(after, declaration.record);
     if (kind !== 'backend') continue;
+    const { name } = declaration.record;
+    // Many objects can declare one backend, and only the first declaration counts.
+    const [was, is] = [before, after].map(({ index }) => first(index, 'backend', [name])?.record);
+    if (was && is && sameJson(was, is)) continue;
     // The routes that only one render has are differences themselves.
-    for (const route of scan(after.index, 'use', [declaration.record.name]))
+    for (const route of scan(after.index, 'use', [name]))
       if (before.has(route)) yield* withAliases(after, route.record);
   }
 }
@@ -85,10 +89,10 @@ function* overlaps(router: Router, route: Route): Generator<Requests> {
   for (const other of router.onPath(record, table, host)) {
     if (isLower(other) && router.coversPath(other.record, record)) yield* intersection(record, other.record, record);
   }
-  if (pathType !== 'prefix' && pathType !== 'default') return;
+  if (pathType === 'exact' || pathType === 'regex') return;
   // On the same host, the routes below the path take precedence.
   for (const pattern of [...patternsOf(host)].slice(1)) {
-    const below = scan(router.index, 'route', [entryPoint, table, reversed(pattern)], path.slice(0, -1));
+    const below = scan(router.index, 'route', [entryPoint, table, reversed(pattern)], path.replace(/\/$/, ''));
     router.spend(below.length);
     for (const other of below)
       if (router.coversPath(record, other.record)) yield* intersection(record, other.record, other.record);

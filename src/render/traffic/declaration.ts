@@ -39,10 +39,10 @@ export interface RouteRecord {
   /** Without it, the route applies under every listener, and without one. */
   readonly table?: string;
   readonly host: string;
-  /** In the form of `pathKey`. A prefix ends in "/". */
+  /** In the form of `pathKey`. A `prefix` ends in "/" and matches whole elements, unlike a `string-prefix`. */
   readonly path: string;
   /** A `default` route is a prefix that all others take precedence over. */
-  readonly pathType: 'exact' | 'regex' | 'prefix' | 'default';
+  readonly pathType: 'exact' | 'regex' | 'prefix' | 'string-prefix' | 'default';
   /** For `regex`: matches the start of the decoded path, in any case. Every match starts with `prefix`. */
   readonly regex?: { readonly source: string; readonly prefix: string } | undefined;
   readonly method?: string | undefined;
@@ -124,7 +124,7 @@ const place = {
   'table?': key,
   host: key,
   path,
-  pathType: oneOf('exact', 'regex', 'prefix', 'default'),
+  pathType: oneOf('exact', 'regex', 'prefix', 'string-prefix', 'default'),
 };
 
 const TYPES: Readonly<Record<TrafficKind, Type>> = {

@@ -1,6 +1,6 @@
 import { BoundedRegex } from './bounded-regex.js';
 import type { Condition, Declaration, RouteRecord } from './declaration.js';
-import { first, matchKey, reversed, routeKey, scan, type TrafficIndex } from './traffic-index.js';
+import { first, matchKey, prefixesIn, reversed, routeKey, scan, type TrafficIndex } from './traffic-index.js';
 
 export type Route = Declaration<'route'>;
 export type Listener = Declaration<'listener'>;
@@ -16,7 +16,7 @@ export interface Resolution {
   readonly route: Route | undefined;
 }
 
-const PATH_ORDER = { exact: 0, regex: 1, prefix: 1, default: 2 };
+const PATH_ORDER = { exact: 0, regex: 1, prefix: 1, 'string-prefix': 1, default: 2 };
 const compiled = new WeakMap<object, BoundedRegex>();
 
 /** Finds the route of requests in the declarations of one render. */
@@ -75,9 +75,10 @@ export class Router {
     for (const pattern of patternsOf(host)) {
       const parts = [entryPoint, table, reversed(pattern)];
       if (first(this.index, 'route', parts) === undefined) continue;
-      for (const path of pathsAbove(samplePath(requests))) {
+      // Regular expressions have the empty path.
+      for (const path of prefixesIn(this.index, parts, `${samplePath(requests)}/`, this.spend)) {
         const found = scan(this.index, 'route', [...parts, path]);
-        this.spend(1 + found.length);
+        this.spend(found.length);
         for (const route of found) routes.push(route);
       }
     }
@@ -91,6 +92,7 @@ export class Router {
   coversPath(route: Requests, requests: Requests): boolean {
     const path = samplePath(requests);
     if (route.pathType === 'exact') return requests.pathType === 'exact' && path === route.path;
+    if (route.pathType === 'string-prefix') return path.startsWith(route.path);
     if (route.regex === undefined) return `${path}/`.startsWith(route.path);
     if (route.regex.source === requests.regex?.source) return true;
     const decoded = path.replace(/%([0-9A-F]{2})/g, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16)));
@@ -108,8 +110,9 @@ function asBytes(source: string): string {
   return source.replace(/[^\0-\x7f]/gu, (character) => `(?:${Buffer.from(character).toString('latin1')})`);
 }
 
-/** A regular expression stands for its literal prefix. */
-function samplePath({ path, regex }: Requests): string {
+/** A regular expression stands for its literal prefix, and a string prefix for a longer path that no route can have. */
+function samplePath({ path, pathType, regex }: Requests): string {
+  if (pathType === 'string-prefix') return `${path}*`;
   return regex === undefined ? path : regex.prefix || '/';
 }
 
@@ -120,12 +123,6 @@ export function samePath(left: Requests, right: Requests): boolean {
 
 export function sameMatch(left: Requests, right: Requests): boolean {
   return left.host === right.host && samePath(left, right) && matchKey(left) === matchKey(right);
-}
-
-/** The keys of the routes that can match a path: regular expressions, the path itself and each prefix. */
-function pathsAbove(path: string): ReadonlySet<string> {
-  const directory = `${path}/`;
-  return new Set(['', path, ...[...directory.matchAll(/\//g)].map(({ index }) => directory.slice(0, index + 1))]);
 }
 
 /** The first condition of a route that the requests do not meet, in words. */
@@ -139,7 +136,10 @@ export function missingCondition(route: Requests, requests: Requests): string | 
   return parameter === undefined ? undefined : `a certain value of the query parameter ${parameter}`;
 }
 
-/** The order of Gateway API. A regular expression counts like a prefix of its length. */
+/**
+ * The order of Gateway API. A regular expression counts like a prefix of its length. A string prefix comes just after the
+ * prefix with the same path.
+ */
 export function byPrecedence(left: Route, right: Route): number {
   const [one, other] = [scoresOf(left.record), scoresOf(right.record)];
   const difference = one.map((score, at) => (other[at] ?? 0) - score).find((found) => found !== 0);
@@ -152,7 +152,7 @@ function scoresOf({ host, path, pathType, regex, method, headers = [], query = [
   return [
     host.startsWith('*') ? host.length : 1000,
     -PATH_ORDER[pathType],
-    regex?.source.length ?? Math.max(path.length - 1, 1),
+    regex?.source.length ?? Math.max(path.length - (pathType === 'string-prefix' ? 0.5 : 1), 1),
     method === undefined ? 0 : 1,
     headers.length,
     query.length,

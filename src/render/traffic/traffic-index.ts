@@ -120,6 +120,30 @@ export function first<S extends keyof Sections>(
   return key?.startsWith(prefix) === true ? (declaration as Declaration<Sections[S]>) : undefined;
 }
 
+/**
+ * The paths of the routes below `parts` with which `text` starts, longest first. Each step takes the greatest path that is
+ * not after the text, and shortens the text to what the two have in common.
+ */
+export function* prefixesIn(
+  index: TrafficIndex,
+  parts: readonly string[],
+  text: string,
+  spend: (steps: number) => void,
+): Generator<string> {
+  const start = join('route', ...parts, '');
+  for (let length = text.length; length >= 0;) {
+    spend(1);
+    const key = index.nextLowerKey(`${start}${text.slice(0, length)}\u0001`);
+    if (key?.startsWith(start) !== true) return;
+    const path = key.slice(start.length, key.indexOf(SEPARATOR, start.length));
+    length = 0;
+    while (length < path.length && path[length] === text[length]) length++;
+    if (length < path.length) continue;
+    yield path;
+    length--;
+  }
+}
+
 export function entryPointsOf(index: TrafficIndex): ReadonlySet<string> {
   const names = new Set<string>();
   for (const section of ['listener', 'route']) {

@@ -1,0 +1,66 @@
+// With ingress-nginx compatibility, the path /docs/ does not serve /docs. The frontend appends a slash before it looks up
+// a prefix, so /docs needs an exact entry: for the string prefix /docs if there is one, and otherwise for a redirect.
+import { winnerOf } from '../common/cells.js';
+import { ownerOf } from '../common/claims.js';
+import type { PlanReader } from '../common/instance.js';
+import { backendNameAt, isStringPrefix, routeKey } from './claims.js';
+import { regexOwner } from './route-patterns.js';
+import type { IngressPlan, PathRule } from './types.js';
+
+/** haproxy.cfg always has this backend, so a new redirect needs no reload. */
+export const ADD_SLASH = 'add-slash';
+
+export interface SlashEntry {
+  host: string;
+  /** Without the slash. */
+  path: string;
+  backend: string;
+  /** The route that needs the entry. */
+  route: PathRule;
+}
+
+type Reader = Pick<PlanReader, 'shared'>;
+
+// The entries share `separateLimit` with the tables of regular expressions, which only a plan with `regex` has.
+const MAX_LENGTH = 900000;
+const MAX_LENGTH_BESIDE_TABLES = 20000;
+
+/** An entry that does not fit is left out, and the route with the slash then serves its path. */
+export function slashEntries(instance: Reader, plan: IngressPlan | undefined): SlashEntry[] {
+  if (!plan?.nginx) return [];
+  let room = plan.regex ? MAX_LENGTH_BESIDE_TABLES : MAX_LENGTH;
+  return plan.hosts
+    .filter(({ host }) => regexOwner(instance, host) === undefined)
+    .flatMap(({ host, routes }) => entriesOfHost(instance, plan, host, routes))
+    .filter(({ host, path, backend }) => (room -= host.length + path.length + backend.length + 3) >= 0);
+}
+
+function entriesOfHost({ shared }: Reader, plan: IngressPlan, host: string, routes: PathRule[]): SlashEntry[] {
+  const winner = (path: string, exact = false): string | undefined =>
+    shared.select('routing', 'route', routeKey(host, { exact, path }));
+  const slashPaths = new Map<string, Set<string>>();
+  const needsSlash = (path: string): boolean => {
+    const rank = winner(path);
+    if (rank === undefined) return false;
+    if (!slashPaths.has(rank)) slashPaths.set(rank, slashPrefixesOf({ shared }, rank, host));
+    return slashPaths.get(rank)?.has(path) === true;
+  };
+  return routes.flatMap((route) => {
+    if (!route.needsSlash && !isStringPrefix(route)) return [];
+    const path = route.needsSlash ? route.path.slice(0, -1) : route.path;
+    if (winner(route.path, route.exact) !== plan.rank) return [];
+    if (!route.needsSlash) {
+      const isShadowed = needsSlash(`${path}/`) && !winner(path, true);
+      return isShadowed ? [{ host, path, route, backend: backendNameAt(plan, route.backend) }] : [];
+    }
+    // If the path with the slash is a prefix too, that route decides.
+    const isTaken = winner(path, true) ?? winner(path) ?? (route.exact ? winner(route.path) : undefined);
+    return isTaken ? [] : [{ host, path, route, backend: ADD_SLASH }];
+  });
+}
+
+function slashPrefixesOf({ shared }: Reader, rank: string, host: string): Set<string> {
+  const { routes = [] } =
+    winnerOf(shared, 'routing', 'plan', ownerOf(rank)).hosts.find((one) => one.host === host) ?? {};
+  return new Set(routes.filter(({ exact, needsSlash }) => needsSlash && !exact).map(({ path }) => path));
+}
