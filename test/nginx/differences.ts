@@ -1,0 +1,85 @@
+// The differences from ingress-nginx that the manual states, in routing.md and in the rows of the annotations.
+import { isDeepStrictEqual } from 'node:util';
+import { type Location, rewrites, type Server, usesRegex } from './locations.js';
+import type { Site } from './sites.js';
+
+export interface Outcome {
+  readonly status: number;
+  readonly service?: string | undefined;
+  /** The path and query that the Service received. */
+  readonly target?: string | undefined;
+  readonly location?: string | undefined;
+}
+
+export interface Sample {
+  readonly site: Site;
+  readonly server: Server;
+  /** The one that NGINX chose. Undefined for app-root, which comes first. */
+  readonly location: Location | undefined;
+  readonly target: string;
+  readonly nginx: Outcome;
+  readonly rendergate: Outcome;
+}
+
+export const DIFFERENCES: Readonly<Record<string, (sample: Sample) => boolean>> = {
+  "groups and $uri keep the client's spelling, and a rewritten path starts with one slash": ({ nginx, rendergate }) =>
+    isDeepStrictEqual(normalized(nginx), normalized(rendergate)),
+
+  'annotations do not apply to a request that no rule matches': ({ location, rendergate }) =>
+    location?.isDefault === true && location.service === undefined && rendergate.status === 404,
+
+  'requests for a default backend are not rewritten': ({ location, rendergate }) =>
+    location?.isDefault === true && rewrites(location) && rendergate.service === location.service,
+
+  'access rules apply before a redirect': ({ server, location, nginx, rendergate }) =>
+    nginx.location !== undefined &&
+    rendergate.status === 403 &&
+    (location ? [location] : server.locations).some(({ annotations }) => annotations['whitelist-source-range']),
+
+  'an Exact path comes before regular expressions': ({ server, location, target }) =>
+    server.isRegex && server.locations.some((one) => one !== location && one.isExact && one.path === pathOf(target)),
+
+  'the prefixes /a and /a/ are one path': ({ site, location }) => {
+    const prefixes = site.ingresses.flatMap(({ paths }) => paths.filter(({ type }) => type !== 'Exact'));
+    const bare = location?.path.replace(/\/$/, '');
+    return (
+      prefixes.some(({ type, path }) => path === bare && (type === 'Prefix' || !site.hasStringPrefixes)) &&
+      prefixes.some(({ path }) => path === `${bare}/`)
+    );
+  },
+
+  'only the paths of an Ingress, served or not, turn on regular expressions': ({ site, server }) =>
+    server.isRegex !==
+    site.ingresses.some(({ paths, annotations }) => paths.some(({ path }) => usesRegex({ path, annotations }))),
+
+  'app-root yields to another Ingress that wins the path /': (sample) =>
+    pathOf(sample.target) === '/' && isRootContested(sample),
+};
+
+function isRootContested({ site: { ingresses }, server }: Sample): boolean {
+  const owner = ingresses.find(({ annotations }) => annotations['app-root']);
+  const others = ingresses.filter((one) => one !== owner);
+  if (owner === undefined || others.length === 0) return false;
+  const own = server.locations.filter(({ annotations }) => annotations === owner.annotations);
+  const hasRoot = others.some(
+    ({ annotations, paths }) =>
+      annotations['app-root'] ?? paths.some(({ type, path }) => type === 'Exact' && path === '/'),
+  );
+  const hasLostRoot = owner.paths.some(({ path }) => path === '/') && !own.some(({ path }) => path === '/');
+  return server.isRegex || hasRoot || hasLostRoot || own.length === 0;
+}
+
+function normalized({ target, location, ...rest }: Outcome): Outcome {
+  return { ...rest, target: target && plain(target), location: location && plain(location) };
+}
+
+function pathOf(target: string): string {
+  return plain(target.replace(/\?.*/, ''));
+}
+
+/** Node.js reads the bytes of a header as Latin-1. */
+function plain(url: string): string {
+  return url
+    .replace(/%([0-9A-F]{2})/gi, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16)))
+    .replace(/\/+/g, '/');
+}

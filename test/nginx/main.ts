@@ -1,0 +1,22 @@
+import { randomInt } from 'node:crypto';
+import { Command, InvalidArgumentError } from 'commander';
+import { type CampaignOptions, REQUESTS_PER_HOST, runCampaign } from './campaign.js';
+import { findNginx } from './nginx.js';
+
+const command = new Command('npm run nginx --')
+  .description('Compares the routes, rewrites and redirects of an ingress-nginx class with those of a real NGINX.')
+  .option('--hosts <n>', `hosts to generate, with ${REQUESTS_PER_HOST} requests each`, positive, 2000)
+  .option('--seed <n>', 'seed of the first host', positive, randomInt(1, 1e9));
+const options = command.parse().opts<CampaignOptions>();
+if (findNginx() === undefined) command.error('nginx is not on PATH. On Debian, install the package nginx.');
+
+console.log(`nginx: seed ${options.seed}`);
+const counts = await runCampaign({ ...options, onViolation: console.log });
+for (const [result, count] of [...counts].sort()) console.log(`${String(count).padStart(7)} ${result}`);
+console.log(`${counts.get('violation') ?? 0} violations in ${Math.round(process.uptime())} s`);
+process.exitCode = Number(counts.has('violation'));
+
+function positive(text: string): number {
+  if (/^[1-9]\d{0,8}$/.test(text)) return Number(text);
+  throw new InvalidArgumentError('Expected a whole number from 1 to 999999999.');
+}
