@@ -2,6 +2,8 @@
 // is not acceptable, HAProxy terminates TLS for the host as usual, so that all rules stay in force.
 import { text } from 'rendergate';
 import { accessSettings } from '../annotations/access.js';
+import { withDefaultAnnotations } from '../annotations/defaults.js';
+import { externalAuthOf } from '../annotations/external-auth.js';
 import { annotationField, readAnnotations, type Settings } from '../annotations/read.js';
 import { declarePassthroughHost, type PassthroughBackend } from '../backend/passthrough.js';
 import { serverBudget } from '../backend/server-budget.js';
@@ -26,7 +28,7 @@ export function publishPassthrough(instance: IngressInstance): void {
   const settings = settingsOf(instance, plan);
   if (!settings.sslPassthrough) return;
   const field = annotationField(instance, 'sslPassthrough');
-  if (hasRequestRules(instance, settings)) {
+  if (accessRulesOf(instance, settings).some((rule) => !CONNECTION_RULES.includes(rule))) {
     const fix = 'let the application enforce them and remove their annotations, or remove this annotation';
     rejectAccessRule(instance, field, 'would bypass the access rules of this Ingress', { fix }, NOT_PASSED);
     return;
@@ -67,16 +69,18 @@ function silenced(instance: IngressInstance): IngressInstance {
 }
 
 function settingsOf(instance: IngressInstance, plan: IngressPlan): Settings {
-  return readAnnotations(silenced(instance), plan.nginx);
+  return readAnnotations(withDefaultAnnotations(silenced(instance), plan.nginx), plan.nginx);
 }
 
-function hasRequestRules({ item }: IngressInstance, settings: Settings): boolean {
-  const isOn = (key: string): boolean => Boolean(settings[key as keyof Settings]);
-  return accessSettings(settings).some((key) => isOn(key) && !CONNECTION_RULES.includes(key)) || hasRawRule(item);
-}
-
-function hasRawRule(ingress: IngressInstance['item'] | undefined): boolean {
-  return ingress !== undefined && [...restrictionsOf(ingress).keys()].some((key) => key.endsWith('/config-backend'));
+/** The access rules that apply to an Ingress, including the operator's. */
+function accessRulesOf(instance: IngressInstance, settings: Settings): string[] {
+  const isOn = (key: string): boolean => ![undefined, false, 'off'].includes(settings[key as keyof Settings] as string);
+  const { externalAuth, blocked } = externalAuthOf(silenced(instance), settings);
+  return [
+    ...accessSettings(settings).filter(isOn),
+    ...(externalAuth || blocked ? ['externalAuth'] : []),
+    ...[...restrictionsOf(instance.item).keys()].filter((key) => key.endsWith('/config-backend')),
+  ];
 }
 
 /** The backend that serves the whole host, if this Ingress has won it. At most one Ingress of a host gets a result. */
@@ -119,10 +123,13 @@ function othersAllow(instance: IngressInstance, { rank }: IngressPlan, host: str
   return true;
 }
 
-function isRestricted({ shared, resources }: IngressInstance, rank: Rank): boolean {
+function isRestricted(instance: IngressInstance, rank: Rank): boolean {
   const [namespace = '', name = ''] = ownerOf(rank).split('/');
-  const plan = shared.select('routing', 'plan', ownerOf(rank));
-  return plan?.restricted === true || hasRawRule(resources.ingresses.find(namespace, name));
+  const item = instance.resources.ingresses.find(namespace, name);
+  const plan = winnerOf(instance.shared, 'routing', 'plan', ownerOf(rank));
+  if (!item || plan.blocked) return true;
+  const other = { ...instance, item, renderSubject: { ...instance.renderSubject, namespace, name } };
+  return accessRulesOf(other, settingsOf(other, plan)).length > 0;
 }
 
 function ignore(instance: IngressInstance, host: string, cause: string): undefined {
