@@ -10,16 +10,9 @@ import { ownerOf } from '../common/claims.js';
 import { rejectAccessRule, warn } from '../common/instance.js';
 import { filterSpace } from '../proxy/buffers.js';
 import { routeMatch, shadowing } from './locations.js';
-import {
-  claimOf,
-  digestOf,
-  hostsOf,
-  snippetOf,
-  unroutedBackend,
-  unroutedHosts,
-  usesRegex,
-  warnAboutOpenPaths,
-} from './server-snippets.js';
+import { warnAboutOpenPaths } from './open-paths.js';
+import { claimOf, digestOf, hostsOf, snippetOf, unroutedBackend, unroutedHosts, usesRegex } from './server-snippets.js';
+import { reportDifferences } from './snippet-differences.js';
 import { type HostSnippets, snippetRules } from './snippet-rules.js';
 import type { IngressInstance, IngressPlan } from './types.js';
 
@@ -49,6 +42,7 @@ export function withMessageRules(
   const setting = SETTINGS.find((name) => settings[name]);
   if (!setting && servers.size === 0) return backends;
 
+  if (instance.extraContext.migrationReport) reportDifferences(instance, plan, settings, servers);
   const field = setting ? annotationField(instance, setting) : 'spec.rules';
   const space = filterSpace(instance.extraContext);
   let problem: string | undefined;
@@ -93,9 +87,10 @@ function serverSnippetsOf(instance: IngressInstance, plan: IngressPlan, settings
     const reply = own.reply && isRefusal(own.reply) ? { reply: own.reply } : {};
     const locations = [...denied, ...snippet.locations];
     servers.set(host, { id: `${claim.digest} and own`, snippet: { ...reply, ...snippet, locations } });
-    ignored.push(`${host} has the server-snippet of ${ownerOf(claim.rank)}`);
+    const effect = denied.length > 0 || reply.reply ? 'only the denials of this one apply' : 'this one is skipped';
+    ignored.push(`${host} has the server-snippet of ${ownerOf(claim.rank)}, so ${effect}`);
   }
-  if (ignored[0]) warn(instance, 'ServerSnippetIgnored', `${ignored[0]}; of this one, only the denials apply`);
+  if (ignored[0]) warn(instance, 'ServerSnippetIgnored', ignored[0]);
   if (own && own.proxy.length + own.grpc.length > 0) {
     const message = 'as in ingress-nginx, a server-snippet sets no request headers; use configuration-snippet';
     warn(instance, 'AnnotationIgnored', message);

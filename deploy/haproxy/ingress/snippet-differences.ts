@@ -1,0 +1,46 @@
+// For `migrate`: where the snippets of an Ingress give other responses than in ingress-nginx.
+import type { Settings } from '../annotations/read.js';
+import type { Snippet } from '../annotations/snippets/directives.js';
+import { NGINX_PREFIX } from '../annotations/table.js';
+import { pathTitle } from '../backend/fixed-responses.js';
+import { warn } from '../common/instance.js';
+import { mayOverlap, routeMatch } from './locations.js';
+import { regexOwner } from './route-patterns.js';
+import type { IngressInstance, IngressPlan } from './types.js';
+
+/** @param servers The server-snippet of each host. */
+export function reportDifferences(
+  instance: IngressInstance,
+  plan: IngressPlan,
+  { configurationSnippet: configuration, authUrl }: Settings,
+  servers: Map<string, { snippet: Snippet }>,
+): void {
+  const differences = new Set<string>();
+  const add = (name: string, message: string): unknown => differences.add(`${NGINX_PREFIX}${name}: ${message}`);
+  const clearsServer = 'a response without a Server header gets "Server: rendergate"';
+  if (configuration && removesServer(configuration)) add('configuration-snippet', clearsServer);
+  for (const { host, routes } of plan.hosts) {
+    const server = servers.get(host)?.snippet;
+    if (!server) continue;
+    if (removesServer(server)) add('server-snippet', clearsServer);
+    if (authUrl && server.added.length > 0 && !configuration?.added.length)
+      add('server-snippet', 'add_header applies; ingress-nginx drops it on paths with auth-url');
+    const isRegex = regexOwner(instance, host) !== undefined;
+    const paths = routes.map((route) => routeMatch(route, isRegex));
+    for (const { path, skipsRegex } of server.locations) {
+      const title = pathTitle(path);
+      if (isRegex && path.type === 'prefix' && !skipsRegex && paths.some((other) => mayOverlap(path, other)))
+        add('server-snippet', `the location ${title} applies; in NGINX, the regular expressions of ${host} hide it`);
+      if (isRegex || path.type !== 'regex') continue;
+      // ingress-nginx writes an exact location for each prefix, and that takes precedence over an expression.
+      const text = /^\^?([\w/-]{2,})/.exec(path.value)?.[1];
+      const exact = paths.find(({ type, value }) => type === 'elements' && text && value.slice(0, -1).includes(text));
+      if (exact) add('server-snippet', `${title} also applies to ${exact.value.slice(0, -1)}, which NGINX forwards`);
+    }
+  }
+  for (const message of differences) warn(instance, 'AnnotationDiffers', message);
+}
+
+function removesServer({ more }: Snippet): boolean {
+  return more.some(({ action, name }) => action === 'del' && name.toLowerCase() === 'server');
+}
