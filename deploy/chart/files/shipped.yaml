@@ -242,6 +242,8 @@ spec:
       directory: backend
     common:
       directory: common
+    external-auth:
+      directory: external-auth
     gateway:
       directory: gateway
     ingress:
@@ -261,6 +263,8 @@ spec:
       template: ""
     extra-backend:
       template: ""
+    backend-proxy-headers:
+      templateFile: backend/proxy-headers.eta
     backend-https:
       templateFile: backend/https.eta
     backend-client-certificate:
@@ -275,10 +279,18 @@ spec:
       templateFile: backend/body-limit.eta
     backend-auth:
       templateFile: backend/auth.eta
+    backend-external-auth:
+      templateFile: external-auth/rules.eta
     backend-redirect:
       templateFile: backend/redirect.eta
     backend-session-cookie:
       templateFile: backend/session-cookie.eta
+    backend-response-rewrite:
+      templateFile: backend/response-rewrite.eta
+    backend-fallback:
+      templateFile: backend/fallback.eta
+    backend-error-pages:
+      templateFile: backend/error-pages.eta
     backend-paths:
       templateFile: backend/paths.eta
     backend-canary:
@@ -293,6 +305,20 @@ spec:
       templateFile: backend/userlist.eta
     backend-sections:
       templateFile: proxy/backend-sections.eta
+    lua-global:
+      templateFile: proxy/lua.eta
+    lua-routes:
+      templateFile: proxy/lua-routes.eta
+      requires:
+        - gatewayclasses
+        - gateways
+        - httproutes
+    error-pages-frontend:
+      templateFile: backend/error-pages-frontend.eta
+    external-auth-proxy:
+      templateFile: external-auth/proxy.eta
+    external-auth-tls:
+      templateFile: external-auth/tls.eta
     frontend-headers:
       templateFile: proxy/frontend-headers.eta
     frontend-target:
@@ -589,6 +615,12 @@ spec:
       cell:
         group: gateways
         name: crt-list
+    error-pages.lua:
+      kind: text
+      templateFile: backend/error-pages.lua
+    external-auth.lua:
+      kind: text
+      templateFile: external-auth/check.lua
     gateway-services.yaml:
       kind: resources
       requires:
@@ -622,11 +654,15 @@ spec:
     publishService: ""
     publishedAddresses: []
     controller: rendergate.dev/haproxy
+    defaultAnnotations: {}
     configBackend: false
     unsupportedAccessRules: deny
+    externalAuth: {}
     defaultCertificate: ""
+    errorPageService: ""
     opensslSecurityLevel: 2
     deferClientCertificateErrors: false
+    sharedClientCas: []
     bind:
       http:
         - "*:8080"
