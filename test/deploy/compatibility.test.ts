@@ -200,6 +200,7 @@ describe('a value that ingress-nginx accepts', () => {
     [`${NGINX}app-root`, '/$pid'],
     [`${NGINX}rewrite-target`, 'https://$1.a.test/'],
     [`${NGINX}rewrite-target`, '/$host'],
+    [`${NGINX}rewrite-target`, `https://a.test/?${'$1'.repeat(21)}`],
     ['rendergate.dev/ssl-redirect', 'True'],
     ['rendergate.dev/app-root', '/'],
   ])('does not include %s: %j', async (key, value) => {

@@ -125,8 +125,8 @@ function parseAnnotation(
     reject: (reason, details) => fail(field, reason, { value, expected, fix, ...details }),
     warn: (reason, message) => warn(instance, reason, message),
   };
-  if (multiline) return parse(String(value), context);
   if (typeof value !== 'string') context.reject('must be a string; put the value in quotes');
+  if (multiline) return parse(value, context);
   if (value.trim() === '') context.reject('is empty');
   // Lists are often written on several lines, and a YAML block ends with a line break.
   const line = context.nginx ? value.replace(/[ \t\r\n]+/g, (gap) => (/[^ ]/.test(gap) ? ' ' : gap)) : value;

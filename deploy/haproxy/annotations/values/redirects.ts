@@ -11,6 +11,9 @@ const URL_SAMPLES = [
   ['pass_access_scheme', 'req.hdr(x-forwarded-proto)'],
 ];
 
+// Every check compiles a regular expression for some of them, once for each path.
+const MAX_VARIABLES = 20;
+
 export const URL_VARIABLE = /\$([1-9]|\{\w+\}|\w*)/;
 export const VARIABLE_EXAMPLES = 'variables such as $scheme, $host, $request_uri, $uri, $is_args and $args';
 
@@ -25,6 +28,7 @@ export function checkUrlText(value: string, context: ParseContext): void {
 export function splitUrl(value: string, context: ParseContext, hasGroups = false): string[] {
   checkUrlText(value.replace(/\$\{(\w+)\}/g, '$$$1'), context);
   const parts = value.split(URL_VARIABLE);
+  if (parts.length >> 1 > MAX_VARIABLES) context.reject(`has more than ${MAX_VARIABLES} variables and groups`);
   const isKnown = (name: string): boolean => urlSample(name) !== undefined || (hasGroups && isGroup(name));
   const unknown = parts.find((part, i) => i % 2 === 1 && !isKnown(part));
   return unknown === undefined ? parts : context.reject(`has the unsupported variable $${unknown}`);
