@@ -388,9 +388,11 @@ spec:
     crt-lists/: { kind: crtList, requires: [gateways], cell: { group: gateways, name: crt-list } }
     error-pages.lua: { kind: text, templateFile: backend/error-pages.lua }
     external-auth.lua: { kind: text, templateFile: external-auth/check.lua }
+    basic-auth.lua: { kind: text, templateFile: backend/basic-auth.lua }
     gateway-services.yaml: { kind: resources, requires: [gateways], templateFile: gateway/services.yaml.eta }
     certs/: { kind: text, sensitive: true, cell: { group: certificates, name: file } }
     secrets/: { kind: text, sensitive: true, cell: { group: routing, name: secret-file } }
+    route-secrets/: { kind: text, sensitive: true, requires: [gateways], cell: { group: routes, name: secret-file } }
 
   apply:
     kinds:
@@ -458,6 +460,9 @@ spec:
     # Writes the rules of backends as shared `defaults` sections, so that HAProxy 3.4 can add a backend without a reload.
     # Needs the end of the shipped haproxy.cfg, so it is off if you replace that file.
     backendProfiles: true
+    # Caches and schedules the password hashes of basic authentication, and accepts apr1 and bcrypt up to cost 10.
+    # Needs an HAProxy with Lua and the shipped haproxy.cfg, so it is off if you replace that file.
+    lua: true
     # Adds or overrides directives in these sections of proxy/haproxy.cfg.eta. A key is the start of a line and its value
     # is the rest, in HAProxy's syntax (log-format: '"%ci %ST"'). `true` writes the key alone, and `false` removes the line.
     # Without maxconn, HAProxy accepts 25,000 connections, or fewer if the limit on open files is low.

@@ -27,7 +27,7 @@ export function inheritedSpec(base: unknown, document: unknown): unknown {
   // The shipped haproxy.cfg has the profiles and the peers section that backends refer to, and the frontend of the Gateways.
   if (replacesMainFile(own))
     spec = merge(spec, {
-      extraContext: { keepRateLimits: false, backendProfiles: false },
+      extraContext: { keepRateLimits: false, backendProfiles: false, lua: false },
       watchedResources: { gateways: { enabled: false } },
     });
   const isWanted = valueAt(own, ['watchedResources', GATEWAYS, 'enabled']) === true;

@@ -1,3 +1,6 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import { type AddressInfo, connect } from 'node:net';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 
 import { problemsOf } from './gateway-status.js';
@@ -5,6 +8,7 @@ import {
   gateway,
   gatewayClass,
   type GatewayCluster,
+  type GatewaySite,
   httpRoute,
   openCluster,
   openGatewaySite,
@@ -12,19 +16,34 @@ import {
 } from './gateway-support.js';
 import { loadModule } from '../../scripts/generate/load-module.js';
 import { service } from './objects.js';
-import { startOrigin } from './origin.js';
+import { type Origin, startOrigin } from './origin.js';
+import type { Ask } from './site.js';
 
 type Annotations = Readonly<Record<string, unknown>>;
 
 const OWN = 'rendergate.dev/';
 const NGINX = 'nginx.ingress.kubernetes.io/';
 const ALLOW = { [`${OWN}allow-source-range`]: '192.0.2.0/24' };
+const INVALID = { [`${OWN}allow-source-range`]: 'office' };
 const FOREIGN = { [`${NGINX}auth-url`]: 'https://sso.example.com' };
 
 const route = (annotations: Annotations, spec: object = {}): object =>
   httpRoute('a', 'admin', { rules: [prefixRule('/admin', 'web')], ...spec }, { annotations });
 const annotatedGateway = (annotations: Annotations): object => gateway('a', 'inner', undefined, {}, { annotations });
-const base = [gatewayClass, gateway('a', 'edge'), ...service('a', 'web', 8001)];
+const users = (name: string, auth: string): object => ({
+  alias: 'referencedSecrets',
+  namespace: 'a',
+  name,
+  text: JSON.stringify({
+    apiVersion: 'v1',
+    kind: 'Secret',
+    metadata: { namespace: 'a', name },
+    data: { auth: btoa(auth) },
+  }),
+});
+/** The password is "x". */
+const STAFF = 'ann:$apr1$s$bHQMM1UunWFj8XWEuTGlW.';
+const base = [gatewayClass, gateway('a', 'edge'), ...service('a', 'web', 8001), users('plain', 'ann:x')];
 
 describe('accessAnnotationKeys', () => {
   const { accessAnnotationKeys } = loadModule<{ accessAnnotationKeys(given?: Annotations | null): string[] }>(
@@ -62,8 +81,7 @@ describe('annotations on Gateway API objects', () => {
   afterAll(() => cluster.close());
 
   it.each([
-    `${OWN}allow-source-range`,
-    `${OWN}auth-secret`,
+    `${OWN}auth-tls-secret`,
     `${OWN}config-backend`,
     `${OWN}whitelist-source-range`,
     `${NGINX}allowlist-source-range`,
@@ -77,6 +95,50 @@ describe('annotations on Gateway API objects', () => {
     }
   });
 
+  it.each(['allow-source-range', 'auth-secret'])('denies %s on a Gateway', async (name) => {
+    expect((await cluster.review(annotatedGateway({ [OWN + name]: 'x' }))).message).toContain(
+      'not enforced on Gateways',
+    );
+  });
+
+  it.each([
+    ['allow-source-range', 'office', 'invalid IP address'],
+    ['deny-source-range', '', 'is empty'],
+    ['auth-secret', 'other/staff', 'another namespace'],
+    ['auth-secret', 'plain', 'cannot verify'],
+    ['auth-type', 'basic', 'needs the annotation auth-secret'],
+    ['rate-limit-rps', 'many', 'not a whole number'],
+    ['limit-connections', '-1', 'not a whole number'],
+    ['body-size-max', 'big', 'not a valid size'],
+    ['auth-url', 'http://127.0.0.1:8404/', 'loopback'],
+  ])('denies %s: %j on a route', async (name, value, cause) => {
+    const { allowed, message } = await cluster.review(route({ [OWN + name]: value }));
+    expect(allowed).toBe(false);
+    expect(message).toContain(`metadata.annotations["${OWN}${name}"]`);
+    expect(message).toContain(cause);
+  });
+
+  it('admits the most source ranges that fit all backends of a route, and denies more', async () => {
+    const ranges = (count: number) => ({
+      [`${OWN}allow-source-range`]: Array.from({ length: count }, (_, i) => `10.${i >> 8}.${i & 255}.0/24`).join(),
+    });
+    const backendRefs = Array.from({ length: 16 }, (_, i) => ({ name: `missing-${i}`, port: 80 }));
+    expect((await cluster.review(route(ranges(10_000)))).allowed).toBe(true);
+    expect((await cluster.review(route(ranges(1000), { rules: [{ backendRefs }] }))).message).toContain(
+      'too large for 16 backends',
+    );
+  });
+
+  it('reports a missing Secret in the status, until it exists', async () => {
+    const waiting = route({ [`${OWN}auth-secret`]: 'later' });
+    const conditions = () =>
+      (cluster.status(waiting)?.deployed as { parents: { conditions: object[] }[] }).parents[0]?.conditions;
+    await cluster.store(waiting);
+    expect(conditions()).toMatchObject([{ status: 'True' }, { status: 'False', reason: 'InvalidAuthSecret' }]);
+    await cluster.store(users('later', STAFF));
+    expect(conditions()).toMatchObject([{ status: 'True' }, { status: 'True' }]);
+  });
+
   it.each([`${OWN}timeout-server`, `${OWN}unknown`, `${NGINX}rewrite-target`])('warns about %s', async (key) => {
     for (const object of [route({ [key]: 'x' }), annotatedGateway({ [key]: 'x' })]) {
       const { allowed, warnings } = await cluster.review(object);
@@ -88,11 +150,13 @@ describe('annotations on Gateway API objects', () => {
   it('ignores the objects of other controllers', async () => {
     const foreign = gateway('a', 'foreign', undefined, { gatewayClassName: 'other' }, { annotations: ALLOW });
     expect((await cluster.review(foreign)).allowed).toBe(true);
-    expect((await cluster.review(route(ALLOW, { parentRefs: [{ kind: 'Service', name: 'web' }] }))).allowed).toBe(true);
+    expect((await cluster.review(route(INVALID, { parentRefs: [{ kind: 'Service', name: 'web' }] }))).allowed).toBe(
+      true,
+    );
   });
 
   it('admits the Gateway of a stored route, whose status then gives the cause', async () => {
-    const early = route(ALLOW, { parentRefs: [{ name: 'late' }] });
+    const early = route(INVALID, { parentRefs: [{ name: 'late' }] });
     await cluster.store(early);
     const { allowed, warnings } = await cluster.review(gateway('a', 'late'));
     expect(allowed).toBe(true);
@@ -111,21 +175,108 @@ describe('annotations on Gateway API objects', () => {
   });
 });
 
-it.each([
-  ['deny', ALLOW, 403],
-  ['deny', FOREIGN, 403],
-  ['warn', ALLOW, 403],
-  ['warn', FOREIGN, 200],
-])('with unsupportedAccessRules: %s, a stored route with %j answers %i', async (setting, annotations, status) => {
-  const origin = await startOrigin('web');
-  const open = httpRoute('a', 'open', { rules: [prefixRule('/', 'web')] });
-  const objects = [gatewayClass, gateway('a', 'edge'), ...service('a', 'web', origin.port), open, route(annotations)];
-  const site = await openGatewaySite(objects, { unsupportedAccessRules: setting });
-  try {
-    expect((await site.ask('a/edge', { host: 'a.test', path: '/admin/users' })).status).toBe(status);
-    expect((await site.ask('a/edge', { host: 'a.test', path: '/shop' })).status).toBe(200);
-  } finally {
+describe('traffic', () => {
+  const ROUTES: Record<string, Annotations> = {
+    ranges: { [`${OWN}allow-source-range`]: '127.0.0.4/30', [`${OWN}deny-source-range`]: '127.0.0.5' },
+    auth: { [`${OWN}auth-secret`]: 'staff', [`${OWN}auth-realm`]: 'Staff' },
+    missing: { [`${OWN}auth-secret`]: 'missing' },
+    rate: { [`${OWN}rate-limit-rpm`]: '1', [`${OWN}limit-exempt-source-range`]: '127.0.0.4' },
+    connections: { [`${OWN}limit-connections`]: '1' },
+    body: { [`${OWN}body-size-max`]: '1k' },
+    invalid: INVALID,
+    'invalid-limit': { [`${OWN}rate-limit-rps`]: 'many' },
+    unsupported: { [`${OWN}auth-tls-secret`]: 'ca' },
+    foreign: FOREIGN,
+  };
+  const redirect = { type: 'RequestRedirect', requestRedirect: { hostname: 'b.test' } };
+  let origin: Origin;
+  let site: GatewaySite;
+  const sso = {
+    port: 0,
+    server: createServer(({ headers }, response) => {
+      response.writeHead(headers.cookie === 'session' ? 200 : 401, { 'x-user': 'ann' }).end();
+    }),
+  };
+  const open = (extraContext: object = {}) => {
+    const external = {
+      [`${OWN}auth-url`]: `http://127.0.0.1:${sso.port}/check`,
+      [`${OWN}auth-response-headers`]: 'X-User',
+    };
+    const routes = Object.entries({ ...ROUTES, external }).map(([name, annotations]) => {
+      const moved = { matches: [{ path: { value: `/${name}/moved` } }], filters: [redirect] };
+      return httpRoute('a', name, { rules: [prefixRule(`/${name}`, 'web'), moved] }, { annotations });
+    });
+    const broad = httpRoute('a', 'broad', { rules: [prefixRule('/', 'web')] });
+    const objects = [gatewayClass, gateway('a', 'edge'), ...service('a', 'web', origin.port), users('staff', STAFF)];
+    return openGatewaySite([...objects, broad, ...routes], {
+      externalAuth: { exemptNetworks: ['127.0.0.1'] },
+      ...extraContext,
+    });
+  };
+  beforeAll(async () => {
+    origin = await startOrigin('web');
+    await once(sso.server.listen(0, '127.0.0.1'), 'listening');
+    sso.port = (sso.server.address() as AddressInfo).port;
+    site = await open();
+  });
+  afterAll(async () => {
     await site.close();
     origin.close();
-  }
+    sso.server.close();
+  });
+  const ask = (path: string, more: Partial<Ask> = {}, to = site) => to.ask('a/edge', { host: 'a.test', path, ...more });
+  const login = (password: string) => ({ headers: { authorization: `Basic ${btoa(`ann:${password}`)}` } });
+
+  it.each<[string, Partial<Ask>, number]>([
+    ['/shop', {}, 200],
+    ['/ranges', { from: '127.0.0.4' }, 200],
+    ['/ranges', { from: '127.0.0.5' }, 403],
+    ['/ranges', {}, 403],
+    ['/ranges/moved', {}, 403],
+    ['/ranges/moved', { from: '127.0.0.4' }, 302],
+    ['/auth', login('x'), 200],
+    ['/auth', login('y'), 401],
+    ['/auth/moved', {}, 401],
+    ['/missing', login('x'), 403],
+    ['/body', { method: 'POST', body: 'x'.repeat(1024) }, 200],
+    ['/body', { method: 'POST', body: 'x'.repeat(1025) }, 413],
+    ['/external', {}, 401],
+    ['/external/moved', {}, 401],
+    ['/invalid', {}, 403],
+    ['/invalid-limit', {}, 403],
+    ['/unsupported', {}, 403],
+    ['/foreign', {}, 403],
+  ])('request %# to %s', async (path, more, status) => {
+    expect((await ask(path, more)).status).toBe(status);
+  });
+
+  it("passes on the authentication service's headers instead of the client's", async () => {
+    const { text } = await ask('/external', { headers: { cookie: 'session', 'x-user': 'root' } });
+    expect(JSON.parse(text)).toMatchObject({ headers: { 'x-user': 'ann' } });
+  });
+
+  it('limits the rate of each client', async () => {
+    const statuses = [];
+    for (const last of [1, 1, 6, 4, 4]) statuses.push((await ask('/rate', { from: `127.0.0.${last}` })).status);
+    expect(statuses).toEqual([200, 429, 200, 200, 200]);
+  });
+
+  it('limits requests in progress', async () => {
+    const upload = connect(site.portOf('a/edge'), '127.0.0.1');
+    upload.write('POST /connections HTTP/1.1\r\nHost: a.test\r\nContent-Length: 5\r\n\r\n');
+    // The origin answers at once, and the request lasts until its body has arrived.
+    await once(upload, 'data');
+    expect((await ask('/connections')).status).toBe(429);
+    upload.destroy();
+  });
+
+  it("unsupportedAccessRules: warn ignores only other controllers' annotations", async () => {
+    const lenient = await open({ unsupportedAccessRules: 'warn' });
+    try {
+      const answers = await Promise.all(['/foreign', '/unsupported', '/ranges'].map((path) => ask(path, {}, lenient)));
+      expect(answers.map(({ status }) => status)).toEqual([200, 403, 403]);
+    } finally {
+      await lenient.close();
+    }
+  });
 });

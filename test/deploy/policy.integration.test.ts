@@ -204,7 +204,7 @@ describe('commands', () => {
   const scratch = makeScratch();
   afterAll(() => scratch.remove());
   const unusable = [
-    ['apr1', 'ann:$apr1$salt$F/1p4euZe7FzHhgkm6r8e0', /cannot verify.*line 1.*htpasswd -nB/s],
+    ['sha1', 'ann:{SHA}W6ph5Mm5Pz8GgiULbPgzG37mj9g=', /cannot verify.*line 1.*htpasswd -nB/s],
     ['plain', `ann:${PASSWORD}`, /cannot verify/],
     ['cost', `ann:${HASHES.bcrypt.replace('05', '12')}`, /too costly.*htpasswd -nB/s],
     ['rounds', `ann:${HASHES.sha256.replace('salt', 'rounds=656000$salt')}`, /too costly/],
@@ -213,6 +213,7 @@ describe('commands', () => {
   ] as const;
   const resources = manifests(scratch.folder('in'), [
     ...cluster(8001),
+    secret('unused', HASHES),
     ...unusable.map(([name, auth]) => secret(name, { auth })),
   ]);
   const everything = nginx('all', {
@@ -243,7 +244,8 @@ describe('commands', () => {
   }, 60_000);
 
   it('redacts users in a diff', async () => {
-    expect(await review([everything], 'diff')).toContain('+  user (redacted)');
+    const added = nginx('added', { ...CASES.map, 'auth-secret': 'unused' });
+    expect(await review([added], 'diff')).toContain('+  user (redacted)');
   }, 60_000);
 
   it('writes hashes to a private file, and needs no reload for new endpoints', async () => {

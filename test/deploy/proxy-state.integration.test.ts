@@ -55,6 +55,12 @@ apiVersion: v1
 kind: Service
 metadata: { name: app, namespace: shop }
 spec: { type: ExternalName, externalName: origin.test, ports: [{ name: http, port: ${port} }] }
+---
+apiVersion: v1
+kind: Secret
+metadata: { name: staff, namespace: shop }
+stringData: { auth: "ann:$apr1$s$bHQMM1UunWFj8XWEuTGlW." }
+${ingress('staff', 'rendergate.dev/auth-secret: staff')}
 ${ingress('open', '')}${ingress('limited', 'rendergate.dev/rate-limit-rps: "2"')}
 ${ingress('split', '', 'split', 'missing')}
 ${ingress('canary', 'rendergate.dev/canary: "true", rendergate.dev/canary-weight: "100"', 'split')}`;
@@ -196,16 +202,19 @@ ${ingress('canary', 'rendergate.dev/canary: "true", rendergate.dev/canary-weight
     expect((await proxy.get('open')).status).toBe(503);
   });
 
-  it('keeps rate limits across reloads, separately for each HAProxy', async () => {
+  it('keeps rate limits and verified passwords across reloads, separately for each HAProxy', async () => {
     const [proxy, other] = [await startProxy(), await startProxy()];
     await proxy.serves('open', 'first');
     await until(async () => (await proxy.get('limited')).status === 429, WAIT_MS);
+    const login = { host: 'staff.test', headers: { authorization: `Basic ${btoa('ann:x')}` } };
+    await until(async () => (await send(login, proxy.http)).status === 200, WAIT_MS);
     // HAProxy 2.6 hands tables over only after its initial synchronization, which sets the two lowest flags.
     const synchronized = /^Version: [3-9]|id=reload .*flags=0x\w*[37bf] /m;
     await until(async () => synchronized.test(await proxy.ask('@1 show info; @1 show peers')), WAIT_MS);
     for (let count = 0; count < 3; count++) {
       await proxy.reload();
       expect((await proxy.get('limited')).status).toBe(429);
+      expect(await proxy.ask('@1 show table basic-auth')).toContain('used:1');
     }
     await other.serves('open', 'first');
     await other.reload();

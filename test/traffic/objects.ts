@@ -124,7 +124,19 @@ function randomRoute(random: Random): object {
   });
   const hostnames = [...new Set(times(random, 0, 2, () => random.pick(HOSTS)))];
   const rules = times(random, 1, 3, () => randomRule(random));
-  return httpRoute(random.pick(NAMESPACES), `route-${random.int(3)}`, { parentRefs, hostnames, rules });
+  const annotations = maybe(random, 25, () =>
+    random.pick([
+      { 'rendergate.dev/allow-source-range': random.pick([...NETWORKS, 'invalid']) },
+      { 'rendergate.dev/deny-source-range': random.pick(NETWORKS) },
+      { 'rendergate.dev/auth-secret': random.pick(['staff', 'staff', 'gone']) },
+    ]),
+  );
+  return httpRoute(
+    random.pick(NAMESPACES),
+    `route-${random.int(3)}`,
+    { parentRefs, hostnames, rules },
+    { annotations },
+  );
 }
 
 function randomRule(random: Random): object {

@@ -166,7 +166,11 @@ export interface BasicAuth {
 
 export interface Userlist {
   name: string;
+  /** Namespaces take turns at computing hashes. */
+  namespace: string;
   users: User[];
+  /** The path of the map that basic-auth.lua needs. Without it, HAProxy computes a hash for every request. */
+  file: string | undefined;
 }
 
 export interface User {

@@ -1,5 +1,6 @@
 // The values that components share, by group and cell. A claim is published with a rank, and the smallest rank wins.
 import type { SafeText } from 'rendergate';
+import type { UserlistCells } from '../annotations/basic-auth.js';
 import type { PortRequest } from '../gateway/ports.js';
 import type { BoundSocket, GatewayPlan, GatewayService, GatewaySpec, GatewayStatus } from '../gateway/types.js';
 import type { CanaryPlan } from '../ingress/canary.js';
@@ -11,7 +12,7 @@ import type { Rank } from './claims.js';
 
 interface Cells {
   /** Published by the components `ingress` and `gateway`. */
-  routing: {
+  routing: UserlistCells & {
     /** By "namespace/name". */
     plan: IngressPlan;
     /** The Lua scripts in use, by the name of their output. */
@@ -76,7 +77,7 @@ interface Cells {
     /** The content of crt-lists/, by file name. */
     'crt-list': string;
   };
-  routes: {
+  routes: UserlistCells & {
     /** By `routeId`. */
     plan: RoutePlan;
     /** As in `routing`. */

@@ -28,6 +28,7 @@ export interface ExtraContext {
   nbthread?: number | string | null;
   keepRateLimits?: boolean;
   backendProfiles?: boolean;
+  lua?: boolean;
   nameservers?: string[];
   global?: Directives;
   defaults?: Directives;

@@ -1,30 +1,35 @@
-// No annotation has an effect on a Gateway or a route.
+// The annotations that have no effect on a Gateway or a route.
 import { accessAnnotationKeys } from '../annotations/access.js';
 import { featureOfName, isForeign, isNeutral } from '../annotations/foreign.js';
 import { isOwn, PREFIX } from '../annotations/table.js';
 import { annotationPath, type Instance, rejectAccessRule, warn } from '../common/instance.js';
 
-const FIX = 'serve these hosts with an Ingress, or restrict access elsewhere and remove the annotation';
+const FIX =
+  `use an annotation of ${PREFIX} that applies to HTTPRoutes, serve these hosts with an Ingress, ` +
+  'or restrict access elsewhere and remove the annotation';
 
 /**
  * Denies access annotations and warns about the others. If it returns a problem, the caller must refuse all requests.
  * @param consequence What the caller does with a stored object.
+ * @param isEnforced Selects the keys that the caller applies itself.
  */
 export function checkAnnotations(
   instance: Instance,
   kind: string,
   consequence: string,
+  isEnforced: (key: string) => boolean = () => false,
 ): { field: string; message: string } | undefined {
   const annotations = instance.item.metadata.annotations ?? {};
   const keys = Object.keys(annotations)
     .filter((key) => (isOwn(key) ? annotations[key] !== null : isForeign(key) && !isNeutral(key, annotations[key])))
+    .filter((key) => !isEnforced(key))
     .sort();
   if (keys.length === 0) return undefined;
 
-  const access = new Set(accessAnnotationKeys(annotations));
+  const access = new Set(accessAnnotationKeys(annotations).filter((key) => !isEnforced(key)));
   // Raw configuration, and another controller's name under this prefix, can be meant to restrict access too.
   for (const key of keys) if (isOwn(key) && featureOfName(key.slice(PREFIX.length))) access.add(key);
-  const reason = `access annotations are not enforced on ${kind}s`;
+  const reason = `this access annotation is not enforced on ${kind}s`;
   const rejected = [];
   for (const key of access) {
     if (isOwn(key) || instance.extraContext.unsupportedAccessRules !== 'warn') {

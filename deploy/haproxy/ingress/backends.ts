@@ -1,13 +1,12 @@
 // Translates an Ingress into the backend model: one backend for each Service port, and one for each redirected host.
 import { text } from 'rendergate';
-import { externalAuthOf } from '../annotations/external-auth.js';
 import { withDefaultAnnotations } from '../annotations/defaults.js';
+import { accessPolicyOf } from '../annotations/access-policy.js';
 import { readAnnotations, type Settings } from '../annotations/read.js';
 import { errorPagesBackend } from '../backend/error-pages.js';
 import type { FallbackMarker } from '../backend/fallback.js';
 import type { Backend, ClientCertificateRule, LogFormat, Redirect, Upstream } from '../backend/model.js';
 import { serverBudget, SERVERS_LENGTH } from '../backend/server-budget.js';
-import { basicAuthOf } from './basic-auth.js';
 import { canariesOf, hasCanary, type ServedCanary } from './canary.js';
 import { ingressPlanOf } from './claims.js';
 import { clientAuthRules } from './client-auth.js';
@@ -43,16 +42,13 @@ export function ingressBackends(instance: IngressInstance): Backend[] {
   const drafts = draftsOf(instance, plan);
   // All backends but solvers have the same settings.
   const settings = drafts.find(({ solver }) => !solver)?.settings;
-  const basicAuth = basicAuthOf(instance, settings ?? {});
-  const externalAuth = settings && externalAuthOf(instance, settings);
+  const access = settings && accessPolicyOf(instance, settings);
   const pages = drafts.find(({ errorPages }) => errorPages)?.errorPages;
   const { namespace, name } = instance.renderSubject;
   return [
     ...drafts.map((draft) => ({
       name: draft.name,
-      policy: draft.solver
-        ? policyOf(instance, draft, undefined)
-        : { ...policyOf(instance, draft, basicAuth), ...externalAuth },
+      policy: { ...policyOf(instance, draft), ...(!draft.solver && access) },
       upstream: draft.upstream,
     })),
     ...drafts.flatMap(({ marker }) => marker ?? []),

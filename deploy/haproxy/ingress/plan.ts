@@ -1,6 +1,7 @@
 import { accessSettings } from '../annotations/access.js';
 import { publishExternalAuth } from '../annotations/external-auth.js';
 import { withDefaultAnnotations } from '../annotations/defaults.js';
+import { checkUsers, claimUserlist } from '../annotations/basic-auth.js';
 import { readAnnotations } from '../annotations/read.js';
 import { warnAboutUnusedRouting } from '../annotations/rows/routing.js';
 import { rankOf } from '../common/claims.js';
@@ -52,6 +53,11 @@ export function publishIngress(instance: IngressInstance): void {
   if (settings.blocked) plan.blocked = true;
   if (settings.blocked || accessSettings(settings).length > 0) plan.restricted = true;
   if (settings.nginx) plan.nginx = true;
+  const { users } = checkUsers(instance, settings);
+  if (users) {
+    plan.users = users;
+    claimUserlist(instance, users, rank);
+  }
   const { useRegex, rewriteTarget } = settings;
   for (const { host, routes } of hosts) {
     shared.publish(hostCell(host), rank, rank);

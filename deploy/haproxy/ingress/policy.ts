@@ -1,4 +1,4 @@
-// Translates the annotations of an Ingress into the policy of a backend.
+// Translates the annotations of an Ingress into the policy of a backend, except for those of annotations/access-policy.ts.
 import { fail, fmt, text } from 'rendergate';
 import { annotationField, type Settings } from '../annotations/read.js';
 import type { ParseContext } from '../annotations/types.js';
@@ -9,20 +9,8 @@ import {
   ORIGINS,
   parseOrigins,
 } from '../annotations/values/cors.js';
-import type { Limit } from '../annotations/values/limits.js';
 import { formatVariables } from '../annotations/values/variables.js';
-import type {
-  BasicAuth,
-  BodyLimit,
-  Canary,
-  ClientLimits,
-  Cors,
-  Https,
-  LogFormat,
-  Policy,
-  RateLimit,
-  Redirect,
-} from '../backend/model.js';
+import type { Canary, Cors, Https, LogFormat, Policy, Redirect } from '../backend/model.js';
 import { warn } from '../common/instance.js';
 import { MATCH_LIMIT, regexGroup } from '../common/regex.js';
 import type { BackendDraft } from './backends.js';
@@ -37,9 +25,9 @@ import type { IngressInstance } from './types.js';
 
 const DEFAULT_READ_SECONDS = 60;
 
-export function policyOf(instance: IngressInstance, draft: BackendDraft, basicAuth: BasicAuth | undefined): Policy {
+export function policyOf(instance: IngressInstance, draft: BackendDraft): Policy {
   const { name, settings, upstream, clientAuth } = draft;
-  const { allowSourceRange: allow, denySourceRange: deny, corsAllowOrigin, upstreamHashBy, upstreamVhost } = settings;
+  const { corsAllowOrigin, upstreamHashBy, upstreamVhost } = settings;
   const balance = settings.loadBalance?.directive;
   const timeouts = { server: settings.timeoutServer, connect: settings.timeoutConnect };
   if (settings.blocked) return { balance, timeouts, blocked: true };
@@ -61,15 +49,11 @@ export function policyOf(instance: IngressInstance, draft: BackendDraft, basicAu
     proxyHeaders: (settings.proxyHeaders ?? settings.nginx) || undefined,
     https: httpsOf(draft),
     clientCertificates: clientAuth.length > 0 || settings.authTlsSecret ? clientAuth : undefined,
-    sourceRanges: allow || deny ? { allow, deny } : undefined,
     cors,
     responseHeaders:
       !cors && typeof corsAllowOrigin === 'string'
         ? [{ action: 'set', name: 'Access-Control-Allow-Origin', value: corsAllowOrigin }]
         : undefined,
-    clientLimits: clientLimitsOf(settings),
-    bodyLimit: bodyLimitOf(settings),
-    basicAuth,
     redirects: redirectsOf(settings),
     hashKey: upstreamHashBy && format(upstreamHashBy),
     sessionCookie,
@@ -118,27 +102,6 @@ function corsOf(instance: IngressInstance, settings: Settings): Cors | undefined
     maxAge: settings.corsMaxAge ?? DEFAULT_MAX_AGE,
     isExclusive: false,
   };
-}
-
-function clientLimitsOf(settings: Settings): ClientLimits | undefined {
-  const { rateLimitRps, rateLimitRpm, rateLimitBurst, connectionLimit: connections } = settings;
-  if (!rateLimitRps && !rateLimitRpm && !connections) return undefined;
-  const statusOf = ({ nginx }: Limit): number => (nginx ? 503 : 429);
-  const rate = (limit: Limit | undefined, seconds: 1 | 60): RateLimit[] => {
-    if (!limit) return [];
-    // NGINX does not count the first request towards the burst.
-    const burst = limit.nginx ? limit.max * (rateLimitBurst ?? 5) + 1 : limit.max * (rateLimitBurst ?? 1);
-    return [{ max: limit.max, seconds, burst, status: statusOf(limit) }];
-  };
-  return {
-    rates: [...rate(rateLimitRps, 1), ...rate(rateLimitRpm, 60)],
-    connections: connections && { max: connections.max, status: statusOf(connections) },
-    exempt: settings.limitExemptRange,
-  };
-}
-
-function bodyLimitOf({ bodySizeMax, bodyLengthRequired = false }: Settings): BodyLimit | undefined {
-  return bodySizeMax && { max: bodySizeMax.max, requiresLength: bodyLengthRequired };
 }
 
 function redirectsOf(settings: Settings): Redirect[] {

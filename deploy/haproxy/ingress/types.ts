@@ -1,3 +1,4 @@
+import type { UsersSource } from '../annotations/basic-auth.js';
 import type { Rank } from '../common/claims.js';
 import type { Instance } from '../common/instance.js';
 import type { Ingress } from '../common/kubernetes.js';
@@ -24,6 +25,7 @@ export type IngressPlan = {
   regex?: true;
   /** The Ingress has an access rule. */
   restricted?: true;
+  users?: UsersSource;
 };
 
 /** `name` is served like `host`, or redirected to it. */

@@ -1,14 +1,14 @@
+import { ownUserlist } from '../annotations/basic-auth.js';
 import type { Backend, Userlist } from '../backend/model.js';
 import type { Instance } from '../common/instance.js';
 import { ingressBackends } from '../ingress/backends.js';
+import { ingressPlanOf } from '../ingress/claims.js';
 import { routeBackends } from '../routes/backends.js';
+import { routePlanOf } from '../routes/kinds.js';
 
-/** The backends of an Ingress or a route. */
-export function backendsOf(instance: Instance): Backend[] {
-  return instance.renderSubject.alias === 'ingresses' ? ingressBackends(instance) : routeBackends(instance);
-}
-
-/** The userlists that the backends refer to, each once. */
-export function userlistsOf(backends: Backend[]): Userlist[] {
-  return [...new Set(backends.flatMap(({ policy }) => policy.basicAuth?.userlist ?? []))];
+/** The backends of an Ingress or a route, and the userlist that it writes for all objects that share it. */
+export function sectionsOf(instance: Instance): { backends: Backend[]; userlist: Userlist | undefined } {
+  return instance.renderSubject.alias === 'ingresses'
+    ? { backends: ingressBackends(instance), userlist: ownUserlist(instance, ingressPlanOf(instance)) }
+    : { backends: routeBackends(instance), userlist: ownUserlist(instance, routePlanOf(instance)) };
 }

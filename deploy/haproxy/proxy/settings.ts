@@ -26,6 +26,8 @@ export function proxySettings(extraContext: ExtraContext): ProxySettings {
   const { backendProfiles = false } = extraContext;
   if (typeof backendProfiles !== 'boolean')
     throw invalidSetting('backendProfiles', backendProfiles, 'set true or false');
+  if (typeof (extraContext.lua ?? false) !== 'boolean')
+    throw invalidSetting('lua', extraContext.lua, 'set true or false');
   if (!['deny', 'warn'].includes(extraContext.unsupportedAccessRules ?? 'deny')) {
     throw invalidSetting('unsupportedAccessRules', extraContext.unsupportedAccessRules, 'set deny or warn');
   }

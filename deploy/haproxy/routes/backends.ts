@@ -1,9 +1,11 @@
 // Translates a route into the backend model: one backend for each combination of Service port and filters.
+import { accessPolicyOf } from '../annotations/access-policy.js';
 import type { Backend, Cors, NameList, Policy, Rewrite } from '../backend/model.js';
 import { serverBudget } from '../backend/server-budget.js';
 import { serversOf } from '../backend/servers.js';
 import { protocolOf, upstreamOf } from '../backend/upstream.js';
 import type { Instance } from '../common/instance.js';
+import { routeSettings } from './access.js';
 import type { CorsFilter, Filters } from './filters/types.js';
 import { routePlanOf } from './kinds.js';
 
@@ -11,9 +13,12 @@ import { routePlanOf } from './kinds.js';
 const CONNECT_TIMEOUT = 5000;
 
 export function routeBackends(instance: Instance): Backend[] {
+  const plan = routePlanOf(instance);
+  if (!plan) return [];
+  const access = plan.blocked ? {} : accessPolicyOf(instance, routeSettings(instance));
   const budget = serverBudget(instance);
-  const backends = (routePlanOf(instance)?.backends ?? []).map(({ name, service, filters = {} }): Backend => {
-    const policy = routePolicy(filters);
+  const backends = plan.backends.map(({ name, service, filters = {} }): Backend => {
+    const policy = { ...routePolicy(filters), ...access };
     if (!service || filters.redirect) return { name, policy };
     const target = { namespace: service.namespace, service: service.name, port: service.port };
     const upstream = upstreamOf(instance, target, serversOf(budget.reader(), target), protocolOf(instance, target));

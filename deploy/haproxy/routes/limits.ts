@@ -21,8 +21,9 @@ const SHORT_PLAN_LENGTH = 1000;
 /**
  * Fails if the route is too large to be admitted.
  * @param plan With every reference resolved.
+ * @param accessLength What the annotations add to each backend.
  */
-export function checkAdmissionLimits(plan: RoutePlan): void {
+export function checkAdmissionLimits(plan: RoutePlan, accessLength: number): void {
   const combinations = plan.sites.length * matchCount(plan);
   if (combinations > MAX_COMBINATIONS) {
     fail('spec', `has ${combinations} combinations of listener, hostname and match`, {
@@ -31,10 +32,18 @@ export function checkAdmissionLimits(plan: RoutePlan): void {
     });
   }
   const planLength = checkPlanLength(plan);
-  if (plan.backends.reduce((sum, { filters }) => sum + filterLength(filters), 0) > MAX_FILTER_LENGTH) {
+  const filtersLength = plan.backends.reduce((sum, { filters }) => sum + filterLength(filters), 0);
+  if (filtersLength > MAX_FILTER_LENGTH) {
     fail('spec.rules', 'the filters are too large for this many backends', {
       expected: `at most ${MAX_FILTER_LENGTH} characters of configuration, which is about 100 backends with CORS`,
       fix: 'split the route',
+    });
+  }
+  if (filtersLength + plan.backends.length * accessLength > MAX_FILTER_LENGTH) {
+    fail('metadata.annotations', `the access rules and limits are too large for ${plan.backends.length} backends`, {
+      value: `${accessLength} characters of configuration for each`,
+      expected: `at most ${MAX_FILTER_LENGTH} characters with the filters, or about 10000 IPv4 ranges for one backend`,
+      fix: 'merge source ranges into larger networks, or split the route',
     });
   }
   checkMapEntries(plan);

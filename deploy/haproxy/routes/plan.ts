@@ -1,10 +1,11 @@
 import { sortBy } from 'rendergate';
+import { claimUserlist } from '../annotations/basic-auth.js';
 import { parseList } from '../common/fields.js';
 import { parseHost } from '../common/hostnames.js';
 import { warn } from '../common/instance.js';
 import type { Optional } from '../common/kubernetes.js';
-import { checkAnnotations } from '../gateway/annotations.js';
-import { routeId, routeKindOf, routeRank } from './kinds.js';
+import { checkRouteAccess } from './access.js';
+import { routeId, routeRank } from './kinds.js';
 import { checkAdmissionLimits, checkPlanLength, fittingSites } from './limits.js';
 import { claimMarkers } from './map.js';
 import { claimMatches } from './matches.js';
@@ -30,7 +31,7 @@ export function publishRoute(
   parents: RouteParent[],
 ): { attachments: Attachment[]; findings: RouteFindings } {
   const findings: RouteFindings = { rejection: [], dropped: [], invalid: [], unresolved: [] };
-  const restriction = checkAnnotations(instance, routeKindOf(instance.renderSubject).kind, 'requests get a 403');
+  const { blocked, restriction, unresolved, users, length: accessLength } = checkRouteAccess(instance);
   const hostnames = attempt(findings.rejection, () => readHostnames(instance.item.spec?.hostnames));
   const attachments = parents.map((parent) => attach(instance, parent, hostnames ?? ['*']));
   // If not all listeners fit, those that the route names come first.
@@ -39,11 +40,11 @@ export function publishRoute(
   const sites = hostnames ? sitesOf([...listeners.values()]) : [];
   const excess: RouteProblem[] = [];
   attempt(findings.rejection, () => {
-    const { ifResolved, ...rules } = readRouteRules(instance, findings, Boolean(restriction));
-    const plan = { rank: routeRank(instance), sites, ...rules };
+    const { ifResolved, ...rules } = readRouteRules(instance, findings, blocked);
+    const plan = { rank: routeRank(instance), sites, ...rules, ...(users && { users }), ...(blocked && { blocked }) };
     if (rules.rules.length === 0) return;
     const largest = { ...plan, ...ifResolved };
-    attempt(excess, () => checkAdmissionLimits(largest));
+    attempt(excess, () => checkAdmissionLimits(largest, accessLength));
     if (excess.length > 0) checkPlanLength(plan);
     const served = fittingSites(largest);
     if (served.length > 0) publishPlan(instance, parents, { ...plan, sites: served }, findings);
@@ -61,8 +62,9 @@ export function publishRoute(
   for (const problem of new Map(problems.map((one) => [describeProblem(one), one])).values()) {
     reportProblem(instance, problem);
   }
-  // checkAnnotations has recorded its own Events.
-  if (restriction) findings.rejection.unshift({ ...restriction, reason: 'UnsupportedValue' });
+  // checkRouteAccess has recorded its own Events.
+  if (restriction) findings.rejection.unshift(restriction);
+  if (unresolved) findings.unresolved.push(unresolved);
   return { attachments, findings };
 }
 
@@ -81,6 +83,7 @@ function publishPlan(instance: RouteInstance, parents: RouteParent[], plan: Rout
   declareRoute(instance, parents, plan, findings);
   claimMatches(instance, plan);
   claimMarkers(instance, plan);
+  if (plan.users) claimUserlist(instance, plan.users, plan.rank);
   instance.shared.publish('plan', routeId(instance), plan);
 }
 

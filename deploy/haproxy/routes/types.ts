@@ -1,4 +1,5 @@
 import type { Denial } from 'rendergate';
+import type { UsersSource } from '../annotations/basic-auth.js';
 import type { Rank } from '../common/claims.js';
 import type { Instance } from '../common/instance.js';
 import type { HttpRoute, ParentReference } from '../gateway/api.js';
@@ -16,6 +17,9 @@ export type RoutePlan = {
   rules: RouteRule[];
   /** Sorted by name. */
   backends: RouteBackend[];
+  /** The only backend answers 403. */
+  blocked?: true;
+  users?: UsersSource;
 };
 
 /** `listener` is a listener's id. `hostname` is what the route and the listener have in common; `*` is any host. */

@@ -30,7 +30,7 @@ routes:
     rules:
       - { matches: [{ path: { value: /retry } }], retry: { attempts: 2 }, backendRefs: *web }
       - { matches: [{ path: { value: /session } }], sessionPersistence: { type: Cookie }, backendRefs: *web }
-  access-annotation: { metadata: { annotations: { rendergate.dev/allow-source-range: 192.0.2.0/24 } }, rules: [{ backendRefs: *web }] }
+  access-annotation: { metadata: { annotations: { rendergate.dev/auth-tls-secret: ca } }, rules: [{ backendRefs: *web }] }
   ignored-annotation: { metadata: { annotations: { rendergate.dev/hsts: "true", nginx.ingress.kubernetes.io/ssl-redirect: "true" } }, rules: [{ backendRefs: *web }] }
   a-route-with-a-name-so-long-that-the-name-of-its-backend-has-to-be-shortened-and-gets-a-digest-at-its-end: { hostnames: [long.example.com], rules: [{ backendRefs: *web }] }
 objects:

@@ -1,6 +1,7 @@
 extends: base
 secrets:
   apr1: { auth: "admin:$apr1$example$0123456789012345678901" }
+  sha1: { auth: "admin:{SHA}W6ph5Mm5Pz8GgiULbPgzG37mj9g=" }
 ingresses:
   allow: { rendergate: { allow-source-range: "192.0.2.0/24, 2001:db8::/32 198.51.100.7" } }
   deny: { rendergate: { deny-source-range: 192.0.2.128/25 } }
@@ -13,5 +14,6 @@ ingresses:
   nginx-auth: { nginx: *map }
   auth-missing: { rendergate: { auth-secret: missing } }
   auth-apr1: { rendergate: { auth-secret: apr1 } }
+  auth-sha1: { rendergate: { auth-secret: sha1 } }
   auth-without-secret: { rendergate: { auth-type: basic } }
   realm-only: { rendergate: { auth-realm: Staff } }

@@ -1,0 +1,115 @@
+// The annotations that apply to a route: access rules, limits and external authentication.
+// They have the parsers of an Ingress's annotations.
+import { checkUsers, type UsersSource } from '../annotations/basic-auth.js';
+import { externalAuthOf, publishExternalAuth } from '../annotations/external-auth.js';
+import { readAnnotations, type Settings } from '../annotations/read.js';
+import { EXTERNAL_AUTH_ANNOTATIONS } from '../annotations/rows/external-auth.js';
+import { ANNOTATIONS, PREFIX } from '../annotations/table.js';
+import { type Instance, rejectAccessRule } from '../common/instance.js';
+import type { ExternalAuth } from '../external-auth/model.js';
+import { checkAnnotations } from '../gateway/annotations.js';
+import { routeKindOf } from './kinds.js';
+import { attempt } from './problems.js';
+import type { RouteProblem } from './types.js';
+
+const ROUTE_SETTINGS: (keyof typeof ANNOTATIONS)[] = [
+  'allowSourceRange',
+  'denySourceRange',
+  'authType',
+  'authSecret',
+  'authSecretType',
+  'authRealm',
+  'rateLimitRps',
+  'rateLimitRpm',
+  'rateLimitBurst',
+  'connectionLimit',
+  'limitExemptRange',
+  'bodySizeMax',
+  'bodyLengthRequired',
+];
+
+/** What each annotation adds to a backend at most, besides its value. */
+const RULES_LENGTH = 1500;
+/** The text of an acl line besides its range. */
+const ACL_LENGTH = 32;
+/** The rules of external authentication, and those for each header that it copies. */
+const EXTERNAL_AUTH_LENGTH = 4000;
+const HEADER_LENGTH = 200;
+
+export interface RouteAccess {
+  /** All matches answer 403. */
+  blocked?: true;
+  /** Why an annotation cannot be enforced. */
+  restriction?: RouteProblem;
+  /** The Secret of basic authentication cannot be used. */
+  unresolved?: RouteProblem;
+  users?: UsersSource | undefined;
+  /** An upper bound of what the annotations add to each backend, as the size limit counts it. */
+  length: number;
+}
+
+function appliesToRoutes(key: string): boolean {
+  if (!key.startsWith(PREFIX)) return false;
+  const rows = [...ROUTE_SETTINGS.map((setting) => ANNOTATIONS[setting]), ...Object.values(EXTERNAL_AUTH_ANNOTATIONS)];
+  return rows.some(({ name }) => key === PREFIX + name);
+}
+
+/** The instance with only the annotations that apply to routes. */
+function withRouteAnnotations(instance: Instance, event: Instance['event']): Instance {
+  const { metadata } = instance.item;
+  const annotations = Object.fromEntries(
+    Object.entries(metadata.annotations ?? {}).filter(([key]) => appliesToRoutes(key)),
+  );
+  return { ...instance, event, item: { ...instance.item, metadata: { ...metadata, annotations } } };
+}
+
+/** The settings of a route that `checkRouteAccess` has accepted. That function has recorded the Events. */
+export function routeSettings(instance: Instance): Settings {
+  return readAnnotations(withRouteAnnotations(instance, () => undefined));
+}
+
+/** Validates all annotations of a route, and records their Events. */
+export function checkRouteAccess(given: Instance): RouteAccess {
+  const unsupported = checkAnnotations(
+    given,
+    routeKindOf(given.renderSubject).kind,
+    'requests get a 403',
+    appliesToRoutes,
+  );
+  const denials = unsupported ? [unsupported] : [];
+  const instance = withRouteAnnotations(given, (type, reason, message, options) => {
+    const deny = options && 'deny' in options ? options.deny : undefined;
+    if (deny) denials.push({ field: deny.field, message: `${deny.reason}, so requests get a 403; ${deny.fix}` });
+    // A new Gateway must not be denied for a route that it makes this controller's.
+    given.event(type, reason, message, deny ? { deny: { ...deny, ownChangesOnly: true } } : options);
+  });
+  const faults: RouteProblem[] = [];
+  const settings: Settings = attempt(faults, () => readAnnotations(instance)) ?? { blocked: true };
+  // The component that writes the backends records its warnings.
+  const denyOnly: Instance['event'] = (type, reason, message, options) => {
+    if (options) instance.event(type, reason, message, options);
+  };
+  const externalAuth = attempt(faults, () => externalAuthOf({ ...instance, event: denyOnly }, settings).externalAuth);
+  for (const { deny } of faults) if (deny) rejectAccessRule(instance, deny.field, deny.reason, deny);
+  const [denial] = denials;
+  if (denial) return { blocked: true, restriction: { ...denial, reason: 'UnsupportedValue' }, length: 0 };
+  // Quarantine writes this list. Blocked backends have a profile that is always loaded.
+  if (['0.0.0.0/0', '::/0'].every((all) => settings.denySourceRange?.includes(all)))
+    return { blocked: true, length: 0 };
+
+  if (externalAuth) publishExternalAuth(instance, settings);
+  const { users, problem } = checkUsers(instance, settings);
+  const access = { users, length: lengthOf(instance, settings, externalAuth) };
+  return problem ? { ...access, unresolved: { ...problem, reason: 'InvalidAuthSecret' } } : access;
+}
+
+function lengthOf({ item }: Instance, settings: Settings, externalAuth: ExternalAuth | undefined): number {
+  const { allowSourceRange = [], denySourceRange = [], limitExemptRange = [] } = settings;
+  const ranges = allowSourceRange.length + denySourceRange.length + limitExemptRange.length;
+  const values = Object.values(item.metadata.annotations ?? {});
+  return (
+    ranges * ACL_LENGTH +
+    (externalAuth ? EXTERNAL_AUTH_LENGTH + externalAuth.copiedHeaders.length * HEADER_LENGTH : 0) +
+    values.reduce((sum, value) => sum + RULES_LENGTH + 4 * String(value).length, 0)
+  );
+}
