@@ -194,6 +194,7 @@ spec:
     backend-proxy-headers: { templateFile: backend/proxy-headers.eta }
     backend-https: { templateFile: backend/https.eta }
     backend-client-certificate: { templateFile: backend/client-certificate.eta }
+    backend-fixed-responses: { templateFile: backend/fixed-responses.eta }
     backend-source-ranges: { templateFile: backend/source-ranges.eta }
     backend-cors: { templateFile: backend/cors.eta }
     backend-client-limits: { templateFile: backend/client-limits.eta }

@@ -7,7 +7,8 @@ import { loadModule } from './load-module.js';
 
 const { ANNOTATIONS, PREFIX } = loadModule<typeof Table>('annotations/table');
 
-export const ANNOTATION_ROWS: Annotation[] = Object.values(ANNOTATIONS).sort((a, b) => (a.name < b.name ? -1 : 1));
+export const ALL_ROWS: Annotation[] = Object.values(ANNOTATIONS).sort((a, b) => (a.name < b.name ? -1 : 1));
+export const ANNOTATION_ROWS = ALL_ROWS.filter(({ isNginxOnly }) => !isNginxOnly);
 export const ANNOTATIONS_PAGE = join(PROJECT_ROOT, 'docs/reference/annotations.md');
 
 export function annotationsPage(): string {

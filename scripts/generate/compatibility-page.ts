@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import type * as Foreign from '../../deploy/haproxy/annotations/foreign.js';
 import { PROJECT_ROOT } from './paths.js';
-import { ANNOTATION_ROWS } from './annotations-page.js';
+import { ALL_ROWS } from './annotations-page.js';
 import { loadModule } from './load-module.js';
 
 const { ACCESS_RULES, CONTROLLERS } = loadModule<typeof Foreign>('annotations/foreign');
@@ -55,9 +55,11 @@ this warning, even if they restrict access.
 }
 
 function supportedRows(): string {
-  return ANNOTATION_ROWS.flatMap(({ name, nginx }) =>
-    nginx ? [row(codeList(nginx.names), `[\`${name}\`](annotations.md#${name})`, nginx.difference ?? '')] : [],
-  )
+  return ALL_ROWS.flatMap(({ name, nginx, isNginxOnly, description }) => {
+    if (!nginx) return [];
+    if (isNginxOnly) return [row(codeList(nginx.names), '', description)];
+    return [row(codeList(nginx.names), `[\`${name}\`](annotations.md#${name})`, nginx.difference ?? '')];
+  })
     .sort()
     .join('\n');
 }

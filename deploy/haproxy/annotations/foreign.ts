@@ -127,7 +127,7 @@ function matches(pattern: string, name: string): boolean {
 function equivalentOf(key: string): Annotation | undefined {
   const given = nameOf(key);
   const name = Object.entries(SYNONYMS).find(([, names]) => names.includes(given))?.[0] ?? given;
-  const rows: Annotation[] = Object.values(ANNOTATIONS);
+  const rows = (Object.values(ANNOTATIONS) as Annotation[]).filter(({ isNginxOnly }) => !isNginxOnly);
   return rows.find((row) => row.nginx?.names.includes(name)) ?? rows.find((row) => row.name === name);
 }
 

@@ -75,7 +75,8 @@ function matchRows(annotations: Annotations, keys: string[], nginx: boolean): Ro
   const matches: RowMatch[] = [];
   for (const [setting, row] of Object.entries(ANNOTATIONS) as [string, Annotation][]) {
     const first = matches.length;
-    if (ownNames.has(row.name)) matches.push({ setting, ownName: row.name, row, key: PREFIX + row.name });
+    if (ownNames.has(row.name) && !row.isNginxOnly)
+      matches.push({ setting, ownName: row.name, row, key: PREFIX + row.name });
     const addNginx = (prefix: string, name: string): void => {
       const overriddenBy = matches[first]?.key;
       matches.push({

@@ -1,4 +1,5 @@
 import { EXTERNAL_AUTH_ANNOTATIONS } from './rows/external-auth.js';
+import { MESSAGE_ANNOTATIONS } from './rows/messages.js';
 import { POLICY_ANNOTATIONS } from './rows/policy.js';
 import { ROUTING_ANNOTATIONS } from './rows/routing.js';
 import { TLS_ANNOTATIONS } from './rows/tls.js';
@@ -17,6 +18,7 @@ export const ANNOTATIONS = {
   ...EXTERNAL_AUTH_ANNOTATIONS,
   ...ROUTING_ANNOTATIONS,
   ...UPSTREAM_ANNOTATIONS,
+  ...MESSAGE_ANNOTATIONS,
 };
 
 export function isOwn(key: string): boolean {

@@ -18,6 +18,8 @@ export interface Annotation {
   /** Names of annotations. Without one of them, this one has no effect and gets a warning. */
   requires?: string[];
   nginx?: NginxAnnotation;
+  /** The annotation does not exist under rendergate's prefix. */
+  isNginxOnly?: boolean;
 }
 
 /** The same setting in ingress-nginx. `parse`, `expected` and `example` default to those of the row. */

@@ -2,6 +2,7 @@
 // Its values are validated. It knows no annotation and no filter.
 import type { SafeText } from 'rendergate';
 import type { IpFamily } from '../common/ip-family.js';
+import type { FixedResponse } from './fixed-responses.js';
 import type { ExternalAuth } from '../external-auth/model.js';
 import type { ErrorPages } from './error-pages.js';
 import type { Fallback } from './fallback.js';
@@ -53,6 +54,8 @@ export interface Policy {
   https?: Https | undefined;
   /** An empty list only removes the headers that describe a client certificate. */
   clientCertificates?: ClientCertificateRule[] | undefined;
+  /** The first one that applies answers the request. Without client certificates, they precede `https`. */
+  fixedResponses?: FixedResponse[] | undefined;
   sourceRanges?: SourceRanges | undefined;
   cors?: Cors | undefined;
   responseHeaders?: HeaderChange[] | undefined;
@@ -133,6 +136,16 @@ export interface HeaderChange {
   name: string;
   /** A string is literal text. */
   value?: string | LogFormat;
+  /** The value is computed when the request arrives. If it is empty, the change does nothing. */
+  isSaved?: boolean;
+  /** Removes every header whose name starts with `name`. */
+  isPrefix?: boolean;
+  /** The other fields restrict a change of the response. This one leaves out the proxy's own responses and headers. */
+  isUpstreamOnly?: boolean;
+  statuses?: number[] | undefined;
+  hosts?: string[] | undefined;
+  /** Indexes in `Policy.fixedResponses`. The change applies only to these responses, or to all others. */
+  fixedResponses?: { indexes: number[]; isExcluded?: boolean } | undefined;
 }
 
 /** Limits for each client address. */

@@ -1,5 +1,6 @@
 // Declares what a backend does to requests, for traffic impacts and `explain --url`.
 import type { AccessRule, Traffic, TrafficAction, TrafficFailure } from 'rendergate';
+import { answersEverything, deniedPathRules, fixedResponseActions } from './fixed-responses.js';
 import type { Backend, Policy, Redirect, Rewrite, Target } from './model.js';
 
 /** The variables of a redirect's URL, as annotations spell them. */
@@ -27,7 +28,11 @@ const REFUSING_ACTION = /\b(auth|deny|reject|silent-drop|tarpit)\b/;
 export function declareBackends(traffic: Traffic, backends: Backend[]): void {
   for (const backend of backends) {
     const { name, policy, upstream } = backend;
-    const [access, actions] = policy.blocked ? [[], []] : [accessOf(policy), actionsOf(policy)];
+    const [access, actions]: [AccessRule[], TrafficAction[]] = policy.blocked
+      ? [[], []]
+      : [accessOf(policy), actionsOf(policy)];
+    access.push(...deniedPathRules(policy.fixedResponses));
+    actions.unshift(...fixedResponseActions(policy.fixedResponses));
     traffic.backend({
       name,
       service: upstream && serviceTitle(upstream.target),
@@ -47,6 +52,7 @@ function failureOf({ policy, upstream }: Backend): TrafficFailure | undefined {
   if (policy.basicAuth && !policy.basicAuth.userlist)
     return { status: 403, cause: 'basic authentication has no usable Secret' };
   if (policy.redirects?.some(({ onlyRoot }) => !onlyRoot)) return undefined;
+  if (answersEverything(policy.fixedResponses)) return undefined;
   if (!upstream) return { status: 500, cause: 'no valid backend' };
   return upstream.problem === undefined ? undefined : { status: 503, cause: upstream.problem };
 }

@@ -1,10 +1,12 @@
 // The values that components share, by group and cell. A claim is published with a rank, and the smallest rank wins.
 import type { SafeText } from 'rendergate';
 import type { UserlistCells } from '../annotations/basic-auth.js';
+import type { Snippet } from '../annotations/snippets/directives.js';
 import type { PortRequest } from '../gateway/ports.js';
 import type { BoundSocket, GatewayPlan, GatewayService, GatewaySpec, GatewayStatus } from '../gateway/types.js';
 import type { CanaryPlan } from '../ingress/canary.js';
 import type { ClientAuthClaim } from '../ingress/client-auth.js';
+import type { ServerSnippetClaim } from '../ingress/server-snippets.js';
 import type { CanaryClaim, IngressPlan } from '../ingress/types.js';
 import type { RoutePlan } from '../routes/types.js';
 import type { FileSource, SecretFile } from '../tls/secret-files.js';
@@ -26,6 +28,11 @@ interface Cells {
     /** The claims to write the regular expressions of a host, by host. */
     'regex-host': Rank;
     [ingressesOfHost: `ingresses of ${string}`]: Rank;
+
+    /** By "namespace/name". */
+    'server-snippet': Snippet;
+    /** By "NAMESPACE HOST". */
+    'server-snippet-host': ServerSnippetClaim;
 
     /** By "NAMESPACE ROUTE_KEY". */
     canary: CanaryClaim;

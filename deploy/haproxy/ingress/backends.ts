@@ -14,6 +14,7 @@ import { defaultBackendOf, upstreamOrDefault } from './default-backend.js';
 import { errorPagesUpstream } from './error-pages.js';
 import { hostRedirects } from './host-aliases.js';
 import { httpsRedirects } from './https-redirects.js';
+import { withMessageRules } from './messages.js';
 import { policyOf } from './policy.js';
 import { usesCaptures } from './rewrites.js';
 import { type RoutePattern, routesTo } from './route-patterns.js';
@@ -39,13 +40,16 @@ export interface BackendDraft {
 export function ingressBackends(instance: IngressInstance): Backend[] {
   const plan = ingressPlanOf(instance);
   if (!plan) return [];
-  const drafts = draftsOf(instance, plan);
+  // The component `ingress` has already recorded the Events.
+  const silent = { ...withDefaultAnnotations(instance, plan.nginx), event: () => undefined };
+  const annotated = readAnnotations(silent, plan.nginx);
+  const drafts = draftsOf(instance, plan, annotated);
   // All backends but solvers have the same settings.
   const settings = drafts.find(({ solver }) => !solver)?.settings;
   const access = settings && accessPolicyOf(instance, settings);
   const pages = drafts.find(({ errorPages }) => errorPages)?.errorPages;
   const { namespace, name } = instance.renderSubject;
-  return [
+  return withMessageRules(instance, plan, annotated, [
     ...drafts.map((draft) => ({
       name: draft.name,
       policy: { ...policyOf(instance, draft), ...(!draft.solver && access) },
@@ -57,7 +61,7 @@ export function ingressBackends(instance: IngressInstance): Backend[] {
       name: backend,
       policy: { redirects: [wwwRedirect(name, host)] },
     })),
-  ];
+  ]);
 }
 
 /** One of the two hosts is the other with "www." in front. */
@@ -67,11 +71,8 @@ function wwwRedirect(from: string, to: string): Redirect {
   return { code: 308, url: urlOf(to), genericUrl: urlOf(computed) };
 }
 
-function draftsOf(instance: IngressInstance, plan: IngressPlan): BackendDraft[] {
+function draftsOf(instance: IngressInstance, plan: IngressPlan, annotated: Settings): BackendDraft[] {
   if (plan.backends.length === 0) return [];
-  // The component `ingress` has already recorded the Events.
-  const silent = { ...withDefaultAnnotations(instance, plan.nginx), event: () => undefined };
-  const annotated = readAnnotations(silent, plan.nginx);
   if (plan.blocked) annotated.blocked = true;
   const toHttps = httpsRedirects(instance, plan, annotated);
   const clientAuth = clientAuthRules(instance, annotated);

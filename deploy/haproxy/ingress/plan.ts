@@ -15,6 +15,7 @@ import { requireErrorPages } from './error-pages.js';
 import { readAliases } from './host-aliases.js';
 import { defaultHosts } from './route-patterns.js';
 import { readRules } from './rules.js';
+import { publishServerSnippet } from './server-snippets.js';
 import { publishTls } from './tls.js';
 import type { IngressInstance, IngressPlan } from './types.js';
 import { denyDamagedUpstreamSecret, publishUpstreamTls } from './upstream.js';
@@ -40,6 +41,7 @@ export function publishIngress(instance: IngressInstance): void {
   const certificates = publishTls(instance, namedHosts, rank, aliasNames);
   publishExternalAuth(instance, settings);
   publishClientAuth(instance, settings, { hosts: namedHosts, aliases: aliasNames, rank });
+  publishServerSnippet(instance, settings, rules, rank);
 
   for (const { host, routes } of [...hosts, ...challenges]) {
     for (const route of routes) shared.publish('route', routeKey(host, route), rank, byAge);

@@ -10,6 +10,7 @@ import { servedAliases } from './host-aliases.js';
 import { matchOf } from './path-types.js';
 import { defaultHosts, regexOwner, tieBreaker } from './route-patterns.js';
 import { ADD_SLASH, slashEntries } from './trailing-slash.js';
+import { unroutedBackend, unroutedHosts } from './server-snippets.js';
 import type { IngressInstance, IngressPlan, PathRule } from './types.js';
 
 type Reader = Pick<IngressInstance, 'item' | 'renderSubject' | 'shared' | 'traffic'>;
@@ -34,6 +35,8 @@ export function declareIngress(instance: Reader, plan: IngressPlan | undefined):
     if (winner === rank)
       traffic.route(defaultRoute(host, backendNameAt(plan, plan.fallback ?? 0), 'spec.defaultBackend'));
   }
+  for (const host of unroutedHosts(instance, plan))
+    traffic.route(defaultRoute(host, unroutedBackend(instance), 'metadata.annotations'));
 }
 
 function defaultRoute(host: string, name: string, field: string): TrafficRoute {

@@ -1,5 +1,6 @@
 import type { ErrorPages } from '../backend/error-pages.js';
 import type { Fallback } from '../backend/fallback.js';
+import type { FixedResponse } from '../backend/fixed-responses.js';
 import type {
   BasicAuth,
   BodyLimit,
@@ -32,6 +33,7 @@ export interface Snippets {
   'backend-proxy-headers': undefined;
   'backend-https': Https;
   'backend-client-certificate': { rules: ClientCertificateRule[] };
+  'backend-fixed-responses': { responses: FixedResponse[] };
   'backend-source-ranges': SourceRanges;
   'backend-cors': Cors;
   'backend-client-limits': ClientLimits;

@@ -84,7 +84,7 @@ function ingressRoutes(ingress: Ingress): string[] {
 
 /** The annotations that decide which requests an Ingress takes. Without `all`, only those that must not be lost. */
 function matchingAnnotations({ metadata }: KubernetesObject, all: boolean): object {
-  const kept = all ? /\/(ingress\.class|canary|use-regex|server-alias)$/ : /\/(ingress\.class|canary)$/;
+  const kept = all ? /\/(ingress\.class|canary|use-regex|server-alias|server-snippet)$/ : /\/(ingress\.class|canary)$/;
   const entries = Object.entries(metadata.annotations ?? {});
   // rewrite-target turns the paths into regular expressions too.
   const regex = entries.filter(([key]) => all && key.endsWith('/rewrite-target'));

@@ -80,7 +80,9 @@ function onlyIn<T>(list: readonly T[], other: readonly T[]): readonly T[] {
 }
 
 function destinationOf({ backends, actions, canary, failure }: Answer): string {
-  const redirect = actions.find(({ status, scheme, path }) => status !== undefined && (scheme ?? path) === undefined);
+  const redirect = actions.find(
+    ({ status, scheme, path, except }) => status !== undefined && (scheme ?? path ?? except) === undefined,
+  );
   if (backends.length === 0 || (redirect && !failure))
     return failure ? failureTitle(failure) : `${redirect?.description}`;
   const total = backends.reduce((sum, { weight }) => sum + weight, 0);

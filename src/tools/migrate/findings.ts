@@ -47,10 +47,13 @@ const SAME_IN_NGINX = new Set([
 ]);
 /** Reasons that cover both kinds, with the messages that are not differences. */
 const SAME_FOR_MESSAGE: Readonly<Record<string, RegExp>> = {
-  AnnotationIgnored: /(no effect|ignored) without |because upstream-hash-by|has no TLS|has no tls\.crt/,
+  AnnotationIgnored:
+    /(no effect|ignored) without |because upstream-hash-by|has no TLS|has no tls\.crt|^as in ingress-nginx/,
   BackendSecretUnusable: / is missing\b/,
   CanarySettingIgnored: /^a canary has the settings of /,
   ClientCaUnusable: / is missing\b/,
+  DeniedPathOpen: /its path takes precedence/,
+  ServerSnippetIgnored: /is skipped$/,
 };
 /** Another controller would miss the object too. */
 const MISSING_OBJECT = /(Service|Port|Secret)Missing$/;

@@ -13,11 +13,17 @@ const SAMPLES: Record<string, string> = {
   host: 'var(txn.host)',
   http_host: 'req.hdr(host)',
   is_args: 'query,regsub(.+,?)',
+  pass_access_scheme: 'req.hdr(x-forwarded-proto)',
+  proxy_add_x_forwarded_for: 'src',
   query_string: 'query',
   remote_addr: 'src',
+  req_id: 'req.fhdr(x-request-id)',
+  request_id: 'req.fhdr(x-request-id)',
   request_method: 'method',
   request_uri: 'pathq',
   scheme: 'ssl_fc,iif(https,http)',
+  server_name: 'var(txn.site)',
+  server_port: 'ssl_fc,iif(443,80)',
   uri: 'var(txn.path)',
 };
 
