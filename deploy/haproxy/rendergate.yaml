@@ -223,6 +223,8 @@ spec:
     # Rules that both frontends have.
     frontend-headers: { templateFile: proxy/frontend-headers.eta }
     frontend-target: { templateFile: proxy/frontend-target.eta }
+    # Exists only while some host's TLS is passed through.
+    frontend-passthrough: { templateFile: proxy/frontend-passthrough.eta }
     # The parts of haproxy.cfg that exist only while a Gateway is served.
     gateway-global: { templateFile: gateway/global.eta, requires: [gateways] }
     gateway-frontend: { templateFile: gateway/frontend.eta, requires: [gateways] }
@@ -276,6 +278,35 @@ spec:
       templateFile: proxy/backends.eta
       consumes: [routing]
       effects: [backendPlan, recordEvent, declareTraffic]
+    passthrough:
+      sources: [ingresses]
+      group: passthrough
+      kind: text
+      whenAnyPathExists:
+        - $.metadata.annotations['rendergate.dev/ssl-passthrough']
+        - $.metadata.annotations['nginx.ingress.kubernetes.io/ssl-passthrough']
+      templateFile: ingress/passthrough.eta
+      consumes: [routing]
+      effects: [publishValue, recordEvent, declareTraffic]
+    passthrough-map:
+      sources: [ingresses]
+      group: passthrough-map
+      kind: map
+      whenAnyPathExists:
+        - $.metadata.annotations['rendergate.dev/ssl-passthrough']
+        - $.metadata.annotations['nginx.ingress.kubernetes.io/ssl-passthrough']
+      templateFile: ingress/passthrough-map.eta
+      consumes: [passthrough]
+    passthrough-backends:
+      sources: [ingresses]
+      group: backends
+      kind: haproxy
+      whenAnyPathExists:
+        - $.metadata.annotations['rendergate.dev/ssl-passthrough']
+        - $.metadata.annotations['nginx.ingress.kubernetes.io/ssl-passthrough']
+      templateFile: proxy/passthrough-backends.eta
+      consumes: [routing, passthrough]
+      effects: [declareTraffic]
     crt-list:
       sources: [ingresses]
       group: crt-list
@@ -383,6 +414,7 @@ spec:
     paths.map: { kind: map, template: "<%~ group('paths') %>" }
     regex.map: { kind: map, template: "<%~ group('regex') %>" }
     canary.map: { kind: map, template: "<%~ group('canary') %>" }
+    passthrough.map: { kind: map, template: "<%~ group('passthrough-map') %>" }
     listeners.map: { kind: map, requires: [gateways], template: "<%~ group('listener-map') %>" }
     httproutes.map: { kind: map, requires: [gateways], templateFile: routes/httproutes.map.eta }
     crt-list.txt: { kind: crtList, templateFile: ingress/crt-list.txt.eta }
@@ -429,6 +461,8 @@ spec:
     deferClientCertificateErrors: false
     # The Secrets that auth-tls-secret can name from any namespace: NAMESPACE/NAME, NAMESPACE/* or "*".
     sharedClientCas: [] # [pki/client-ca]
+    # Enables the annotation ssl-passthrough. While an Ingress uses it, all other HTTPS connections take one more hop.
+    allowSslPassthrough: true
     # Listening addresses. `*` is every IPv4 address and, in an IPv6 cluster, every IPv6 address.
     # `options` are added to each bind line, for example accept-proxy.
     bind: { http: ["*:8080"], https: ["*:8443"], options: [] }

@@ -48,7 +48,7 @@ it('every example changes its backend or gets a warning, and passes haproxy -c a
     .map(([name]) => name)
     .filter((name) => backendOf(name) === backendOf('none') && !stderr.includes(`shop/${name}: `));
   // These change the maps instead.
-  expect(silent).toEqual(['from-to-www-redirect', 'use-regex']);
+  expect(silent).toEqual(['ssl-passthrough', 'from-to-www-redirect', 'use-regex']);
   expect(backendOf('all')).toContain('server 127.0.0.1:8080');
 });
 

@@ -66,6 +66,7 @@ describe('Gateway API in an extension of the shipped configuration', () => {
         'paths.map',
         'regex.map',
         'canary.map',
+        'passthrough.map',
         'crt-list.txt',
       ]);
       expect(world.runtime.coordinator.quarantined).toEqual([]);

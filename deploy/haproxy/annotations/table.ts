@@ -1,5 +1,6 @@
 import { EXTERNAL_AUTH_ANNOTATIONS } from './rows/external-auth.js';
 import { MESSAGE_ANNOTATIONS } from './rows/messages.js';
+import { PASSTHROUGH_ANNOTATIONS } from './rows/passthrough.js';
 import { POLICY_ANNOTATIONS } from './rows/policy.js';
 import { ROUTING_ANNOTATIONS } from './rows/routing.js';
 import { TLS_ANNOTATIONS } from './rows/tls.js';
@@ -14,6 +15,7 @@ export const NGINX_PREFIX = 'nginx.ingress.kubernetes.io/';
  */
 export const ANNOTATIONS = {
   ...TLS_ANNOTATIONS,
+  ...PASSTHROUGH_ANNOTATIONS,
   ...POLICY_ANNOTATIONS,
   ...EXTERNAL_AUTH_ANNOTATIONS,
   ...ROUTING_ANNOTATIONS,

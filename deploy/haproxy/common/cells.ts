@@ -7,6 +7,7 @@ import type { BoundSocket, GatewayPlan, GatewayService, GatewaySpec, GatewayStat
 import type { CanaryPlan } from '../ingress/canary.js';
 import type { ClientAuthClaim } from '../ingress/client-auth.js';
 import type { ServerSnippetClaim } from '../ingress/server-snippets.js';
+import type { PassthroughHost } from '../ingress/passthrough.js';
 import type { CanaryClaim, IngressPlan } from '../ingress/types.js';
 import type { RoutePlan } from '../routes/types.js';
 import type { FileSource, SecretFile } from '../tls/secret-files.js';
@@ -66,6 +67,10 @@ interface Cells {
     'gateway-port': { name: string; gateway: string };
     /** By socket. */
     'gateway-port-request': PortRequest;
+  };
+  passthrough: {
+    /** The hosts of an Ingress whose TLS is passed through, by "namespace/name". */
+    'passthrough-hosts': PassthroughHost[];
   };
   certificates: {
     /** The content of certs/, by file name. */

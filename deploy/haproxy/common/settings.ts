@@ -15,6 +15,7 @@ export interface ExtraContext {
   deferClientCertificateErrors?: boolean;
   sharedClientCas?: string[];
   defaultAnnotations?: Record<string, string>;
+  allowSslPassthrough?: boolean;
   configBackend?: boolean;
   unsupportedAccessRules?: string;
   /** Set by `rendergate migrate`: record an Event for every invalid, ignored or differing annotation. */

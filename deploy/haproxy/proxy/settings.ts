@@ -47,6 +47,10 @@ export function proxySettings(extraContext: ExtraContext): ProxySettings {
     throw invalidSetting('sharedClientCas', sharedClientCas, 'list Secrets as NAMESPACE/NAME, NAMESPACE/* or "*"');
   }
   checkDefaultAnnotations(extraContext);
+  const { allowSslPassthrough = true } = extraContext;
+  if (typeof allowSslPassthrough !== 'boolean') {
+    throw invalidSetting('allowSslPassthrough', allowSslPassthrough, 'set true or false');
+  }
   const global = Object.keys(extraContext.global ?? {});
   return {
     nbthread,

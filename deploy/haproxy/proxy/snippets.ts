@@ -60,6 +60,7 @@ export interface Snippets {
   'external-auth-tls': undefined;
 
   'frontend-headers': { port: LogFormat; scheme?: LogFormat };
+  'frontend-passthrough': { terminates: boolean };
   'frontend-target': undefined;
   'gateway-binds': undefined;
   'gateway-frontend': undefined;
