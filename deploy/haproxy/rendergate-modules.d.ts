@@ -77,7 +77,7 @@ declare module 'rendergate' {
     table?: string | undefined;
     host: string;
     path: string;
-    pathType: 'exact' | 'prefix' | 'regex' | 'default';
+    pathType: 'exact' | 'prefix' | 'string-prefix' | 'regex' | 'default';
   }
 
   interface TrafficRoute extends RoutePlace {

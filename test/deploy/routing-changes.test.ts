@@ -51,7 +51,7 @@ describe('a routing change', () => {
       [canary('main', { 'app-root': '/a' }), 'ignored: app-root'],
     ];
     const refused = [
-      canary('heavy', { 'canary-weight': '101' }),
+      native('heavy', paths('heavy.test'), { canary: 'true', 'canary-weight': '101' }),
       nginx('bad', paths('bad.test', { '/a)|(.*': 'web' }), { 'use-regex': 'true' }),
     ];
     const resources = manifests(scratch.folder('stored'), cluster(8000));

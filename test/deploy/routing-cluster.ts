@@ -6,9 +6,21 @@ export const CHALLENGE = '/.well-known/acme-challenge/t0ken';
 export const RESTRICTED = { 'allow-source-range': '192.0.2.0/24' };
 export const TLS_HOSTS = ['tls.test', 'www.tls.test', 'alias.tls.test', 'optout.test', 'native.test'];
 
+export const stringPrefixClass = {
+  ...ingressClass,
+  metadata: {
+    name: 'strings',
+    annotations: {
+      'rendergate.dev/compatibility': 'ingress-nginx',
+      'rendergate.dev/implementation-specific': 'string-prefix',
+    },
+  },
+};
+
 export const classes = [
   ingressClass,
   { ...ingressClass, metadata: { name: 'nginx', annotations: { 'rendergate.dev/compatibility': 'ingress-nginx' } } },
+  stringPrefixClass,
 ];
 
 /** A rule with the Service for each path. */
@@ -41,6 +53,7 @@ export function canary(name: string, given: Annotations): object {
 const single = (name: string, given: Annotations = {}, path = '/', spec: object = {}): object =>
   nginx(name, paths(`${name}.test`, { [path]: 'web' }), given, spec);
 const tls = (host: string): object => ({ tls: [{ hosts: [host], secretName: 'tls' }] });
+const STRINGS = { ingressClassName: 'strings' };
 const REGEX = { 'use-regex': 'true' };
 
 export const ingresses = [
@@ -74,6 +87,27 @@ export const ingresses = [
   single('no-query', { 'rewrite-target': '/$1?' }, '/(.*)'),
   single('away', { 'rewrite-target': 'https://example.com/$1' }, '/old/(.*)'),
 
+  single('away-host', { 'rewrite-target': '$scheme://www.$host$1' }, '/old(.*)'),
+  single('away-whole', { 'rewrite-target': 'https://example.com$request_uri' }),
+  single('away-query', { 'rewrite-target': 'https://example.com/?p=$1&h=$http_x_note' }, '/(.*)'),
+  nginx('tie', paths('tie.test', { '/(.*)': 'web' }), REGEX),
+  nginx('tie-younger', paths('tie.test', { '/docs': 'next' })),
+
+  nginx('strings', paths('strings.test', { '/': 'web', '/doc': 'next', '/doc/': 'other' }), {}, STRINGS),
+  nginx(
+    'strings-admin',
+    paths('strings.test', { '/admin': 'web' }),
+    { 'whitelist-source-range': '192.0.2.0/24' },
+    STRINGS,
+  ),
+  nginx('strings-elements', rule('strings.test', ['Prefix', '/admin', 'next'])),
+  nginx('strings-api', paths('strings.test', { '/api': 'web' }), {}, STRINGS),
+  nginx('strings-canary', paths('strings.test', { '/api': 'other' }), { canary: 'T', 'canary-weight': '200' }, STRINGS),
+  nginx('slash', rule('slash.test', ['Prefix', '/', 'web'], ['Prefix', '/docs/', 'next'], ['Exact', '/one/', 'next'])),
+  native('slash-native', paths('slash.test', { '/native/': 'other' })),
+
+  single('root-query', { 'app-root': '/app$is_args$args' }),
+  single('root-itself', { 'app-root': '/' }),
   single('root', { 'app-root': '/app' }, '/app'),
   single('moved', { 'permanent-redirect': 'https://example.com/a%20b$request_uri' }),
   single('moved-code', { 'permanent-redirect': 'https://example.com', 'permanent-redirect-code': '308' }),

@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { compatibleClass } from '../deploy/foreign-objects.js';
+import { stringPrefixClass } from '../deploy/routing-cluster.js';
 import { gatewayClass } from '../deploy/gateway-objects.js';
 import { ingressClass, service } from '../deploy/objects.js';
 import { issue, secret, tlsSecret } from '../deploy/tls-objects.js';
@@ -30,7 +31,7 @@ export async function openFixtures(): Promise<Fixtures> {
     await once(server.listen(0, '127.0.0.1'), 'listening');
     return (server.address() as AddressInfo).port;
   };
-  const permanent: object[] = [ingressClass, compatibleClass, gatewayClass];
+  const permanent: object[] = [ingressClass, compatibleClass, stringPrefixClass, gatewayClass];
   const removable: object[] = [];
   const movedSlices: object[] = [];
   for (const namespace of NAMESPACES) {

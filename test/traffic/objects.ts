@@ -2,6 +2,7 @@
 import { compatibleClass } from '../deploy/foreign-objects.js';
 import { backendRef, gateway, httpRoute, referenceGrant } from '../deploy/gateway-objects.js';
 import { ingress, to } from '../deploy/objects.js';
+import { stringPrefixClass } from '../deploy/routing-cluster.js';
 import type { Random } from '../fuzz/random.js';
 
 export const NAMESPACES = ['shop', 'blog'];
@@ -23,6 +24,7 @@ export const VALUES = ['1', '2', '12'];
 const CHALLENGE = '/.well-known/acme-challenge/token';
 
 const HOSTS = [...NAMES, 'a.shop.test', '*.shop.test', '*.shop.test', '*.a.shop.test', '*.test'];
+const PATH_TYPES = ['Prefix', 'Prefix', 'Exact', 'ImplementationSpecific'];
 const EXPRESSIONS = ['/a/(.*)', '/a(/|$)(.*)', '/[ab]+$', '/a/[0-9]+', '/(a|b)/c', '/.*b', '/a', '/'];
 const NETWORKS = ['127.0.0.1', '127.0.0.0/30', '127.0.0.8/29, 2001:db8::/32', '127.0.0.0/8'];
 
@@ -50,7 +52,7 @@ function secretName(random: Random): string {
 function randomIngress(random: Random): object {
   const isRegex = random.chance(20);
   const path = (): object => ({
-    pathType: isRegex && random.chance(80) ? 'ImplementationSpecific' : random.pick(['Prefix', 'Prefix', 'Exact']),
+    pathType: isRegex && random.chance(80) ? 'ImplementationSpecific' : random.pick(PATH_TYPES),
     path: random.chance(3) ? CHALLENGE : random.pick(isRegex ? EXPRESSIONS : PATHS),
     backend: to(serviceName(random)),
   });
@@ -64,7 +66,7 @@ function randomIngress(random: Random): object {
     hosts: maybe(random, 85, () => (random.chance(80) ? hosts : [random.pick(HOSTS)])),
   });
   const spec = {
-    ingressClassName: random.chance(25) ? compatibleClass.metadata.name : 'haproxy',
+    ingressClassName: random.chance(35) ? random.pick([compatibleClass, stringPrefixClass]).metadata.name : 'haproxy',
     rules,
     defaultBackend: maybe(random, rules.length === 0 ? 100 : 20, () => to(serviceName(random))),
     tls: maybe(random, 50, () => [tls()]),

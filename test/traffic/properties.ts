@@ -62,6 +62,7 @@ export function covers({ entryPoint, match }: Impact, request: TestRequest): boo
   const isInPath = {
     exact: () => request.path === decodeURIComponent(path),
     prefix: () => path === '/' || `${request.path}/`.startsWith(`${decodeURIComponent(path)}/`),
+    'string-prefix': () => request.path.startsWith(decodeURIComponent(path)),
     regex: () => new RegExp(`^(?:${path})`, 'i').test(request.path),
   }[pathType];
   return (

@@ -102,7 +102,7 @@ function isRedundant(key: string, annotations: Annotations): boolean {
 export function isNeutral(key: string, given: Optional<string>): boolean {
   const name = nameOf(key);
   const value = String(given ?? '').trim();
-  if (value === '' || (SWITCH.test(name) && /^(false|off)$/i.test(value))) return true;
+  if (value === '' || (SWITCH.test(name) && /^(false|f|0|off)$/i.test(value))) return true;
   // cert-manager sets this on its solver Ingresses.
   const ranges = ALLOW_LISTS.includes(name) ? value.split(/[\s,]+/) : [];
   return ranges.includes('0.0.0.0/0') && ranges.includes('::/0');

@@ -264,9 +264,21 @@ export interface Capture {
   path: number;
   /** Matches the whole percent-encoded path. */
   pattern: string;
+  /** Merges repeated slashes in the path first. */
+  mergesSlashes?: boolean | undefined;
   /** The replacement for X-Forwarded-Prefix. */
   forwardedPrefix?: string | undefined;
   target?: CaptureTarget | undefined;
+  redirect?: CaptureRedirect | undefined;
+}
+
+/** Answers with a 302. */
+export interface CaptureRedirect {
+  /** As the author wrote it, for messages. */
+  target: string;
+  /** The replacement for the header X-Rendergate-Groups, from which `location` reads the groups. */
+  groups: string | undefined;
+  location: LogFormat;
 }
 
 export interface CaptureTarget {
@@ -275,6 +287,4 @@ export interface CaptureTarget {
   setsQuery: boolean;
   /** Drops the request's own query. */
   dropsQuery: boolean;
-  /** Redirects to this scheme and host. */
-  origin?: string | undefined;
 }

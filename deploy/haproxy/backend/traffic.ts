@@ -8,6 +8,7 @@ const VARIABLES: Record<string, string> = {
   pathq: '$request_uri',
   path: '$uri',
   query: '$args',
+  'query,regsub(.+,?)': '$is_args',
   'var(txn.host)': '$host',
   'req.hdr(host)': '$host',
   'req.hdr(x-forwarded-proto)': '$scheme',
@@ -85,10 +86,9 @@ function actionsOf({ https, redirects = [], rewrites = [] }: Policy): TrafficAct
 
 /** A rewrite to a URL is a redirect. */
 function rewriteActions(rewrite: Rewrite): TrafficAction[] {
-  const isRedirect = rewrite.type === 'captures' && rewrite.captures.some(({ target }) => target?.origin);
-  return rewriteTitles(rewrite).map((title) =>
-    isRedirect ? { description: `302 redirect with ${title}`, status: 302 } : { description: `rewrite of ${title}` },
-  );
+  const redirect = rewrite.type === 'captures' && rewrite.captures.find((one) => one.redirect)?.redirect;
+  if (redirect) return [{ description: `302 redirect to ${redirect.target}`, status: 302 }];
+  return rewriteTitles(rewrite).map((title) => ({ description: `rewrite of ${title}` }));
 }
 
 function redirectAction({ code, url, onlyRoot, change }: Redirect): TrafficAction {
@@ -109,8 +109,6 @@ function rewriteTitles(rewrite: Rewrite): string[] {
   if (rewrite.type === 'full') return [`the path as ${rewrite.value}`];
   if (rewrite.type === 'prefix') return [`the matched prefix as ${rewrite.value || '/'}`];
   if (rewrite.type === 'regex') return [`${rewrite.regex} as ${rewrite.replacement}`];
-  const targets = rewrite.captures.flatMap(({ target }) =>
-    target ? [(target.origin ?? '') + target.replacement] : [],
-  );
+  const targets = rewrite.captures.flatMap(({ target }) => target?.replacement ?? []);
   return [...new Set(targets)].map((target) => `the path as ${target.replace(/\\(\d)/g, '$$$1')}`);
 }

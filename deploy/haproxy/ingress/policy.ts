@@ -1,5 +1,5 @@
 // Translates the annotations of an Ingress into the policy of a backend, except for those of annotations/access-policy.ts.
-import { fail, fmt, text } from 'rendergate';
+import { fail, text } from 'rendergate';
 import { annotationField, type Settings } from '../annotations/read.js';
 import type { ParseContext } from '../annotations/types.js';
 import {
@@ -108,7 +108,7 @@ function redirectsOf(settings: Settings): Redirect[] {
   const { appRoot, temporalRedirect, permanentRedirect } = settings;
   const redirects: Redirect[] = [];
   if (appRoot) {
-    const url = text`%[req.hdr(x-forwarded-proto)]://%[req.hdr(host)]${fmt(appRoot)}`;
+    const url = text`%[req.hdr(x-forwarded-proto)]://%[req.hdr(host)]${appRoot}`;
     redirects.push({ code: 302, url, onlyRoot: true });
   }
   if (temporalRedirect) redirects.push({ code: settings.temporalRedirectCode ?? 302, url: temporalRedirect });

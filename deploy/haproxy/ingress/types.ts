@@ -43,7 +43,16 @@ export type BackendRef = { name: string; port: number | string; service: string;
 /** A canary has the settings of its main Ingress, except for `serviceUpstream`. */
 export type CanaryBackend = BackendRef & { serviceUpstream?: true };
 
-/** `backend` is an index in `IngressPlan.backends`. `regex` applies while the host uses regular expressions. */
-export type PathRule = { backend: number; exact: boolean; path: string; regex?: string };
+export type PathRule = {
+  /** An index in `IngressPlan.backends`. */
+  backend: number;
+  exact: boolean;
+  /** A prefix that ends in "/" matches whole elements. Any other is a string prefix. */
+  path: string;
+  /** The path ends in "/" and, as in NGINX, does not match the request without that slash. */
+  needsSlash?: true;
+  /** Applies while the host uses regular expressions. */
+  regex?: string;
+};
 
 export type IngressRules = Pick<IngressPlan, 'backends' | 'challenges' | 'fallback' | 'hosts'>;

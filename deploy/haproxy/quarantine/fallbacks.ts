@@ -117,7 +117,8 @@ function refusingPaths(rule: Optional<IngressRule>): IngressPath[] {
     .filter((given) => (parsed(() => parsePath(given?.path, ''))?.length ?? Infinity) <= room)
     .map((given) => ({
       path: given?.path,
-      pathType: given?.pathType === 'Exact' ? 'Exact' : 'Prefix',
+      // ImplementationSpecific can be a string prefix, which covers more than Prefix.
+      pathType: given?.pathType === 'Exact' || given?.pathType === 'Prefix' ? given.pathType : 'ImplementationSpecific',
       backend: NO_BACKEND,
     }));
 }

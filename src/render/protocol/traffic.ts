@@ -72,9 +72,9 @@ export interface Answer {
 export interface Match {
   /** A name, a wildcard such as *.example.com, or * for any host. */
   readonly host: string;
-  /** A prefix matches whole path elements and has no trailing slash, unless it is "/". */
+  /** A `prefix` matches whole path elements and has no trailing slash, unless it is "/". A `string-prefix` matches any rest. */
   readonly path: string;
-  readonly pathType: 'exact' | 'prefix' | 'regex';
+  readonly pathType: 'exact' | 'prefix' | 'string-prefix' | 'regex';
   readonly method?: string | undefined;
   readonly headers?: readonly string[] | undefined;
   readonly query?: readonly string[] | undefined;

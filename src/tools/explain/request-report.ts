@@ -69,7 +69,7 @@ function fieldOf({ kind, namespace, name }: NamedObject, field?: string): string
 function matchText({ host, path, pathType, method, headers = [], query = [] }: Match): string {
   return [
     host === '*' ? 'any host' : `host ${host}`,
-    `${{ exact: 'exact path', prefix: 'prefix', regex: 'regular expression' }[pathType]} ${path}`,
+    `${{ exact: 'exact path', prefix: 'prefix', 'string-prefix': 'string prefix', regex: 'regular expression' }[pathType]} ${path}`,
     ...(method === undefined ? [] : [`method ${method}`]),
     ...headers.map((name) => `header ${name}`),
     ...query.map((name) => `query parameter ${name}`),
