@@ -54,8 +54,8 @@ function urlFormat(value: string, context: Context): LogFormat {
 export function parseAuthUrl(value: string, context: Context): AuthUrl {
   const [, given, authority = '', rest = ''] = /^(https?):\/\/([^/?#]*)([^#]*)$/i.exec(value) ?? [];
   if (given === undefined) context.reject('is not an http or https URL without a fragment');
-  // The value is not shown, because it has a password.
-  if (authority.includes('@')) context.reject('contains credentials', { value: authority.replace(/.*@/, '...@') });
+  // The message must not show the password.
+  if (authority.includes('@')) context.reject('contains credentials', { value: authority.replace(/.*@/, '@') });
   const scheme = given.toLowerCase() === 'https' ? 'https' : 'http';
   const [, name = '', digits] = /^(.*?)(?::(\d+))?$/.exec(authority) ?? [];
   const port = digits === undefined ? DEFAULT_PORTS[scheme] : Number(digits);
