@@ -16,7 +16,7 @@ export function inMatchOrder<T extends Location>(locations: T[]): T[] {
 /** The requests of a route. On a host with regular expressions, that is at most what starts with its literal text. */
 export function routeMatch(route: PathRule, usesRegex: boolean): PathMatch {
   if (usesRegex && route.regex !== undefined) return { type: 'prefix', value: literalPrefix(route.regex) };
-  const isWhole = route.path.endsWith('/') && !('needsSlash' in route);
+  const isWhole = route.path.endsWith('/') && !route.needsSlash;
   return { type: route.exact ? 'exact' : isWhole ? 'elements' : 'prefix', value: route.path };
 }
 

@@ -117,6 +117,8 @@ export function parseSnippet(value: string, context: ParseContext, isServer: boo
 function readSnippet(value: string, context: ParseContext, isServer: boolean): Snippet {
   if (value.length > MAX_LENGTH) context.reject(`has more than ${MAX_LENGTH} characters`);
   checkCharacters(value, context);
+  // For NGINX, a comment would run on over such lines.
+  if (/\r(?!\n)/.test(value)) context.reject('has a line that ends in CR alone', { fix: 'end lines with LF or CRLF' });
   const contextOf = (line: number): ParseContext => atLine(context, line, value.split('\n')[line - 1]?.trim() ?? '');
   const next = statementReader(value, (line, reason) => contextOf(line).reject(reason, { fix: 'correct the syntax' }));
   const snippet: Snippet = { ...emptyBlock(), locations: [] };

@@ -1,0 +1,181 @@
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { manifests, rendergate } from '../cli/run-cli.js';
+import { makeScratch } from '../support/scratch.js';
+import { backendLines } from './checked-cluster.js';
+import { type GatewayCluster, openCluster, renderCluster } from './gateway-support.js';
+import { rule } from './objects.js';
+import { baseObjects, type Options, site } from './snippet-objects.js';
+
+const DENY = { 'server-snippet': 'location /admin { deny all; }' };
+const STORED = [
+  site('owner', { nginx: DENY }),
+  site('plain', { paths: ['/admin/users'] }),
+  site('foreign', { namespace: 'blog' }),
+];
+
+let cluster: GatewayCluster;
+beforeAll(async () => void (cluster = await openCluster([...baseObjects(8080), ...STORED])));
+afterAll(() => cluster.close());
+
+const oneLine = (text: string): string => text.replace(/\s+/g, ' ');
+async function denialOf(object: object): Promise<string> {
+  const { allowed, message } = await cluster.review(object);
+  return allowed ? 'allowed' : oneLine(message ?? '');
+}
+async function warningsOf(options: Options): Promise<string> {
+  const { allowed, warnings } = await cluster.review(site('new', { year: 2024, ...options }));
+  expect(allowed).toBe(true);
+  return oneLine(warnings.join(' '));
+}
+
+describe('a snippet is denied', () => {
+  it.each([
+    ['add_header A 1;\nrewrite ^ /a;\ngzip on;', /line 2: the directive "rewrite" is not supported.*rewrite-target/],
+    ["access_by_lua_block { ngx.say('}) }", /"access_by_lua_block" is not supported/],
+    ['if ($host = a) { return 403; }', /"if" is not supported/],
+    ['constructor a;', /"constructor" is not supported/],
+    ['deny all;', /"deny" is not supported outside a location/],
+    ['location /a { allow 10.0.0.0/8; deny all; }', /"allow" is not supported in a location/],
+    ['location /a { deny 10.0.0.1; }', /only "deny all"/],
+    ['location /a { location /a/b { deny all; } }', /"location" is not supported in a location/],
+    ['location /a { add_header A 1; }', /needs "deny all" or "return"/],
+    ['location @a { return 403; }', /does not start with "\/"/],
+    ['location ~ ";" { deny all; }', /cannot match/],
+    ['location ~ (?<a>b) { deny all; }', /unsupported element/],
+    ['location ~ ^/(a) { return 301 /$1; }', /variable "\$1" is not supported/],
+    ['location /a { deny all;', /does not end with "}"/],
+    ['# a\rlocation /a { deny all; }', /ends in CR alone/],
+    ['}', /unexpected "}"/],
+    ['add_header A "b;', /quote is not closed/],
+    ['add_header A b\nadd_header C d;', /wrong number of arguments/],
+    ['add_header A b', /does not end with ";"/],
+    ['add_header A "b\\r\\nC: d";', /line break/],
+    ['add_header A $upstream_addr;', /"\$upstream_addr" is not supported/],
+    ['proxy_set_header Content-Length 0;', /cannot be changed/],
+    ['proxy_set_header X-Rendergate-Hop "";', /cannot be changed/],
+    ['proxy_set_header Host "";', /Host can only be set/],
+    ['more_clear_headers Content-*;', /cannot be changed/],
+    ['more_set_headers -t text/html "A: b";', /option "-t"/],
+    ['return 101;', /not a status/],
+    [`return 200 ${'a'.repeat(4097)};`, /more than 4096 bytes/],
+    [`add_header A ${'é'.repeat(4000)};`, /bytes of headers/],
+    ['add_header A $host;'.repeat(17), /17 header values with variables/],
+    ['location /a { deny all; }'.repeat(33), /33 paths/],
+    ['#'.repeat(16385), /more than 16384 characters/],
+  ])('%#', async (snippet, reason) => {
+    expect(await denialOf(site('new', { nginx: { 'configuration-snippet': snippet } }))).toMatch(reason);
+  });
+
+  it('in a class that is not compatible', async () => {
+    expect(await denialOf(site('new', { nginx: DENY, className: 'haproxy' }))).toContain('raw configuration');
+  });
+
+  it('unless the operator ignores unsupported access rules', async () => {
+    const objects = [...baseObjects(8080), site('new', { nginx: { 'server-snippet': 'add_header X-A 1; gzip on;' } })];
+    const files = await renderCluster(objects, { unsupportedAccessRules: 'warn' });
+    expect(files.get('haproxy.cfg')).toContain('backend shop_new_web_80 from profile-hsts');
+  });
+});
+
+it.each([
+  ['request-headers', 'X-A', /line 1: is not "NAME: VALUE"/],
+  ['request-headers', 'A: 1\n-Host', /line 2: Host can only be set/],
+  ['response-headers', 'A: 5$', /write "\$\$"/],
+  ['response-headers', 'A(): 1', /not a valid header name/],
+  ['response-headers', ' \n', /is empty/],
+  ['deny-paths', 'admin', /does not start with "\/"/],
+  ['deny-paths', '/a,/b', /one path on each line/],
+  ['deny-paths', '/admin/*', /cannot contain/],
+  ['deny-paths', 'regex:(', /syntax error/],
+  ['fixed-responses', '/a', /no status/],
+  ['fixed-responses', '/a 301', /needs one URL/],
+  ['fixed-responses', '/a 200 hello world', /not a content type/],
+])('%s: %j is denied', async (name, value, reason) => {
+  expect(await denialOf(site('new', { own: { [name]: value } }))).toMatch(reason);
+});
+
+describe('a denied path that another Ingress can serve', () => {
+  it.each<[string, Options]>([
+    ['shop/plain', { nginx: DENY, hosts: ['plain.test'] }],
+    ['shop/plain', { own: { 'deny-paths': '/admin' }, hosts: ['plain.test'] }],
+    ['blog/foreign', { nginx: DENY, hosts: ['foreign.test'], paths: ['/shop'] }],
+    ['blog/new', { hosts: ['owner.test'], paths: ['/admin/x'], namespace: 'blog' }],
+    ['shop/new', { hosts: ['owner.test'], paths: ['/admin/x'], className: 'haproxy' }],
+  ])('gets a warning that names %s', async (other, options) => {
+    expect(await warningsOf(options)).toContain(`${other} can serve /admin`);
+  });
+
+  it.each<Options>([
+    { hosts: ['owner.test'], paths: ['/blog'], namespace: 'blog' },
+    { hosts: ['owner.test'], paths: ['/api'], nginx: DENY },
+    { hosts: ['foreign.test'], paths: ['/shop'], own: { 'deny-paths': '/shop/admin' } },
+  ])('gets no warning if the paths do not meet: %#', async (options) => {
+    expect(await warningsOf(options)).not.toMatch(/can serve|server-snippet/);
+  });
+
+  it('is reported on the Ingress that denies it when the other one is stored', async () => {
+    await cluster.store(site('late', { hosts: ['owner.test'], paths: ['/admin/late'], namespace: 'blog', year: 2024 }));
+    const event = { namespace: 'shop', name: 'owner', reason: 'DeniedPathOpen' };
+    expect(cluster.events).toContainEqual(expect.objectContaining(event));
+  });
+});
+
+it('a second server-snippet for a host gets a warning', async () => {
+  const options = { hosts: ['owner.test'], paths: ['/api'], nginx: { 'server-snippet': 'add_header A 1;' } };
+  expect(await warningsOf(options)).toContain('owner.test has the server-snippet of shop/owner');
+});
+
+it('the largest snippet is admitted or denied by name, for any number of Services', async () => {
+  const locations = Array.from({ length: 32 }, (_, at) => `location /${at} { return 200 "${"'".repeat(300)}"; }`);
+  const nginx = { 'server-snippet': `${locations.join('')} add_header A "${"'".repeat(5000)}";` };
+  const verdicts = [];
+  for (const count of [1, 3, 250]) {
+    const paths = Array.from({ length: count }, (_, at): [string, string, string] => ['Prefix', `/1${at}`, `s${at}`]);
+    const spec = { ingressClassName: 'compatible', rules: [rule('new.test', ...paths)] };
+    verdicts.push(await denialOf({ ...site('new', { nginx }), spec }));
+  }
+  expect(verdicts).toEqual(['allowed', 'allowed', expect.stringMatching(/server-snippet.*too large for so many/)]);
+});
+
+it('a host with very many paths of others gets one warning for all', async () => {
+  const paths = Array.from({ length: 700 }, (_, at) => `/p${at}`);
+  await cluster.store(site('crowded', { paths, namespace: 'blog' }));
+  const own = { 'deny-paths': Array.from({ length: 32 }, (_, at) => `/d${at}`).join('\n') };
+  expect(await warningsOf({ own, hosts: ['crowded.test'] })).toContain('more Ingresses may serve the denied paths');
+});
+
+it('a quarantined Ingress still denies its location on the paths of its neighbours', async () => {
+  const nginx = { 'server-snippet': 'location ~ /hidden { deny all; }' };
+  const broken = site('broken', { nginx, paths: ['/', 'Unknown /x'] });
+  await cluster.store(broken, site('neighbour', { hosts: ['broken.test'], paths: ['/api'] }));
+  expect(cluster.world.runtime.coordinator.quarantined).toMatchObject([{ name: 'broken' }]);
+  expect(backendLines((await cluster.files()).get('haproxy.cfg') ?? '', 'shop_neighbour_')).toContain('/hidden');
+});
+
+it('migrate reports where a snippet behaves differently', async () => {
+  const snippet = (text: string, more = {}) => ({ nginx: { 'server-snippet': text, ...more }, className: 'nginx' });
+  const scratch = makeScratch('rg-snippets-');
+  const resources = manifests(scratch.path, [
+    site('exact', { ...snippet('location ~ ^/admin { deny all; }'), paths: ['/', '/admin'] }),
+    site('hidden', snippet('location /admin { deny all; }', { 'use-regex': 'true' })),
+    site('same', snippet('location /admin { deny all; } add_header X-A 1;')),
+    site('server', snippet('more_clear_headers Server;')),
+    site('unknown', snippet('gzip on;')),
+  ]);
+  const { stdout } = await rendergate(['migrate', '--output', 'json', '--resources', resources]);
+  scratch.remove();
+  const statuses = JSON.parse(stdout).ingresses.map(({ status }) => status);
+  expect(statuses).toEqual(['differs', 'differs', 'works', 'differs', 'blocked']);
+});
+
+it("a request header that copies one from the authentication service does not read the client's", async () => {
+  const nginx = {
+    'auth-url': 'https://login.example.com/check',
+    'auth-response-headers': 'X-Auth-User',
+    'configuration-snippet': 'proxy_set_header X-User $http_x_auth_user;',
+  };
+  await cluster.store(site('login', { nginx }));
+  const rules = backendLines((await cluster.files()).get('haproxy.cfg') ?? '', 'shop_login_') ?? '';
+  expect(rules).toMatch(/lua\.[^]*set-header X-User %\[req\.fhdr\(x-auth-user\)\]/);
+  expect(rules).not.toContain('txn.saved');
+});

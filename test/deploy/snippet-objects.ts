@@ -1,0 +1,63 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { compatibleClass, NGINX } from './foreign-objects.js';
+import { ingressClass, rule, service } from './objects.js';
+import type { Origin } from './origin.js';
+
+type Strings = Record<string, string>;
+
+export interface Options {
+  /** Annotations without their prefix. */
+  nginx?: Strings;
+  own?: Strings;
+  /** The default is NAME.test. */
+  hosts?: string[];
+  /** "PATH" for Prefix, or "TYPE PATH". The default is "/". */
+  paths?: string[];
+  namespace?: string;
+  className?: string;
+  year?: number;
+}
+
+export function baseObjects(port: number): object[] {
+  return [ingressClass, compatibleClass, ...service('shop', 'web', port), ...service('blog', 'web', port)];
+}
+
+/** An Ingress that leads to the Service `web`, by default in the compatible class. */
+export function site(name: string, options: Options = {}): object {
+  const { nginx = {}, own = {}, hosts = [`${name}.test`], paths = ['/'], namespace = 'shop', year = 2020 } = options;
+  const annotations = Object.fromEntries([
+    ...Object.entries(nginx).map(([key, value]) => [NGINX + key, value]),
+    ...Object.entries(own).map(([key, value]) => [`rendergate.dev/${key}`, value]),
+  ]);
+  const routes = paths.map((given): [string, string, string] => {
+    const [path = '', type = 'Prefix'] = given.split(' ').reverse();
+    return [type, path, 'web'];
+  });
+  return {
+    apiVersion: 'networking.k8s.io/v1',
+    kind: 'Ingress',
+    metadata: { namespace, name, annotations, creationTimestamp: `${year}-01-01T00:00:00Z` },
+    spec: {
+      ingressClassName: options.className ?? 'compatible',
+      rules: hosts.map((host) => (routes.length > 0 ? rule(host, ...routes) : { host })),
+    },
+  };
+}
+
+/** Answers with the request's headers, and with the status in the query parameter `status`. */
+export async function startApplication(): Promise<Origin> {
+  const server = createServer({ maxHeaderSize: 65536 }, (request, response) => {
+    const status = Number(/[?&]status=(\d+)/.exec(request.url ?? '')?.[1] ?? 200);
+    response.writeHead(status, { 'X-App': 'app', 'X-Powered-By': 'app', 'X-Debug-Id': '7', 'X-Debug-Sql': 'select' });
+    response.end(JSON.stringify(request.headers));
+  });
+  server.on('upgrade', (_, socket) =>
+    socket.end(
+      'HTTP/1.1 101 OK\r\nConnection: upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Accept: s3pPLMBiTxaQ9kYGzzhZRbK+xOo=\r\n\r\n',
+    ),
+  );
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  return { port: (server.address() as AddressInfo).port, close: () => server.close().closeAllConnections() };
+}
