@@ -1,0 +1,148 @@
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { findProgram } from '../src/check/find-program.js';
+import { nginxClass, protectedIngress } from '../test/deploy/external-auth/objects.js';
+import { service } from '../test/deploy/objects.js';
+import { send } from '../test/deploy/site.js';
+import { startHaproxyMaster } from '../test/support/haproxy-master.js';
+import { CLI } from '../test/support/project.js';
+import { until } from '../test/support/until.js';
+import type { Manifest } from './data.js';
+import { median, medianRatio } from './statistics.js';
+import { atLeast, reported, type Row, skipped } from './table.js';
+import { trafficConfig } from './tls/live-cluster.js';
+import { manifestDirectory, temporaryDirectory } from './tls/server.js';
+import { HTTP_PORT, POD_PORT } from './tls/traffic.js';
+
+const ROUNDS = 5;
+const AUTH_PORT = 4180;
+const NGINX_PORT = 8001;
+const COOKIE = `session=${'s'.repeat(200)}`;
+
+/** The application refuses a request without the user's name, so wrk notices a proxy that skips the service. */
+const PODS = `global
+  nbthread 1
+defaults
+  mode http
+  timeout client 60s
+frontend application
+  bind 127.0.0.1:${POD_PORT}
+  http-request return status 200 if { req.hdr(x-user) -m str alice } || { req.hdr(host) -m str open.test }
+  http-request return status 403
+frontend service
+  bind 127.0.0.1:${AUTH_PORT}
+  http-request return status 202 hdr x-user alice if { req.cook(session) -m found }
+  http-request return status 401
+`;
+
+/** Sends the service the headers that ingress-nginx does, but has none of its Lua. */
+const nginxServer = (host: string, upstream: string): string => `server {
+    listen 127.0.0.1:${NGINX_PORT};
+    server_name ${host};
+    location = /_auth {
+      internal;
+      proxy_pass_request_body off;
+      proxy_set_header Connection "${upstream === 'service' ? '' : 'close'}";
+      proxy_set_header Content-Length "";
+      proxy_set_header X-Request-ID $request_id;
+      proxy_set_header X-Original-URL $scheme://$http_host$request_uri;
+      proxy_set_header X-Original-Method $request_method;
+      proxy_set_header X-Real-IP $remote_addr;
+      proxy_set_header X-Forwarded-For $remote_addr;
+      proxy_set_header X-Auth-Request-Redirect $request_uri;
+      proxy_pass http://${upstream}/auth;
+    }
+    location / {
+      auth_request /_auth;
+      auth_request_set $user $upstream_http_x_user;
+      auth_request_set $auth_cookie $upstream_http_set_cookie;
+      add_header Set-Cookie $auth_cookie;
+      proxy_set_header Connection "";
+      proxy_set_header Host $http_host;
+      proxy_set_header X-User $user;
+      proxy_set_header X-Request-ID $request_id;
+      proxy_set_header X-Real-IP $remote_addr;
+      proxy_set_header X-Forwarded-For $remote_addr;
+      proxy_set_header X-Forwarded-Host $http_host;
+      proxy_set_header X-Forwarded-Port $server_port;
+      proxy_set_header X-Forwarded-Proto $scheme;
+      proxy_pass http://application;
+    }
+  }`;
+
+const nginxConfig = (): string => `daemon off;
+master_process off;
+pid nginx.pid;
+events { worker_connections 4096; }
+http {
+  access_log /dev/null;
+  ${['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((name) => `${name}_temp_path ${name};`).join(' ')}
+  proxy_http_version 1.1;
+  upstream application { server 127.0.0.1:${POD_PORT}; keepalive 320; keepalive_requests 10000; }
+  upstream service { server 127.0.0.1:${AUTH_PORT}; keepalive 320; keepalive_requests 10000; }
+  ${nginxServer('default.test', `127.0.0.1:${AUTH_PORT}`)}
+  ${nginxServer('keepalive.test', 'service')}
+}
+`;
+
+/** Requests per second with external authentication. Each proxy has one thread, and shares this machine with wrk and the Pods. */
+export async function externalAuthRows(names: readonly string[]): Promise<readonly Row[]> {
+  const missing = ['wrk', 'nginx'].find((name) => findProgram(name, process.env['PATH']).kind === 'missing');
+  if (missing) return names.map((name) => skipped(name, `needs ${missing}`));
+  const { path } = temporaryDirectory();
+  writeFileSync(join(path, 'haproxy.cfg'), PODS);
+  writeFileSync(join(path, 'nginx.conf'), nginxConfig());
+  const stops: (() => Promise<unknown>)[] = [];
+  try {
+    stops.push((await startHaproxyMaster(path, join(path, 'pods.sock'))).stop);
+    stops.push((await startHaproxyMaster(rendered(join(path, 'output')), join(path, 'proxy.sock'))).stop);
+    const nginx = spawn('nginx', ['-p', path, '-c', 'nginx.conf', '-e', 'stderr'], { stdio: 'inherit' });
+    const exited = once(nginx, 'exit');
+    stops.push(() => (nginx.kill(), exited));
+    const isUp = async (): Promise<boolean> => Boolean(await send({ host: 'default.test' }, NGINX_PORT).catch(() => false));
+    await until(isUp, 10_000, 'an answer of nginx');
+    return rowsOf(
+      Array.from({ length: ROUNDS }, () => ({
+        ours: requestRate(HTTP_PORT, 'app.test'),
+        nginx: requestRate(NGINX_PORT, 'default.test'),
+        keepalive: requestRate(NGINX_PORT, 'keepalive.test'),
+        open: requestRate(HTTP_PORT, 'open.test'),
+      })),
+    );
+  } finally {
+    for (const stop of stops) await stop();
+  }
+}
+
+type Rates = Record<'ours' | 'nginx' | 'keepalive' | 'open', number>;
+
+function rowsOf(rounds: readonly Rates[]): Row[] {
+  const of = (name: keyof Rates): number[] => rounds.map((round) => round[name]);
+  const ratio = (other: keyof Rates): number => medianRatio(of('ours'), of(other));
+  const note = (other: keyof Rates, what: string): string =>
+    `${Math.round(median(of('ours')))} against ${Math.round(median(of(other)))} requests/s; ${what}`;
+  const byDefault = "nginx's auth_request with a connection for each check, the default of ingress-nginx";
+  return [
+    atLeast('external-auth-to-nginx', ratio('nginx'), 0.7, 'x', note('nginx', byDefault)),
+    reported('external-auth-to-nginx-keepalive', ratio('keepalive'), 'x', note('keepalive', 'nginx reuses connections')),
+    reported('external-auth-to-open', ratio('open'), 'x', note('open', 'an Ingress without authentication')),
+  ];
+}
+
+function rendered(output: string): string {
+  const annotations = { 'auth-url': `http://127.0.0.1:${AUTH_PORT}/auth`, 'auth-response-headers': 'X-User' };
+  const ingresses = [protectedIngress('app', annotations), protectedIngress('open', {})];
+  const resources = manifestDirectory([nginxClass, ...service('shop', 'web', POD_PORT), ...ingresses] as Manifest[]);
+  const config = trafficConfig({ nbthread: 1, externalAuth: { exemptNetworks: ['127.0.0.1'] } });
+  execFileSync(process.execPath, [CLI, 'render', '--config', config, '--resources', resources, '-o', output]);
+  return output;
+}
+
+function requestRate(port: number, host: string): number {
+  const args = ['-t1', '-c32', '-d2s', '-H', `Host: ${host}`, '-H', `Cookie: ${COOKIE}`, `http://127.0.0.1:${port}/a`];
+  const report = execFileSync('wrk', args, { encoding: 'utf8' });
+  if (/Non-2xx|Socket errors/.test(report)) throw new Error(`requests to ${host} failed:\n${report}`);
+  return Number(/Requests\/sec:\s+(\S+)/.exec(report)?.[1]);
+}
