@@ -66,6 +66,8 @@ const THROUGHPUT_ROWS = [
   'throughput-header-to-ingress',
 ];
 
+const EXTERNAL_AUTH_ROWS = ['external-auth-to-nginx', 'external-auth-to-nginx-keepalive', 'external-auth-to-open'];
+
 async function downloadGatewayCrds(): Promise<void> {
   (await import('../test/conformance/gateway/go-module.js')).gatewayCrdDirectory();
 }
@@ -143,6 +145,11 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     rows: THROUGHPUT_ROWS,
     isolated: true,
     run: async () => (await import('./throughput-rows.js')).throughputRows(THROUGHPUT_ROWS),
+  },
+  'external-auth': {
+    rows: EXTERNAL_AUTH_ROWS,
+    isolated: true,
+    run: async () => (await import('./external-auth-rows.js')).externalAuthRows(EXTERNAL_AUTH_ROWS),
   },
   playground: {
     rows: ['playground-edit-300', 'playground-edit-300-ms'],

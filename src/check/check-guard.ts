@@ -1,5 +1,6 @@
 import { isIP } from 'node:net';
 import type { Checker, CheckFile } from './checker.js';
+import { isShippedScript } from './shipped-scripts.js';
 import { hintFor } from '../config/diagnostics.js';
 import { MAIN_FILE } from '../config/render-config.js';
 import type { CheckFinding } from '../render/protocol/finding.js';
@@ -60,6 +61,7 @@ export function unsafeLines(files: readonly CheckFile[]): CheckFinding[] {
     if (SHIPPED_LINES.has(line.trim())) return;
     const all = splitWords(line);
     if (all === undefined) return refuse(index + 1, 'environment variables, unclosed quotes or non-ASCII escapes');
+    if (loadsShippedScript(all, files)) return;
     const words = all[0] === 'no' ? all.slice(1) : all;
     const [keyword] = words;
     if (keyword === undefined) return;
@@ -69,6 +71,12 @@ export function unsafeLines(files: readonly CheckFile[]): CheckFinding[] {
     if (problem !== undefined) refuse(index + 1, problem);
   });
   return findings;
+}
+
+function loadsShippedScript([keyword, path = '', ...rest]: readonly string[], files: readonly CheckFile[]): boolean {
+  if (keyword !== 'lua-load-per-thread' || rest.length > 0 || !RELATIVE_PATH.test(path)) return false;
+  const named = filesNamed(files, path);
+  return named.length > 0 && named.every(({ text }) => isShippedScript(text));
 }
 
 function directiveProblem(keyword: string): string | undefined {
