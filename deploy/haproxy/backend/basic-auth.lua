@@ -62,13 +62,20 @@ local function dequeue(queue)
   return ticket
 end
 
--- Gives the turn to the next request, if the pause is over. A closed connection leaves its ticket in the queue.
+local function is_settled(ticket, time)
+  if verdicts[ticket.key] ~= nil then return true end
+  return not ticket.has_turn and (time >= ticket.deadline or (failures[ticket.client] or 0) >= MAX_FAILURES)
+end
+
+-- Gives the turn to the next request, if the pause is over. A closed connection leaves its ticket in the queue, so a
+-- turn counts as a failure until the password proves right.
 local function schedule(time)
   for _ = 1, MAX_SKIPPED do
     if time < next_turn or waiting.size == 0 then return end
     local ticket = dequeue(waiting)
-    if time < ticket.deadline then
+    if not is_settled(ticket, time) then
       ticket.has_turn = true
+      failures[ticket.client] = (failures[ticket.client] or 0) + 1
       next_turn = time + 2 * POLL_INTERVAL + ticket.pause
     end
   end
@@ -116,12 +123,12 @@ local function authenticate(txn, namespace, userlist)
   local duration, hash = txn:get_var('req.auth_user'):match('^(%d+),(.+)$')
   local key, address = txn:get_var('req.auth_key'), txn.f:src() or ''
   local client, path = address .. ' ' .. hash, { namespace, userlist, address }
-  local ticket = { deadline = now() + MAX_WAIT, pause = SPACING * tonumber(duration) }
+  local ticket = { key = key, client = client, deadline = now() + MAX_WAIT, pause = SPACING * tonumber(duration) }
   local is_queued = false
   while true do
     local time = now()
     if time >= window_end then verdicts, failures, window_end = {}, {}, time + WINDOW end
-    if verdicts[key] ~= nil or (failures[client] or 0) >= MAX_FAILURES or time >= ticket.deadline then
+    if is_settled(ticket, time) then
       ticket.deadline = 0
       return verdicts[key]
     end
@@ -136,7 +143,7 @@ local function authenticate(txn, namespace, userlist)
       next_turn = time + ticket.pause
       local is_valid = verify(txn, userlist, hash)
       verdicts[key] = is_valid
-      if not is_valid then failures[client] = (failures[client] or 0) + 1 end
+      if is_valid and failures[client] then failures[client] = failures[client] - 1 end
       return is_valid
     end
     core.msleep(POLL_INTERVAL)
