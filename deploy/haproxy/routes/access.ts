@@ -36,6 +36,8 @@ const ACL_LENGTH = 32;
 const EXTERNAL_AUTH_LENGTH = 4000;
 const HEADER_LENGTH = 200;
 
+export const INVALID_AUTH_SECRET = 'InvalidAuthSecret';
+
 export interface RouteAccess {
   /** All matches answer 403. */
   blocked?: true;
@@ -100,7 +102,7 @@ export function checkRouteAccess(given: Instance): RouteAccess {
   if (externalAuth) publishExternalAuth(instance, settings);
   const { users, problem } = checkUsers(instance, settings);
   const access = { users, length: lengthOf(instance, settings, externalAuth) };
-  return problem ? { ...access, unresolved: { ...problem, reason: 'InvalidAuthSecret' } } : access;
+  return problem ? { ...access, unresolved: { ...problem, reason: INVALID_AUTH_SECRET } } : access;
 }
 
 function lengthOf({ item }: Instance, settings: Settings, externalAuth: ExternalAuth | undefined): number {

@@ -32,6 +32,7 @@ export function publishRoute(
 ): { attachments: Attachment[]; findings: RouteFindings } {
   const findings: RouteFindings = { rejection: [], dropped: [], invalid: [], unresolved: [] };
   const { blocked, restriction, unresolved, users, length: accessLength } = checkRouteAccess(instance);
+  if (unresolved) findings.unresolved.push(unresolved);
   const hostnames = attempt(findings.rejection, () => readHostnames(instance.item.spec?.hostnames));
   const attachments = parents.map((parent) => attach(instance, parent, hostnames ?? ['*']));
   // If not all listeners fit, those that the route names come first.
@@ -60,11 +61,10 @@ export function publishRoute(
   const refusals = attachments.flatMap(({ refusal }) => refusal ?? []);
   const problems = [...refusals, ...excess, ...findings.rejection, ...findings.invalid, ...findings.unresolved];
   for (const problem of new Map(problems.map((one) => [describeProblem(one), one])).values()) {
-    reportProblem(instance, problem);
+    // checkRouteAccess has recorded its own Events.
+    if (problem !== unresolved) reportProblem(instance, problem);
   }
-  // checkRouteAccess has recorded its own Events.
   if (restriction) findings.rejection.unshift(restriction);
-  if (unresolved) findings.unresolved.push(unresolved);
   return { attachments, findings };
 }
 

@@ -2,6 +2,7 @@
 import type { TrafficFailure } from 'rendergate';
 import { declareFault, gatewayEntryPoint } from '../common/traffic.js';
 import { isChallengePath } from '../ingress/acme.js';
+import { INVALID_AUTH_SECRET } from './access.js';
 import { candidatesOf, routeOrder } from './matches.js';
 import { describeProblem } from './problems.js';
 import type { RouteFindings, RouteInstance, RouteParent, RoutePlan, RouteProblem, RouteRule } from './types.js';
@@ -20,11 +21,13 @@ export function declareRoute(
       listeners.map(({ id, port }) => [id, gatewayEntryPoint(namespace, String(parentRef.name), port)] as const),
     ),
   );
+  // Then every backend declares a 403, which comes before its 500.
+  const refusesAll = findings.unresolved.some(({ reason }) => reason === INVALID_AUTH_SECRET);
   const backendsOf = (rule: RouteRule) =>
     rule.targets.flatMap(({ backend, weight }) => {
       const { name = '', service, filters } = plan.backends[backend] ?? {};
       const answers = service ?? filters?.redirect ?? filters?.blocked;
-      return { name, weight, failure: answers ? undefined : failureOf(rule, findings) };
+      return { name, weight, failure: answers || refusesAll ? undefined : failureOf(rule, findings) };
     });
   const backends = new Map(plan.rules.map((rule) => [rule, backendsOf(rule)]));
   const order = routeOrder(plan);
