@@ -84,12 +84,14 @@ it('calls only a noticeable change a difference', async () => {
   const redirect = { 'permanent-redirect': 'https://new.example.com' };
   const traefik = { 'traefik.ingress.kubernetes.io/router.middlewares': 'login' };
   const { ingresses } = await migrate([
+    nginx('differs-auth', { 'auth-url': 'https://login.auth.svc.cluster.local/check' }),
     nginx('differs-limit', { 'limit-rps': '5' }, twoServices),
     nginx('differs-redirect', { ...redirect, 'whitelist-source-range': '10.0.0.0/8' }),
     nginx('differs-retry', { 'proxy-next-upstream': 'error http_502' }),
     nginx('differs-timeout', { 'proxy-read-timeout': '5', 'proxy-send-timeout': '600' }),
     nginx('differs-unknown-balancer', { 'force-ssl-redirect': 'true' }),
     annotated('differs-with-traefik', traefik, 'traefik'),
+    nginx('works-auth', { 'auth-url': 'https://login.example.com/check' }),
     nginx('works-limit', { 'limit-rps': '5' }),
     nginx('works-misspelled', { 'rate-limit': '100' }),
     nginx('works-redirect', redirect),
@@ -98,9 +100,9 @@ it('calls only a noticeable change a difference', async () => {
     nginx('works-tuning', { 'proxy-buffering': 'on', 'client-body-buffer-size': '1m' }),
     annotated('works-with-traefik', traefik, 'nginx'),
   ]);
-  expect(ingresses).toHaveLength(13);
+  expect(ingresses).toHaveLength(15);
   expect(ingresses.filter(({ name, status, findings }) => !name.startsWith(status) || !findings[0])).toEqual([]);
-  expect(causesOf(ingresses[11] as IngressReport, 'note')).toContain('BodyNotBuffered');
+  expect(causesOf(ingresses[13] as IngressReport, 'note')).toContain('BodyNotBuffered');
 });
 
 it('prints and assumes the values that an annotation needs', async () => {

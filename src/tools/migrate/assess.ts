@@ -12,7 +12,7 @@ import type { Engine } from '../offline/engine.js';
 import { type CommandEngineOptions, withEngine } from '../offline/with-engine.js';
 import { PLACEHOLDER, withoutBlockers } from './bypass.js';
 import type { Controller } from './controller.js';
-import { blocker, type Finding, findingsOf, generalNotes, type Trial } from './findings.js';
+import { blocker, type Finding, findingsOf, generalFindings, type Trial } from './findings.js';
 import { IngressFields, stringsAt } from './ingress.js';
 import { type ClassGroup, installationsOf } from './installations.js';
 import { type IngressReport, type Report, reportOn } from './report.js';
@@ -83,7 +83,7 @@ async function reportsOf(group: ClassGroup, hasController: boolean, engine: Engi
   for (const { findings } of open)
     findings.push({ type: 'note', cause: 'TooManyBlockers', message: 'there may be more blockers than are listed' });
   return attempts.map(({ original, trial, findings }) =>
-    reportOn(original, classNameOf(original) ?? null, [...findings, ...generalNotes(trial)]),
+    reportOn(original, classNameOf(original) ?? null, [...findings, ...generalFindings(trial)]),
   );
 }
 

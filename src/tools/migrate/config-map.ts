@@ -1,9 +1,9 @@
 // Translates the ConfigMap of ingress-nginx into chart values.
-import { type ChartValues, invalid, UNNEEDED, unsupported } from './chart-values.js';
+import { type ChartValues, invalid, TRANSLATED, UNNEEDED, unsupported } from './chart-values.js';
 import type { Controller } from './controller.js';
 import { FRONTEND_KEYS } from './frontend-keys.js';
 import { booleanOf, bytesOf, NGINX_PREFIX } from './ingress.js';
-import { ifChanged, NETWORKS, networksOf, onlyDefault, type Translation, when } from './translation.js';
+import { ifChanged, listOf, NETWORKS, networksOf, onlyDefault, type Translation, when } from './translation.js';
 
 const SECONDS = [/^[1-9]\d{0,5}$/, 'a whole number of seconds'] as const;
 const SIZE = [/^\d{1,9}[kmg]?$/i, 'a size such as 8m'] as const;
@@ -84,6 +84,16 @@ const trustedProxies: Translation = ({ key, values, settings }) => {
   return { status: 'translated', message };
 };
 
+/** trustedProxies writes the value. */
+const trustedRanges: Translation = ({ value, settings }) => {
+  const isOn = (key: string): boolean => booleanOf(settings.get(key)?.trim()) === true;
+  if (!isOn('use-proxy-protocol'))
+    return isOn('use-forwarded-headers') || isOn('enable-real-ip') ? TRANSLATED : UNNEEDED;
+  return listOf(value).includes('0.0.0.0/0')
+    ? UNNEEDED
+    : unsupported('the PROXY header is trusted from any address; let only your load balancers reach the Service');
+};
+
 const KEYS: Readonly<Record<string, Translation>> = {
   ...FRONTEND_KEYS,
 
@@ -95,6 +105,7 @@ const KEYS: Readonly<Record<string, Translation>> = {
   'force-ssl-redirect': ifChanged(false, asBooleanAnnotation),
   'whitelist-source-range': sourceRange,
   'denylist-source-range': sourceRange,
+  'custom-http-errors': when(/^[45]\d\d(\s*,\s*[45]\d\d)*$/, 'status codes from 400 to 599', asAnnotation),
   'service-upstream': ifChanged(false, asBooleanAnnotation),
   'load-balance': when(/^(round_robin|ewma)$/, 'round_robin or ewma', asAnnotation),
   ...Object.fromEntries(RESPONSE_REWRITES.map((key) => [key, responseRewrite])),
@@ -105,6 +116,7 @@ const KEYS: Readonly<Record<string, Translation>> = {
   'use-proxy-protocol': ifChanged(false, ({ values }) =>
     values.set(['extraContext', 'bind', 'options'], ['accept-proxy']),
   ),
+  'proxy-real-ip-cidr': trustedRanges,
   'forwarded-for-header': onlyDefault('X-Forwarded-For', 'the client address is read only from X-Forwarded-For'),
 
   'ssl-protocols': protocols,
@@ -125,7 +137,7 @@ const KEYS: Readonly<Record<string, Translation>> = {
   'global-auth-signin': when(WORD, 'a URL', globalAuth('signin')),
   'global-auth-signin-redirect-param': when(WORD, 'a name', globalAuth('signinRedirectParam')),
   'global-auth-request-redirect': when(WORD, 'a URL', globalAuth('requestRedirect')),
-  'global-auth-response-headers': globalAuth('responseHeaders'),
+  'global-auth-response-headers': when(/^[\w,\s-]+$/, 'header names', globalAuth('responseHeaders', listOf)),
   'global-auth-always-set-cookie': ifChanged(false, globalAuth('alwaysSetCookie', booleanOf)),
 
   'http-redirect-code': onlyDefault('308', 'redirects to HTTPS and to www use 308'),
@@ -150,7 +162,7 @@ const UNNEEDED_KEYS = new RegExp(
     'ssl-(session-.*|buffer-size|dh-param|early-data)|global-auth-cache-.*|proxy-stream-.*',
     '(http-|stream-)?access-log-.*|error-log-.*|log-format-(escape-.*|stream)|enable-access-log-.*|nginx-status-.*',
     '(gzip|brotli|zipkin|jaeger|datadog|otel|otlp|opentelemetry|opentracing|syslog)-.*|use-geoip2?|limit-rate-after',
-    'proxy-real-ip-cidr|proxy-protocol-header-timeout|compute-full-forwarded-for|server-tokens',
+    'proxy-protocol-header-timeout|compute-full-forwarded-for|server-tokens',
     'allow-(snippet-annotations|cross-namespace-resources|backend-server-header)|annotations?-.*',
     'strict-validate-path-type|enable-underscores-in-headers|ignore-invalid-headers|global-allowed-response-headers',
   ].join('|')})$`,

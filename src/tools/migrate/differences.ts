@@ -40,6 +40,8 @@ export const IS_NOTICEABLE: Readonly<Record<string, Predicate>> = {
   'auth-tls-verify-depth': always,
   canary: (_, { ingress }) => ingress.has('affinity', 'load-balance', 'upstream-hash-by'),
   'canary-by-header-pattern': never,
+  // The Event ErrorPagesLimited names the codes that differ.
+  'custom-http-errors': never,
   'enable-cors': (value, { ingress }) => booleanOf(value) === true && ingress.has(...SOURCE_RANGES),
   'force-ssl-redirect': (value, subject) => booleanOf(value) === true && mayRedirectForever(subject),
   'limit-connections': limitsSeveralBackends,

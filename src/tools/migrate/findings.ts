@@ -1,5 +1,6 @@
 // Turns the Events of a trial render into findings.
 import type { ObjectEvent } from '../../render/protocol/messages.js';
+import { valuesAt } from '../../store/json-path.js';
 import { always, IS_NOTICEABLE, type Subject } from './differences.js';
 import { ignoredAnnotation, NOT_BUFFERED } from './ignored.js';
 import { NGINX_PREFIX } from './ingress.js';
@@ -48,7 +49,7 @@ const SAME_IN_NGINX = new Set([
 /** Reasons that cover both kinds, with the messages that are not differences. */
 const SAME_FOR_MESSAGE: Readonly<Record<string, RegExp>> = {
   AnnotationIgnored:
-    /(no effect|ignored) without |because upstream-hash-by|has no TLS|has no tls\.crt|^as in ingress-nginx/,
+    /as in ingress-nginx|(no effect|ignored) without |no global URL|because upstream-hash-by|has no TLS|has no tls\.crt/,
   BackendSecretUnusable: / is missing\b/,
   CanarySettingIgnored: /^a canary has the settings of /,
   ClientCaUnusable: / is missing\b/,
@@ -84,17 +85,27 @@ export function findingsOf(events: readonly ObjectEvent[], trial: Trial): Findin
   });
 }
 
-/** Differences that every Ingress has, for those whose annotations suggest that they matter. */
-export function generalNotes({ ingress }: Trial): Finding[] {
-  const notes: Finding[] = [];
+/** Differences that no Event reports, for an Ingress whose annotations suggest that they matter. */
+export function generalFindings({ ingress, extraContext }: Trial): Finding[] {
+  const findings: Finding[] = [];
   const uploads = ['proxy-body-size', 'client-body-buffer-size'].some((name) =>
     ingress.annotations.has(NGINX_PREFIX + name),
   );
   if (uploads && !ingress.has('proxy-request-buffering'))
-    notes.push({ type: 'note', cause: 'BodyNotBuffered', message: NOT_BUFFERED });
+    findings.push({ type: 'note', cause: 'BodyNotBuffered', message: NOT_BUFFERED });
   if (ingress.has(...NAMES_HEADERS))
-    notes.push({ type: 'note', cause: 'HeaderCase', message: 'header names are sent in lower case' });
-  return notes;
+    findings.push({ type: 'note', cause: 'HeaderCase', message: 'header names are sent in lower case' });
+  const authHost = /^https:\/\/([^/:?]+)/.exec(ingress.get('auth-url') ?? '')?.[1];
+  if (authHost !== undefined) {
+    // No public CA issues a certificate for these names.
+    const isPrivate = /\.(svc|local|internal)\.?$|^[\d.]+$|^\[/.test(authHost);
+    const hasCa = valuesAt(extraContext, ['externalAuth', 'caFile']).length > 0;
+    const annotation = `${NGINX_PREFIX}auth-url`;
+    const message =
+      'the certificate of the service is verified; for a private CA, set extraContext.externalAuth.caFile';
+    findings.push({ type: isPrivate && !hasCa ? 'difference' : 'note', cause: annotation, annotation, message });
+  }
+  return findings;
 }
 
 /** @param text Names the field, if one is at fault. */

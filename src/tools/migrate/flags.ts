@@ -16,8 +16,13 @@ const FLAGS: Readonly<Record<string, Translation>> = {
     `${value}/` === NGINX_PREFIX
       ? UNNEEDED
       : unsupported(`only ${NGINX_PREFIX} is read; rename the annotations, including access rules, and run again`),
-  'default-backend-service': () =>
-    unsupported('create an Ingress that has only spec.defaultBackend, in the namespace of that Service'),
+  'default-backend-service': (value, values) => {
+    if (!/^[a-z0-9-]+\/[a-z0-9-]+$/.test(value)) return invalid('NAMESPACE/NAME');
+    values.set(['extraContext', 'errorPageService'], value);
+    const message =
+      'it serves only custom-http-errors; for unknown hosts, add an Ingress with only spec.defaultBackend';
+    return { status: 'translated', message };
+  },
   'default-ssl-certificate': (value, values) =>
     /^[a-z0-9-]+\/[a-z0-9.-]+$/.test(value)
       ? values.set(['extraContext', 'defaultCertificate'], value)

@@ -43,9 +43,8 @@ const IGNORED: readonly (readonly [RegExp, Ignored])[] = [
   [/^limit-rate(-after)?$/, { isNoticeable: (value) => Number(value) !== 0, effect: 'bandwidth is not limited' }],
   [/^(use-port-in-redirects|relative-redirects|upstream-hash-by-subset)$/, { isNoticeable: isTrue }],
   [/^(auth|mirror|fastcgi|global-rate-limit|proxy-ssl)(-|$)/, { isNoticeable: always }],
-  [/^(custom-headers|custom-http-errors)$/, { isNoticeable: always }],
   [
-    /^(affinity-canary-behavior|disable-proxy-intercept-errors|ssl-ciphers|upstream-hash-by-subset-size)$/,
+    /^(affinity-canary-behavior|custom-headers|disable-proxy-intercept-errors|ssl-ciphers|upstream-hash-by-subset-size)$/,
     { isNoticeable: always },
   ],
 ];
