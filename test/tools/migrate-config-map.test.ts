@@ -44,6 +44,10 @@ it.each([
   // ingress-nginx then takes the client address from the PROXY header alone.
   [{ 'use-proxy-protocol': 'true', 'use-forwarded-headers': 'true' }, { bind: { options: ['accept-proxy'] } }],
   [{ 'proxy-buffer-size': '64k', 'large-client-header-buffers': '4 48k' }, { global: { 'tune.bufsize': 81920 } }],
+  [
+    { 'global-auth-url': 'https://login.example.com/auth', 'global-auth-response-headers': 'X-User, X-Email' },
+    { externalAuth: { global: { url: 'https://login.example.com/auth', responseHeaders: ['X-User', 'X-Email'] } } },
+  ],
   [{ 'keep-alive': 120 }, { defaults: { 'timeout http-keep-alive': '120s' } }],
   [{ hsts: 'false', 'hsts-preload': 'true' }, { defaultAnnotations: { 'rendergate.dev/hsts': 'false' } }],
   [{ 'proxy-buffer-size': '16k', 'ssl-protocols': 'TLSv1.3 TLSv1.2', 'ssl-redirect': 'true' }, undefined],

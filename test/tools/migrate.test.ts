@@ -88,6 +88,11 @@ it('calls only a noticeable change a difference', async () => {
     nginx('differs-limit', { 'limit-rps': '5' }, twoServices),
     nginx('differs-redirect', { ...redirect, 'whitelist-source-range': '10.0.0.0/8' }),
     nginx('differs-retry', { 'proxy-next-upstream': 'error http_502' }),
+    nginx(
+      'differs-slash',
+      { 'rewrite-target': '/$1' },
+      { rules: [rule('a.example.com', ['Prefix', '/a(/.*)', 'web'])] },
+    ),
     nginx('differs-timeout', { 'proxy-read-timeout': '5', 'proxy-send-timeout': '600' }),
     nginx('differs-unknown-balancer', { 'force-ssl-redirect': 'true' }),
     annotated('differs-with-traefik', traefik, 'traefik'),
@@ -96,13 +101,18 @@ it('calls only a noticeable change a difference', async () => {
     nginx('works-misspelled', { 'rate-limit': '100' }),
     nginx('works-redirect', redirect),
     nginx('works-retry', { 'proxy-next-upstream': 'error timeout' }),
+    nginx(
+      'works-slash',
+      { 'rewrite-target': '/$2' },
+      { rules: [rule('b.example.com', ['Prefix', '/b(/|$)(.*)', 'web'])] },
+    ),
     nginx('works-timeout', { 'proxy-read-timeout': '600', 'proxy-send-timeout': '600' }),
     nginx('works-tuning', { 'proxy-buffering': 'on', 'client-body-buffer-size': '1m' }),
     annotated('works-with-traefik', traefik, 'nginx'),
   ]);
-  expect(ingresses).toHaveLength(15);
+  expect(ingresses).toHaveLength(17);
   expect(ingresses.filter(({ name, status, findings }) => !name.startsWith(status) || !findings[0])).toEqual([]);
-  expect(causesOf(ingresses[13] as IngressReport, 'note')).toContain('BodyNotBuffered');
+  expect(causesOf(ingresses[15] as IngressReport, 'note')).toContain('BodyNotBuffered');
 });
 
 it('prints and assumes the values that an annotation needs', async () => {

@@ -41,13 +41,13 @@ export async function assess(
   const installations = installationsOf(controllers, foreign, cluster.objectsOf(trial.alias));
   const ingresses: IngressReport[] = [];
   cluster.apply([trial, ...foreign.map(removed)]);
-  for (const { groups, trialSettings, report } of installations) {
+  for (const { groups, trialSettings } of installations) {
     const settings = { ...trialSettings, migrationReport: true, unsupportedAccessRules: 'deny' };
     const extraContext = overlay(config.extraContext, settings, 'keep') as RenderConfig['extraContext'];
     const run = { ...options, config: { ...config, extraContext }, muted: ['object quarantined'] };
     for (const group of groups) {
       cluster.apply(group.ingresses.map(inTrialClass));
-      ingresses.push(...(await withEngine(run, (engine) => reportsOf(group, report.name !== null, engine))));
+      ingresses.push(...(await withEngine(run, (engine) => reportsOf(group, engine))));
       cluster.apply(group.ingresses.map(removed));
     }
   }
@@ -64,9 +64,9 @@ interface Attempt {
   revision: ObjectChange;
 }
 
-async function reportsOf(group: ClassGroup, hasController: boolean, engine: Engine): Promise<IngressReport[]> {
+async function reportsOf(group: ClassGroup, engine: Engine): Promise<IngressReport[]> {
   if (engine.problem !== undefined) throw new UsageError(`cannot check the Ingresses: ${engine.problem}`);
-  const attempts = attemptsOf(group, hasController, engine.config);
+  const attempts = attemptsOf(group, engine.config);
   const tried = new Set(group.ingresses.map(refKey));
   for (const entry of engine.runtime.coordinator.quarantined) {
     const { alias, namespace, name, reason } = entry;
@@ -87,7 +87,7 @@ async function reportsOf(group: ClassGroup, hasController: boolean, engine: Engi
   );
 }
 
-function attemptsOf({ ingresses, isNginx }: ClassGroup, hasController: boolean, config: RenderConfig): Attempt[] {
+function attemptsOf({ ingresses, isNginx, controller }: ClassGroup, config: RenderConfig): Attempt[] {
   const { extraContext } = config;
   const defaults = Object.fromEntries(stringsAt(extraContext, 'defaultAnnotations'));
   const members = new Set(ingresses.map(({ namespace, name }) => `${namespace}/${name}`));
@@ -96,7 +96,7 @@ function attemptsOf({ ingresses, isNginx }: ClassGroup, hasController: boolean, 
     const ingress = new IngressFields(original, defaults);
     for (const { host, paths } of ingress.rules)
       if (paths.some((path) => valuesAt(path, ['pathType'])[0] === 'Exact')) exactHosts.add(host);
-    const trial = { ingress, extraContext, hasController, exactHosts, isNginx, members };
+    const trial = { ingress, extraContext, controller, exactHosts, isNginx, members };
     return { original, trial, findings: [], revision: inTrialClass(original) };
   });
 }

@@ -2,14 +2,15 @@
 // It does not count if a request fails either way, with another status, or if the value is denied instead.
 import type { RenderConfig } from '../../config/render-config.js';
 import { valuesAt } from '../../store/json-path.js';
+import type { Controller } from './controller.js';
 import { booleanOf, type IngressFields, listAt } from './ingress.js';
 
 export interface Subject {
   readonly ingress: IngressFields;
   /** The settings with which the Ingress is tried. */
   readonly extraContext: RenderConfig['extraContext'];
-  /** Whether the settings of ingress-nginx were read. */
-  readonly hasController: boolean;
+  /** Undefined if the settings of ingress-nginx were not read. */
+  readonly controller: Controller | undefined;
   /** The hosts for which some Ingress of the class has an Exact path. */
   readonly exactHosts: ReadonlySet<unknown>;
 }
@@ -58,9 +59,11 @@ export const IS_NOTICEABLE: Readonly<Record<string, Predicate>> = {
   'proxy-ssl-secret': never,
   'proxy-ssl-server-name': (value, subject) => value === 'on' && lacksUpstreamSecret(value, subject),
   'proxy-ssl-verify': never,
-  'rewrite-target': never,
+  'rewrite-target': (value, subject) => /\$\{?(request_uri|args)\b/.test(value) || doublesSlash(value, subject),
   'server-alias': (value) => value.includes('*'),
   'session-cookie-change-on-failure': never,
+  'ssl-passthrough': (value, subject) =>
+    booleanOf(value) === true && (subject.ingress.has(...SOURCE_RANGES) || ignoresPassthrough(subject)),
   'ssl-redirect': never,
   'temporal-redirect': hasAccessRule,
   'temporal-redirect-code': never,
@@ -69,6 +72,22 @@ export const IS_NOTICEABLE: Readonly<Record<string, Predicate>> = {
     booleanOf(value) === true && ingress.rules.some(({ host }) => exactHosts.has(host)),
   'x-forwarded-prefix': (_, { ingress }) => !ingress.has('rewrite-target'),
 };
+
+/** Whether ingress-nginx sends a path that starts with two slashes, as for /$1 and /api(/.*). */
+function doublesSlash(target: string, { ingress }: Subject): boolean {
+  const number = Number(/^\/\$(\d)/.exec(target)?.[1]);
+  const paths = ingress.rules.flatMap(({ paths }) => paths.flatMap((one) => valuesAt(one, ['path'])));
+  return paths.some(
+    (path) =>
+      String(path)
+        .split(/(?<!\\)\((?!\?)/)
+        [number]?.startsWith('/') === true,
+  );
+}
+
+function ignoresPassthrough({ controller }: Subject): boolean {
+  return controller?.flags !== undefined && booleanOf(controller.flags.get('enable-ssl-passthrough')) !== true;
+}
 
 function timeout({ ingress }: Subject, direction: 'read' | 'send'): number {
   return parseInt(ingress.get(`proxy-${direction}-timeout`) ?? '') || DEFAULT_TIMEOUT_SECONDS;
@@ -83,9 +102,9 @@ function endsIdleStreams(subject: Subject): boolean {
 }
 
 /** Without spec.tls, TLS probably ends at a load balancer, and no setting is known that would say so. */
-function mayRedirectForever({ ingress, extraContext, hasController }: Subject): boolean {
+function mayRedirectForever({ ingress, extraContext, controller }: Subject): boolean {
   const seesScheme =
     listAt(extraContext, 'trustedProxies').length > 0 ||
     listAt(extraContext, 'bind', 'options').includes('accept-proxy');
-  return !ingress.hasTls && !hasController && !seesScheme;
+  return !ingress.hasTls && controller === undefined && !seesScheme;
 }

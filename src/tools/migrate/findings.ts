@@ -4,6 +4,7 @@ import { valuesAt } from '../../store/json-path.js';
 import { always, IS_NOTICEABLE, type Subject } from './differences.js';
 import { ignoredAnnotation, NOT_BUFFERED } from './ignored.js';
 import { NGINX_PREFIX } from './ingress.js';
+import type { ClassGroup } from './installations.js';
 
 export interface Finding {
   /** A difference is one that a client or the application can notice. Anything else is a note. */
@@ -15,9 +16,7 @@ export interface Finding {
   readonly fix?: string | undefined;
 }
 
-export interface Trial extends Subject {
-  /** False if the class belongs to another controller, which does read its own annotations. */
-  readonly isNginx: boolean;
+export interface Trial extends Subject, Pick<ClassGroup, 'isNginx'> {
   /** "namespace/name" of each Ingress of the class. */
   readonly members: ReadonlySet<string>;
 }
@@ -49,7 +48,8 @@ const SAME_IN_NGINX = new Set([
 /** Reasons that cover both kinds, with the messages that are not differences. */
 const SAME_FOR_MESSAGE: Readonly<Record<string, RegExp>> = {
   AnnotationIgnored:
-    /as in ingress-nginx|(no effect|ignored) without |no global URL|because upstream-hash-by|has no TLS|has no tls\.crt/,
+    /as in ingress-nginx|(no effect|ignored) without |no global URL|upstream-hash-by is set|has no (TLS|tls\.crt)|ignored: it is not /,
+  AnnotationOverridden: /^is overridden by nginx\./,
   BackendSecretUnusable: / is missing\b/,
   CanarySettingIgnored: /^a canary has the settings of /,
   ClientCaUnusable: / is missing\b/,
@@ -99,7 +99,7 @@ export function generalFindings({ ingress, extraContext }: Trial): Finding[] {
   if (authHost !== undefined) {
     // No public CA issues a certificate for these names.
     const isPrivate = /\.(svc|local|internal)\.?$|^[\d.]+$|^\[/.test(authHost);
-    const hasCa = valuesAt(extraContext, ['externalAuth', 'caFile']).length > 0;
+    const hasCa = valuesAt(extraContext, ['externalAuth', 'caFile']).some(Boolean);
     const annotation = `${NGINX_PREFIX}auth-url`;
     const message =
       'the certificate of the service is verified; for a private CA, set extraContext.externalAuth.caFile';

@@ -59,8 +59,9 @@ function setHeaders(rule: 'http-request' | 'http-after-response'): Translation {
       if (!HEADER_NAME.test(name) || !LITERAL.test(text)) skipped.push(name);
       else values.addFrontendLines(text === '' ? `${rule} del-header ${name}` : `${rule} set-header ${name} ${quoted}`);
     }
+    const message = rule === 'http-request' ? undefined : 'these headers replace those that an Ingress sets';
     return skipped.length === 0
-      ? { status: 'translated' }
+      ? { status: 'translated', message }
       : unsupported(`only literal values are translated, not those of ${skipped.join(', ')}`);
   };
 }

@@ -6,11 +6,13 @@ import { ChartValues } from './chart-values.js';
 import { translateConfigMap } from './config-map.js';
 import type { Controller } from './controller.js';
 import { translateFlags } from './flags.js';
-import { booleanOf, IngressFields, stringsAt } from './ingress.js';
+import { booleanOf, IngressFields, NGINX_PREFIX, stringsAt } from './ingress.js';
 import type { ControllerReport } from './report.js';
 
 export interface ClassGroup {
   readonly name: string | null;
+  readonly controller: Controller | undefined;
+  /** False if the class is served by a controller that reads annotations with another prefix. */
   readonly isNginx: boolean;
   readonly ingresses: readonly ObjectChange[];
 }
@@ -41,7 +43,9 @@ export function installationsOf(
     const controller =
       controllers.find(({ flags }) => flags && servesClass(flags, name, owner)) ??
       controllers.find(({ flags }) => looksLikeNginx && (!flags || (name === null && controllers.length === 1)));
-    return { name, controller, isNginx: looksLikeNginx || controller !== undefined, ingresses: members.toArray() };
+    const prefix = controller?.flags?.get('annotations-prefix');
+    const isNginx = controller ? prefix === undefined || `${prefix}/` === NGINX_PREFIX : looksLikeNginx;
+    return { name, controller, isNginx, ingresses: members.toArray() };
   });
   return [...controllers, undefined].map((controller) =>
     installationOf(
