@@ -230,6 +230,7 @@ describe('changes', () => {
     [{ 'proxy-ssl-secret': 'other/ca' }, 'denied', 'names a Secret in another namespace'],
     [{ 'proxy-ssl-verify': 'on' }, 'denied', 'has no CA'],
     [{ 'service-upstream': 'maybe' }, 'denied', 'is not a supported value'],
+    [{ 'service-upstream': 'true' }, 'allowed', 'Service tls has no cluster IP'],
     [{ 'load-balance': 'hash path' }, 'denied', 'round_robin or ewma'],
     [{ 'load-balance': 'ip_hash' }, 'allowed', 'ip_hash works as round_robin'],
     [{ 'proxy-ssl-secret': 'missing' }, 'allowed', 'Secret shop/missing is missing'],

@@ -35,6 +35,8 @@ export function lookUpServers(
     if (viaClusterIp && isServerIp(clusterIp) && isPort(servicePort.port)) {
       return { servers: [serverAt(addressOf(clusterIp, servicePort.port))] };
     }
+    if (viaClusterIp)
+      warn(instance, 'NoClusterIp', `Service ${name} has no cluster IP, so requests go to its endpoints`);
     return { servers: endpointServers(resources.endpointslices.get(namespace, name), servicePort.name ?? '') };
   }
 
