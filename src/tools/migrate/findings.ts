@@ -38,6 +38,7 @@ const SAME_IN_NGINX = new Set([
   'PassthroughHidesPaths',
   'PathGivenTwice',
   'PathIsLiteral',
+  'NoClusterIp',
   'RedirectNotRewritten',
   'RedirectWithoutCertificate',
   'TimeoutTooLong',
