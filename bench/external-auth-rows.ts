@@ -101,7 +101,8 @@ export async function externalAuthRows(names: readonly string[]): Promise<readon
     const nginx = spawn('nginx', ['-p', path, '-c', 'nginx.conf', '-e', 'stderr'], { stdio: 'inherit' });
     const exited = once(nginx, 'exit');
     stops.push(() => (nginx.kill(), exited));
-    const isUp = async (): Promise<boolean> => Boolean(await send({ host: 'default.test' }, NGINX_PORT).catch(() => false));
+    const isUp = async (): Promise<boolean> =>
+      Boolean(await send({ host: 'default.test' }, NGINX_PORT).catch(() => false));
     await until(isUp, 10_000, 'an answer of nginx');
     return rowsOf(
       Array.from({ length: ROUNDS }, () => ({
@@ -126,7 +127,12 @@ function rowsOf(rounds: readonly Rates[]): Row[] {
   const byDefault = "nginx's auth_request with a connection for each check, the default of ingress-nginx";
   return [
     atLeast('external-auth-to-nginx', ratio('nginx'), 0.7, 'x', note('nginx', byDefault)),
-    reported('external-auth-to-nginx-keepalive', ratio('keepalive'), 'x', note('keepalive', 'nginx reuses connections')),
+    reported(
+      'external-auth-to-nginx-keepalive',
+      ratio('keepalive'),
+      'x',
+      note('keepalive', 'nginx reuses connections'),
+    ),
     reported('external-auth-to-open', ratio('open'), 'x', note('open', 'an Ingress without authentication')),
   ];
 }

@@ -38,6 +38,12 @@ export function externalAuthOf(instance: Instance, settings: Settings): Pick<Pol
     }
     if (enableGlobalAuth === false || isAcmeSolver(instance)) return {};
   }
+  if (!extraContext.lua) {
+    const reason = `${authUrl ? 'it' : "the operator's global URL"} needs Lua, which is off in this cluster`;
+    const fix = 'ask the operator to set extraContext.lua to true';
+    rejectAccessRule(instance, annotationField(instance, 'authUrl'), reason, { fix });
+    return { blocked: true };
+  }
   const operator = authSettings(extraContext);
   const options = authUrl ? { ...settings, authUrl } : operator.global;
   if (!options) return {};
@@ -60,6 +66,7 @@ function modelOf(options: AuthOptions, service: AuthService, nginx: boolean): Ex
     'x-forwarded-for': text`%[src]`,
     'x-auth-request-redirect': options.authRequestRedirect ?? text`%[pathq]`,
     ...(nginx && { 'x-sent-from': text`nginx-ingress-controller` }),
+    ...Object.fromEntries((options.authSnippet ?? []).map(({ name, value }) => [name, value])),
   };
   const reject = (reason: string): never => fail('auth-signin', reason);
   return {

@@ -127,7 +127,7 @@ local function exchange(frontend, request, method, wanted, timeout, started)
     local response, is_reusable
     if status_line then response, is_reusable = read_response(socket, status_line, method, wanted) end
     if is_reusable and #idle < MAX_IDLE_SOCKETS then
-      -- The socket's timeout also runs while it is idle.
+      -- The socket's timeout can also run while it is idle.
       connection.usable_until = started + timeout / 2
       idle[#idle + 1] = connection
     else

@@ -9,7 +9,7 @@ export interface ExternalAuth {
   /** The client's headers that the service gets. Without a list, it gets all. */
   clientHeaders?: string[] | undefined;
   /** Headers for the service. They replace the client's. Names are in lower case, as in the other lists. */
-  addedHeaders: { name: string; value: LogFormat }[];
+  addedHeaders: AddedHeader[];
   /** Copied from the service's answer to the request. The client's own are removed in any case. */
   copiedHeaders: string[];
   /** Where a 401 redirects to. */
@@ -17,6 +17,12 @@ export interface ExternalAuth {
   /** Error responses carry the service's cookies too. */
   alwaysSetsCookies: boolean;
   timeoutSeconds: number;
+}
+
+export interface AddedHeader {
+  name: string;
+  /** Without it, the service gets no such header. */
+  value: LogFormat | undefined;
 }
 
 export interface AuthService {

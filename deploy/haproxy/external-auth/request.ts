@@ -31,7 +31,7 @@ export function requestHead({ service, method, target, addedHeaders }: ExternalA
     ...addedHeaders,
   ];
   const lines = headers.reduce(
-    (head, { name, value }) => text`${head}${name}:${value}${lineEnd}`,
+    (head, { name, value }) => (value ? text`${head}${name}:${value}${lineEnd}` : head),
     text`${method}${space}${target}${space}HTTP/1.1${lineEnd}`,
   );
   return text`${lines}${lineEnd}%[be_name,field(1,_)]`;

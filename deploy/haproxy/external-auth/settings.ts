@@ -3,6 +3,7 @@ import type { ParseContext } from '../annotations/types.js';
 import type { LogFormat } from '../backend/model.js';
 import { isHost } from '../common/hostnames.js';
 import { type ExtraContext, invalidSetting } from '../common/settings.js';
+import type { AddedHeader } from './model.js';
 import { type AuthUrl, parseAuthUrl, parseSigninUrl, parseUrlFormat } from './url.js';
 import { parseHeaderNames, parseMethod, parseParameterName, parseTimeoutSeconds } from './values.js';
 
@@ -15,6 +16,7 @@ export interface AuthOptions {
   authRequestRedirect?: LogFormat | undefined;
   authRequestHeaders?: string[] | undefined;
   authResponseHeaders?: string[] | undefined;
+  authSnippet?: AddedHeader[] | undefined;
   authAlwaysSetCookie?: boolean | undefined;
   authTimeout?: number | undefined;
 }

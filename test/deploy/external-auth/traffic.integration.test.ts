@@ -49,6 +49,7 @@ beforeAll(async () => {
       'auth-always-set-cookie': 'true',
       'rendergate.dev/auth-request-headers': 'X-Reply, Cookie',
     },
+    snippet: { 'auth-url': url, 'auth-snippet': 'proxy_set_header X-Original-URL $uri;\nproxy_set_header Cookie "";' },
     head: { 'auth-url': url, 'auth-method': 'HEAD' },
     timeout: { 'auth-url': url, 'rendergate.dev/auth-timeout': '1s' },
     'slow/slow': { 'auth-url': url, 'rendergate.dev/auth-timeout': '60s' },
@@ -154,6 +155,12 @@ describe('the request to the service', () => {
     expect(headers).toMatchObject({ cookie: 'a=b', 'x-auth-request-redirect': 'https://variables.test/back' });
     expect(headers['x-other']).toBeUndefined();
     expect(await statusOf('head', reply({ headers: { 'content-length': '5' } }))).toBe(200);
+  });
+
+  it('has the headers of auth-snippet in place of others', async () => {
+    expect(await statusOf('snippet', { ...ALLOW, cookie: 'a=b' }, { path: '/a?b' })).toBe(200);
+    const { headers } = auth.requests.at(-1)!;
+    expect([headers['x-original-url'], headers.cookie]).toEqual(['/a', undefined]);
   });
 
   it('reuses its connection, whatever the body of the answer', async () => {

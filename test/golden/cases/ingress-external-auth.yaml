@@ -4,6 +4,7 @@ ingresses:
     nginx:
       auth-url: https://$host/oauth2/auth?allowed_groups=a%2Fb
       auth-signin: https://$host/oauth2/start?rd=$escaped_request_uri
+      auth-snippet: proxy_set_header X-Forwarded-Uri $request_uri;
       auth-response-headers: X-Auth-Request-User, Authorization
   authelia:
     rendergate:

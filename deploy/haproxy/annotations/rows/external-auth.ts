@@ -1,3 +1,4 @@
+import { parseAuthSnippet } from '../../external-auth/snippet.js';
 import { parseAuthUrl, parseSigninUrl, parseUrlFormat } from '../../external-auth/url.js';
 import {
   MAX_HEADERS,
@@ -82,6 +83,18 @@ export const EXTERNAL_AUTH_ANNOTATIONS = {
     description: "Copies these headers from the answer of `auth-url` to the request, and removes the client's own.",
     example: 'X-Auth-Request-User, X-Auth-Request-Email',
     nginx: { names: ['auth-response-headers'] },
+  },
+  authSnippet: {
+    name: 'auth-snippet',
+    isNginxOnly: true,
+    requires: ['auth-url'],
+    parse: parseAuthSnippet,
+    multiline: true,
+    access: true,
+    expected: 'proxy_set_header directives whose values have no spaces',
+    description: 'Sets headers for `auth-url`. Any directive but `proxy_set_header` is denied.',
+    example: 'proxy_set_header X-Forwarded-Uri $request_uri;',
+    nginx: { names: ['auth-snippet'] },
   },
   authAlwaysSetCookie: {
     name: 'auth-always-set-cookie',
