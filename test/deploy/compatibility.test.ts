@@ -64,7 +64,7 @@ describe('an access rule that is not enforced', () => {
     expect(await review(annotated('web', { [key]: 'off' }))).toMatchObject(deniedFor(key));
   });
 
-  it.each(['auth-url', 'configuration-snippet', 'server-snippet', 'enable-modsecurity'])(
+  it.each(['auth-proxy-set-headers', 'configuration-snippet', 'server-snippet', 'enable-modsecurity'])(
     'is denied in a compatible class too: %s',
     async (name) => {
       const key = NGINX + name;

@@ -58,7 +58,7 @@ describe('a profile', () => {
       ...same.map(({ name, example }) => site('a', name, { [name]: example })),
       nginx('class', paths('class.test')),
       nginx('class-redirect', paths('class-redirect.test'), { 'force-ssl-redirect': 'true' }),
-      nginx('blocked', paths('blocked.test'), { 'auth-url': 'http://auth.test' }),
+      nginx('blocked', paths('blocked.test'), { 'enable-modsecurity': 'true' }),
       ingress('a', 'solver', { rules: [paths('solver.test', { [CHALLENGE]: 'solver', '/': 'web' })] }),
     ];
     const split = await sectionsOf(await open(objects));

@@ -18,7 +18,7 @@ export function partsOf(
   { statuses, events }: EffectNews,
   quarantined: readonly { entry: QuarantineEntry; fault: TracedFault | undefined }[],
 ): Part[] {
-  const others = files.filter(({ name, text }) => name !== MAIN_FILE && text !== '');
+  const others = files.filter(({ name, text }) => name !== MAIN_FILE && !name.endsWith('.lua') && text !== '');
   const eventsOf = (label: string) => events.filter((event) => labelOf(event) === label).map(eventText);
   return [
     ...sectionsOf(files.find(({ name }) => name === MAIN_FILE)?.text ?? ''),

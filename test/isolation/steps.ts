@@ -36,7 +36,7 @@ const ROUTE_ACCESS_RULES: readonly Annotations[] = [
   { 'rendergate.dev/deny-source-range': '127.0.0.0/8' },
   { 'rendergate.dev/auth-secret': 'missing' },
   { 'nginx.ingress.kubernetes.io/whitelist-source-range': '192.0.2.0/24' },
-  { 'nginx.ingress.kubernetes.io/auth-url': 'http://auth.test/' },
+  { 'nginx.ingress.kubernetes.io/enable-modsecurity': 'true' },
   { 'haproxy.org/allow-list': '192.0.2.0/24' },
 ];
 const ACCESS_RULES = [...ROUTE_ACCESS_RULES, { 'rendergate.dev/allow-source-range': '192.0.2.0/24, not-an-address' }];

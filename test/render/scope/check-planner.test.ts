@@ -43,6 +43,7 @@ function outputsOf(parts: Parts): Outputs {
     file('haproxy.cfg', 'haproxy', 'cfg', parts['head'] ?? ''),
     file('paths.map', 'map', 'map'),
     file('list', 'crtList', 'list'),
+    ...(parts['script'] ? [file('a.lua', 'text', 'none', parts['script'])] : []),
     { kind: 'directory', spec: output('certs/', ''), files: tree('certs') },
   ];
   return new Map(trees.map((one) => [one.spec.name, one]));
@@ -196,6 +197,26 @@ describe('widening', () => {
     const { planner, render } = planned({}, {});
     expect(planner.plan({ ...render, hasRawLines: true })).toMatchObject({ scope: 'text', reason: 'raw-lines' });
     expect(planner.plan(render, true)).toEqual({ scope: 'full', reason: 'requested' });
+  });
+});
+
+describe('a Lua script', () => {
+  const loaded = (comment: string): Parts => ({
+    head: HEAD.replace('global\n', `global\n  lua-load-per-thread a.lua ${comment}\n`),
+    script: '-- one',
+  });
+  const user = backend('b', 'http-request lua.act x if { lua.fetch,lua.convert -m found }');
+
+  it('is in the check of a change if it is declared self-contained', () => {
+    const { scope, backends, files } = planned(loaded('# self-contained'), user);
+    expect([scope, backends, files.get('a.lua')]).toEqual(['change', 'b', '-- one']);
+    expect(planned(loaded(''), user).scope).toBe('full');
+  });
+
+  it('is checked with all its users when it changes, or is no longer loaded', () => {
+    const accepted = { ...loaded('# self-contained'), ...user };
+    for (const change of [{ script: '-- two' }, { head: HEAD }])
+      expect(planned(accepted, change)).toMatchObject({ scope: 'text', backends: 'abc' });
   });
 });
 
