@@ -31,6 +31,9 @@ export const DIFFERENCES: Readonly<Record<string, (sample: Sample) => boolean>> 
   'requests for a default backend are not rewritten': ({ location, rendergate }) =>
     location?.isDefault === true && rewrites(location) && rendergate.service === location.service,
 
+  'a rewrite-target that equals the path has no effect': ({ location, target, rendergate }) =>
+    location?.path === `${location?.annotations['rewrite-target']}/` && rendergate.target === target,
+
   'access rules apply before a redirect': ({ server, location, nginx, rendergate }) =>
     nginx.location !== undefined &&
     rendergate.status === 403 &&
@@ -38,6 +41,11 @@ export const DIFFERENCES: Readonly<Record<string, (sample: Sample) => boolean>> 
 
   'an Exact path comes before regular expressions': ({ server, location, target }) =>
     server.isRegex && server.locations.some((one) => one !== location && one.isExact && one.path === pathOf(target)),
+
+  'an older prefix keeps its requests from an Exact path that is the same expression': ({ server, location }) =>
+    server.isRegex &&
+    location?.isExact === true &&
+    server.locations.some(({ type, path }) => type === 'Prefix' && path === `${location.path}/`),
 
   'the prefixes /a and /a/ are one path': ({ site, location }) => {
     const prefixes = site.ingresses.flatMap(({ paths }) => paths.filter(({ type }) => type !== 'Exact'));

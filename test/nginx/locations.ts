@@ -37,7 +37,8 @@ export function serverOf({ host, ingresses, hasStringPrefixes }: Site): Server |
     }
   }
   const root: Location = { type: 'Prefix', path: '/', service: defaultBackend, annotations, isDefault: true };
-  const given = [...claimed.values(), ...(claimed.has('Prefix /') ? [] : [root])].sort(byPath);
+  // A rule for the prefix "/" takes the place of the default location, which is the first.
+  const given = [...new Map([['Prefix /', root], ...claimed]).values()].sort(byPath);
   const locations = given.flatMap((location): Location[] => {
     const { type, path } = location;
     if (type !== 'Prefix' || path === '/' || usesRegex(location)) return [location];

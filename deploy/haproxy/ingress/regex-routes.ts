@@ -9,7 +9,7 @@ import { ownerOf } from '../common/claims.js';
 import type { PlanReader } from '../common/instance.js';
 import { literalPrefix, MATCH_LIMIT } from '../common/regex.js';
 import { backendNameAt, hostCell, routeKey } from './claims.js';
-import { inRegexOrder, regexOwner, routePattern, tieBreaker } from './route-patterns.js';
+import { actsAsRegex, inRegexOrder, regexOwner, routePattern, tieBreaker } from './route-patterns.js';
 import type { IngressPlan, PathRule } from './types.js';
 
 interface Row {
@@ -169,7 +169,7 @@ function rowsOf({ shared }: TableReader, host: string): Row[] {
   const rows = shared.selectValues('routing', hostCell(host)).flatMap((rank) => {
     const plan = winnerOf(shared, 'routing', 'plan', ownerOf(rank));
     return (plan.hosts.find((one) => one.host === host)?.routes ?? [])
-      .filter(({ exact, regex }) => !exact || regex)
+      .filter((route) => !route.exact || actsAsRegex(plan, route))
       .filter((route) => shared.select('routing', 'route', routeKey(host, route)) === rank)
       .map((route) => ({
         route,

@@ -44,6 +44,11 @@ export function tieBreaker({ nginx, rank }: Pick<IngressPlan, 'nginx' | 'rank'>,
   return `${inverted} ${rank}`;
 }
 
+/** Whether a route is an expression on a host that uses them. In ingress-nginx, the prefix "/" hides that of an Exact "/". */
+export function actsAsRegex({ nginx }: Pick<IngressPlan, 'nginx'>, { exact, regex }: PathRule): boolean {
+  return regex !== undefined && !(nginx && exact && regex === '/');
+}
+
 export function inRegexOrder<Row extends { route: PathRule; tieBreaker: string }>(rows: Row[]): Row[] {
   return sortBy(
     sortBy(rows, (row) => row.tieBreaker),
@@ -62,7 +67,7 @@ export function routesTo(instance: Pick<Instance, 'shared'>, plan: IngressPlan, 
       regex: route.regex,
     });
     const usesRegex = regexOwner(instance, host) !== undefined;
-    const others = own.filter(({ exact, regex }) => !exact || (usesRegex && regex));
+    const others = own.filter((route) => !route.exact || (usesRegex && actsAsRegex(plan, route)));
     return [
       ...own.filter(({ exact }) => exact).map((route) => match(route, literalPattern(route))),
       ...(usesRegex

@@ -8,7 +8,7 @@ import { isChallengePath } from './acme.js';
 import { backendNameAt, isStringPrefix, routeKey } from './claims.js';
 import { servedAliases } from './host-aliases.js';
 import { matchOf } from './path-types.js';
-import { defaultHosts, regexOwner, tieBreaker } from './route-patterns.js';
+import { actsAsRegex, defaultHosts, regexOwner, tieBreaker } from './route-patterns.js';
 import { ADD_SLASH, slashEntries } from './trailing-slash.js';
 import { unroutedBackend, unroutedHosts } from './server-snippets.js';
 import type { IngressInstance, IngressPlan, PathRule } from './types.js';
@@ -64,7 +64,7 @@ function declarePaths(instance: Reader, plan: IngressPlan, fields: Map<string, s
         backends: [{ name: backendNameAt(plan, route.backend) }],
         isExpected: isChallengePath(path) || undefined,
       };
-      const isRegex = regex !== undefined && regexOwner(instance, host) !== undefined;
+      const isRegex = regex !== undefined && actsAsRegex(plan, route) && regexOwner(instance, host) !== undefined;
       if (exact || !isRegex) traffic.route({ ...record, pathType: pathTypeOf(route) });
       if (!isRegex) return;
       const rank = `${tieBreaker(plan, route)} ${String(index).padStart(5, '0')}`;
