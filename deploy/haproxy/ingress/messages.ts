@@ -1,6 +1,12 @@
 // Adds header changes and fixed responses to the backends of an Ingress, from its annotations and its hosts' snippets.
 import { text, toJson } from 'rendergate';
-import { formatterOf, headerChanges, type MessageRules, messageRulesOf } from '../annotations/message-rules.js';
+import {
+  formatterOf,
+  headerChanges,
+  type MessageRules,
+  messageRulesOf,
+  rulesLength,
+} from '../annotations/message-rules.js';
 import { annotationField, type Settings } from '../annotations/read.js';
 import type { Snippet } from '../annotations/snippets/directives.js';
 import { byteLength } from '../annotations/values/headers.js';
@@ -27,7 +33,7 @@ const SETTINGS = [
   'denyPaths',
   'fixedResponses',
 ] as const;
-/** For all backends of an Ingress, as `lengthOf` counts. It leaves a third of the size limit to other rules. */
+/** For all backends of an Ingress, as `rulesLength` counts. It leaves a third of the size limit to other rules. */
 const MAX_LENGTH = 660000;
 
 /** @param backends They start with those of `plan.backends`. */
@@ -38,7 +44,7 @@ export function withMessageRules(
   backends: Backend[],
 ): Backend[] {
   warnAboutOpenPaths(instance, plan, settings);
-  const servers: ServerSnippets = plan.nginx ? serverSnippetsOf(instance, plan, settings) : new Map();
+  const servers = serverSnippetsOf(instance, plan, settings);
   const setting = SETTINGS.find((name) => settings[name]);
   if (!setting && servers.size === 0) return backends;
 
@@ -52,7 +58,7 @@ export function withMessageRules(
     if (problem || !upstream || policy.blocked || !isApplication(plan, index)) return backend;
     const groups = hostGroups(instance, plan, index, servers, settings);
     const rules = rulesOf(instance, settings, groups, upstream.target, policy.externalAuth?.copiedHeaders);
-    length += lengthOf(rules);
+    length += rulesLength(rules);
     if (length > MAX_LENGTH) problem = 'the header changes and fixed responses are too large for so many Services';
     if (headerBytes(rules) > space) problem = `the annotations and snippets add more than ${space} bytes of headers`;
     return { ...backend, policy: merged(policy, rules) };
@@ -74,7 +80,7 @@ function serverSnippetsOf(instance: IngressInstance, plan: IngressPlan, settings
   const ownDigest = own && digestOf(own);
   const servers: ServerSnippets = new Map();
   const ignored: string[] = [];
-  for (const host of hostsOf(plan)) {
+  for (const host of plan.nginx ? hostsOf(plan) : []) {
     const claim = claimOf(instance, host);
     if (!claim) continue;
     const snippet = snippetOf(instance, claim);
@@ -144,7 +150,7 @@ function rulesOf(
     const added = snippetRules(group, format, rules.fixedResponses.length);
     rules.fixedResponses.push(...added.fixedResponses.map((response) => ({ ...response, hosts })));
     rules.responseHeaders.push(...added.responseHeaders.map((change) => ({ ...change, hosts })));
-    if ((length += lengthOf({ ...added, requestHeaders: [] })) > MAX_LENGTH) break;
+    if ((length += rulesLength({ ...added, requestHeaders: [] })) > MAX_LENGTH) break;
   }
   rules.requestHeaders.push(...own.requestHeaders);
   rules.responseHeaders.push(...own.responseHeaders);
@@ -163,25 +169,10 @@ function merged(policy: Policy, { fixedResponses, requestHeaders, responseHeader
 /** The backend for the requests that match no path, if the server-snippet answers some of them. */
 function unrouted(instance: IngressInstance, plan: IngressPlan, { serverSnippet: server }: Settings): Backend[] {
   if (!server || unroutedHosts(instance, plan).length === 0) return [];
-  const { renderSubject } = instance;
-  const format = formatterOf(renderSubject, { namespace: renderSubject.namespace, service: '', port: '' });
+  const format = formatterOf(instance.renderSubject);
   const policy = snippetRules({ server, configuration: undefined, paths: [] }, format, 0);
   if (!server.reply) policy.fixedResponses.push({ status: 404, body: text`'no route'` });
   return [{ name: unroutedBackend(instance), policy }];
-}
-
-/** An upper bound of what the rules count toward the size limit. Text counts again in each step that writes it. */
-function lengthOf({ fixedResponses, requestHeaders, responseHeaders }: MessageRules): number {
-  let length = 0;
-  for (const { body = '', location = '', contentType = '', path, except = [] } of fixedResponses) {
-    length += 500 + 4 * `${body}${location}${contentType}`.length + 16 * (path?.value.length ?? 0);
-    for (const { value } of except) length += 150 + 4 * value.length;
-  }
-  const changes = [...requestHeaders, ...responseHeaders];
-  for (const { name, value = '' } of changes) length += 300 + 4 * `${name}${value}`.length;
-  for (const hosts of new Set([...fixedResponses, ...changes].map((rule) => rule.hosts)))
-    for (const host of hosts ?? []) length += 150 + 3 * host.length;
-  return length;
 }
 
 /** The most that the rules add to one message. */
