@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { request } from 'node:http';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { type GatewaySite, openGatewaySite } from './gateway-support.js';
+import { gateway, gatewayClass, type GatewaySite, httpRoute, openGatewaySite, prefixRule } from './gateway-support.js';
 import type { Origin } from './origin.js';
 import { type Answer, type Ask, send } from './site.js';
 import { baseObjects, site, startApplication } from './snippet-objects.js';
@@ -65,11 +65,18 @@ const INGRESSES = [
   site('unknown', configuration('add_header X-A 1; auth_request /check;')),
 ];
 
+const ANNOTATIONS = { 'rendergate.dev/deny-paths': '/admin', 'rendergate.dev/fixed-responses': '/gone 410' };
+const ROUTE = [
+  gatewayClass,
+  gateway('shop', 'edge'),
+  httpRoute('shop', 'web', { rules: [prefixRule('/', 'web')] }, { annotations: ANNOTATIONS }),
+];
+
 let application: Origin;
 let proxy: GatewaySite;
 beforeAll(async () => {
   application = await startApplication();
-  proxy = await openGatewaySite([...baseObjects(application.port), ...INGRESSES], { nbthread: 1 });
+  proxy = await openGatewaySite([...baseObjects(application.port), ...INGRESSES, ...ROUTE], { nbthread: 1 });
 });
 afterAll(async () => {
   await proxy.close();
@@ -103,6 +110,11 @@ describe('annotations without NGINX syntax', () => {
     ['/gone/x', 410],
   ] as [string, number][])('answer path %#', async (path, status) => {
     expect((await ask('native', path)).status).toBe(status);
+  });
+
+  it('answer paths of an HTTPRoute', async () => {
+    const answers = ['/', '//%61dmin/x', '/gone'].map((path) => proxy.ask('shop/edge', { host: 'route.test', path }));
+    expect((await Promise.all(answers)).map(({ status }) => status)).toEqual([200, 403, 410]);
   });
 
   it('answer with a fixed text or redirect', async () => {

@@ -2,6 +2,7 @@
 // They have the parsers of an Ingress's annotations.
 import { checkUsers, type UsersSource } from '../annotations/basic-auth.js';
 import { externalAuthOf, publishExternalAuth } from '../annotations/external-auth.js';
+import { formatterOf, messageRulesOf, rulesLength } from '../annotations/message-rules.js';
 import { readAnnotations, type Settings } from '../annotations/read.js';
 import { EXTERNAL_AUTH_ANNOTATIONS } from '../annotations/rows/external-auth.js';
 import { ANNOTATIONS, PREFIX } from '../annotations/table.js';
@@ -26,6 +27,8 @@ const ROUTE_SETTINGS: (keyof typeof ANNOTATIONS)[] = [
   'limitExemptRange',
   'bodySizeMax',
   'bodyLengthRequired',
+  'denyPaths',
+  'fixedResponses',
 ];
 
 /** What each annotation adds to a backend at most, besides its value. */
@@ -105,12 +108,17 @@ export function checkRouteAccess(given: Instance): RouteAccess {
   return problem ? { ...access, unresolved: { ...problem, reason: INVALID_AUTH_SECRET } } : access;
 }
 
-function lengthOf({ item }: Instance, settings: Settings, externalAuth: ExternalAuth | undefined): number {
+function lengthOf(
+  { item, renderSubject }: Instance,
+  settings: Settings,
+  externalAuth: ExternalAuth | undefined,
+): number {
   const { allowSourceRange = [], denySourceRange = [], limitExemptRange = [] } = settings;
   const ranges = allowSourceRange.length + denySourceRange.length + limitExemptRange.length;
   const values = Object.values(item.metadata.annotations ?? {});
   return (
     ranges * ACL_LENGTH +
+    rulesLength(messageRulesOf(settings, formatterOf(renderSubject))) +
     (externalAuth ? EXTERNAL_AUTH_LENGTH + externalAuth.copiedHeaders.length * HEADER_LENGTH : 0) +
     values.reduce((sum, value) => sum + RULES_LENGTH + 4 * String(value).length, 0)
   );

@@ -1,5 +1,6 @@
 // Translates a route into the backend model: one backend for each combination of Service port and filters.
 import { accessPolicyOf } from '../annotations/access-policy.js';
+import { formatterOf, messageRulesOf } from '../annotations/message-rules.js';
 import type { Backend, Cors, NameList, Policy, Rewrite } from '../backend/model.js';
 import { serverBudget } from '../backend/server-budget.js';
 import { serversOf } from '../backend/servers.js';
@@ -15,7 +16,11 @@ const CONNECT_TIMEOUT = 5000;
 export function routeBackends(instance: Instance): Backend[] {
   const plan = routePlanOf(instance);
   if (!plan) return [];
-  const access = plan.blocked ? {} : accessPolicyOf(instance, routeSettings(instance));
+  const settings = plan.blocked ? undefined : routeSettings(instance);
+  const access = settings && {
+    ...accessPolicyOf(instance, settings),
+    fixedResponses: messageRulesOf(settings, formatterOf(instance.renderSubject)).fixedResponses,
+  };
   const budget = serverBudget(instance);
   const backends = plan.backends.map(({ name, service, filters = {} }): Backend => {
     const policy = { ...routePolicy(filters), ...access };
