@@ -98,9 +98,9 @@ export const ISOLATION_MUTANTS: readonly IsolationMutant[] = [
   },
   {
     what: 'isolation: access annotations on an HTTPRoute are ignored',
-    file: `${SHIPPED}/gateway/annotations.ts`,
-    find: 'if (keys.length === 0) return undefined;',
-    replace: 'return undefined;',
+    file: `${SHIPPED}/routes/backends.ts`,
+    find: '{ ...routePolicy(filters), ...access }',
+    replace: 'routePolicy(filters)',
     step: 'restrict-route',
     properties: ['access'],
   },
