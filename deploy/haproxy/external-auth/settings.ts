@@ -86,7 +86,7 @@ function mappingOf(key: string, value: unknown, keys: string[]): Record<string, 
 
 function globalOptions(given: Record<string, unknown>): AuthOptions | undefined {
   const read = <T>(key: string, parse: (value: string, context: Pick<ParseContext, 'reject'>) => T): T | undefined => {
-    const value = given[key] ?? '';
+    const value = (given[key] ?? '') as string | boolean | string[];
     const reject: ParseContext['reject'] = (reason, details) => {
       throw invalidSetting(`externalAuth.global.${key}`, details?.value ?? value, `it ${reason}`);
     };

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
-import { request } from 'node:http';
+import { type IncomingMessage, request } from 'node:http';
 import { connect } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { join } from 'node:path';
@@ -93,6 +93,7 @@ afterAll(async () => {
 
 const ask = (name: string, headers: Ask['headers'] = {}, more: Partial<Ask> = {}) =>
   send({ host: `${name}.test`, headers, ...more }, site.ports.http);
+const lastCheck = () => auth.requests.at(-1) as IncomingMessage;
 const statusOf = async (...given: Parameters<typeof ask>) => (await ask(...given)).status;
 const seenBy = async (...given: Parameters<typeof ask>) => JSON.parse((await ask(...given)).text) as Seen;
 
@@ -134,7 +135,7 @@ describe('the request to the service', () => {
     };
     const more = { method: 'PUT', path: '/a?b=c', body: 'x'.repeat(200_000) };
     expect(await seenBy('plain', { ...ALLOW, ...forged, cookie: 'a=b' }, more)).toMatchObject({ method: 'PUT' });
-    const { method, url, headers } = auth.requests.at(-1)!;
+    const { method, url, headers } = lastCheck();
     expect([method, url]).toEqual(['GET', '/check']);
     expect(headers).toMatchObject({
       host: 'auth.shop.svc.cluster.local',
@@ -150,7 +151,7 @@ describe('the request to the service', () => {
 
   it('follows auth-method, auth-request-redirect, auth-request-headers and the variables of the URL', async () => {
     expect(await statusOf('variables', { ...ALLOW, cookie: 'a=b', 'x-other': '1' })).toBe(200);
-    const { method, url, headers } = auth.requests.at(-1)!;
+    const { method, url, headers } = lastCheck();
     expect([method, url]).toEqual(['POST', '/check?group=a%2Fb&for=variables.test']);
     expect(headers).toMatchObject({ cookie: 'a=b', 'x-auth-request-redirect': 'https://variables.test/back' });
     expect(headers['x-other']).toBeUndefined();
@@ -159,7 +160,7 @@ describe('the request to the service', () => {
 
   it('has the headers of auth-snippet in place of others', async () => {
     expect(await statusOf('snippet', { ...ALLOW, cookie: 'a=b' }, { path: '/a?b' })).toBe(200);
-    const { headers } = auth.requests.at(-1)!;
+    const { headers } = lastCheck();
     expect([headers['x-original-url'], headers.cookie]).toEqual(['/a', undefined]);
   });
 
