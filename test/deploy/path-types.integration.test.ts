@@ -40,7 +40,7 @@ describe('a string prefix', () => {
     const misspelled = { ...stringPrefixClass, metadata: { name: 'misspelled', annotations } };
     await withCheckedCluster([...base, misspelled], async (cluster) => {
       const added = nginx('added', paths('b.test', { '/admin': 'web' }), {}, { ingressClassName: 'misspelled' });
-      expect(await cluster.admit(added)).toContain('it is "text", not "string-prefix"');
+      expect(await cluster.admit(added)).toContain('"text"; expected "string-prefix"');
       expect(await cluster.file('paths.map')).toContain('b.test/admin/ a_added_web_80\n');
     });
   });

@@ -16,11 +16,11 @@ export interface PathMatching {
 
 /** @param nginx Whether the class opts in to ingress-nginx compatibility. */
 export function pathMatchingOf(instance: IngressInstance, nginx = false): PathMatching {
-  const value = servedClass(instance)?.metadata.annotations?.[IMPLEMENTATION_SPECIFIC];
-  const stringPrefixes = nginx && value === 'string-prefix';
+  const value = nginx ? servedClass(instance)?.metadata.annotations?.[IMPLEMENTATION_SPECIFIC] : undefined;
+  const stringPrefixes = value === 'string-prefix';
   if (value && !stringPrefixes) {
-    const cause = nginx ? `is ${quote(value)}, not "string-prefix"` : 'needs ingress-nginx compatibility';
-    warn(instance, 'UnknownCompatibility', `${IMPLEMENTATION_SPECIFIC} of its class is ignored: it ${cause}`);
+    const message = `its class has ${IMPLEMENTATION_SPECIFIC}: ${quote(value)}; expected "string-prefix"`;
+    warn(instance, 'UnknownCompatibility', message);
   }
   return { keepsSlash: nginx, stringPrefixes };
 }
