@@ -269,6 +269,8 @@ spec:
       templateFile: backend/https.eta
     backend-client-certificate:
       templateFile: backend/client-certificate.eta
+    backend-fixed-responses:
+      templateFile: backend/fixed-responses.eta
     backend-source-ranges:
       templateFile: backend/source-ranges.eta
     backend-cors:
@@ -323,6 +325,8 @@ spec:
       templateFile: proxy/frontend-headers.eta
     frontend-target:
       templateFile: proxy/frontend-target.eta
+    frontend-passthrough:
+      templateFile: proxy/frontend-passthrough.eta
     gateway-global:
       templateFile: gateway/global.eta
       requires:
@@ -404,6 +408,46 @@ spec:
       effects:
         - backendPlan
         - recordEvent
+        - declareTraffic
+    passthrough:
+      sources:
+        - ingresses
+      group: passthrough
+      kind: text
+      whenAnyPathExists:
+        - $.metadata.annotations['rendergate.dev/ssl-passthrough']
+        - $.metadata.annotations['nginx.ingress.kubernetes.io/ssl-passthrough']
+      templateFile: ingress/passthrough.eta
+      consumes:
+        - routing
+      effects:
+        - publishValue
+        - recordEvent
+        - declareTraffic
+    passthrough-map:
+      sources:
+        - ingresses
+      group: passthrough-map
+      kind: map
+      whenAnyPathExists:
+        - $.metadata.annotations['rendergate.dev/ssl-passthrough']
+        - $.metadata.annotations['nginx.ingress.kubernetes.io/ssl-passthrough']
+      templateFile: ingress/passthrough-map.eta
+      consumes:
+        - passthrough
+    passthrough-backends:
+      sources:
+        - ingresses
+      group: backends
+      kind: haproxy
+      whenAnyPathExists:
+        - $.metadata.annotations['rendergate.dev/ssl-passthrough']
+        - $.metadata.annotations['nginx.ingress.kubernetes.io/ssl-passthrough']
+      templateFile: proxy/passthrough-backends.eta
+      consumes:
+        - routing
+        - passthrough
+      effects:
         - declareTraffic
     crt-list:
       sources:
@@ -595,6 +639,9 @@ spec:
     canary.map:
       kind: map
       template: <%~ group('canary') %>
+    passthrough.map:
+      kind: map
+      template: <%~ group('passthrough-map') %>
     listeners.map:
       kind: map
       requires:
@@ -621,6 +668,9 @@ spec:
     external-auth.lua:
       kind: text
       templateFile: external-auth/check.lua
+    basic-auth.lua:
+      kind: text
+      templateFile: backend/basic-auth.lua
     gateway-services.yaml:
       kind: resources
       requires:
@@ -637,6 +687,14 @@ spec:
       sensitive: true
       cell:
         group: routing
+        name: secret-file
+    route-secrets/:
+      kind: text
+      sensitive: true
+      requires:
+        - gateways
+      cell:
+        group: routes
         name: secret-file
   apply:
     kinds:
@@ -663,6 +721,7 @@ spec:
     opensslSecurityLevel: 2
     deferClientCertificateErrors: false
     sharedClientCas: []
+    allowSslPassthrough: true
     bind:
       http:
         - "*:8080"
@@ -691,6 +750,7 @@ spec:
     nameservers: []
     keepRateLimits: true
     backendProfiles: true
+    lua: true
     global: {}
     defaults:
       timeout server: 60s
