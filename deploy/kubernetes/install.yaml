@@ -847,6 +847,7 @@ rules:
       - secrets
     resourceNames:
       - rendergate-tls
+      - rendergate-default-tls
       - rendergate-quarantine
     verbs:
       - get

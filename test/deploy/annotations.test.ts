@@ -47,8 +47,8 @@ it('every example changes its backend or gets a warning, and passes haproxy -c a
   const silent = examples
     .map(([name]) => name)
     .filter((name) => backendOf(name) === backendOf('none') && !stderr.includes(`shop/${name}: `));
-  // These change the maps instead.
-  expect(silent).toEqual(['ssl-passthrough', 'from-to-www-redirect', 'use-regex']);
+  // The first turns off a setting that is not made here. The others change the maps instead.
+  expect(silent).toEqual(['enable-global-auth', 'from-to-www-redirect', 'ssl-passthrough', 'use-regex']);
   expect(backendOf('all')).toContain('server 127.0.0.1:8080');
 });
 

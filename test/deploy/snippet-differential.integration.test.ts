@@ -1,7 +1,7 @@
 // Gives the same snippets to rendergate and to NGINX with the headers-more module, placed as ingress-nginx places them.
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { writeFileSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import fc from 'fast-check';
@@ -11,6 +11,9 @@ import { type GatewaySite, openGatewaySite } from './gateway-support.js';
 import type { Origin } from './origin.js';
 import { type Answer, send, untilHealthy } from './site.js';
 import { baseObjects, site, startApplication } from './snippet-objects.js';
+
+const MODULE = '/usr/lib/nginx/modules/ngx_http_headers_more_filter_module.so';
+const withNginx = existsSync(MODULE) ? it : it.skip;
 
 const HEADERS = [
   'add_header X-A added;',
@@ -88,7 +91,7 @@ function nginxConfig(port: number, upstream: number): string {
     return `server { listen 127.0.0.1:${port}; server_name case${at}.test;\n${one.server}\n${locations.join('\n')} }`;
   });
   const folders = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((name) => `${name}_temp_path ${name};`);
-  return `load_module /usr/lib/nginx/modules/ngx_http_headers_more_filter_module.so;
+  return `load_module ${MODULE};
     daemon off; master_process off; pid nginx.pid; error_log stderr crit; events {}
     http { access_log off; port_in_redirect off; default_type text/html; ${folders.join(' ')}
       server { listen 127.0.0.1:${port}; return 200; }
@@ -131,7 +134,7 @@ function summary({ status, headers, text }: Answer): object {
   };
 }
 
-it.each(cases.map((one, at) => [at, one] as const))('answers like NGINX: case %i', async (at, one) => {
+withNginx.each(cases.map((one, at) => [at, one] as const))('answers like NGINX: case %i', async (at, one) => {
   for (const path of TARGETS) {
     const ask = { host: `case${at}.test`, path, headers: { 'X-In': 'client' } };
     const [ours, theirs] = await Promise.all([send(ask, proxy.ingressPort), send(ask, nginxPort)]);

@@ -53,7 +53,7 @@ describe('the ConfigMap', () => {
         /templateFile: (\S+?)(?=[,\s])/g,
         (_, file) => `template: ${JSON.stringify(readFileSync(join(SHIPPED_CONFIG, file), 'utf8'))}`,
       )
-      .replaceAll(/directory: \w+/g, 'code: "// x"')
+      .replaceAll(/directory: [\w-]+/g, 'code: "// x"')
       .replaceAll('module: quarantine/fallbacks', 'module: quarantine');
     writeFileSync(join(folder, 'edge.yaml'), inline);
     const path = join(folder, 'edge.yaml');

@@ -68,6 +68,9 @@ describe('Gateway API in an extension of the shipped configuration', () => {
         'canary.map',
         'passthrough.map',
         'crt-list.txt',
+        'error-pages.lua',
+        'external-auth.lua',
+        'basic-auth.lua',
       ]);
       expect(world.runtime.coordinator.quarantined).toEqual([]);
     } finally {

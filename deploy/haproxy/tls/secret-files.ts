@@ -49,7 +49,11 @@ export function publishCaFile(
 }
 
 /** Like publishCaFile, for the optional revocation lists in ca.crl. */
-export function publishCrlFile(instance: Instance, name: string, namespace = instance.renderSubject.namespace): SecretFile {
+export function publishCrlFile(
+  instance: Instance,
+  name: string,
+  namespace = instance.renderSubject.namespace,
+): SecretFile {
   const found = findSecret(instance.resources, namespace, name);
   if (!found?.data['ca.crl']) return {};
   return publish(instance, 'crl', readBundle(base64Decode(found.data['ca.crl']), 'ca.crl', found.source));

@@ -2,12 +2,19 @@
 import { List } from 'immutable';
 import { classNameOf } from '../../input/ingress-classes.js';
 import type { ObjectChange } from '../../render/protocol/objects.js';
-import { ChartValues } from './chart-values.js';
+import { ChartValues, type Setting } from './chart-values.js';
 import { translateConfigMap } from './config-map.js';
 import type { Controller } from './controller.js';
 import { translateFlags } from './flags.js';
 import { booleanOf, IngressFields, NGINX_PREFIX, stringsAt } from './ingress.js';
-import type { ControllerReport } from './report.js';
+
+export interface ControllerReport {
+  /** Null if the values follow from the Ingresses alone. */
+  readonly name: string | null;
+  readonly classes: readonly (string | null)[];
+  readonly values: object;
+  readonly settings: readonly Setting[];
+}
 
 export interface ClassGroup {
   readonly name: string | null;

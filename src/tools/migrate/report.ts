@@ -4,6 +4,7 @@ import { singleLine } from '../../input/summary.js';
 import type { ObjectRef } from '../../render/protocol/objects.js';
 import type { Setting } from './chart-values.js';
 import type { Finding } from './findings.js';
+import type { ControllerReport } from './installations.js';
 
 export interface IngressReport {
   readonly namespace: string;
@@ -11,14 +12,6 @@ export interface IngressReport {
   readonly class: string | null;
   readonly status: keyof typeof STATUS_TEXT;
   readonly findings: readonly Finding[];
-}
-
-export interface ControllerReport {
-  /** Null if the values follow from the Ingresses alone. */
-  readonly name: string | null;
-  readonly classes: readonly (string | null)[];
-  readonly values: object;
-  readonly settings: readonly Setting[];
 }
 
 export interface Report {

@@ -66,7 +66,6 @@ export const EXTERNAL_AUTH_ANNOTATIONS = {
     name: 'auth-request-headers',
     requires: ['auth-url'],
     parse: parseHeaderNames,
-    multiline: true,
     access: true,
     expected: HEADER_NAMES,
     description: "Sends only these of the client's headers to `auth-url`. By default, it gets all.",
@@ -76,7 +75,6 @@ export const EXTERNAL_AUTH_ANNOTATIONS = {
     name: 'auth-response-headers',
     requires: ['auth-url'],
     parse: parseHeaderNames,
-    multiline: true,
     // Without it, a client could send these headers itself.
     access: true,
     expected: HEADER_NAMES,
@@ -89,7 +87,6 @@ export const EXTERNAL_AUTH_ANNOTATIONS = {
     isNginxOnly: true,
     requires: ['auth-url'],
     parse: parseAuthSnippet,
-    multiline: true,
     access: true,
     expected: 'proxy_set_header directives whose values have no spaces',
     description: 'Sets headers for `auth-url`. Any directive but `proxy_set_header` is denied.',
