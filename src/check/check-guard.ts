@@ -16,9 +16,10 @@ const TUNING = /^(?:tune\.|ssl-default-)/;
 /** The shipped lines with variables. They are harmless in the checker's empty environment. */
 const SHIPPED_LINES: ReadonlySet<string> = new Set([
   'server-state-file "${RENDERGATE_MASTER_SOCKET}.servers"',
-  'bind "unix@${RENDERGATE_MASTER_SOCKET}.peers" mode 600',
   'server "${HAPROXY_LOCALPEER}"',
 ]);
+/** The shipped sockets beside the master socket. The rest of such a line is checked. */
+const SHIPPED_SOCKET = /^(\s*(?:bind|server [\w-]+)) "unix@\$\{RENDERGATE_MASTER_SOCKET\}\.(?:peers|tls)" /;
 
 const FILE_OPTION = /^(?:-f.*|(?:.+-)?(?:file|crt)|errorfile|crt-list|tls-ticket-keys|namespace|ech)$/;
 const RELATIVE_PATH = /^[\w+=~-][\w.+=~-]*(?:\/[\w+=~-][\w.+=~-]*)*\/?$/;
@@ -59,7 +60,7 @@ export function unsafeLines(files: readonly CheckFile[]): CheckFinding[] {
   let isInBackend = false;
   mains[0]?.text.split('\n').forEach((line, index) => {
     if (SHIPPED_LINES.has(line.trim())) return;
-    const all = splitWords(line);
+    const all = splitWords(line.replace(SHIPPED_SOCKET, '$1 unix@socket '));
     if (all === undefined) return refuse(index + 1, 'environment variables, unclosed quotes or non-ASCII escapes');
     if (loadsShippedScript(all, files)) return;
     const words = all[0] === 'no' ? all.slice(1) : all;

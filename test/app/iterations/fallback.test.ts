@@ -84,11 +84,9 @@ describe('a configuration that is refused at start', () => {
       return text.includes('[+]render-config ok: the last accepted configuration is in use') && text.includes(cause);
     });
     expect([(await server.get('/readyz')).status, await rejected()]).toEqual([200, '1']);
-    expect(server.log.lines).toContainEqual(
-      expect.objectContaining({
-        msg: 'the RenderConfig was not activated',
-        effect: 'the last accepted configuration stays in use',
-      }),
+    await server.log.wait(
+      ({ msg, effect }) =>
+        msg === 'the RenderConfig was not activated' && effect === 'the last accepted configuration stays in use',
     );
     expect(published()).toBe('#good:web\n');
     store('zoo');

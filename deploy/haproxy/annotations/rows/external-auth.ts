@@ -87,6 +87,7 @@ export const EXTERNAL_AUTH_ANNOTATIONS = {
     isNginxOnly: true,
     requires: ['auth-url'],
     parse: parseAuthSnippet,
+    multiline: true,
     access: true,
     expected: 'proxy_set_header directives whose values have no spaces',
     description: 'Sets headers for `auth-url`. Any directive but `proxy_set_header` is denied.',
