@@ -10,6 +10,8 @@ export const REPORT_ONLY: Readonly<Record<string, string>> = {
   'throughput-to-minimal': SHARED_CPUS,
   'throughput-route-to-minimal': SHARED_CPUS,
   'traefik-start-3000': 'HAProxy loads every certificate twice before it serves: for the first check, and to start',
+  'external-auth-to-nginx':
+    'HAProxy has no subrequests, so each check is a Lua socket and a second pass through the proxy',
   'burst-time':
     'the burst also has 150 TLS handshakes and 150 renders, which share the CPUs with the client and do not scale with ' +
     'the time of a check; burst-checker-runs bounds the checks',

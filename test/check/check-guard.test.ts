@@ -28,6 +28,7 @@ describe('the guard of the playground checker', () => {
       'stats socket a.invalid:1',
     ],
     ...['acl a src a.invalid', 'acl a src -f list.txt', 'http-request deny if !{ var(txn.a) -m ip a.invalid }'],
+    'bind "unix@${RENDERGATE_MASTER_SOCKET}.tls" ssl crt /x',
     'peers p\n server s a.invalid:1 init-addr none',
     'peers p\n.if 0\nbackend c\n.endif\n server s a.invalid:1 init-addr none',
   ])('refuses %j', (lines) => {
@@ -43,6 +44,7 @@ describe('the guard of the playground checker', () => {
     ],
     ...['server s [2001:db8::1]:80 ssl ca-file @system-ca', 'server s a.invalid:1 resolvers r init-addr last,none'],
     ...['acl a src 192.0.2.0/24 ::1', 'acl a src -n -f list.txt', 'acl a src,table_conn_cur(t) gt 1', 'acl a path /x'],
+    'bind "unix@${RENDERGATE_MASTER_SOCKET}.tls" ssl crt-list good.txt',
   ])('accepts %j', (lines) => {
     expect(unsafeLines(inBackend(lines))).toEqual([]);
   });
