@@ -3,7 +3,7 @@ import { isName, isPort, listOf, quote } from '../common/fields.js';
 import { includesHost, parseHost } from '../common/hostnames.js';
 import { warn } from '../common/instance.js';
 import type { GatewayListener } from './api.js';
-import { GATEWAY_GROUP } from './conditions.js';
+import { readRouteKinds } from './route-kinds.js';
 import type { GatewayInstance, ListenerSpec, Problem } from './types.js';
 
 const MAX_LISTENERS = 64;
@@ -51,10 +51,6 @@ function readListener(
   if (!isPort(port)) fail(`${field}.port`, 'is not a port', { fix: 'use a number from 1 to 65535' });
   if (typeof protocol !== 'string') fail(`${field}.protocol`, 'is not a protocol', { fix: 'use HTTP or HTTPS' });
   if (protocol === 'HTTP' && tls) fail(`${field}.tls`, 'is not allowed for HTTP', { fix: 'set protocol: HTTPS' });
-  const kinds = listOf(allowedRoutes?.kinds);
-  const unsupported = kinds.filter(
-    (one) => one?.kind !== 'HTTPRoute' || (one.group ?? GATEWAY_GROUP) !== GATEWAY_GROUP,
-  );
   const from = allowedRoutes?.namespaces?.from ?? 'Same';
   const selector = allowedRoutes?.namespaces?.selector;
   if (from === 'Selector' && !selector) {
@@ -70,12 +66,8 @@ function readListener(
     socket: idOf(instance, port),
     port,
     protocol,
-    acceptsRoutes: isHttp({ protocol }) && (kinds.length === 0 || unsupported.length < kinds.length),
     namespaces: from === 'Selector' && selector ? { from, selector } : { from },
-    unresolved: unsupported.map((one) => ({
-      reason: 'InvalidRouteKinds',
-      message: `route kind ${quote(one?.kind ?? null)} is not supported; use HTTPRoute of ${GATEWAY_GROUP}`,
-    })),
+    ...readRouteKinds(protocol, allowedRoutes),
   };
   if ((hostname ?? '') !== '') listener.hostname = parseHost(hostname, `${field}.hostname`);
   if (!isHttp(listener)) {

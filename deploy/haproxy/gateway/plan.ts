@@ -62,9 +62,9 @@ function assignPorts(instance: GatewayInstance, spec: GatewaySpec): { listeners:
 }
 
 function planListener(listener: ListenerSpec, isServed: boolean): Listener {
-  const { name, id, socket, port, protocol, hostname, acceptsRoutes, namespaces } = listener;
+  const { name, id, socket, port, protocol, hostname, kinds, namespaces } = listener;
   const programmed = isServed && isValid(listener);
-  return { name, id, socket, port, protocol, ...(hostname && { hostname }), acceptsRoutes, programmed, namespaces };
+  return { name, id, socket, port, protocol, ...(hostname && { hostname }), kinds, programmed, namespaces };
 }
 
 function publishSocket({ shared }: GatewayInstance, { name, podPort, tls }: Socket): void {

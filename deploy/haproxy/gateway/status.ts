@@ -115,7 +115,7 @@ function listenerStatus(
   listeners: ListenerSpec[],
   isServed: boolean,
 ): ListenerStatus {
-  const { id, name, rejected, unresolved, lacksCertificate, acceptsRoutes } = listener;
+  const { id, name, rejected, unresolved, lacksCertificate, kinds } = listener;
   const message = rejected?.message ?? (lacksCertificate ? 'no certificate is usable' : 'the Gateway is not served');
   const conditions = [
     summarize(item, 'Accepted', [rejected]),
@@ -130,7 +130,7 @@ function listenerStatus(
     const overlap = `the hostname overlaps that of listener ${overlapping.name}`;
     conditions.push(condition(item, 'OverlappingTLSConfig', true, 'OverlappingHostnames', overlap));
   }
-  return { id, name, supportedKinds: acceptsRoutes ? [{ group: GATEWAY_GROUP, kind: 'HTTPRoute' }] : [], conditions };
+  return { id, name, supportedKinds: kinds.map((kind) => ({ group: GATEWAY_GROUP, kind })), conditions };
 }
 
 function overlaps(a: ListenerSpec, b: ListenerSpec): boolean {

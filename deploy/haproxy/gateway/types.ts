@@ -16,8 +16,8 @@ export type Listener = {
   port: number;
   protocol: string;
   hostname?: string;
-  /** HTTPRoute is one of its supported kinds. */
-  acceptsRoutes: boolean;
+  /** The kinds of routes that can attach. */
+  kinds: string[];
   /** HAProxy serves it. */
   programmed: boolean;
   /** Not validated. An unknown `from` or a malformed selector must admit no route. */

@@ -62,7 +62,7 @@ export function attach(
       (sectionName === null ? '' : ` ${quote(sectionName)}`) + (port === null ? '' : ` on port ${quote(port)}`);
     return refuse('NoMatchingParent', `${gateway} has no listener${wanted}; check sectionName and port`);
   }
-  const forKind = selected.filter((one) => one.acceptsRoutes);
+  const forKind = selected.filter((one) => one.kinds.includes(kind));
   if (forKind.length === 0) {
     return refuse('NotAllowedByListeners', `${gateway} takes no ${kind}s here; check its protocol and allowedRoutes`);
   }

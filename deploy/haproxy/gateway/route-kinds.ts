@@ -1,0 +1,31 @@
+import { listOf, quote } from '../common/fields.js';
+import type { GatewayListener } from './api.js';
+import { GATEWAY_GROUP } from './conditions.js';
+import type { ListenerSpec } from './types.js';
+
+const KINDS_BY_PROTOCOL = new Map([
+  ['HTTP', ['HTTPRoute']],
+  ['HTTPS', ['HTTPRoute']],
+]);
+
+/** The kinds of routes that can attach to a listener, and a problem for each other kind that it names. */
+export function readRouteKinds(
+  protocol: string,
+  allowedRoutes: GatewayListener['allowedRoutes'],
+): Pick<ListenerSpec, 'kinds' | 'unresolved'> {
+  const supported = KINDS_BY_PROTOCOL.get(protocol) ?? [];
+  const given = listOf(allowedRoutes?.kinds).map((one) => ({
+    kind: one?.kind ?? null,
+    isKnown: (one?.group ?? GATEWAY_GROUP) === GATEWAY_GROUP && supported.some((kind) => kind === one?.kind),
+  }));
+  const fix = supported.length > 0 ? `use ${supported.join(' or ')} of ${GATEWAY_GROUP}` : 'use another protocol';
+  return {
+    kinds: supported.filter((kind) => given.length === 0 || given.some((one) => one.isKnown && one.kind === kind)),
+    unresolved: given
+      .filter(({ isKnown }) => !isKnown)
+      .map(({ kind }) => ({
+        reason: 'InvalidRouteKinds',
+        message: `route kind ${quote(kind)} is not supported; ${fix}`,
+      })),
+  };
+}
