@@ -23,7 +23,9 @@ export function moduleDirectory(module: string): string {
   return (JSON.parse(go(['mod', 'download', '-json', module])) as { readonly Dir: string }).Dir;
 }
 
-/** The directory of the standard channel's CRDs, for `kubectl apply --server-side -f`. */
-export function gatewayCrdDirectory(): string {
-  return join(moduleDirectory(API_MODULE), 'config/crd/standard');
+export type Channel = 'standard' | 'experimental';
+
+/** The directory of a channel's CRDs. The experimental one also has a kustomization.yaml. */
+export function gatewayCrdDirectory(channel: Channel = 'standard'): string {
+  return join(moduleDirectory(API_MODULE), 'config/crd', channel);
 }

@@ -6,17 +6,25 @@ import { BASE_IMAGE } from '../../e2e/setup/images.js';
 import { LOAD_BALANCER_PREFIX } from '../../e2e/setup/node/network.js';
 import { type TestCluster, TIMEOUT } from '../../e2e/setup/test-cluster.js';
 import { installChart } from '../harness.js';
-import { gatewayCrdDirectory, moduleDirectory, SUITE_MODULE } from './go-module.js';
+import { type Channel, gatewayCrdDirectory, moduleDirectory, SUITE_MODULE } from './go-module.js';
 import type { Programs } from './programs.js';
 
 export const GATEWAY_CLASS = 'rendergate';
 /** The one address that a Gateway may request. */
 export const STATIC_ADDRESS = `${LOAD_BALANCER_PREFIX}.200`;
+export const ATTACHED_RESOURCES = ['listenersets', 'httproutes', 'grpcroutes', 'tlsroutes', 'tcproutes'];
 
 /** Installs the CRDs and the chart, and waits until the GatewayClass is accepted and the webhook covers routes. */
-export async function install(cluster: TestCluster, programs: Programs, values: readonly string[]): Promise<void> {
+export async function install(
+  cluster: TestCluster,
+  programs: Programs,
+  channel: Channel,
+  values: readonly string[],
+): Promise<void> {
   pushImages(cluster, programs.echo);
-  await cluster.kubectl(['create', '--validate=false', '-f', gatewayCrdDirectory()]);
+  const directory = gatewayCrdDirectory(channel);
+  const crds = readdirSync(directory).filter((name) => name.startsWith('gateway.networking.k8s.io_'));
+  await cluster.kubectl(['create', '--validate=false', ...crds.flatMap((name) => ['-f', join(directory, name)])]);
   await cluster.kubectl(['wait', '--for=condition=Established', 'crd', '--all', TIMEOUT]);
   await installChart(cluster, `extraContext.gateway.staticAddresses={${STATIC_ADDRESS}/32}`, ...values);
   await cluster.kubectl(['wait', '--for=condition=Accepted', 'gatewayclass', GATEWAY_CLASS, TIMEOUT]);
@@ -27,7 +35,7 @@ export async function install(cluster: TestCluster, programs: Programs, values: 
     const reviewed = webhooks
       .filter(({ failurePolicy }) => failurePolicy === 'Fail')
       .flatMap(({ rules = [] }) => rules.flatMap(({ resources = [] }) => resources));
-    for (const resource of ['gateways', 'httproutes'])
+    for (const resource of ['gateways', ...ATTACHED_RESOURCES])
       assert(reviewed.includes(resource), `No webhook with failurePolicy Fail reviews ${resource}`);
   });
 }

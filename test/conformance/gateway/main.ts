@@ -4,7 +4,7 @@ import { parseArgs } from 'node:util';
 import type { TestCluster } from '../../e2e/setup/test-cluster.js';
 import { PROJECT_ROOT } from '../../support/project.js';
 import { assertClusterCanStart, runCommand, type Totals, withCluster } from '../harness.js';
-import { install } from './install.js';
+import { ATTACHED_RESOURCES, install } from './install.js';
 import { buildPrograms, listTests, type TestList } from './programs.js';
 import { summarize } from './results.js';
 import { runSuite } from './suite.js';
@@ -13,11 +13,11 @@ const REPORT = join(PROJECT_ROOT, 'gateway-conformance-report.yaml');
 
 const USAGE = `Usage: npm run conformance:gateway -- [OPTION...] [TEST...]
 
-Runs the GATEWAY-HTTP profile of the Gateway API conformance suite against a Helm install in a temporary cluster.
-It needs root, Go 1.26 and \`npm run e2e:setup\`.
+Runs the HTTP, GRPC, TLS and TCP profiles of the Gateway API conformance suite against a Helm install in a temporary
+cluster, with the CRDs of the experimental channel. It needs root, Go 1.26 and \`npm run e2e:setup\`.
 
   TEST               run only the named tests, such as HTTPRouteWeight
-  --core             run only the core tests, and any that are named
+  --core             run only the core tests, and any that are named, with the CRDs of the standard channel
   --build-only       download and build the suite, then exit
   --set KEY=VALUE    set a value of the chart (repeatable)
   --suite-flag=FLAG  pass a flag to the suite, such as -debug or -fail-fast (repeatable)
@@ -46,15 +46,20 @@ async function main(): Promise<Totals | undefined> {
   if (options['build-only']) return undefined;
 
   const tests = listTests(programs);
-  const selected = select(tests, options.core ? [...tests.core, ...named] : named);
-  const others = [...tests.core, ...tests.extended, ...tests.otherProfiles].filter((name) => !selected.includes(name));
-  const flags = [`-skip-tests=${others.join()}`, `-report-output=${REPORT}`, ...(options['suite-flag'] ?? [])];
+  const required = [...tests.profiles.flatMap(({ core }) => core), ...named];
+  const selected = select(tests, options.core ? required : named);
+  const flags = [
+    `-conformance-profiles=${tests.profiles.map(({ name }) => name).join()}`,
+    `-skip-tests=${tests.all.filter((name) => !selected.includes(name)).join()}`,
+    `-report-output=${REPORT}`,
+    ...(options['suite-flag'] ?? []),
+  ];
   rmSync(REPORT, { force: true });
   return withCluster(async (cluster) => {
-    await install(cluster, programs, options.set ?? []);
+    await install(cluster, programs, options.core ? 'standard' : 'experimental', options.set ?? []);
     console.log('Starting the suite and its backends');
     const { results, succeeded } = await runSuite(cluster, programs.suite, flags);
-    const summary = summarize(tests, { selected, required: [...tests.core, ...named] }, results);
+    const summary = summarize(tests.profiles, { selected, required }, results);
     console.log(summary.lines.join('\n'));
     if (existsSync(REPORT)) console.log(`The report is in ${REPORT}`);
     if (!succeeded) await saveObjects(cluster);
@@ -63,16 +68,15 @@ async function main(): Promise<Totals | undefined> {
   });
 }
 
-/** Without names, selects the whole profile. */
-function select({ core, extended }: TestList, names: readonly string[]): readonly string[] {
-  const all = [...core, ...extended];
+/** Without names, selects all tests except those for meshes and UDP. A few of them are in no profile. */
+function select({ all }: TestList, names: readonly string[]): readonly string[] {
   const unknown = names.filter((name) => !all.includes(name));
   if (unknown.length > 0)
-    throw new Error(`GATEWAY-HTTP has no test ${unknown.join(', ')}. Its tests are:\n  ${all.join('\n  ')}`);
-  return names.length === 0 ? all : all.filter((name) => names.includes(name));
+    throw new Error(`The suite has no test ${unknown.join(', ')}. Its tests are:\n  ${all.join('\n  ')}`);
+  return all.filter((name) => (names.length > 0 ? names.includes(name) : !/^Mesh|^UDP/.test(name)));
 }
 
 async function saveObjects(cluster: TestCluster): Promise<void> {
-  const kinds = 'gatewayclasses,gateways,httproutes,services,pods,events';
+  const kinds = `gatewayclasses,gateways,${ATTACHED_RESOURCES.join()},backendtlspolicies,services,pods,events`;
   writeFileSync(join(cluster.logs, 'objects.yaml'), await cluster.kubectl(['get', kinds, '-A', '-o', 'yaml']));
 }

@@ -6,8 +6,15 @@ import { go, SUITE_MODULE } from './go-module.js';
 /** Paths of the built Go programs. */
 export type Programs = Readonly<Record<'suite' | 'echo' | 'listTests', string>>;
 
-/** The names of the suite's tests, by their level in the GATEWAY-HTTP profile. */
-export type TestList = Readonly<Record<'core' | 'extended' | 'otherProfiles', readonly string[]>>;
+/** The names of a profile's tests, by their level. A test can be in several profiles, or in none. */
+export interface Profile extends Readonly<Record<'core' | 'extended', readonly string[]>> {
+  readonly name: string;
+}
+
+export interface TestList {
+  readonly all: readonly string[];
+  readonly profiles: readonly Profile[];
+}
 
 // The programs mostly wait, so a short first build is worth more than optimized code.
 const BUILD_FLAGS = ['-buildvcs=false', '-gcflags=all=-N -l -dwarf=false', '-ldflags=-s -w'];

@@ -19,7 +19,8 @@ const OUTPUT = `=== RUN   TestConformance
 === CONT  TestConformance/Weight
 --- PASS: TestConformance/Weight (1.00s)`.replace(/^(?=\S)/gm, '\x16');
 
-const TESTS = { core: ['Weight', 'Matching', 'Last'], extended: ['Mirror', 'CORS'], otherProfiles: [] };
+const TESTS = { name: 'GATEWAY-HTTP', core: ['Weight', 'Matching', 'Last'], extended: ['Mirror', 'CORS'] };
+const PROFILES = [TESTS, { name: 'GATEWAY-TCP', core: ['Weight'], extended: ['Mirror'] }];
 
 async function read(): Promise<Result[]> {
   const results = [];
@@ -36,7 +37,7 @@ it('reports tests with the output of their failed subtests', async () => {
 });
 
 it('explains a skipped test and fails a test without a result', async () => {
-  expect(summarize(TESTS, { selected: [...TESTS.core, 'Mirror'], required: TESTS.core }, await read())).toEqual({
+  expect(summarize(PROFILES, { selected: [...TESTS.core, 'Mirror'], required: TESTS.core }, await read())).toEqual({
     passed: 1,
     failed: 2,
     lines: [
@@ -44,10 +45,12 @@ it('explains a skipped test and fails a test without a result', async () => {
       'skip   Mirror: the GatewayClass does not support HTTPRouteRequestMirror',
       'GATEWAY-HTTP core: 1 of 3 passed, 2 failed',
       'GATEWAY-HTTP extended: 0 of 2 passed, 1 skipped, 1 not selected',
+      'GATEWAY-TCP core: 1 of 1 passed',
+      'GATEWAY-TCP extended: 0 of 1 passed, 1 skipped',
     ],
   });
 });
 
 it('fails a required test that was skipped', async () => {
-  expect(summarize(TESTS, { selected: ['Mirror'], required: ['Mirror'] }, await read()).failed).toBe(1);
+  expect(summarize(PROFILES, { selected: ['Mirror'], required: ['Mirror'] }, await read()).failed).toBe(1);
 });

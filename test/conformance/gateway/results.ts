@@ -1,5 +1,5 @@
 import type { Totals } from '../harness.js';
-import type { TestList } from './programs.js';
+import type { Profile } from './programs.js';
 
 export interface Result {
   readonly name: string;
@@ -13,6 +13,12 @@ export interface Result {
 const MARKER = '\x16';
 /** The Go test that sets the suite up. The conformance tests are its subtests. */
 export const ROOT_TEST = 'TestConformance';
+
+/** Why the GatewayClass does not declare these features. */
+const UNSUPPORTED_FEATURES: Readonly<Record<string, string>> = {
+  GatewayInfrastructure:
+    "the feature needs the Gateway's Service in the Gateway's namespace, and it is in rendergate's",
+};
 
 /** Yields the result of each conformance test as it ends, and last that of the root test. */
 export async function* readResults(lines: AsyncIterable<string> | Iterable<string>): AsyncGenerator<Result> {
@@ -37,7 +43,7 @@ export async function* readResults(lines: AsyncIterable<string> | Iterable<strin
 
 /** Counts the selected tests. One without a result has failed, and so has a required one that was skipped. */
 export function summarize(
-  tests: TestList,
+  profiles: readonly Profile[],
   { selected, required }: Readonly<Record<'selected' | 'required', readonly string[]>>,
   results: readonly Result[],
 ): Totals & { readonly lines: readonly string[] } {
@@ -52,11 +58,14 @@ export function summarize(
   }
   const count = (names: readonly string[], outcome?: Result['outcome']): number =>
     names.filter((name) => outcomes.get(name) === outcome).length;
-  for (const level of ['core', 'extended'] as const) {
-    const names = tests[level];
+  const levels = profiles.flatMap(({ name, core, extended }) => [
+    { title: `${name} core`, names: core },
+    { title: `${name} extended`, names: extended },
+  ]);
+  for (const { title, names } of levels) {
     const others = { failed: count(names, 'FAIL'), skipped: count(names, 'SKIP'), 'not selected': count(names) };
     const rest = Object.entries(others).flatMap(([label, number]) => (number === 0 ? [] : `, ${number} ${label}`));
-    lines.push(`GATEWAY-HTTP ${level}: ${count(names, 'PASS')} of ${names.length} passed${rest.join('')}`);
+    lines.push(`${title}: ${count(names, 'PASS')} of ${names.length} passed${rest.join('')}`);
   }
   return { lines, passed: count(selected, 'PASS'), failed: count(selected, 'FAIL') };
 }
@@ -64,5 +73,8 @@ export function summarize(
 function whyNotRun(result: Result | undefined): string {
   if (result === undefined) return 'the suite ended early';
   const reason = result.output.at(-1) ?? 'the suite gave no reason';
-  return reason.replace(/.*suite does not support /, 'the GatewayClass does not support ');
+  const [, feature] = /suite does not support (\w+)/.exec(reason) ?? [];
+  return feature === undefined
+    ? reason
+    : (UNSUPPORTED_FEATURES[feature] ?? `the GatewayClass does not support ${feature}`);
 }

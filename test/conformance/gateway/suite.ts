@@ -47,7 +47,6 @@ function commonFlags(): string[] {
   return [
     `-test.run=^${ROOT_TEST}$`,
     '-test.v=test2json',
-    '-conformance-profiles=GATEWAY-HTTP',
     `-gateway-class=${GATEWAY_CLASS}`,
     // The whole cluster is removed afterwards.
     '-cleanup-base-resources=false',

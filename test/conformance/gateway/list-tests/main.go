@@ -1,4 +1,4 @@
-// Command list-tests prints the names of the tests as JSON, by their level in the GATEWAY-HTTP profile.
+// Command list-tests prints the names of all tests as JSON, and those of each profile by their level.
 package main
 
 import (
@@ -10,20 +10,37 @@ import (
 	"sigs.k8s.io/gateway-api/conformance/utils/suite"
 )
 
-func main() {
-	profile := suite.GatewayHTTPConformanceProfile
-	all := profile.CoreFeatures.Union(profile.ExtendedFeatures)
-	names := map[string][]string{}
+type profileTests struct {
+	Name     suite.ConformanceProfileName `json:"name"`
+	Core     []string                     `json:"core"`
+	Extended []string                     `json:"extended"`
+}
+
+func testsOf(profile suite.ConformanceProfile) profileTests {
+	result := profileTests{profile.Name, []string{}, []string{}}
+	features := profile.CoreFeatures.Union(profile.ExtendedFeatures)
 	for _, test := range tests.ConformanceTests {
-		level := "otherProfiles"
 		if profile.CoreFeatures.HasAll(test.Features...) {
-			level = "core"
-		} else if all.HasAll(test.Features...) {
-			level = "extended"
+			result.Core = append(result.Core, test.ShortName)
+		} else if features.HasAll(test.Features...) {
+			result.Extended = append(result.Extended, test.ShortName)
 		}
-		names[level] = append(names[level], test.ShortName)
 	}
-	if err := json.NewEncoder(os.Stdout).Encode(names); err != nil {
+	return result
+}
+
+func main() {
+	var all []string
+	for _, test := range tests.ConformanceTests {
+		all = append(all, test.ShortName)
+	}
+	profiles := []profileTests{
+		testsOf(suite.GatewayHTTPConformanceProfile),
+		testsOf(suite.GatewayGRPCConformanceProfile),
+		testsOf(suite.GatewayTLSConformanceProfile),
+		testsOf(suite.GatewayTCPConformanceProfile),
+	}
+	if err := json.NewEncoder(os.Stdout).Encode(map[string]any{"all": all, "profiles": profiles}); err != nil {
 		log.Fatal(err)
 	}
 }
