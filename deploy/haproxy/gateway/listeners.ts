@@ -1,17 +1,14 @@
 import { fail, identifier, sha256 } from 'rendergate';
-import { isName, isPort, listOf, quote } from '../common/fields.js';
+import { isName, isPort, listOf } from '../common/fields.js';
 import { includesHost, parseHost } from '../common/hostnames.js';
 import { warn } from '../common/instance.js';
 import type { GatewayListener } from './api.js';
+import { canSharePort, isSupported, PROTOCOL_FIX, unsupportedProtocol } from './protocols.js';
 import { readRouteKinds } from './route-kinds.js';
 import type { GatewayInstance, ListenerSpec, Problem } from './types.js';
 
 const MAX_LISTENERS = 64;
 const MAX_ID_LENGTH = 120;
-
-export function isHttp({ protocol }: { protocol: string }): boolean {
-  return protocol === 'HTTP' || protocol === 'HTTPS';
-}
 
 export function isValid({ rejected, lacksCertificate }: ListenerSpec): boolean {
   return !rejected && !lacksCertificate;
@@ -36,7 +33,7 @@ export function readListeners(instance: GatewayInstance): ListenerSpec[] {
     if (listeners.find(({ name }) => name === listener.name) !== listener) {
       fail(`spec.listeners[${i}].name`, 'is the name of another listener', { fix: 'rename one of them' });
     }
-    const conflict = isHttp(listener) && conflictOf(listener, listeners);
+    const conflict = isSupported(listener) && conflictOf(listener, listeners);
     if (conflict) listener.rejected = conflict;
   }
   return listeners;
@@ -49,8 +46,11 @@ function readListener(
 ): ListenerSpec {
   if (!isName(name)) fail(`${field}.name`, 'is not a valid name', { fix: 'use a DNS name, such as http' });
   if (!isPort(port)) fail(`${field}.port`, 'is not a port', { fix: 'use a number from 1 to 65535' });
-  if (typeof protocol !== 'string') fail(`${field}.protocol`, 'is not a protocol', { fix: 'use HTTP or HTTPS' });
+  if (typeof protocol !== 'string') fail(`${field}.protocol`, 'is not a protocol', { fix: PROTOCOL_FIX });
   if (protocol === 'HTTP' && tls) fail(`${field}.tls`, 'is not allowed for HTTP', { fix: 'set protocol: HTTPS' });
+  if (protocol === 'TCP' && (tls || hostname)) {
+    fail(`${field}.${tls ? 'tls' : 'hostname'}`, 'is not allowed for TCP', { fix: 'remove it, or set protocol: TLS' });
+  }
   const from = allowedRoutes?.namespaces?.from ?? 'Same';
   const selector = allowedRoutes?.namespaces?.selector;
   if (from === 'Selector' && !selector) {
@@ -70,17 +70,15 @@ function readListener(
     ...readRouteKinds(protocol, allowedRoutes),
   };
   if ((hostname ?? '') !== '') listener.hostname = parseHost(hostname, `${field}.hostname`);
-  if (!isHttp(listener)) {
-    const message = `protocol ${quote(protocol)} is not supported; use HTTP or HTTPS`;
-    listener.rejected = { reason: 'UnsupportedProtocol', message, field: 'protocol' };
-  }
+  if (protocol === 'TLS' && tls?.mode === 'Passthrough') listener.passthrough = true;
+  if (!isSupported(listener)) listener.rejected = unsupportedProtocol(listener);
   return listener;
 }
 
 /** The standard allows no winner among conflicting listeners. Unsupported protocols conflict with nothing. */
 function conflictOf(listener: ListenerSpec, listeners: ListenerSpec[]): Problem | undefined {
-  const others = listeners.filter((other) => other !== listener && other.port === listener.port && isHttp(other));
-  const mixed = others.find(({ protocol }) => protocol !== listener.protocol);
+  const others = listeners.filter((other) => other !== listener && other.port === listener.port && isSupported(other));
+  const mixed = others.find((other) => !canSharePort(listener, other));
   if (mixed) {
     return {
       reason: 'ProtocolConflict',

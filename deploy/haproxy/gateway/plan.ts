@@ -3,6 +3,7 @@ import { objectKey, warn } from '../common/instance.js';
 import { grantAddresses } from './addresses.js';
 import { isValid } from './listeners.js';
 import { podPortOf } from './ports.js';
+import { publishSocket } from './publish-socket.js';
 import { keepService, readInfrastructure, serviceName, serviceOf, withoutTakenAddresses } from './service.js';
 import { gatewaySettings } from './settings.js';
 import { gatewayStatus } from './status.js';
@@ -26,9 +27,7 @@ export function publishGatewayPlan(instance: GatewayInstance): void {
   declareGateway(instance, listeners, sockets, isServed ? [] : spec.rejected ? [spec.rejected] : unusable);
   shared.publish('plan', key, { listeners: planned });
   shared.publish('status', key, gatewayStatus(instance, { ...spec, listeners }, unusable, isServed));
-  for (const socket of sockets) {
-    if (planned.some(({ port, programmed }) => programmed && port === socket.port)) publishSocket(instance, socket);
-  }
+  for (const socket of sockets) publishSocket(instance, socket, planned);
   // An existing Service stays, because deleting it would release its address.
   if (gatewaySettings(extraContext).hasServices && sockets.length > 0 && (isServed || serviceOf(instance))) {
     const ports = sockets.map(({ port, podPort }) => ({ port, podPort }));
@@ -62,28 +61,10 @@ function assignPorts(instance: GatewayInstance, spec: GatewaySpec): { listeners:
 }
 
 function planListener(listener: ListenerSpec, isServed: boolean): Listener {
-  const { name, id, socket, port, protocol, hostname, kinds, namespaces } = listener;
+  const { name, id, socket, port, protocol, hostname, kinds, namespaces, passthrough } = listener;
   const programmed = isServed && isValid(listener);
-  return { name, id, socket, port, protocol, ...(hostname && { hostname }), kinds, programmed, namespaces };
-}
-
-function publishSocket({ shared }: GatewayInstance, { name, podPort, tls }: Socket): void {
-  const options = ['name', name];
-  if (tls) {
-    const lines = tls.entries.map(({ file, excluded, host }) => {
-      return `certs/${file} ${excluded.map((other) => `!${other} `).join('')}${host}\n`;
-    });
-    shared.publish('crt-list', `${name}.txt`, lines.join(''));
-    options.push('ssl', 'crt-list', `crt-lists/${name}.txt`, 'alpn', 'h2,http/1.1');
-    if (tls.strictSni) options.push('strict-sni');
-  }
-  const validation = tls?.validation ?? null;
-  if (validation) {
-    options.push('ca-file', validation.caFile, 'verify', validation.isOptional ? 'optional' : 'required');
-    if (validation.isOptional) options.push('ca-ignore-err', 'all', 'crt-ignore-err', 'all');
-    shared.publish('verifying-socket', name, true);
-  }
-  shared.publish('socket', name, { name, podPort, options, validation });
+  const optional = { ...(hostname && { hostname }), ...(passthrough && { passthrough }) };
+  return { name, id, socket, port, protocol, ...optional, kinds, programmed, namespaces };
 }
 
 function warnAbout(instance: GatewayInstance, prefix: string, problems: (Problem | undefined)[]): void {

@@ -6,6 +6,8 @@ import type { ListenerSpec } from './types.js';
 const KINDS_BY_PROTOCOL = new Map([
   ['HTTP', ['HTTPRoute']],
   ['HTTPS', ['HTTPRoute']],
+  ['TLS', ['TLSRoute']],
+  ['TCP', ['TCPRoute']],
 ]);
 
 /** The kinds of routes that can attach to a listener, and a problem for each other kind that it names. */

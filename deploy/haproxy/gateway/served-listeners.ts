@@ -1,6 +1,7 @@
 import { sortBy, unique } from 'rendergate';
 import { winnerOf } from '../common/cells.js';
 import { type Instance, objectKey } from '../common/instance.js';
+import { isHttp } from './protocols.js';
 import type { BoundSocket, Listener } from './types.js';
 
 /**
@@ -21,7 +22,7 @@ export function listenerEntries(instance: Pick<Instance, 'renderSubject' | 'shar
 
 /** The sockets of a Gateway that have a programmed listener. */
 export function boundSockets(instance: Pick<Instance, 'renderSubject' | 'shared'>): BoundSocket[] {
-  const served = plannedListeners(instance).filter(({ programmed }) => programmed);
+  const served = plannedListeners(instance).filter((one) => one.programmed && isHttp(one));
   const names = sortBy(unique(served.map(({ socket }) => socket)));
   return names.map((name) => winnerOf(instance.shared, 'gateways', 'socket', name));
 }

@@ -3,8 +3,9 @@ import { claimAddresses } from './addresses.js';
 import { checkAnnotations } from './annotations.js';
 import { servedGatewayClass } from './class.js';
 import { limitGatewaySize } from './limits.js';
-import { isHttp, readListeners } from './listeners.js';
+import { readListeners } from './listeners.js';
 import { claimPort } from './ports.js';
+import { isSupported, terminatesTls } from './protocols.js';
 import { readInfrastructure } from './service.js';
 import { readSocketTls } from './tls.js';
 import type { GatewayInstance, GatewaySpec, ListenerSpec, SocketSpec } from './types.js';
@@ -35,12 +36,12 @@ export function publishGatewaySpec(instance: GatewayInstance): void {
 
 /** An invalid listener keeps its port, so that a missing Secret does not change the Service or release its address. */
 function readSockets(instance: GatewayInstance, listeners: ListenerSpec[]): SocketSpec[] {
-  const names = new Map(listeners.filter(isHttp).map(({ port, socket }) => [port, socket]));
+  const names = new Map(listeners.filter(isSupported).map(({ port, socket }) => [port, socket]));
   return [...names]
     .sort(([a], [b]) => a - b)
     .map(([port, name]) => {
-      const https = listeners.filter((listener) => listener.port === port && listener.protocol === 'HTTPS');
-      return https.length > 0 ? { name, port, tls: readSocketTls(instance, port, https) } : { name, port };
+      const secure = listeners.filter((listener) => listener.port === port && terminatesTls(listener));
+      return secure.length > 0 ? { name, port, tls: readSocketTls(instance, port, secure) } : { name, port };
     });
 }
 

@@ -13,6 +13,7 @@ import type { ObjectReference } from './api.js';
 import { GATEWAY_GROUP } from './conditions.js';
 import { crtListOf } from './crt-list.js';
 import { isValid, matchesName } from './listeners.js';
+import { isHttp } from './protocols.js';
 import { isGranted } from './reference-grants.js';
 import type { ClientValidation, GatewayInstance, ListenerSpec, Problem, SocketTls } from './types.js';
 
@@ -21,7 +22,8 @@ const CERTIFICATES = 'tls.certificateRefs';
 /** Publishes the files for the HTTPS listeners of one port, and adds their problems to them. */
 export function readSocketTls(instance: GatewayInstance, port: number, listeners: ListenerSpec[]): SocketTls {
   const resolved = listeners.map((listener) => ({ listener, candidates: readCertificates(instance, listener) }));
-  const validation = readValidation(instance, port, listeners);
+  const https = listeners.filter(isHttp);
+  const validation = https.length > 0 ? readValidation(instance, port, https) : undefined;
   const served = resolved.filter(({ listener }) => isValid(listener));
   const tls = crtListOf(served);
   const entryPoint = gatewayEntryPoint(instance.renderSubject.namespace, instance.renderSubject.name, port);

@@ -16,6 +16,8 @@ export type Listener = {
   port: number;
   protocol: string;
   hostname?: string;
+  /** A TLS listener that leaves the handshake to the backend. */
+  passthrough?: true;
   /** The kinds of routes that can attach. */
   kinds: string[];
   /** HAProxy serves it. */
