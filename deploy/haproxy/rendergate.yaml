@@ -115,6 +115,20 @@ spec:
       requires: [gateways]
       review: true
       indexBy: ["$.metadata.namespace"]
+    backendtlspolicies:
+      apiVersion: gateway.networking.k8s.io/v1
+      kind: BackendTLSPolicy
+      resource: backendtlspolicies
+      # Fails open, because a policy does not say which controller it is for.
+      ownership: { by: shared, owners: [gateways], failOpen: true }
+      quarantineFallbacks: { module: backend-tls/fallbacks, function: policyFallbacks }
+      otherVersions: [v1alpha3]
+      requires: [gateways]
+      optional: true
+      review: true
+      ignoreFields: ["$.status"]
+      statusLists:
+        ancestors: { keys: [ancestorRef], owner: { field: controllerName, setting: controller } }
     # For the selectors in a listener's allowedRoutes.
     namespaces:
       apiVersion: v1
@@ -123,7 +137,7 @@ spec:
       requires: [gateways]
       ignoreFields: ["$.metadata.annotations", "$.spec", "$.status"]
       review: false
-    # The CA bundles that Gateways verify clients with. Only their metadata is watched.
+    # The CA bundles that Gateways verify clients and servers with. Only their metadata is watched.
     referencedConfigMaps:
       apiVersion: v1
       kind: ConfigMap
@@ -175,6 +189,7 @@ spec:
   modules:
     annotations: { directory: annotations }
     backend: { directory: backend }
+    backend-tls: { directory: backend-tls }
     common: { directory: common }
     external-auth: { directory: external-auth }
     gateway: { directory: gateway }
@@ -384,6 +399,23 @@ spec:
       templateFile: proxy/backends.eta
       consumes: [routes]
       effects: [backendPlan, recordEvent, declareTraffic]
+    # In the group of Gateways, which every route reads.
+    backend-tls:
+      sources: [backendtlspolicies]
+      requires: [gatewayclasses, gateways, backendtlspolicies]
+      group: gateways
+      kind: crtList
+      templateFile: backend-tls/policy.eta
+      effects: [publishValue]
+    backend-tls-status:
+      sources: [backendtlspolicies]
+      requires: [gatewayclasses, gateways, backendtlspolicies]
+      group: backend-tls
+      kind: text
+      templateFile: backend-tls/status.eta
+      consumes: [gateways]
+      optionalConsumes: [routes]
+      effects: [publishValue, recordEvent, statusPatch, declareTraffic]
     gateway-listener-map:
       sources: [gateways]
       requires: [gatewayclasses, gateways]
@@ -425,6 +457,7 @@ spec:
     gateway-services.yaml: { kind: resources, requires: [gateways], templateFile: gateway/services.yaml.eta }
     certs/: { kind: text, sensitive: true, cell: { group: certificates, name: file } }
     secrets/: { kind: text, sensitive: true, cell: { group: routing, name: secret-file } }
+    backend-cas/: { kind: text, sensitive: true, requires: [gateways, backendtlspolicies], cell: { group: backend-tls, name: ca-file } }
     route-secrets/: { kind: text, sensitive: true, requires: [gateways], cell: { group: routes, name: secret-file } }
 
   apply:

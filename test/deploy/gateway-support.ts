@@ -41,7 +41,8 @@ export function shippedWith(extraContext: object = {}, spec: object = {}): Rende
 export function stored(object: object): ObjectChange {
   if ('alias' in object) return object as ObjectChange;
   const { kind, metadata } = object as Manifest;
-  const alias = kind === 'ConfigMap' ? 'referencedConfigMaps' : `${kind.toLowerCase().replace(/s$/, 'se')}s`;
+  const alias =
+    kind === 'ConfigMap' ? 'referencedConfigMaps' : `${kind.toLowerCase().replace(/s$/, 'se').replace(/cy$/, 'cie')}s`;
   return { alias, namespace: metadata.namespace ?? '', name: metadata.name, text: JSON.stringify(object) };
 }
 

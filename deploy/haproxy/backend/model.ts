@@ -30,6 +30,8 @@ export interface Upstream {
   servers: Server[];
   /** The protocol and TLS options of each server, with a leading space. */
   options: SafeText;
+  /** The name that a BackendTLSPolicy verifies. */
+  verifiedName?: string;
   /** Why it cannot have servers. A Service without endpoints is no such problem. */
   problem?: string | undefined;
 }

@@ -34,6 +34,8 @@ export function declareBackends(traffic: Traffic, backends: Backend[]): void {
       : [accessOf(policy), actionsOf(policy)];
     access.push(...deniedPathRules(policy.fixedResponses));
     actions.unshift(...fixedResponseActions(policy.fixedResponses));
+    if (upstream?.verifiedName)
+      actions.push({ description: `TLS to the Service, verified as ${upstream.verifiedName}` });
     traffic.backend({
       name,
       service: upstream && serviceTitle(upstream.target),

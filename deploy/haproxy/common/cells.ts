@@ -2,6 +2,8 @@
 import type { SafeText } from 'rendergate';
 import type { UserlistCells } from '../annotations/basic-auth.js';
 import type { Snippet } from '../annotations/snippets/directives.js';
+import type { ClientCertificate } from '../backend-tls/client-certificate.js';
+import type { BackendTlsCells, CaFileCells, ServiceUser } from '../backend-tls/types.js';
 import type { PortRequest } from '../gateway/ports.js';
 import type { BoundSocket, GatewayPlan, GatewayService, GatewaySpec, GatewayStatus } from '../gateway/types.js';
 import type { CanaryPlan } from '../ingress/canary.js';
@@ -61,6 +63,7 @@ interface Cells {
 
     /** By "namespace/name". */
     gateway: GatewaySpec;
+    'client-certificate': ClientCertificate;
     /** The "namespace/name" of the Gateway, by `bitsOf` the address. */
     'gateway-address': string;
     /** The claims to a Pod port, by port. */
@@ -78,7 +81,8 @@ interface Cells {
     /** The file of the default certificate. */
     default: string;
   };
-  gateways: {
+  'backend-tls': CaFileCells;
+  gateways: BackendTlsCells & {
     /** These three are by "namespace/name". */
     plan: GatewayPlan;
     status: GatewayStatus;
@@ -100,6 +104,8 @@ interface Cells {
     marker: Rank;
     /** By `routeId`. */
     [routesOfListener: `attached ${string}`]: true;
+    /** For each Service with a BackendTLSPolicy, by "GATEWAY PORT". */
+    [usersOfService: `users of ${string}`]: ServiceUser;
   };
 }
 

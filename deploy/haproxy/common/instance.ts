@@ -1,4 +1,5 @@
 import type { EventOptions, FailDetails, ResourceAccessor, Traffic } from 'rendergate';
+import type { BackendTlsPolicy } from '../backend-tls/types.js';
 import type { Gateway, GatewayClass, HttpRoute, ReferenceGrant } from '../gateway/api.js';
 import type { Shared } from './cells.js';
 import type {
@@ -24,6 +25,7 @@ export interface Resources {
   gateways: ResourceAccessor<Gateway>;
   httproutes: ResourceAccessor<HttpRoute>;
   referencegrants: ResourceAccessor<ReferenceGrant>;
+  backendtlspolicies: ResourceAccessor<BackendTlsPolicy>;
   namespaces: ResourceAccessor<KubernetesObject>;
   referencedConfigMaps: ResourceAccessor<ConfigMap>;
 }

@@ -7,8 +7,10 @@ import type { Condition, GatewayInstance } from './types.js';
 
 // In ascending order, as the standard requires. GatewayInfrastructure would need the Service in the Gateway's namespace.
 const SUPPORTED_FEATURES = [
+  'BackendTLSPolicy',
   'Gateway',
   'GatewayAddressEmpty',
+  'GatewayBackendClientCertificate',
   'GatewayFrontendClientCertificateValidation',
   'GatewayFrontendClientCertificateValidationInsecureFallback',
   'GatewayHTTPListenerIsolation',

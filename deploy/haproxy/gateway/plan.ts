@@ -1,3 +1,4 @@
+import { shareClientIdentity } from '../backend-tls/client-certificate.js';
 import { isName } from '../common/fields.js';
 import { objectKey, warn } from '../common/instance.js';
 import { grantAddresses } from './addresses.js';
@@ -26,6 +27,7 @@ export function publishGatewayPlan(instance: GatewayInstance): void {
   const planned = listeners.map((listener) => planListener(listener, isServed));
   declareGateway(instance, listeners, sockets, isServed ? [] : spec.rejected ? [spec.rejected] : unusable);
   shared.publish('plan', key, { listeners: planned });
+  shareClientIdentity(instance);
   shared.publish('status', key, gatewayStatus(instance, { ...spec, listeners }, unusable, isServed));
   for (const socket of sockets) publishSocket(instance, socket, planned);
   // An existing Service stays, because deleting it would release its address.

@@ -1,3 +1,4 @@
+import { publishClientCertificate } from '../backend-tls/client-certificate.js';
 import { objectKey, warn } from '../common/instance.js';
 import { claimAddresses } from './addresses.js';
 import { checkAnnotations } from './annotations.js';
@@ -17,6 +18,7 @@ export function publishGatewaySpec(instance: GatewayInstance): void {
   const listeners = readListeners(instance);
   const sockets = readSockets(instance, listeners);
   limitGatewaySize(instance, listeners, sockets);
+  publishClientCertificate(instance);
   for (const socket of sockets) claimPort(instance, socket);
   const { addresses, problem: addressProblem } = claimAddresses(instance);
   const { metadata, problem: infrastructureProblem } = readInfrastructure(instance);
@@ -46,9 +48,8 @@ function readSockets(instance: GatewayInstance, listeners: ListenerSpec[]): Sock
 }
 
 function warnAboutIgnoredFields(instance: GatewayInstance): void {
-  const { tls, allowedListeners, defaultScope } = instance.item.spec ?? {};
+  const { allowedListeners, defaultScope } = instance.item.spec ?? {};
   const isSet = {
-    'spec.tls.backend': Boolean(tls?.backend?.clientCertificateRef),
     'spec.allowedListeners': (allowedListeners?.namespaces?.from ?? 'None') !== 'None',
     'spec.defaultScope': (defaultScope ?? 'None') !== 'None',
   };

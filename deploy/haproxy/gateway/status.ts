@@ -1,3 +1,4 @@
+import { clientCertificateOf } from '../backend-tls/client-certificate.js';
 import type { KubernetesObject } from '../common/kubernetes.js';
 import { assignedAddresses, isAssigned } from './addresses.js';
 import { condition, GATEWAY_GROUP } from './conditions.js';
@@ -48,13 +49,12 @@ export function gatewayStatus(
     summarize(item, 'Programmed', [
       invalid ? { reason: 'Invalid', message: invalid } : (unusable[0] ?? missingAddress(instance, spec, addresses)),
     ]),
-    summarize(
-      item,
-      'ResolvedRefs',
+    summarize(item, 'ResolvedRefs', [
+      clientCertificateOf(instance)?.problem,
       unresolved
-        ? [{ reason: 'ListenersNotResolved', message: `listeners with invalid references: ${unresolved}` }]
-        : [],
-    ),
+        ? { reason: 'ListenersNotResolved', message: `listeners with invalid references: ${unresolved}` }
+        : undefined,
+    ]),
   ];
   if (sockets.some(({ tls }) => tls?.validation?.isOptional)) {
     const message = 'Clients without a valid certificate are accepted';

@@ -1,4 +1,5 @@
 import { fail, identifier, sha256, toJson } from 'rendergate';
+import { backendTlsOf } from '../backend-tls/upstream.js';
 import { findTcpPort } from '../backend/servers.js';
 import { protocolFor } from '../backend/upstream.js';
 import { isName, isPort, quote } from '../common/fields.js';
@@ -13,8 +14,27 @@ import type { RouteBackend, RouteInstance, RouteProblem, ServiceRef } from './ty
 const MAX_WEIGHT = 1000000;
 const READABLE_NAME_LENGTH = 100;
 
-/** The Service port of a backendRef. If the route cannot use it, adds to `unresolved` and returns undefined. */
+/**
+ * The Service port of a backendRef, with the TLS of its BackendTLSPolicy. If the route cannot use it, adds to
+ * `unresolved` and returns undefined.
+ */
 export function resolveBackendRef(
+  instance: RouteInstance,
+  ref: HttpBackendRef,
+  field: string,
+  unresolved: RouteProblem[],
+): ServiceRef | undefined {
+  const service = resolveServicePort(instance, ref, field, unresolved);
+  const found = service && backendTlsOf(instance, service);
+  if (!found) return service;
+  if (found.tls) return { ...service, tls: found.tls };
+  const message = `BackendTLSPolicy ${found.policy} cannot be enforced (HTTP 500); correct what its status reports`;
+  unresolved.push({ field, reason: 'InvalidBackendTLSPolicy', message });
+  return undefined;
+}
+
+/** Ignores BackendTLSPolicies, so it is only for TLS that is passed through. */
+export function resolveServicePort(
   { resources, renderSubject }: RouteInstance,
   ref: HttpBackendRef,
   field: string,

@@ -1,10 +1,12 @@
 // Translates a route into the backend model: one backend for each combination of Service port and filters.
 import { accessPolicyOf } from '../annotations/access-policy.js';
 import { formatterOf, messageRulesOf } from '../annotations/message-rules.js';
+import { backendCopies } from '../backend-tls/identities.js';
+import { routeUpstream } from '../backend-tls/upstream.js';
 import type { Backend, Cors, NameList, Policy, Rewrite } from '../backend/model.js';
 import { serverBudget } from '../backend/server-budget.js';
 import { serversOf } from '../backend/servers.js';
-import { protocolOf, upstreamOf } from '../backend/upstream.js';
+import { protocolOf } from '../backend/upstream.js';
 import type { Instance } from '../common/instance.js';
 import { routeSettings } from './access.js';
 import type { CorsFilter, Filters } from './filters/types.js';
@@ -22,11 +24,17 @@ export function routeBackends(instance: Instance): Backend[] {
     fixedResponses: messageRulesOf(settings, formatterOf(instance.renderSubject)).fixedResponses,
   };
   const budget = serverBudget(instance);
-  const backends = plan.backends.map(({ name, service, filters = {} }): Backend => {
+  const backends = backendCopies(plan).map(({ name, service, filters = {}, identity }): Backend => {
     const policy = { ...routePolicy(filters), ...access };
     if (!service || filters.redirect) return { name, policy };
     const target = { namespace: service.namespace, service: service.name, port: service.port };
-    const upstream = upstreamOf(instance, target, serversOf(budget.reader(), target), protocolOf(instance, target));
+    const upstream = routeUpstream(
+      instance,
+      service,
+      serversOf(budget.reader(), target),
+      protocolOf(instance, target),
+      identity,
+    );
     budget.add(upstream);
     return { name, policy: { ...policy, requestHeaders: filters.requestHeaders }, upstream };
   });

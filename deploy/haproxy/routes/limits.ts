@@ -8,7 +8,7 @@ import type { RoutePlan, RouteSite } from './types.js';
 // These deny a change of the route. They keep it within the render time of a review.
 const MAX_COMBINATIONS = 1024;
 const MAX_PLAN_LENGTH = 200000;
-const MAX_FILTER_LENGTH = 1000000;
+export const MAX_FILTER_LENGTH = 1000000;
 
 // These keep each instance of a stored route within render.maxInstanceBytes.
 const MAX_SERVED_COMBINATIONS = 8192;
@@ -78,7 +78,7 @@ export function fittingSites(plan: RoutePlan): RouteSite[] {
     const lengths = mapEntryLengths({ ...plan, sites: [site] });
     entries += lengths.reduce((sum, length) => sum + length + 2, 0);
     const markers = claimedMarkers({ ...plan, sites: [site] }).length;
-    claims += (matches + markers) * (plan.rank.length + 2) + site.listener.length + site.hostname.length + 40;
+    claims += (matches + markers) * (plan.rank.length + 2) + toJson(site).length + 13;
     if (entries > MAX_SERVED_ENTRIES_LENGTH || claims > MAX_SERVED_CLAIMS_LENGTH) break;
     if (lengths.every((length) => length <= MAX_LINE_LENGTH)) sites.push(site);
   }
@@ -90,7 +90,7 @@ function matchCount({ rules }: RoutePlan): number {
 }
 
 /** An upper bound of what the filters of one backend count toward the size limit, escaped and through nested snippets. */
-function filterLength(filters: Filters | undefined): number {
+export function filterLength(filters: Filters | undefined): number {
   if (!filters) return 0;
   const { cors, path, redirect, ...rest } = filters;
   const fixed = (cors ? 8000 : 0) + (path || redirect ? 1500 : 0);

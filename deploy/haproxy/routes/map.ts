@@ -1,5 +1,6 @@
 // The entries of httproutes.map. httproutes.map.eta describes their format.
 import { fail, sha256, sortBy } from 'rendergate';
+import { backendNameFor } from '../backend-tls/identities.js';
 import { winnerOf } from '../common/cells.js';
 import type { Instance, PlanReader } from '../common/instance.js';
 import { MAX_KEY_LENGTH } from '../common/url-paths.js';
@@ -165,6 +166,7 @@ function entryOf(plan: RoutePlan, candidate: SiteMatch): { key: string; value: s
 function valueOf({ backends }: RoutePlan, candidate: SiteMatch): string {
   const { rule, match } = candidate;
   let total = 0;
-  const targets = rule.targets.flatMap(({ backend, weight }) => [backends[backend]?.name, (total += weight)]);
+  const nameOf = (backend: number) => backendNameFor(backends[backend]?.name ?? '', candidate.site.identity);
+  const targets = rule.targets.flatMap(({ backend, weight }) => [nameOf(backend), (total += weight)]);
   return [specificityOf(candidate), match.path, ...targets].join('|');
 }

@@ -1,5 +1,6 @@
 import { sortBy } from 'rendergate';
 import { claimUserlist } from '../annotations/basic-auth.js';
+import { attachPolicies, sitesWithinCopies } from '../backend-tls/routes.js';
 import { parseList } from '../common/fields.js';
 import { parseHost } from '../common/hostnames.js';
 import { warn } from '../common/instance.js';
@@ -35,6 +36,7 @@ export function publishRoute(
   if (unresolved) findings.unresolved.push(unresolved);
   const hostnames = attempt(findings.rejection, () => readHostnames(instance.item.spec?.hostnames));
   const attachments = parents.map((parent) => attach(instance, parent, hostnames ?? ['*']));
+  attachPolicies(instance, parents, attachments, findings.unresolved);
   // If not all listeners fit, those that the route names come first.
   const namedFirst = sortBy(attachments, ({ parentRef }) => (parentRef.sectionName ? 0 : 1));
   const listeners = new Map(namedFirst.flatMap((one) => one.listeners).map((one) => [one.id, one]));
@@ -47,7 +49,7 @@ export function publishRoute(
     const largest = { ...plan, ...ifResolved };
     attempt(excess, () => checkAdmissionLimits(largest, accessLength));
     if (excess.length > 0) checkPlanLength(plan);
-    const served = fittingSites(largest);
+    const served = sitesWithinCopies(fittingSites(largest), largest, accessLength);
     if (served.length > 0) publishPlan(instance, parents, { ...plan, sites: served }, findings);
     if (served.length === sites.length) return;
     if (served.length === 0 && excess.length > 0) findings.rejection.push(...excess);
@@ -73,10 +75,12 @@ function readHostnames(given: Optional<readonly unknown[]>): string[] {
   return hostnames.length > 0 ? hostnames : ['*'];
 }
 
-function sitesOf(listeners: Attachment['listeners']): { listener: string; hostname: string }[] {
+function sitesOf(listeners: Attachment['listeners']): RouteSite[] {
   return listeners
     .filter(({ programmed }) => programmed)
-    .flatMap(({ id, hostnames }) => hostnames.map((hostname) => ({ listener: id, hostname })));
+    .flatMap(({ id, hostnames, identity }) =>
+      hostnames.map((hostname) => ({ listener: id, hostname, ...(identity && { identity }) })),
+    );
 }
 
 function publishPlan(instance: RouteInstance, parents: RouteParent[], plan: RoutePlan, findings: RouteFindings): void {

@@ -1,5 +1,6 @@
 // Declares the matches and faults of a route, for traffic impacts and `explain --url`.
 import type { TrafficFailure } from 'rendergate';
+import { backendNameFor } from '../backend-tls/identities.js';
 import { declareFault, gatewayEntryPoint } from '../common/traffic.js';
 import { isChallengePath } from '../ingress/acme.js';
 import { INVALID_AUTH_SECRET } from './access.js';
@@ -38,7 +39,7 @@ export function declareRoute(
       ...{ ...conditions, pathType: exact ? 'exact' : 'prefix' },
       rank: `${order} ${String(position).padStart(7, '0')}`,
       field: rule.field,
-      backends: backends.get(rule) ?? [],
+      backends: (backends.get(rule) ?? []).map((one) => ({ ...one, name: backendNameFor(one.name, site.identity) })),
       isExpected: isChallengePath(match.path) || undefined,
     });
   }

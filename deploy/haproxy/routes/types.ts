@@ -1,5 +1,6 @@
 import type { Denial } from 'rendergate';
 import type { UsersSource } from '../annotations/basic-auth.js';
+import type { BackendTls, ClientIdentity } from '../backend-tls/types.js';
 import type { Rank } from '../common/claims.js';
 import type { Instance } from '../common/instance.js';
 import type { HttpRoute, ParentReference } from '../gateway/api.js';
@@ -23,7 +24,7 @@ export type RoutePlan = {
 };
 
 /** `listener` is a listener's id. `hostname` is what the route and the listener have in common; `*` is any host. */
-export type RouteSite = { listener: string; hostname: string };
+export type RouteSite = { listener: string; hostname: string; identity?: ClientIdentity };
 
 /** `field` is the rule's place in the route. Neither list is empty. */
 export type RouteRule = { field: string; matches: RouteMatch[]; targets: RouteTarget[] };
@@ -52,7 +53,7 @@ export type RouteBackend = {
   filters?: Filters;
 };
 
-export type ServiceRef = { namespace: string; name: string; port: number };
+export type ServiceRef = { namespace: string; name: string; port: number; tls?: BackendTls };
 
 /** Something that the status and a warning report. `reason` is that of the condition; `message` has the cause and the fix. */
 export type RouteProblem = {
@@ -80,7 +81,7 @@ export type RouteParent = { field: string; parentRef: ParentReference; namespace
 /** The listeners of one parent that accept the route, or why none does. */
 export type Attachment = {
   parentRef: ParentReference;
-  listeners: { id: string; programmed: boolean; hostnames: string[] }[];
+  listeners: { id: string; programmed: boolean; hostnames: string[]; identity?: ClientIdentity }[];
   refusal?: RouteProblem;
   /** Names the listeners that accept the route but do not serve it. */
   omission?: string;

@@ -100,8 +100,13 @@ export function readOwnCa({ resources, renderSubject: { namespace } }: Instance,
   return readCaBundle(resources, { kind: 'Secret', namespace, name });
 }
 
-export function readClientCertificate({ resources, renderSubject, extraContext }: Instance, name: string): FileContent {
-  const found = findSecret(resources, renderSubject.namespace, name);
+/** The caller checks that a reference to another namespace is allowed. */
+export function readClientCertificate(
+  { resources, renderSubject, extraContext }: Instance,
+  name: string,
+  namespace = renderSubject.namespace,
+): FileContent {
+  const found = findSecret(resources, namespace, name);
   if (!found) return { problem: 'is missing' };
   if (!found.data['tls.crt'] && !found.data['tls.key']) return {};
   try {
@@ -154,7 +159,7 @@ function publish(instance: Instance, kind: FileKind, { pem, source, ...failure }
 }
 
 /** If HAProxy refuses the file, its source is quarantined instead of the object that uses it. */
-function publishFile({ shared }: Instance, file: string, pem: string, source: FileSource | undefined): string {
+export function publishFile({ shared }: Instance, file: string, pem: string, source: FileSource | undefined): string {
   shared.publish('secret-file', file, pem);
   if (source) shared.publish('secret-file source', file, source);
   return `secrets/${file}`;
