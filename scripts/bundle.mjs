@@ -2,7 +2,7 @@
 // thread that was lost is replaced while reviews wait for it. Runs after compile.mjs, on what that has written. (Of a CommonJS library
 // that is imported only when it is needed, the bundle has nothing but `default`.)
 import { build } from 'esbuild';
-import { copyFileSync, mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { licensesOf } from './licenses.mjs';
 
@@ -13,7 +13,8 @@ const licenses = `${outdir}/THIRD-PARTY-LICENSES.txt`;
 
 const modified = (path) => statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0;
 const sources = readdirSync(`${dist}src`, { recursive: true }).map((path) => `${dist}src/${path}`);
-const inputs = [...sources, `${dist}../package-lock.json`, fileURLToPath(import.meta.url)];
+const crds = `${dist}../src/input/gateway/crd-schemas.json`;
+const inputs = [...sources, crds, `${dist}../package-lock.json`, fileURLToPath(import.meta.url)];
 if (Math.max(...inputs.map(modified)) < modified(licenses)) process.exit(0);
 
 // Names of shared parts change with their content. The playground's directory belongs to bundle-page.mjs.
@@ -46,4 +47,9 @@ const { metafile } = await build({
 // Loaded synchronously and only for TypeScript that is not precompiled, which a chunk of the bundle cannot be.
 const eraser = fileURLToPath(import.meta.resolve('@swc/wasm-typescript'));
 copyFileSync(eraser, `${outdir}/erase-types.cjs`);
-writeFileSync(licenses, licensesOf([...Object.keys(metafile.inputs), eraser]));
+// Likewise, only for Gateway API manifests.
+const cel = fileURLToPath(import.meta.resolve('@marcbachmann/cel-js'));
+await build({ entryPoints: [cel], outfile: `${outdir}/cel.cjs`, bundle: true, platform: 'node', target: 'node20' });
+copyFileSync(crds, `${outdir}/crd-schemas.json`);
+const { notice } = JSON.parse(readFileSync(crds, 'utf8'));
+writeFileSync(licenses, licensesOf([...Object.keys(metafile.inputs), eraser, cel], [notice]));

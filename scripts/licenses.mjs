@@ -1,12 +1,13 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** The license texts of the packages that the given bundle inputs belong to. */
-export function licensesOf(inputs) {
+/** The license texts of the packages that the given bundle inputs belong to, followed by other notices. */
+export function licensesOf(inputs, notices = []) {
   const folders = new Set(inputs.flatMap((path) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path) ?? []));
   return [...folders]
     .sort()
     .map(noticeOf)
+    .concat(notices)
     .join(`\n\n${'-'.repeat(80)}\n\n`);
 }
 

@@ -344,6 +344,13 @@ spec:
       kind: text
       templateFile: gateway/class.eta
       effects: [recordEvent, statusPatch, declareTraffic]
+    reference-grant:
+      sources: [referencegrants]
+      requires: [gatewayclasses, gateways, referencegrants]
+      group: reference-grant
+      kind: text
+      templateFile: gateway/reference-grant.eta
+      effects: [recordEvent]
     # In the group of Ingresses, with which it shares certs/ and secrets/.
     gateway:
       sources: [gateways]
@@ -506,10 +513,10 @@ spec:
       podPorts: { min: 20000, max: 29999 }
       # Binds each listener's own port instead, for a standalone HAProxy or hostNetwork. Gateways then cannot share a port.
       useListenerPorts: false
-      # The networks from which a Gateway can request an address in spec.addresses. Any Gateway can take any of them.
+      # Limits the addresses that a Gateway can request to these networks. Empty: the load balancer decides. none: no address.
       staticAddresses: [] # [203.0.113.16/28]
-      # The keys of spec.infrastructure that are copied to a Gateway's Service, besides those without a prefix.
-      # Labels and annotations instruct other controllers, such as external-dns. A key can end with "*".
+      # Limits the prefixed keys of spec.infrastructure that are copied to a Gateway's Service. A key can end with "*".
+      # They instruct other controllers, such as external-dns. Empty: all but the reserved keys. none: no key.
       infrastructureKeys: [] # [service.beta.kubernetes.io/*]
       # The Service of each Gateway. Without a selector for the HAProxy Pods, none is rendered. Also accepts labels,
       # externalTrafficPolicy, ipFamilyPolicy, loadBalancerClass and loadBalancerSourceRanges.

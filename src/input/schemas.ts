@@ -3,8 +3,7 @@ import * as z from 'zod';
 import { GATEWAY_GROUP } from '../manifests/gateway-kinds.js';
 import { FIELD_RULES, MODEL_RULES, REQUIRED_FIELDS } from './api-rules.js';
 import { groupOf } from '../cluster/client/api-group.js';
-import { gatewayClassSpec, gatewaySpec, referenceGrantSpec } from './gateway/gateway-schemas.js';
-import { httpRouteSpec } from './gateway/route-schema.js';
+import { specSchemas } from './gateway/crd-schema.js';
 import { knownFields } from './known-fields.js';
 
 // Builds zod schemas on demand from the models that the Kubernetes client generates from the OpenAPI specification.
@@ -32,14 +31,6 @@ const base64 = z
   .overwrite((text) => text.replace(/[\r\n]/g, ''))
   .pipe(z.base64('must be base64-encoded'));
 
-/** The client has no models for custom resources. */
-const GATEWAY_SPECS: Readonly<Record<string, z.ZodType>> = {
-  GatewayClass: z.lazy(gatewayClassSpec),
-  Gateway: z.lazy(gatewaySpec),
-  HTTPRoute: z.lazy(httpRouteSpec),
-  ReferenceGrant: z.lazy(referenceGrantSpec),
-};
-
 const schemas = new Map<string, z.ZodType>();
 
 /** Custom resource groups always contain a dot, and k8s.io is reserved for the Kubernetes project. */
@@ -49,9 +40,7 @@ export function isKubernetesGroup(group: string): boolean {
 
 function modelOf({ apiVersion, kind }: TypeMeta): string | undefined {
   const group = groupOf({ apiVersion });
-  if (group === GATEWAY_GROUP)
-    return /\/v1(?:beta1)?$/.test(apiVersion) && Object.hasOwn(GATEWAY_SPECS, kind) ? kind : undefined;
-  if (!isKubernetesGroup(group)) return undefined;
+  if (!isKubernetesGroup(group) || group === GATEWAY_GROUP) return undefined;
   const capitalized = (word = ''): string => word.charAt(0).toUpperCase() + word.slice(1);
   const name = capitalized(apiVersion.split('/').at(-1)) + kind;
   // A name that occurs in two groups has the group as a prefix, as in CoreV1Event.
@@ -61,29 +50,39 @@ function modelOf({ apiVersion, kind }: TypeMeta): string | undefined {
 }
 
 export function hasSchema(type: TypeMeta): boolean {
-  return modelOf(type) !== undefined;
+  return modelOf(type) !== undefined || gatewaySchemas(type).length > 0;
 }
 
-/** For a kind without a model, the schema covers only `metadata`. */
-export function schemaOf(type: TypeMeta): z.ZodType {
-  return modelSchema(modelOf(type) ?? 'CustomResource');
+/** An object is valid if it satisfies one of these. For an unknown kind, the schema covers only `metadata`. */
+export function schemasOf(type: TypeMeta): readonly z.ZodType[] {
+  const channels = gatewaySchemas(type);
+  return channels.length > 0 ? channels : [modelSchema(modelOf(type) ?? 'CustomResource')];
+}
+
+/** The client has no models for custom resources. */
+function gatewaySchemas({ apiVersion, kind }: TypeMeta): readonly z.ZodType[] {
+  if (groupOf({ apiVersion }) !== GATEWAY_GROUP) return [];
+  const version = apiVersion.slice(GATEWAY_GROUP.length + 1);
+  return specSchemas(version, kind).map((spec, channel) =>
+    cached(`${apiVersion}/${kind}/${channel}`, 'CustomResource', () => {
+      const metadata = modelSchema('V1ObjectMeta');
+      return knownFields({ apiVersion: z.string(), kind: z.string(), metadata, spec, status: z.unknown().optional() });
+    }),
+  );
 }
 
 function modelSchema(model: string): z.ZodType {
-  const cached = schemas.get(model);
-  if (cached !== undefined) return cached;
-  const isCustom = MODELS[model] === undefined;
-  const fields = isCustom ? customSchema(GATEWAY_SPECS[model]) : objectSchema(model);
-  const rule = MODEL_RULES[isCustom ? 'CustomResource' : model];
-  const schema = rule === undefined ? fields : fields.refine(rule[0], { ...rule[1] });
-  schemas.set(model, schema);
-  return schema;
+  return cached(model, model, () =>
+    model === 'CustomResource' ? z.looseObject({ metadata: modelSchema('V1ObjectMeta') }) : objectSchema(model),
+  );
 }
 
-function customSchema(spec: z.ZodType | undefined): z.ZodType<Record<string, unknown>> {
-  const metadata = modelSchema('V1ObjectMeta');
-  if (spec === undefined) return z.looseObject({ metadata });
-  return knownFields({ apiVersion: z.string(), kind: z.string(), metadata, spec, status: z.unknown().optional() });
+/** Builds a schema once, with the rule about the whole model. */
+function cached(key: string, model: string, build: () => z.ZodType<Record<string, unknown>>): z.ZodType {
+  const rule = MODEL_RULES[model];
+  const schema = schemas.get(key) ?? (rule === undefined ? build() : build().refine(rule[0], { ...rule[1] }));
+  schemas.set(key, schema);
+  return schema;
 }
 
 function objectSchema(model: string): z.ZodType<Record<string, unknown>> {

@@ -4,15 +4,16 @@ import type { FieldPath } from '../manifests/manifest-problem.js';
 import { formatPath } from '../manifests/manifest.js';
 import { hintFor, nearest } from '../config/diagnostics.js';
 import { apiVersionsOf } from '../config/render-config.js';
+import { isGatewayKind } from './gateway/crd-schema.js';
 import type { InputObject } from './read-input.js';
-import { hasSchema, isKubernetesGroup, schemaOf, type TypeMeta } from './schemas.js';
+import { hasSchema, isKubernetesGroup, schemasOf, type TypeMeta } from './schemas.js';
 import { singleLine, titleOf } from './summary.js';
 import { groupOf } from '../cluster/client/api-group.js';
 
 const MAX_ERRORS = 20;
 
-/** Kinds of the Gateway API that would pass for misspellings of each other. */
-const OTHER_ROUTES = /^(?:GRPC|TCP|TLS|UDP)Route$/;
+/** A kind of earlier Gateway API versions that would pass for a misspelling of BackendTLSPolicy. */
+const REMOVED_KIND = 'BackendLBPolicy';
 
 const TYPE_NAMES: Readonly<Record<string, string>> = {
   array: 'a list',
@@ -24,10 +25,21 @@ const TYPE_NAMES: Readonly<Record<string, string>> = {
 
 /** Schema violations as `file:line: object: field: problem`. They never contain a value, which may be a secret. */
 export function fieldErrors(object: InputObject): readonly string[] {
-  const issues = schemaOf(object).safeParse(object.source?.value, { error: describeIssue }).error?.issues ?? [];
+  const issues = fewestIssues(object);
   const errors = issues.slice(0, MAX_ERRORS).map(({ path, message }) => located(object, path as FieldPath, message));
   if (issues.length > MAX_ERRORS) errors.push(`${titleOf(object)}: ${issues.length - MAX_ERRORS} more errors`);
   return errors;
+}
+
+/** The cluster's release channel is unknown, and each Gateway API channel accepts some objects that the other refuses. */
+function fewestIssues(object: InputObject): readonly z.core.$ZodIssue[] {
+  let fewest: readonly z.core.$ZodIssue[] | undefined;
+  for (const schema of schemasOf(object)) {
+    const issues = schema.safeParse(object.source?.value, { error: describeIssue }).error?.issues;
+    if (issues === undefined) return [];
+    if (fewest === undefined || issues.length < fewest.length) fewest = issues;
+  }
+  return fewest ?? [];
 }
 
 export function describeIssue(issue: z.core.$ZodRawIssue): string | undefined {
@@ -64,11 +76,11 @@ export function typeError(object: InputObject, watched: readonly TypeMeta[]): st
 
 function mayMean(object: TypeMeta, type: TypeMeta): boolean {
   const [group, watchedGroup] = [groupOf(object), groupOf(type)];
+  if (watchedGroup === GATEWAY_GROUP && object.kind !== type.kind)
+    return group === GATEWAY_GROUP && !isGatewayKind(object.kind) && object.kind !== REMOVED_KIND;
   // The other kinds and versions of a custom group are unknown, so only a difference in case is certainly an error.
   if (!hasSchema(type))
     return group === watchedGroup && object.kind !== type.kind && object.kind.toLowerCase() === type.kind.toLowerCase();
-  if (watchedGroup === GATEWAY_GROUP && object.kind !== type.kind)
-    return group === GATEWAY_GROUP && !hasSchema(object) && !OTHER_ROUTES.test(object.kind);
   if (object.kind === type.kind) return isKubernetesGroup(group) || nearest(group, [watchedGroup]) !== undefined;
   return (group === watchedGroup || !group.includes('.')) && !hasSchema(object);
 }

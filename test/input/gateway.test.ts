@@ -1,14 +1,19 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { routeCluster } from '../../src/tools/bench/generate/routes.js';
 import { loadConfig } from '../../src/config/load-config.js';
 import { assumedListeners } from '../../src/input/gateway/assumed-listeners.js';
+import { compileRule, gatewayCrds } from '../../src/input/gateway/crds.js';
 import { Gateways } from '../../src/input/gateway/gateways.js';
 import { OfflineCluster } from '../../src/input/offline-cluster.js';
 import type { InputObject } from '../../src/input/read-input.js';
 import { fieldErrors, typeError } from '../../src/input/validate.js';
 import { acceptsOf } from '../../src/manifests/embedded-cluster.js';
+import { gatewayKindOf } from '../../src/manifests/gateway-kinds.js';
 import { placesOf } from '../../src/manifests/manifest-set.js';
 import { parseManifests } from '../../src/manifests/manifest.js';
+import { packageRoot } from '../../src/util/package-root.js';
 import { SHIPPED_CONFIG } from '../support/project.js';
 import { GATEWAY, GATEWAY_CLASS, NAMESPACE, ROUTE } from './repository.js';
 
@@ -26,6 +31,22 @@ function errorsOf(text: string): string {
 
 const withFilter = (filter: string): string => `${ROUTE}      filters: [${filter}]\n`;
 
+const manifest = (kind: string, spec: string, version = 'v1'): string =>
+  `{ apiVersion: gateway.networking.k8s.io/${version}, kind: ${kind}, metadata: { name: a, namespace: shop }, spec: { ${spec} } }`;
+
+const BACKEND = 'backendRefs: [{ name: web, port: 80 }]';
+const PARENT = 'parentRefs: [{ name: public, namespace: infra }]';
+const VALID = {
+  GRPCRoute: `${PARENT}, rules: [{ matches: [{ method: { service: shop.Cart, method: Add } }], ${BACKEND} }]`,
+  TLSRoute: `${PARENT}, hostnames: ['*.example.com'], rules: [{ ${BACKEND} }]`,
+  TCPRoute: `${PARENT}, rules: [{ ${BACKEND} }]`,
+  UDPRoute: `${PARENT}, rules: [{ ${BACKEND} }]`,
+  ListenerSet: 'parentRef: { name: public, namespace: infra }, listeners: [{ name: a, port: 80, protocol: HTTP }]',
+  BackendTLSPolicy:
+    "targetRefs: [{ group: '', kind: Service, name: web }], validation: { hostname: web, caCertificateRefs: [{ group: '', kind: ConfigMap, name: ca }] }",
+};
+const edited = (kind: keyof typeof VALID, from = '', to = ''): string => manifest(kind, VALID[kind].replace(from, to));
+
 describe('validation', () => {
   it.each([
     [
@@ -33,18 +54,40 @@ describe('validation', () => {
       ROUTE.replace('hostnames', 'hostname'),
     ],
     ['port: must be a number, not a string', ROUTE.replace('80', '"80"').replace('/v1', '/v1beta1')],
-    ['port: is required for a Service', ROUTE.replace(', port: 80', '')],
+    ['backendRefs[0]: Must have port for Service reference', ROUTE.replace(', port: 80', '')],
     ['path.type: unsupported value', ROUTE.replace('PathPrefix', 'Prefix')],
-    ['path.value: must start with "/"', ROUTE.replace('/cart', 'cart')],
+    ['path: value must be an absolute path', ROUTE.replace('/cart', 'cart')],
     ['request: must be a duration', `${ROUTE}      timeouts: { request: 30 }`],
-    ['urlRewrite: is required for type URLRewrite', withFilter('{ type: URLRewrite }')],
+    ['filters[0]: filter.urlRewrite must be specified', withFilter('{ type: URLRewrite }')],
     ['filters[0]: is required', withFilter('null')],
-    ['backendRefs: cannot be combined', withFilter('{ type: RequestRedirect, requestRedirect: {} }')],
+    [
+      'rules[0]: RequestRedirect filter must not be used together with backendRefs',
+      withFilter('{ type: RequestRedirect, requestRedirect: {} }'),
+    ],
     ['did you mean "HTTPRoute"?', ROUTE.replace('HTTPRoute', 'HttpRoute')],
     ['use gateway.networking.k8s.io/v1', ROUTE.replace('/v1', '/v1alpha2')],
     ['use gateway.networking.k8s.io/v1', GATEWAY.replace('gateway.networking', 'networking')],
     ['listeners: must not repeat a name', `${GATEWAY}    - { name: web, port: 81, protocol: HTTP }`],
     ['controllerName: is required', GATEWAY_CLASS.replace('controllerName', 'controller')],
+    ['method: service must only contain valid characters', edited('GRPCRoute', 'shop.Cart', 'shop/Cart')],
+    ['hostnames: Hostnames cannot contain an IP', edited('TLSRoute', '*.example.com', '192.0.2.1')],
+    ['spec.hostnames: unknown field', manifest('TCPRoute', VALID.TLSRoute)],
+    ['listeners: tls mode must be set for protocol TLS', edited('ListenerSet', 'HTTP', 'TLS')],
+    ['validation.hostname: is required', edited('BackendTLSPolicy', 'hostname: web,')],
+    ['addresses[0]: value must be an IP address', `${GATEWAY}  addresses: [{ value: lb.example.com }]`],
+    ['retry.codes[0]: must be between 400 and 599', `${ROUTE}      retry: { codes: [200] }`],
+    ['did you mean "sessionName"?', `${ROUTE}      sessionPersistence: { sessionname: a }`],
+    ['cannot be longer than request timeout', `${ROUTE}      timeouts: { request: 1m, backendRequest: 1m1ms }`],
+    [
+      'externalAuth: http must be specified',
+      withFilter('{ type: ExternalAuth, externalAuth: { protocol: HTTP, backendRef: { name: a, port: 80 } } }'),
+    ],
+    [
+      'exactly one PathPrefix match',
+      withFilter(
+        '{ type: URLRewrite, urlRewrite: { path: { type: ReplacePrefixMatch, replacePrefixMatch: / } } }',
+      ).replace('PathPrefix', 'Exact'),
+    ],
   ])('reports %s', (message, text) => expect(errorsOf(text)).toContain(message));
 
   it('accepts valid objects, experimental fields and kinds with similar names', () => {
@@ -52,12 +95,48 @@ describe('validation', () => {
       ...[ROUTE, GATEWAY, GATEWAY_CLASS].flatMap((text) => [text, text.replace('/v1', '/v1beta1')]),
       ...routeCluster(10).map((object) => JSON.stringify(object)),
       `${ROUTE}      retry: { attempts: 2 }\n      timeouts:\nstatus: { parents: [] }`,
-      ...['GRPCRoute', 'TCPRoute', 'TLSRoute', 'UDPRoute'].map((kind) => ROUTE.replace('HTTPRoute', kind)),
+      ...Object.entries(VALID).map(([kind, spec]) => manifest(kind, spec)),
+      manifest('BackendLBPolicy', '', 'v1alpha2'),
+      // Only the standard channel accepts these.
+      withFilter('{ type: RequestHeaderModifier, requestHeaderModifier: { set: [{ name: a, value: "é  b" }] } }'),
+      manifest('HTTPRoute', 'rules: [{ name: a }, { name: a }]'),
+      // Only the experimental channel accepts these.
+      manifest('TLSRoute', `rules: [{ ${BACKEND} }]`, 'v1alpha2'),
+      manifest('HTTPRoute', 'parentRefs: [{ name: a, port: 80 }, { name: a, port: 81 }]'),
+      manifest('HTTPRoute', 'parentRefs: [{ name: a, namespace: b }, { name: a, namespace: c }]'),
+      `${GATEWAY}  infrastructure: { labels: { constructor: a, unset: null } }`,
       ...['networking.istio.io', 'gateway.solo.io'].map(
         (group) => `{ apiVersion: ${group}/v1, kind: Gateway, metadata: { name: a }, spec: { servers: [] } }`,
       ),
     ];
     expect(texts.map(errorsOf).filter(Boolean)).toEqual([]);
+  });
+});
+
+describe('the generated schemas', () => {
+  const { schemas, specs } = gatewayCrds();
+
+  it('are those of the version that the conformance suite pins', () => {
+    const read = (path: string): string => readFileSync(join(packageRoot(), path), 'utf8');
+    const [module] = /sigs.k8s.io\/gateway-api v\S+/.exec(read('test/conformance/gateway/go.mod')) ?? [];
+    expect(read('src/input/gateway/crd-schemas.json')).toContain(`"notice":"${module} `);
+  });
+
+  it('cover every watched Gateway API kind', () => {
+    const kinds = config.watchedResources.flatMap((watched) => gatewayKindOf(watched) ?? []);
+    expect(Object.keys(specs)).toEqual(expect.arrayContaining(kinds.map((kind) => `v1/${kind}`)));
+  });
+
+  it('have only rules that the CEL library understands', () => {
+    for (const { rule } of schemas.flatMap(({ rules = [] }) => rules)) expect(() => compileRule(rule)).not.toThrow();
+  });
+
+  it('have no pattern that backtracks exponentially', () => {
+    const texts = ['a', 'a.', 'a-', '1m'].flatMap((unit) =>
+      ['', 'https://'].map((start) => `${start}${unit.repeat(100)}é`),
+    );
+    const patterns = schemas.flatMap(({ pattern }) => (pattern?.endsWith('$') ? new RegExp(pattern) : []));
+    expect(patterns.filter((pattern) => texts.some((text) => pattern.test(text)))).toEqual([]);
   });
 });
 

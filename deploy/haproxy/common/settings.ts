@@ -39,8 +39,8 @@ export interface GatewayOptions {
   bindAddresses?: string[];
   podPorts?: { min?: number; max?: number };
   useListenerPorts?: boolean;
-  staticAddresses?: string[];
-  infrastructureKeys?: string[];
+  staticAddresses?: string[] | 'none';
+  infrastructureKeys?: string[] | 'none';
   service?: {
     type?: string;
     selector?: Record<string, string>;

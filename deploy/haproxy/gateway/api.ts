@@ -14,6 +14,8 @@ export type GatewayListener = Unchecked<{
   hostname: string;
   allowedRoutes: { kinds: { group: string; kind: string }[]; namespaces: RouteNamespaces };
   tls: { mode: string; certificateRefs: ObjectReference[]; options: Record<string, string> };
+  /** Of later versions. A listener that has any is not served. */
+  filters: object;
 }>;
 
 interface FrontendTls {

@@ -6,6 +6,7 @@ import type { GatewayListener } from './api.js';
 import { canSharePort, isSupported, PROTOCOL_FIX, unsupportedProtocol } from './protocols.js';
 import { readRouteKinds } from './route-kinds.js';
 import type { GatewayInstance, ListenerSpec, Problem } from './types.js';
+import { listenerFilterProblem } from './unknown-fields.js';
 
 const MAX_LISTENERS = 64;
 const MAX_ID_LENGTH = 120;
@@ -41,7 +42,7 @@ export function readListeners(instance: GatewayInstance): ListenerSpec[] {
 
 function readListener(
   instance: GatewayInstance,
-  { name, port, protocol, hostname, allowedRoutes, tls }: GatewayListener,
+  { name, port, protocol, hostname, allowedRoutes, tls, filters }: GatewayListener,
   field: string,
 ): ListenerSpec {
   if (!isName(name)) fail(`${field}.name`, 'is not a valid name', { fix: 'use a DNS name, such as http' });
@@ -71,6 +72,8 @@ function readListener(
   };
   if ((hostname ?? '') !== '') listener.hostname = parseHost(hostname, `${field}.hostname`);
   if (protocol === 'TLS' && tls?.mode === 'Passthrough') listener.passthrough = true;
+  const filterProblem = listenerFilterProblem(filters);
+  if (filterProblem) listener.rejected = filterProblem;
   if (!isSupported(listener)) listener.rejected = unsupportedProtocol(listener);
   return listener;
 }

@@ -1,17 +1,15 @@
 import { sha256, unique } from 'rendergate';
+import { serviceAddresses } from '../common/addresses.js';
 import { isPort, listOf, quote } from '../common/fields.js';
-import { objectKey, warn } from '../common/instance.js';
+import { objectKey } from '../common/instance.js';
 import { bitsOf } from '../common/ip-address.js';
 import type { Service } from '../common/kubernetes.js';
-import { GATEWAY_GROUP } from './conditions.js';
+import { requestedByAnnotation } from './address-annotations.js';
 import { gatewaySettings } from './settings.js';
 import type { GatewayInstance, Problem, ServiceMetadata } from './types.js';
 
 /** A targetPort that names no port of the HAProxy Pods, so the Service has no endpoints. */
 const NO_POD_PORT = 'unserved';
-const KEY = /^([a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?\/)?[A-Za-z0-9]([\w.-]{0,61}[A-Za-z0-9])?$/;
-const LABEL_VALUE = /^([A-Za-z0-9]([\w.-]{0,61}[A-Za-z0-9])?)?$/;
-const RESERVED_KEY = /^((gateway\.)?rendergate\.dev\/|gateway\.networking\.k8s\.io\/|app\.kubernetes\.io\/managed-by$)/;
 
 /** At most 63 characters. The hash is long enough that a tenant cannot find a name with another Gateway's Service. */
 export function serviceName(instance: Pick<GatewayInstance, 'renderSubject'>): string {
@@ -34,7 +32,11 @@ export function keepService(instance: GatewayInstance, metadata: ServiceMetadata
   const numbers = unique(listOf(service.spec?.ports).map((one) => one?.port)).filter(isPort);
   if (numbers.length === 0) return;
   const ports = numbers.map((port) => ({ port, podPort: NO_POD_PORT }));
-  const addresses = requestedAddresses(service);
+  const annotated = requestedByAnnotation(instance).map(({ value }) => value);
+  const addresses = [
+    ...requestedAddresses(service),
+    ...annotated.filter((one) => includes(givenAddresses(service), one)),
+  ];
   instance.shared.publish('service', objectKey(instance), {
     name: serviceName(instance),
     ...metadata,
@@ -44,8 +46,8 @@ export function keepService(instance: GatewayInstance, metadata: ServiceMetadata
 }
 
 /**
- * A quarantined Gateway makes no claims, but its Service still has its addresses. Only a Gateway whose own Service lacks
- * an address reads the other Services.
+ * Neither the Ingresses nor a quarantined Gateway make claims, but their Services have addresses. Only a Gateway whose
+ * own Service lacks an address reads the other Services.
  */
 export function withoutTakenAddresses(
   instance: GatewayInstance,
@@ -53,71 +55,55 @@ export function withoutTakenAddresses(
 ): { granted: string[]; unusable: Problem[] } {
   const own = serviceOf(instance);
   const has = (service: Service | undefined, address: string): boolean =>
-    [...requestedAddresses(service), ...listOf(service?.status?.loadBalancer?.ingress).map((one) => one?.ip)].some(
-      (other) => typeof other === 'string' && bitsOf(other) === bitsOf(address),
-    );
-  const taken = granted.filter(
-    (address) => !has(own, address) && instance.controller.gatewayServices.list().some((one) => has(one, address)),
-  );
-  const problems = taken.map((address) => ({
-    reason: 'AddressNotUsable',
-    message: `spec.addresses: ${quote(address)} belongs to the Service of another Gateway; change or remove it`,
-  }));
-  return { granted: granted.filter((address) => !taken.includes(address)), unusable: [...unusable, ...problems] };
+    includes([...requestedAddresses(service), ...givenAddresses(service)], address);
+  const ownerOf = (address: string): string | undefined => {
+    if (includes(givenAddresses(own), address)) return undefined;
+    if (includes(ingressAddresses(instance), address)) return 'is the address of the Ingresses';
+    const isTaken = !has(own, address) && instance.controller.gatewayServices.list().some((one) => has(one, address));
+    return isTaken ? 'belongs to the Service of another Gateway' : undefined;
+  };
+  const taken = granted.flatMap((address) => {
+    const cause = ownerOf(address);
+    return cause ? [{ address, problem: unusableAddress(instance, address, cause) }] : [];
+  });
+  return {
+    granted: granted.filter((address) => !taken.some((one) => one.address === address)),
+    unusable: [...unusable, ...taken.map(({ problem }) => problem)],
+  };
+}
+
+/** @param isOwnFault No other object can make the address usable. */
+export function unusableAddress(
+  instance: GatewayInstance,
+  address: string,
+  cause: string,
+  isOwnFault = false,
+): Problem {
+  const isListed = listOf(instance.item.spec?.addresses).some((one) => one?.value === address);
+  const field = isListed ? 'spec.addresses' : 'spec.infrastructure.annotations';
+  const message = `${field}: ${quote(address)} ${cause}; change or remove it`;
+  return { reason: 'AddressNotUsable', ...(isOwnFault && { field }), message };
+}
+
+/** None while Gateways share the addresses of HAProxy. */
+function ingressAddresses({ extraContext, controller }: GatewayInstance): unknown[] {
+  const { hasServices, useListenerPorts } = gatewaySettings(extraContext);
+  if (useListenerPorts && !hasServices) return [];
+  const { publishService, publishedAddresses } = extraContext;
+  const services = publishService ? controller.services.get(String(publishService)) : [];
+  const published = [...listOf(publishedAddresses), ...services.flatMap(serviceAddresses)];
+  return [...published.map(({ ip }) => ip), ...services.flatMap(requestedAddresses)];
+}
+
+function includes(addresses: unknown[], address: string): boolean {
+  return addresses.some((other) => bitsOf(other) !== '' && bitsOf(other) === bitsOf(address));
+}
+
+function givenAddresses(service: Service | undefined): unknown[] {
+  return listOf(service?.status?.loadBalancer?.ingress).map((one) => one?.ip);
 }
 
 function requestedAddresses(service: Service | undefined): string[] {
   const { loadBalancerIP, externalIPs } = service?.spec ?? {};
   return loadBalancerIP ? [loadBalancerIP] : listOf(externalIPs).filter((ip) => typeof ip === 'string');
-}
-
-/**
- * The labels and annotations of the Service. A label that cannot be copied from spec.infrastructure is left out. An
- * annotation rejects the Gateway instead, because it may be the one that keeps the load balancer private.
- */
-export function readInfrastructure(instance: GatewayInstance): {
-  metadata: ServiceMetadata;
-  problem: Problem | undefined;
-} {
-  const { namespace, name } = instance.renderSubject;
-  const [labels, annotations] = [merge(instance, 'labels'), merge(instance, 'annotations')];
-  for (const message of labels.refused) warn(instance, 'LabelIgnored', message);
-  labels.merged['gateway.rendergate.dev/namespace'] = namespace;
-  labels.merged[`${GATEWAY_GROUP}/gateway-name`] = LABEL_VALUE.test(name) ? name : serviceName(instance);
-  const hasParameters = Boolean(instance.item.spec?.infrastructure?.parametersRef);
-  const field = `spec.infrastructure.${hasParameters ? 'parametersRef' : 'annotations'}`;
-  const message = hasParameters ? `${field} is not supported; remove it` : annotations.refused[0];
-  return {
-    metadata: { labels: labels.merged, annotations: annotations.merged },
-    problem: message ? { reason: 'InvalidParameters', message, field } : undefined,
-  };
-}
-
-function merge(
-  { item, extraContext }: GatewayInstance,
-  field: keyof ServiceMetadata,
-): { merged: Record<string, string>; refused: string[] } {
-  const { service, infrastructureKeys } = gatewaySettings(extraContext);
-  const merged = new Map(Object.entries(service[field]).map(([key, value]) => [key, String(value)]));
-  const refused = [];
-  for (const [key, value] of Object.entries(item.spec?.infrastructure?.[field] ?? {})) {
-    if (merged.get(key) === value) continue;
-    const subject = `spec.infrastructure.${field}: ${quote(key)}`;
-    if (!KEY.test(key) || typeof value !== 'string' || (field === 'labels' && !LABEL_VALUE.test(value))) {
-      refused.push(`${subject} has an invalid key or value; correct it`);
-    } else if (merged.has(key) || RESERVED_KEY.test(key)) {
-      refused.push(`${subject} is reserved for the operator; remove it`);
-    } else if (key.includes('/') && !infrastructureKeys.some((pattern) => matchesKey(pattern, key))) {
-      refused.push(
-        `${subject} is not in extraContext.gateway.infrastructureKeys; remove it, or ask the operator to add it`,
-      );
-    } else {
-      merged.set(key, value);
-    }
-  }
-  return { merged: Object.fromEntries(merged), refused };
-}
-
-function matchesKey(pattern: string, key: string): boolean {
-  return pattern.endsWith('*') ? key.startsWith(pattern.slice(0, -1)) : key === pattern;
 }

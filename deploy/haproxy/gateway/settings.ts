@@ -4,7 +4,12 @@ import { type ExtraContext, type GatewayOptions, invalidSetting } from '../commo
 
 type ServiceOptions = NonNullable<GatewayOptions['service']>;
 
-interface GatewaySettings extends Required<GatewayOptions> {
+/** An empty list allows nothing. */
+type AllowList = 'any' | string[];
+
+export interface GatewaySettings extends Required<Omit<GatewayOptions, 'staticAddresses' | 'infrastructureKeys'>> {
+  staticAddresses: AllowList;
+  infrastructureKeys: AllowList;
   podPorts: { min: number; max: number };
   service: ServiceOptions & Required<Pick<ServiceOptions, 'type' | 'selector' | 'labels' | 'annotations'>>;
   /** Each Gateway gets a Service. */
@@ -13,7 +18,9 @@ interface GatewaySettings extends Required<GatewayOptions> {
 
 /** Validates extraContext.gateway and fills in defaults. */
 export function gatewaySettings({ gateway = {} }: ExtraContext): GatewaySettings {
-  const { bindAddresses = ['*'], useListenerPorts = false, staticAddresses = [], infrastructureKeys = [] } = gateway;
+  const { bindAddresses = ['*'], useListenerPorts = false } = gateway;
+  const staticAddresses = allowList(gateway.staticAddresses);
+  const infrastructureKeys = allowList(gateway.infrastructureKeys);
   const podPorts = { min: 20000, max: 29999, ...gateway.podPorts };
   const service = { type: 'LoadBalancer', selector: {}, labels: {}, annotations: {}, ...gateway.service };
   if (!isListOf(bindAddresses, (one) => one === '*' || isIp(one)) || bindAddresses.length === 0) {
@@ -25,11 +32,19 @@ export function gatewaySettings({ gateway = {} }: ExtraContext): GatewaySettings
   if (typeof useListenerPorts !== 'boolean') {
     throw invalidSetting('gateway.useListenerPorts', useListenerPorts, 'set true or false');
   }
-  if (!isListOf(staticAddresses, (one) => isCidr(one) || isIp(one))) {
-    throw invalidSetting('gateway.staticAddresses', staticAddresses, 'list networks, such as 203.0.113.16/28');
+  if (staticAddresses !== 'any' && !isListOf(staticAddresses, (one) => isCidr(one) || isIp(one))) {
+    throw invalidSetting(
+      'gateway.staticAddresses',
+      staticAddresses,
+      'list networks, such as 203.0.113.16/28, or set none',
+    );
   }
-  if (!isListOf(infrastructureKeys, (one) => typeof one === 'string')) {
-    throw invalidSetting('gateway.infrastructureKeys', infrastructureKeys, 'list keys, such as example.com/*');
+  if (infrastructureKeys !== 'any' && !isListOf(infrastructureKeys, (one) => typeof one === 'string')) {
+    throw invalidSetting(
+      'gateway.infrastructureKeys',
+      infrastructureKeys,
+      'list keys, such as example.com/*, or set none',
+    );
   }
   if (!['LoadBalancer', 'NodePort', 'ClusterIP'].includes(service.type)) {
     throw invalidSetting('gateway.service.type', service.type, 'set LoadBalancer, NodePort or ClusterIP');
@@ -39,6 +54,12 @@ export function gatewaySettings({ gateway = {} }: ExtraContext): GatewaySettings
   }
   const hasServices = Object.keys(service.selector).length > 0;
   return { bindAddresses, podPorts, useListenerPorts, staticAddresses, infrastructureKeys, service, hasServices };
+}
+
+/** An empty list is the default, which stored configurations also carry, so it cannot mean "nothing". */
+function allowList(setting: string[] | 'none' = []): AllowList {
+  if (setting === 'none') return [];
+  return Array.isArray(setting) && setting.length === 0 ? 'any' : setting;
 }
 
 function isListOf(value: unknown, isValid: (entry: unknown) => boolean): boolean {

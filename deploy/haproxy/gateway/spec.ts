@@ -7,9 +7,10 @@ import { limitGatewaySize } from './limits.js';
 import { readListeners } from './listeners.js';
 import { claimPort } from './ports.js';
 import { isSupported, terminatesTls } from './protocols.js';
-import { readInfrastructure } from './service.js';
+import { readInfrastructure } from './service-metadata.js';
 import { readSocketTls } from './tls.js';
 import type { GatewayInstance, GatewaySpec, ListenerSpec, SocketSpec } from './types.js';
+import { warnAboutUnknownFields } from './unknown-fields.js';
 
 /** Validates a Gateway of this controller, then publishes it with its claims to ports, addresses and certificates. */
 export function publishGatewaySpec(instance: GatewayInstance): void {
@@ -23,6 +24,7 @@ export function publishGatewaySpec(instance: GatewayInstance): void {
   const { addresses, problem: addressProblem } = claimAddresses(instance);
   const { metadata, problem: infrastructureProblem } = readInfrastructure(instance);
   warnAboutIgnoredFields(instance);
+  warnAboutUnknownFields(instance);
   const restriction = checkAnnotations(instance, 'Gateway', 'its ports are closed');
   const accessProblem = restriction && { reason: 'Invalid', message: `${restriction.field}: ${restriction.message}` };
 

@@ -39,7 +39,7 @@ export function gatewayFallbacks({ stored, accepted }: Revisions<Gateway>): Fall
   if (!accepted) return [];
   const listeners = listOf(accepted.spec?.listeners).map((listener) => {
     const now = listOf(stored.spec?.listeners).find((other) => other?.name === listener?.name);
-    return now ? { ...listener, allowedRoutes: now.allowedRoutes } : listener;
+    return now ? { ...listener, allowedRoutes: now.allowedRoutes, filters: now.filters } : listener;
   });
   const annotations = { ...accepted.metadata.annotations, ...Object.fromEntries(restrictionsOf(stored)) };
   const spec = { ...accepted.spec, listeners, tls: stored.spec?.tls };

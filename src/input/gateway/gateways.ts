@@ -8,7 +8,7 @@ import { isIngress, isIngressClass } from '../ingress-classes.js';
 import type { OfflineCluster } from '../offline-cluster.js';
 import type { GatewayOptions } from '../options.js';
 import { singleLine } from '../summary.js';
-import { assumedListeners } from './assumed-listeners.js';
+import { ALL_NAMESPACES, assumedListeners } from './assumed-listeners.js';
 import { asString, type NamespacedObject, needsNamespaceLabels, type ParentRef, parentsOf } from './references.js';
 
 export type NotServed = Foreign | MissingParent;
@@ -82,7 +82,7 @@ export class Gateways {
       ...this.#assumedGateways.map((gateway) => {
         const [namespace = '', name = ''] = gateway.split('/');
         const listeners = assumedListeners(gateway, objects, this.config);
-        return create('Gateway', namespace, name, { gatewayClassName, listeners });
+        return create('Gateway', namespace, name, { gatewayClassName, listeners, allowedListeners: ALL_NAMESPACES });
       }),
     ];
   }
@@ -100,7 +100,7 @@ export class Gateways {
     if (by === 'controller')
       return namedOwner(object, this.config) === this.#controller ? undefined : foreignClass(object.kind, object.name);
     const problems = parentsOf(object, this.config).map((parent) => {
-      if (by === 'parent') return this.#parentProblem(parent, object.namespace || 'default');
+      if (by === 'parent') return this.#parentProblem(parent, object);
       return hasDefaultClass && parent.name === '' ? undefined : this.#classProblem(parent);
     });
     if (problems.includes(undefined)) return undefined;
@@ -115,8 +115,9 @@ export class Gateways {
     return this.#hasOwn(parent.owner) ? foreignClass(parent.owner.kind, parent.name) : missingOwner(parent, true);
   }
 
-  #parentProblem(parent: ParentRef, namespace: string): NotServed | undefined {
+  #parentProblem(parent: ParentRef, child: NamespacedObject): NotServed | undefined {
     const { owner, key } = parent;
+    const namespace = child.namespace || 'default';
     if (owner.namespaces?.includes(parent.namespace) === false) {
       const reason = `${owner.kind} ${key} is in a namespace that is not watched`;
       const fix = `add ${parent.namespace} to watchedResources.${owner.alias}.namespaces`;
@@ -128,7 +129,7 @@ export class Gateways {
     const alias = this.config.watchedResources.find(({ kind }) => kind === 'Namespace')?.alias;
     if (problem !== undefined || alias === undefined) return problem;
     const isStored = this.cluster.get({ alias, namespace: '', name: namespace }) !== undefined;
-    return !isStored && needsNamespaceLabels(stored, parent)
+    return !isStored && needsNamespaceLabels(stored, child, parent)
       ? missing(`Namespace ${namespace}`, `, because ${owner.kind} ${key} selects namespaces by label`, true)
       : undefined;
   }

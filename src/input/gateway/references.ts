@@ -20,6 +20,9 @@ type ObjectText = Pick<ObjectChange, 'text'>;
 /** Every Namespace has this label, so a selector on it needs no Namespace object. */
 const NAME_LABEL = 'kubernetes.io/metadata.name';
 
+/** The kinds that select namespaces or name CA bundles. */
+const READERS: readonly unknown[] = ['Gateway', 'ListenerSet', 'BackendTLSPolicy'];
+
 export function specOf({ text = '{}' }: ObjectText): Mapping {
   return mappingsAt(JSON.parse(text), 'spec')[0] ?? {};
 }
@@ -47,11 +50,20 @@ export function parentsOf(object: NamespacedObject, { watchedResources }: Render
   });
 }
 
-/** Whether a listener selects namespaces by their labels. With a parent, only the listeners that it refers to count. */
-export function needsNamespaceLabels(gateway: ObjectText, parent?: ParentRef): boolean {
-  return mappingsAt(specOf(gateway), 'listeners')
-    .filter(({ name, port }) => (parent?.sectionName ?? name) === name && (parent?.port ?? port) === port)
-    .flatMap((listener) => mappingsAt(listener, 'allowedRoutes', 'namespaces'))
+/** Whether a Gateway or a ListenerSet reads the labels of a namespace to accept an object that refers to it. */
+export function needsNamespaceLabels(owner: ObjectText, child: NamespacedObject, parent: ParentRef): boolean {
+  const spec = specOf(owner);
+  if (gatewayKindOf(child) === 'ListenerSet') return selectsByLabel(mappingsAt(spec, 'allowedListeners'));
+  const listeners = mappingsAt(spec, 'listeners').filter(
+    ({ name, port }) => (parent.sectionName ?? name) === name && (parent.port ?? port) === port,
+  );
+  return selectsByLabel(listeners.flatMap((listener) => mappingsAt(listener, 'allowedRoutes')));
+}
+
+/** @param rules Values of `allowedRoutes` or `allowedListeners`. */
+function selectsByLabel(rules: readonly Mapping[]): boolean {
+  return rules
+    .flatMap((rule) => mappingsAt(rule, 'namespaces'))
     .filter(({ from }) => from === 'Selector')
     .flatMap(({ selector }) => [
       ...mappingsAt(selector, 'matchLabels').flatMap(Object.keys),
@@ -60,21 +72,26 @@ export function needsNamespaceLabels(gateway: ObjectText, parent?: ParentRef): b
     .some((key) => key !== NAME_LABEL);
 }
 
-/** Returns a test of whether the Gateways among the objects read a Namespace or a ConfigMap. */
+/** Returns a test of whether the Gateway API objects among `objects` read a Namespace or a ConfigMap. */
 export function referencedBy(objects: readonly ManifestObject[]): (object: ManifestObject) => boolean {
-  const gateways = objects.filter((object) => gatewayKindOf(object) === 'Gateway');
-  const readsNamespaces = gateways.some((gateway) => needsNamespaceLabels(gateway));
-  const bundles = new Set(gateways.flatMap(caBundlesOf));
+  const readers = objects.filter((object) => READERS.includes(gatewayKindOf(object)));
+  const readsNamespaces = readers
+    .map(specOf)
+    .some((spec) =>
+      selectsByLabel([...mappingsAt(spec, 'allowedListeners'), ...mappingsAt(spec, 'listeners', 'allowedRoutes')]),
+    );
+  const bundles = new Set(readers.flatMap(caBundlesOf));
   return ({ kind, namespace, name }) =>
     kind === 'Namespace' ? readsNamespaces : bundles.has(`${kind} ${namespace || 'default'}/${name}`);
 }
 
-function caBundlesOf(gateway: ManifestObject): readonly string[] {
-  const [frontend] = mappingsAt(specOf(gateway), 'tls', 'frontend');
-  return [...mappingsAt(frontend, 'default'), ...mappingsAt(frontend, 'perPort', 'tls')]
+function caBundlesOf(object: ManifestObject): readonly string[] {
+  const spec = specOf(object);
+  const [frontend] = mappingsAt(spec, 'tls', 'frontend');
+  return [spec, ...mappingsAt(frontend, 'default'), ...mappingsAt(frontend, 'perPort', 'tls')]
     .flatMap((tls) => mappingsAt(tls, 'validation', 'caCertificateRefs'))
     .map(
       ({ kind, namespace, name }) =>
-        `${asString(kind)} ${asString(namespace) ?? (gateway.namespace || 'default')}/${asString(name)}`,
+        `${asString(kind)} ${asString(namespace) ?? (object.namespace || 'default')}/${asString(name)}`,
     );
 }

@@ -1,0 +1,123 @@
+// The fields of Gateway API objects that the templates implement, or refuse with a message of their own.
+
+/**
+ * A mapping lists the fields of an object, or of each item of a list. `true` stands for any value, and a string for the
+ * only value that is implemented.
+ */
+export interface KnownFields {
+  readonly [name: string]: KnownFields | true | string;
+}
+
+const LOCAL_REFERENCE: KnownFields = { group: true, kind: true, name: true };
+const REFERENCE: KnownFields = { ...LOCAL_REFERENCE, namespace: true };
+const BACKEND: KnownFields = { ...REFERENCE, port: true };
+
+const NAMESPACES: KnownFields = {
+  from: true,
+  selector: { matchLabels: true, matchExpressions: { key: true, operator: true, values: true } },
+};
+const LISTENER: KnownFields = {
+  name: true,
+  port: true,
+  protocol: true,
+  hostname: true,
+  allowedRoutes: { kinds: { group: true, kind: true }, namespaces: NAMESPACES },
+  tls: { mode: true, certificateRefs: REFERENCE, options: true },
+  filters: true,
+};
+const CLIENT_VALIDATION: KnownFields = { validation: { mode: true, caCertificateRefs: REFERENCE } };
+
+const HEADER: KnownFields = { name: true, value: true };
+const VALUE_MATCH: KnownFields = { ...HEADER, type: true };
+const HEADER_MODIFIER: KnownFields = { set: HEADER, add: HEADER, remove: true };
+const PATH_MODIFIER: KnownFields = { type: true, replaceFullPath: true, replacePrefixMatch: true };
+const GRPC_FILTER: KnownFields = {
+  type: true,
+  requestHeaderModifier: HEADER_MODIFIER,
+  responseHeaderModifier: HEADER_MODIFIER,
+  requestMirror: { backendRef: BACKEND, percent: true, fraction: { numerator: true, denominator: true } },
+};
+const HTTP_FILTER: KnownFields = {
+  ...GRPC_FILTER,
+  requestRedirect: { scheme: true, hostname: true, port: true, path: PATH_MODIFIER, statusCode: true },
+  urlRewrite: { hostname: true, path: PATH_MODIFIER },
+  cors: {
+    allowOrigins: true,
+    allowMethods: true,
+    allowHeaders: true,
+    exposeHeaders: true,
+    allowCredentials: true,
+    maxAge: true,
+  },
+  externalAuth: {
+    protocol: true,
+    backendRef: BACKEND,
+    http: { path: true, allowedHeaders: true, allowedResponseHeaders: true },
+    grpc: true,
+    forwardBody: { maxSize: true },
+  },
+};
+const SESSION_PERSISTENCE: KnownFields = {
+  type: true,
+  sessionName: true,
+  absoluteTimeout: true,
+  cookieConfig: { lifetimeType: true },
+};
+
+const ROUTE: KnownFields = { parentRefs: { ...BACKEND, sectionName: true }, useDefaultGateways: 'None' };
+const STREAM_RULE: KnownFields = { name: true, backendRefs: { ...BACKEND, weight: true } };
+
+/** The fields of `spec`, by the alias of the kind. */
+export const KNOWN_FIELDS: Readonly<Record<string, KnownFields>> = {
+  gatewayclasses: { controllerName: true, description: true, parametersRef: true },
+  gateways: {
+    gatewayClassName: true,
+    listeners: LISTENER,
+    addresses: { type: true, value: true },
+    infrastructure: { labels: true, annotations: true, parametersRef: true },
+    allowedListeners: { namespaces: NAMESPACES },
+    tls: {
+      frontend: { default: CLIENT_VALIDATION, perPort: { port: true, tls: CLIENT_VALIDATION } },
+      backend: { clientCertificateRef: REFERENCE },
+    },
+    defaultScope: 'None',
+  },
+  listenersets: { parentRef: REFERENCE, listeners: LISTENER },
+  httproutes: {
+    ...ROUTE,
+    hostnames: true,
+    rules: {
+      name: true,
+      matches: { path: { type: true, value: true }, method: true, headers: VALUE_MATCH, queryParams: VALUE_MATCH },
+      filters: HTTP_FILTER,
+      backendRefs: { ...BACKEND, weight: true, filters: HTTP_FILTER },
+      timeouts: { request: true, backendRequest: true },
+      retry: { codes: true, attempts: true, backoff: true },
+      sessionPersistence: SESSION_PERSISTENCE,
+    },
+  },
+  grpcroutes: {
+    ...ROUTE,
+    hostnames: true,
+    rules: {
+      name: true,
+      matches: { method: { type: true, service: true, method: true }, headers: VALUE_MATCH },
+      filters: GRPC_FILTER,
+      backendRefs: { ...BACKEND, weight: true, filters: GRPC_FILTER },
+      sessionPersistence: SESSION_PERSISTENCE,
+    },
+  },
+  tlsroutes: { ...ROUTE, hostnames: true, rules: STREAM_RULE },
+  tcproutes: { ...ROUTE, rules: STREAM_RULE },
+  backendtlspolicies: {
+    targetRefs: { ...LOCAL_REFERENCE, sectionName: true },
+    validation: {
+      caCertificateRefs: LOCAL_REFERENCE,
+      wellKnownCACertificates: true,
+      hostname: true,
+      subjectAltNames: { type: true, hostname: true, uri: true },
+    },
+    options: true,
+  },
+  referencegrants: { from: { group: true, kind: true, namespace: true }, to: LOCAL_REFERENCE },
+};

@@ -1,0 +1,94 @@
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { once } from 'node:events';
+import { problemsOf } from './gateway-status.js';
+import {
+  gateway,
+  gatewayClass,
+  type GatewayCluster,
+  HTTP_LISTENER,
+  httpRoute,
+  openCluster,
+  openGatewaySite,
+  prefixRule,
+  referenceGrant,
+} from './gateway-support.js';
+import { service } from './objects.js';
+
+const FILTERS = { requests: [{ type: 'ExternalAuth', externalAuth: { protocol: 'HTTP' } }] };
+const GUARDED = { ...HTTP_LISTENER, name: 'admin', hostname: 'admin.example.com', filters: FILTERS };
+
+const route = (rule: object, spec: object = {}) =>
+  httpRoute('shop', 'web', { rules: [prefixRule('/', 'web', rule)], ...spec });
+const withSpec = (object: object, spec: object) => ({
+  ...object,
+  spec: { ...(object as { spec: object }).spec, ...spec },
+});
+
+describe('a field that the templates do not implement', () => {
+  let cluster: GatewayCluster;
+  beforeAll(async () => {
+    cluster = await openCluster([gatewayClass, gateway('shop', 'edge'), ...service('shop', 'web', 8000)]);
+  });
+  afterAll(() => cluster.close());
+
+  async function ignoredIn(object: object): Promise<string[]> {
+    const { allowed, warnings = [] } = await cluster.review(object);
+    expect(allowed).toBe(true);
+    const text = warnings.join('\n').replace(/\n…\s*/g, ' ');
+    return [...text.matchAll(/(spec\S+) is not supported and has no effect/g)].map(([, path = '']) => path);
+  }
+
+  const grant = referenceGrant('shop', 'blog', { kind: 'HTTPRoute', namespace: 'blog' }, { kind: 'Service' });
+
+  test.each([
+    ['spec.rules[0].timeouts.idle', route({ timeouts: { idle: '1s' } })],
+    ['spec.rules[0].matches[0].cookies', route({ matches: [{ cookies: [{ name: 'a' }] }] })],
+    ['spec.rules[0].constructor', route({ constructor: 1 })],
+    ['spec.rules[0]["a\\nb"]', route({ 'a\nb': 1 })],
+    ['spec.useDefaultGateways', route({}, { useDefaultGateways: 'All' })],
+    ['spec.listeners[0].compression', gateway('shop', 'edge', [{ ...HTTP_LISTENER, compression: {} }])],
+    ['spec.defaultScope', gateway('shop', 'edge', undefined, { defaultScope: 'All' })],
+    ['spec.size', withSpec(gatewayClass, { size: 'large' })],
+    ['spec.selector', withSpec(grant, { selector: {} })],
+  ])('is named in a warning: %s', async (path, object) => expect(await ignoredIn(object)).toEqual([path]));
+
+  test.each([
+    ['it asks for nothing', route({ later: null, others: [] }, { useDefaultGateways: 'None' })],
+    ['it holds the settings of an unknown filter', route({ filters: [{ type: 'RateLimit', rateLimit: {} }] })],
+    ['the route has no parent of ours', route({ later: 1 }, { parentRefs: [{ name: 'other' }] })],
+    ['the Gateway is not ours', gateway('shop', 'other', undefined, { gatewayClassName: 'other', later: 1 })],
+  ])('is not named if %s', async (_title, object) => expect(await ignoredIn(object)).toEqual([]));
+
+  test('at most five are named', async () => {
+    const fields = Object.fromEntries(Array.from({ length: 5000 }, (_, index) => [`field${index}`, index]));
+    expect(await ignoredIn(route(fields))).toHaveLength(5);
+  });
+
+  test('a listener with a filter is not accepted, also in the old revision of a quarantined Gateway', async () => {
+    const guarded = (...listeners: object[]) => gateway('shop', 'guarded', [HTTP_LISTENER, ...listeners]);
+    const socketOf = async () => /bind .* name shop_guarded_81/.test((await cluster.files()).get('haproxy.cfg') ?? '');
+    const listener = { ...GUARDED, port: 81 };
+    await cluster.store(guarded({ ...listener, filters: { requests: [] } }));
+    expect(await socketOf()).toBe(true);
+    await cluster.store(guarded(listener, { name: 'broken' }));
+    expect(cluster.world.runtime.coordinator.quarantined).toMatchObject([{ name: 'guarded' }]);
+    expect(await socketOf()).toBe(false);
+    await cluster.store(guarded(listener));
+    expect(problemsOf(cluster, guarded())).toContain('admin Accepted=False UnsupportedValue');
+  });
+});
+
+test('the hosts of a listener with a filter do not reach the routes of another listener', async () => {
+  const backend = createServer((_request, response) => response.end()).listen(0, '127.0.0.1');
+  await once(backend, 'listening');
+  const objects = [gatewayClass, gateway('shop', 'edge', [HTTP_LISTENER, GUARDED]), route({})];
+  const site = await openGatewaySite([...objects, ...service('shop', 'web', (backend.address() as AddressInfo).port)]);
+  try {
+    expect(await site.ask('shop/edge', { host: 'www.example.com', path: '/' })).toMatchObject({ status: 200 });
+    expect(await site.ask('shop/edge', { host: 'admin.example.com', path: '/' })).toMatchObject({ status: 404 });
+  } finally {
+    await site.close();
+    backend.close();
+  }
+});
