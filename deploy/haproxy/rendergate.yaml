@@ -104,6 +104,19 @@ spec:
       ignoreFields: ["$.status"]
       statusLists:
         parents: { keys: [parentRef], owner: { field: controllerName, setting: controller } }
+    grpcroutes:
+      apiVersion: gateway.networking.k8s.io/v1
+      kind: GRPCRoute
+      resource: grpcroutes
+      ownership: { by: parent, owners: [gateways], paths: ["$.spec.parentRefs[*]"] }
+      quarantineFallbacks: { module: quarantine/fallbacks, function: routeFallbacks }
+      requires: [gateways, namespaces]
+      optional: true
+      absentIfForbidden: {}
+      review: true
+      ignoreFields: ["$.status"]
+      statusLists:
+        parents: { keys: [parentRef], owner: { field: controllerName, setting: controller } }
     referencegrants:
       apiVersion: gateway.networking.k8s.io/v1
       kind: ReferenceGrant
@@ -225,13 +238,14 @@ spec:
     backend-canary: { templateFile: backend/canary.eta }
     backend-rewrite: { templateFile: backend/rewrite.eta }
     backend-status: { templateFile: backend/status.eta }
+    backend-grpc-status: { templateFile: backend/grpc-status.eta }
     backend-servers: { templateFile: backend/servers.eta }
     backend-userlist: { templateFile: backend/userlist.eta }
     # The end of haproxy.cfg: everything below the frontends.
     backend-sections: { templateFile: proxy/backend-sections.eta }
     # The parts of haproxy.cfg that exist only while a backend needs them.
     lua-global: { templateFile: proxy/lua.eta }
-    lua-routes: { templateFile: proxy/lua-routes.eta, requires: [gatewayclasses, gateways, httproutes] }
+    lua-routes: { templateFile: proxy/lua-routes.eta, requires: [gatewayclasses, gateways] }
     error-pages-frontend: { templateFile: backend/error-pages-frontend.eta }
     external-auth-proxy: { templateFile: external-auth/proxy.eta }
     external-auth-tls: { templateFile: external-auth/tls.eta }
@@ -391,16 +405,16 @@ spec:
       optionalConsumes: [routes]
       effects: [statusPatch]
     httproute:
-      sources: [httproutes]
-      requires: [gatewayclasses, gateways, httproutes]
+      sources: [httproutes, grpcroutes]
+      requires: [gatewayclasses, gateways]
       group: routes
       kind: text
       templateFile: routes/route.eta
       consumes: [gateways]
       effects: [publishValue, recordEvent, statusPatch, declareTraffic]
     httproute-backends:
-      sources: [httproutes]
-      requires: [gatewayclasses, gateways, httproutes]
+      sources: [httproutes, grpcroutes]
+      requires: [gatewayclasses, gateways]
       group: backends
       kind: haproxy
       templateFile: proxy/backends.eta
@@ -431,16 +445,16 @@ spec:
       templateFile: gateway/listener-map.eta
       consumes: [gateways]
     httproute-index:
-      sources: [httproutes]
-      requires: [gatewayclasses, gateways, httproutes]
+      sources: [httproutes, grpcroutes]
+      requires: [gatewayclasses, gateways]
       group: httproute-index
       kind: map
       templateFile: routes/index.eta
       consumes: [routes]
       effects: [recordEvent]
     httproute-patterns:
-      sources: [httproutes]
-      requires: [gatewayclasses, gateways, httproutes]
+      sources: [httproutes, grpcroutes]
+      requires: [gatewayclasses, gateways]
       group: httproute-patterns
       kind: map
       templateFile: routes/patterns.eta

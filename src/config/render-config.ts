@@ -42,7 +42,7 @@ export interface WatchedResource {
   /** Versions with the same fields. They are accepted in files, and tried in order if the cluster lacks `apiVersion`. */
   readonly otherVersions?: readonly string[] | undefined;
   /** A 403 before the first list means "absent", unless applied objects match this label selector. */
-  readonly absentIfForbidden?: { readonly unlessApplied: string } | undefined;
+  readonly absentIfForbidden?: { readonly unlessApplied?: string | undefined } | undefined;
   /** Paths (names only) dropped when an object is taken in, besides managedFields and resourceVersion. */
   readonly ignoreFields: readonly string[];
   /** `onDemand`: metadata are held, and the rest is read when a template asks for the object. Default: `full`. */

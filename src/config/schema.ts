@@ -134,7 +134,7 @@ export const ownershipSchema = z.strictObject({
 
 const watchedResource = controllerResource.extend({
   enabled: z.boolean().optional(),
-  absentIfForbidden: z.strictObject({ unlessApplied: selector(parseLabelSelector) }).optional(),
+  absentIfForbidden: z.strictObject({ unlessApplied: selector(parseLabelSelector).optional() }).optional(),
   review: z.boolean().default(false),
   ownership: orEmpty(ownershipSchema.optional()),
   statusLists: z.record(fieldName, statusList).optional(),

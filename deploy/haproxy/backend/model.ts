@@ -80,6 +80,8 @@ export interface Policy {
   requestHeaders?: HeaderChange[] | undefined;
   /** Directives that have passed the allow-list. */
   rawLines?: SafeText | undefined;
+  /** Without an upstream, gRPC calls get UNAVAILABLE instead of a 500. */
+  isGrpc?: true | undefined;
 }
 
 /** In HAProxy's syntax, such as 90s. */

@@ -9,6 +9,7 @@ interface CommonProfile {
   https?: Https | undefined;
   /** The status of every response. */
   status?: 403 | 500 | undefined;
+  isGrpc?: true | undefined;
 }
 
 /** haproxy.cfg always has these, so that the first object that needs one causes no reload. */
@@ -20,6 +21,7 @@ export const PRELOADED_PROFILES: Record<string, CommonProfile> = {
   'profile-acme': { https: { acmeOnly: true } },
   'profile-403': { status: 403 },
   'profile-500': { status: 500 },
+  'profile-grpc-unavailable': { status: 500, isGrpc: true },
 };
 
 /** Tenants' identifiers contain "_", so no backend has this name. 96 bits keep a tenant from finding another's name. */
@@ -29,12 +31,16 @@ export function profileName(rules: SafeText): string {
 
 /** The name of the preloaded profile that has exactly the backend's rules, if there is one. */
 export function preloadedProfileOf({ policy, upstream }: Backend): string | undefined {
-  const { proxyHeaders, https, blocked, timeouts = {}, clientCertificates, ...rest } = policy;
+  const { proxyHeaders, https, blocked, isGrpc, timeouts = {}, clientCertificates, ...rest } = policy;
   const isSet = (value: unknown): boolean => (Array.isArray(value) ? value.length > 0 : value !== undefined);
   if (clientCertificates || Object.values(timeouts).some(isSet) || Object.values(rest).some(isSet)) return undefined;
   const status = blocked ? 403 : upstream ? undefined : 500;
   return Object.entries(PRELOADED_PROFILES).find(
-    ([, one]) => one.status === status && one.proxyHeaders === proxyHeaders && sameHttps(one.https, https),
+    ([, one]) =>
+      one.status === status &&
+      one.isGrpc === isGrpc &&
+      one.proxyHeaders === proxyHeaders &&
+      sameHttps(one.https, https),
   )?.[0];
 }
 

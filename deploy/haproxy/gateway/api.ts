@@ -54,6 +54,8 @@ export type HttpMatch = Unchecked<{
   queryParams: ValueMatch[];
 }>;
 
+export type GrpcMatch = Unchecked<{ method: { type: string; service: string; method: string }; headers: ValueMatch[] }>;
+
 export type HeaderModifier = Unchecked<{
   set: { name: string; value: string }[];
   add: { name: string; value: string }[];

@@ -8,6 +8,8 @@ import type { Condition, GatewayInstance } from './types.js';
 // In ascending order, as the standard requires. GatewayInfrastructure would need the Service in the Gateway's namespace.
 const SUPPORTED_FEATURES = [
   'BackendTLSPolicy',
+  'GRPCRoute',
+  'GRPCRouteNamedRouteRule',
   'Gateway',
   'GatewayAddressEmpty',
   'GatewayBackendClientCertificate',

@@ -3,19 +3,19 @@ import type { GatewayListener } from './api.js';
 import { GATEWAY_GROUP } from './conditions.js';
 import type { ListenerSpec } from './types.js';
 
-const KINDS_BY_PROTOCOL = new Map([
-  ['HTTP', ['HTTPRoute']],
-  ['HTTPS', ['HTTPRoute']],
-  ['TLS', ['TLSRoute']],
-  ['TCP', ['TCPRoute']],
-]);
+const KINDS_BY_PROTOCOL: Record<string, string[]> = {
+  HTTP: ['HTTPRoute', 'GRPCRoute'],
+  HTTPS: ['HTTPRoute', 'GRPCRoute'],
+  TLS: ['TLSRoute'],
+  TCP: ['TCPRoute'],
+};
 
 /** The kinds of routes that can attach to a listener, and a problem for each other kind that it names. */
 export function readRouteKinds(
   protocol: string,
   allowedRoutes: GatewayListener['allowedRoutes'],
 ): Pick<ListenerSpec, 'kinds' | 'unresolved'> {
-  const supported = KINDS_BY_PROTOCOL.get(protocol) ?? [];
+  const supported = (Object.hasOwn(KINDS_BY_PROTOCOL, protocol) && KINDS_BY_PROTOCOL[protocol]) || [];
   const given = listOf(allowedRoutes?.kinds).map((one) => ({
     kind: one?.kind ?? null,
     isKnown: (one?.group ?? GATEWAY_GROUP) === GATEWAY_GROUP && supported.some((kind) => kind === one?.kind),

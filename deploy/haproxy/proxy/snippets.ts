@@ -48,7 +48,8 @@ export interface Snippets {
   'backend-paths': { paths: PathPattern[] };
   'backend-canary': { canaries: Canary[] };
   'backend-rewrite': Rewrite;
-  'backend-status': { status: 403 | 500 };
+  'backend-status': { status: 403 | 500; isGrpc?: true | undefined };
+  'backend-grpc-status': { code: number; message: string; condition?: LogFormat };
   'backend-servers': Upstream;
   'backend-userlist': Userlist;
   'backend-sections': undefined;

@@ -5,7 +5,7 @@ import { PREFIX } from '../annotations/table.js';
 import { listOf } from '../common/fields.js';
 import type { Ingress } from '../common/kubernetes.js';
 import type { Gateway, HttpRoute } from '../gateway/api.js';
-import { ACCESS_FILTERS } from '../routes/rules.js';
+import { hasAccessFilter } from '../routes/access-filters.js';
 
 export type Restrictable = Ingress | HttpRoute | Gateway;
 
@@ -21,11 +21,7 @@ export function restrictionsOf(object: Restrictable): Map<string, string> {
   if (REFUSING_ACTION.test(String(annotations[RAW_LINES] ?? ''))) keys.push(RAW_LINES);
   const restrictions = new Map(keys.map((key) => [key, String(annotations[key])]));
   // The rules of other kinds have no filters.
-  const filtered = listOf((object as HttpRoute).spec?.rules).filter((rule) =>
-    [rule, ...listOf(rule?.backendRefs)].some((owner) =>
-      listOf(owner?.filters).some((filter) => ACCESS_FILTERS.includes(filter?.type)),
-    ),
-  );
+  const filtered = listOf((object as HttpRoute).spec?.rules).filter(hasAccessFilter);
   if (filtered.length > 0) restrictions.set('spec.rules', toJson(filtered));
   return restrictions;
 }

@@ -1,5 +1,6 @@
 // The annotations that apply to a route: access rules, limits and external authentication.
 // They have the parsers of an Ingress's annotations.
+import { accessAnnotationKeys } from '../annotations/access.js';
 import { checkUsers, type UsersSource } from '../annotations/basic-auth.js';
 import { externalAuthOf, publishExternalAuth } from '../annotations/external-auth.js';
 import { formatterOf, messageRulesOf, rulesLength } from '../annotations/message-rules.js';
@@ -44,6 +45,8 @@ export const INVALID_AUTH_SECRET = 'InvalidAuthSecret';
 export interface RouteAccess {
   /** All matches answer 403. */
   blocked?: true;
+  /** The annotations or the global authentication service refuse some clients. */
+  restricts: boolean;
   /** Why an annotation cannot be enforced. */
   restriction?: RouteProblem;
   /** The Secret of basic authentication cannot be used. */
@@ -97,14 +100,16 @@ export function checkRouteAccess(given: Instance): RouteAccess {
   const externalAuth = attempt(faults, () => externalAuthOf({ ...instance, event: denyOnly }, settings).externalAuth);
   for (const { deny } of faults) if (deny) rejectAccessRule(instance, deny.field, deny.reason, deny);
   const [denial] = denials;
-  if (denial) return { blocked: true, restriction: { ...denial, reason: 'UnsupportedValue' }, length: 0 };
+  if (denial)
+    return { blocked: true, restricts: true, restriction: { ...denial, reason: 'UnsupportedValue' }, length: 0 };
   // Quarantine writes this list. Blocked backends have a profile that is always loaded.
   if (['0.0.0.0/0', '::/0'].every((all) => settings.denySourceRange?.includes(all)))
-    return { blocked: true, length: 0 };
+    return { blocked: true, restricts: true, length: 0 };
 
   if (externalAuth) publishExternalAuth(instance, settings);
   const { users, problem } = checkUsers(instance, settings);
-  const access = { users, length: lengthOf(instance, settings, externalAuth) };
+  const restricts = externalAuth !== undefined || accessAnnotationKeys(instance.item.metadata.annotations).length > 0;
+  const access = { restricts, users, length: lengthOf(instance, settings, externalAuth) };
   return problem ? { ...access, unresolved: { ...problem, reason: INVALID_AUTH_SECRET } } : access;
 }
 

@@ -10,6 +10,7 @@ import { protocolOf } from '../backend/upstream.js';
 import type { Instance } from '../common/instance.js';
 import { routeSettings } from './access.js';
 import type { CorsFilter, Filters } from './filters/types.js';
+import { isGrpcRoute, routeProtocol } from './grpc.js';
 import { routePlanOf } from './kinds.js';
 
 /** HAProxy's `timeout connect` in the shipped defaults, in milliseconds. */
@@ -26,15 +27,11 @@ export function routeBackends(instance: Instance): Backend[] {
   const budget = serverBudget(instance);
   const backends = backendCopies(plan).map(({ name, service, filters = {}, identity }): Backend => {
     const policy = { ...routePolicy(filters), ...access };
+    if (!service && !policy.blocked && isGrpcRoute(instance.renderSubject)) policy.isGrpc = true;
     if (!service || filters.redirect) return { name, policy };
     const target = { namespace: service.namespace, service: service.name, port: service.port };
-    const upstream = routeUpstream(
-      instance,
-      service,
-      serversOf(budget.reader(), target),
-      protocolOf(instance, target),
-      identity,
-    );
+    const protocol = routeProtocol(instance.renderSubject, protocolOf(instance, target));
+    const upstream = routeUpstream(instance, service, serversOf(budget.reader(), target), protocol, identity);
     budget.add(upstream);
     return { name, policy: { ...policy, requestHeaders: filters.requestHeaders }, upstream };
   });

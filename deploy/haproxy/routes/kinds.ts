@@ -11,6 +11,7 @@ interface RouteKind {
 
 /** By alias. */
 const ROUTE_KINDS: Record<string, RouteKind> = {
+  grpcroutes: { kind: 'GRPCRoute', backendPrefix: 'grpc' },
   httproutes: { kind: 'HTTPRoute', backendPrefix: 'route' },
 };
 

@@ -1,17 +1,19 @@
 import { sortBy } from 'rendergate';
 import { claimUserlist } from '../annotations/basic-auth.js';
 import { attachPolicies, sitesWithinCopies } from '../backend-tls/routes.js';
-import { parseList } from '../common/fields.js';
+import { listOf, parseList } from '../common/fields.js';
 import { parseHost } from '../common/hostnames.js';
 import { warn } from '../common/instance.js';
 import type { Optional } from '../common/kubernetes.js';
-import { checkRouteAccess } from './access.js';
+import { checkRouteAccess, INVALID_AUTH_SECRET } from './access.js';
+import { hasAccessFilter } from './access-filters.js';
+import { failureAnswer } from './grpc.js';
 import { routeId, routeRank } from './kinds.js';
 import { checkAdmissionLimits, checkPlanLength, fittingSites } from './limits.js';
 import { claimMarkers } from './map.js';
 import { claimMatches } from './matches.js';
 import { attach } from './parents.js';
-import { attempt, describeProblem, reportProblem } from './problems.js';
+import { attempt, describeProblem, reportProblem, withAnswer } from './problems.js';
 import { readRouteRules } from './rules.js';
 import { declareRoute, declareRouteFaults } from './traffic.js';
 import type {
@@ -26,53 +28,79 @@ import type {
 
 const MAX_HOSTNAMES = 16;
 
-/** Validates a route, publishes what the other components need, and warns about everything that its status reports. */
+/**
+ * Validates a route, publishes what the other components need, and warns about everything that its status reports.
+ * A route that cannot be served has no matches, unless it restricts access: another route could then take its requests.
+ */
 export function publishRoute(
   instance: RouteInstance,
   parents: RouteParent[],
 ): { attachments: Attachment[]; findings: RouteFindings } {
-  const findings: RouteFindings = { rejection: [], dropped: [], invalid: [], unresolved: [] };
-  const { blocked, restriction, unresolved, users, length: accessLength } = checkRouteAccess(instance);
-  if (unresolved) findings.unresolved.push(unresolved);
-  const hostnames = attempt(findings.rejection, () => readHostnames(instance.item.spec?.hostnames));
+  const access = checkRouteAccess(instance);
+  const { blocked, restriction, unresolved, users } = access;
+  const findings: RouteFindings = {
+    rejection: [],
+    dropped: [],
+    invalid: [],
+    unresolved: unresolved ? [unresolved] : [],
+  };
+  const hostnames = readHostnames(instance.item.spec?.hostnames, findings.rejection);
   const attachments = parents.map((parent) => attach(instance, parent, hostnames ?? ['*']));
   attachPolicies(instance, parents, attachments, findings.unresolved);
   // If not all listeners fit, those that the route names come first.
   const namedFirst = sortBy(attachments, ({ parentRef }) => (parentRef.sectionName ? 0 : 1));
   const listeners = new Map(namedFirst.flatMap((one) => one.listeners).map((one) => [one.id, one]));
   const sites = hostnames ? sitesOf([...listeners.values()]) : [];
+  const isRestricted = access.restricts || listOf(instance.item.spec?.rules).some(hasAccessFilter);
   const excess: RouteProblem[] = [];
-  attempt(findings.rejection, () => {
-    const { ifResolved, ...rules } = readRouteRules(instance, findings, blocked);
+  const tryToServe = (): true | undefined => {
+    const { ifResolved, ...rules } = readRouteRules(instance, findings, access);
     const plan = { rank: routeRank(instance), sites, ...rules, ...(users && { users }), ...(blocked && { blocked }) };
-    if (rules.rules.length === 0) return;
+    if (rules.rules.length === 0) return true;
     const largest = { ...plan, ...ifResolved };
-    attempt(excess, () => checkAdmissionLimits(largest, accessLength));
+    attempt(excess, () => checkAdmissionLimits(largest, access.length));
+    if (findings.rejection.length > 0 && !isRestricted) return true;
     if (excess.length > 0) checkPlanLength(plan);
-    const served = sitesWithinCopies(fittingSites(largest), largest, accessLength);
-    if (served.length > 0) publishPlan(instance, parents, { ...plan, sites: served }, findings);
-    if (served.length === sites.length) return;
-    if (served.length === 0 && excess.length > 0) findings.rejection.push(...excess);
-    else reportOmitted(instance, parents, attachments, served);
-  });
-  if (findings.rejection.length === 0 && !restriction) {
+    const served = sitesWithinCopies(fittingSites(largest), largest, access.length);
+    if (served.length > 0) {
+      findings.isHeld = findings.rejection.length > 0 || restriction !== undefined;
+      publishPlan(instance, parents, { ...plan, sites: served }, findings);
+    }
+    if (served.length === sites.length) return true;
+    if (served.length === 0 && excess.length > 0) return void findings.rejection.push(...excess);
+    reportOmitted(instance, parents, attachments, served);
+    return true;
+  };
+  // After a rejection, the plan has no filters and one backend, so it may fit now.
+  if (!attempt(findings.rejection, tryToServe) && isRestricted) attempt([], tryToServe);
+  if (findings.isHeld || (findings.rejection.length === 0 && !restriction)) {
     for (const id of listeners.keys()) instance.shared.publish(`attached ${id}`, routeId(instance), true);
   }
 
   declareRouteFaults(instance, findings);
+  const isWithdrawn = findings.rejection.length > 0 && !findings.isHeld;
+  const answer = isWithdrawn || blocked ? undefined : failureAnswer(instance.renderSubject);
+  for (const list of ['rejection', 'invalid', 'unresolved'] as const) {
+    findings[list] = findings[list].map((problem) => withAnswer(problem, answer));
+  }
   const refusals = attachments.flatMap(({ refusal }) => refusal ?? []);
   const problems = [...refusals, ...excess, ...findings.rejection, ...findings.invalid, ...findings.unresolved];
   for (const problem of new Map(problems.map((one) => [describeProblem(one), one])).values()) {
     // checkRouteAccess has recorded its own Events.
-    if (problem !== unresolved) reportProblem(instance, problem);
+    if (problem.reason !== INVALID_AUTH_SECRET) reportProblem(instance, problem);
   }
   if (restriction) findings.rejection.unshift(restriction);
-  return { attachments, findings };
+  return { attachments, findings: { ...findings, isBlocked: blocked === true } };
 }
 
-function readHostnames(given: Optional<readonly unknown[]>): string[] {
-  const hostnames = parseList(given, 'spec.hostnames', MAX_HOSTNAMES, parseHost);
-  return hostnames.length > 0 ? hostnames : ['*'];
+/** The valid hostnames, or undefined if the route has only invalid ones. */
+function readHostnames(given: Optional<readonly unknown[]>, problems: RouteProblem[]): string[] | undefined {
+  const parsed = attempt(problems, () =>
+    parseList(given, 'spec.hostnames', MAX_HOSTNAMES, (one, field) => attempt(problems, () => parseHost(one, field))),
+  );
+  if (parsed?.length === 0) return ['*'];
+  const valid = parsed?.filter((hostname) => hostname !== undefined);
+  return valid?.length ? valid : undefined;
 }
 
 function sitesOf(listeners: Attachment['listeners']): RouteSite[] {

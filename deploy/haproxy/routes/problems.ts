@@ -22,6 +22,11 @@ export function describeProblem({ field, message }: RouteProblem): string {
   return `${field}: ${message}`;
 }
 
+/** Messages are written for an HTTPRoute that keeps its matches. This corrects what they say that requests get. */
+export function withAnswer(problem: RouteProblem, answer: string | undefined): RouteProblem {
+  return { ...problem, message: problem.message.replace(' (HTTP 500)', answer ? ` (${answer})` : '') };
+}
+
 export function reportProblem(instance: RouteInstance, problem: RouteProblem): void {
   const { reason, deny } = problem;
   instance.event('Warning', reason, `${objectKey(instance)}: ${describeProblem(problem)}`, deny && { deny });

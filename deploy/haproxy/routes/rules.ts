@@ -2,13 +2,18 @@ import { sortBy } from 'rendergate';
 import { isList, listOf, parseList, parseMapping, quote } from '../common/fields.js';
 import { warn } from '../common/instance.js';
 import type { Optional } from '../common/kubernetes.js';
-import type { HttpMatch, HttpRule } from '../gateway/api.js';
+import type { GrpcMatch, HttpMatch, HttpRule } from '../gateway/api.js';
+import type { RouteAccess } from './access.js';
+import { hasAccessFilter } from './access-filters.js';
 import { namedService, parseWeight, resolveBackendRef, routeBackend } from './backend-refs.js';
 import { readFilters } from './filters/read.js';
+import { failureAnswer, isGrpcRoute } from './grpc.js';
+import { readGrpcMatch } from './grpc-matches.js';
 import { MAX_TARGETS } from './map.js';
 import { readMatch } from './match-fields.js';
 import { attempt } from './problems.js';
 import type { RouteBackend, RouteFindings, RouteInstance, RouteMatch, RoutePlan, RouteProblem } from './types.js';
+import { widerGrpcMatches, widerHttpMatches } from './wider-match.js';
 
 interface Share {
   backend: RouteBackend;
@@ -22,6 +27,8 @@ interface Rule {
   field: string;
   label: string;
   matches: RouteMatch[];
+  /** These stand in for unsupported matches whose requests must not reach another route. */
+  wider: RouteMatch[];
   shares: Share[];
   problems: RouteProblem[];
 }
@@ -29,22 +36,22 @@ interface Rule {
 // The limits of the CRD.
 const MAX_RULES = 16;
 const MAX_MATCHES = 64;
-// Filters that may restrict access.
-export const ACCESS_FILTERS: readonly unknown[] = ['ExtensionRef', 'ExternalAuth'];
 
 /**
  * Validates spec.rules. The supported matches of an invalid rule answer 500, so that their requests do not reach a
  * backend through a broader rule that lacks its filters.
- * @param blocked Whether all matches answer 403.
+ * If `findings` has a rejection, all matches do.
  * `ifResolved` is the result once every missing Service and grant exists.
  */
 export function readRouteRules(
   instance: RouteInstance,
   findings: RouteFindings,
-  blocked = false,
+  { blocked, restricts }: RouteAccess,
 ): PlannedRules & { ifResolved?: PlannedRules } {
   const given = orDefault(instance.item.spec?.rules);
-  const rules = parseList(given, 'spec.rules', MAX_RULES, (rule, field) => readRule(instance, rule, field, findings));
+  const rules = parseList(given, 'spec.rules', MAX_RULES, (rule, field) =>
+    readRule(instance, rule, field, findings, restricts),
+  );
   warnAboutRepeatedNames(instance, listOf(given));
   const invalid = rules.filter(({ problems }) => problems.length > 0);
   findings.dropped = invalid.map(({ label }) => label);
@@ -55,7 +62,10 @@ export function readRouteRules(
     { backend: routeBackend(instance.renderSubject, undefined, blocked ? { blocked } : undefined), weight: 1 },
   ];
   for (const rule of blocked || findings.rejection.length > 0 ? rules : invalid) rule.shares = refused;
-  const served = rules.filter(({ matches }) => matches.length > 0);
+  // The wider matches come last, so that an identical match of a valid rule wins.
+  const served = [...rules, ...invalid.map((rule) => ({ ...rule, matches: rule.wider }))].filter(
+    ({ matches }) => matches.length > 0,
+  );
   if (!served.some(({ shares }) => shares.some(({ ifResolved }) => ifResolved))) return indexBackends(served);
   const resolved = served.map((rule) => ({
     ...rule,
@@ -74,19 +84,30 @@ function readRule(
   given: Optional<HttpRule>,
   field: string,
   { rejection, unresolved }: RouteFindings,
+  isRestricted: boolean,
 ): Rule {
   const rule = parseMapping(given, field);
   const problems: RouteProblem[] = [];
-  const matches = parseList(orDefault(rule.matches), `${field}.matches`, MAX_MATCHES, (match, matchField) =>
-    attempt(problems, () => readMatch(match, matchField, problems)),
-  );
+  const isFiltered = hasAccessFilter(rule);
+  const wider: RouteMatch[] = [];
+  const matches = parseList(orDefault(rule.matches), `${field}.matches`, MAX_MATCHES, (entry, matchField) => {
+    const match = readRouteMatch(instance, entry, matchField, problems);
+    const standIn = !match && (isFiltered || isRestricted) && widerMatch(instance, entry);
+    if (standIn) {
+      wider.push(standIn);
+      const message = `restricts access, so all of ${quote(standIn.path)} is refused (HTTP 500); correct the match`;
+      problems.push({ field: matchField, reason: 'UnsupportedValue', message });
+    }
+    return match;
+  });
   warnAboutPathParameters(instance, listOf(rule.matches), field);
   const filterTypes = [rule, ...listOf(rule.backendRefs)]
     .flatMap((one) => listOf(one?.filters))
     .map((one) => one?.type);
-  if (matches.includes(undefined) && filterTypes.some((type) => ACCESS_FILTERS.includes(type))) {
-    const message = 'may restrict access but cannot be matched, so all rules answer 500; correct its matches';
-    rejection.push({ field, reason: 'UnsupportedValue', message });
+  if (matches.includes(undefined) && isFiltered) {
+    const [reason, fix] = ['may restrict access but cannot be matched, so no rule is served', 'correct its matches'];
+    const deny = { field, reason, fix, ownChangesOnly: true };
+    rejection.push({ field, reason: 'UnsupportedValue', message: `${reason}; ${fix}`, deny });
   }
   if (filterTypes.includes('ExtensionRef')) {
     unresolved.push({
@@ -99,9 +120,31 @@ function readRule(
     field,
     label: typeof rule.name === 'string' ? quote(rule.name) : field,
     matches: matches.filter((match) => match !== undefined),
+    wider,
     shares: attempt(problems, () => readShares(instance, rule, field, problems, unresolved)) ?? [],
     problems,
   };
+}
+
+function readRouteMatch(
+  { renderSubject }: RouteInstance,
+  given: unknown,
+  field: string,
+  problems: RouteProblem[],
+): RouteMatch | undefined {
+  return attempt(problems, () =>
+    isGrpcRoute(renderSubject)
+      ? readGrpcMatch(given as GrpcMatch, field, problems)
+      : readMatch(given as HttpMatch, field, problems),
+  );
+}
+
+/** Never a match for every path, which would refuse the requests of unrelated routes. */
+function widerMatch(instance: RouteInstance, given: unknown): RouteMatch | undefined {
+  const candidates: unknown[] = isGrpcRoute(instance.renderSubject)
+    ? widerGrpcMatches(given as GrpcMatch)
+    : widerHttpMatches(given as HttpMatch);
+  return candidates.map((one) => readRouteMatch(instance, one, '', [])).find((match) => match && match.path !== '/');
 }
 
 function readShares(
@@ -128,7 +171,8 @@ function readShares(
   });
   if (shares.some(({ weight }) => weight > 0)) return shares;
   if (!ruleFilters?.redirect && problems.length === 0) {
-    warn(instance, 'NoBackend', `${ruleField}.backendRefs: no backend (HTTP 500); add one with a weight above 0`);
+    const answer = failureAnswer(instance.renderSubject);
+    warn(instance, 'NoBackend', `${ruleField}.backendRefs: no backend (${answer}); add one with a weight above 0`);
   }
   return [...shares, { backend: routeBackend(instance.renderSubject, undefined, ruleFilters), weight: 1 }];
 }

@@ -7,20 +7,25 @@ import type { Attachment, RouteFindings, RouteInstance, RouteProblem } from './t
 
 const LISTED_PROBLEMS = 3;
 const FALL_BACK = 'Fall Back: the last valid generation is served; see the Events';
+const FALL_BACK_BLOCKED = 'Fall Back: all requests get a 403; see the Events';
 
 /**
  * The argument of `status()`. A failed deployment leaves Accepted true, because tools such as external-dns would
- * otherwise withdraw a route that HAProxy still serves.
+ * otherwise withdraw a route that HAProxy still serves. So does a route that keeps its matches to refuse their requests.
  */
 export function routeStatus(
   { item, extraContext }: RouteInstance,
   attachments: Attachment[],
-  { rejection, dropped, invalid, unresolved }: RouteFindings,
+  { rejection, dropped, invalid, unresolved, isHeld, isBlocked }: RouteFindings,
 ): StatusVariants {
-  const resolvedRefs = conditionFor(item, 'ResolvedRefs', unresolved, 'All references are resolved');
+  const held = isHeld ? rejection.map((problem) => ({ ...problem, reason: 'AccessRuleNotEnforced' })) : [];
+  const resolvedRefs = conditionFor(item, 'ResolvedRefs', [...unresolved, ...held], 'All references are resolved');
+  const accepted = isHeld
+    ? `The route restricts access, so it keeps its matches and refuses their requests: ${summarize(held)}`
+    : 'The route is accepted';
   const variant = (message: string, partial: Condition | undefined): object => ({
     parents: attachments.map(({ parentRef, refusal, omission }) => {
-      const causes = refusal ? [refusal] : rejection;
+      const causes = refusal ? [refusal] : isHeld ? [] : rejection;
       const conditions = [
         conditionFor(item, 'Accepted', causes, omission ? `${message}, but ${omission}` : message),
         resolvedRefs,
@@ -31,12 +36,17 @@ export function routeStatus(
   });
   const partiallyInvalid = (message: string) => condition(item, 'PartiallyInvalid', true, 'UnsupportedValue', message);
   const partial =
-    dropped.length > 0 ? partiallyInvalid(`Dropped Rule ${dropped.join(', ')}: ${summarize(invalid)}`) : undefined;
+    dropped.length > 0 && !isHeld
+      ? partiallyInvalid(`Dropped Rule ${dropped.join(', ')}: ${summarize(invalid)}`)
+      : undefined;
   return {
-    deployed: variant('The route is accepted', partial),
+    deployed: variant(accepted, partial),
     deployFailed: variant('The route is accepted, but its deployment failed; see the log of rendergate', partial),
     // null stands for the quarantined generation. The other conditions keep the one that is served.
-    renderFailed: variant('The route is accepted', { ...partiallyInvalid(FALL_BACK), observedGeneration: null }),
+    renderFailed: variant(accepted, {
+      ...partiallyInvalid(isBlocked ? FALL_BACK_BLOCKED : FALL_BACK),
+      observedGeneration: null,
+    }),
   };
 }
 

@@ -57,12 +57,17 @@ function failureOf({ field }: RouteRule, { invalid, rejection, unresolved }: Rou
 /** The problems that no other object can repair. */
 export function declareRouteFaults(
   { traffic }: RouteInstance,
-  { invalid, rejection, unresolved }: RouteFindings,
+  { invalid, rejection, unresolved, isHeld }: RouteFindings,
 ): void {
+  const isWithdrawn = rejection.length > 0 && !isHeld;
   for (const problem of new Set([...invalid, ...rejection, ...unresolved.filter(({ isOwn }) => isOwn)])) {
     const { field, message } = problem;
     const scope = rejection.includes(problem) && !invalid.includes(problem) ? undefined : ruleOf(problem);
-    declareFault(traffic, withoutStatus(message), { field, scope, omitsRoutes: field.includes('.matches[') });
+    declareFault(traffic, withoutStatus(message), {
+      field,
+      scope,
+      omitsRoutes: isWithdrawn || field.includes('.matches['),
+    });
   }
 }
 

@@ -66,8 +66,12 @@ export type RouteProblem = {
 };
 
 export type RouteFindings = {
-  /** Why no parent accepts the route. */
+  /** Why no rule is served. Unless `isHeld`, no parent accepts the route. */
   rejection: RouteProblem[];
+  /** The route keeps its matches and refuses their requests, because it restricts access. */
+  isHeld?: boolean;
+  /** Its annotations refuse all requests. */
+  isBlocked?: boolean;
   /** The names or fields of the invalid rules. */
   dropped: string[];
   /** Why they are invalid. */

@@ -128,7 +128,8 @@ export class KubeCluster implements Cluster {
       // Applied objects show that the resource was readable before, and that something depends on it.
       mayBeForbidden: async (signal) =>
         absentIfForbidden !== undefined &&
-        !(await hasApplied(this.client, applied, absentIfForbidden.unlessApplied, signal)),
+        (absentIfForbidden.unlessApplied === undefined ||
+          !(await hasApplied(this.client, applied, absentIfForbidden.unlessApplied, signal))),
     };
   }
 
