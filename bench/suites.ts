@@ -127,6 +127,12 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     ],
     run: async () => (await import('./routes/review-rows.js')).routeReviewRows(),
   },
+  'route-kinds': {
+    rows: ['grpcroute', 'tlsroute', 'tcproute'].flatMap((kind) =>
+      ['changed-instances', 'added-instances', 'unscoped-checks'].map((name) => `${kind}-${name}`),
+    ),
+    run: async () => (await import('./routes/kind-rows.js')).routeKindRows(),
+  },
   'routes-live': {
     rows: ROUTES_LIVE_ROWS,
     isolated: true,

@@ -49,7 +49,7 @@ async function reviewShapes(size: number, options: RouteOptions): Promise<Review
 }
 
 /** Throws unless the route passes a check without a warning. A route that is not served would cost less. */
-async function loggedReview(server: Server, route: Manifest, before: Manifest | null): Promise<LogLine> {
+export async function loggedReview(server: Server, route: Manifest, before: Manifest | null): Promise<LogLine> {
   const body = reviewOf(before === null ? 'CREATE' : 'UPDATE', route, before, { dryRun: true });
   const { text } = await server.send({ path: '/validate', body });
   const { response } = JSON.parse(text) as { response: { uid: string; warnings?: string[] } };
