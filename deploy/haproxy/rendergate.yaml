@@ -92,11 +92,24 @@ spec:
       ignoreFields: ["$.status"]
       statusLists:
         listeners: { keys: [name] }
+    listenersets:
+      apiVersion: gateway.networking.k8s.io/v1
+      kind: ListenerSet
+      resource: listenersets
+      ownership: { by: parent, owners: [gateways], paths: ["$.spec.parentRef"] }
+      quarantineFallbacks: { module: quarantine/fallbacks, function: listenerSetFallbacks }
+      requires: [gateways, namespaces]
+      optional: true
+      absentIfForbidden: { unlessApplied: gateway.rendergate.dev/listener-sets }
+      review: true
+      ignoreFields: ["$.status"]
+      statusLists:
+        listeners: { keys: [name] }
     httproutes:
       apiVersion: gateway.networking.k8s.io/v1
       kind: HTTPRoute
       resource: httproutes
-      ownership: { by: parent, owners: [gateways], paths: ["$.spec.parentRefs[*]"] }
+      ownership: { by: parent, owners: [gateways, listenersets], paths: ["$.spec.parentRefs[*]"] }
       quarantineFallbacks: { module: quarantine/fallbacks, function: routeFallbacks }
       otherVersions: [v1beta1]
       requires: [gateways, namespaces]
@@ -108,7 +121,7 @@ spec:
       apiVersion: gateway.networking.k8s.io/v1
       kind: GRPCRoute
       resource: grpcroutes
-      ownership: { by: parent, owners: [gateways], paths: ["$.spec.parentRefs[*]"] }
+      ownership: { by: parent, owners: [gateways, listenersets], paths: ["$.spec.parentRefs[*]"] }
       quarantineFallbacks: { module: quarantine/fallbacks, function: routeFallbacks }
       requires: [gateways, namespaces]
       optional: true
@@ -373,13 +386,36 @@ spec:
       kind: text
       templateFile: gateway/gateway.eta
       effects: [publishValue, recordEvent, declareTraffic]
+    listenerset:
+      sources: [listenersets]
+      requires: [gatewayclasses, gateways, listenersets]
+      group: routing
+      kind: text
+      templateFile: gateway/listener-set.eta
+      effects: [publishValue, recordEvent]
+    gateway-listeners:
+      sources: [gateways]
+      requires: [gatewayclasses, gateways]
+      group: gateway-listeners
+      kind: crtList
+      templateFile: gateway/merge.eta
+      consumes: [routing]
+      effects: [publishValue, declareTraffic]
     gateway-plan:
       sources: [gateways]
       requires: [gatewayclasses, gateways]
       group: gateways
-      kind: crtList
+      kind: text
       templateFile: gateway/plan.eta
-      consumes: [routing]
+      consumes: [routing, gateway-listeners]
+      effects: [publishValue, recordEvent, declareTraffic]
+    listenerset-plan:
+      sources: [listenersets]
+      requires: [gatewayclasses, gateways, listenersets]
+      group: listener-sets
+      kind: text
+      templateFile: gateway/listener-set-plan.eta
+      consumes: [routing, gateway-listeners, gateways]
       effects: [publishValue, recordEvent, declareTraffic]
     gateway-sockets:
       sources: [gateways]
@@ -388,6 +424,7 @@ spec:
       kind: haproxy
       templateFile: gateway/sockets.eta
       consumes: [gateways]
+      optionalConsumes: [listener-sets]
     gateway-service:
       sources: [gateways]
       requires: [gatewayclasses, gateways]
@@ -396,13 +433,13 @@ spec:
       templateFile: gateway/service.eta
       consumes: [gateways]
     gateway-status:
-      sources: [gateways]
+      sources: [gateways, listenersets]
       requires: [gatewayclasses, gateways]
       group: gateway-status
       kind: text
       templateFile: gateway/status.eta
       consumes: [gateways]
-      optionalConsumes: [routes]
+      optionalConsumes: [routes, listener-sets]
       effects: [statusPatch]
     httproute:
       sources: [httproutes, grpcroutes]
@@ -411,6 +448,7 @@ spec:
       kind: text
       templateFile: routes/route.eta
       consumes: [gateways]
+      optionalConsumes: [listener-sets]
       effects: [publishValue, recordEvent, statusPatch, declareTraffic]
     httproute-backends:
       sources: [httproutes, grpcroutes]
@@ -425,7 +463,7 @@ spec:
       sources: [backendtlspolicies]
       requires: [gatewayclasses, gateways, backendtlspolicies]
       group: gateways
-      kind: crtList
+      kind: text
       templateFile: backend-tls/policy.eta
       effects: [publishValue]
     backend-tls-status:
@@ -440,10 +478,11 @@ spec:
     gateway-listener-map:
       sources: [gateways]
       requires: [gatewayclasses, gateways]
-      group: listener-map
+      group: gateway-listener-map
       kind: map
       templateFile: gateway/listener-map.eta
       consumes: [gateways]
+      optionalConsumes: [listener-sets]
     httproute-index:
       sources: [httproutes, grpcroutes]
       requires: [gatewayclasses, gateways]
@@ -468,10 +507,10 @@ spec:
     regex.map: { kind: map, template: "<%~ group('regex') %>" }
     canary.map: { kind: map, template: "<%~ group('canary') %>" }
     passthrough.map: { kind: map, template: "<%~ group('passthrough-map') %>" }
-    listeners.map: { kind: map, requires: [gateways], template: "<%~ group('listener-map') %>" }
+    listeners.map: { kind: map, requires: [gateways], template: "<%~ group('gateway-listener-map') %>" }
     httproutes.map: { kind: map, requires: [gateways], templateFile: routes/httproutes.map.eta }
     crt-list.txt: { kind: crtList, templateFile: ingress/crt-list.txt.eta }
-    crt-lists/: { kind: crtList, requires: [gateways], cell: { group: gateways, name: crt-list } }
+    crt-lists/: { kind: crtList, requires: [gateways], cell: { group: gateway-listeners, name: crt-list } }
     error-pages.lua: { kind: text, templateFile: backend/error-pages.lua }
     external-auth.lua: { kind: text, templateFile: external-auth/check.lua }
     basic-auth.lua: { kind: text, templateFile: backend/basic-auth.lua }

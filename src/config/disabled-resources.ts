@@ -23,7 +23,7 @@ export function withoutResources(spec: unknown, aliases: readonly string[]): unk
   const isKept = (entry: unknown): boolean => !listAt(entry, 'requires').some((alias) => removed.has(alias));
   const keep = (entry: unknown): unknown => (isKept(entry) ? entry : undefined);
   const sections: Readonly<Record<string, (entry: unknown, name: string) => unknown>> = {
-    watchedResources: (entry, alias) => (removed.has(alias) ? undefined : entry),
+    watchedResources: (entry, alias) => (removed.has(alias) ? undefined : withoutOwners(entry, removed)),
     controllerResources: keep,
     snippets: (entry) => (isKept(entry) ? entry : { template: '' }),
     components: (entry) => withoutSources(keep(entry), removed),
@@ -32,6 +32,15 @@ export function withoutResources(spec: unknown, aliases: readonly string[]): unk
   };
   const changed = Object.entries(sections).map(([name, change]) => [name, mapEntries(spec[name], change)]);
   return { ...spec, ...Object.fromEntries(changed) } as Mapping;
+}
+
+/** The first owner stays, because it is the default kind of a reference. */
+function withoutOwners(resource: unknown, removed: ReadonlySet<unknown>): unknown {
+  const ownership = ownValue(resource, 'ownership');
+  const all = listAt(ownership, 'owners');
+  const owners = all.filter((alias, at) => at === 0 || !removed.has(alias));
+  if (owners.length === all.length) return resource;
+  return { ...(resource as Mapping), ownership: { ...(ownership as Mapping), owners } };
 }
 
 /** Undefined if the component has no source left. */

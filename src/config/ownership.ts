@@ -80,7 +80,9 @@ function defaultsOf(config: RenderConfig, base: unknown): ReadonlyMap<string, Ow
     const { owners, ...rest } = ownershipSchema.parse(ownership);
     // A configuration with its own Gateway API templates watches the classes without the shipped `requires`.
     if (watched === undefined || (rest.by === 'controller' && requires && !watched.requires)) continue;
-    defaults.set(watched.alias, { ...rest, owners: owners.map((owner) => watches.get(owner)?.alias ?? '') });
+    // The first owner is the default kind of a reference. The others need not be watched.
+    const aliases = owners.flatMap((owner, at) => watches.get(owner)?.alias ?? (at === 0 ? '' : []));
+    defaults.set(watched.alias, { ...rest, owners: aliases });
   }
   return defaults;
 }

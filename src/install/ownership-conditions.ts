@@ -6,16 +6,17 @@ import { allOf, isResource, not, type RequestCondition } from './request-conditi
 
 /** The API server limits the length and the cost of an expression. */
 const MAX_NAMES = 250;
+/** One expression repeats the names of a parent for every kind of child. */
+const MAX_NAMES_LENGTH = 8_000;
 
 /** The requests that `ownership` lets fail open: an outage blocks an object only if it names a class or parent of ours. */
 export function nonBlockingByOwnership(names: OwnNames): RequestCondition[] {
   return Object.values(names).flatMap(({ watched }) => {
     const { by, failOpen } = watched.ownership;
     if (failOpen) return [isResource(watched)];
-    const owners = ownersIn(watched, names);
-    const isListable = owners.every(({ own }) => own.length <= MAX_NAMES);
     const hasOwners = by === 'class' || by === 'parent';
-    return hasOwners && isListable ? [allOf(isResource(watched), not(namesOwnOwner(watched, names)))] : [];
+    const canTell = hasOwners && ownersIn(watched, names).some(isListable);
+    return canTell ? [allOf(isResource(watched), not(namesOwnOwner(watched, names)))] : [];
   });
 }
 
@@ -26,7 +27,7 @@ export function bypassConditions(names: OwnNames): MatchCondition[] {
     if (by === 'shared') return [];
     const owners = ownersIn(watched, names).map((owner) => owner.watched);
     const isNotForeign = ({ alias }: OwnedResource, key: string): string =>
-      `!(${key} in ${JSON.stringify(names[alias]?.foreign.slice(0, MAX_NAMES) ?? [])})`;
+      `!(${key} in ${JSON.stringify(listed(names[alias]?.foreign ?? []))})`;
     const mayBeServed =
       by === 'controller'
         ? `${ownerNameCel(watched)} == ${JSON.stringify(controller)}`
@@ -37,21 +38,38 @@ export function bypassConditions(names: OwnNames): MatchCondition[] {
   });
 }
 
+/** The first names, as far as they fit an expression. */
+function listed(names: readonly string[]): string[] {
+  let length = 0;
+  return names.slice(0, MAX_NAMES).filter((name) => (length += name.length) <= MAX_NAMES_LENGTH);
+}
+
+function isListable({ own }: OwnerNames): boolean {
+  return listed(own).length === own.length;
+}
+
 function ownersIn({ ownership }: OwnedResource, names: OwnNames): OwnerNames[] {
   return ownership.owners.flatMap((alias) => names[alias] ?? []);
 }
 
+/** If we have too many owners of one kind to list them, any owner of that kind counts as ours. */
 function namesOwnOwner(watched: OwnedResource, names: OwnNames): RequestCondition {
   const owners = ownersIn(watched, names).map((owner) => owner.watched);
+  const unlisted = ownersIn(watched, names).filter((owner) => !isListable(owner));
+  const isUnlisted = (owner: OwnedResource): boolean => unlisted.some((one) => one.watched === owner);
   const ownKeys = ({ alias }: OwnedResource): string[] => [
     ...(watched.ownership.hasDefaultClass ? [''] : []),
     ...(names[alias]?.own ?? []),
   ];
   return {
-    cel: newOrOld(hasOwnerCel(watched, owners, (owner, key) => `(${key} in ${JSON.stringify(ownKeys(owner))})`)),
+    cel: newOrOld(
+      hasOwnerCel(watched, owners, (owner, key) =>
+        isUnlisted(owner) ? 'true' : `(${key} in ${JSON.stringify(ownKeys(owner))})`,
+      ),
+    ),
     test: ({ object, oldObject, namespace }) =>
       [object, oldObject]
         .flatMap((one) => (one === undefined ? [] : ownerReferences(watched, owners, one, namespace)))
-        .some(({ owner, key }) => ownKeys(owner).includes(key)),
+        .some(({ owner, key }) => isUnlisted(owner) || ownKeys(owner).includes(key)),
   };
 }

@@ -37,10 +37,10 @@ export function attachPolicies(
   const services = servicesWithPolicy(instance);
   const usesTls = services.some((service) => backendTlsOf(instance, service)?.tls);
   const announced = new Set<string>();
-  parents.forEach(({ field, namespace, parentRef }, index) => {
+  parents.forEach(({ field, gateway: parent }, index) => {
     const listeners = attachments[index]?.listeners ?? [];
     if (listeners.length === 0) return;
-    const gateway = `${namespace}/${parentRef.name}`;
+    const gateway = `${parent.namespace}/${parent.name}`;
     for (const { namespace, name, port } of announced.has(gateway) ? [] : services) {
       shared.publish(`users of ${targetKey(namespace, name)}`, `${gateway} ${port}`, { gateway, port });
     }

@@ -5,7 +5,22 @@ import type { Snippet } from '../annotations/snippets/directives.js';
 import type { ClientCertificate } from '../backend-tls/client-certificate.js';
 import type { BackendTlsCells, CaFileCells, ServiceUser } from '../backend-tls/types.js';
 import type { PortRequest } from '../gateway/ports.js';
-import type { BoundSocket, GatewayPlan, GatewayService, GatewaySpec, GatewayStatus } from '../gateway/types.js';
+import type {
+  BoundSocket,
+  GatewayPlan,
+  GatewayService,
+  GatewaySpec,
+  GatewayStatus,
+  HeldListener,
+  ListenerOutcome,
+  ListenerSetPlan,
+  ListenerSetSpec,
+  MergedListeners,
+  ObjectName,
+  ParentStatus,
+  PortState,
+  Problem,
+} from '../gateway/types.js';
 import type { CanaryPlan } from '../ingress/canary.js';
 import type { ClientAuthClaim } from '../ingress/client-auth.js';
 import type { ServerSnippetClaim } from '../ingress/server-snippets.js';
@@ -16,7 +31,7 @@ import type { FileSource, SecretFile } from '../tls/secret-files.js';
 import type { Rank } from './claims.js';
 
 interface Cells {
-  /** Published by the components `ingress` and `gateway`. */
+  /** Published by the components `ingress`, `gateway` and `listenerset`. */
   routing: UserlistCells & {
     /** By "namespace/name". */
     plan: IngressPlan;
@@ -66,6 +81,17 @@ interface Cells {
     'client-certificate': ClientCertificate;
     /** The "namespace/name" of the Gateway, by `bitsOf` the address. */
     'gateway-address': string;
+    /** These two are by the "namespace/name" of the ListenerSet. */
+    'listener-set': { parent: ObjectName; rejected?: Problem };
+    [setsOfGateway: `listener sets of ${string}`]: ListenerSetSpec;
+  };
+  'gateway-listeners': {
+    /** By the "namespace/name" of the Gateway. */
+    merged: MergedListeners;
+    /** For each listener of a ListenerSet that fits its Gateway, by "namespace/name". */
+    outcomes: ListenerOutcome[];
+    /** The content of crt-lists/, by file name. */
+    'crt-list': string;
     /** The claims to a Pod port, by port. */
     'gateway-port': { name: string; gateway: string };
     /** By socket. */
@@ -90,8 +116,17 @@ interface Cells {
     /** These two are by socket. */
     socket: BoundSocket;
     'verifying-socket': true;
-    /** The content of crt-lists/, by file name. */
-    'crt-list': string;
+    /** For ListenerSets: their Gateway by "namespace/name", and its ports by socket. */
+    parent: { isAccepted: boolean; hasAddress: boolean };
+    port: PortState;
+  };
+  'listener-sets': {
+    /** These three are by "namespace/name". */
+    plan: ListenerSetPlan;
+    status: ParentStatus;
+    [acceptedSetsOfGateway: `attached to ${string}`]: true;
+    /** By listener id. */
+    [listenersOfGateway: `listeners of ${string}`]: HeldListener;
   };
   routes: UserlistCells & {
     /** By `routeId`. */

@@ -1,6 +1,6 @@
 import type { EventOptions, FailDetails, ResourceAccessor, Traffic } from 'rendergate';
 import type { BackendTlsPolicy } from '../backend-tls/types.js';
-import type { Gateway, GatewayClass, HttpRoute, ReferenceGrant } from '../gateway/api.js';
+import type { Gateway, GatewayClass, HttpRoute, ListenerSet, ReferenceGrant } from '../gateway/api.js';
 import type { Shared } from './cells.js';
 import type {
   ConfigMap,
@@ -23,6 +23,8 @@ export interface Resources {
   referencedSecrets: ResourceAccessor<Secret>;
   gatewayclasses: ResourceAccessor<GatewayClass>;
   gateways: ResourceAccessor<Gateway>;
+  /** Missing if the watch is disabled. */
+  listenersets?: ResourceAccessor<ListenerSet>;
   httproutes: ResourceAccessor<HttpRoute>;
   referencegrants: ResourceAccessor<ReferenceGrant>;
   backendtlspolicies: ResourceAccessor<BackendTlsPolicy>;

@@ -41,6 +41,8 @@ export type Gateway = ObjectWith<{
   };
 }>;
 
+export type ListenerSet = ObjectWith<{ spec: { parentRef: ObjectReference; listeners: GatewayListener[] } }>;
+
 export type ReferenceGrant = ObjectWith<{ spec: { from: ObjectReference[]; to: ObjectReference[] } }>;
 
 export type ParentReference = ObjectReference & Unchecked<{ sectionName: string; port: number }>;

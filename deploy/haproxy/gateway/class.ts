@@ -1,9 +1,9 @@
 import { isName } from '../common/fields.js';
 import type { Instance } from '../common/instance.js';
 import { declareFault } from '../common/traffic.js';
-import type { GatewayClass } from './api.js';
+import type { Gateway, GatewayClass } from './api.js';
 import { condition } from './conditions.js';
-import type { Condition, GatewayInstance } from './types.js';
+import type { Condition } from './types.js';
 
 // In ascending order, as the standard requires. GatewayInfrastructure would need the Service in the Gateway's namespace.
 const SUPPORTED_FEATURES = [
@@ -40,11 +40,12 @@ const SUPPORTED_FEATURES = [
   'HTTPRouteRequestTimeout',
   'HTTPRouteResponseHeaderModification',
   'HTTPRouteSchemeRedirect',
+  'ListenerSet',
   'ReferenceGrant',
 ];
 
 /** The class of a Gateway, or undefined if this controller does not serve it. */
-export function servedGatewayClass({ item, resources, extraContext }: GatewayInstance): GatewayClass | undefined {
+export function servedGatewayClass({ item, resources, extraContext }: Instance<Gateway>): GatewayClass | undefined {
   const name = item.spec?.gatewayClassName;
   const found = isName(name) ? resources.gatewayclasses.find('', name) : undefined;
   return found?.spec?.controllerName === extraContext.controller ? found : undefined;

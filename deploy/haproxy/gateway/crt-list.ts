@@ -3,35 +3,29 @@
 import { sortBy } from 'rendergate';
 import { isHost, wildcardOf } from '../common/hostnames.js';
 import { type Candidate, chooseCertificates } from '../tls/certificate-choice.js';
-import { certificateFile } from '../tls/certificates.js';
 import { matchesName } from './listeners.js';
-import type { CrtListEntry, ListenerSpec, SocketTls } from './types.js';
+import type { Certificates, ListenerSpec } from './types.js';
 
-interface TlsListener {
+export interface TlsListener {
   listener: ListenerSpec;
   candidates: Candidate[];
 }
 
-// More names could exceed HAProxy's line length. The hostnames of listeners come first, so they always fit.
-const MAX_EXCLUDED = 200;
-
-/** The crt-list for the listeners of one port. */
-export function crtListOf(listeners: TlsListener[]): SocketTls {
+/**
+ * The certificates for listeners of one object and port.
+ * @param isShared Another object can supply the port's default certificate, unless a listener here has no hostname.
+ */
+export function certificatesOf(listeners: TlsListener[], isShared: boolean): Certificates {
   const specificFirst = sortBy(listeners, ({ listener }) =>
     isExact(listener) ? -256 : -(listener.hostname?.length ?? 0),
   );
-  const fallback = specificFirst.findLast(({ listener }) => !isExact(listener))?.candidates[0];
-  const chosen = [...certificatesByName(specificFirst, fallback)];
-  const withoutEcdsa = chosen.filter(([, all]) => !all.some(({ keyType }) => keyType === 'ec')).map(([name]) => name);
-  const entries: CrtListEntry[] = chosen.flatMap(([host, candidates]) =>
-    candidates.map(({ secret, keyType }) => {
-      // HAProxy prefers an ECDSA wildcard to an exact name with another key type.
-      const excluded = keyType === 'ec' ? withoutEcdsa.filter((name) => wildcardOf(name) === host) : [];
-      return { file: certificateFile(secret), host, excluded: excluded.slice(0, MAX_EXCLUDED) };
-    }),
+  const broadest = specificFirst.findLast(({ listener }) => !isExact(listener));
+  const fallback = broadest?.candidates[0];
+  const chosen = certificatesByName(specificFirst, isShared && broadest?.listener.hostname ? undefined : fallback);
+  const entries = [...chosen].flatMap(([host, candidates]) =>
+    candidates.map(({ secret, keyType }) => ({ secret, host, isEcdsa: keyType === 'ec' })),
   );
-  if (fallback) entries.unshift({ file: certificateFile(fallback.secret), host: '_default', excluded: [] });
-  return { entries, strictSni: !fallback };
+  return { entries, ...(fallback && { fallback: fallback.secret }) };
 }
 
 /** @param listeners The most specific first. */

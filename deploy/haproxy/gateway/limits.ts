@@ -1,7 +1,16 @@
 // Many tenants share a Gateway, so none of their Secrets or grants may push it over the size limit of an instance.
 import { toJson } from 'rendergate';
 import { objectKey, warn } from '../common/instance.js';
-import type { CrtListEntry, GatewayInstance, ListenerSpec, Problem, SocketSpec } from './types.js';
+import { certificateFile } from '../tls/certificates.js';
+import type {
+  Certificates,
+  CrtListEntry,
+  GatewayInstance,
+  ListenerOwner,
+  ListenerSpec,
+  Problem,
+  SocketRequest,
+} from './types.js';
 
 const LISTED_PROBLEMS = 3;
 // The CRD has no limit for selectors.
@@ -9,7 +18,7 @@ const MAX_SELECTORS_LENGTH = 200000;
 const MAX_NAMES_LENGTH = 300000;
 
 /** Denies selectors that are too large, and shortens the lists whose length other objects decide. */
-export function limitGatewaySize(instance: GatewayInstance, listeners: ListenerSpec[], sockets: SocketSpec[]): void {
+export function limitGatewaySize(instance: GatewayInstance, listeners: ListenerSpec[], sockets: SocketRequest[]): void {
   if (toJson(listeners.map(({ namespaces }) => namespaces)).length > MAX_SELECTORS_LENGTH) {
     const reason = 'the selectors are too large';
     const expected = `at most ${MAX_SELECTORS_LENGTH} characters in all selectors`;
@@ -17,8 +26,13 @@ export function limitGatewaySize(instance: GatewayInstance, listeners: ListenerS
     const deny = { field: 'spec.listeners', reason, expected, fix, ownChangesOnly: true };
     instance.event('Warning', 'LimitExceeded', `${objectKey(instance)}: ${reason}; ${fix}`, { deny });
   }
+  limitReferences(listeners);
+  const lists = sockets.flatMap(({ certificates }) => certificates ?? []);
+  limitCertificateNames(instance, listeners, lists);
+}
+
+export function limitReferences(listeners: ListenerSpec[]): void {
   for (const listener of listeners) listener.unresolved = firstProblems(listener.unresolved);
-  limitCertificateNames(instance, listeners, sockets);
 }
 
 function firstProblems(problems: Problem[]): Problem[] {
@@ -32,29 +46,25 @@ function firstProblems(problems: Problem[]): Problem[] {
  * A crt-list has the hostnames of the listeners, and names from their certificates. If those are too many, each
  * certificate keeps an equal share.
  */
-function limitCertificateNames(instance: GatewayInstance, listeners: ListenerSpec[], sockets: SocketSpec[]): void {
-  const required = new Set(['_default', ...listeners.map(({ hostname }) => hostname)]);
-  const optional = sockets.flatMap(({ tls }) => tls?.entries ?? []).filter(({ host }) => !required.has(host));
-  // A name can also be in `excluded` of a wildcard's entry.
-  const lengthOf = ({ file, host }: CrtListEntry) => file.length + 2 * host.length + 50;
+export function limitCertificateNames(instance: ListenerOwner, listeners: ListenerSpec[], lists: Certificates[]): void {
+  const required = new Set(listeners.map(({ hostname }) => hostname));
+  const optional = lists.flatMap(({ entries }) => entries).filter(({ host }) => !required.has(host));
+  // A name can also be excluded from a wildcard's entry.
+  const lengthOf = ({ secret, host }: CrtListEntry) => secret.length + 2 * host.length + 50;
   if (optional.reduce((sum, entry) => sum + lengthOf(entry), 0) <= MAX_NAMES_LENGTH) return;
 
-  const used = new Map(optional.map(({ file }) => [file, 0]));
+  const used = new Map(optional.map(({ secret }) => [secret, 0]));
   const share = MAX_NAMES_LENGTH / used.size;
   const dropped = new Set();
   for (const entry of optional) {
-    const length = (used.get(entry.file) ?? 0) + lengthOf(entry);
-    used.set(entry.file, length);
+    const length = (used.get(entry.secret) ?? 0) + lengthOf(entry);
+    used.set(entry.secret, length);
     if (length > share) dropped.add(entry);
   }
-  for (const { tls } of sockets) {
-    if (!tls) continue;
-    const kept = tls.entries.filter((entry) => !dropped.has(entry));
-    const hosts = new Set(kept.map(({ host }) => host));
-    tls.entries = kept.map((entry) => ({ ...entry, excluded: entry.excluded.filter((name) => hosts.has(name)) }));
-  }
-  for (const [file, length] of used) {
+  for (const list of lists) list.entries = list.entries.filter((entry) => !dropped.has(entry));
+  for (const [secret, length] of used) {
     if (length <= share) continue;
+    const file = certificateFile(secret);
     warn(instance, 'LimitExceeded', `certs/${file} has too many names, so some get another certificate; use wildcards`);
   }
 }

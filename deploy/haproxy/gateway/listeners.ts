@@ -5,7 +5,7 @@ import { warn } from '../common/instance.js';
 import type { GatewayListener } from './api.js';
 import { canSharePort, isSupported, PROTOCOL_FIX, unsupportedProtocol } from './protocols.js';
 import { readRouteKinds } from './route-kinds.js';
-import type { GatewayInstance, ListenerSpec, Problem } from './types.js';
+import type { Listener, ListenerOwner, ListenerSpec, ObjectName, Problem } from './types.js';
 import { listenerFilterProblem } from './unknown-fields.js';
 
 const MAX_LISTENERS = 64;
@@ -20,28 +20,34 @@ export function matchesName({ hostname = '*' }: ListenerSpec, name: string): boo
   return includesHost(hostname, name);
 }
 
-/** Validates spec.listeners, except for TLS. It fails only for what the API server would refuse as well. */
-export function readListeners(instance: GatewayInstance): ListenerSpec[] {
+export function planListener(listener: ListenerSpec, isServed: boolean): Listener {
+  const { name, id, socket, port, protocol, hostname, kinds, namespaces, passthrough } = listener;
+  const programmed = isServed && isValid(listener);
+  const optional = { ...(hostname && { hostname }), ...(passthrough && { passthrough }) };
+  return { name, id, socket, port, protocol, ...optional, kinds, programmed, namespaces };
+}
+
+/** Validates spec.listeners, except for TLS and conflicts. It fails only for what the API server would refuse as well. */
+export function readListeners(instance: ListenerOwner, gateway: ObjectName): ListenerSpec[] {
   const given = listOf(instance.item.spec?.listeners);
   if (given.length === 0 || given.length > MAX_LISTENERS) {
     fail('spec.listeners', `has ${given.length} listeners`, {
       expected: `a list of 1 to ${MAX_LISTENERS} listeners`,
-      fix: given.length === 0 ? 'add { name: http, port: 80, protocol: HTTP }' : 'move some to another Gateway',
+      fix: given.length === 0 ? 'add { name: http, port: 80, protocol: HTTP }' : 'move some to a ListenerSet',
     });
   }
-  const listeners = given.map((listener, i) => readListener(instance, listener ?? {}, `spec.listeners[${i}]`));
+  const listeners = given.map((listener, i) => readListener(instance, gateway, listener ?? {}, `spec.listeners[${i}]`));
   for (const [i, listener] of listeners.entries()) {
     if (listeners.find(({ name }) => name === listener.name) !== listener) {
       fail(`spec.listeners[${i}].name`, 'is the name of another listener', { fix: 'rename one of them' });
     }
-    const conflict = isSupported(listener) && conflictOf(listener, listeners);
-    if (conflict) listener.rejected = conflict;
   }
   return listeners;
 }
 
 function readListener(
-  instance: GatewayInstance,
+  instance: ListenerOwner,
+  gateway: ObjectName,
   { name, port, protocol, hostname, allowedRoutes, tls, filters }: GatewayListener,
   field: string,
 ): ListenerSpec {
@@ -63,8 +69,8 @@ function readListener(
   }
   const listener: ListenerSpec = {
     name,
-    id: idOf(instance, name),
-    socket: idOf(instance, port),
+    id: listenerId(instance, name),
+    socket: socketName(gateway, port),
     port,
     protocol,
     namespaces: from === 'Selector' && selector ? { from, selector } : { from },
@@ -79,7 +85,8 @@ function readListener(
 }
 
 /** The standard allows no winner among conflicting listeners. Unsupported protocols conflict with nothing. */
-function conflictOf(listener: ListenerSpec, listeners: ListenerSpec[]): Problem | undefined {
+export function conflictOf(listener: ListenerSpec, listeners: ListenerSpec[]): Problem | undefined {
+  if (!isSupported(listener)) return undefined;
   const others = listeners.filter((other) => other !== listener && other.port === listener.port && isSupported(other));
   const mixed = others.find((other) => !canSharePort(listener, other));
   if (mixed) {
@@ -99,8 +106,17 @@ function conflictOf(listener: ListenerSpec, listeners: ListenerSpec[]): Problem 
   );
 }
 
+export function socketName({ namespace, name }: ObjectName, port: number): string {
+  return idOf(namespace, name, port);
+}
+
+/** A ListenerSet can have the name of a Gateway. */
+function listenerId({ renderSubject: { alias, namespace, name } }: ListenerOwner, listener: string): string {
+  return alias === 'gateways' ? idOf(namespace, name, listener) : idOf('set', namespace, name, listener);
+}
+
 /** Short enough for a file name. A shortened id is longer than any other, so the two forms cannot collide. */
-function idOf({ renderSubject }: GatewayInstance, part: string | number): string {
-  const full = identifier(renderSubject.namespace, renderSubject.name, part);
+function idOf(...parts: (string | number)[]): string {
+  const full = identifier(...parts);
   return full.length <= MAX_ID_LENGTH ? full : `${full.slice(0, MAX_ID_LENGTH - 32)}-${sha256(full).slice(0, 32)}`;
 }

@@ -1,16 +1,23 @@
 import { shareClientIdentity } from '../backend-tls/client-certificate.js';
+import { winnerOf } from '../common/cells.js';
 import { isName } from '../common/fields.js';
 import { objectKey, warn } from '../common/instance.js';
-import { grantAddresses } from './addresses.js';
-import { isValid } from './listeners.js';
+import { declareFault } from '../common/traffic.js';
+import { assignedAddresses, grantAddresses } from './addresses.js';
+import { reportListeners } from './listener-warnings.js';
+import { planListener } from './listeners.js';
 import { podPortOf } from './ports.js';
+import { usesTls } from './protocols.js';
 import { publishSocket } from './publish-socket.js';
 import { keepService, serviceName, serviceOf, withoutTakenAddresses } from './service.js';
 import { readInfrastructure } from './service-metadata.js';
 import { gatewaySettings } from './settings.js';
 import { gatewayStatus } from './status.js';
-import { declareGateway } from './traffic.js';
-import type { GatewayInstance, GatewaySpec, Listener, ListenerSpec, Problem, Socket } from './types.js';
+import { declareListeners } from './traffic.js';
+import type { GatewayInstance, ListenerKind, PortState, Problem, Socket, SocketSpec } from './types.js';
+
+/** Marks the Service of a Gateway with ListenerSets. See `absentIfForbidden` of their watch. */
+const SETS_LABEL = { 'gateway.rendergate.dev/listener-sets': 'true' };
 
 /** Applies the outcome of a Gateway's claims. Each reader gets its own cell, so a new address or certificate runs no route. */
 export function publishGatewayPlan(instance: GatewayInstance): void {
@@ -21,29 +28,46 @@ export function publishGatewayPlan(instance: GatewayInstance): void {
     if (serviceOf(instance) && lacksClass(instance)) keepService(instance, readInfrastructure(instance).metadata);
     return;
   }
-  const { listeners, sockets } = assignPorts(instance, spec);
+  const merged = winnerOf(shared, 'gateway-listeners', 'merged', key);
+  const { sockets, problems } = assignPorts(instance, merged.sockets);
+  const listeners = spec.listeners.map((listener) => {
+    const rejected = problems.get(listener.socket);
+    return rejected ? { rejected, ...listener } : listener;
+  });
   const { granted, unusable } = withoutTakenAddresses(instance, grantAddresses(instance, spec.addresses));
   // A Gateway that gets none of its addresses must not be exposed at another one.
   const isServed = !spec.rejected && (unusable.length === 0 || unusable.length < spec.addresses.length);
   const planned = listeners.map((listener) => planListener(listener, isServed));
-  declareGateway(instance, listeners, sockets, isServed ? [] : spec.rejected ? [spec.rejected] : unusable);
+  const isAccepted = isServed && listeners.some(({ rejected }) => !rejected);
+  const ofSets = merged.setListeners.map((one) => ({ ...one, programmed: isAccepted && !problems.has(one.socket) }));
+  const all = [...planned, ...ofSets];
+  const states = new Map(merged.sockets.map((one) => [one.name, stateOf(one, all, problems.get(one.name))]));
+  const causes = isServed ? [] : spec.rejected ? [spec.rejected] : unusable;
+  for (const { field, message } of causes) if (field) declareFault(instance.traffic, message, { field });
+  declareListeners(instance, instance.renderSubject, listeners, {
+    problem: causes[0],
+    portOf: ({ socket }) => states.get(socket),
+  });
   shared.publish('plan', key, { listeners: planned });
   shareClientIdentity(instance);
-  shared.publish('status', key, gatewayStatus(instance, { ...spec, listeners }, unusable, isServed));
-  for (const socket of sockets) publishSocket(instance, socket, planned);
+  shared.publish('status', key, gatewayStatus(instance, { ...spec, listeners }, merged, unusable, isServed));
+  for (const socket of sockets) publishSocket(instance, socket, all);
+  if (spec.allowsSets) {
+    shared.publish('parent', key, { isAccepted, hasAddress: assignedAddresses(instance).length > 0 });
+    for (const [socket, state] of states) shared.publish('port', socket, state);
+  }
+  const metadata = { ...spec.metadata, labels: { ...spec.metadata.labels, ...(merged.hasSets && SETS_LABEL) } };
   // An existing Service stays, because deleting it would release its address.
   if (gatewaySettings(extraContext).hasServices && sockets.length > 0 && (isServed || serviceOf(instance))) {
     const ports = sockets.map(({ port, podPort }) => ({ port, podPort }));
-    shared.publish('service', key, { name: serviceName(instance), ...spec.metadata, ports, addresses: granted });
+    shared.publish('service', key, { name: serviceName(instance), ...metadata, ports, addresses: granted });
   } else {
     keepService(instance, spec.metadata);
   }
 
   warnAbout(instance, 'not accepted: ', [spec.rejected]);
   warnAbout(instance, isServed ? '' : 'not served: ', unusable);
-  for (const { name, unresolved, rejected } of listeners) {
-    warnAbout(instance, `listener ${name}: `, [...unresolved, rejected]);
-  }
+  reportListeners(instance, listeners, merged.outcomes);
 }
 
 /** The class may be quarantined, misspelled or about to be recreated. A class of another controller ends the Service. */
@@ -52,22 +76,32 @@ function lacksClass({ item, resources }: GatewayInstance): boolean {
   return !isName(name) || !resources.gatewayclasses.find('', name);
 }
 
-function assignPorts(instance: GatewayInstance, spec: GatewaySpec): { listeners: ListenerSpec[]; sockets: Socket[] } {
-  let { listeners } = spec;
+/** `problems` is by socket. */
+function assignPorts(
+  instance: GatewayInstance,
+  requests: SocketSpec[],
+): { sockets: Socket[]; problems: Map<string, Problem> } {
   const sockets: Socket[] = [];
-  for (const socket of spec.sockets) {
+  const problems = new Map<string, Problem>();
+  for (const socket of requests) {
     const result = podPortOf(instance, socket);
     if (typeof result === 'number') sockets.push({ ...socket, podPort: result });
-    else listeners = listeners.map((one) => (one.port === socket.port ? { rejected: result, ...one } : one));
+    else problems.set(socket.name, result);
   }
-  return { listeners, sockets };
+  return { sockets, problems };
 }
 
-function planListener(listener: ListenerSpec, isServed: boolean): Listener {
-  const { name, id, socket, port, protocol, hostname, kinds, namespaces, passthrough } = listener;
-  const programmed = isServed && isValid(listener);
-  const optional = { ...(hostname && { hostname }), ...(passthrough && { passthrough }) };
-  return { name, id, socket, port, protocol, ...optional, kinds, programmed, namespaces };
+function stateOf(
+  { name, tls }: SocketSpec,
+  listeners: (ListenerKind & { programmed: boolean })[],
+  problem: Problem | undefined,
+): PortState {
+  const open = listeners.find(({ socket, programmed }) => programmed && socket === name);
+  return {
+    ...(open && { scheme: usesTls(open) ? 'https' : 'http' }),
+    verifiesClients: tls?.validation?.isOptional === false,
+    ...(problem && { problem }),
+  };
 }
 
 function warnAbout(instance: GatewayInstance, prefix: string, problems: (Problem | undefined)[]): void {

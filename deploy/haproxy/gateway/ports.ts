@@ -18,13 +18,14 @@ export interface PortRequest {
   hash: number;
 }
 
-export function claimPort(instance: GatewayInstance, { name, port }: SocketSpec): void {
+/** @param isOwn A new port that only ListenerSets ask for comes after those of all Gateways. */
+export function claimPort(instance: GatewayInstance, { name, port }: SocketSpec, isOwn: boolean): void {
   const { shared, extraContext } = instance;
   const { useListenerPorts, podPorts } = gatewaySettings(extraContext);
   const target = portsOf(serviceOf(instance)).find((one) => one.port === port)?.targetPort ?? NaN;
   const isAllowed = useListenerPorts ? target === port : target >= podPorts.min && target <= podPorts.max;
   const current = isAllowed && !reservedPorts(extraContext).has(target) ? target : null;
-  const rank = `${current ? 0 : 1} ${rankOf(instance)} ${port}`;
+  const rank = `${current ? 0 : isOwn ? 1 : 2} ${rankOf(instance)} ${port}`;
   const wanted = useListenerPorts ? port : current;
   if (wanted) shared.publish('gateway-port', String(wanted), { name, gateway: objectKey(instance) }, { rank });
   shared.publish('gateway-port-request', name, { name, rank, current, hash: parseInt(sha256(name).slice(0, 8), 16) });
@@ -37,17 +38,18 @@ export function podPortOf(instance: GatewayInstance, { name, port }: SocketSpec)
     if (reservedPorts(extraContext).has(port)) {
       return { reason, message: `HAProxy uses port ${port} for Ingresses or its status; choose another` };
     }
-    const winner = winnerOf(shared, 'routing', 'gateway-port', String(port));
+    const winner = winnerOf(shared, 'gateway-listeners', 'gateway-port', String(port));
     if (winner.name !== name) {
       return { reason, message: `Gateway ${winner.gateway} already uses port ${port}; choose another` };
     }
     // A quarantined Gateway makes no claims, but its Service still sends traffic to its ports.
-    return winnerOf(shared, 'routing', 'gateway-port-request', name).current || !targetedPorts(instance).includes(port)
+    return winnerOf(shared, 'gateway-listeners', 'gateway-port-request', name).current ||
+      !targetedPorts(instance).includes(port)
       ? port
       : { reason, message: `the Service of another Gateway still uses port ${port}; choose another` };
   }
-  const { current } = winnerOf(shared, 'routing', 'gateway-port-request', name);
-  if (current && shared.select('routing', 'gateway-port', String(current))?.name === name) return current;
+  const { current } = winnerOf(shared, 'gateway-listeners', 'gateway-port-request', name);
+  if (current && shared.select('gateway-listeners', 'gateway-port', String(current))?.name === name) return current;
   return allocate(instance, name) ?? { reason, message: 'no Pod port is free; widen extraContext.gateway.podPorts' };
 }
 
@@ -62,7 +64,7 @@ function allocate(instance: GatewayInstance, socket: string): number | undefined
   const taken = reservedPorts(extraContext);
   for (const port of targetedPorts(instance)) taken.add(port);
   const kept = new Set<number>();
-  const requests = shared.selectValues('routing', 'gateway-port-request');
+  const requests = shared.selectValues('gateway-listeners', 'gateway-port-request');
   for (const { name, current, hash } of sortBy(requests, ({ rank }) => rank)) {
     if (current && !kept.has(current)) {
       kept.add(current);
@@ -75,6 +77,11 @@ function allocate(instance: GatewayInstance, socket: string): number | undefined
     taken.add(port);
   }
   return undefined;
+}
+
+/** The ports that the Gateway's Service has now. */
+export function servicePorts(instance: GatewayInstance): unknown[] {
+  return portsOf(serviceOf(instance)).map(({ port }) => port);
 }
 
 /** The Pod ports to which any Gateway's Service sends traffic. */

@@ -1,5 +1,5 @@
 import { isHttp, terminatesTls } from './protocols.js';
-import type { GatewayInstance, Listener, Socket } from './types.js';
+import type { GatewayInstance, ListenerKind, Socket } from './types.js';
 
 /**
  * Publishes what the bind lines of a port need, if it has a programmed listener.
@@ -8,16 +8,12 @@ import type { GatewayInstance, Listener, Socket } from './types.js';
 export function publishSocket(
   { shared }: GatewayInstance,
   { name, podPort, tls }: Socket,
-  listeners: Listener[],
+  listeners: (ListenerKind & { programmed: boolean })[],
 ): void {
   const served = listeners.filter(({ socket, programmed }) => programmed && socket === name);
   if (!served.some(isHttp)) return;
   const options = ['name', name];
   if (tls && served.some(terminatesTls)) {
-    const lines = tls.entries.map(({ file, excluded, host }) => {
-      return `certs/${file} ${excluded.map((other) => `!${other} `).join('')}${host}\n`;
-    });
-    shared.publish('crt-list', `${name}.txt`, lines.join(''));
     options.push('ssl', 'crt-list', `crt-lists/${name}.txt`, 'alpn', 'h2,http/1.1');
     if (tls.strictSni) options.push('strict-sni');
   }

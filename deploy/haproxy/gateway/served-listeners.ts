@@ -2,7 +2,7 @@ import { sortBy, unique } from 'rendergate';
 import { winnerOf } from '../common/cells.js';
 import { type Instance, objectKey } from '../common/instance.js';
 import { isHttp } from './protocols.js';
-import type { BoundSocket, Listener } from './types.js';
+import type { BoundSocket, HeldListener } from './types.js';
 
 /**
  * The entries of listeners.map. Each key is a suffix of "=HOST@SOCKET". The first match wins, so the longest comes first.
@@ -11,9 +11,10 @@ import type { BoundSocket, Listener } from './types.js';
 export function listenerEntries(instance: Pick<Instance, 'renderSubject' | 'shared'>): [key: string, value: string][] {
   const listeners = plannedListeners(instance);
   const served = listeners.filter(({ programmed }) => programmed);
+  const open = new Set(served.map(({ socket }) => socket));
   const values = new Map<string, string>();
   for (const { id, socket, port, hostname: host = '*' } of [...served, ...listeners]) {
-    if (!served.some((other) => other.socket === socket)) continue;
+    if (!open.has(socket)) continue;
     const key = `${host.startsWith('*') ? host.slice(1) : `=${host}`}@${socket}`;
     if (!values.has(key)) values.set(key, `${id}|${port}`);
   }
@@ -27,6 +28,9 @@ export function boundSockets(instance: Pick<Instance, 'renderSubject' | 'shared'
   return names.map((name) => winnerOf(instance.shared, 'gateways', 'socket', name));
 }
 
-function plannedListeners(instance: Pick<Instance, 'renderSubject' | 'shared'>): Listener[] {
-  return instance.shared.select('gateways', 'plan', objectKey(instance))?.listeners ?? [];
+/** Those of the Gateway, and those of its ListenerSets that have their hostname. */
+function plannedListeners(instance: Pick<Instance, 'renderSubject' | 'shared'>): HeldListener[] {
+  const key = objectKey(instance);
+  const own = instance.shared.select('gateways', 'plan', key)?.listeners ?? [];
+  return [...own, ...instance.shared.selectValues('listener-sets', `listeners of ${key}`)];
 }

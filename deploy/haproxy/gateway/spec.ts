@@ -3,24 +3,28 @@ import { objectKey, warn } from '../common/instance.js';
 import { claimAddresses } from './addresses.js';
 import { checkAnnotations } from './annotations.js';
 import { servedGatewayClass } from './class.js';
+import { readValidations } from './client-validation.js';
 import { limitGatewaySize } from './limits.js';
-import { readListeners } from './listeners.js';
-import { claimPort } from './ports.js';
+import { conflictOf, readListeners } from './listeners.js';
 import { isSupported, terminatesTls } from './protocols.js';
 import { readInfrastructure } from './service-metadata.js';
-import { readSocketTls } from './tls.js';
-import type { GatewayInstance, GatewaySpec, ListenerSpec, SocketSpec } from './types.js';
+import { readCertificates, useCertificates } from './tls.js';
+import type { GatewayInstance, GatewaySpec, ListenerSpec } from './types.js';
 import { warnAboutUnknownFields } from './unknown-fields.js';
 
-/** Validates a Gateway of this controller, then publishes it with its claims to ports, addresses and certificates. */
+/** Validates a Gateway of this controller, then publishes it with its claims to addresses and certificates. */
 export function publishGatewaySpec(instance: GatewayInstance): void {
   const gatewayClass = servedGatewayClass(instance);
   if (!gatewayClass) return;
-  const listeners = readListeners(instance);
-  const sockets = readSockets(instance, listeners);
+  const listeners = readListeners(instance, instance.renderSubject);
+  for (const listener of listeners) {
+    const conflict = conflictOf(listener, listeners);
+    if (conflict) listener.rejected = conflict;
+  }
+  const allowsSets = readAllowsSets(instance);
+  const { sockets, validations } = readSockets(instance, listeners, allowsSets);
   limitGatewaySize(instance, listeners, sockets);
   publishClientCertificate(instance);
-  for (const socket of sockets) claimPort(instance, socket);
   const { addresses, problem: addressProblem } = claimAddresses(instance);
   const { metadata, problem: infrastructureProblem } = readInfrastructure(instance);
   warnAboutIgnoredFields(instance);
@@ -34,28 +38,45 @@ export function publishGatewaySpec(instance: GatewayInstance): void {
         message: `GatewayClass ${gatewayClass.metadata.name} is not accepted; remove its spec.parametersRef`,
       }
     : (accessProblem ?? infrastructureProblem ?? addressProblem);
-  const spec: GatewaySpec = { listeners, sockets, addresses, metadata, ...(rejected && { rejected }) };
+  const spec: GatewaySpec = { listeners, sockets, validations, allowsSets, addresses, metadata };
+  if (rejected) spec.rejected = rejected;
   instance.shared.publish('gateway', objectKey(instance), spec);
 }
 
+function readAllowsSets(instance: GatewayInstance): boolean {
+  const { from, selector } = instance.item.spec?.allowedListeners?.namespaces ?? {};
+  if (from === 'Selector' && !selector) {
+    warn(
+      instance,
+      'NoListenersAllowed',
+      'spec.allowedListeners has no selector, so no ListenerSet can attach; add one',
+    );
+  }
+  return (from ?? 'None') !== 'None';
+}
+
 /** An invalid listener keeps its port, so that a missing Secret does not change the Service or release its address. */
-function readSockets(instance: GatewayInstance, listeners: ListenerSpec[]): SocketSpec[] {
+function readSockets(
+  instance: GatewayInstance,
+  listeners: ListenerSpec[],
+  allowsSets: boolean,
+): Pick<GatewaySpec, 'sockets' | 'validations'> {
+  const secure = listeners
+    .filter(terminatesTls)
+    .map((listener) => ({ listener, candidates: readCertificates(instance, listener) }));
+  const validations = readValidations(instance, listeners, allowsSets);
   const names = new Map(listeners.filter(isSupported).map(({ port, socket }) => [port, socket]));
-  return [...names]
+  const sockets = [...names]
     .sort(([a], [b]) => a - b)
     .map(([port, name]) => {
-      const secure = listeners.filter((listener) => listener.port === port && terminatesTls(listener));
-      return secure.length > 0 ? { name, port, tls: readSocketTls(instance, port, secure) } : { name, port };
+      const own = secure.filter(({ listener }) => listener.port === port);
+      return { name, port, ...(own.length > 0 && { certificates: useCertificates(instance, port, own, allowsSets) }) };
     });
+  return { sockets, validations };
 }
 
 function warnAboutIgnoredFields(instance: GatewayInstance): void {
-  const { allowedListeners, defaultScope } = instance.item.spec ?? {};
-  const isSet = {
-    'spec.allowedListeners': (allowedListeners?.namespaces?.from ?? 'None') !== 'None',
-    'spec.defaultScope': (defaultScope ?? 'None') !== 'None',
-  };
-  for (const [field, ignored] of Object.entries(isSet)) {
-    if (ignored) warn(instance, 'FieldIgnored', `${field} is not supported and has no effect`);
+  if ((instance.item.spec?.defaultScope ?? 'None') !== 'None') {
+    warn(instance, 'FieldIgnored', 'spec.defaultScope is not supported and has no effect');
   }
 }

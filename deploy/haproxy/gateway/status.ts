@@ -11,8 +11,11 @@ import type {
   GatewayInstance,
   GatewaySpec,
   GatewayStatus,
+  ListenerOutcome,
   ListenerSpec,
   ListenerStatus,
+  MergedListeners,
+  ParentStatus,
   Problem,
   StatusVariants,
 } from './types.js';
@@ -36,16 +39,18 @@ const NOT_RENDERED = {
 export function gatewayStatus(
   instance: GatewayInstance,
   spec: GatewaySpec,
+  { sockets, outcomes }: MergedListeners,
   unusable: Problem[],
   isServed: boolean,
 ): GatewayStatus {
   const { item } = instance;
-  const { listeners, sockets, rejected } = spec;
+  const { listeners, rejected } = spec;
   const addresses = isServed ? assignedAddresses(instance) : [];
   const invalid = rejected?.message ?? (listeners.some(isValid) ? undefined : 'no listener is valid');
   const unresolved = namesOf(listeners.filter((listener) => listener.unresolved.length > 0));
+  const isAccepted = listeners.some((listener) => !listener.rejected);
   const conditions = [
-    acceptedCondition(item, spec),
+    rejected ? summarize(item, 'Accepted', [rejected]) : listenersCondition(item, listeners, isAccepted),
     summarize(item, 'Programmed', [
       invalid ? { reason: 'Invalid', message: invalid } : (unusable[0] ?? missingAddress(instance, spec, addresses)),
     ]),
@@ -60,11 +65,13 @@ export function gatewayStatus(
     const message = 'Clients without a valid certificate are accepted';
     conditions.push(condition(item, 'InsecureFrontendValidationMode', true, 'ConfigurationChanged', message));
   }
-  return { addresses, conditions, listeners: listeners.map((one) => listenerStatus(item, one, listeners, isServed)) };
+  const options = { unserved: isServed ? undefined : 'the Gateway is not served' };
+  const statuses = listeners.map((one, index) => listenerStatus(item, one, listeners, outcomes[index] ?? {}, options));
+  return { addresses, conditions, listeners: statuses };
 }
 
 /** Adds attachedRoutes. There is no variant `rendered`, which would reset Programmed whenever a route attaches. */
-export function statusVariants(status: GatewayStatus, countRoutes: (listenerId: string) => number): StatusVariants {
+export function statusVariants(status: ParentStatus, countRoutes: (listenerId: string) => number): StatusVariants {
   const listeners = status.listeners.map(({ id, ...listener }) => ({ ...listener, attachedRoutes: countRoutes(id) }));
   return {
     deployed: { ...status, listeners },
@@ -87,11 +94,11 @@ function notDeployed<T extends { conditions: Condition[] }>(status: T): T & { co
   return { ...status, conditions };
 }
 
-function acceptedCondition(item: KubernetesObject, { listeners, rejected }: GatewaySpec): Condition {
-  if (rejected || listeners.every(isValid)) return summarize(item, 'Accepted', [rejected]);
+/** The condition Accepted of an object that has no problem apart from its listeners. */
+export function listenersCondition(item: KubernetesObject, listeners: ListenerSpec[], isAccepted: boolean): Condition {
+  if (listeners.every(isValid)) return summarize(item, 'Accepted', []);
   const invalid = namesOf(listeners.filter((listener) => !isValid(listener)));
   const message = `invalid listeners: ${invalid}; valid listeners: ${namesOf(listeners.filter(isValid)) || 'none'}`;
-  const isAccepted = listeners.some((listener) => !listener.rejected);
   return condition(item, 'Accepted', isAccepted, 'ListenersNotValid', message);
 }
 
@@ -109,25 +116,28 @@ function missingAddress(
   return { reason: 'AddressNotAssigned', message };
 }
 
-function listenerStatus(
+/** @param options Why the whole object is not served, and the reason of Programmed if that is False. */
+export function listenerStatus(
   item: KubernetesObject,
   listener: ListenerSpec,
   listeners: ListenerSpec[],
-  isServed: boolean,
+  outcome: ListenerOutcome,
+  { unserved, reason = 'Invalid' }: { unserved: string | undefined; reason?: string },
 ): ListenerStatus {
   const { id, name, rejected, unresolved, lacksCertificate, kinds } = listener;
-  const message = rejected?.message ?? (lacksCertificate ? 'no certificate is usable' : 'the Gateway is not served');
+  const message = rejected?.message ?? (lacksCertificate ? 'no certificate is usable' : unserved);
   const conditions = [
     summarize(item, 'Accepted', [rejected]),
-    summarize(item, 'Programmed', isServed && isValid(listener) ? [] : [{ reason: 'Invalid', message }]),
+    summarize(item, 'Programmed', message ? [{ reason, message }] : []),
     summarize(item, 'ResolvedRefs', unresolved),
     rejected?.reason.endsWith('Conflict')
       ? condition(item, 'Conflicted', true, rejected.reason, rejected.message)
       : condition(item, 'Conflicted', false, 'NoConflicts', 'The listener is distinct'),
   ];
   const overlapping = listeners.find((other) => other !== listener && overlaps(listener, other));
-  if (overlapping) {
-    const overlap = `the hostname overlaps that of listener ${overlapping.name}`;
+  if (overlapping || outcome.overlaps) {
+    const other = overlapping ? `listener ${overlapping.name}` : 'a listener of another object on this Gateway';
+    const overlap = `the hostname overlaps that of ${other}`;
     conditions.push(condition(item, 'OverlappingTLSConfig', true, 'OverlappingHostnames', overlap));
   }
   return { id, name, supportedKinds: kinds.map((kind) => ({ group: GATEWAY_GROUP, kind })), conditions };
@@ -139,7 +149,11 @@ function overlaps(a: ListenerSpec, b: ListenerSpec): boolean {
 }
 
 /** A condition that is True without problems. Otherwise it has the reason of the first, and all messages. */
-function summarize(item: KubernetesObject, type: keyof typeof MESSAGES, given: (Problem | undefined)[]): Condition {
+export function summarize(
+  item: KubernetesObject,
+  type: keyof typeof MESSAGES,
+  given: (Problem | undefined)[],
+): Condition {
   const problems = given.filter((problem) => problem !== undefined);
   if (!problems[0]) return condition(item, type, true, type, MESSAGES[type]);
   const message = problems.map((problem) => problem.message).join('; ');

@@ -1,44 +1,43 @@
-// The certificates of HTTPS listeners, and the CAs that verify their clients. Messages must never include Secret data.
+// The certificates of listeners that terminate TLS. Messages must never include Secret data.
 import { unique } from 'rendergate';
 import { isName, listOf, quote } from '../common/fields.js';
 import { warn } from '../common/instance.js';
-import type { Optional } from '../common/kubernetes.js';
-import { gatewayEntryPoint } from '../common/traffic.js';
+import type { Optional, Secret } from '../common/kubernetes.js';
 import { type Candidate, covers } from '../tls/certificate-choice.js';
 import { certificateFile, warnOutsideValidity } from '../tls/certificates.js';
-import { type FileSource, publishCaBundle, readCaBundle } from '../tls/secret-files.js';
-import { leafOf, secretProblem } from '../tls/secret.js';
+import { chainDefect, leafOf, secretProblem } from '../tls/secret.js';
 import { securityLevel } from '../tls/security-level.js';
 import type { ObjectReference } from './api.js';
 import { GATEWAY_GROUP } from './conditions.js';
-import { crtListOf } from './crt-list.js';
+import { certificatesOf, type TlsListener } from './crt-list.js';
 import { isValid, matchesName } from './listeners.js';
-import { isHttp } from './protocols.js';
 import { isGranted } from './reference-grants.js';
-import type { ClientValidation, GatewayInstance, ListenerSpec, Problem, SocketTls } from './types.js';
+import type { Certificates, ListenerOwner, ListenerSpec, Problem } from './types.js';
 
 const CERTIFICATES = 'tls.certificateRefs';
 
-/** Publishes the files for the HTTPS listeners of one port, and adds their problems to them. */
-export function readSocketTls(instance: GatewayInstance, port: number, listeners: ListenerSpec[]): SocketTls {
-  const resolved = listeners.map((listener) => ({ listener, candidates: readCertificates(instance, listener) }));
-  const https = listeners.filter(isHttp);
-  const validation = https.length > 0 ? readValidation(instance, port, https) : undefined;
-  const served = resolved.filter(({ listener }) => isValid(listener));
-  const tls = crtListOf(served);
-  const entryPoint = gatewayEntryPoint(instance.renderSubject.namespace, instance.renderSubject.name, port);
+/**
+ * Chooses among the certificates of the valid listeners of one port, and asks for their files.
+ * @param isShared Other objects can have listeners on the port.
+ */
+export function useCertificates(
+  instance: ListenerOwner,
+  port: number,
+  listeners: TlsListener[],
+  isShared: boolean,
+): Certificates {
+  const served = listeners.filter(({ listener }) => isValid(listener));
+  const certificates = certificatesOf(served, isShared);
+  const used = new Set([certificates.fallback, ...certificates.entries.map(({ secret }) => secret)]);
   for (const secret of unique(served.flatMap(({ candidates }) => candidates.map((one) => one.secret)))) {
-    const file = certificateFile(secret);
-    const entries = tls.entries.filter((entry) => entry.file === file);
-    for (const { host } of entries)
-      instance.traffic.certificate({ entryPoint, host: host === '_default' ? '*' : host, secret });
-    if (entries.length > 0) instance.shared.publish('secret', secret, file);
+    if (used.has(secret)) instance.shared.publish('secret', secret, certificateFile(secret));
     else warn(instance, 'CertificateUnused', `Secret ${secret} is not used on port ${port}: another takes precedence`);
   }
-  return validation ? { ...tls, validation } : tls;
+  return certificates;
 }
 
-function readCertificates(instance: GatewayInstance, listener: ListenerSpec): Candidate[] {
+/** The usable certificates of a listener. Adds the problems to it. */
+export function readCertificates(instance: ListenerOwner, listener: ListenerSpec): Candidate[] {
   const { name, hostname, unresolved } = listener;
   const tls = listOf(instance.item.spec?.listeners).find((given) => given?.name === name)?.tls;
   if ((tls?.mode || 'Terminate') !== 'Terminate') {
@@ -72,9 +71,9 @@ function readCertificates(instance: GatewayInstance, listener: ListenerSpec): Ca
   return candidates;
 }
 
-function readCertificate(instance: GatewayInstance, ref: Optional<ObjectReference>): Candidate | Problem {
+function readCertificate(instance: ListenerOwner, ref: Optional<ObjectReference>): Candidate | Problem {
   const reason = 'InvalidCertificateRef';
-  const target = resolve(instance, { ...ref, kind: ref?.kind ?? 'Secret' }, ['Secret'], {
+  const target = resolveReference(instance, { ...ref, kind: ref?.kind ?? 'Secret' }, ['Secret'], {
     reason,
     field: CERTIFICATES,
   });
@@ -82,7 +81,7 @@ function readCertificate(instance: GatewayInstance, ref: Optional<ObjectReferenc
   const secret = `${target.namespace}/${target.name}`;
   const found = instance.resources.secrets.find(target.namespace, target.name);
   const problem = found
-    ? secretProblem(found.data, securityLevel(instance.extraContext))
+    ? problemOf(instance, found.data)
     : 'of type kubernetes.io/tls is missing; create it or correct tls.certificateRefs';
   const leaf = leafOf(found?.data);
   if (found && problem) instance.shared.publish('unusable-secret', secret, problem);
@@ -91,52 +90,12 @@ function readCertificate(instance: GatewayInstance, ref: Optional<ObjectReferenc
   return { secret, isExplicit: true, names: new Set(leaf.names), keyType: leaf.keyType };
 }
 
-/** Without a usable CA, the listeners are rejected. An unknown mode counts as AllowValidOnly. */
-function readValidation(
-  instance: GatewayInstance,
-  port: number,
-  listeners: ListenerSpec[],
-): ClientValidation | undefined {
-  const frontend = instance.item.spec?.tls?.frontend;
-  const override = listOf(frontend?.perPort).find((entry) => entry?.port === port);
-  const validation = (override?.tls ?? frontend?.default)?.validation;
-  if (!validation) return undefined;
-  const results = listOf(validation.caCertificateRefs).map((ref) => readCa(instance, ref));
-  const bundles = results.filter((result) => 'pem' in result);
-  const pem = bundles.map((bundle) => bundle.pem).join('');
-  for (const listener of listeners) {
-    listener.unresolved.push(...results.filter((result) => 'reason' in result));
-    if (pem) continue;
-    listener.rejected ??= {
-      reason: 'NoValidCACertificate',
-      message: 'no CA can verify clients, so the port is closed; check spec.tls.frontend',
-    };
-  }
-  if (!pem) return undefined;
-  const isOptional = validation.mode === 'AllowInsecureFallback';
-  if (isOptional) {
-    warn(instance, 'InsecureFrontendValidationMode', `port ${port} accepts clients without a valid certificate`);
-  }
-  // HAProxy does not say which part of the file it refuses. The Gateway's own namespace takes the blame first.
-  const suspect =
-    bundles.findLast(({ source }) => source?.namespace === instance.renderSubject.namespace) ?? bundles.at(-1);
-  return { caFile: publishCaBundle(instance, pem, suspect?.source), isOptional };
-}
-
-function readCa(
-  instance: GatewayInstance,
-  ref: Optional<ObjectReference>,
-): { pem: string; source: FileSource | undefined } | Problem {
-  const target = resolve(instance, ref ?? {}, ['ConfigMap', 'Secret'], {
-    reason: 'InvalidCACertificateKind',
-    field: 'spec.tls.frontend',
-  });
-  if ('reason' in target) return target;
-  const { kind, namespace, name } = target;
-  const { pem, source, problem } = readCaBundle(instance.resources, target);
-  return pem
-    ? { pem, source }
-    : { reason: 'InvalidCACertificateRef', message: `${kind} ${namespace}/${name} ${problem}` };
+/** The checker judges a Gateway's doubtful chain. That of a ListenerSet could get a change of its Gateway denied. */
+function problemOf({ renderSubject, extraContext }: ListenerOwner, data: Secret['data']): string | undefined {
+  const level = securityLevel(extraContext);
+  const problem = secretProblem(data, level);
+  const defect = problem || renderSubject.alias === 'gateways' ? undefined : chainDefect(data, level);
+  return defect ? `${defect.reason}; ${defect.fix}` : problem;
 }
 
 /**
@@ -144,8 +103,8 @@ function readCa(
  * @param kinds The supported kinds, all of the core group.
  * @param invalid For any other reference.
  */
-function resolve(
-  { resources, renderSubject }: GatewayInstance,
+export function resolveReference(
+  { resources, renderSubject }: ListenerOwner,
   ref: ObjectReference,
   kinds: string[],
   invalid: Omit<Problem, 'message'>,
@@ -155,7 +114,8 @@ function resolve(
   if (!isName(kind) || !isName(namespace) || !isName(name)) {
     return { ...invalid, message: `the reference to ${quote(name ?? null)} needs a valid kind, namespace and name` };
   }
-  const from = { group: GATEWAY_GROUP, kind: 'Gateway', namespace: renderSubject.namespace };
+  const ownKind = renderSubject.alias === 'gateways' ? 'Gateway' : 'ListenerSet';
+  const from = { group: GATEWAY_GROUP, kind: ownKind, namespace: renderSubject.namespace };
   if (!isGranted(resources, from, { group, kind, namespace, name })) {
     return {
       reason: 'RefNotPermitted',

@@ -1,32 +1,48 @@
-// Declares the listeners and faults of a Gateway, for traffic impacts and `explain --url`.
+// Declares the listeners and faults of a Gateway or ListenerSet, for traffic impacts and `explain --url`.
 import type { TrafficFailure } from 'rendergate';
+import type { Instance } from '../common/instance.js';
 import { declareFault, gatewayEntryPoint } from '../common/traffic.js';
 import { isValid } from './listeners.js';
-import type { GatewayInstance, ListenerSpec, Problem, SocketSpec } from './types.js';
+import { usesTls } from './protocols.js';
+import type { ListenerSpec, ObjectName, PortState, Problem } from './types.js';
 
-/** @param problems Why the whole Gateway is not served. */
-export function declareGateway(
-  { traffic, renderSubject: { namespace, name } }: GatewayInstance,
+interface Context {
+  /** Why the whole object is not served. */
+  problem: Problem | undefined;
+  portOf: (listener: ListenerSpec) => PortState | undefined;
+  /** Whether the listener's hostname selects it. By default, every one does. */
+  isHolding?: (listener: ListenerSpec, index: number) => boolean;
+}
+
+export function declareListeners(
+  { traffic }: Instance,
+  gateway: ObjectName,
   listeners: ListenerSpec[],
-  sockets: SocketSpec[],
-  problems: Problem[],
+  { problem: cause, portOf, isHolding = () => true }: Context,
 ): void {
-  for (const { field, message } of problems) if (field) declareFault(traffic, message, { field });
-  const served = problems.length > 0 ? [] : listeners.filter(isValid);
   listeners.forEach((listener, index) => {
-    const { id, port, hostname: host = '*', rejected, unresolved } = listener;
+    if (!isHolding(listener, index)) return;
+    const { id, port, protocol, hostname: host = '*', rejected, unresolved } = listener;
     const field = `spec.listeners[${index}]`;
     const own = [...(rejected ? [rejected] : []), ...unresolved];
-    const open = served.find((other) => other.port === port);
+    const { scheme, verifiesClients } = portOf(listener) ?? {};
     // A listener that is not served keeps its hosts while another one holds the port open.
-    const cause = (problems[0] ?? own[0])?.message ?? 'the listener is not served';
-    const failure: TrafficFailure | undefined = served.includes(listener) ? undefined : { status: open && 404, cause };
-    const validation = sockets.find((socket) => socket.port === port)?.tls?.validation;
+    const failure: TrafficFailure | undefined =
+      !cause && isValid(listener)
+        ? undefined
+        : { status: scheme && 404, cause: (cause ?? own[0])?.message ?? 'the listener is not served' };
     traffic.listener({
-      ...{ entryPoint: gatewayEntryPoint(namespace, name, port), host, table: id, port, field, failure },
-      scheme: (open ?? listener).protocol === 'HTTPS' ? 'https' : 'http',
+      ...{
+        entryPoint: gatewayEntryPoint(gateway.namespace, gateway.name, port),
+        host,
+        table: id,
+        port,
+        field,
+        failure,
+      },
+      scheme: scheme ?? (usesTls(listener) ? 'https' : 'http'),
       rank: `${failure ? 1 : 0} ${String(index).padStart(2, '0')}`,
-      access: validation && !validation.isOptional ? [{ type: 'client certificate' }] : undefined,
+      access: verifiesClients && protocol === 'HTTPS' ? [{ type: 'client certificate' }] : undefined,
     });
     for (const problem of isValid(listener) ? [] : own) {
       if (!problem.field) continue;

@@ -1,10 +1,16 @@
 import type { ControllerResources, Instance } from '../common/instance.js';
 import type { LabelSelector, Unchecked } from '../common/kubernetes.js';
-import type { Gateway } from './api.js';
+import type { Gateway, ListenerSet } from './api.js';
 
 export interface GatewayInstance extends Instance<Gateway> {
   controller: ControllerResources;
 }
+
+export type ListenerSetInstance = Instance<ListenerSet>;
+/** An instance of either kind that has listeners. */
+export type ListenerOwner = Instance<Gateway | ListenerSet>;
+
+export type ObjectName = { namespace: string; name: string };
 
 /** What routes need to know about a listener. */
 export type Listener = {
@@ -29,11 +35,20 @@ export type Listener = {
 /** The cell `plan` of the group `gateways`, by "namespace/name". */
 export type GatewayPlan = { listeners: Listener[] };
 
+/** The cell `plan` of the group `listener-sets`. `refusal` is the reason why the set has no listeners. */
+export type ListenerSetPlan = GatewayPlan & { gateway: ObjectName; refusal?: string };
+
+/** What maps need to know about a listener that has its hostname. */
+export type HeldListener = Omit<Listener, 'name' | 'kinds' | 'namespaces'>;
+
+/** What the bind lines of a port need to know about a listener. */
+export type ListenerKind = Pick<Listener, 'socket' | 'port' | 'protocol' | 'passthrough'>;
+
 /** Why a condition does not have its normal value. `message` is also a warning. */
 export type Problem = {
   reason: string;
   message: string;
-  /** Set if the cause lies in the Gateway itself. Unless it starts with "spec.", a listener's is relative to the listener. */
+  /** Set if the cause lies in the object itself. Unless it starts with "spec.", a listener's is relative to the listener. */
   field?: string;
 };
 
@@ -46,13 +61,50 @@ export type ListenerSpec = Omit<Listener, 'programmed'> & {
   lacksCertificate?: true;
 };
 
-export type CrtListEntry = { file: string; host: string; excluded: string[] };
+/** `secret` is "namespace/name". */
+export type CrtListEntry = { secret: string; host: string; isEcdsa: boolean };
+/** `fallback` is the Secret for names without an entry. */
+export type Certificates = { entries: CrtListEntry[]; fallback?: string };
 export type ClientValidation = { caFile: string; isOptional: boolean };
-export type SocketTls = { entries: CrtListEntry[]; strictSni: boolean; validation?: ClientValidation };
+export type SocketTls = { strictSni: boolean; validation?: ClientValidation };
 
-/** One port of a Gateway. */
+/** One port of a Gateway, with the certificates of the Gateway's own listeners. */
+export type SocketRequest = { name: string; port: number; certificates?: Certificates };
+/** One port of a Gateway or its ListenerSets. */
 export type SocketSpec = { name: string; port: number; tls?: SocketTls };
 export type Socket = SocketSpec & { podPort: number };
+
+/** A validated ListenerSet that its Gateway allows. `certificates` has one entry for each listener. */
+export type ListenerSetSpec = { key: string; rank: string; listeners: ListenerSpec[]; certificates: Certificates[] };
+
+/** What the other objects on a Gateway mean for a listener. */
+export type ListenerOutcome = {
+  /** Why a listener of a ListenerSet does not get its hostname. */
+  refusal?: 'ProtocolConflict' | 'HostnameConflict' | 'OwnConflict' | 'TooManyPorts';
+  lacksCa?: true;
+  /** Its hostname overlaps that of another object's HTTPS listener. */
+  overlaps?: true;
+  losesCertificate?: true;
+  /** The more specific hostnames of newer sets in other namespaces: their number, and the last with its set. */
+  taken?: { count: number; hostname: string; by?: string };
+};
+
+/** A Gateway together with its ListenerSets. */
+export type MergedListeners = {
+  sockets: SocketSpec[];
+  /** For the Gateway's own listeners. */
+  outcomes: ListenerOutcome[];
+  /** One for all valid listeners of the sets that are alike. */
+  setListeners: ListenerKind[];
+  hasSets: boolean;
+};
+
+export type PortState = {
+  /** Set while the port is open. */
+  scheme?: 'http' | 'https';
+  verifiesClients: boolean;
+  problem?: Problem;
+};
 
 export type GatewayAddress = { type: string; value: string };
 export type ServiceMetadata = Record<'labels' | 'annotations', Record<string, string>>;
@@ -60,7 +112,10 @@ export type ServiceMetadata = Record<'labels' | 'annotations', Record<string, st
 /** A validated Gateway, before its claims to ports and addresses are decided. The cell `gateway` of the group `routing`. */
 export type GatewaySpec = {
   listeners: ListenerSpec[];
-  sockets: SocketSpec[];
+  sockets: SocketRequest[];
+  /** By port. A Gateway that allows ListenerSets also has `default`, for the other ports. */
+  validations: Record<string, ClientValidation | 'none' | 'unusable'>;
+  allowsSets: boolean;
   /** An empty value asks for any address of the type. */
   addresses: GatewayAddress[];
   metadata: ServiceMetadata;
@@ -98,11 +153,14 @@ export interface ListenerStatus {
   conditions: Condition[];
 }
 
-/** The status of a deployed Gateway, without attachedRoutes. */
-export interface GatewayStatus {
-  addresses: GatewayAddress[];
+/** The status of a deployed Gateway or ListenerSet, without attachedRoutes. */
+export interface ParentStatus {
   conditions: Condition[];
   listeners: ListenerStatus[];
+}
+
+export interface GatewayStatus extends ParentStatus {
+  addresses: GatewayAddress[];
 }
 
 /** The argument of `status()`. */

@@ -5,7 +5,7 @@ import { listOf } from '../common/fields.js';
 import { parseHost } from '../common/hostnames.js';
 import type { Ingress, IngressPath, IngressRule, KubernetesObject, Optional, Secret } from '../common/kubernetes.js';
 import { MAX_KEY_LENGTH, parsePath } from '../common/url-paths.js';
-import type { Gateway, HttpRoute } from '../gateway/api.js';
+import type { Gateway, HttpRoute, ListenerSet } from '../gateway/api.js';
 import { isAsRestricted, type Restrictable, restrictionsOf } from './restrictions.js';
 
 interface Revisions<T> {
@@ -35,17 +35,33 @@ export function routeFallbacks(revisions: Revisions<HttpRoute>): Fallback[] {
 }
 
 /** Other tenants share a Gateway, so it keeps its listeners and takes over the stored restrictions. */
-export function gatewayFallbacks({ stored, accepted }: Revisions<Gateway>): Fallback[] {
+export function gatewayFallbacks(revisions: Revisions<Gateway>): Fallback[] {
+  const { tls, allowedListeners } = revisions.stored.spec ?? {};
+  return withStoredRestrictions(revisions, { tls, allowedListeners }, 'client validation and allowedRoutes');
+}
+
+/** The last accepted listeners may not be allowed on another Gateway, or be meant for it. */
+export function listenerSetFallbacks(revisions: Revisions<ListenerSet>): Fallback[] {
+  const { stored, accepted } = revisions;
+  const isMoved = toJson(stored.spec?.parentRef ?? null) !== toJson(accepted?.spec?.parentRef ?? null);
+  return isMoved ? [] : withStoredRestrictions(revisions, {}, 'allowedRoutes');
+}
+
+function withStoredRestrictions(
+  { stored, accepted }: Revisions<Gateway | ListenerSet>,
+  fields: object,
+  description: string,
+): Fallback[] {
   if (!accepted) return [];
   const listeners = listOf(accepted.spec?.listeners).map((listener) => {
     const now = listOf(stored.spec?.listeners).find((other) => other?.name === listener?.name);
     return now ? { ...listener, allowedRoutes: now.allowedRoutes, filters: now.filters } : listener;
   });
   const annotations = { ...accepted.metadata.annotations, ...Object.fromEntries(restrictionsOf(stored)) };
-  const spec = { ...accepted.spec, listeners, tls: stored.spec?.tls };
+  const spec = { ...accepted.spec, listeners, ...fields };
   const isSame = toJson(spec) === toJson(accepted.spec) && isAsRestricted(accepted, stored);
   const object = { ...accepted, metadata: { ...accepted.metadata, annotations }, spec };
-  const effect = 'its last accepted revision is served with the stored client validation and allowedRoutes';
+  const effect = `its last accepted revision is served with the stored ${description}`;
   return [isSame ? { object: accepted } : { object, effect }];
 }
 

@@ -4,10 +4,10 @@ import { accessAnnotationKeys } from '../annotations/access.js';
 import { PREFIX } from '../annotations/table.js';
 import { listOf } from '../common/fields.js';
 import type { Ingress } from '../common/kubernetes.js';
-import type { Gateway, HttpRoute } from '../gateway/api.js';
+import type { Gateway, HttpRoute, ListenerSet } from '../gateway/api.js';
 import { hasAccessFilter } from '../routes/access-filters.js';
 
-export type Restrictable = Ingress | HttpRoute | Gateway;
+export type Restrictable = Ingress | HttpRoute | Gateway | ListenerSet;
 
 const RAW_LINES = `${PREFIX}config-backend`;
 const REFUSING_ACTION = /\b(auth|deny|redirect|reject|return|silent-drop|tarpit)\b/;

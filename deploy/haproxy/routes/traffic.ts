@@ -18,8 +18,8 @@ export function declareRoute(
   findings: RouteFindings,
 ): void {
   const entryPoints = new Map(
-    parents.flatMap(({ namespace, parentRef, listeners }) =>
-      listeners.map(({ id, port }) => [id, gatewayEntryPoint(namespace, String(parentRef.name), port)] as const),
+    parents.flatMap(({ gateway, listeners }) =>
+      listeners.map(({ id, port }) => [id, gatewayEntryPoint(gateway.namespace, gateway.name, port)] as const),
     ),
   );
   // Then every backend declares a 403, which comes before its 500.

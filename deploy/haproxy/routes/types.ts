@@ -4,7 +4,7 @@ import type { BackendTls, ClientIdentity } from '../backend-tls/types.js';
 import type { Rank } from '../common/claims.js';
 import type { Instance } from '../common/instance.js';
 import type { HttpRoute, ParentReference } from '../gateway/api.js';
-import type { Listener } from '../gateway/types.js';
+import type { ListenerSetPlan } from '../gateway/types.js';
 import type { Filters } from './filters/types.js';
 
 export type RouteInstance = Instance<HttpRoute>;
@@ -79,8 +79,8 @@ export type RouteFindings = {
   unresolved: RouteProblem[];
 };
 
-/** An entry of `spec.parentRefs`, with the namespace and the listeners of its Gateway. */
-export type RouteParent = { field: string; parentRef: ParentReference; namespace: string; listeners: Listener[] };
+/** An entry of `spec.parentRefs`, with the namespace, the listeners and the Gateway of the object that it names. */
+export type RouteParent = ListenerSetPlan & { field: string; parentRef: ParentReference; namespace: string };
 
 /** The listeners of one parent that accept the route, or why none does. */
 export type Attachment = {

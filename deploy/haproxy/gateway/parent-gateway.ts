@@ -1,0 +1,58 @@
+// The references from routes and ListenerSets to their parents.
+import { isName, listOf } from '../common/fields.js';
+import { type Instance, warn } from '../common/instance.js';
+import { matchesSelector } from '../common/label-selector.js';
+import type { Optional } from '../common/kubernetes.js';
+import type { ObjectReference } from './api.js';
+import { GATEWAY_GROUP } from './conditions.js';
+import type { Listener, ObjectName } from './types.js';
+
+/** The object of this kind that a parentRef names, if any. */
+export function parentName(ref: Optional<ObjectReference>, kind: string, ownNamespace: string): ObjectName | undefined {
+  if ((ref?.group ?? GATEWAY_GROUP) !== GATEWAY_GROUP || (ref?.kind ?? 'Gateway') !== kind) return undefined;
+  const namespace = ref?.namespace ?? ownNamespace;
+  return isName(namespace) && isName(ref?.name) ? { namespace, name: ref.name } : undefined;
+}
+
+export function keyOf({ namespace, name }: ObjectName): string {
+  return `${namespace}/${name}`;
+}
+
+/** Whether allowedRoutes or allowedListeners of a parent in `parentNamespace` admit the instance's object. */
+export function allowsNamespace(
+  { resources, renderSubject: { namespace } }: Instance,
+  namespaces: Listener['namespaces'],
+  parentNamespace: string,
+): boolean {
+  if (namespaces.from === 'Same') return namespace === parentNamespace;
+  if (namespaces.from !== 'Selector') return namespaces.from === 'All';
+  const object = resources.namespaces.find('', namespace);
+  // Files need not include the Namespace, and its watch can lag. Only its name is known then, so no label counts as absent.
+  const nameLabel = 'kubernetes.io/metadata.name';
+  if (!object && listOf(namespaces.selector?.matchExpressions).some((one) => one?.key !== nameLabel)) return false;
+  return matchesSelector(namespaces.selector, { ...object?.metadata.labels, [nameLabel]: namespace });
+}
+
+/** No controller writes a status for such a parent, so the warning is all that the author gets. */
+export function warnIfGatewayMissing(instance: Instance, field: string, parent: ObjectName): void {
+  const { gateways, gatewayclasses } = instance.resources;
+  const gateway = gateways.find(parent.namespace, parent.name);
+  const className = gateway?.spec?.gatewayClassName;
+  if (isName(className) && !gatewayclasses.find('', className)) {
+    warn(instance, 'ClassMissing', `${field}: Gateway ${keyOf(parent)} is not served; create its GatewayClass`);
+  }
+  if (!gateway) warnNotFound(instance, field, 'Gateway', parent);
+}
+
+export function warnIfSetMissing(instance: Instance, field: string, parent: ObjectName): void {
+  const set = instance.resources.listenersets?.find(parent.namespace, parent.name);
+  if (!set) return warnNotFound(instance, field, 'ListenerSet', parent);
+  const gateway = parentName(set.spec?.parentRef, 'Gateway', parent.namespace);
+  if (gateway) warnIfGatewayMissing(instance, field, gateway);
+}
+
+function warnNotFound(instance: Instance, field: string, kind: string, parent: ObjectName): void {
+  const { resources, extraContext } = instance;
+  if (!resources.gatewayclasses.list().some(({ spec }) => spec?.controllerName === extraContext.controller)) return;
+  warn(instance, `${kind}Missing`, `${field}: ${kind} ${keyOf(parent)} not found; create it or correct the reference`);
+}

@@ -1,0 +1,151 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { connect, type ConnectionOptions } from 'node:tls';
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { RunningProxy } from '../dataplane/runtime/running-proxy.js';
+import { makeCa, sign } from '../support/client-pairs.js';
+import { freePorts } from '../support/free-ports.js';
+import { problemsOf } from './gateway-status.js';
+import { deleted, gatewayClass, type GatewayCluster, httpRoute, openCluster, prefixRule } from './gateway-support.js';
+import { http, https, listenerSet, setRoute, sharedGateway } from './listener-set-objects.js';
+import { service } from './objects.js';
+import { send } from './site.js';
+import { issue, tlsSecret } from './tls-objects.js';
+
+const [ingressHttp, ingressHttps, status, OPEN = 0, STRICT = 0, ADDED = 0, PLAIN = 0] = await freePorts(7);
+const ca = await makeCa('ca');
+const client = await sign(ca);
+const bundle = {
+  apiVersion: 'v1',
+  kind: 'ConfigMap',
+  metadata: { namespace: 'infra', name: 'ca' },
+  data: { 'ca.crt': ca.cert },
+};
+const certificate = async (title: string, names: string[], rsa = false): Promise<object> =>
+  tlsSecret(title, await issue(title, names, { rsa }));
+
+const frontend = {
+  default: { validation: { caCertificateRefs: [{ group: '', kind: 'ConfigMap', name: 'ca' }] } },
+  perPort: [{ port: OPEN, tls: {} }],
+};
+const edge = sharedGateway(
+  [
+    https('wild', '*.edge.test', 'wild', OPEN),
+    https('exact', 'www.b.test', 'wild', OPEN),
+    https('strict', 'strict.edge.test', 'wild', STRICT),
+    http('placeholder', 'placeholder.test', PLAIN),
+  ],
+  { tls: { frontend } },
+);
+const older = listenerSet(
+  'a/x',
+  [
+    ...[OPEN, STRICT, ADDED].map((port) => https(`port-${port}`, 'a.edge.test', 'rsa', port)),
+    http('plain', '*.a.test', PLAIN),
+  ],
+  1,
+);
+const newer = listenerSet(
+  'b/x',
+  [
+    https('any', undefined, 'greedy', OPEN),
+    https('same', 'a.edge.test', 'greedy', OPEN),
+    http('plain', undefined, PLAIN),
+  ],
+  2,
+);
+
+const origins = ['infra', 'a', 'b'].map((name) => ({ name, server: createServer((_, reply) => reply.end(name)) }));
+const proxy = new RunningProxy();
+let cluster: GatewayCluster;
+
+beforeAll(async () => {
+  await Promise.all(origins.map(({ server }) => once(server.listen(0, '127.0.0.1'), 'listening')));
+  const objects = [
+    ...[gatewayClass, edge, older, newer, bundle, setRoute('a/x'), setRoute('b/x')],
+    httpRoute('infra', 'web', { rules: [prefixRule('/', 'web')] }),
+    ...origins.flatMap(({ name, server }) => service(name, 'web', (server.address() as AddressInfo).port)),
+    await certificate('infra/wild', ['*.edge.test', 'deep.eu.edge.test', 'www.b.test']),
+    await certificate('a/rsa', ['a.edge.test'], true),
+    await certificate('b/greedy', ['*.b.test', '*.edge.test', 'deep.eu.edge.test', 'a.edge.test', 'www.b.test']),
+  ];
+  cluster = await openCluster(objects, {
+    nbthread: 1,
+    bind: { http: [`127.0.0.1:${ingressHttp}`], https: [`127.0.0.1:${ingressHttps}`] },
+    status: { bind: `127.0.0.1:${status}` },
+    gateway: { useListenerPorts: true, bindAddresses: ['127.0.0.1'] },
+  });
+  await proxy.start(Object.fromEntries(await cluster.files()));
+});
+
+afterAll(async () => {
+  for (const { server } of origins) server.close();
+  await proxy.stop();
+  await cluster.close();
+});
+
+/** "CERTIFICATE BACKEND", or "refused". */
+function visit(port: number, servername: string, options: ConnectionOptions = {}): Promise<string> {
+  let [commonName, response] = ['', ''];
+  const socket = connect({ host: '127.0.0.1', port, servername, rejectUnauthorized: false, ...options }, () => {
+    commonName = String(socket.getPeerCertificate().subject.CN);
+    socket.write(`GET / HTTP/1.1\r\nHost: ${servername}\r\nConnection: close\r\n\r\n`);
+  });
+  socket.on('data', (data: Buffer) => (response += data.toString()));
+  socket.on('error', () => socket.destroy());
+  return new Promise((resolve) => {
+    socket.on('close', () => resolve(response ? `${commonName} ${response.split('\r\n\r\n')[1]}` : 'refused'));
+  });
+}
+
+async function publish(...objects: object[]): Promise<unknown> {
+  await cluster.store(...objects);
+  return proxy.publish(Object.fromEntries(await cluster.files()));
+}
+
+it.each([
+  ['x.edge.test', 'infra/wild infra'],
+  ['deep.eu.edge.test', 'infra/wild infra'],
+  ['www.b.test', 'infra/wild infra'],
+  ['a.edge.test', 'a/rsa a'],
+  ['api.b.test', 'b/greedy b'],
+  ['unknown.test', 'b/greedy b'],
+])('%s gets the certificate and the route of its own listener', async (host, expected) => {
+  expect(await visit(OPEN, host)).toBe(expected);
+});
+
+it('selects the most specific HTTP listener of all objects', async () => {
+  const hosts = ['placeholder.test', 'x.y.a.test', 'other.test'];
+  const answers = await Promise.all(hosts.map((host) => send({ host }, PLAIN)));
+  expect(answers.map(({ text }) => text)).toEqual(['infra', 'a', 'b']);
+});
+
+it("verifies clients with the Gateway's CA, also on a port that a set adds", async () => {
+  for (const port of [STRICT, ADDED]) {
+    expect(await visit(port, 'a.edge.test')).toBe('refused');
+    expect(await visit(port, 'a.edge.test', client)).toBe('a/rsa a');
+  }
+});
+
+it('adds the hostname and certificate of a new set without a reload', async () => {
+  expect(await publish(listenerSet('infra/new', [https('web', 'new.test', 'wild', OPEN)], 3))).toMatchObject({
+    reloadCause: undefined,
+  });
+  expect(await visit(OPEN, 'new.test')).toBe('infra/wild no route');
+});
+
+it('keeps the RSA certificates of hundreds of sets below an ECDSA wildcard', async () => {
+  const hosts = Array.from({ length: 256 }, (_, at) => `h${at}.edge.test`);
+  const listeners = hosts.map((host) => https(host, host, 'rsa', OPEN));
+  await publish(...[0, 64, 128, 192].map((at) => listenerSet(`a/many-${at}`, listeners.slice(at, at + 64), 4)));
+  await proxy.reload();
+  expect(await visit(OPEN, 'h255.edge.test')).toBe('a/rsa no route');
+});
+
+it("closes the ports of sets when the Gateway's CA is missing", async () => {
+  await cluster.store(deleted(bundle));
+  expect(problemsOf(cluster, older)).toContain(`port-${ADDED} Accepted=False NoValidCACertificate`);
+  const config = (await cluster.files()).get('haproxy.cfg');
+  expect([OPEN, STRICT, ADDED].map((port) => config?.includes(`:${port} `))).toEqual([true, false, false]);
+});
