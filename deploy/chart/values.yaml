@@ -50,6 +50,8 @@ admission:
   timeoutSeconds: 10
 
 # Settings of the shipped templates, merged into their defaults.
+# A Gateway can request any address, and add labels and annotations to its Service. To limit that, set
+# gateway.staticAddresses and gateway.infrastructureKeys to a list, or to none. An empty list is no limit.
 extraContext: {} # { defaults: { timeout server: 5m } }
 
 # Other RenderConfig fields, merged into the shipped configuration: components, outputs, modules, snippets,
