@@ -130,6 +130,34 @@ spec:
       ignoreFields: ["$.status"]
       statusLists:
         parents: { keys: [parentRef], owner: { field: controllerName, setting: controller } }
+    tlsroutes:
+      apiVersion: gateway.networking.k8s.io/v1
+      kind: TLSRoute
+      resource: tlsroutes
+      ownership: { by: parent, owners: [gateways, listenersets], paths: ["$.spec.parentRefs[*]"] }
+      quarantineFallbacks: { module: streams/fallbacks, function: streamRouteFallbacks }
+      otherVersions: [v1alpha3, v1alpha2]
+      requires: [gateways, namespaces]
+      optional: true
+      absentIfForbidden: {}
+      review: true
+      ignoreFields: ["$.status"]
+      statusLists:
+        parents: { keys: [parentRef], owner: { field: controllerName, setting: controller } }
+    tcproutes:
+      apiVersion: gateway.networking.k8s.io/v1
+      kind: TCPRoute
+      resource: tcproutes
+      ownership: { by: parent, owners: [gateways, listenersets], paths: ["$.spec.parentRefs[*]"] }
+      quarantineFallbacks: { module: streams/fallbacks, function: streamRouteFallbacks }
+      otherVersions: [v1alpha2]
+      requires: [gateways, namespaces]
+      optional: true
+      absentIfForbidden: {}
+      review: true
+      ignoreFields: ["$.status"]
+      statusLists:
+        parents: { keys: [parentRef], owner: { field: controllerName, setting: controller } }
     referencegrants:
       apiVersion: gateway.networking.k8s.io/v1
       kind: ReferenceGrant
@@ -223,6 +251,7 @@ spec:
     proxy: { directory: proxy }
     quarantine: { directory: quarantine }
     routes: { directory: routes }
+    streams: { directory: streams }
     tls: { directory: tls }
 
   # proxy/snippets.ts has their arguments.
@@ -237,6 +266,7 @@ spec:
     backend-client-certificate: { templateFile: backend/client-certificate.eta }
     backend-fixed-responses: { templateFile: backend/fixed-responses.eta }
     backend-source-ranges: { templateFile: backend/source-ranges.eta }
+    backend-connection-ranges: { templateFile: backend/connection-ranges.eta }
     backend-cors: { templateFile: backend/cors.eta }
     backend-client-limits: { templateFile: backend/client-limits.eta }
     backend-body-limit: { templateFile: backend/body-limit.eta }
@@ -271,6 +301,7 @@ spec:
     gateway-global: { templateFile: gateway/global.eta, requires: [gateways] }
     gateway-frontend: { templateFile: gateway/frontend.eta, requires: [gateways] }
     gateway-binds: { templateFile: gateway/binds.eta, requires: [gateways] }
+    stream-frontend: { templateFile: streams/frontend.eta, requires: [gateways] }
 
   components:
     ingress:
@@ -499,6 +530,47 @@ spec:
       templateFile: routes/patterns.eta
       consumes: [routes]
       effects: [recordEvent]
+    stream-sockets:
+      sources: [gateways]
+      requires: [gatewayclasses, gateways]
+      group: stream-sockets
+      kind: haproxy
+      templateFile: streams/sockets.eta
+      consumes: [gateways]
+      optionalConsumes: [listener-sets]
+    stream-internal-backends:
+      sources: [gateways]
+      requires: [gatewayclasses, gateways]
+      group: backends
+      kind: haproxy
+      templateFile: streams/internal-backends.eta
+      consumes: [gateways]
+      optionalConsumes: [listener-sets]
+    stream-route:
+      sources: [tlsroutes, tcproutes]
+      requires: [gatewayclasses, gateways]
+      group: routes
+      kind: text
+      templateFile: streams/route.eta
+      consumes: [gateways]
+      optionalConsumes: [listener-sets]
+      effects: [publishValue, recordEvent, declareTraffic]
+    stream-map:
+      sources: [tlsroutes, tcproutes]
+      requires: [gatewayclasses, gateways]
+      group: stream-map
+      kind: map
+      templateFile: streams/map.eta
+      consumes: [routes]
+      effects: [recordEvent, statusPatch]
+    stream-backends:
+      sources: [tlsroutes, tcproutes]
+      requires: [gatewayclasses, gateways]
+      group: backends
+      kind: haproxy
+      templateFile: streams/backends.eta
+      consumes: [routes]
+      effects: [backendPlan, recordEvent, declareTraffic]
 
   outputs:
     haproxy.cfg: { kind: haproxy, templateFile: proxy/haproxy.cfg.eta }
@@ -509,6 +581,7 @@ spec:
     passthrough.map: { kind: map, template: "<%~ group('passthrough-map') %>" }
     listeners.map: { kind: map, requires: [gateways], template: "<%~ group('gateway-listener-map') %>" }
     httproutes.map: { kind: map, requires: [gateways], templateFile: routes/httproutes.map.eta }
+    streams.map: { kind: map, requires: [gateways], template: "<%~ group('stream-map') %>" }
     crt-list.txt: { kind: crtList, templateFile: ingress/crt-list.txt.eta }
     crt-lists/: { kind: crtList, requires: [gateways], cell: { group: gateway-listeners, name: crt-list } }
     error-pages.lua: { kind: text, templateFile: backend/error-pages.lua }

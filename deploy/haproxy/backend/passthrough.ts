@@ -1,6 +1,7 @@
-// The part of the backend model for connections whose TLS the application terminates. It knows no annotation.
+// The part of the backend model for connections that HAProxy does not read. It knows no annotation.
 import type { Traffic } from 'rendergate';
 import type { Policy, Upstream } from './model.js';
+import { serviceTitle, sourceRules, upstreamActions } from './traffic.js';
 
 /** HAProxy sees no requests, so only the rules for connections apply. */
 export interface PassthroughBackend {
@@ -13,6 +14,20 @@ export interface PassthroughBackend {
 export const PASSTHROUGH_PROFILE = 'profile-passthrough';
 
 const ENTRY_POINT = 'TLS passthrough';
+
+/** A refused connection gets no HTTP status. */
+export function declareConnectionBackends(traffic: Traffic, backends: PassthroughBackend[]): void {
+  for (const { name, policy, upstream } of backends) {
+    const [access, actions] = [sourceRules(policy.sourceRanges), upstreamActions(upstream)];
+    traffic.backend({
+      name,
+      service: serviceTitle(upstream.target),
+      access: access.length > 0 ? access : undefined,
+      actions: actions.length > 0 ? actions : undefined,
+      failure: upstream.problem === undefined ? undefined : { cause: upstream.problem },
+    });
+  }
+}
 
 /** Declares that the connections for a host go to a backend. */
 export function declarePassthroughHost(traffic: Traffic, host: string, backend: string, field: string): void {

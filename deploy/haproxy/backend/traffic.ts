@@ -34,8 +34,7 @@ export function declareBackends(traffic: Traffic, backends: Backend[]): void {
       : [accessOf(policy), actionsOf(policy)];
     access.push(...deniedPathRules(policy.fixedResponses));
     actions.unshift(...fixedResponseActions(policy.fixedResponses));
-    if (upstream?.verifiedName)
-      actions.push({ description: `TLS to the Service, verified as ${upstream.verifiedName}` });
+    actions.push(...upstreamActions(upstream));
     traffic.backend({
       name,
       service: upstream && serviceTitle(upstream.target),
@@ -44,6 +43,10 @@ export function declareBackends(traffic: Traffic, backends: Backend[]): void {
       failure: failureOf(backend),
     });
   }
+}
+
+export function upstreamActions(upstream: Backend['upstream']): TrafficAction[] {
+  return upstream?.verifiedName ? [{ description: `TLS to the Service, verified as ${upstream.verifiedName}` }] : [];
 }
 
 export function serviceTitle({ namespace, service, port }: Target): string {
@@ -64,15 +67,21 @@ function accessOf({ clientCertificates = [], sourceRanges, basicAuth, externalAu
   const rules: AccessRule[] = clientCertificates
     .filter(({ verify, subject }) => verify === 'on' || subject)
     .map(({ site }) => ({ type: 'client certificate', status: 400, hosts: site === undefined ? undefined : [site] }));
-  const { allow, deny } = sourceRanges ?? {};
-  // A list with all addresses of both families refuses nobody.
-  if (allow && !(allow.includes('0.0.0.0/0') && allow.includes('::/0')))
-    rules.push({ type: 'allow list', values: allow, sources: 'allow', status: 403 });
-  if (deny) rules.push({ type: 'deny list', values: deny, sources: 'deny', status: 403 });
+  rules.push(...sourceRules(sourceRanges).map((rule) => ({ ...rule, status: 403 })));
   if (basicAuth) rules.push({ type: 'basic authentication', status: 401 });
   if (externalAuth) rules.push({ type: 'external authentication', status: externalAuth.signin ? 302 : 401 });
   if (rawLines && REFUSING_ACTION.test(rawLines.toString()))
     rules.push({ type: 'rule in config-backend', status: 403 });
+  return rules;
+}
+
+export function sourceRules(sourceRanges: Policy['sourceRanges']): AccessRule[] {
+  const rules: AccessRule[] = [];
+  const { allow, deny } = sourceRanges ?? {};
+  // A list with all addresses of both families refuses nobody.
+  if (allow && !(allow.includes('0.0.0.0/0') && allow.includes('::/0')))
+    rules.push({ type: 'allow list', values: allow, sources: 'allow' });
+  if (deny) rules.push({ type: 'deny list', values: deny, sources: 'deny' });
   return rules;
 }
 

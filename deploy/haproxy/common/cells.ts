@@ -27,6 +27,7 @@ import type { ServerSnippetClaim } from '../ingress/server-snippets.js';
 import type { PassthroughHost } from '../ingress/passthrough.js';
 import type { CanaryClaim, IngressPlan } from '../ingress/types.js';
 import type { RoutePlan } from '../routes/types.js';
+import type { StreamPlan, StreamReport, StreamSocket } from '../streams/types.js';
 import type { FileSource, SecretFile } from '../tls/secret-files.js';
 import type { Rank } from './claims.js';
 
@@ -113,7 +114,8 @@ interface Cells {
     plan: GatewayPlan;
     status: GatewayStatus;
     service: GatewayService;
-    /** These two are by socket. */
+    /** These three are by socket. */
+    'stream-socket': StreamSocket;
     socket: BoundSocket;
     'verifying-socket': true;
     /** For ListenerSets: their Gateway by "namespace/name", and its ports by socket. */
@@ -137,6 +139,11 @@ interface Cells {
     match: Rank;
     /** The claims to the marker of a host and path with conditions, by its key without the "~". */
     marker: Rank;
+    /** Of TLSRoutes and TCPRoutes, by `routeId`. */
+    'stream-plan': StreamPlan;
+    'stream-report': StreamReport;
+    /** The claims to a hostname on a listener, by `hostKey`. */
+    'stream-host': Rank;
     /** By `routeId`. */
     [routesOfListener: `attached ${string}`]: true;
     /** For each Service with a BackendTLSPolicy, by "GATEWAY PORT". */

@@ -26,6 +26,9 @@ export interface Resources {
   /** Missing if the watch is disabled. */
   listenersets?: ResourceAccessor<ListenerSet>;
   httproutes: ResourceAccessor<HttpRoute>;
+  /** Their fields are among those of an HTTPRoute. */
+  tlsroutes: ResourceAccessor<HttpRoute>;
+  tcproutes: ResourceAccessor<HttpRoute>;
   referencegrants: ResourceAccessor<ReferenceGrant>;
   backendtlspolicies: ResourceAccessor<BackendTlsPolicy>;
   namespaces: ResourceAccessor<KubernetesObject>;

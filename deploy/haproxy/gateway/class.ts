@@ -42,6 +42,10 @@ const SUPPORTED_FEATURES = [
   'HTTPRouteSchemeRedirect',
   'ListenerSet',
   'ReferenceGrant',
+  'TCPRoute',
+  'TLSRoute',
+  'TLSRouteModeMixed',
+  'TLSRouteModeTerminate',
 ];
 
 /** The class of a Gateway, or undefined if this controller does not serve it. */

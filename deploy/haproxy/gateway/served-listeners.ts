@@ -1,7 +1,9 @@
 import { sortBy, unique } from 'rendergate';
 import { winnerOf } from '../common/cells.js';
 import { type Instance, objectKey } from '../common/instance.js';
-import { isHttp } from './protocols.js';
+import { modeOf } from '../streams/sockets.js';
+import type { StreamSocket } from '../streams/types.js';
+import { isHttp, isStream } from './protocols.js';
 import type { BoundSocket, HeldListener } from './types.js';
 
 /**
@@ -13,19 +15,33 @@ export function listenerEntries(instance: Pick<Instance, 'renderSubject' | 'shar
   const served = listeners.filter(({ programmed }) => programmed);
   const open = new Set(served.map(({ socket }) => socket));
   const values = new Map<string, string>();
-  for (const { id, socket, port, hostname: host = '*' } of [...served, ...listeners]) {
+  const withStreams = new Set(served.filter(isStream).map(({ socket }) => socket));
+  for (const listener of [...served, ...listeners]) {
+    const { id, socket, port, programmed, hostname: host = '*' } = listener;
     if (!open.has(socket)) continue;
     const key = `${host.startsWith('*') ? host.slice(1) : `=${host}`}@${socket}`;
-    if (!values.has(key)) values.set(key, `${id}|${port}`);
+    const mode = programmed && withStreams.has(socket) ? `|${modeOf(listener)}` : '';
+    if (!values.has(key)) values.set(key, `${id}|${port}${mode}`);
   }
   return sortBy([...values], ([key]) => -key.length);
 }
 
-/** The sockets of a Gateway that have a programmed listener. */
+/** The sockets of a Gateway that have a programmed HTTP or HTTPS listener. */
 export function boundSockets(instance: Pick<Instance, 'renderSubject' | 'shared'>): BoundSocket[] {
-  const served = plannedListeners(instance).filter((one) => one.programmed && isHttp(one));
-  const names = sortBy(unique(served.map(({ socket }) => socket)));
-  return names.map((name) => winnerOf(instance.shared, 'gateways', 'socket', name));
+  return socketNames(instance, isHttp).map((name) => winnerOf(instance.shared, 'gateways', 'socket', name));
+}
+
+/** The sockets of a Gateway that have a programmed TLS or TCP listener. */
+export function streamSockets(instance: Pick<Instance, 'renderSubject' | 'shared'>): StreamSocket[] {
+  return socketNames(instance, isStream).map((name) => winnerOf(instance.shared, 'gateways', 'stream-socket', name));
+}
+
+function socketNames(
+  instance: Pick<Instance, 'renderSubject' | 'shared'>,
+  isWanted: (one: HeldListener) => boolean,
+): string[] {
+  const served = plannedListeners(instance).filter((one) => one.programmed && isWanted(one));
+  return sortBy(unique(served.map(({ socket }) => socket)));
 }
 
 /** Those of the Gateway, and those of its ListenerSets that have their hostname. */

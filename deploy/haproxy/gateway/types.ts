@@ -128,6 +128,8 @@ export interface BoundSocket {
   podPort: number;
   options: string[];
   validation: ClientValidation | null;
+  /** The frontend `streams` has the port, and passes the HTTPS connections on. */
+  isInternal: boolean;
 }
 
 /** The Service that gives a Gateway its address. */

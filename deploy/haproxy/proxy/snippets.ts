@@ -35,6 +35,7 @@ export interface Snippets {
   'backend-client-certificate': { rules: ClientCertificateRule[] };
   'backend-fixed-responses': { responses: FixedResponse[] };
   'backend-source-ranges': SourceRanges;
+  'backend-connection-ranges': SourceRanges;
   'backend-cors': Cors;
   'backend-client-limits': ClientLimits;
   'backend-body-limit': BodyLimit;
@@ -66,4 +67,5 @@ export interface Snippets {
   'gateway-binds': undefined;
   'gateway-frontend': undefined;
   'gateway-global': undefined;
+  'stream-frontend': undefined;
 }

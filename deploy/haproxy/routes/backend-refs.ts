@@ -65,7 +65,7 @@ export function resolveServicePort(
   }
   const servicePort = findTcpPort(service, port);
   if (!servicePort) return invalid('BackendNotFound', `${title} has no TCP port ${port}`, 'use one of its ports');
-  if (!protocolFor(servicePort.appProtocol)) {
+  if (!routeKindOf(renderSubject).isStream && !protocolFor(servicePort.appProtocol)) {
     const cause = `${title} has appProtocol ${quote(servicePort.appProtocol)}`;
     return invalid('UnsupportedProtocol', cause, 'use http, https or h2c');
   }

@@ -7,12 +7,16 @@ interface RouteKind {
   kind: string;
   /** Starts the names of the route's backends, in logs and metrics. */
   backendPrefix: string;
+  /** It takes whole connections, whatever their protocol. */
+  isStream?: true;
 }
 
 /** By alias. */
 const ROUTE_KINDS: Record<string, RouteKind> = {
   grpcroutes: { kind: 'GRPCRoute', backendPrefix: 'grpc' },
   httproutes: { kind: 'HTTPRoute', backendPrefix: 'route' },
+  tlsroutes: { kind: 'TLSRoute', backendPrefix: 'tlsroute', isStream: true },
+  tcproutes: { kind: 'TCPRoute', backendPrefix: 'tcproute', isStream: true },
 };
 
 export function routeKindOf({ alias }: Subject): RouteKind {

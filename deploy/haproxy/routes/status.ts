@@ -2,19 +2,21 @@ import { unique } from 'rendergate';
 import type { KubernetesObject } from '../common/kubernetes.js';
 import { condition } from '../gateway/conditions.js';
 import type { Condition, StatusVariants } from '../gateway/types.js';
+import { routeKindOf } from './kinds.js';
 import { describeProblem } from './problems.js';
 import type { Attachment, RouteFindings, RouteInstance, RouteProblem } from './types.js';
 
 const LISTED_PROBLEMS = 3;
 const FALL_BACK = 'Fall Back: the last valid generation is served; see the Events';
 const FALL_BACK_BLOCKED = 'Fall Back: all requests get a 403; see the Events';
+const FALL_BACK_CLOSED = 'Fall Back: all connections are rejected; see the Events';
 
 /**
  * The argument of `status()`. A failed deployment leaves Accepted true, because tools such as external-dns would
  * otherwise withdraw a route that HAProxy still serves. So does a route that keeps its matches to refuse their requests.
  */
 export function routeStatus(
-  { item, extraContext }: RouteInstance,
+  { item, renderSubject, extraContext }: RouteInstance,
   attachments: Attachment[],
   { rejection, dropped, invalid, unresolved, isHeld, isBlocked }: RouteFindings,
 ): StatusVariants {
@@ -23,6 +25,7 @@ export function routeStatus(
   const accepted = isHeld
     ? `The route restricts access, so it keeps its matches and refuses their requests: ${summarize(held)}`
     : 'The route is accepted';
+  const blocked = routeKindOf(renderSubject).isStream ? FALL_BACK_CLOSED : FALL_BACK_BLOCKED;
   const variant = (message: string, partial: Condition | undefined): object => ({
     parents: attachments.map(({ parentRef, refusal, omission }) => {
       const causes = refusal ? [refusal] : isHeld ? [] : rejection;
@@ -44,7 +47,7 @@ export function routeStatus(
     deployFailed: variant('The route is accepted, but its deployment failed; see the log of rendergate', partial),
     // null stands for the quarantined generation. The other conditions keep the one that is served.
     renderFailed: variant(accepted, {
-      ...partiallyInvalid(isBlocked ? FALL_BACK_BLOCKED : FALL_BACK),
+      ...partiallyInvalid(isBlocked ? blocked : FALL_BACK),
       observedGeneration: null,
     }),
   };

@@ -88,5 +88,5 @@ export type Attachment = {
   listeners: { id: string; programmed: boolean; hostnames: string[]; identity?: ClientIdentity }[];
   refusal?: RouteProblem;
   /** Names the listeners that accept the route but do not serve it. */
-  omission?: string;
+  omission?: string | undefined;
 };

@@ -1,0 +1,67 @@
+// HAProxy sees no requests, so of the access rules only source ranges can be enforced.
+import { readAnnotations, type Settings } from '../annotations/read.js';
+import { ANNOTATIONS, PREFIX } from '../annotations/table.js';
+import type { SourceRanges } from '../backend/model.js';
+import { annotationPath, type Instance, rejectAccessRule } from '../common/instance.js';
+import { checkAnnotations } from '../gateway/annotations.js';
+import { routeKindOf } from '../routes/kinds.js';
+import type { RouteProblem } from '../routes/types.js';
+
+const CONSEQUENCE = 'its connections are rejected';
+const SETTINGS: (keyof typeof ANNOTATIONS)[] = ['allowSourceRange', 'denySourceRange', 'enableGlobalAuth'];
+
+function appliesToStreams(key: string): boolean {
+  return SETTINGS.some((setting) => key === PREFIX + ANNOTATIONS[setting].name);
+}
+
+function settingsOf(instance: Instance, event: Instance['event']): Settings {
+  const { metadata } = instance.item;
+  const annotations = Object.fromEntries(
+    Object.entries(metadata.annotations ?? {}).filter(([key]) => appliesToStreams(key)),
+  );
+  return readAnnotations({ ...instance, event, item: { ...instance.item, metadata: { ...metadata, annotations } } });
+}
+
+/** Those of a route that `checkStreamAccess` has accepted. */
+export function sourceRangesOf(instance: Instance): SourceRanges | undefined {
+  const { allowSourceRange: allow, denySourceRange: deny } = settingsOf(instance, () => undefined);
+  return allow || deny ? { allow, deny } : undefined;
+}
+
+export interface StreamAccess {
+  /** Some clients are refused. */
+  restricts: boolean;
+  /** All clients are refused. */
+  isBlocked: boolean;
+  /** Why an access rule cannot be enforced. The caller must reject all connections. */
+  restriction: RouteProblem | undefined;
+}
+
+/** Validates the annotations, and records their Events. */
+export function checkStreamAccess(instance: Instance): StreamAccess {
+  const { kind } = routeKindOf(instance.renderSubject);
+  const unsupported = checkAnnotations(instance, kind, CONSEQUENCE, appliesToStreams);
+  const problems = unsupported ? [unsupported] : [];
+  const refuse = (field: string, reason: string, details: { fix?: string }): void => {
+    rejectAccessRule(instance, field, reason, { ...details, ownChangesOnly: true }, CONSEQUENCE);
+    problems.push({ field, message: `${reason}, so ${CONSEQUENCE}; ${details.fix}` });
+  };
+  const settings = settingsOf(instance, (type, reason, message, options) => {
+    if (options && 'deny' in options) refuse(options.deny.field, options.deny.reason, options.deny);
+    else instance.event(type, reason, message, options);
+  });
+  if (instance.extraContext.externalAuth?.global?.url && settings.enableGlobalAuth !== false) {
+    const key = PREFIX + ANNOTATIONS.enableGlobalAuth.name;
+    const reason = `the operator's global authentication cannot be enforced on ${kind}s`;
+    refuse(annotationPath(key), reason, { fix: `set ${key} to "false" if the application checks its clients` });
+  }
+  const restriction = problems[0] && { ...problems[0], reason: 'UnsupportedValue' };
+  const { allowSourceRange: allow, denySourceRange: deny } = settings;
+  // Quarantine writes this list.
+  const deniesAll = ['0.0.0.0/0', '::/0'].every((all) => deny?.includes(all));
+  return {
+    restricts: Boolean(restriction ?? allow ?? deny),
+    isBlocked: Boolean(restriction) || deniesAll,
+    restriction,
+  };
+}

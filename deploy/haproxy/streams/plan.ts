@@ -1,0 +1,85 @@
+import { unique } from 'rendergate';
+import type { Instance } from '../common/instance.js';
+import { routeId, routeRank } from '../routes/kinds.js';
+import { attempt, reportProblem, withAnswer } from '../routes/problems.js';
+import { declareRouteFaults } from '../routes/traffic.js';
+import type { Attachment, RouteFindings, RouteInstance, RouteParent, RouteProblem } from '../routes/types.js';
+import { checkStreamAccess } from './access.js';
+import { fittingListeners } from './limits.js';
+import { attachStreamRoute, readHostnames, reportOmitted } from './listeners.js';
+import { hostKey } from './map.js';
+import { closedSplit, readRule, splitOf } from './splits.js';
+import { declareStreamRoute } from './traffic.js';
+import type { StreamPlan } from './types.js';
+
+export function streamPlanOf(instance: Pick<Instance, 'renderSubject' | 'shared'>): StreamPlan | undefined {
+  return instance.shared.select('routes', 'stream-plan', routeId(instance));
+}
+
+/**
+ * Validates a route, and publishes its plan, its claims and what its status reports. An invalid route has no hostnames,
+ * unless it restricts access: another route could then take its connections.
+ */
+export function publishStreamRoute(instance: RouteInstance, parents: RouteParent[]): void {
+  const { restricts, restriction, isBlocked } = checkStreamAccess(instance);
+  const findings: RouteFindings = { rejection: [], dropped: [], invalid: [], unresolved: [], isBlocked };
+  const hostnames = readHostnames(instance, findings.rejection);
+  const refs = attempt(findings.rejection, () => readRule(instance, findings)) ?? [];
+  const attached = attachStreamRoute(instance, parents, hostnames ?? ['*'], findings.unresolved);
+  const { attachments, transports } = attached;
+  // The references of a route without listeners are checked too.
+  if (transports.size === 0) splitOf(instance, refs, { isPassthrough: true }, findings.unresolved);
+  const problem = restriction ?? findings.rejection[0];
+  const splits = [...transports.values()].map((transport) => {
+    const split = splitOf(instance, refs, transport, findings.unresolved);
+    return problem ? closedSplit(instance, transport, problem) : split;
+  });
+
+  if (hostnames && (!problem || restricts)) {
+    const rank = routeRank(instance);
+    const listeners = fittingListeners(attached.listeners, splits, rank);
+    const used = splits.filter(({ name }) => listeners.some(({ split }) => split === name));
+    reportOmitted(instance, parents, attached, listeners);
+    findings.isHeld = problem !== undefined && listeners.length > 0;
+    if (listeners.length > 0) publishPlan(instance, parents, { rank, listeners, splits: used });
+  }
+  if (!problem || findings.isHeld) {
+    const accepted = attachments.flatMap(({ listeners, refusal }) => (refusal ? [] : listeners.map(({ id }) => id)));
+    for (const id of unique(accepted)) instance.shared.publish(`attached ${id}`, routeId(instance), true);
+  }
+  declareRouteFaults(instance, findings);
+  publishReport(instance, attachments, findings, restriction);
+}
+
+function publishPlan(instance: RouteInstance, parents: RouteParent[], plan: StreamPlan): void {
+  const { rank, listeners } = plan;
+  declareStreamRoute(instance, parents, plan);
+  for (const { id, hostnames } of listeners) {
+    for (const hostname of hostnames) instance.shared.publish('stream-host', hostKey(id, hostname), rank, { rank });
+  }
+  instance.shared.publish('stream-plan', routeId(instance), plan);
+}
+
+/** Also warns about the problems. The Event of `restriction` is recorded already. */
+function publishReport(
+  instance: RouteInstance,
+  attachments: Attachment[],
+  findings: RouteFindings,
+  restriction: RouteProblem | undefined,
+): void {
+  const { rejection, invalid } = findings;
+  const unresolved = findings.unresolved.map((problem) => withAnswer(problem, 'connections are rejected'));
+  const refusals = attachments.flatMap(({ refusal }) => refusal ?? []);
+  for (const problem of [...refusals, ...rejection, ...invalid, ...unresolved]) reportProblem(instance, problem);
+  // A denial holds the rejected value, which can be of any size.
+  const withoutDenial = ({ field, reason, message }: RouteProblem): RouteProblem => ({ field, reason, message });
+  instance.shared.publish('stream-report', routeId(instance), {
+    attachments: attachments.map((attachment) => ({ ...attachment, listeners: [] })),
+    findings: {
+      ...findings,
+      rejection: [...(restriction ? [restriction] : []), ...rejection].map(withoutDenial),
+      invalid: invalid.map(withoutDenial),
+      unresolved,
+    },
+  });
+}

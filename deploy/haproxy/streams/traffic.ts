@@ -1,0 +1,35 @@
+// Declares the connections that a route takes, for traffic impacts and `explain --url`.
+import { includesHost } from '../common/hostnames.js';
+import { gatewayEntryPoint } from '../common/traffic.js';
+import type { RouteInstance, RouteParent } from '../routes/types.js';
+import { RULE_FIELD } from './splits.js';
+import type { Split, StreamPlan } from './types.js';
+
+const EXACT_HOST = 999;
+
+/** A hostname that another route wins is declared too, and its rank decides. */
+export function declareStreamRoute({ traffic }: RouteInstance, parents: RouteParent[], plan: StreamPlan): void {
+  const backends = new Map(plan.splits.map((split) => [split.name, backendsOf(split)]));
+  for (const { id, hostnames, split, parents: indexes } of plan.listeners) {
+    const parent = parents[indexes[0] ?? 0];
+    const listener = parent?.listeners.find((one) => one.id === id);
+    if (!parent || !listener) continue;
+    const { port, hostname: limit = '*' } = listener;
+    const entryPoint = gatewayEntryPoint(parent.gateway.namespace, parent.gateway.name, port);
+    for (const hostname of hostnames) {
+      // Hostnames that include the listener's all become that one, and the most specific of them wins.
+      const specificity = hostname.startsWith('*') ? hostname.length : EXACT_HOST;
+      traffic.route({
+        ...{ entryPoint, table: id, host: includesHost(limit, hostname) ? hostname : limit },
+        ...{ path: '/', pathType: 'prefix', field: RULE_FIELD, backends: backends.get(split) ?? [] },
+        rank: `${String(EXACT_HOST - specificity).padStart(3, '0')} ${plan.rank}`,
+      });
+    }
+  }
+}
+
+function backendsOf(split: Split): { name: string; weight: number; failure?: { cause: string } }[] {
+  const served = split.backends.filter(({ weight }) => weight > 0).map(({ name, weight }) => ({ name, weight }));
+  const { name, rejected } = split;
+  return rejected ? [...served, { name, weight: rejected.weight, failure: { cause: rejected.cause } }] : served;
+}

@@ -1,0 +1,51 @@
+import type { ClientIdentity } from '../backend-tls/types.js';
+import type { Rank } from '../common/claims.js';
+import type { Attachment, RouteFindings, ServiceRef } from '../routes/types.js';
+
+/** A validated TLSRoute or TCPRoute. */
+export type StreamPlan = {
+  /** As `routeRank` returns it. Among routes with the same hostname on a listener, the smallest rank wins. */
+  rank: Rank;
+  listeners: StreamListener[];
+  /** Those that the listeners use. */
+  splits: Split[];
+};
+
+/** A programmed listener that serves the route. */
+export type StreamListener = {
+  id: string;
+  name: string;
+  /** The indexes of the attachments that select it. */
+  parents: number[];
+  /** The route's hostnames that overlap the listener's. `*` is any. */
+  hostnames: string[];
+  /** The name of a `Split`. */
+  split: string;
+};
+
+/** How a listener's connections reach the Services. A BackendTLSPolicy applies unless they are passed through. */
+export type Transport = { isPassthrough?: true; identity?: ClientIdentity };
+
+/** How the connections of one transport are divided among the backends. */
+export type Split = Transport & {
+  name: string;
+  /** The weight of the connections that are rejected, and why they are. */
+  rejected?: { weight: number; cause: string };
+  backends: { name: string; service: ServiceRef; weight: number }[];
+};
+
+/** What the status reports, apart from the outcome of the claims. */
+export type StreamReport = { attachments: Attachment[]; findings: RouteFindings };
+
+/** How a listener takes connections. `https` occurs only on a port that has TLS listeners too. */
+export type StreamMode = 'tcp' | 'passthrough' | 'terminate' | 'https';
+
+/** A port with TLS or TCP listeners. */
+export type StreamSocket = {
+  name: string;
+  podPort: number;
+  /** Those of its programmed listeners, sorted. */
+  modes: StreamMode[];
+  /** The bind options for the mode `terminate`. */
+  tls: string[];
+};

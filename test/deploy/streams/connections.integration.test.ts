@@ -1,0 +1,216 @@
+import { once } from 'node:events';
+import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
+import { text } from 'node:stream/consumers';
+import { connect as connectTls, createServer as createTlsServer } from 'node:tls';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { freePorts } from '../../support/free-ports.js';
+import { backendRef, gateway, gatewayClass, httpRoute, prefixRule } from '../gateway-support.js';
+import { LiveSite, type Output } from '../live-site.js';
+import { service } from '../objects.js';
+import { startOrigin } from '../origin.js';
+import { issue, tlsSecret } from '../tls-objects.js';
+import { passthroughListener, tcpListener, tcpRoute, terminatingListener, tlsRoute } from './objects.js';
+
+const CLIENT = '127.0.0.7';
+const REJECTED = 'rejected';
+const [tcp, weighted, vacant, passthrough, terminate, mixed] = await freePorts(6);
+const application = await issue('application', ['app.test']);
+const origin = await startOrigin('web');
+const servers: Server[] = [];
+
+/** A Service whose server speaks first: it sends its name and closes the connection. */
+async function greeter(name: string, usesTls = false): Promise<object[]> {
+  const greet = (socket: Socket): void =>
+    void socket
+      .on('error', () => undefined)
+      .resume()
+      .end(name);
+  const server = usesTls ? createTlsServer(application, greet) : createServer(greet);
+  servers.push(server);
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  return service('shop', name, (server.address() as AddressInfo).port);
+}
+
+const OBJECTS = [
+  gatewayClass,
+  tlsSecret('shop/tls', await issue('proxy', ['*.end.test', 'web.test'])),
+  gateway('shop', 'edge', [
+    ...[tcpListener('tcp', tcp), tcpListener('weighted', weighted), tcpListener('vacant', vacant)],
+    passthroughListener('any', passthrough),
+    passthroughListener('zone', passthrough, '*.zone.test'),
+    passthroughListener('exact', passthrough, 'exact.test'),
+    terminatingListener('end', terminate, '*.end.test'),
+    passthroughListener('mixed-pass', mixed, '*.test'),
+    terminatingListener('mixed-end', mixed, '*.end.test'),
+    terminatingListener('mixed-web', mixed, 'web.test', 'HTTPS'),
+    { ...terminatingListener('mixed-broken', mixed, 'broken.test'), tls: { certificateRefs: [{ name: 'missing' }] } },
+  ]),
+  ...(await Promise.all([greeter('a'), greeter('b'), greeter('tls-a', true), greeter('tls-b', true)])).flat(),
+  ...[...service('shop', 'web', origin.port), ...service('shop', 'loop', passthrough), ...service('shop', 'empty')],
+  httpRoute('shop', 'web', { rules: [prefixRule('/', 'web')] }),
+  tcpRoute('older', { on: ['tcp'] }),
+  tcpRoute('newer', { on: ['tcp'], to: ['b'], age: 1 }),
+  tcpRoute('weighted', {
+    on: ['weighted'],
+    to: [
+      backendRef('a', { weight: 6 }),
+      backendRef('missing', { weight: 2 }),
+      backendRef('web', { weight: 0 }),
+      'b',
+      'b',
+    ],
+  }),
+  tlsRoute('wide', ['*.test'], { on: ['any', 'exact', 'mixed-pass'], to: ['tls-a'] }),
+  tlsRoute('narrow', ['*.x.test', 'exact.test', 'one.zone.test'], {
+    on: ['any', 'exact', 'zone'],
+    to: ['tls-b'],
+    age: 1,
+  }),
+  tlsRoute('invalid', ['invalid.test'], { on: ['any'], to: ['missing'] }),
+  tlsRoute('empty', ['empty.test'], { on: ['any'], to: ['empty'] }),
+  tlsRoute('loop', ['loop.test'], { on: ['any'], to: ['loop'] }),
+  tlsRoute('end', ['db.end.test'], { on: ['end', 'mixed-end'] }),
+  ...Object.entries({
+    allowed: { 'rendergate.dev/allow-source-range': CLIENT },
+    unlisted: { 'rendergate.dev/allow-source-range': '10.0.0.0/8' },
+    denied: { 'rendergate.dev/deny-source-range': CLIENT },
+  }).flatMap(([name, annotations]) => [
+    tlsRoute(name, [`${name}.test`], { on: ['any'], to: ['tls-b'], annotations }),
+    tlsRoute(`${name}-end`, [`${name}.end.test`], { on: ['end', 'mixed-end'], to: ['b'], annotations }),
+  ]),
+];
+
+afterAll(() => {
+  origin.close();
+  for (const server of servers) server.close();
+});
+
+describe.each([
+  ['directly', [], '', CLIENT],
+  ['behind the PROXY protocol', ['accept-proxy'], `PROXY TCP4 ${CLIENT} 192.0.2.1 40000 443\r\n`, '127.0.0.8'],
+])('%s', (_, bindOptions, preface, localAddress) => {
+  let site: LiveSite;
+  let output: Output;
+  beforeAll(async () => {
+    site = await LiveSite.create(bindOptions);
+    output = await site.render(OBJECTS);
+    await site.start(output);
+  }, 60_000);
+  afterAll(() => site.stop());
+
+  async function open(port: number): Promise<Socket> {
+    const socket = connect({ host: '127.0.0.1', port, localAddress });
+    await once(socket, 'connect');
+    if (preface) socket.write(preface);
+    return socket;
+  }
+  const overTcp = async (port: number): Promise<string> => (await text(await open(port)).catch(() => '')) || REJECTED;
+
+  /** The name in the certificate, and the answer. */
+  async function overTls(port: number, servername?: string, request = ''): Promise<string> {
+    const socket = connectTls({ socket: await open(port), servername, rejectUnauthorized: false });
+    try {
+      await once(socket, 'secureConnect');
+      const peer = socket.getPeerCertificate().subject.CN;
+      if (request) socket.write(request);
+      const answer = await text(socket);
+      return answer ? `${String(peer)} ${answer}` : REJECTED;
+    } catch {
+      return REJECTED;
+    }
+  }
+
+  it('a TCP listener serves its oldest route without waiting for the client', async () => {
+    expect([await overTcp(tcp), await overTcp(vacant)]).toEqual(['a', REJECTED]);
+  });
+
+  it('weights divide the connections, and the share of an invalid backend is rejected', async () => {
+    const answers: string[] = [];
+    for (let batch = 0; batch < 20; batch++)
+      answers.push(...(await Promise.all(Array.from({ length: 20 }, () => overTcp(weighted)))));
+    // Each bound is six standard deviations away.
+    const shares = { a: 0.6, b: 0.2, [REJECTED]: 0.2 };
+    for (const [answer, share] of Object.entries(shares))
+      expect(Math.abs(answers.filter((one) => one === answer).length / answers.length - share)).toBeLessThan(0.15);
+    expect(new Set(answers)).toEqual(new Set(Object.keys(shares)));
+  });
+
+  it.each([
+    ['app.test', 'application tls-a'],
+    ['APP.test', 'application tls-a'],
+    ['a.b.c.d.e.f.g.h.i.j.k.l.m.test', 'application tls-a'],
+    ['x.test', 'application tls-a'],
+    ['deep.er.x.test', 'application tls-b'],
+    ['exact.test', 'application tls-b'],
+    ['one.zone.test', 'application tls-b'],
+    ['allowed.test', 'application tls-b'],
+    ['two.zone.test', REJECTED],
+    ['test', REJECTED],
+    ['app.example', REJECTED],
+    ['x=exact.test', REJECTED],
+    ['invalid.test', REJECTED],
+    ['empty.test', REJECTED],
+    ['unlisted.test', REJECTED],
+    ['denied.test', REJECTED],
+    [undefined, REJECTED],
+  ])('passthrough of %s: %s', async (name, answer) => {
+    expect(await overTls(passthrough, name)).toBe(answer);
+  });
+
+  it.each([
+    ['db.end.test', 'proxy a'],
+    ['allowed.end.test', 'proxy b'],
+    ['unlisted.end.test', REJECTED],
+    ['denied.end.test', REJECTED],
+    ['other.end.test', REJECTED],
+  ])('termination of %s, on its own port and on a shared one: %s', async (name, answer) => {
+    expect([await overTls(terminate, name), await overTls(mixed, name)]).toEqual([answer, answer]);
+  });
+
+  it('a shared port passes other names through, except those of a listener that is not served', async () => {
+    const answers = [await overTls(mixed, 'app.test'), await overTls(mixed, 'broken.test')];
+    expect(answers).toEqual(['application tls-a', REJECTED]);
+  });
+
+  it("HTTPS on a shared port keeps the client's address, and serves no host of a TLS listener", async () => {
+    const get = (host: string) =>
+      overTls(mixed, 'web.test', `GET / HTTP/1.1\r\nHost: ${host}\r\nConnection: close\r\n\r\n`);
+    expect(await get('web.test')).toMatch(new RegExp(`^proxy HTTP/1.1 200 .*"x-real-ip":"${CLIENT}"`, 's'));
+    expect(await get('app.test')).toMatch(/^proxy HTTP\/1.1 421/);
+  });
+
+  if (bindOptions.length > 0) return;
+
+  it('a passthrough listener rejects what is not TLS', async () => {
+    const socket = await open(passthrough);
+    socket.write('GET / HTTP/1.1\r\nHost: app.test\r\n\r\n');
+    expect(await text(socket).catch(() => '')).toBe('');
+  });
+
+  it('a Service that leads back to the listener takes one connection', async () => {
+    expect(await overTls(passthrough, 'loop.test')).toBe(REJECTED);
+    const row = /^tlsroute:shop_loop_loop_80:passthrough,BACKEND,.*/m.exec(await site.ask('@1 show stat'));
+    expect(row?.[0].split(',')[7]).toBe('1');
+  });
+
+  it('creating and deleting routes needs no reload on HAProxy 3.4', async () => {
+    const [major, minor] = /^Version: (\d+)\.(\d+)/m.exec(await site.ask('@1 show info'))?.slice(1) ?? [];
+    const reloads = Number(major) * 100 + Number(minor) < 304;
+    const created = await site.render([
+      ...OBJECTS,
+      tlsRoute('new', ['new.test'], { on: ['any'], to: ['tls-b'] }),
+      tlsRoute('new-end', ['new.end.test'], { on: ['mixed-end'], to: ['b'] }),
+      tcpRoute('new', { on: ['vacant'], to: ['b'] }),
+    ]);
+    const ask = () => Promise.all([overTls(passthrough, 'new.test'), overTls(mixed, 'new.end.test'), overTcp(vacant)]);
+    for (const [next, answers] of [
+      [created, ['application tls-b', 'proxy b', 'b']],
+      [output, ['application tls-a', REJECTED, REJECTED]],
+    ] as const) {
+      expect(await site.publish(next)).toBe(reloads);
+      if (reloads) await site.deploy(next);
+      expect(await ask()).toEqual(answers);
+    }
+    expect(site.warnings).toEqual([]);
+  }, 60_000);
+});
