@@ -81,10 +81,11 @@ declare module 'rendergate' {
   }
 
   interface TrafficRoute extends RoutePlace {
-    regex?: { source: string; prefix: string } | undefined;
+    precedenceHost?: string | undefined;
+    regex?: { source: string; prefix: string; isWhole?: boolean; length?: number } | undefined;
     method?: string | undefined;
-    headers?: { name: string; value: string }[] | undefined;
-    query?: { name: string; value: string }[] | undefined;
+    headers?: { name: string; value: string; isRegex?: boolean | undefined }[] | undefined;
+    query?: { name: string; value: string; isRegex?: boolean | undefined }[] | undefined;
     rank?: string | undefined;
     field?: string | undefined;
     backends: { name: string; weight?: number | undefined; failure?: TrafficFailure | undefined }[];

@@ -220,11 +220,11 @@ describe('traffic', () => {
     ['/a/b', '/new'],
     ['/a/b/', '/new/'],
     ['/a/b/c%2Fd%20e+%3F//f;g?h=%26/a/b', '/new/c%2Fd%20e+%3F//f;g?h=%26/a/b'],
-    ['//%61;x/;y\\%62%3Bz/%63', '/new/%63'],
-    ['/a%2fb%5Cc', '/new/c'],
+    ['//%61;x/;y\\%62%3Bz/%63', '/new%3Bz/%63'],
+    ['/a%2fb%5Cc', '/new%5Cc'],
     ['/strip?q', '/?q'],
     ['/strip/', '/'],
-    ['/strip//b.test', '/b.test'],
+    ['/strip//b.test', '//b.test'],
     ['/full/x?q', "/a%20b%20%25%5Bsrc%5D'$x%5C1%3F%C3%A9?q"],
   ])('rewrites %s to %s', async (path, rewritten) => {
     expect(seen(await ask(path)).path).toBe(rewritten);
@@ -248,7 +248,7 @@ describe('traffic', () => {
     [80, '/port', 303, 'http://a.test:443/port'],
     [443, '/port', 303, 'https://a.test/port'],
     [443, '/all/x?q', 307, 'http://b.test:81/@c.test?q'],
-    [80, '/up//b.test?q', 308, 'http://a.test/b.test?q'],
+    [80, '/up//b.test?q', 308, 'http://a.test//b.test?q'],
   ])('port %d redirects %s', async (port, path, status, location) => {
     expect(await ask(path, port === 443 ? { ca } : {}, port)).toMatchObject({ status, headers: { location } });
   });

@@ -27,14 +27,26 @@ const HOSTS = ['a.test', 'B.a.test:80', 'ba.test', 'c.b.a.test', 'e.d.c.b.a.test
 const PATHS = ['/', '/', '/a', '/a/', '/a/b', '/a.b'];
 const VALUES = ['1', '1', '1', '1.', 'x &y=%'];
 
+const PATH_EXPRESSIONS = ['/a.b', '/a(/.*)?', '.*/[bc]', '(?i)/a', '/a/b/.+', '^/[^/]*$'];
+const VALUE_EXPRESSIONS = ['1+', '1.', '.*', '[^1].*=%'];
+
 const oneOf = fc.constantFrom;
-const pairs = (...names: string[]): fc.Arbitrary<{ name: string; value: string }[]> =>
-  fc.uniqueArray(fc.record({ name: oneOf(...names), value: oneOf(...VALUES) }), {
+const REGEX = fc.constant('RegularExpression' as const);
+const pair = (name: fc.Arbitrary<string>): fc.Arbitrary<Match['headers'][number]> =>
+  fc.oneof(
+    { weight: 3, arbitrary: fc.record({ name, value: oneOf(...VALUES) }) },
+    { weight: 1, arbitrary: fc.record({ name, type: REGEX, value: oneOf(...VALUE_EXPRESSIONS) }) },
+  );
+const pairs = (...names: string[]): fc.Arbitrary<Match['headers']> =>
+  fc.uniqueArray(pair(oneOf(...names)), {
     selector: ({ name }) => name,
     maxLength: 2,
   });
 const anyMatch: fc.Arbitrary<Match> = fc.record({
-  path: fc.record({ type: oneOf('Exact', 'PathPrefix', 'PathPrefix'), value: oneOf(...PATHS) }),
+  path: fc.oneof(
+    { weight: 6, arbitrary: fc.record({ type: oneOf('Exact', 'PathPrefix', 'PathPrefix'), value: oneOf(...PATHS) }) },
+    { weight: 1, arbitrary: fc.record({ type: REGEX, value: oneOf(...PATH_EXPRESSIONS) }) },
+  ),
   method: oneOf(undefined, undefined, undefined, 'GET', 'DELETE'),
   headers: fc.oneof(fc.constant([]), pairs('V', 'x-v')),
   queryParams: fc.oneof(fc.constant([]), pairs('q', 'qq')),

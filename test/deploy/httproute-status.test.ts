@@ -51,7 +51,7 @@ const grantFor = (name: string): object =>
   referenceGrant('b', 'grant', { kind: 'HTTPRoute', namespace: 'a' }, { kind: 'Service', name });
 
 const GOOD = prefixRule('/', 'web');
-const REGEX = { path: { type: 'RegularExpression', value: '^/a.*' } };
+const GLOB = { path: { type: 'Glob', value: '/a*' } };
 const EXTENSION = { type: 'ExtensionRef', extensionRef: { group: 'example.com', kind: 'Login', name: 'sso' } };
 const route = (spec: object, metadata: object = {}): object =>
   httpRoute('a', 'r', { rules: [GOOD], ...spec }, metadata);
@@ -129,7 +129,7 @@ describe('an HTTPRoute', () => {
     ['no weight', to('web', { weight: 0 }), 'no backend (HTTP 500)'],
     ['no rules', { rules: null }, 'no backend (HTTP 500)'],
     ['a repeated rule name', { rules: [1, 2].map((n) => prefixRule(`/${n}`, 'web', { name: 'x' })) }, 'not unique'],
-    ['a regular expression', matching(REGEX), 'use PathPrefix or Exact', 'Accepted/UnsupportedValue'],
+    ['an unknown path type', matching(GLOB), 'use PathPrefix, Exact, RegularExpression', 'Accepted/UnsupportedValue'],
     [
       'an unsupported filter',
       { rules: [GOOD, prefixRule('/m', 'web', { filters: [{ type: 'RequestMirror' }] })] },
@@ -217,7 +217,7 @@ describe('an HTTPRoute', () => {
   });
 
   it('serves no rule if one that may restrict access cannot be matched', async () => {
-    await cluster.store(route({ rules: [GOOD, { ...GOOD, matches: [REGEX], filters: [EXTENSION] }] }));
+    await cluster.store(route({ rules: [GOOD, { ...GOOD, matches: [GLOB], filters: [EXTENSION] }] }));
     expect(await file('haproxy.cfg')).not.toContain(':8001');
   });
 

@@ -1,11 +1,12 @@
 /** The Gateway API's choice of listener and rule, by brute force. It shares no code with the templates. */
 interface NameValue {
+  readonly type?: 'Exact' | 'RegularExpression';
   readonly name: string;
   readonly value: string;
 }
 
 export interface Match {
-  readonly path: { readonly type: 'Exact' | 'PathPrefix'; readonly value: string };
+  readonly path: { readonly type: 'Exact' | 'PathPrefix' | 'RegularExpression'; readonly value: string };
   readonly method: string | undefined;
   readonly headers: readonly NameValue[];
   readonly queryParams: readonly NameValue[];
@@ -29,6 +30,8 @@ export interface Request {
   readonly headers: Readonly<Record<string, string>>;
 }
 
+const PATH_TYPES = ['Exact', 'RegularExpression', 'PathPrefix'];
+
 /** `listeners` are hostnames, with `*` for none. Returns undefined for a 404. */
 export function chooseRule(
   listeners: readonly string[],
@@ -41,10 +44,10 @@ export function chooseRule(
   if (listenerScore === 0) return undefined;
   const found = routes.flatMap((route) => {
     if (route.listener !== undefined && listenerScores[route.listener] !== listenerScore) return [];
-    const own = Math.max(...(route.hostnames.length > 0 ? route.hostnames : ['*']).map((one) => hostScore(one, host)));
-    if (own === 0) return [];
-    // The hostname that counts is the intersection with the listener's.
-    const hostname = Math.max(own, listenerScore);
+    const hostname = Math.max(
+      ...(route.hostnames.length > 0 ? route.hostnames : ['*']).map((one) => hostScore(one, host)),
+    );
+    if (hostname === 0) return [];
     return route.rules.flatMap((matches, rule) =>
       matches.filter((match) => isMatch(match, request)).map((match) => ({ route, rule, match, hostname })),
     );
@@ -52,7 +55,7 @@ export function chooseRule(
   return found.sort(
     (a, b) =>
       b.hostname - a.hostname ||
-      Number(b.match.path.type === 'Exact') - Number(a.match.path.type === 'Exact') ||
+      PATH_TYPES.indexOf(a.match.path.type) - PATH_TYPES.indexOf(b.match.path.type) ||
       prefixOf(b.match).length - prefixOf(a.match).length ||
       Number(b.match.method !== undefined) - Number(a.match.method !== undefined) ||
       b.match.headers.length - a.match.headers.length ||
@@ -70,15 +73,22 @@ function hostScore(hostname: string, host: string): number {
 
 function isMatch(match: Match, { path, query, method, headers }: Request): boolean {
   return (
-    (match.path.type === 'Exact' ? path === match.path.value : `${path}/`.startsWith(`${prefixOf(match)}/`)) &&
+    (match.path.type === 'PathPrefix' ? `${path}/`.startsWith(`${prefixOf(match)}/`) : hasValue(match.path, path)) &&
     (match.method ?? method) === method &&
-    match.headers.every(({ name, value }) => headers[name.toLowerCase()] === value) &&
-    match.queryParams.every(({ name, value }) => new URLSearchParams(query).get(name) === value)
+    match.headers.every((header) => hasValue(header, headers[header.name.toLowerCase()])) &&
+    match.queryParams.every((one) => hasValue(one, new URLSearchParams(query).get(one.name) ?? undefined))
   );
 }
 
+/** `(?i)` is understood only at the start of an expression. */
+export function hasValue({ type, value }: { type?: string; value: string }, given: string | undefined): boolean {
+  if (type !== 'RegularExpression' || given === undefined) return given === value;
+  const source = value.replace(/^\(\?i\)/, '');
+  return new RegExp(`^(?:${source})$`, source === value ? 's' : 'si').test(given);
+}
+
 function prefixOf({ path }: Match): string {
-  return path.value.replace(/\/$/, '');
+  return path.type === 'RegularExpression' ? path.value : path.value.replace(/\/$/, '');
 }
 
 function compare(a: string, b: string): number {

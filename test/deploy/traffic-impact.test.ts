@@ -46,11 +46,11 @@ describe('an update that breaks routes which it still asks for', () => {
     expect(message).toMatch(/fix: +change or remove it/);
   });
 
-  const regex = { matches: [{ path: { type: 'RegularExpression', value: '/cart.*' } }] };
+  const glob = { matches: [{ path: { type: 'Glob', value: '/cart*' } }] };
   const bucket = { backendRefs: [backendRef('web', { kind: 'Bucket' })] };
   const resource = { host: 'office.test', http: { paths: [{ path: '/', pathType: 'Prefix', backend: {} }] } };
   it.each([
-    ['spec.rules[0].matches[0].path.type', 'api.test/cart\n', route([{ ...cart, ...regex }, pay, broken])],
+    ['spec.rules[0].matches[0].path.type', 'api.test/cart\n', route([{ ...cart, ...glob }, pay, broken])],
     ['spec.rules[1].backendRefs[0]', 'api.test/pay\n', route([cart, { ...pay, ...bucket }, broken])],
     ['spec.rules[0].retry', 'api.test/pay\n', route([{ ...pay, ...RETRY }, broken])],
     ['spec.rules[0].http.paths[0].backend', 'office.test/\n', ingress('shop', 'office', { rules: [resource] }, OFFICE)],

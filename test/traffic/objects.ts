@@ -26,6 +26,8 @@ const CHALLENGE = '/.well-known/acme-challenge/token';
 const HOSTS = [...NAMES, 'a.shop.test', '*.shop.test', '*.shop.test', '*.a.shop.test', '*.test'];
 const PATH_TYPES = ['Prefix', 'Prefix', 'Exact', 'ImplementationSpecific'];
 const EXPRESSIONS = ['/a/(.*)', '/a(/|$)(.*)', '/[ab]+$', '/a/[0-9]+', '/(a|b)/c', '/.*b', '/a', '/'];
+const WHOLE_PATHS = ['/a/.*', '/a(/.*)?', '/[ab]+', '/a/[0-9]+', '/(a|b)/c', '.*b', '(?i)/a', '/a b.*', '/(?!a).*'];
+const VALUE_EXPRESSIONS = ['1.*', '\\d', '.*2', '2|12'];
 const NETWORKS = ['127.0.0.1', '127.0.0.0/30', '127.0.0.8/29, 2001:db8::/32', '127.0.0.0/8'];
 
 export type Kind = keyof typeof GENERATORS;
@@ -143,10 +145,15 @@ function randomRoute(random: Random): object {
 
 function randomRule(random: Random): object {
   const conditions = (names: readonly string[]): object[] =>
-    random.some(names, 15).map((name) => ({ name, value: random.pick(VALUES) }));
+    random.some(names, 15).map((name) => ({
+      name,
+      ...(random.chance(30)
+        ? { type: 'RegularExpression', value: random.pick(VALUE_EXPRESSIONS) }
+        : { value: random.pick(VALUES) }),
+    }));
   const matches = times(random, 1, 2, () => ({
-    path: random.chance(3)
-      ? { type: 'RegularExpression', value: random.pick(EXPRESSIONS) }
+    path: random.chance(20)
+      ? { type: 'RegularExpression', value: random.pick(WHOLE_PATHS) }
       : { type: random.pick(['PathPrefix', 'PathPrefix', 'Exact']), value: random.pick(PATHS) },
     method: maybe(random, 15, () => random.pick(METHODS)),
     headers: conditions(HEADERS),

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Impact } from '../../src/render/protocol/traffic.js';
 import type { ExplainedEntryPoint } from '../../src/tools/explain/request.js';
+import { hasValue } from '../deploy/reference-matcher.js';
 import type { Observation } from './proxy.js';
 import { entryPointOf, type TestRequest } from './requests.js';
 
@@ -63,7 +64,10 @@ export function covers({ entryPoint, match }: Impact, request: TestRequest): boo
     exact: () => request.path === decodeURIComponent(path),
     prefix: () => path === '/' || `${request.path}/`.startsWith(`${decodeURIComponent(path)}/`),
     'string-prefix': () => request.path.startsWith(decodeURIComponent(path)),
-    regex: () => new RegExp(`^(?:${path})`, 'i').test(request.path),
+    regex: () =>
+      request.gateway
+        ? hasValue({ type: 'RegularExpression', value: path }, request.path)
+        : new RegExp(`^(?:${path})`, 'i').test(request.path),
   }[pathType];
   return (
     entryPoint === entryPointOf(request) &&

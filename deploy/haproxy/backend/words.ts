@@ -10,12 +10,13 @@ const WILDCARDS = { label: '[a-z0-9-]{1,63}', labels: '[a-z0-9_.-]+' };
 // and drops parameters and empty elements.
 const SLASH = '(?:[/\\x5c]|%2f|%5c)';
 const OTHER = '(?:[^/\\x5c%]++|%(?!2f|5c))';
-const ELEMENT = `(?:${SLASH}(?:(?:;|%3b)${OTHER}*+)?)++${OTHER}++`;
+const ELEMENT = `(?:${SLASH}|(?:;|%3b)${OTHER}*+)++(?:[^/\\x5c%;]++|%(?!2f|5c|3b))++`;
 /** In "//?/a/b/c", matches "//?/a/b": the recursion takes one element after the "?" for each slash before it. */
 export const COUNTED_ELEMENTS = `^([?]|/(?1)${ELEMENT})`;
 /** The stack of PCRE's JIT compiler limits that recursion. */
 export const MAX_PREFIX_ELEMENTS = 100;
-export const LEADING_SLASHES = `^!${SLASH}++`;
+/** Servers disagree about where such a parameter ends, and so about the elements after it. */
+export const PARAMETER_WITH_SLASH = `^!;[^/]*?(?!/)${SLASH}`;
 
 /** The action and the condition of a header rule. */
 export function headerAction(change: HeaderChange): SafeText {

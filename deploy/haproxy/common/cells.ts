@@ -144,6 +144,8 @@ interface Cells {
     'stream-report': StreamReport;
     /** The claims to a hostname on a listener, by `hostKey`. */
     'stream-host': Rank;
+    /** The most specific hostname of a route that includes the hostname of a listener, by listener. */
+    'route-hostname': string;
     /** By `routeId`. */
     [routesOfListener: `attached ${string}`]: true;
     /** For each Service with a BackendTLSPolicy, by "GATEWAY PORT". */

@@ -13,7 +13,7 @@ const MAX_COUNT = 255;
 const MAX_GROUP_REPEATS = 20;
 const ESCAPE = /^\\(?:[dDwWsS]|x[0-9a-fA-F]{2}|[ -/:-@[-`{-~])$/;
 
-function tokensOf(source: string): RegExpMatchArray | [] {
+export function tokensOf(source: string): RegExpMatchArray | [] {
   return source.match(/\\x[0-9a-fA-F]{2}|\\.|\[(?:\\.|[^\]\\])*\]|\(\?i\)|\(\?.|\{\d+(?:,\d*)?\}|./gsu) ?? [];
 }
 

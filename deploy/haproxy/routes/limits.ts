@@ -79,6 +79,7 @@ export function fittingSites(plan: RoutePlan): RouteSite[] {
     entries += lengths.reduce((sum, length) => sum + length + 2, 0);
     const markers = claimedMarkers({ ...plan, sites: [site] }).length;
     claims += (matches + markers) * (plan.rank.length + 2) + toJson(site).length + 13;
+    if (site.routeHostname) claims += site.routeHostname.length + 2;
     if (entries > MAX_SERVED_ENTRIES_LENGTH || claims > MAX_SERVED_CLAIMS_LENGTH) break;
     if (lengths.every((length) => length <= MAX_LINE_LENGTH)) sites.push(site);
   }

@@ -5,9 +5,11 @@ import { winnerOf } from '../common/cells.js';
 import type { Instance, PlanReader } from '../common/instance.js';
 import { MAX_KEY_LENGTH } from '../common/url-paths.js';
 import { routePlanOf } from './kinds.js';
+import { hostnameOrder, servedSites, withRouteHostname } from './hostname-precedence.js';
 import { isListable, matchList } from './match-list.js';
 import {
   candidatesOf,
+  expressionsOf,
   hasConditions,
   precedenceOf,
   routeOrder,
@@ -59,47 +61,71 @@ export function mapEntryLengths(plan: RoutePlan): number[] {
   return candidatesOf(plan).map((candidate) => entryLength(plan, candidate));
 }
 
+/** Counts the longer of the entries for the two hostnames of a site, and the second marker of an expression. */
 function entryLength(plan: RoutePlan, candidate: SiteMatch): number {
-  const { key, value } = entryOf(plan, candidate);
-  return key.length + value.length;
+  const { site, match } = candidate;
+  const lengths = [...new Set([site, withRouteHostname(site)])].map((one) => {
+    const { key, value } = entryOf(plan, { ...candidate, site: one });
+    return key.length + value.length;
+  });
+  const compiled = expressionsOf(match).reduce((sum, { size, pattern }) => sum + size - pattern.length, 0);
+  return Math.max(...lengths) + compiled + (match.regex ? placeOf(candidate).length : 0);
+}
+
+function servedPlan(instance: PlanReader): RoutePlan | undefined {
+  const plan = routePlanOf(instance);
+  return plan && { ...plan, sites: servedSites(instance, plan.sites) };
 }
 
 /** The entries for map_beg: matches without conditions, and markers for the paths that have others. */
 export function indexEntries(instance: PlanReader): { key: string; value: string }[] {
-  const plan = routePlanOf(instance);
+  const plan = servedPlan(instance);
   if (!plan) return [];
   const candidates = candidatesOf(plan);
   const indexed = wonCandidates(instance, plan, candidates.filter(isIndexed));
   return [
     ...indexed.map((candidate) => entryOf(plan, candidate)),
-    ...[...patternsByPlace(candidates)].map(([place, patterns]) =>
-      isOfHost(place) && winnerOf(instance.shared, 'routes', 'marker', place) === plan.rank
-        ? { key: `~${place}`, value: listValue(plan, place, patterns) ?? 'patterns' }
-        : { key: `!${place}`, value: 'patterns' },
-    ),
+    ...[...patternsByPlace(candidates)].flatMap(([place, patterns]) => {
+      const search = { key: `!${place}`, value: 'patterns' };
+      if (!isOfHost(place) || winnerOf(instance.shared, 'routes', 'marker', place) !== plan.rank) return [search];
+      const marker = { key: `~${place}`, value: listValue(plan, place, patterns) ?? 'patterns' };
+      // An expression can take precedence over the list of a longer path, which hides this marker.
+      return patterns.some(({ match }) => match.regex) ? [marker, search] : [marker];
+    }),
   ];
 }
 
 /** The order is that of the claims to matches, so the route that wins a marker also wins all its matches there. */
 export function claimMarkers({ shared }: Pick<Instance, 'shared'>, plan: RoutePlan): void {
-  for (const place of claimedMarkers(plan)) shared.publish('marker', place, plan.rank, { rank: routeOrder(plan) });
+  for (const [place, [first]] of placesOf(plan)) {
+    if (!first || !isOfHost(place)) continue;
+    shared.publish('marker', place, plan.rank, { rank: `${hostnameOrder(first.site)} ${routeOrder(plan)}` });
+  }
 }
 
 export function claimedMarkers(plan: RoutePlan): string[] {
+  return [...placesOf(plan).keys()].filter(isOfHost);
+}
+
+function placesOf(plan: RoutePlan): Map<string, Placed[]> {
   const matches = plan.rules.flatMap((rule) => rule.matches);
   const placed = plan.sites.flatMap((site) => matches.map((match) => ({ site, match })));
-  return [...patternsByPlace(placed).keys()].filter(isOfHost);
+  return patternsByPlace(placed);
 }
 
 /** The candidates that are not in the index, by the key of their marker without its first character. */
 function patternsByPlace<T extends Placed>(candidates: readonly T[]): Map<string, T[]> {
   const groups = new Map<string, T[]>();
   for (const candidate of candidates.filter((each) => !isIndexed(each))) {
-    const { hostname } = candidate.site;
-    const place = `${hostname.startsWith('*') ? '' : hostname}${locationOf(candidate)}`.slice(0, MAX_KEY_LENGTH - 1);
+    const place = placeOf(candidate);
     groups.set(place, [...(groups.get(place) ?? []), candidate]);
   }
   return groups;
+}
+
+function placeOf(candidate: Placed): string {
+  const { hostname } = candidate.site;
+  return `${hostname.startsWith('*') ? '' : hostname}${locationOf(candidate)}`.slice(0, MAX_KEY_LENGTH - 1);
 }
 
 function isOfHost(place: string): boolean {
@@ -121,7 +147,7 @@ function listValue(plan: RoutePlan, place: string, candidates: SiteMatch[]): str
 
 /** The entries for map_reg, which have to be written in the order of `precedence`. */
 export function patternEntries(instance: PlanReader): { precedence: string; key: string; value: string }[] {
-  const plan = routePlanOf(instance);
+  const plan = servedPlan(instance);
   if (!plan) return [];
   const candidates = candidatesOf(plan).filter((candidate) => !isIndexed(candidate));
   return wonCandidates(instance, plan, candidates).map((candidate) => ({

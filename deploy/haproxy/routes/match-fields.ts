@@ -4,6 +4,8 @@ import type { Optional } from '../common/kubernetes.js';
 import { parsePath } from '../common/url-paths.js';
 import type { HttpMatch, ValueMatch } from '../gateway/api.js';
 import { isHeaderValue, readToken } from './filters/headers.js';
+import { readExpression, readPathExpression } from './regex/expression.js';
+import { LINE, QUERY_VALUE } from './regex/subjects.js';
 import type { NameValue, RouteMatch, RouteProblem } from './types.js';
 
 const METHODS = ['GET', 'HEAD', 'POST', 'PUT', 'DELETE', 'CONNECT', 'OPTIONS', 'TRACE', 'PATCH'];
@@ -17,25 +19,30 @@ export function readMatch(given: Optional<HttpMatch>, field: string, problems: R
   const before = problems.length;
   const { path: pathMatch, method = null, headers: headerMatches, queryParams } = parseMapping(given, field);
   const { type, value } = parseMapping(pathMatch, `${field}.path`);
-  requireOneOf(type, ['PathPrefix', 'Exact'], `${field}.path.type`, problems);
+  requireOneOf(type, ['PathPrefix', 'Exact', 'RegularExpression'], `${field}.path.type`, problems);
   requireOneOf(method, METHODS, `${field}.method`, problems);
   const headers = readConditions(headerMatches, `${field}.headers`, true, problems);
   const query = readConditions(queryParams, `${field}.queryParams`, false, problems);
   if (problems.length > before) return undefined;
 
-  const exact = type === 'Exact';
-  const path = parsePath(value, `${field}.path.value`);
-  if ((value?.length ?? 0) > MAX_PATH_LENGTH || path.length > MAX_ENCODED_LENGTH) {
-    const expected = `at most ${MAX_PATH_LENGTH} characters, and ${MAX_ENCODED_LENGTH} when percent-encoded`;
-    fail(`${field}.path.value`, 'is too long', { value, expected, fix: 'use a shorter PathPrefix' });
-  }
+  const valueField = `${field}.path.value`;
   return {
-    path: exact || path.endsWith('/') ? path : `${path}/`,
-    exact,
+    ...(type === 'RegularExpression'
+      ? readPathExpression(value ?? '/', valueField)
+      : readLiteralPath(value, valueField, type === 'Exact')),
     ...(method !== null && { method }),
     ...(headers.length > 0 && { headers }),
     ...(query.length > 0 && { query }),
   };
+}
+
+function readLiteralPath(value: Optional<string>, field: string, exact: boolean): Pick<RouteMatch, 'path' | 'exact'> {
+  const path = parsePath(value, field);
+  if ((value?.length ?? 0) > MAX_PATH_LENGTH || path.length > MAX_ENCODED_LENGTH) {
+    const expected = `at most ${MAX_PATH_LENGTH} characters, and ${MAX_ENCODED_LENGTH} when percent-encoded`;
+    fail(field, 'is too long', { value, expected, fix: 'use a shorter PathPrefix' });
+  }
+  return { path: exact || path.endsWith('/') ? path : `${path}/`, exact };
 }
 
 function requireOneOf(value: Optional<string>, supported: string[], field: string, problems: RouteProblem[]): void {
@@ -45,7 +52,7 @@ function requireOneOf(value: Optional<string>, supported: string[], field: strin
 }
 
 /** Of several entries with one name, only the first counts. */
-function readConditions(
+export function readConditions(
   list: Optional<readonly Optional<ValueMatch>[]>,
   listField: string,
   isHeader: boolean,
@@ -57,8 +64,13 @@ function readConditions(
     const token = readToken(given, `${field}.name`);
     const name = isHeader ? token.toLowerCase() : token;
     if (conditions.has(name)) return;
-    requireOneOf(type, ['Exact'], `${field}.type`, problems);
-    conditions.set(name, { name, value: parseValue(value, `${field}.value`, isHeader) });
+    requireOneOf(type, ['Exact', 'RegularExpression'], `${field}.type`, problems);
+    if (type === 'RegularExpression') {
+      const regex = readExpression(value, `${field}.value`, isHeader ? LINE : QUERY_VALUE);
+      conditions.set(name, { name, value: regex.source, regex });
+    } else {
+      conditions.set(name, { name, value: parseValue(value, `${field}.value`, isHeader) });
+    }
   });
   return sortBy([...conditions.values()], ({ name }) => name);
 }

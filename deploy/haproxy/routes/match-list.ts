@@ -11,7 +11,7 @@
 //
 // A condition is the text of the request's line that satisfies it.
 import { hasControlCharacter } from '../common/fields.js';
-import { hasConditions } from './matches.js';
+import { expressionsOf, hasConditions } from './matches.js';
 import type { RouteMatch } from './types.js';
 
 const EARLIER_MATCHES = '(?:[^\\n]++\\n)*?';
@@ -21,11 +21,11 @@ const VALUE = '([^\\r\\n]++)\\n';
 /** Matches the whole text unless it was cut off. Group 2 is the value of the first match whose conditions are met. */
 export const LIST_PATTERN = `(?s)^(?>${EARLIER_MATCHES}(?:${MET_CONDITION})++${VALUE}|).*\\n\\r\\n\\z`;
 
-/** A query parameter has many spellings, so it needs a pattern. */
+/** A query parameter has many spellings, so it needs a pattern, as an expression does. */
 export function isListable(match: RouteMatch): boolean {
   const { headers = [], query = [] } = match;
   const isText = headers.every(({ value }) => value.isWellFormed() && !hasControlCharacter(value));
-  return hasConditions(match) && query.length === 0 && isText;
+  return hasConditions(match) && query.length === 0 && expressionsOf(match).length === 0 && isText;
 }
 
 /** The result is one word that the Runtime API takes without escaping. */

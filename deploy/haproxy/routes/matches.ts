@@ -3,7 +3,9 @@ import { sha256 } from 'rendergate';
 import { winnerOf } from '../common/cells.js';
 import { lossReason, ownerOf } from '../common/claims.js';
 import { type Instance, type PlanReader, warn } from '../common/instance.js';
-import type { RouteMatch, RoutePlan, RouteRule, RouteSite } from './types.js';
+import { claimHostnames } from './hostname-precedence.js';
+import type { Expression } from './regex/expression.js';
+import type { NameValue, RouteMatch, RoutePlan, RouteRule, RouteSite } from './types.js';
 
 /**
  * `id` is the same for identical matches, and is shown when a route loses one.
@@ -19,12 +21,15 @@ export interface SiteMatch {
 
 const EXACT_HOST = 999;
 const EXACT_PATH = 9999;
+/** No prefix is as long. */
+const REGEX_PATH = 4000;
 /** No match of a wildcard reaches it. */
 export const EXACT_HOST_SPECIFICITY = EXACT_HOST * (EXACT_PATH + 1);
 
 export function claimMatches({ shared }: Pick<Instance, 'shared'>, plan: RoutePlan): void {
   const byAge = { rank: routeOrder(plan) };
   for (const { id } of candidatesOf(plan)) shared.publish('match', id, plan.rank, byAge);
+  claimHostnames({ shared }, plan.sites);
 }
 
 /** Within a route, the first of identical matches wins. */
@@ -32,17 +37,21 @@ export function candidatesOf({ rules, sites }: RoutePlan): SiteMatch[] {
   const candidates = new Map<string, SiteMatch>();
   for (const rule of rules) {
     for (const match of rule.matches) {
-      const { path, exact, method, headers = [], query = [] } = match;
-      const conditions = hasConditions(match)
-        ? ` with conditions ${sha256(JSON.stringify([method, headers, query])).slice(0, 24)}`
-        : '';
+      const { path, exact } = match;
+      const conditions = hasConditions(match) ? ` with conditions ${digestOf(match)}` : '';
       for (const site of sites) {
-        const id = `${exact ? '=' : ''}${site.hostname}${path} on listener ${site.listener}${conditions}`;
+        const id = `${exact ? '=' : ''}${site.routeHostname ?? site.hostname}${path} on listener ${site.listener}${conditions}`;
         if (!candidates.has(id)) candidates.set(id, { id, position: candidates.size, site, rule, match });
       }
     }
   }
   return [...candidates.values()];
+}
+
+function digestOf({ regex, precedence, method, headers = [], query = [] }: RouteMatch): string {
+  const plain = ({ name, value, regex }: NameValue): object => ({ name, value, isRegex: regex && true });
+  const path = regex ? [regex.source, precedence] : [];
+  return sha256(JSON.stringify([method, headers.map(plain), query.map(plain), ...path])).slice(0, 24);
 }
 
 /** The candidates whose claims this route has won. Warns about the others. */
@@ -60,14 +69,25 @@ export function wonCandidates(instance: PlanReader, plan: RoutePlan, candidates:
   return won;
 }
 
-export function hasConditions({ method, headers, query }: RouteMatch): boolean {
-  return Boolean(method || headers?.length || query?.length);
+/** Whether the match tests more than `path`. */
+export function hasConditions({ regex, method, headers, query }: RouteMatch): boolean {
+  return Boolean(regex || method || headers?.length || query?.length);
+}
+
+export function expressionsOf({ regex, headers = [], query = [] }: RouteMatch): Expression[] {
+  return [regex, ...[...headers, ...query].map((condition) => condition.regex)].filter((one) => one !== undefined);
+}
+
+/** An exact path comes first, then the longest expression, then the longest prefix. */
+export function pathPrecedenceOf({ exact, path, regex, precedence }: RouteMatch): number {
+  if (regex) return precedence ?? Math.min(REGEX_PATH + regex.source.length, EXACT_PATH - 1);
+  return exact ? EXACT_PATH : path.length;
 }
 
 /** The precedence of hostname and path as one number. The highest wins. */
-export function specificityOf({ site: { hostname }, match: { exact, path } }: SiteMatch): number {
+export function specificityOf({ site: { hostname }, match }: SiteMatch): number {
   const host = hostname.startsWith('*') ? hostname.length : EXACT_HOST;
-  return host * (EXACT_PATH + 1) + (exact ? EXACT_PATH : path.length);
+  return host * (EXACT_PATH + 1) + pathPrecedenceOf(match);
 }
 
 /** A key that sorts the candidates of all routes in the standard's order of precedence. */
@@ -79,9 +99,10 @@ export function precedenceOf(plan: RoutePlan, candidate: SiteMatch): string {
 }
 
 /** Names a match in a message. Header and query values are left out, because they can be credentials. */
-export function titleOf({ site, match: { path, exact, method, headers = [], query = [] } }: SiteMatch): string {
+export function titleOf({ site, match }: SiteMatch): string {
+  const { path, exact, regex, method, headers = [], query = [] } = match;
   const names = [...headers, ...query].map(({ name }) => name).join(', ');
-  const url = site.hostname + (exact || path === '/' ? path : path.slice(0, -1));
+  const url = site.hostname + (regex?.source ?? (exact || path === '/' ? path : path.slice(0, -1)));
   return [method, url, names && `with ${names}`].filter(Boolean).join(' ');
 }
 

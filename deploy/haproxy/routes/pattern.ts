@@ -1,9 +1,11 @@
 // A match as a PCRE pattern for the frontend's req.summary:
 //
 //   HOST@LISTENER/PATH/$ SPECIFICITY METHOD &QUERY\n
+//   :path: DECODED PATH\r\n
 //   name: value\r\n ...
 //
-// No part can contain the separator that ends it. A pattern has only literals from the route, and takes linear time.
+// No part can contain the separator that ends it. A pattern has only literals and compiled expressions from the
+// route, and takes linear time.
 import type { NameValue, RouteMatch } from './types.js';
 
 /**
@@ -13,21 +15,23 @@ import type { NameValue, RouteMatch } from './types.js';
 export function requestPattern(
   hostname: string,
   location: string,
-  { method, headers = [], query = [] }: RouteMatch,
+  { regex, method, headers = [], query = [] }: RouteMatch,
 ): string {
   const host = hostname.startsWith('*') ? `[^@]*${literal(hostname.slice(1))}` : literal(hostname);
-  const conditions = [...query.map(queryPattern), ...headers.map(headerPattern)].join('');
+  const path = regex ? `(?=[^\\n]*+\\n:path:\\x20${regex.pattern})` : '';
+  const conditions = [...query.map(queryPattern), ...headers.map(headerPattern), path].join('');
   return `${host}${literal(location)}\\S*\\s\\d+\\s${method ? literal(method) : '\\S+'}\\s${conditions}`;
 }
 
 /** If a header is repeated, any of its lines can match. */
-function headerPattern({ name, value }: NameValue): string {
-  return `(?=(?s).*?\\n${literal(`${name}: ${value}`)}\\r)`;
+function headerPattern({ name, value, regex }: NameValue): string {
+  return `(?=(?s).*?\\n${literal(`${name}: `)}${regex?.pattern ?? `${literal(value)}\\r`})`;
 }
 
 /** If a parameter is repeated, its first value counts: the atomic group does not go on to the next. */
-function queryPattern({ name, value }: NameValue): string {
-  return `(?=(?>[^\\n]*?&${anyEncoding(name)}(?=[=&\\n]))=${anyEncoding(value)}[&\\n])`;
+function queryPattern({ name, value, regex }: NameValue): string {
+  const rest = regex ? `=?+${regex.pattern}` : `=${anyEncoding(value)}[&\\n]`;
+  return `(?=(?>[^\\n]*?&${anyEncoding(name)}(?=[=&\\n]))${rest})`;
 }
 
 /** Matches each byte with or without percent-encoding. Decoding the query first would turn "%26" into a separator. */

@@ -8,6 +8,7 @@ import type { Optional } from '../common/kubernetes.js';
 import { checkRouteAccess, INVALID_AUTH_SECRET } from './access.js';
 import { hasAccessFilter } from './access-filters.js';
 import { failureAnswer } from './grpc.js';
+import { withPrecedence } from './hostname-precedence.js';
 import { routeId, routeRank } from './kinds.js';
 import { checkAdmissionLimits, checkPlanLength, fittingSites } from './limits.js';
 import { claimMarkers } from './map.js';
@@ -50,7 +51,7 @@ export function publishRoute(
   // If not all listeners fit, those that the route names come first.
   const namedFirst = sortBy(attachments, ({ parentRef }) => (parentRef.sectionName ? 0 : 1));
   const listeners = new Map(namedFirst.flatMap((one) => one.listeners).map((one) => [one.id, one]));
-  const sites = hostnames ? sitesOf([...listeners.values()]) : [];
+  const sites = hostnames ? withPrecedence(sitesOf([...listeners.values()]), parents, hostnames) : [];
   const isRestricted = access.restricts || listOf(instance.item.spec?.rules).some(hasAccessFilter);
   const excess: RouteProblem[] = [];
   const tryToServe = (): true | undefined => {

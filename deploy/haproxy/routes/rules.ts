@@ -12,6 +12,7 @@ import { readGrpcMatch } from './grpc-matches.js';
 import { MAX_TARGETS } from './map.js';
 import { readMatch } from './match-fields.js';
 import { attempt } from './problems.js';
+import { type ExpressionCounter, expressionCounter } from './regex/count.js';
 import type { RouteBackend, RouteFindings, RouteInstance, RouteMatch, RoutePlan, RouteProblem } from './types.js';
 import { widerGrpcMatches, widerHttpMatches } from './wider-match.js';
 
@@ -49,8 +50,9 @@ export function readRouteRules(
   { blocked, restricts }: RouteAccess,
 ): PlannedRules & { ifResolved?: PlannedRules } {
   const given = orDefault(instance.item.spec?.rules);
+  const count = expressionCounter();
   const rules = parseList(given, 'spec.rules', MAX_RULES, (rule, field) =>
-    readRule(instance, rule, field, findings, restricts),
+    readRule(instance, rule, field, findings, restricts, count),
   );
   warnAboutRepeatedNames(instance, listOf(given));
   const invalid = rules.filter(({ problems }) => problems.length > 0);
@@ -85,13 +87,15 @@ function readRule(
   field: string,
   { rejection, unresolved }: RouteFindings,
   isRestricted: boolean,
+  count: ExpressionCounter,
 ): Rule {
   const rule = parseMapping(given, field);
   const problems: RouteProblem[] = [];
   const isFiltered = hasAccessFilter(rule);
   const wider: RouteMatch[] = [];
   const matches = parseList(orDefault(rule.matches), `${field}.matches`, MAX_MATCHES, (entry, matchField) => {
-    const match = readRouteMatch(instance, entry, matchField, problems);
+    const match =
+      attempt(problems, () => count(entry, matchField)) && readRouteMatch(instance, entry, matchField, problems);
     const standIn = !match && (isFiltered || isRestricted) && widerMatch(instance, entry);
     if (standIn) {
       wider.push(standIn);

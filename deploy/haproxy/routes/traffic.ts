@@ -1,12 +1,21 @@
 // Declares the matches and faults of a route, for traffic impacts and `explain --url`.
-import type { TrafficFailure } from 'rendergate';
+import type { TrafficFailure, TrafficRoute } from 'rendergate';
 import { backendNameFor } from '../backend-tls/identities.js';
 import { declareFault, gatewayEntryPoint } from '../common/traffic.js';
 import { isChallengePath } from '../ingress/acme.js';
 import { INVALID_AUTH_SECRET } from './access.js';
-import { candidatesOf, routeOrder } from './matches.js';
+import { candidatesOf, pathPrecedenceOf, routeOrder } from './matches.js';
 import { describeProblem } from './problems.js';
-import type { RouteFindings, RouteInstance, RouteParent, RoutePlan, RouteProblem, RouteRule } from './types.js';
+import type {
+  NameValue,
+  RouteFindings,
+  RouteInstance,
+  RouteMatch,
+  RouteParent,
+  RoutePlan,
+  RouteProblem,
+  RouteRule,
+} from './types.js';
 
 const MAX_CAUSE_LENGTH = 200;
 
@@ -33,16 +42,31 @@ export function declareRoute(
   const backends = new Map(plan.rules.map((rule) => [rule, backendsOf(rule)]));
   const order = routeOrder(plan);
   for (const { site, rule, match, position } of candidatesOf(plan)) {
-    const { exact, ...conditions } = match;
     traffic.route({
       ...{ entryPoint: entryPoints.get(site.listener) ?? '', table: site.listener, host: site.hostname },
-      ...{ ...conditions, pathType: exact ? 'exact' : 'prefix' },
+      precedenceHost: site.routeHostname,
+      ...declaredMatch(match),
       rank: `${order} ${String(position).padStart(7, '0')}`,
       field: rule.field,
       backends: (backends.get(rule) ?? []).map((one) => ({ ...one, name: backendNameFor(one.name, site.identity) })),
       isExpected: isChallengePath(match.path) || undefined,
     });
   }
+}
+
+type DeclaredMatch = Pick<TrafficRoute, 'path' | 'pathType' | 'regex' | 'method' | 'headers' | 'query'>;
+
+function declaredMatch(match: RouteMatch): DeclaredMatch {
+  const { path, exact, regex, method, headers, query } = match;
+  const condition = ({ name, value, regex }: NameValue) => ({ name, value, isRegex: regex && true });
+  // The engine does not count the final slash of a prefix, but gives "/" the length 1.
+  const length = Math.max(pathPrecedenceOf(match) - 1, 1.5);
+  return {
+    path,
+    pathType: regex ? 'regex' : exact ? 'exact' : 'prefix',
+    regex: regex && { source: regex.source, prefix: regex.prefix, isWhole: true, length },
+    ...{ method, headers: headers?.map(condition), query: query?.map(condition) },
+  };
 }
 
 function failureOf({ field }: RouteRule, { invalid, rejection, unresolved }: RouteFindings): TrafficFailure {

@@ -6,6 +6,7 @@ import type { Instance } from '../common/instance.js';
 import type { HttpRoute, ParentReference } from '../gateway/api.js';
 import type { ListenerSetPlan } from '../gateway/types.js';
 import type { Filters } from './filters/types.js';
+import type { Expression } from './regex/expression.js';
 
 export type RouteInstance = Instance<HttpRoute>;
 
@@ -24,7 +25,13 @@ export type RoutePlan = {
 };
 
 /** `listener` is a listener's id. `hostname` is what the route and the listener have in common; `*` is any host. */
-export type RouteSite = { listener: string; hostname: string; identity?: ClientIdentity };
+export type RouteSite = {
+  listener: string;
+  hostname: string;
+  /** Set if `hostname` is the listener's own: the route's hostname that includes it, which decides the precedence. */
+  routeHostname?: string;
+  identity?: ClientIdentity;
+};
 
 /** `field` is the rule's place in the route. Neither list is empty. */
 export type RouteRule = { field: string; matches: RouteMatch[]; targets: RouteTarget[] };
@@ -33,6 +40,10 @@ export type RouteMatch = {
   /** As `pathKey` returns it. A prefix ends in "/", so that it matches whole path elements. */
   path: string;
   exact: boolean;
+  /** The whole path has to match it. `path` is then a prefix of all such paths. */
+  regex?: Expression;
+  /** With `regex`: it counts like a prefix of this length, instead of coming before all prefixes. */
+  precedence?: number;
   method?: string;
   /** Unique lowercase names, sorted. Values are compared exactly, and have no control character other than a tab. */
   headers?: NameValue[];
@@ -40,7 +51,8 @@ export type RouteMatch = {
   query?: NameValue[];
 };
 
-export type NameValue = { name: string; value: string };
+/** With `regex`, `value` is its source. */
+export type NameValue = { name: string; value: string; regex?: Expression };
 
 /** `backend` is an index in `RoutePlan.backends`, unique in its rule. `weight` is positive. */
 export type RouteTarget = { backend: number; weight: number };

@@ -84,32 +84,61 @@ function* requestsOfHost(router: Router, entryPoint: string, host: string): Gene
 /** The requests that a route has in common with each route that it takes precedence over. */
 function* overlaps(router: Router, route: Route): Generator<Requests> {
   const { record } = route;
-  const { entryPoint, table = '', host, path, pathType } = record;
+  const { entryPoint, table = '', host, precedenceHost = '*', path, pathType, regex } = record;
   const isLower = (other: Route): boolean => byPrecedence(route, other) < 0;
   for (const other of router.onPath(record, table, host)) {
-    if (isLower(other) && router.coversPath(other.record, record)) yield* intersection(record, other.record, record);
+    if (isLower(other) && router.coversPath(other.record, record))
+      yield* intersection(router, record, other.record, record);
   }
-  if (pathType === 'exact' || pathType === 'regex') return;
-  // On the same host, the routes below the path take precedence.
-  for (const pattern of [...patternsOf(host)].slice(1)) {
+  if (pathType === 'exact' || (pathType === 'regex' && regex?.isWhole !== true)) return;
+  // On the same host, the routes below the path usually take precedence.
+  const mayPrecedeThem = regex !== undefined || precedenceHost !== '*';
+  for (const pattern of [...patternsOf(host)].slice(mayPrecedeThem ? 0 : 1)) {
     const below = scan(router.index, 'route', [entryPoint, table, reversed(pattern)], path.replace(/\/$/, ''));
     router.spend(below.length);
-    for (const other of below)
-      if (router.coversPath(record, other.record)) yield* intersection(record, other.record, other.record);
+    for (const { record: other } of below.filter(isLower)) {
+      if (router.coversPath(record, other)) {
+        yield* intersection(router, record, other, other);
+      } else if (
+        regex &&
+        other.pathType === 'prefix' &&
+        other.path.startsWith(regex.prefix) &&
+        router.reaches(regex, other.path)
+      ) {
+        yield* intersection(router, record, other, {
+          ...record,
+          path: other.path,
+          regex: { ...regex, prefix: other.path },
+        });
+      }
+    }
   }
 }
 
 /** Yields nothing if their conditions exclude each other. */
-function* intersection(route: RouteRecord, other: RouteRecord, narrower: RouteRecord): Generator<Requests> {
+function* intersection(
+  router: Router,
+  route: RouteRecord,
+  other: RouteRecord,
+  narrower: RouteRecord,
+): Generator<Requests> {
   const method = route.method ?? other.method;
-  const [headers, query] = [merged(route.headers, other.headers), merged(route.query, other.query)];
+  const [headers, query] = [merged(router, route.headers, other.headers), merged(router, route.query, other.query)];
   if (headers === undefined || query === undefined || method !== (other.method ?? method)) return;
   const { path, pathType, regex } = narrower;
   yield { entryPoint: route.entryPoint, host: route.host, path, pathType, regex, method, headers, query };
 }
 
-function merged(left: readonly Condition[] = [], right: readonly Condition[] = []): readonly Condition[] | undefined {
-  const byName = new Map([...right, ...left].map((condition) => [condition.name, condition]));
-  if (right.some(({ name, value }) => byName.get(name)?.value !== value)) return undefined;
-  return [...byName.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
+/** Two expressions for one name may have a value in common, so both are kept. */
+function merged(
+  router: Router,
+  left: readonly Condition[] = [],
+  right: readonly Condition[] = [],
+): readonly Condition[] | undefined {
+  const added = right.filter((wanted) => !left.some((given) => router.implies(given, wanted)));
+  const kept = left.filter((wanted) => !added.some((given) => router.implies(given, wanted)));
+  const excludes = (one: Condition, other: Condition): boolean =>
+    one.name === other.name && !(one.isRegex === true && other.isRegex === true);
+  if (added.some((one) => kept.some((other) => excludes(one, other)))) return undefined;
+  return [...kept, ...added].sort((a, b) => (a.name < b.name ? -1 : 1));
 }

@@ -18,8 +18,8 @@ export function matchOf({ host, path, pathType, regex, method, headers = [], que
     path: regex?.source ?? (pathType === 'exact' ? path : path.replace(/(?<=.)\/$/, '')),
     pathType: pathType === 'default' ? 'prefix' : pathType,
     ...(method !== undefined && { method }),
-    ...(headers.length > 0 && { headers: headers.map(({ name }) => name) }),
-    ...(query.length > 0 && { query: query.map(({ name }) => name) }),
+    ...(headers.length > 0 && { headers: [...new Set(headers.map(({ name }) => name))] }),
+    ...(query.length > 0 && { query: [...new Set(query.map(({ name }) => name))] }),
   };
 }
 

@@ -7,9 +7,13 @@ const MAX_STEPS = 3_000;
 type Matcher = (at: number, next: (at: number) => boolean) => boolean;
 
 class TooManySteps extends Error {}
+class EndOfText extends Error {}
+
+/** JavaScript has no `(?i)`, so this stands for it while the expression is parsed. */
+const IGNORE_CASE = '(?=)';
 
 /**
- * Tests the start of a text, in any case. A tenant's expression can take exponential time in V8's engine, which would
+ * Tests the start of a text in any case, or a whole text. A tenant's expression can take exponential time in V8's engine, which would
  * block the render thread, and engines with linear time have no lookaheads.
  */
 export class BoundedRegex {
@@ -17,21 +21,41 @@ export class BoundedRegex {
   steps = 0;
   readonly #matcher: Matcher;
   #text = '';
+  #isPartial = false;
+  /** The offset in the source before which case is ignored. */
+  #ignoresCaseUntil: number;
 
   /** An expression that JavaScript cannot parse matches nothing. */
-  constructor(source: string) {
+  constructor(
+    source: string,
+    private readonly isWhole = false,
+  ) {
+    this.#ignoresCaseUntil = isWhole ? 0 : Infinity;
+    const marked = source.replace(/\\.|\[(?:\\.|[^\]\\])*\]|\(\?i\)/gs, (part) =>
+      part === '(?i)' ? IGNORE_CASE : part,
+    );
     try {
-      this.#matcher = this.#either(new RegExpParser().parsePattern(source.replaceAll('(?i)', '')));
+      this.#matcher = this.#either(new RegExpParser().parsePattern(marked));
     } catch {
       this.#matcher = () => false;
     }
   }
 
   test(text: string): boolean {
-    [this.#text, this.steps] = [text, 0];
+    return this.#run(text, false);
+  }
+
+  /** Whether a longer text with this start may match. */
+  mayContinue(text: string): boolean {
+    return this.#run(text, true);
+  }
+
+  #run(text: string, isPartial: boolean): boolean {
+    [this.#text, this.#isPartial, this.steps] = [text, isPartial, 0];
     try {
-      return this.#matcher(0, () => true);
+      return this.#matcher(0, (end) => !this.isWhole || end === text.length);
     } catch (error) {
+      if (error instanceof EndOfText) return true;
       if (error instanceof TooManySteps || error instanceof RangeError) return false;
       throw error;
     }
@@ -58,19 +82,24 @@ export class BoundedRegex {
     if (element.type === 'Group' || element.type === 'CapturingGroup') return this.#either(element);
     if (element.type === 'Quantifier') return this.#repeat(element);
     if (element.type === 'Assertion' && element.kind === 'lookahead') {
+      if (element.raw === IGNORE_CASE) {
+        this.#ignoresCaseUntil = Math.max(this.#ignoresCaseUntil, element.parent.parent.end);
+        return (at, next) => next(at);
+      }
       const ahead = this.#either(element);
       return (at, next) => ahead(at, () => true) !== element.negate && next(at);
     }
     if (element.type === 'Assertion' && element.kind === 'lookbehind') throw new SyntaxError('not supported');
     const width = element.type === 'Assertion' ? 0 : 1;
-    const matches = this.#single(element.raw);
+    const matches = this.#single(element);
     return (at, next) => matches(at) && next(at + width);
   }
 
   /** For a character, a class or an anchor, which take constant time. */
-  #single(source: string): (at: number) => boolean {
-    const regex = new RegExp(source, 'isy');
+  #single({ type, raw, start }: AST.Element): (at: number) => boolean {
+    const regex = new RegExp(raw, start < this.#ignoresCaseUntil ? 'isy' : 'sy');
     return (at) => {
+      if (this.#isPartial && at === this.#text.length && type !== 'Assertion') throw new EndOfText();
       regex.lastIndex = at;
       return regex.test(this.#text);
     };
@@ -79,7 +108,7 @@ export class BoundedRegex {
   /** Only whether there is a match counts, so a lazy quantifier is like a greedy one. */
   #repeat({ element, min, max }: AST.Quantifier): Matcher {
     if (element.type.startsWith('Character')) {
-      const matches = this.#single(element.raw);
+      const matches = this.#single(element);
       return (at, next) => {
         let count = 0;
         while (count < max && matches(at + count)) count++;

@@ -108,7 +108,8 @@ function changeOf(kinds: Kinds, requests: Requests, former: Resolution, older: R
     action: !isDeepStrictEqual(was.actions, is.actions),
   };
   const types = (Object.keys(found) as ImpactType[]).filter((type) => found[type]);
-  return { ...change, types, lostRules: lost, isTaken: isKept && isOtherOwner && !isSameMatch };
+  const isSameClaim = isSameMatch && old.precedenceHost === next.precedenceHost;
+  return { ...change, types, lostRules: lost, isTaken: isKept && isOtherOwner && !isSameClaim };
 }
 
 function accessValueCount({ access }: Answer): number {

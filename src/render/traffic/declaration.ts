@@ -32,6 +32,18 @@ export interface CertificateRecord {
 export interface Condition {
   readonly name: string;
   readonly value: string;
+  /** `value` is an expression for the whole value. */
+  readonly isRegex?: boolean;
+}
+
+export interface PathRegex {
+  readonly source: string;
+  /** Every match starts with it. */
+  readonly prefix: string;
+  /** It matches the whole path and respects case, instead of the start of the path in any case. */
+  readonly isWhole?: boolean;
+  /** It counts like a prefix of this length. The default is that of `source`. */
+  readonly length?: number;
 }
 
 export interface RouteRecord {
@@ -39,12 +51,14 @@ export interface RouteRecord {
   /** Without it, the route applies under every listener, and without one. */
   readonly table?: string;
   readonly host: string;
+  /** Counts instead of `host` in the order of routes. */
+  readonly precedenceHost?: string;
   /** In the form of `pathKey`. A `prefix` ends in "/" and matches whole elements, unlike a `string-prefix`. */
   readonly path: string;
   /** A `default` route is a prefix that all others take precedence over. */
   readonly pathType: 'exact' | 'regex' | 'prefix' | 'string-prefix' | 'default';
-  /** For `regex`: matches the start of the decoded path, in any case. Every match starts with `prefix`. */
-  readonly regex?: { readonly source: string; readonly prefix: string } | undefined;
+  /** For `regex`. It sees the decoded path. */
+  readonly regex?: PathRegex | undefined;
   readonly method?: string | undefined;
   readonly headers?: readonly Condition[];
   readonly query?: readonly Condition[];
@@ -115,7 +129,7 @@ const oneOf =
 
 const scheme = oneOf('http', 'https');
 const failure: Type = { 'status?': number, cause: text };
-const conditions: Type = [{ name: text, value: text }];
+const conditions: Type = [{ name: text, value: text, 'isRegex?': flag }];
 const access: Type = [
   { type: text, 'values?': [text], 'sources?': oneOf('allow', 'deny'), 'status?': number, 'hosts?': [text] },
 ];
@@ -135,7 +149,8 @@ const TYPES: Readonly<Record<TrafficKind, Type>> = {
   certificate: { entryPoint: key, host: key, secret: key, 'rank?': key },
   route: {
     ...place,
-    ...{ 'regex?': { source: text, prefix: text }, 'method?': text, 'headers?': conditions, 'query?': conditions },
+    'regex?': { source: text, prefix: text, 'isWhole?': flag, 'length?': number },
+    ...{ 'precedenceHost?': key, 'method?': text, 'headers?': conditions, 'query?': conditions },
     ...{ 'rank?': key, 'field?': text, 'isExpected?': flag },
     backends: [{ name: key, 'weight?': number, 'failure?': failure }],
   },

@@ -1,5 +1,5 @@
 import { BoundedRegex } from './bounded-regex.js';
-import type { Condition, Declaration, RouteRecord } from './declaration.js';
+import type { Condition, Declaration, PathRegex, RouteRecord } from './declaration.js';
 import { first, matchKey, prefixesIn, reversed, routeKey, scan, type TrafficIndex } from './traffic-index.js';
 
 export type Route = Declaration<'route'>;
@@ -86,7 +86,7 @@ export class Router {
   }
 
   #covers(route: RouteRecord, requests: Requests): boolean {
-    return missingCondition(route, requests) === undefined && this.coversPath(route, requests);
+    return this.missingCondition(route, requests) === undefined && this.coversPath(route, requests);
   }
 
   coversPath(route: Requests, requests: Requests): boolean {
@@ -95,14 +95,50 @@ export class Router {
     if (route.pathType === 'string-prefix') return path.startsWith(route.path);
     if (route.regex === undefined) return `${path}/`.startsWith(route.path);
     if (route.regex.source === requests.regex?.source) return true;
-    const decoded = path.replace(/%([0-9A-F]{2})/g, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16)));
+    const decoded = decodedFor(route.regex, path);
     if (!decoded.toLowerCase().startsWith(route.regex.prefix.toLowerCase())) return false;
-    const regex = compiled.get(route.regex) ?? new BoundedRegex(asBytes(route.regex.source));
-    compiled.set(route.regex, regex);
-    const isMatch = regex.test(decoded);
+    return this.#run(route.regex, (regex) => regex.test(decoded));
+  }
+
+  /** Whether an expression may match some of the paths of a prefix. */
+  reaches(expression: PathRegex, prefix: string): boolean {
+    const decoded = decodedFor(expression, prefix);
+    return this.#run(expression, (regex) => regex.test(decoded.slice(0, -1)) || regex.mayContinue(decoded));
+  }
+
+  /** The first condition of a route that the requests do not meet, in words. */
+  missingCondition(route: Requests, requests: Requests): string | undefined {
+    if (route.method !== undefined && route.method !== requests.method) return `the method ${route.method}`;
+    const unmet = (wanted: readonly Condition[] = [], given: readonly Condition[] = []): string | undefined =>
+      wanted.find((condition) => !given.some((one) => this.implies(one, condition)))?.name;
+    const header = unmet(route.headers, requests.headers);
+    if (header !== undefined) return `a certain value of the header ${header}`;
+    const parameter = unmet(route.query, requests.query);
+    return parameter === undefined ? undefined : `a certain value of the query parameter ${parameter}`;
+  }
+
+  /** Whether every request that meets one condition meets the other. */
+  implies(given: Condition, wanted: Condition): boolean {
+    if (given.name !== wanted.name) return false;
+    if ((given.isRegex === true) === (wanted.isRegex === true)) return given.value === wanted.value;
+    const bytes = Buffer.from(given.value).toString('latin1');
+    return wanted.isRegex === true && this.#run(wanted, (regex) => regex.test(bytes));
+  }
+
+  #run(declared: PathRegex | Condition, test: (regex: BoundedRegex) => boolean): boolean {
+    const [source, isWhole] = 'source' in declared ? [declared.source, declared.isWhole] : [declared.value, true];
+    const regex = compiled.get(declared) ?? new BoundedRegex(asBytes(source), isWhole);
+    compiled.set(declared, regex);
+    const isMatch = test(regex);
     this.spend(regex.steps >> 4);
     return isMatch;
   }
+}
+
+/** An expression for the whole path sees a control character as "?". */
+function decodedFor({ isWhole }: PathRegex, path: string): string {
+  const printable = isWhole === true ? path.replace(/%(?:[01].|7F)/g, '?') : path;
+  return printable.replace(/%([0-9A-F]{2})/g, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16)));
 }
 
 /** HAProxy matches bytes, not characters. */
@@ -110,10 +146,14 @@ function asBytes(source: string): string {
   return source.replace(/[^\0-\x7f]/gu, (character) => `(?:${Buffer.from(character).toString('latin1')})`);
 }
 
-/** A regular expression stands for its literal prefix, and a string prefix for a longer path that no route can have. */
+/**
+ * An expression for the start of a path stands for its literal prefix. One for the whole path, and a string prefix, stand
+ * for a longer path that no route can have.
+ */
 function samplePath({ path, pathType, regex }: Requests): string {
   if (pathType === 'string-prefix') return `${path}*`;
-  return regex === undefined ? path : regex.prefix || '/';
+  if (regex === undefined) return path;
+  return (regex.prefix || '/') + (regex.isWhole === true ? '*' : '');
 }
 
 export function samePath(left: Requests, right: Requests): boolean {
@@ -123,17 +163,6 @@ export function samePath(left: Requests, right: Requests): boolean {
 
 export function sameMatch(left: Requests, right: Requests): boolean {
   return left.host === right.host && samePath(left, right) && matchKey(left) === matchKey(right);
-}
-
-/** The first condition of a route that the requests do not meet, in words. */
-export function missingCondition(route: Requests, requests: Requests): string | undefined {
-  if (route.method !== undefined && route.method !== requests.method) return `the method ${route.method}`;
-  const unmet = (wanted: readonly Condition[] = [], given: readonly Condition[] = []): string | undefined =>
-    wanted.find(({ name, value }) => !given.some((one) => one.name === name && one.value === value))?.name;
-  const header = unmet(route.headers, requests.headers);
-  if (header !== undefined) return `a certain value of the header ${header}`;
-  const parameter = unmet(route.query, requests.query);
-  return parameter === undefined ? undefined : `a certain value of the query parameter ${parameter}`;
 }
 
 /**
@@ -148,11 +177,12 @@ export function byPrecedence(left: Route, right: Route): number {
   return a === b ? 0 : a < b ? -1 : 1;
 }
 
-function scoresOf({ host, path, pathType, regex, method, headers = [], query = [] }: RouteRecord): readonly number[] {
+function scoresOf(record: RouteRecord): readonly number[] {
+  const { precedenceHost: host = record.host, path, pathType, regex, method, headers = [], query = [] } = record;
   return [
     host.startsWith('*') ? host.length : 1000,
     -PATH_ORDER[pathType],
-    regex?.source.length ?? Math.max(path.length - (pathType === 'string-prefix' ? 0.5 : 1), 1),
+    regex?.length ?? regex?.source.length ?? Math.max(path.length - (pathType === 'string-prefix' ? 0.5 : 1), 1),
     method === undefined ? 0 : 1,
     headers.length,
     query.length,

@@ -2,7 +2,7 @@ import { pathKey } from '../../template/helpers.js';
 import type { Action, Failure, NearMiss, RequestTrace, TrafficRequest } from '../protocol/traffic.js';
 import { answerOf, type Kinds, matchOf, objectOf } from './answer.js';
 import type { Condition } from './declaration.js';
-import { byPrecedence, type Listener, missingCondition, patternsOf, type Requests, type Route } from './router.js';
+import { byPrecedence, type Listener, patternsOf, type Requests, type Route } from './router.js';
 import { Router } from './router.js';
 import { entryPointsOf, first, scan, type TrafficIndex } from './traffic-index.js';
 
@@ -46,7 +46,7 @@ function traceAt(kinds: Kinds, router: Router, entryPoint: string, request: Traf
     const reason = listener?.record.failure?.cause ?? `there is no certificate for ${host}`;
     return refuse({ cause: `the TLS handshake fails: ${reason}` });
   }
-  if (/%(?![0-9a-f]{2})/i.test(path) || /\/\.\.?(\/|$)/.test(requests.path))
+  if (/%(?![0-9a-f]{2})/i.test(path) || /\/\.\.?(\/|%00|$)/.test(requests.path))
     return refuse({ status: 400, cause: 'the path has an invalid percent-encoding, or an element "." or ".."' });
   if (answer !== undefined)
     return { ...trace, answer: { ...answer, actions: answer.actions.filter((action) => applies(action, request)) } };
@@ -80,7 +80,7 @@ function nearestMiss(kinds: Kinds, router: Router, requests: Requests, listener?
   const missOf = (route: Route): { route: Route; reason: string; distance: number } => {
     const { record } = route;
     const { host, path } = matchOf(record);
-    const condition = missingCondition(record, requests);
+    const condition = router.missingCondition(record, requests);
     const misses: (false | readonly [number, string])[] = [
       !hosts.has(host) && [8 - 4 * similarity(host, requests.host), `its host is ${host}`],
       !router.coversPath(record, requests) && [

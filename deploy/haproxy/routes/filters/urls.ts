@@ -46,7 +46,7 @@ export function readPathChange(modifier: PathModifier, field: string, report: Re
 export function checkPrefixMatches(matches: readonly Optional<HttpMatch>[], field: string, report: Report): void {
   for (const match of matches) {
     const { type, value } = match?.path ?? {};
-    if (type === 'Exact') report(field, 'needs a PathPrefix match');
+    if (type === 'Exact' || type === 'RegularExpression') report(field, 'needs a PathPrefix match');
     if (typeof value === 'string' && value.split(/\/|%2f|%5c/i).filter(Boolean).length > MAX_PREFIX_ELEMENTS) {
       report(field, `cannot replace a prefix of more than ${MAX_PREFIX_ELEMENTS} elements`);
     }
