@@ -100,6 +100,7 @@ describe('without allow lists', () => {
       infrastructure: { labels: { [key]: 'x' }, annotations: { [key]: 'x' } },
     });
     expect(warnings).toContain(`spec.infrastructure.annotations: "${key}" is not copied`);
+    expect(JSON.stringify(cluster.status(edge()))).toContain(`annotations[\\"${key}\\"]`);
     expect(service?.metadata.annotations).toEqual({ ...annotations, [SOURCE]: 'shop/edge' });
     expect(key in annotations || service?.metadata.labels[key] === undefined).toBe(true);
   });

@@ -1,8 +1,12 @@
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { once } from 'node:events';
+import { KNOWN_FIELDS, type KnownFields } from '../../deploy/haproxy/gateway/known-fields.js';
+import { gatewayCrds } from '../../src/input/gateway/crds.js';
+import { gatewayKindOf } from '../../src/manifests/gateway-kinds.js';
 import { problemsOf } from './gateway-status.js';
 import {
+  deleted,
   gateway,
   gatewayClass,
   type GatewayCluster,
@@ -12,12 +16,25 @@ import {
   openGatewaySite,
   prefixRule,
   referenceGrant,
+  shippedWith,
 } from './gateway-support.js';
 import { service } from './objects.js';
 
 const FILTERS = { requests: [{ type: 'ExternalAuth', externalAuth: { protocol: 'HTTP' } }] };
 const GUARDED = { ...HTTP_LISTENER, name: 'admin', hostname: 'admin.example.com', filters: FILTERS };
 
+const SET_LISTENER = { ...HTTP_LISTENER, hostname: 'set.example.com' };
+const STREAMS = [
+  { name: 'tcp', port: 5432, protocol: 'TCP' },
+  { name: 'tls', port: 443, protocol: 'TLS', tls: { mode: 'Passthrough' } },
+];
+const EDGE = gateway('shop', 'edge', [HTTP_LISTENER, ...STREAMS], {
+  allowedListeners: { namespaces: { from: 'Same' } },
+});
+const PARENT = { parentRefs: [{ name: 'edge' }] };
+const BACKENDS = { backendRefs: [{ name: 'web', port: 80 }] };
+
+const ofKind = (kind: string, spec: object) => ({ ...httpRoute('shop', 'other', {}), kind, spec });
 const route = (rule: object, spec: object = {}) =>
   httpRoute('shop', 'web', { rules: [prefixRule('/', 'web', rule)], ...spec });
 const withSpec = (object: object, spec: object) => ({
@@ -28,7 +45,7 @@ const withSpec = (object: object, spec: object) => ({
 describe('a field that the templates do not implement', () => {
   let cluster: GatewayCluster;
   beforeAll(async () => {
-    cluster = await openCluster([gatewayClass, gateway('shop', 'edge'), ...service('shop', 'web', 8000)]);
+    cluster = await openCluster([gatewayClass, EDGE, ...service('shop', 'web', 8000)]);
   });
   afterAll(() => cluster.close());
 
@@ -51,7 +68,38 @@ describe('a field that the templates do not implement', () => {
     ['spec.defaultScope', gateway('shop', 'edge', undefined, { defaultScope: 'All' })],
     ['spec.size', withSpec(gatewayClass, { size: 'large' })],
     ['spec.selector', withSpec(grant, { selector: {} })],
-  ])('is named in a warning: %s', async (path, object) => expect(await ignoredIn(object)).toEqual([path]));
+    ['spec.later', ofKind('GRPCRoute', { ...PARENT, rules: [BACKENDS], later: 1 })],
+    ['spec.rules[0].later', ofKind('TCPRoute', { ...PARENT, rules: [{ ...BACKENDS, later: 1 }] })],
+    ['spec.later', ofKind('TLSRoute', { ...PARENT, hostnames: ['a.example.com'], rules: [BACKENDS], later: 1 })],
+    ['spec.later', ofKind('ListenerSet', { parentRef: { name: 'edge' }, listeners: [SET_LISTENER], later: 1 })],
+  ])('is named in a warning and in the status: %s (%#)', async (path, object) => {
+    expect(await ignoredIn(object)).toEqual([path]);
+    if ((object as { kind: string }).kind === 'ReferenceGrant') return;
+    await cluster.store(object);
+    expect(JSON.stringify(cluster.status(object))).toContain(JSON.stringify(`Ignored: ${path}`).slice(1));
+    await cluster.store(deleted(object), gatewayClass, EDGE);
+  });
+
+  test('is named for a BackendTLSPolicy that a route uses', async () => {
+    const policy = ofKind('BackendTLSPolicy', {
+      targetRefs: [{ group: '', kind: 'Service', name: 'web' }],
+      validation: { hostname: 'web.example.com', wellKnownCACertificates: 'System', later: 1 },
+    });
+    expect(await ignoredIn(policy)).toEqual([]);
+    await cluster.store(route({}));
+    expect(await ignoredIn(policy)).toEqual(['spec.validation.later']);
+    await cluster.store(deleted(route({})));
+  });
+
+  test.each([
+    ['spec.filters', route({}, { filters: FILTERS })],
+    ['spec.filters', withSpec(EDGE, { filters: FILTERS })],
+    ['spec.rules[0].filters', ofKind('TCPRoute', { ...PARENT, rules: [{ ...BACKENDS, filters: FILTERS.requests }] })],
+  ])('is denied if it holds filters: %s (%#)', async (path, object) => {
+    const answer = await cluster.review(object);
+    expect(answer.allowed).toBe(false);
+    expect(JSON.stringify(answer)).toContain(path);
+  });
 
   test.each([
     ['it asks for nothing', route({ later: null, others: [] }, { useDefaultGateways: 'None' })],
@@ -91,4 +139,19 @@ test('the hosts of a listener with a filter do not reach the routes of another l
     await site.close();
     backend.close();
   }
+});
+
+test('the table has every field of the pinned CRDs, except the settings of ExtensionRef', () => {
+  const { schemas, specs } = gatewayCrds();
+  const missing = (position: number, known: KnownFields[string] | undefined, path: string): string[] => {
+    if (typeof known !== 'object') return known === undefined ? [path] : [];
+    const { items, properties = {} } = schemas[position] ?? {};
+    if (items !== undefined) return missing(items, known, path);
+    return Object.entries(properties).flatMap(([name, field]) => missing(field, known[name], `${path}.${name}`));
+  };
+  const watches = shippedWith().watchedResources.filter((watched) => gatewayKindOf(watched));
+  const paths = watches.flatMap(({ alias, kind }) =>
+    missing(specs[`v1/${kind}`]?.[0] ?? -1, KNOWN_FIELDS[alias], kind),
+  );
+  expect(paths.filter((path) => !path.endsWith('.filters.extensionRef'))).toEqual([]);
 });

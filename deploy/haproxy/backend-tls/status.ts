@@ -3,6 +3,7 @@ import { objectKey, warn } from '../common/instance.js';
 import { declareFault } from '../common/traffic.js';
 import { condition, GATEWAY_GROUP } from '../gateway/conditions.js';
 import type { Condition, Problem, StatusVariants } from '../gateway/types.js';
+import { warnAboutUnknownFields } from '../gateway/unknown-fields.js';
 import { describeProblem } from '../routes/problems.js';
 import { type Ancestor, ancestorsOf } from './ancestors.js';
 import { type CheckedPolicy, checkPolicy } from './policy.js';
@@ -37,6 +38,7 @@ export function reportPolicy(instance: PolicyInstance): StatusVariants | undefin
   }
   for (const { field, message } of unresolved) if (field) declareFault(instance.traffic, message, { field });
   for (const note of notes) warn(instance, 'FieldIgnored', note);
+  notes.push(...warnAboutUnknownFields(instance).map((path) => `${path} has no effect`));
   if (ancestors.length > MAX_ANCESTORS) {
     warn(instance, 'TooManyAncestors', `applies to more Gateways than the ${MAX_ANCESTORS} that its status can list`);
   }

@@ -1,15 +1,19 @@
-// The annotations that have no effect on a Gateway or a route.
+// The annotations that have no effect on a Gateway or a route, and the access rules that cannot be enforced there.
 import { accessAnnotationKeys } from '../annotations/access.js';
 import { featureOfName, isForeign, isNeutral } from '../annotations/foreign.js';
 import { isOwn, PREFIX } from '../annotations/table.js';
 import { annotationPath, type Instance, rejectAccessRule, warn } from '../common/instance.js';
+import { unknownFields } from './unknown-fields.js';
+
+type Restriction = { field: string; message: string };
 
 const FIX =
   `use an annotation of ${PREFIX} that applies to HTTPRoutes, serve these hosts with an Ingress, ` +
   'or restrict access elsewhere and remove the annotation';
 
 /**
- * Denies access annotations and warns about the others. If it returns a problem, the caller must refuse all requests.
+ * Denies access annotations and filters in an unknown place, and warns about other annotations. If it returns a problem,
+ * the caller must refuse all requests.
  * @param consequence What the caller does with a stored object.
  * @param isEnforced Selects the keys that the caller applies itself.
  */
@@ -18,7 +22,25 @@ export function checkAnnotations(
   kind: string,
   consequence: string,
   isEnforced: (key: string) => boolean = () => false,
-): { field: string; message: string } | undefined {
+): Restriction | undefined {
+  const filters = checkUnknownFilters(instance, consequence);
+  return checkAnnotationKeys(instance, kind, consequence, isEnforced) ?? filters;
+}
+
+function checkUnknownFilters(instance: Instance, consequence: string): Restriction | undefined {
+  const { filters: field } = unknownFields(instance);
+  if (!field) return undefined;
+  const [reason, fix] = ['filters are not supported here', 'remove them, or use the filters of an HTTPRoute rule'];
+  rejectAccessRule(instance, field, reason, { fix, ownChangesOnly: true }, consequence);
+  return { field, message: `${reason}, so ${consequence}; ${fix}` };
+}
+
+function checkAnnotationKeys(
+  instance: Instance,
+  kind: string,
+  consequence: string,
+  isEnforced: (key: string) => boolean,
+): Restriction | undefined {
   const annotations = instance.item.metadata.annotations ?? {};
   const keys = Object.keys(annotations)
     .filter((key) => (isOwn(key) ? annotations[key] !== null : isForeign(key) && !isNeutral(key, annotations[key])))

@@ -16,7 +16,11 @@ export function condition(
 ): Condition {
   const { generation } = item.metadata;
   const observedGeneration = Number.isInteger(generation) ? Number(generation) : 1;
-  const shortened =
-    message.length > MAX_MESSAGE_LENGTH ? `${message.slice(0, MAX_MESSAGE_LENGTH - 3).toWellFormed()}...` : message;
-  return { type, status: isTrue ? 'True' : 'False', reason, message: shortened, observedGeneration };
+  return { type, status: isTrue ? 'True' : 'False', reason, message: shortened(message), observedGeneration };
+}
+
+export function shortened(message: string): string {
+  return message.length > MAX_MESSAGE_LENGTH
+    ? `${message.slice(0, MAX_MESSAGE_LENGTH - 3).toWellFormed()}...`
+    : message;
 }

@@ -8,12 +8,15 @@ import { type GatewaySettings, gatewaySettings } from './settings.js';
 import type { GatewayInstance, Problem, ServiceMetadata } from './types.js';
 
 type Field = keyof ServiceMetadata;
+type Source = Pick<GatewayInstance, 'item' | 'extraContext'>;
 
 interface Refusal {
   message: string;
   /** The Gateway must not be served without this key. */
   isRequired: boolean;
 }
+
+type RefusedKey = Refusal & { path: string };
 
 // The CRD allows 8 labels and 16 annotations.
 const MAX_KEYS = 16;
@@ -43,8 +46,6 @@ const RESTRICTING_VALUE = /^(internal|private|intranet)$/i;
 export function readInfrastructure(instance: GatewayInstance): {
   metadata: ServiceMetadata;
   problem: Problem | undefined;
-  /** The warnings. */
-  ignored: string[];
 } {
   const { namespace, name } = instance.renderSubject;
   const [labels, annotations] = [merge(instance, 'labels'), merge(instance, 'annotations')];
@@ -60,27 +61,37 @@ export function readInfrastructure(instance: GatewayInstance): {
   return {
     metadata: { labels: labels.merged, annotations: annotations.merged },
     problem: message ? { reason: 'InvalidParameters', message, field } : undefined,
-    ignored: [...labels.refused, ...others].map((refusal) => refusal.message),
   };
 }
 
+/** The paths of the keys that the Service does not get. */
+export function uncopiedKeys(instance: Source): string[] {
+  if (!instance.item.spec?.infrastructure) return [];
+  return [...merge(instance, 'labels').refused, ...merge(instance, 'annotations').refused].map(({ path }) => path);
+}
+
 function merge(
-  { item, extraContext }: GatewayInstance,
+  { item, extraContext }: Source,
   field: Field,
-): { merged: Record<string, string>; refused: Refusal[] } {
+): { merged: Record<string, string>; refused: RefusedKey[] } {
   const settings = gatewaySettings(extraContext);
   const merged = new Map(Object.entries(settings.service[field]).map(([key, value]) => [key, String(value)]));
   const given: unknown = item.spec?.infrastructure?.[field] ?? {};
   const path = `spec.infrastructure.${field}`;
   if (!isMapping(given) || Object.keys(given).length > MAX_KEYS) {
     const message = `${path} is not a mapping of at most ${MAX_KEYS} keys; correct it`;
-    return { merged: Object.fromEntries(merged), refused: [{ message, isRequired: true }] };
+    return { merged: Object.fromEntries(merged), refused: [{ path, message, isRequired: true }] };
   }
-  const refused: Refusal[] = [];
+  const refused: RefusedKey[] = [];
   for (const [key, value] of Object.entries(given)) {
     if (value === null || merged.get(key) === value) continue;
     const refusal = refusalOf(settings, field, key, value);
-    if (refusal) refused.push({ ...refusal, message: `${path}: ${quote(key)} ${refusal.message}` });
+    if (refusal)
+      refused.push({
+        ...refusal,
+        path: `${path}[${quote(key)}]`,
+        message: `${path}: ${quote(key)} ${refusal.message}`,
+      });
     else merged.set(key, value as string);
   }
   return { merged: Object.fromEntries(merged), refused };

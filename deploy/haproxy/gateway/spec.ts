@@ -27,7 +27,6 @@ export function publishGatewaySpec(instance: GatewayInstance): void {
   publishClientCertificate(instance);
   const { addresses, problem: addressProblem } = claimAddresses(instance);
   const { metadata, problem: infrastructureProblem } = readInfrastructure(instance);
-  warnAboutIgnoredFields(instance);
   warnAboutUnknownFields(instance);
   const restriction = checkAnnotations(instance, 'Gateway', 'its ports are closed');
   const accessProblem = restriction && { reason: 'Invalid', message: `${restriction.field}: ${restriction.message}` };
@@ -73,10 +72,4 @@ function readSockets(
       return { name, port, ...(own.length > 0 && { certificates: useCertificates(instance, port, own, allowsSets) }) };
     });
   return { sockets, validations };
-}
-
-function warnAboutIgnoredFields(instance: GatewayInstance): void {
-  if ((instance.item.spec?.defaultScope ?? 'None') !== 'None') {
-    warn(instance, 'FieldIgnored', 'spec.defaultScope is not supported and has no effect');
-  }
 }
