@@ -179,10 +179,11 @@ spec:
       otherVersions: [v1alpha3]
       requires: [gateways]
       optional: true
+      absentIfForbidden: {}
       review: true
       ignoreFields: ["$.status"]
       statusLists:
-        ancestors: { keys: [ancestorRef], owner: { field: controllerName, setting: controller } }
+        ancestors: { keys: [ancestorRef], owner: { field: controllerName, setting: controller }, maxItems: 16 }
     # For the selectors in a listener's allowedRoutes.
     namespaces:
       apiVersion: v1
@@ -497,6 +498,14 @@ spec:
       kind: text
       templateFile: backend-tls/policy.eta
       effects: [publishValue]
+    backend-tls-system-cas:
+      sources: [backendtlspolicies]
+      requires: [gatewayclasses, gateways, backendtlspolicies]
+      group: backends
+      kind: haproxy
+      whenAnyPathExists: ["$.spec.validation.wellKnownCACertificates"]
+      templateFile: backend-tls/system-cas.eta
+      effects: [backendPlan]
     backend-tls-status:
       sources: [backendtlspolicies]
       requires: [gatewayclasses, gateways, backendtlspolicies]

@@ -88,6 +88,8 @@ export interface StatusList {
   readonly keys: readonly string[];
   /** Set if other controllers write to the list too. An entry is ours if it has this value in this field. */
   readonly owner?: { readonly field: string; readonly value: string };
+  /** The CRD's limit for a list with an `owner`. */
+  readonly maxItems?: number | undefined;
 }
 
 /** Every apiVersion of a watched resource, the preferred one first. */

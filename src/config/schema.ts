@@ -122,6 +122,7 @@ const fieldName = word(/^[A-Za-z][A-Za-z0-9_-]{0,62}$/, 'field name such as pare
 const statusList = z.strictObject({
   keys: z.array(fieldName).min(1, 'is empty; name the fields that identify an entry'),
   owner: z.strictObject({ field: fieldName, setting: text }).optional(),
+  maxItems: z.int().min(1).optional(),
 });
 
 export const ownershipSchema = z.strictObject({

@@ -20,9 +20,9 @@ export function checkStatusLists({ watchedResources, extraContext }: Spec, diagn
 /** Replaces the name of each owner's setting with its value. The lists must have passed `checkStatusLists`. */
 export function resolveStatusLists(lists: DeclaredLists, extraContext: Spec['extraContext']): StatusLists {
   return Object.fromEntries(
-    Object.entries(lists).map(([name, { keys, owner }]) => [
+    Object.entries(lists).map(([name, { owner, ...list }]) => [
       name,
-      { keys, ...(owner && { owner: { field: owner.field, value: extraContext[owner.setting] as string } }) },
+      { ...list, ...(owner && { owner: { field: owner.field, value: extraContext[owner.setting] as string } }) },
     ]),
   );
 }

@@ -25,7 +25,7 @@ export async function blameByLine(
     findings: findings.filter((finding) => finding.severity === 'alert'),
   });
   const blamed = new Map<string, BlamedObject>();
-  for (const fault of traced) {
+  for (const fault of withoutRepeatedSystemFault(traced)) {
     if (fault.object === undefined) continue;
     const { alias, namespace, name } = fault.object;
     const key = refKey(fault.object);
@@ -41,6 +41,16 @@ export async function blameByLine(
     });
   }
   return [...blamed.values()];
+}
+
+/**
+ * If the system has no CAs, every line that loads them fails. Only objects of the first one's kind are blamed, because
+ * the others may have got their lines from it, as a route does from a policy. If not, the next check blames them.
+ */
+function withoutRepeatedSystemFault(faults: readonly TracedFault[]): readonly TracedFault[] {
+  const isOfSystem = ({ object, text }: TracedFault): boolean => object !== undefined && text.includes('@system-ca');
+  const first = faults.find(isOfSystem);
+  return faults.filter((fault) => !isOfSystem(fault) || fault.object?.alias === first?.object?.alias);
 }
 
 export function foundByAudit(objects: readonly BlamedObject[]): BlamedObject[] {

@@ -54,14 +54,26 @@ export function attachPolicies(
   });
 }
 
-/** The sites of as many identities as the size limits allow copies of the backends. */
-export function sitesWithinCopies(sites: RouteSite[], { backends }: RoutePlan, accessLength: number): RouteSite[] {
+/**
+ * Keeps as many identities as the size limits allow copies of the backends. The other sites share one copy in which the
+ * Services with a policy are closed. Without these sites, a broader route would take their requests.
+ */
+export function sitesWithinCopies(
+  sites: RouteSite[],
+  { backends }: RoutePlan,
+  accessLength: number,
+  unresolved: RouteProblem[],
+): RouteSite[] {
   const identities = identitiesOf(sites);
   if (identities.length < 2) return sites;
   const length = backends.reduce((sum, { filters }) => sum + filterLength(filters) + accessLength, 0);
-  const copies = Math.min(MAX_FILTER_LENGTH / length, MAX_BACKENDS / backends.length);
-  const kept = identities.slice(0, Math.max(Math.floor(copies), 1));
-  return sites.filter(({ identity }) => kept.includes(identity));
+  const copies = Math.max(Math.floor(Math.min(MAX_FILTER_LENGTH / length, MAX_BACKENDS / backends.length)), 1);
+  if (identities.length <= copies) return sites;
+  const kept = identities.slice(0, copies - 1);
+  const cause = `the route is too large for the ${identities.length} client certificates of its Gateways`;
+  const message = `${cause}, so ${identities.length - kept.length} of them cannot be used (HTTP 503); split it`;
+  unresolved.push({ field: 'spec.parentRefs', reason: 'InvalidClientCertificateRef', message });
+  return sites.map((site) => (kept.includes(site.identity) ? site : { ...site, identity: UNUSABLE_IDENTITY }));
 }
 
 /** The Service ports that the route or its filters name and may use, if a policy targets the Service. */

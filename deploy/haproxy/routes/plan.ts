@@ -62,7 +62,7 @@ export function publishRoute(
     attempt(excess, () => checkAdmissionLimits(largest, access.length));
     if (findings.rejection.length > 0 && !isRestricted) return true;
     if (excess.length > 0) checkPlanLength(plan);
-    const served = sitesWithinCopies(fittingSites(largest), largest, access.length);
+    const served = sitesWithinCopies(fittingSites(largest), largest, access.length, findings.unresolved);
     if (served.length > 0) {
       findings.isHeld = findings.rejection.length > 0 || restriction !== undefined;
       publishPlan(instance, parents, { ...plan, sites: served }, findings);

@@ -4,7 +4,6 @@ import { acceptsOf, EmbeddedCluster } from '../../manifests/embedded-cluster.js'
 import { KubeCluster } from '../../cluster/watch/kube-cluster.js';
 import { messageOf } from '../../util/system-error.js';
 import { appliedResources, inNamespace } from '../../config/controller-resources.js';
-import { patchedResources } from '../../config/patched-resources.js';
 import type { RenderConfig } from '../../config/render-config.js';
 import { UsageError } from '../../util/usage-error.js';
 import { ownNamespace } from '../../util/own-namespace.js';
@@ -56,11 +55,7 @@ export async function openCluster(options: ClusterOptions): Promise<OpenedCluste
 }
 
 function kubeCluster(client: ApiClient, config: RenderConfig, own: string): Cluster {
-  const patched = patchedResources(config).map(({ alias }) => alias);
-  // Status is written to `apiVersion`, so the cluster must serve that version.
-  const resources = inNamespace(own, config.watchedResources).map((resource) =>
-    patched.includes(resource.alias) ? { ...resource, otherVersions: [] } : resource,
-  );
+  const resources = inNamespace(own, config.watchedResources);
   const applied = inNamespace(own, appliedResources(config));
   return new KubeCluster(client, resources, { applied });
 }

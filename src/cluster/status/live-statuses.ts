@@ -6,6 +6,8 @@ import { type Fields, ownedNames } from './status-fields.js';
 /** The last known status of an object on the API server. */
 export interface LiveStatus {
   readonly ref: ObjectRef;
+  /** The version that the cluster serves, which can be one of `otherVersions`. */
+  readonly apiVersion?: string | undefined;
   readonly uid: string;
   /** The status as JSON. */
   readonly text: string;
@@ -18,6 +20,7 @@ export interface LiveStatus {
 }
 
 interface ApiObject {
+  readonly apiVersion?: string;
   readonly metadata?: {
     readonly uid?: string;
     readonly resourceVersion?: string;
@@ -86,13 +89,14 @@ export class LiveStatuses {
   /** Records an object, unless a newer revision is known. */
   #record(ref: ObjectRef, object: unknown): void {
     if (!isRecord(object)) return;
-    const { metadata = {}, status = {} } = object as ApiObject;
+    const { apiVersion, metadata = {}, status = {} } = object as ApiObject;
     const { uid = '', resourceVersion: version = '', generation, managedFields = [] } = metadata;
     const known = this.#statuses.get(refKey(ref));
     if (known !== undefined && isOlder(version, known.version)) return;
     const owned = this.#ownedOf(managedFields);
     const wasWritten = managedFields.some(({ subresource }) => subresource === 'status');
-    this.#statuses.set(refKey(ref), { ref, uid, text: JSON.stringify(status), owned, wasWritten, version, generation });
+    const text = JSON.stringify(status);
+    this.#statuses.set(refKey(ref), { ref, apiVersion, uid, text, owned, wasWritten, version, generation });
   }
 
   #ownedOf(entries: readonly ManagedFields[]): string | undefined {

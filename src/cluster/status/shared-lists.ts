@@ -4,6 +4,7 @@ import { isRecord } from '../../util/is-record.js';
 import { entriesOf, type Fields, hasSameKeys } from './status-fields.js';
 
 type Owner = NonNullable<StatusList['owner']>;
+type SharedList = StatusList & { readonly owner: Owner };
 
 /**
  * The atomic lists of a status to which several controllers contribute, for example a route's `parents`. Server-side
@@ -11,11 +12,11 @@ type Owner = NonNullable<StatusList['owner']>;
  * others.
  */
 export class SharedLists {
-  readonly #lists = new Map<string, Required<StatusList>>();
+  readonly #lists = new Map<string, SharedList>();
 
   constructor(lists: StatusLists) {
-    for (const [name, { keys, owner }] of Object.entries(lists))
-      if (owner !== undefined) this.#lists.set(name, { keys, owner });
+    for (const [name, { owner, ...list }] of Object.entries(lists))
+      if (owner !== undefined) this.#lists.set(name, { ...list, owner });
   }
 
   has(name: string): boolean {
@@ -40,14 +41,15 @@ export class SharedLists {
   }
 }
 
-function mergeEntries(wanted: unknown, live: unknown, { keys, owner }: Required<StatusList>): readonly unknown[] {
+function mergeEntries(wanted: unknown, live: unknown, { keys, owner, maxItems }: SharedList): readonly unknown[] {
   // An entry under another name would look foreign afterwards, and be added again by every write.
   const own = entriesOf(wanted).map((entry) => ({ ...entry, [owner.field]: owner.value }));
+  // New entries come last, so only they are cut off.
   return replaceInPlace(live, own, {
     keys,
     isForeign: (entry) => entry[owner.field] !== owner.value,
     update: (entry, before) => keepForeignConditions(entry, before, owner),
-  });
+  }).slice(0, maxItems);
 }
 
 /** Other controllers may add conditions to our entry, with a type in their own domain such as `example.com/Audited`. */

@@ -222,6 +222,7 @@ export class StatusWriter {
     const target = this.#targets.get(ref.alias);
     if (target === undefined) return undefined;
     const { namespace, name } = ref;
+    const { apiVersion = target.apiVersion } = live;
     const metadata = {
       name,
       ...(namespace === '' ? {} : { namespace }),
@@ -230,10 +231,10 @@ export class StatusWriter {
     };
     const answer = await this.options.client.json({
       method: 'PATCH',
-      path: `${objectPath(target, namespace, name)}/status`,
+      path: `${objectPath({ ...target, apiVersion }, namespace, name)}/status`,
       query: { fieldManager: this.options.manager, ...(isForced ? { force: 'true' } : {}) },
       contentType: 'application/apply-patch+yaml',
-      body: { apiVersion: target.apiVersion, kind: target.kind, metadata, status },
+      body: { apiVersion, kind: target.kind, metadata, status },
       signal,
     });
     this.#live.answered(ref, answer);

@@ -8,7 +8,7 @@ import { MANAGER, StatusApi } from './status-api.js';
 const US = 'example.org/us';
 const NOW = '2030-01-01T00:00:00Z';
 const statusLists = {
-  parents: { keys: ['parent'], owner: { field: 'controller', value: US } },
+  parents: { keys: ['parent'], owner: { field: 'controller', value: US }, maxItems: 3 },
   listeners: { keys: ['parent'] },
 };
 
@@ -59,6 +59,12 @@ describe('a shared list', () => {
     ['loses a stale entry', [entry('a', '1'), THEIRS, entry('b', '2')], [entry('b')], [THEIRS, entry('b', '2')]],
     ['loses a duplicate of our entry', [entry('a', '1'), entry('a', '2')], [entry('a')], [entry('a', '1')]],
     ['keeps their entry when we release ours', [entry('a', '1'), THEIRS], undefined, [THEIRS]],
+    [
+      'gets no more entries than fit',
+      [THEIRS, entry('c', '1')],
+      [entry('a'), entry('b'), entry('c')],
+      [THEIRS, entry('c', '1'), entry('a', NOW)],
+    ],
     ['stays when it becomes empty', [entry('a', '1')], undefined, []],
     ["gets no entry in another controller's name", [], [entry('a', undefined, 'other')], [entry('a', NOW)]],
   ])('%s', async (_, live, wanted, expected) => {

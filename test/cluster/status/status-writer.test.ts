@@ -319,3 +319,12 @@ describe('a write that fails', () => {
     expect(api.calls).toHaveLength(1);
   });
 });
+
+it('writes to the version in which the cluster serves the object', async () => {
+  const { text = '', ...listed } = api.add('web');
+  const object = { ...(JSON.parse(text) as object), apiVersion: 'example.org/v1alpha3' };
+  await leading({ web: UP }, [{ ...listed, text: JSON.stringify(object) }]);
+  expect(api.calls).toMatchObject([
+    { path: '/apis/example.org/v1alpha3/namespaces/shop/sites/web/status', body: { apiVersion: object.apiVersion } },
+  ]);
+});
