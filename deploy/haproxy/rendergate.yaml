@@ -249,6 +249,7 @@ spec:
     external-auth: { directory: external-auth }
     gateway: { directory: gateway }
     ingress: { directory: ingress }
+    mirror: { directory: mirror }
     proxy: { directory: proxy }
     quarantine: { directory: quarantine }
     routes: { directory: routes }
@@ -281,6 +282,7 @@ spec:
     backend-paths: { templateFile: backend/paths.eta }
     backend-canary: { templateFile: backend/canary.eta }
     backend-rewrite: { templateFile: backend/rewrite.eta }
+    backend-mirroring: { templateFile: mirror/rules.eta }
     backend-status: { templateFile: backend/status.eta }
     backend-grpc-status: { templateFile: backend/grpc-status.eta }
     backend-servers: { templateFile: backend/servers.eta }
@@ -291,6 +293,7 @@ spec:
     lua-global: { templateFile: proxy/lua.eta }
     lua-routes: { templateFile: proxy/lua-routes.eta, requires: [gatewayclasses, gateways] }
     error-pages-frontend: { templateFile: backend/error-pages-frontend.eta }
+    mirror-frontend: { templateFile: mirror/frontend.eta }
     external-auth-proxy: { templateFile: external-auth/proxy.eta }
     external-auth-tls: { templateFile: external-auth/tls.eta }
     # Rules that both frontends have.
@@ -488,7 +491,7 @@ spec:
       group: backends
       kind: haproxy
       templateFile: proxy/backends.eta
-      consumes: [routes]
+      consumes: [routes, gateways]
       effects: [backendPlan, recordEvent, declareTraffic]
     # In the group of Gateways, which every route reads.
     backend-tls:
@@ -595,6 +598,7 @@ spec:
     crt-lists/: { kind: crtList, requires: [gateways], cell: { group: gateway-listeners, name: crt-list } }
     error-pages.lua: { kind: text, templateFile: backend/error-pages.lua }
     external-auth.lua: { kind: text, templateFile: external-auth/check.lua }
+    mirror.lua: { kind: text, requires: [gateways], templateFile: mirror/mirror.lua }
     basic-auth.lua: { kind: text, templateFile: backend/basic-auth.lua }
     gateway-services.yaml: { kind: resources, requires: [gateways], templateFile: gateway/services.yaml.eta }
     certs/: { kind: text, sensitive: true, cell: { group: certificates, name: file } }

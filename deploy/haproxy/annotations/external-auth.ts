@@ -10,12 +10,11 @@ import type { AuthService, ExternalAuth } from '../external-auth/model.js';
 import { SCRIPT } from '../external-auth/request.js';
 import { type AuthOptions, type AuthSettings, authSettings, RESERVED_NETWORKS } from '../external-auth/settings.js';
 import { signinLocation } from '../external-auth/url.js';
+import { DEFAULT_TIMEOUT_SECONDS } from '../external-auth/values.js';
 import type { HttpRoute } from '../gateway/api.js';
 import { isChallengePath } from '../ingress/acme.js';
 import { requireScript } from '../proxy/lua.js';
 import { annotationField, type Settings } from './read.js';
-
-const DEFAULT_TIMEOUT_SECONDS = 10;
 
 /** Part of planning an object: has the script and the internal proxy written if its backends need them. */
 export function publishExternalAuth(instance: Instance, settings: Settings): void {

@@ -4,6 +4,7 @@ import type { SafeText } from 'rendergate';
 import type { IpFamily } from '../common/ip-family.js';
 import type { FixedResponse } from './fixed-responses.js';
 import type { ExternalAuth } from '../external-auth/model.js';
+import type { Mirroring } from '../mirror/model.js';
 import type { ErrorPages } from './error-pages.js';
 import type { Fallback } from './fallback.js';
 import type { ResponseRewrite } from './response-rewrites.js';
@@ -65,6 +66,8 @@ export interface Policy {
   bodyLimit?: BodyLimit | undefined;
   basicAuth?: BasicAuth | undefined;
   externalAuth?: ExternalAuth | undefined;
+  /** More checks that must pass, each after its own changes of the request. */
+  furtherAuth?: { requestHeaders: HeaderChange[]; check: ExternalAuth }[] | undefined;
   /** The first one that applies answers the request. */
   redirects?: Redirect[] | undefined;
   /** Chooses the server by a consistent hash of this value. It takes precedence over `balance`. */
@@ -82,6 +85,7 @@ export interface Policy {
   rawLines?: SafeText | undefined;
   /** Without an upstream, gRPC calls get UNAVAILABLE instead of a 500. */
   isGrpc?: true | undefined;
+  mirroring?: Mirroring | undefined;
 }
 
 /** In HAProxy's syntax, such as 90s. */

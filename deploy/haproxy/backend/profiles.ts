@@ -49,10 +49,10 @@ function sameHttps(a: Https = {}, b: Https = {}): boolean {
 }
 
 /**
- * Whether a `defaults` section can hold the policy. HAProxy allows neither `use-server` nor a stick table there, and a
+ * Whether a `defaults` section can hold the policy. HAProxy allows no `use-server`, filter or stick table there, and a
  * userlist is a section of its own. Raw lines mean something else there, because it also applies to frontends.
  */
-export function fitsProfile({ canaries = [], basicAuth, clientLimits, rawLines }: Policy): boolean {
+export function fitsProfile({ canaries = [], basicAuth, clientLimits, rawLines, mirroring }: Policy): boolean {
   const needsOwnTable = clientLimits !== undefined && sharedTableOf(clientLimits) === undefined;
-  return canaries.length === 0 && !basicAuth?.userlist && !needsOwnTable && !rawLines;
+  return canaries.length === 0 && !basicAuth?.userlist && !needsOwnTable && !rawLines && !mirroring;
 }

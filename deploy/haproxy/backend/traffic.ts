@@ -63,13 +63,15 @@ function failureOf({ policy, upstream }: Backend): TrafficFailure | undefined {
   return upstream.problem === undefined ? undefined : { status: 503, cause: upstream.problem };
 }
 
-function accessOf({ clientCertificates = [], sourceRanges, basicAuth, externalAuth, rawLines }: Policy): AccessRule[] {
+function accessOf(policy: Policy): AccessRule[] {
+  const { clientCertificates = [], sourceRanges, basicAuth, externalAuth, furtherAuth, rawLines } = policy;
   const rules: AccessRule[] = clientCertificates
     .filter(({ verify, subject }) => verify === 'on' || subject)
     .map(({ site }) => ({ type: 'client certificate', status: 400, hosts: site === undefined ? undefined : [site] }));
   rules.push(...sourceRules(sourceRanges).map((rule) => ({ ...rule, status: 403 })));
   if (basicAuth) rules.push({ type: 'basic authentication', status: 401 });
   if (externalAuth) rules.push({ type: 'external authentication', status: externalAuth.signin ? 302 : 401 });
+  if (furtherAuth) rules.push({ type: 'ExternalAuth filter', status: 401 });
   if (rawLines && REFUSING_ACTION.test(rawLines.toString()))
     rules.push({ type: 'rule in config-backend', status: 403 });
   return rules;
@@ -85,13 +87,16 @@ export function sourceRules(sourceRanges: Policy['sourceRanges']): AccessRule[] 
   return rules;
 }
 
-function actionsOf({ https, redirects = [], rewrites = [] }: Policy): TrafficAction[] {
+function actionsOf({ https, redirects = [], rewrites = [], mirroring }: Policy): TrafficAction[] {
   const hosts = Array.isArray(https?.redirect) ? https.redirect : undefined;
   return [
     ...(https?.acmeOnly ? [ONLY_CHALLENGES] : []),
     ...(https?.redirect ? [{ ...HTTPS_REDIRECT, hosts }] : []),
     ...redirects.map(redirectAction),
     ...rewrites.flatMap(rewriteActions),
+    ...(mirroring?.mirrors ?? []).map(({ target, numerator, denominator }) => ({
+      description: `mirror of ${numerator} in ${denominator} requests to ${serviceTitle(target)}`,
+    })),
   ];
 }
 

@@ -1,5 +1,5 @@
 -- The action lua.external-auth asks an authentication service about a request, through the frontend external-auth.
--- It decides nothing: it sets variables, and the backend's rules refuse the request unless txn.auth_status is a 2xx.
+-- It allows nothing: it sets variables, and the backend's rules refuse the request unless txn.auth_status allows it.
 -- An aborted request never returns here, so nothing may depend on the end of a check.
 
 local MAX_COOKIES = 8
@@ -30,11 +30,15 @@ local function indexes_of(list)
   return indexes
 end
 
+-- Headers about one connection, or about the framing of one message.
+local UNRELAYED = indexes_of('connection,content-length,keep-alive,proxy-connection,te,trailer,transfer-encoding,upgrade')
+
 local function parse_options(text)
   local options = {}
   for key, value in string.gmatch(text, '(%w+)=([^;]*)') do options[key] = value end
   options.timeout = tonumber(options.timeout)
-  options.route = '|' .. options.timeout * 1000 .. '|' .. options.port .. '|'
+  options.body = tonumber(options.body)
+  options.route = '|' .. options.timeout * 1000 .. '|' .. (options.port or '') .. '|'
   options.copy = indexes_of(options.copy)
   options.only = options.only and indexes_of(options.only)
   options.except = indexes_of(options.except)
@@ -58,24 +62,30 @@ local function client_headers(block, options)
   end
 end
 
--- Reads a small body to its end, and tells whether the connection can be used again.
-local function skip_body(socket, length, is_chunked)
+-- Returns nil unless the body is small and complete.
+local function read_body(socket, length, is_chunked)
   if not is_chunked then
-    return length == 0 or (length ~= nil and length <= MAX_BODY_BYTES and socket:receive(length) ~= nil)
+    if length == 0 then return '' end
+    local body = length and length <= MAX_BODY_BYTES and socket:receive(length)
+    return body and #body == length and body or nil
   end
-  local total = 0
+  local total, chunks = 0, {}
   while true do
     local size = tonumber(socket:receive('*l') or '', 16)
-    if size == 0 then return socket:receive('*l') == '' end
+    if size == 0 then return socket:receive('*l') == '' and table.concat(chunks) or nil end
     total = total + (size or math.huge)
-    if total > MAX_BODY_BYTES or not socket:receive(size + 2) then return false end
+    local chunk = total <= MAX_BODY_BYTES and socket:receive(size + 2)
+    if not chunk then return nil end
+    chunks[#chunks + 1] = sub(chunk, 1, size)
   end
 end
 
 -- Returns the response, and whether the connection can be used again. HAProxy has validated its syntax.
-local function read_response(socket, status_line, method, wanted)
+-- With `relays`, the response has all its headers in `fields`, and its body if that is small.
+local function read_response(socket, status_line, method, wanted, relays)
   local status, length, is_chunked, closes
   local responses, headers, cookies, challenge = 0, {}, nil, nil
+  local fields = relays and {}
   repeat
     status = tonumber(sub(responses == 0 and status_line or socket:receive('*l') or '', 10, 12))
     responses = responses + 1
@@ -90,6 +100,10 @@ local function read_response(socket, status_line, method, wanted)
       if status >= 200 then
         local value = sub(line, colon + 2)
         if wanted[name] and value ~= '' then headers[name] = headers[name] and headers[name] .. ', ' .. value or value end
+        if relays and not UNRELAYED[name] then
+          fields[name] = fields[name] or {}
+          table.insert(fields[name], value)
+        end
         if name == 'content-length' then length = tonumber(value)
         elseif name == 'transfer-encoding' then is_chunked, closes = true, closes or value ~= 'chunked'
         elseif name == 'connection' then closes = closes or lower(value) == 'close'
@@ -102,8 +116,18 @@ local function read_response(socket, status_line, method, wanted)
     end
   until status >= 200
   local has_body = method ~= 'HEAD' and status ~= 204 and status ~= 304
-  local is_reusable = not closes and (not has_body or skip_body(socket, length, is_chunked))
-  return { status = status, headers = headers, cookies = cookies, challenge = challenge }, is_reusable
+  local is_refusal, body = relays and status ~= 200, nil
+  if not has_body then
+    body = ''
+  elseif is_refusal and not (length or is_chunked) then
+    body, closes = socket:receive(MAX_BODY_BYTES + 1), true
+    if body and #body > MAX_BODY_BYTES then body = nil end
+  elseif is_refusal or not closes then
+    body = read_body(socket, length, is_chunked)
+  end
+  local response = { status = status, headers = headers, cookies = cookies, challenge = challenge }
+  response.fields, response.body = fields, body
+  return response, body ~= nil and not closes
 end
 
 local function take_idle(time)
@@ -115,7 +139,7 @@ local function take_idle(time)
 end
 
 -- Sends a request to the internal frontend. Returns nil if there is no answer in time.
-local function exchange(frontend, request, method, wanted, timeout, started)
+local function exchange(frontend, request, method, wanted, timeout, started, relays)
   local connection = take_idle(started)
   while true do
     local is_new = connection == nil
@@ -125,7 +149,7 @@ local function exchange(frontend, request, method, wanted, timeout, started)
     connection.timeout = timeout
     local status_line = (not is_new or socket:connect(frontend)) and socket:send(request) and socket:receive('*l')
     local response, is_reusable
-    if status_line then response, is_reusable = read_response(socket, status_line, method, wanted) end
+    if status_line then response, is_reusable = read_response(socket, status_line, method, wanted, relays) end
     if is_reusable and #idle < MAX_IDLE_SOCKETS then
       -- The socket's timeout can also run while it is idle.
       connection.usable_until = started + timeout / 2
@@ -164,14 +188,66 @@ local function resolve(frontend, options, host, tenant, time)
   return addresses[key]
 end
 
+-- The whole body of the request, or nil if it is too large for the option or for the buffer.
+local function request_body(txn, max_bytes)
+  if not max_bytes or txn:get_var('req.auth_tunnel') ~= nil then return '' end
+  -- Depending on the version, HAProxy gives a boolean or a number.
+  local is_complete, body = txn.f:internal_htx_has_eom(), txn.f:req_body() or ''
+  return (is_complete == true or is_complete == 1) and #body <= max_bytes and body or nil
+end
+
+-- Replaces the client's headers, also those with "_" for "-". Content-Type and the like describe the answer's own body.
+local function copy_all_headers(txn, block, fields)
+  local replaced = {}
+  for name in pairs(fields) do
+    if name == 'host' or name == 'expect' or find(name, '^content%-') or find(name, '^x.rendergate.') then
+      fields[name] = nil
+    else
+      replaced[string.gsub(name, '_', '-')] = true
+    end
+  end
+  for name in string.gmatch(block, '([^:\r\n]+):[^\n]*\n') do
+    if replaced[string.gsub(name, '_', '-')] then txn.http:req_del_header(name) end
+  end
+  for name, values in pairs(fields) do
+    for _, value in ipairs(values) do txn.http:req_add_header(name, value) end
+  end
+end
+
+-- Asks a backend. It answers the client itself if the service refuses the request.
+local function relay(txn, frontend, options, head, namespace, block)
+  local body = request_body(txn, options.body)
+  if not body then return txn:done(txn:reply({ status = 413 })) end
+  local request = head .. 'content-length:' .. #body .. '\r\nx-rendergate-check:' .. options.backend .. '|' .. namespace
+    .. '/' .. options.backend .. options.route .. '\r\n' .. client_headers(block, options) .. body
+  local response = exchange(frontend, request, match(head, '^%S+'), options.copy, options.timeout, now(), true)
+  if not response or response.status >= 500 then return end
+
+  local status, fields = response.status, response.fields
+  if status ~= 200 then
+    if not response.body then fields['content-encoding'] = nil end
+    -- A client would take another 2xx for the success of its request.
+    return txn:done(txn:reply({ status = status < 300 and 403 or status, headers = fields, body = response.body }))
+  end
+  if options.all then copy_all_headers(txn, block, fields) end
+  for name, index in pairs(options.copy) do
+    -- An earlier check may have set it.
+    txn:unset_var('req.auth_header_' .. index)
+    if response.headers[name] then txn:set_var('req.auth_header_' .. index, response.headers[name]) end
+  end
+  txn:set_var('txn.auth_status', status)
+end
+
 core.register_action('external-auth', { 'http-req' }, function(txn, frontend, text)
   local options = parsed_options[text] or parse_options(text)
-  local host = options.host or match(txn:get_var('txn.host') or '', '^[%w.-]+$')
   local head, block = txn:get_var('req.auth_head'), txn.f:req_hdrs()
   -- HAProxy cuts off a head that does not fit in a buffer.
   local head_end = head and find(head, '\r\n\r\n', 1, true)
-  if not (host and head_end and block) then return end
+  if not (head_end and block) then return end
+  if options.relay then return relay(txn, frontend, options, sub(head, 1, head_end + 1), sub(head, head_end + 4), block) end
 
+  local host = options.host or match(txn:get_var('txn.host') or '', '^[%w.-]+$')
+  if not host then return end
   local time, tenant = now(), sub(head, head_end + 4) .. '/' .. host
   local entry = resolve(frontend, options, host, tenant, time)
   if not entry then return end

@@ -2,8 +2,9 @@
 import type { LogFormat } from '../backend/model.js';
 
 export interface ExternalAuth {
-  service: AuthService;
-  method: string;
+  service: AuthService | AuthBackend;
+  /** Without it, the service gets the request's method. */
+  method?: string | undefined;
   /** The path and query of the request to the service. */
   target: LogFormat;
   /** The client's headers that the service gets. Without a list, it gets all. */
@@ -17,6 +18,20 @@ export interface ExternalAuth {
   /** Error responses carry the service's cookies too. */
   alwaysSetsCookies: boolean;
   timeoutSeconds: number;
+  /** Only a 200 allows the request, and the client gets the service's refusal. Cookies and `signin` do not apply. */
+  relay?: Relay | undefined;
+}
+
+export interface Relay {
+  /** The service gets the body, and a larger one is refused. With 0, it gets none. */
+  maxBodyBytes: number;
+  /** Copies every header of the answer that does not describe its connection or its body. */
+  copiesAllHeaders: boolean;
+}
+
+/** A backend of the same object. The service gets the request's Host. */
+export interface AuthBackend {
+  backend: string;
 }
 
 export interface AddedHeader {

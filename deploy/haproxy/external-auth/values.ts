@@ -5,6 +5,7 @@ type Context = Pick<ParseContext, 'reject'>;
 
 export const METHODS = 'GET, HEAD, POST, PUT, PATCH, DELETE, OPTIONS, TRACE';
 export const MAX_HEADERS = 32;
+export const DEFAULT_TIMEOUT_SECONDS = 10;
 export const MAX_TIMEOUT_SECONDS = 60;
 
 /** They describe a connection or a body, so they cannot move from one message to another. */
@@ -19,6 +20,15 @@ export const FRAMING_HEADERS = [
   'upgrade',
 ];
 
+export function isHeaderName(name: string): boolean {
+  return /^\w[\w-]{0,63}$/.test(name);
+}
+
+/** @param name In lower case. */
+export function isManagedHeader(name: string): boolean {
+  return FRAMING_HEADERS.includes(name) || /^x.rendergate./.test(name);
+}
+
 export function parseMethod(value: string, context: Context): string {
   return METHODS.split(', ').includes(value) ? value : context.reject('is not a supported method');
 }
@@ -28,8 +38,8 @@ export function parseHeaderNames(value: string, context: Context): string[] {
   const names = [...new Set(value.toLowerCase().match(/[^\s,]+/g))];
   if (names.length > MAX_HEADERS) context.reject(`has more than ${MAX_HEADERS} names`);
   for (const name of names) {
-    if (!/^\w[\w-]{0,63}$/.test(name)) context.reject('contains an invalid header name', { value: name });
-    if (FRAMING_HEADERS.includes(name) || /^x.rendergate./.test(name)) {
+    if (!isHeaderName(name)) context.reject('contains an invalid header name', { value: name });
+    if (isManagedHeader(name)) {
       context.reject('contains a header that the proxy manages', { value: name, fix: 'remove that name' });
     }
   }

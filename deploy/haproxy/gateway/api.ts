@@ -84,9 +84,26 @@ export type CorsSettings = Unchecked<{
   maxAge: number;
 }>;
 
+type ServiceReference = ObjectReference & Unchecked<{ port: number }>;
+
+export type MirrorSettings = Unchecked<{
+  backendRef: ServiceReference;
+  percent: number;
+  fraction: { numerator: number; denominator: number };
+}>;
+
+export type AuthFilterSettings = Unchecked<{
+  protocol: string;
+  backendRef: ServiceReference;
+  http: { path: string; allowedHeaders: string[]; allowedResponseHeaders: string[] };
+  forwardBody: { maxSize: number };
+}>;
+
 export type HttpFilter = Unchecked<{
   type: string;
   cors: CorsSettings;
+  externalAuth: AuthFilterSettings;
+  requestMirror: MirrorSettings;
   requestHeaderModifier: HeaderModifier;
   responseHeaderModifier: HeaderModifier;
   requestRedirect: UrlModifier;

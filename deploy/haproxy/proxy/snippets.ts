@@ -1,3 +1,4 @@
+import type { SafeText } from 'rendergate';
 import type { ErrorPages } from '../backend/error-pages.js';
 import type { Fallback } from '../backend/fallback.js';
 import type { FixedResponse } from '../backend/fixed-responses.js';
@@ -22,6 +23,7 @@ import type {
 import type { ResponseRewrite } from '../backend/response-rewrites.js';
 import type { KubernetesObject } from '../common/kubernetes.js';
 import type { ExternalAuth } from '../external-auth/model.js';
+import type { Mirroring } from '../mirror/model.js';
 
 /** The arguments of each snippet. `npm run typecheck` checks the templates against them. */
 export interface Snippets {
@@ -51,11 +53,13 @@ export interface Snippets {
   'backend-rewrite': Rewrite;
   'backend-status': { status: 403 | 500; isGrpc?: true | undefined };
   'backend-grpc-status': { code: number; message: string; condition?: LogFormat };
+  'backend-mirroring': Mirroring & { extra: SafeText };
   'backend-servers': Upstream;
   'backend-userlist': Userlist;
   'backend-sections': undefined;
 
   'error-pages-frontend': undefined;
+  'mirror-frontend': undefined;
   'lua-global': undefined;
   'lua-routes': undefined;
   'external-auth-proxy': undefined;

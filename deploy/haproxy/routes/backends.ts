@@ -9,6 +9,7 @@ import { serversOf } from '../backend/servers.js';
 import { protocolOf } from '../backend/upstream.js';
 import type { Instance } from '../common/instance.js';
 import { routeSettings } from './access.js';
+import { withFilterBackends } from './filter-backends.js';
 import type { CorsFilter, Filters } from './filters/types.js';
 import { isGrpcRoute, routeProtocol } from './grpc.js';
 import { routePlanOf } from './kinds.js';
@@ -35,8 +36,9 @@ export function routeBackends(instance: Instance): Backend[] {
     budget.add(upstream);
     return { name, policy: { ...policy, requestHeaders: filters.requestHeaders }, upstream };
   });
+  const all = withFilterBackends(instance, backends, backendCopies(plan), budget);
   budget.finish();
-  return backends;
+  return all;
 }
 
 function routePolicy({ blocked, timeout, cors, responseHeaders, path, redirect }: Filters): Policy {

@@ -9,6 +9,7 @@ import { namedService, parseWeight, resolveBackendRef, routeBackend } from './ba
 import { readFilters } from './filters/read.js';
 import { failureAnswer, isGrpcRoute } from './grpc.js';
 import { readGrpcMatch } from './grpc-matches.js';
+import { checkFilterServices } from './filters/services.js';
 import { MAX_TARGETS } from './map.js';
 import { readMatch } from './match-fields.js';
 import { attempt } from './problems.js';
@@ -173,6 +174,7 @@ function readShares(
     const missing = service ? undefined : namedService(instance.renderSubject, ref);
     return { backend, weight, ...(missing && { ifResolved: routeBackend(instance.renderSubject, missing, filters) }) };
   });
+  checkFilterServices(instance, rule, ruleField, unresolved);
   if (shares.some(({ weight }) => weight > 0)) return shares;
   if (!ruleFilters?.redirect && problems.length === 0) {
     const answer = failureAnswer(instance.renderSubject);

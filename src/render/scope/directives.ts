@@ -31,6 +31,7 @@ const DIRECTIVES = table(keywordsOf('directive', 'local'), {
   'default_backend use_backend': rule(([, name = ''], into) => (name.includes('%') ? undefined : into.name(name))),
   errorfile: ([, , path], into) => into.file(path, 'content'),
   errorfiles: ([, name], into) => into.name(name),
+  filter: ([, name = ''], into) => (isLuaKeyword(name) || name === 'compression' ? undefined : into.unknown()),
   'force-persist ignore-persist log-format monitor redirect unique-id-format unique-id-header use-server': readRule,
   guid: ([, guid], into) => into.define(`guid ${guid}`),
   'http-after-response http-request http-response': rule((words, into) => readAction(words.slice(1), into)),

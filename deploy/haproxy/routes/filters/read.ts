@@ -4,35 +4,42 @@ import { isMapping, listOf, parseList, parseMapping, quote } from '../../common/
 import type { Instance } from '../../common/instance.js';
 import type { Optional } from '../../common/kubernetes.js';
 import type {
+  AuthFilterSettings,
   CorsSettings,
   HeaderModifier,
   HttpBackendRef,
   HttpFilter,
   HttpRule,
   HttpTimeouts,
+  MirrorSettings,
   UrlModifier,
 } from '../../gateway/api.js';
 import { filterSpace } from '../../proxy/buffers.js';
 import { corsBytes, readCors } from './cors.js';
+import { readAuthFilter } from './external-auth.js';
 import { headerBytes, readHeaderChanges } from './headers.js';
+import { readMirror } from './mirror.js';
 import type { Filters, Report, Unsupported } from './types.js';
 import { checkPrefixMatches, readHostname, readPathChange, readRedirect } from './urls.js';
 
 interface GivenFilter {
   type: string;
   /** Only the fields of this type are read. */
-  settings: HeaderModifier & UrlModifier & CorsSettings;
+  settings: HeaderModifier & UrlModifier & CorsSettings & MirrorSettings & AuthFilterSettings;
   field: string;
 }
 
 /** The supported filters, each with the field that has its settings. */
 const FILTERS: Record<string, Exclude<keyof HttpFilter, 'type'>> = {
   CORS: 'cors',
+  ExternalAuth: 'externalAuth',
   RequestHeaderModifier: 'requestHeaderModifier',
+  RequestMirror: 'requestMirror',
   RequestRedirect: 'requestRedirect',
   ResponseHeaderModifier: 'responseHeaderModifier',
   URLRewrite: 'urlRewrite',
 };
+const REPEATABLE = ['ExternalAuth', 'RequestMirror'];
 const MAX_FILTERS = 16;
 const UNITS: Record<string, number> = { h: 3600000, m: 60000, s: 1000, ms: 1 };
 // HAProxy's timers hold 2^31 milliseconds, a little over 24 days.
@@ -40,7 +47,7 @@ const MAX_TIMEOUT = 24 * 24 * 3600000;
 
 /** Fails for a value that cannot be written to the configuration. Returns neither field if there is nothing to apply. */
 export function readFilters(
-  { extraContext }: Pick<Instance, 'extraContext'>,
+  instance: Instance,
   rule: HttpRule | undefined,
   ruleField: string,
   backendRef?: HttpBackendRef,
@@ -54,12 +61,12 @@ export function readFilters(
   const filters: Filters = {};
   for (const filter of given) {
     const { type, field } = filter;
-    addFilter(filters, filter, report);
+    addFilter(instance, filters, filter, report);
     if (type === 'URLRewrite' && given.some((other) => other.type === 'RequestRedirect')) {
       report(field, 'cannot be combined with a RequestRedirect', 'IncompatibleFilters');
     }
     if (filters.path?.isPrefix) checkPrefixMatches(listOf(rule?.matches), `${field}.path`, report);
-    const [bytes, limit] = [addedBytes(filters), filterSpace(extraContext)];
+    const [bytes, limit] = [addedBytes(filters), filterSpace(instance.extraContext)];
     if (bytes > limit) report(field, `adds ${bytes} bytes to a message, the limit is ${limit}`);
   }
   const timeout = readTimeout(rule?.timeouts, `${ruleField}.timeouts`);
@@ -82,17 +89,22 @@ function filtersOf(owner: HttpRule | HttpBackendRef | undefined, ownerField: str
     const settings = key && filter?.[key];
     if (!key) report(field, `has the unsupported type ${quote(type)}`);
     else if (!isMapping(settings)) report(field, `has no ${key}`);
-    else if (filters.some((other) => other.type === type)) report(field, `repeats ${type}`, 'IncompatibleFilters');
+    else if (!REPEATABLE.includes(type) && filters.some((other) => other.type === type))
+      report(field, `repeats ${type}`, 'IncompatibleFilters');
     else filters.push({ type, settings, field: `${field}.${key}` });
   });
   return filters;
 }
 
-function addFilter(filters: Filters, { type, settings, field }: GivenFilter, report: Report): void {
+function addFilter(instance: Instance, filters: Filters, { type, settings, field }: GivenFilter, report: Report): void {
   if (type === 'RequestHeaderModifier') {
     (filters.requestHeaders ??= []).push(...readHeaderChanges(settings, field, report));
   } else if (type === 'ResponseHeaderModifier') {
     (filters.responseHeaders ??= []).push(...readHeaderChanges(settings, field, report));
+  } else if (type === 'RequestMirror') {
+    (filters.mirrors ??= []).push(...readMirror(instance.renderSubject, settings, field));
+  } else if (type === 'ExternalAuth') {
+    (filters.auth ??= []).push(readAuthFilter(instance, settings, field, filters, report));
   } else if (type === 'CORS') {
     filters.cors = readCors(settings, field);
   } else {

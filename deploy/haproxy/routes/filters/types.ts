@@ -1,4 +1,6 @@
 import type { HeaderChange } from '../../backend/model.js';
+import type { AuthFilter } from './external-auth.js';
+import type { MirrorFilter } from './mirror.js';
 
 /**
  * The filters and timeouts of one backend: those of the rule, then those of the backendRef. The name of the backend
@@ -7,7 +9,9 @@ import type { HeaderChange } from '../../backend/model.js';
 export type Filters = {
   /** The route has an access rule that cannot be enforced, so the backend answers 403. */
   blocked?: true;
+  auth?: AuthFilter[];
   cors?: CorsFilter;
+  mirrors?: MirrorFilter[];
   /** Applies to the forwarded request, or to the Location of a redirect. */
   path?: PathChange;
   redirect?: RedirectFilter;

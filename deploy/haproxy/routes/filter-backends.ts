@@ -1,0 +1,102 @@
+// The backends that the filters RequestMirror and ExternalAuth send their own requests to.
+import { backendNameFor } from '../backend-tls/identities.js';
+import type { ClientIdentity } from '../backend-tls/types.js';
+import { routeUpstream } from '../backend-tls/upstream.js';
+import type { Backend, Policy, Target } from '../backend/model.js';
+import type { serverBudget } from '../backend/server-budget.js';
+import { serversOf } from '../backend/servers.js';
+import { protocolOf } from '../backend/upstream.js';
+import { DEFAULT_TIMEOUT_SECONDS } from '../external-auth/values.js';
+import { MIRROR_SUFFIX, MIRROR_TIMEOUT_SECONDS } from '../mirror/model.js';
+import { resolveBackendRef, routeBackend } from './backend-refs.js';
+import { authCheckOf } from './filters/external-auth.js';
+import type { Filters } from './filters/types.js';
+import { routeProtocol } from './grpc.js';
+import type { RouteBackend, RouteInstance, ServiceRef } from './types.js';
+
+/** Returns the name of the backend for a Service port, or undefined if the route cannot use that. */
+type BackendFor = (service: ServiceRef | undefined, purpose: keyof typeof PURPOSES) => string | undefined;
+
+const PURPOSES = {
+  auth: { suffix: ':auth', seconds: DEFAULT_TIMEOUT_SECONDS },
+  mirror: { suffix: MIRROR_SUFFIX, seconds: MIRROR_TIMEOUT_SECONDS },
+};
+const CONNECT_TIMEOUT = '3s';
+
+// What the rules and the backend of one filter count toward the size limit, and the rules for each copied header.
+const AUTH_LENGTH = 4000;
+const MIRROR_LENGTH = 2000;
+const HEADER_LENGTH = 300;
+
+/** An upper bound of what these filters add to the configuration, besides their values. */
+export function filterBackendsLength({ auth = [], mirrors = [] }: Filters): number {
+  const headers = auth.reduce((sum, { copied }) => sum + copied.length, 0);
+  return auth.length * AUTH_LENGTH + headers * HEADER_LENGTH + mirrors.length * MIRROR_LENGTH;
+}
+
+/**
+ * Adds checks and mirrors to the policies of a route's backends, and appends the backends that those need.
+ * @param planned One for each of `backends`.
+ */
+export function withFilterBackends(
+  instance: RouteInstance,
+  backends: Backend[],
+  planned: (RouteBackend & { identity: ClientIdentity | undefined })[],
+  budget: ReturnType<typeof serverBudget<RouteInstance>>,
+): Backend[] {
+  const { renderSubject: route } = instance;
+  const added = new Map<string, Backend>();
+  const changed = backends.map((backend, index) => {
+    const { filters = {}, identity } = planned[index] ?? {};
+    const backendFor: BackendFor = (named, purpose) => {
+      const service = named && resolveBackendRef(instance, named, '', []);
+      if (!service) return undefined;
+      const { suffix, seconds } = PURPOSES[purpose];
+      const name = backendNameFor(routeBackend(route, service).name, service.tls && identity) + suffix;
+      if (added.has(name)) return name;
+      const target = targetOf(service);
+      const ofService = protocolOf(instance, target);
+      const protocol = purpose === 'mirror' ? routeProtocol(route, ofService) : ofService;
+      const upstream = routeUpstream(instance, service, serversOf(budget.reader(), target), protocol, identity);
+      budget.add(upstream);
+      added.set(name, { name, policy: { timeouts: { server: `${seconds}s`, connect: CONNECT_TIMEOUT } }, upstream });
+      return name;
+    };
+    return withMirrors(instance, withChecks(backend, filters, backendFor), filters, backendFor);
+  });
+  return [...changed, ...added.values()];
+}
+
+/** If a check has no usable Service, the result neither forwards nor redirects. */
+function withChecks(backend: Backend, { auth, requestHeaders = [] }: Filters, backendFor: BackendFor): Backend {
+  if (!auth) return backend;
+  const { name, policy } = backend;
+  const furtherAuth: Policy['furtherAuth'] = [];
+  let applied = 0;
+  for (const filter of auth) {
+    const service = backendFor(filter.service, 'auth');
+    if (!service) return { name, policy: { ...policy, redirects: undefined } };
+    furtherAuth.push({
+      requestHeaders: requestHeaders.slice(applied, filter.position),
+      check: authCheckOf(filter, service),
+    });
+    applied = filter.position;
+  }
+  return { ...backend, policy: { ...policy, furtherAuth, requestHeaders: policy.requestHeaders?.slice(applied) } };
+}
+
+function withMirrors(instance: RouteInstance, backend: Backend, filters: Filters, backendFor: BackendFor): Backend {
+  const { renderSubject: route, extraContext } = instance;
+  if (!filters.mirrors || !backend.upstream || !extraContext.lua) return backend;
+  const mirrors = filters.mirrors.flatMap(({ service, ...share }) => {
+    const name = backendFor(service, 'mirror');
+    return name ? [{ backend: name, target: targetOf(service), ...share }] : [];
+  });
+  if (mirrors.length === 0) return backend;
+  const mirroring = { namespace: route.namespace, owner: routeBackend(route).name, mirrors };
+  return { ...backend, policy: { ...backend.policy, mirroring } };
+}
+
+function targetOf({ namespace, name, port }: ServiceRef): Target {
+  return { namespace, service: name, port };
+}
