@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
+import { createServer as createHttpsServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { connect, type ConnectionOptions } from 'node:tls';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
@@ -11,9 +12,10 @@ import { deleted, gatewayClass, type GatewayCluster, httpRoute, openCluster, pre
 import { http, https, listenerSet, setRoute, sharedGateway } from './listener-set-objects.js';
 import { service } from './objects.js';
 import { send } from './site.js';
+import { passthroughListener, tcpListener } from './streams/objects.js';
 import { issue, tlsSecret } from './tls-objects.js';
 
-const [ingressHttp, ingressHttps, status, OPEN = 0, STRICT = 0, ADDED = 0, PLAIN = 0] = await freePorts(7);
+const [ingressHttp, ingressHttps, status, OPEN = 0, STRICT = 0, ADDED = 0, PLAIN = 0, TCP = 0] = await freePorts(8);
 const ca = await makeCa('ca');
 const client = await sign(ca);
 const bundle = {
@@ -57,6 +59,7 @@ const newer = listenerSet(
 );
 
 const origins = ['infra', 'a', 'b'].map((name) => ({ name, server: createServer((_, reply) => reply.end(name)) }));
+const secure = createHttpsServer(await issue('backend', ['pass.edge.test']), (_, reply) => reply.end('secure'));
 const proxy = new RunningProxy();
 let cluster: GatewayCluster;
 
@@ -81,6 +84,7 @@ beforeAll(async () => {
 
 afterAll(async () => {
   for (const { server } of origins) server.close();
+  secure.close();
   await proxy.stop();
   await cluster.close();
 });
@@ -141,6 +145,40 @@ it('keeps the RSA certificates of hundreds of sets below an ECDSA wildcard', asy
   await publish(...[0, 64, 128, 192].map((at) => listenerSet(`a/many-${at}`, listeners.slice(at, at + 64), 4)));
   await proxy.reload();
   expect(await visit(OPEN, 'h255.edge.test')).toBe('a/rsa no route');
+});
+
+it('serves TLSRoutes and TCPRoutes, but not on a port that verifies clients', async () => {
+  await once(secure.listen(0, '127.0.0.1'), 'listening');
+  const set = listenerSet('a/streams', [
+    passthroughListener('pass', OPEN, 'pass.edge.test'),
+    passthroughListener('bypass', STRICT, 'pass.edge.test'),
+    { ...https('terminate', 'end.edge.test', 'rsa', OPEN), protocol: 'TLS' },
+    tcpListener('tcp', TCP),
+  ]);
+  const route = (kind: string, sectionName: string, backend: string, hostnames?: string[]): object => ({
+    apiVersion: 'gateway.networking.k8s.io/v1',
+    kind,
+    metadata: { namespace: 'a', name: sectionName },
+    spec: {
+      parentRefs: [{ kind: 'ListenerSet', name: 'streams', sectionName }],
+      hostnames,
+      rules: [{ backendRefs: [{ name: backend, port: 80 }] }],
+    },
+  });
+  await publish(
+    set,
+    ...service('a', 'secure', (secure.address() as AddressInfo).port),
+    ...['pass', 'bypass'].map((name) => route('TLSRoute', name, 'secure', ['pass.edge.test'])),
+    route('TLSRoute', 'terminate', 'web', ['end.edge.test']),
+    route('TCPRoute', 'tcp', 'web'),
+  );
+  await proxy.reload();
+  expect(await visit(OPEN, 'pass.edge.test')).toBe('backend secure');
+  expect(await visit(OPEN, 'end.edge.test')).toBe('a/rsa a');
+  expect(await visit(OPEN, 'x.edge.test')).toBe('infra/wild infra');
+  expect((await send({ host: 'any.test' }, TCP)).text).toBe('a');
+  expect(await visit(STRICT, 'pass.edge.test')).toBe('refused');
+  expect(problemsOf(cluster, set)).toContain('bypass Conflicted=True ProtocolConflict');
 });
 
 it("closes the ports of sets when the Gateway's CA is missing", async () => {

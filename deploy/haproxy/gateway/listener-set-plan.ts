@@ -25,6 +25,11 @@ const REFUSALS = {
     field: 'hostname',
     message: `${EARLIER} has the same port and hostname; change one of them`,
   },
+  VerifiedPort: {
+    reason: 'ProtocolConflict',
+    field: 'protocol',
+    message: 'the Gateway verifies client certificates on this port; use HTTPS or another port',
+  },
   TooManyPorts: {
     reason: 'PortUnavailable',
     field: 'port',

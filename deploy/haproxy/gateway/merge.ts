@@ -72,7 +72,7 @@ function hold(ports: Ports, holder: Holder): void {
 /** A listener that loses to an earlier object is in no conflict with the other listeners of its own set. */
 function addSet(ports: Ports, own: Holder[], spec: GatewaySpec, set: ListenerSetSpec, order: number): Holder[] {
   const all = set.listeners.map((listener): Holder => {
-    const refusal = isSupported(listener) && conflictWithEarlier(ports, own, listener);
+    const refusal = isSupported(listener) && (conflictWithEarlier(ports, own, listener) ?? bypassOf(spec, listener));
     return { listener, order, key: set.key, outcome: refusal ? { refusal } : {} };
   });
   const rest = all.filter(isHolding).map(({ listener }) => listener);
@@ -98,6 +98,11 @@ function conflictWithEarlier(ports: Ports, own: Holder[], listener: Holder['list
   const earlier = first.order === 0 ? ownOnPort(own, listener.port) : [first];
   if (earlier.some((other) => !canSharePort(listener, other.listener))) return 'ProtocolConflict';
   return holders.has(listener.hostname ?? '*') ? 'HostnameConflict' : undefined;
+}
+
+/** Only HTTPS verifies clients, so another protocol could serve a hostname of a protected port to anyone. */
+function bypassOf({ validations }: GatewaySpec, { port, protocol }: Holder['listener']): ListenerOutcome['refusal'] {
+  return protocol !== 'HTTPS' && (validations[port] ?? 'none') !== 'none' ? 'VerifiedPort' : undefined;
 }
 
 function ownOnPort(own: Holder[], port: number): Holder[] {

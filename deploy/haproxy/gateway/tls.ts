@@ -2,10 +2,10 @@
 import { unique } from 'rendergate';
 import { isName, listOf, quote } from '../common/fields.js';
 import { warn } from '../common/instance.js';
-import type { Optional, Secret } from '../common/kubernetes.js';
+import type { Optional } from '../common/kubernetes.js';
 import { type Candidate, covers } from '../tls/certificate-choice.js';
 import { certificateFile, warnOutsideValidity } from '../tls/certificates.js';
-import { chainDefect, leafOf, secretProblem } from '../tls/secret.js';
+import { leafOf, secretProblem } from '../tls/secret.js';
 import { securityLevel } from '../tls/security-level.js';
 import type { ObjectReference } from './api.js';
 import { GATEWAY_GROUP } from './conditions.js';
@@ -81,21 +81,13 @@ function readCertificate(instance: ListenerOwner, ref: Optional<ObjectReference>
   const secret = `${target.namespace}/${target.name}`;
   const found = instance.resources.secrets.find(target.namespace, target.name);
   const problem = found
-    ? problemOf(instance, found.data)
+    ? secretProblem(found.data, securityLevel(instance.extraContext))
     : 'of type kubernetes.io/tls is missing; create it or correct tls.certificateRefs';
   const leaf = leafOf(found?.data);
   if (found && problem) instance.shared.publish('unusable-secret', secret, problem);
   if (problem || !leaf) return { reason, message: `Secret ${secret} ${problem}` };
   warnOutsideValidity(instance, `the certificate in Secret ${secret}`, leaf);
   return { secret, isExplicit: true, names: new Set(leaf.names), keyType: leaf.keyType };
-}
-
-/** The checker judges a Gateway's doubtful chain. That of a ListenerSet could get a change of its Gateway denied. */
-function problemOf({ renderSubject, extraContext }: ListenerOwner, data: Secret['data']): string | undefined {
-  const level = securityLevel(extraContext);
-  const problem = secretProblem(data, level);
-  const defect = problem || renderSubject.alias === 'gateways' ? undefined : chainDefect(data, level);
-  return defect ? `${defect.reason}; ${defect.fix}` : problem;
 }
 
 /**

@@ -80,7 +80,7 @@ export type ListenerSetSpec = { key: string; rank: string; listeners: ListenerSp
 /** What the other objects on a Gateway mean for a listener. */
 export type ListenerOutcome = {
   /** Why a listener of a ListenerSet does not get its hostname. */
-  refusal?: 'ProtocolConflict' | 'HostnameConflict' | 'OwnConflict' | 'TooManyPorts';
+  refusal?: 'ProtocolConflict' | 'HostnameConflict' | 'OwnConflict' | 'VerifiedPort' | 'TooManyPorts';
   lacksCa?: true;
   /** Its hostname overlaps that of another object's HTTPS listener. */
   overlaps?: true;

@@ -9,7 +9,10 @@ export async function whyNotRendered(
   stored: ObjectChange,
   { host, config }: Engine,
 ): Promise<string | undefined> {
-  if (watchOf(type, config.watchedResources)?.ownership.by !== 'parent' || stored.text === undefined) return undefined;
+  const watched = watchOf(type, config.watchedResources);
+  if (watched?.ownership.by !== 'parent' || stored.text === undefined) return undefined;
+  // The instances of its own parent write the text for an object such as a ListenerSet.
+  if (config.watchedResources.some(({ ownership }) => ownership?.owners.includes(watched.alias))) return undefined;
   const { instances } = await host.request('explain', { object: stored });
   return instances.some(({ wrote }) => wrote.length > 0) ? undefined : 'no listener serves it';
 }

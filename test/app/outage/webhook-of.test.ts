@@ -71,9 +71,10 @@ describe('the webhook that matches a request', () => {
     owners.changed(
       Array.from({ length: 249 }, (_, at) => change('gateways', 'shop', `${at}`, { gatewayClassName: 'ours' })),
     );
-    expect(webhook(GATEWAY, 'httproutes', withSpec({}), owners.names)).toBe('best-effort');
+    const route = withSpec({ parentRefs: [{ name: 'unknown' }] });
+    expect(webhook(GATEWAY, 'httproutes', route, owners.names)).toBe('best-effort');
     owners.changed([change('gateways', 'shop', 'last', { gatewayClassName: 'ours' })]);
-    expect(webhook(GATEWAY, 'httproutes', withSpec({}), owners.names)).toBe('validate');
+    expect(webhook(GATEWAY, 'httproutes', route, owners.names)).toBe('validate');
   });
 });
 
