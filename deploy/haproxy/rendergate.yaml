@@ -276,6 +276,10 @@ spec:
     backend-external-auth: { templateFile: external-auth/rules.eta }
     backend-redirect: { templateFile: backend/redirect.eta }
     backend-session-cookie: { templateFile: backend/session-cookie.eta }
+    backend-session-token: { templateFile: backend/session-token.eta }
+    backend-forwarded-for: { templateFile: backend/forwarded-for.eta }
+    backend-retries: { templateFile: backend/retries.eta }
+    backend-deadline: { templateFile: backend/deadline.eta }
     backend-response-rewrite: { templateFile: backend/response-rewrite.eta }
     backend-fallback: { templateFile: backend/fallback.eta }
     backend-error-pages: { templateFile: backend/error-pages.eta }
@@ -304,6 +308,7 @@ spec:
     # The parts of haproxy.cfg that exist only while a Gateway is served.
     gateway-global: { templateFile: gateway/global.eta, requires: [gateways] }
     gateway-frontend: { templateFile: gateway/frontend.eta, requires: [gateways] }
+    gateway-sessions: { templateFile: routes/session.eta, requires: [gatewayclasses, gateways, httproutes] }
     gateway-binds: { templateFile: gateway/binds.eta, requires: [gateways] }
     stream-frontend: { templateFile: streams/frontend.eta, requires: [gateways] }
 
@@ -600,6 +605,7 @@ spec:
     external-auth.lua: { kind: text, templateFile: external-auth/check.lua }
     mirror.lua: { kind: text, requires: [gateways], templateFile: mirror/mirror.lua }
     basic-auth.lua: { kind: text, templateFile: backend/basic-auth.lua }
+    deadline.lua: { kind: text, requires: [gateways], templateFile: backend/deadline.lua }
     gateway-services.yaml: { kind: resources, requires: [gateways], templateFile: gateway/services.yaml.eta }
     certs/: { kind: text, sensitive: true, cell: { group: certificates, name: file } }
     secrets/: { kind: text, sensitive: true, cell: { group: routing, name: secret-file } }

@@ -44,6 +44,8 @@ const LITERALS = {
 const LARGE = { 'x-a': 'a'.repeat(4096), 'x-b': 'b'.repeat(2000) };
 const CHANGES = { set: pairs({ 'X-Set': 'new' }), add: pairs({ 'X-Add': 'new' }), remove: ['X-Remove', 'Server'] };
 const OLD = { 'x-set': 'old', 'x-add': 'old', 'x-remove': 'old', server: 'old' };
+const FORWARDED = ['x-forwarded-for', 'x-real-ip', 'x-forwarded-host', 'x-forwarded-proto', 'x-forwarded-port'];
+const CONNECTION_HEADERS = { Connection: 'x-rendergate-hop', 'Transfer-Encoding': 'gzip', Upgrade: 'websocket' };
 const DEEP = '/d'.repeat(100);
 const ANY = { allowOrigins: ['*'], allowMethods: ['*'], allowHeaders: ['*'], exposeHeaders: ['*'] };
 
@@ -54,6 +56,10 @@ const redirected = (path: string, settings: object, ...more: object[]): object =
 
 const FILTER_RULES = [
   filtered('/headers', ...both(CHANGES)),
+  filtered('/forwarded-remove', requestHeaders({ remove: FORWARDED })),
+  filtered('/forwarded-add', requestHeaders({ add: FORWARDED.map((name) => ({ name, value: 'new' })) })),
+  filtered('/forwarded-set', requestHeaders({ set: FORWARDED.map((name) => ({ name, value: 'new' })) })),
+  filtered('/events', ...both({ set: pairs(CONNECTION_HEADERS), add: pairs({ 'x-add': 'new' }) })),
   filtered('/large', ...both({ set: pairs(LARGE) })),
   prefixRule('/ref', 'web', {
     filters: [...both(CHANGES), rewrite({ hostname: 'rule.test', ...prefixPath('/rule') })],
@@ -197,6 +203,24 @@ describe('traffic', () => {
       expect(headers).not.toHaveProperty('server');
     }
     expect((await ask('/same')).headers['x-set']).toBe('new');
+  });
+
+  test.each([undefined, TRUSTED_PROXY])('changes the forwarded headers of a request from %s', async (from) => {
+    const forwarded = async (path: string): Promise<unknown[]> => {
+      const { headers } = seen(await ask(path, { ...(from && { from }), headers: { 'x-forwarded-for': '192.0.2.1' } }));
+      return FORWARDED.map((name) => headers[name]);
+    };
+    const unchanged = await forwarded('/headers');
+    expect(unchanged[0]).toBe(from ? `192.0.2.1, ${from}` : '127.0.0.1');
+    expect(await forwarded('/forwarded-add')).toEqual(unchanged.map((value) => `${String(value)}, new`));
+    expect(await forwarded('/forwarded-set')).toEqual(FORWARDED.map(() => 'new'));
+    expect(await forwarded('/forwarded-remove')).toEqual(FORWARDED.map(() => undefined));
+  });
+
+  test('ignores connection headers, and applies the rest of the filter', async () => {
+    const answer = await ask('/events');
+    expect(bothHeaders(answer)).toMatchObject([{ 'x-add': 'new', 'x-rendergate-hop': '1' }, { 'x-add': 'old, new' }]);
+    for (const headers of bothHeaders(answer)) expect(headers).not.toHaveProperty('upgrade');
   });
 
   test('keeps names and values as text', async () => {

@@ -41,8 +41,7 @@ test.each<[string, object | null]>([
   ['unsupported type', null],
   ['has no cors', { type: 'CORS' }],
   ['cannot change Content-Length', set({ 'Content-Length': '0' })],
-  ['cannot change Connection', set({ Connection: 'x-rendergate-hop' })],
-  ['cannot change transfer-encoding', responseHeaders({ remove: ['transfer-encoding'] })],
+  ['cannot change upgrade', requestHeaders({ remove: ['upgrade'] })],
   ['cannot change X-Rendergate-Hop', requestHeaders({ remove: ['X-Rendergate-Hop'] })],
   ['can only set Host', requestHeaders({ add: pairs({ Host: 'a.test' }) })],
   ['can only set Host', set({ Host: 'a.test/admin' })],
@@ -62,9 +61,7 @@ test.each<[string, object | null]>([
   });
 });
 
-test('reports unsupported fields and combinations', () => {
-  expect(read({ retry: {} }).unsupported?.field).toBe('rule.retry');
-  expect(read({ sessionPersistence: {} }).unsupported?.field).toBe('rule.sessionPersistence');
+test('reports unsupported combinations', () => {
   expect(read({ filters: [cors({}), cors({})] }).unsupported?.reason).toBe('IncompatibleFilters');
   expect(read({ filters: [rewrite({})] }, { filters: [redirect({})] }).unsupported?.reason).toBe('IncompatibleFilters');
   const exact = { matches: [{ path: { type: 'Exact', value: '/' } }], filters: [rewrite(prefixPath('/'))] };

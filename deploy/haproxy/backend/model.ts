@@ -8,6 +8,8 @@ import type { Mirroring } from '../mirror/model.js';
 import type { ErrorPages } from './error-pages.js';
 import type { Fallback } from './fallback.js';
 import type { ResponseRewrite } from './response-rewrites.js';
+import type { SessionToken } from './session-cookie.js';
+import type { Deadline, Retries } from './timeouts.js';
 
 export interface Backend {
   name: string;
@@ -80,7 +82,11 @@ export interface Policy {
   paths?: PathPattern[] | undefined;
   canaries?: Canary[] | undefined;
   rewrites?: Rewrite[] | undefined;
+  /** Adds X-Forwarded-For before `requestHeaders`, so that they can change it. */
+  addsForwardedFor?: true | undefined;
   requestHeaders?: HeaderChange[] | undefined;
+  retries?: Retries | undefined;
+  deadline?: Deadline | undefined;
   /** Directives that have passed the allow-list. */
   rawLines?: SafeText | undefined;
   /** Without an upstream, gRPC calls get UNAVAILABLE instead of a 500. */
@@ -89,7 +95,7 @@ export interface Policy {
 }
 
 /** In HAProxy's syntax, such as 90s. */
-export type Timeouts = Partial<Record<'server' | 'connect' | 'tunnel', string | undefined>>;
+export type Timeouts = Partial<Record<'server' | 'connect' | 'queue' | 'tunnel', string | undefined>>;
 
 export interface Https {
   /** The backend is an ACME solver, and accepts only challenges. */
@@ -235,6 +241,8 @@ export interface SessionCookie {
   omitsSameSiteForOldBrowsers: boolean;
   /** Retries a failed request on another server. */
   redispatch: boolean;
+  /** The client gets this instead of the bare hash. */
+  token?: SessionToken | undefined;
 }
 
 export interface PathPattern {

@@ -135,6 +135,8 @@ interface Cells {
     plan: RoutePlan;
     /** As in `routing`. */
     script: string;
+    /** Has the key `any` while a rule has sessions. */
+    session: true;
     /** The claims to a match, by `SiteMatch.id`. */
     match: Rank;
     /** The claims to the marker of a host and path with conditions, by its key without the "~". */

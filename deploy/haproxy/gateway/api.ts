@@ -114,14 +114,23 @@ export type HttpBackendRef = ObjectReference & Unchecked<{ port: number; weight:
 
 export type HttpTimeouts = Unchecked<{ request: string; backendRequest: string }>;
 
+/** Only older CRDs have `idleTimeout`. */
+export type SessionPersistence = Unchecked<{
+  type: string;
+  sessionName: string;
+  absoluteTimeout: string;
+  idleTimeout: string;
+  cookieConfig: { lifetimeType: string };
+}>;
+
 export type HttpRule = Unchecked<{
   name: string;
   matches: HttpMatch[];
   filters: HttpFilter[];
   backendRefs: HttpBackendRef[];
   timeouts: HttpTimeouts;
-  retry: object;
-  sessionPersistence: object;
+  retry: { codes: number[]; attempts: number; backoff: string };
+  sessionPersistence: SessionPersistence;
 }>;
 
 export type HttpRoute = ObjectWith<{ spec: { parentRefs: ParentReference[]; hostnames: string[]; rules: HttpRule[] } }>;

@@ -1,12 +1,9 @@
-import { sortBy, unique } from 'rendergate';
 import type { Settings } from '../annotations/read.js';
 import type { SessionCookie } from '../backend/model.js';
+import { cookiePaths } from '../backend/session-cookie.js';
 import { warn } from '../common/instance.js';
 import { ingressPlanOf } from './claims.js';
 import type { IngressInstance } from './types.js';
-
-// Each path costs a rule in every request.
-const MAX_PATHS = 32;
 
 export function sessionCookieOf(
   instance: IngressInstance,
@@ -25,8 +22,7 @@ export function sessionCookieOf(
     // A key for each backend would need a profile for each.
     key: instance.extraContext.backendProfiles ? 'rendergate' : backend,
     path: settings.sessionCookiePath ?? '/',
-    // Browsers refuse a __Host- cookie with any path but "/".
-    paths: settings.sessionCookiePath || name.startsWith('__Host-') ? [] : routePaths(instance, backend),
+    paths: settings.sessionCookiePath ? [] : cookiePaths(name, routePaths(instance, backend)),
     domain: settings.sessionCookieDomain,
     maxAge: settings.sessionCookieMaxAge,
     expires: settings.sessionCookieExpires,
@@ -37,12 +33,11 @@ export function sessionCookieOf(
   };
 }
 
-/** The paths that lead to a backend, shortest first. A path ends before its first element with special characters. */
+/** The paths that lead to a backend. */
 function routePaths(instance: IngressInstance, backend: string): string[] {
   const plan = ingressPlanOf(instance);
   if (!plan) return [];
-  const paths = plan.hosts
+  return plan.hosts
     .flatMap(({ routes }) => routes.filter((route) => plan.backends[route.backend]?.name === backend))
-    .flatMap(({ path }) => /^(?:\/[\w.~-]+(?=\/|$))+/.exec(path)?.[0] ?? []);
-  return sortBy(unique(paths), (path) => path.length).slice(0, MAX_PATHS);
+    .map(({ path }) => path);
 }

@@ -21,6 +21,8 @@ import type {
   Userlist,
 } from '../backend/model.js';
 import type { ResponseRewrite } from '../backend/response-rewrites.js';
+import type { SessionToken } from '../backend/session-cookie.js';
+import type { Deadline, Retries } from '../backend/timeouts.js';
 import type { KubernetesObject } from '../common/kubernetes.js';
 import type { ExternalAuth } from '../external-auth/model.js';
 import type { Mirroring } from '../mirror/model.js';
@@ -45,6 +47,10 @@ export interface Snippets {
   'backend-external-auth': ExternalAuth & { tlsBackend: string | undefined };
   'backend-redirect': Redirect;
   'backend-session-cookie': SessionCookie;
+  'backend-session-token': { name: string; token: SessionToken };
+  'backend-forwarded-for': undefined;
+  'backend-retries': Retries;
+  'backend-deadline': Deadline;
   'backend-response-rewrite': ResponseRewrite;
   'backend-fallback': Fallback;
   'backend-error-pages': ErrorPages & { stage: 'received' | 'forwarded' };
@@ -72,4 +78,5 @@ export interface Snippets {
   'gateway-frontend': undefined;
   'gateway-global': undefined;
   'stream-frontend': undefined;
+  'gateway-sessions': undefined;
 }

@@ -7,6 +7,7 @@ import type { Subject } from '../common/instance.js';
 import type { HttpBackendRef } from '../gateway/api.js';
 import { GATEWAY_GROUP } from '../gateway/conditions.js';
 import { isGranted } from '../gateway/reference-grants.js';
+import { sessionSuffix } from './filters/session.js';
 import type { Filters } from './filters/types.js';
 import { routeKindOf } from './kinds.js';
 import type { RouteBackend, RouteInstance, RouteProblem, ServiceRef } from './types.js';
@@ -98,5 +99,9 @@ export function routeBackend(route: Subject, service?: ServiceRef, filters?: Fil
   const readable = full.slice(0, READABLE_NAME_LENGTH);
   const digest = filters || readable !== full ? `:${sha256(toJson([full, filters])).slice(0, 16)}` : '';
   const prefix = routeKindOf(route).backendPrefix;
-  return { name: `${prefix}:${readable}${digest}`, ...(service && { service }), ...(filters && { filters }) };
+  return {
+    name: `${prefix}:${readable}${digest}${sessionSuffix(full, filters)}`,
+    ...(service && { service }),
+    ...(filters && { filters }),
+  };
 }

@@ -10,12 +10,10 @@ import { protocolOf } from '../backend/upstream.js';
 import type { Instance } from '../common/instance.js';
 import { routeSettings } from './access.js';
 import { withFilterBackends } from './filter-backends.js';
+import { forwardingPolicy } from './filters/forwarding.js';
 import type { CorsFilter, Filters } from './filters/types.js';
 import { isGrpcRoute, routeProtocol } from './grpc.js';
 import { routePlanOf } from './kinds.js';
-
-/** HAProxy's `timeout connect` in the shipped defaults, in milliseconds. */
-const CONNECT_TIMEOUT = 5000;
 
 export function routeBackends(instance: Instance): Backend[] {
   const plan = routePlanOf(instance);
@@ -34,19 +32,16 @@ export function routeBackends(instance: Instance): Backend[] {
     const protocol = routeProtocol(instance.renderSubject, protocolOf(instance, target));
     const upstream = routeUpstream(instance, service, serversOf(budget.reader(), target), protocol, identity);
     budget.add(upstream);
-    return { name, policy: { ...policy, requestHeaders: filters.requestHeaders }, upstream };
+    return { name, policy: { ...policy, ...forwardingPolicy(instance, name, filters) }, upstream };
   });
   const all = withFilterBackends(instance, backends, backendCopies(plan), budget);
   budget.finish();
   return all;
 }
 
-function routePolicy({ blocked, timeout, cors, responseHeaders, path, redirect }: Filters): Policy {
+function routePolicy({ blocked, cors, responseHeaders, path, redirect }: Filters): Policy {
   const rewrite: Rewrite | undefined = path && { type: path.isPrefix ? 'prefix' : 'full', value: path.value };
   const policy: Policy = { blocked, cors: cors && corsPolicy(cors), responseHeaders };
-  if (timeout) {
-    policy.timeouts = { server: `${timeout}ms`, connect: timeout < CONNECT_TIMEOUT ? `${timeout}ms` : undefined };
-  }
   if (redirect) {
     const { code, ...change } = redirect;
     policy.redirects = [{ code, change: { ...change, path: rewrite } }];

@@ -7,6 +7,7 @@ import { warn } from '../common/instance.js';
 import type { Optional } from '../common/kubernetes.js';
 import { checkRouteAccess, INVALID_AUTH_SECRET } from './access.js';
 import { hasAccessFilter } from './access-filters.js';
+import { publishForwarding } from './filters/forwarding.js';
 import { failureAnswer } from './grpc.js';
 import { withPrecedence } from './hostname-precedence.js';
 import { routeId, routeRank } from './kinds.js';
@@ -43,6 +44,7 @@ export function publishRoute(
     rejection: [],
     dropped: [],
     invalid: [],
+    ignored: [],
     unresolved: unresolved ? [unresolved] : [],
   };
   const hostnames = readHostnames(instance.item.spec?.hostnames, findings.rejection);
@@ -85,7 +87,14 @@ export function publishRoute(
     findings[list] = findings[list].map((problem) => withAnswer(problem, answer));
   }
   const refusals = attachments.flatMap(({ refusal }) => refusal ?? []);
-  const problems = [...refusals, ...excess, ...findings.rejection, ...findings.invalid, ...findings.unresolved];
+  const problems = [
+    ...refusals,
+    ...excess,
+    ...findings.rejection,
+    ...findings.invalid,
+    ...findings.unresolved,
+    ...findings.ignored,
+  ];
   for (const problem of new Map(problems.map((one) => [describeProblem(one), one])).values()) {
     // checkRouteAccess has recorded its own Events.
     if (problem.reason !== INVALID_AUTH_SECRET) reportProblem(instance, problem);
@@ -116,6 +125,7 @@ function publishPlan(instance: RouteInstance, parents: RouteParent[], plan: Rout
   declareRoute(instance, parents, plan, findings);
   claimMatches(instance, plan);
   claimMarkers(instance, plan);
+  publishForwarding(instance, plan);
   if (plan.users) claimUserlist(instance, plan.users, plan.rank);
   instance.shared.publish('plan', routeId(instance), plan);
 }

@@ -86,7 +86,7 @@ function readRule(
   instance: RouteInstance,
   given: Optional<HttpRule>,
   field: string,
-  { rejection, unresolved }: RouteFindings,
+  { rejection, unresolved, ignored }: RouteFindings,
   isRestricted: boolean,
   count: ExpressionCounter,
 ): Rule {
@@ -126,7 +126,7 @@ function readRule(
     label: typeof rule.name === 'string' ? quote(rule.name) : field,
     matches: matches.filter((match) => match !== undefined),
     wider,
-    shares: attempt(problems, () => readShares(instance, rule, field, problems, unresolved)) ?? [],
+    shares: attempt(problems, () => readShares(instance, rule, field, problems, unresolved, ignored)) ?? [],
     problems,
   };
 }
@@ -158,8 +158,10 @@ function readShares(
   ruleField: string,
   problems: RouteProblem[],
   unresolved: RouteProblem[],
+  allIgnored: RouteProblem[],
 ): Share[] {
-  const supported = ({ filters, unsupported }: ReturnType<typeof readFilters>) => {
+  const supported = ({ filters, unsupported, ignored = [] }: ReturnType<typeof readFilters>) => {
+    allIgnored.push(...ignored);
     if (unsupported)
       problems.push({ ...unsupported, message: `${unsupported.message} (HTTP 500); change or remove it` });
     return filters;
@@ -208,9 +210,10 @@ function indexBackends(rules: Rule[]): PlannedRules {
   const byName = new Map(rules.flatMap(({ shares }) => shares).map(({ backend }) => [backend.name, backend]));
   const backends = sortBy([...byName.values()], ({ name }) => name);
   const targetsOf = (shares: Share[]) =>
-    backends.flatMap(({ name }, backend) => {
+    backends.flatMap(({ name, filters }, backend) => {
       const weight = shares.reduce((sum, share) => sum + (share.backend.name === name ? share.weight : 0), 0);
-      return weight > 0 ? [{ backend, weight }] : [];
+      const keepsSessions = filters?.session && shares.some((share) => share.backend.name === name);
+      return weight > 0 || keepsSessions ? [{ backend, weight }] : [];
     });
   return {
     backends,

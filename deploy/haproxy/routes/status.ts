@@ -18,7 +18,7 @@ const FALL_BACK_CLOSED = 'Fall Back: all connections are rejected; see the Event
 export function routeStatus(
   { item, renderSubject, extraContext }: RouteInstance,
   attachments: Attachment[],
-  { rejection, dropped, invalid, unresolved, isHeld, isBlocked }: RouteFindings,
+  { rejection, dropped, invalid, ignored, unresolved, isHeld, isBlocked }: RouteFindings,
 ): StatusVariants {
   const held = isHeld ? rejection.map((problem) => ({ ...problem, reason: 'AccessRuleNotEnforced' })) : [];
   const resolvedRefs = conditionFor(item, 'ResolvedRefs', [...unresolved, ...held], 'All references are resolved');
@@ -26,11 +26,12 @@ export function routeStatus(
     ? `The route restricts access, so it keeps its matches and refuses their requests: ${summarize(held)}`
     : 'The route is accepted';
   const blocked = routeKindOf(renderSubject).isStream ? FALL_BACK_CLOSED : FALL_BACK_BLOCKED;
+  const notes = ignored.length > 0 ? `. ${summarize(ignored)}` : '';
   const variant = (message: string, partial: Condition | undefined): object => ({
     parents: attachments.map(({ parentRef, refusal, omission }) => {
       const causes = refusal ? [refusal] : isHeld ? [] : rejection;
       const conditions = [
-        conditionFor(item, 'Accepted', causes, omission ? `${message}, but ${omission}` : message),
+        conditionFor(item, 'Accepted', causes, (omission ? `${message}, but ${omission}` : message) + notes),
         resolvedRefs,
       ];
       if (partial && causes.length === 0) conditions.push(partial);

@@ -35,6 +35,7 @@ export function declareRoute(
   const refusesAll = findings.unresolved.some(({ reason }) => reason === INVALID_AUTH_SECRET);
   const backendsOf = (rule: RouteRule) =>
     rule.targets.flatMap(({ backend, weight }) => {
+      if (weight === 0) return [];
       const { name = '', service, filters } = plan.backends[backend] ?? {};
       const answers = service ?? filters?.redirect ?? filters?.blocked;
       return { name, weight, failure: answers || refusesAll ? undefined : failureOf(rule, findings) };

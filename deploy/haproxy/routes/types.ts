@@ -54,7 +54,7 @@ export type RouteMatch = {
 /** With `regex`, `value` is its source. */
 export type NameValue = { name: string; value: string; regex?: Expression };
 
-/** `backend` is an index in `RoutePlan.backends`, unique in its rule. `weight` is positive. */
+/** `backend` is an index in `RoutePlan.backends`, unique in its rule. `weight` is 0 only for one that keeps its sessions. */
 export type RouteTarget = { backend: number; weight: number };
 
 export type RouteBackend = {
@@ -89,6 +89,8 @@ export type RouteFindings = {
   /** Why they are invalid. */
   invalid: RouteProblem[];
   unresolved: RouteProblem[];
+  /** The fields without which a rule is served. */
+  ignored: RouteProblem[];
 };
 
 /** An entry of `spec.parentRefs`, with the namespace, the listeners and the Gateway of the object that it names. */

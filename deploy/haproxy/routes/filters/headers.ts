@@ -2,13 +2,15 @@
 import { fail } from 'rendergate';
 import { hasControlCharacter, parseList } from '../../common/fields.js';
 import type { HeaderModifier } from '../../gateway/api.js';
-import type { HeaderFilter, Report } from './types.js';
+import { type HeaderFilter, IGNORED, type Report } from './types.js';
 
 const TOKEN = /^[\w!#$%&'*+.^`|~-]+$/;
 const AUTHORITY = /^([\w.-]{1,253}|\[[0-9a-f:.]{2,45}\])(:\d{1,5})?$/i;
 const MAX_CHANGES = 16;
-// These frame messages, control the connection or detect request loops.
-const PROTECTED = ['connection', 'content-length', 'transfer-encoding', 'upgrade', 'x-rendergate-hop'];
+// HAProxy writes these for each connection itself.
+const CONNECTION_HEADERS = ['connection', 'transfer-encoding', 'upgrade'];
+// These frame messages or detect request loops.
+const PROTECTED = ['content-length', 'x-rendergate-hop'];
 // HAProxy stores the length of a name in one byte, in a descriptor of eight.
 const MAX_NAME = 255;
 const DESCRIPTOR_BYTES = 8;
@@ -17,7 +19,12 @@ export function readHeaderChanges(modifier: HeaderModifier, modifierField: strin
   const changes = new Map<string, HeaderFilter>();
   const add = (change: HeaderFilter, field: string): void => {
     const name = change.name.toLowerCase();
-    if (PROTECTED.includes(name)) report(field, `cannot change ${change.name}`);
+    // Removing Upgrade may be meant to keep WebSockets out, so the rule must not be served without that.
+    if (PROTECTED.includes(name) || (name === 'upgrade' && change.action === 'del')) {
+      report(field, `cannot change ${change.name}`);
+    } else if (CONNECTION_HEADERS.includes(name)) {
+      return report(field, `is ignored: HAProxy manages the header ${change.name}; remove the entry`, IGNORED);
+    }
     if (changes.has(name)) report(field, `is a second action for ${change.name}`);
     if (name.length > MAX_NAME) report(field, `has a name of more than ${MAX_NAME} characters`);
     if (name === 'host' && !(change.action === 'set' && AUTHORITY.test(change.value ?? ''))) {

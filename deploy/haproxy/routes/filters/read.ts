@@ -1,8 +1,6 @@
 // Validates the filters and timeouts of an HTTPRoute rule. routes/backends.ts translates the result.
-import { fail } from 'rendergate';
-import { isMapping, listOf, parseList, parseMapping, quote } from '../../common/fields.js';
+import { isMapping, listOf, parseList, quote } from '../../common/fields.js';
 import type { Instance } from '../../common/instance.js';
-import type { Optional } from '../../common/kubernetes.js';
 import type {
   AuthFilterSettings,
   CorsSettings,
@@ -10,7 +8,6 @@ import type {
   HttpBackendRef,
   HttpFilter,
   HttpRule,
-  HttpTimeouts,
   MirrorSettings,
   UrlModifier,
 } from '../../gateway/api.js';
@@ -19,7 +16,10 @@ import { corsBytes, readCors } from './cors.js';
 import { readAuthFilter } from './external-auth.js';
 import { headerBytes, readHeaderChanges } from './headers.js';
 import { readMirror } from './mirror.js';
-import type { Filters, Report, Unsupported } from './types.js';
+import { readRetry } from './retry.js';
+import { readSession, SESSION_BYTES } from './session.js';
+import { attemptTimeout, readTimeouts } from './timeouts.js';
+import { type Filters, IGNORED, type Report, type Unsupported } from './types.js';
 import { checkPrefixMatches, readHostname, readPathChange, readRedirect } from './urls.js';
 
 interface GivenFilter {
@@ -41,9 +41,6 @@ const FILTERS: Record<string, Exclude<keyof HttpFilter, 'type'>> = {
 };
 const REPEATABLE = ['ExternalAuth', 'RequestMirror'];
 const MAX_FILTERS = 16;
-const UNITS: Record<string, number> = { h: 3600000, m: 60000, s: 1000, ms: 1 };
-// HAProxy's timers hold 2^31 milliseconds, a little over 24 days.
-const MAX_TIMEOUT = 24 * 24 * 3600000;
 
 /** Fails for a value that cannot be written to the configuration. Returns neither field if there is nothing to apply. */
 export function readFilters(
@@ -52,7 +49,7 @@ export function readFilters(
   ruleField: string,
   backendRef?: HttpBackendRef,
   refField?: string,
-): { filters?: Filters; unsupported?: Unsupported } {
+): { filters?: Filters; unsupported?: Unsupported; ignored?: Unsupported[] } {
   const problems: Unsupported[] = [];
   const report: Report = (field, message, reason = 'UnsupportedValue') =>
     void problems.push({ field, reason, message });
@@ -66,18 +63,22 @@ export function readFilters(
       report(field, 'cannot be combined with a RequestRedirect', 'IncompatibleFilters');
     }
     if (filters.path?.isPrefix) checkPrefixMatches(listOf(rule?.matches), `${field}.path`, report);
-    const [bytes, limit] = [addedBytes(filters), filterSpace(instance.extraContext)];
+    const [bytes, limit] = [
+      addedBytes(filters),
+      filterSpace(instance.extraContext) - (rule?.sessionPersistence ? SESSION_BYTES : 0),
+    ];
     if (bytes > limit) report(field, `adds ${bytes} bytes to a message, the limit is ${limit}`);
   }
-  const timeout = readTimeout(rule?.timeouts, `${ruleField}.timeouts`);
+  const timeouts = readTimeouts(rule?.timeouts, `${ruleField}.timeouts`);
+  const timeout = attemptTimeout(timeouts);
   if (timeout !== undefined) filters.timeout = timeout;
-  for (const name of ['retry', 'sessionPersistence'] as const) {
-    if (rule?.[name]) report(`${ruleField}.${name}`, 'is not supported');
-  }
+  if (rule?.retry) filters.retry = readRetry(instance.extraContext, rule, timeouts, ruleField, report);
+  const session = rule?.sessionPersistence && readSession(rule, ruleField, backendRef, filters, report);
+  if (session) filters.session = session;
 
-  const [unsupported] = problems;
+  const unsupported = problems.find(({ reason }) => reason !== IGNORED);
   if (unsupported) return { unsupported };
-  return Object.keys(filters).length > 0 ? { filters } : {};
+  return { ...(Object.keys(filters).length > 0 && { filters }), ...(problems.length > 0 && { ignored: problems }) };
 }
 
 /** @param owner A rule or a backendRef. */
@@ -124,25 +125,4 @@ function addedBytes({ cors, path, requestHeaders = [], responseHeaders = [] }: F
     headerBytes(requestHeaders) + (path?.value.length ?? 0),
     headerBytes(responseHeaders) + (cors ? corsBytes(cors) : 0),
   );
-}
-
-/** A request that timed out is not retried, so both timeouts cover the same attempt and the shorter one applies. */
-function readTimeout(value: Optional<HttpTimeouts>, field: string): number | undefined {
-  const timeouts = parseMapping(value, field);
-  const given = (['request', 'backendRequest'] as const)
-    .filter((name) => (timeouts[name] ?? null) !== null)
-    .map((name) => parseDuration(timeouts[name], `${field}.${name}`) || MAX_TIMEOUT);
-  return given.length > 0 ? Math.min(...given, MAX_TIMEOUT) : undefined;
-}
-
-/** A Gateway API duration, in milliseconds. */
-function parseDuration(value: unknown, field: string): number {
-  if (typeof value !== 'string' || !/^(\d{1,5}(ms|h|m|s)){1,4}$/.test(value)) {
-    fail(field, 'is not a duration', {
-      expected: 'whole numbers with the units h, m, s or ms',
-      fix: 'use a value such as 500ms or 1m30s, or 0s for no timeout',
-    });
-  }
-  const parts = [...value.matchAll(/(\d+)(\D+)/g)];
-  return parts.reduce((sum, [, count, unit = '']) => sum + Number(count) * (UNITS[unit] ?? 0), 0);
 }

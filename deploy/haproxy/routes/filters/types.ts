@@ -1,6 +1,8 @@
 import type { HeaderChange } from '../../backend/model.js';
 import type { AuthFilter } from './external-auth.js';
 import type { MirrorFilter } from './mirror.js';
+import type { RetryFilter } from './retry.js';
+import type { SessionFilter } from './session.js';
 
 /**
  * The filters and timeouts of one backend: those of the rule, then those of the backendRef. The name of the backend
@@ -17,7 +19,9 @@ export type Filters = {
   redirect?: RedirectFilter;
   requestHeaders?: HeaderFilter[];
   responseHeaders?: HeaderFilter[];
-  /** In milliseconds. */
+  retry?: RetryFilter | undefined;
+  session?: SessionFilter;
+  /** For each attempt, in milliseconds. */
   timeout?: number;
 };
 
@@ -39,6 +43,9 @@ export type CorsFilter = {
 
 /** `message` continues a sentence that starts with `field`. `reason` is for the status condition. */
 export type Unsupported = { field: string; reason: string; message: string };
+
+/** The reason for a field that has no effect, or not its full one. The rule is still served. */
+export const IGNORED = 'FieldIgnored';
 
 /** Records why a rule cannot be served. Reading continues, so that a later field can still deny the route. */
 export type Report = (field: string, message: string, reason?: string) => void;

@@ -1,0 +1,34 @@
+// Sessions that last across the backends of a rule. The client holds a token, ID.SERVER.END.EXPIRY:
+// the id of the backend, the value of HAProxy's cookie, the latest end of the session, and its present expiry.
+import { sortBy, unique } from 'rendergate';
+
+export interface SessionToken {
+  /** The end of the backend's name, after SESSION_MARKER. */
+  id: string;
+  /** The token is in the header `SessionCookie.name`, not in a cookie. */
+  isHeader: boolean;
+  /** Both are in seconds. */
+  lifetime: number | undefined;
+  idleTimeout: number | undefined;
+}
+
+/** Tells the frontend which backends have sessions. */
+export const SESSION_MARKER = ':session-';
+export const SESSION_ID_LENGTH = 16;
+/** The cookie that HAProxy reads and writes in place of a token. */
+export const SERVER_COOKIE = 'rendergate-session';
+/** Times are seconds since 1970, in ten digits. */
+export const NEVER = 9999999999;
+/** A token after its id. */
+export const TOKEN_FIELDS = '[.][0-9a-f]{16}[.][0-9]{10}[.][0-9]{10}';
+
+// Each path costs a rule in every request.
+const MAX_PATHS = 32;
+
+/** The value of `SessionCookie.paths`. A path ends before its first element with special characters. */
+export function cookiePaths(name: string, routePaths: string[]): string[] {
+  // Browsers refuse a __Host- cookie with any path but "/".
+  if (name.startsWith('__Host-')) return [];
+  const paths = routePaths.flatMap((path) => /^(?:\/[\w.~-]+(?=\/|$))+/.exec(path)?.[0] ?? []);
+  return sortBy(unique(paths), (path) => path.length).slice(0, MAX_PATHS);
+}
