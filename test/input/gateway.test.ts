@@ -6,6 +6,7 @@ import { loadConfig } from '../../src/config/load-config.js';
 import { assumedListeners } from '../../src/input/gateway/assumed-listeners.js';
 import { compileRule, gatewayCrds } from '../../src/input/gateway/crds.js';
 import { Gateways } from '../../src/input/gateway/gateways.js';
+import { referencedBy } from '../../src/input/gateway/references.js';
 import { OfflineCluster } from '../../src/input/offline-cluster.js';
 import type { InputObject } from '../../src/input/read-input.js';
 import { fieldErrors, typeError } from '../../src/input/validate.js';
@@ -164,4 +165,44 @@ it('assumes listeners that match every reference and do not conflict', () => {
     { port: 80 },
     { name: 'a', port: 81 },
   ]);
+});
+
+it('assumes a listener for each kind of route, on ports that no ListenerSet uses', () => {
+  const objects = (['GRPCRoute', 'TLSRoute', 'TCPRoute', 'ListenerSet'] as const).map((kind) => parse(edited(kind)));
+  expect(assumedListeners('infra/public', objects, config)).toMatchObject([
+    { protocol: 'HTTP', port: 81 },
+    { protocol: 'TLS', port: 443, tls: { mode: 'Passthrough' } },
+    { protocol: 'TCP', port: 9000 },
+  ]);
+});
+
+describe('with ListenerSets', () => {
+  const set = edited('ListenerSet');
+  const route = manifest('HTTPRoute', 'parentRefs: [{ kind: ListenerSet, name: a }]');
+  const allowing = (namespaces: string): string => `${GATEWAY}  allowedListeners: { namespaces: ${namespaces} }`;
+  const [all, selected] = [
+    allowing('{ from: All }'),
+    allowing('{ from: Selector, selector: { matchLabels: { a: b } } }'),
+  ];
+
+  it.each([
+    [undefined, undefined, [GATEWAY_CLASS, all, set]],
+    ['Namespace shop is missing', true, [GATEWAY_CLASS, selected, set]],
+    [undefined, undefined, [GATEWAY_CLASS, selected, set, NAMESPACE]],
+    ['Gateway infra/public is missing', true, [GATEWAY_CLASS, set]],
+    ['ListenerSet shop/a is missing', false, [GATEWAY_CLASS, all]],
+    ['ListenerSet shop/a is missing', true, [GATEWAY_CLASS]],
+  ])('finds why a route is not served: %s (error: %s)', (reason, isError, texts) => {
+    const cluster = new OfflineCluster();
+    cluster.apply(texts.flatMap((text) => placesOf(parse(text), acceptsOf(config.watchedResources))));
+    const found = new Gateways(config, cluster).whyNotServed(parse(route));
+    expect([found?.reason, found?.isError]).toEqual([reason, isError]);
+  });
+});
+
+it('reads the ConfigMaps that a BackendTLSPolicy names', () => {
+  const isRead = referencedBy([parse(edited('BackendTLSPolicy'))]);
+  const configMap = (name: string) =>
+    parse(`{ apiVersion: v1, kind: ConfigMap, metadata: { name: ${name}, namespace: shop } }`);
+  expect([isRead(configMap('ca')), isRead(configMap('other'))]).toEqual([true, false]);
 });

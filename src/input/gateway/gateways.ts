@@ -124,7 +124,11 @@ export class Gateways {
       return { reason, message: singleLine(`${reason}; ${fix}`), isError: false };
     }
     const stored = this.#get(parent);
-    if (stored === undefined) return missingOwner(parent, !this.#hasOwn(owner));
+    if (stored === undefined) {
+      // Input without a ListenerSet is common, so it takes the lack of a Gateway to suggest that parents were left out.
+      const kinds = gatewayKindOf(owner) === 'ListenerSet' ? ownersOf(owner, this.config.watchedResources) : [owner];
+      return missingOwner(parent, !kinds.some((kind) => this.#hasOwn(kind)));
+    }
     const problem = this.#problem(stored);
     const alias = this.config.watchedResources.find(({ kind }) => kind === 'Namespace')?.alias;
     if (problem !== undefined || alias === undefined) return problem;
