@@ -222,7 +222,7 @@ test('the first Gateway changes global settings, which needs a full check', () =
 test.each<[string, object, string, string]>([
   ['a route', httpRoute('shop', 'new', { rules: [prefixRule('/new', 'web')] }), 'change', 'a any'],
   ['an Ingress', tlsIngress('shop/new', ['new.test'], ['b']), 'change', 'a any b'],
-  ['a renewal', await certificate('exact', ['www.shop.test']), 'change', 'a any exact second wild'],
+  ['a renewal', await certificate('exact', ['www.shop.test']), 'change', 'a any exact wild'],
   ['a Gateway', spare('any'), 'text', 'a any exact second wild'],
 ])('the check of %s leaves out unrelated certificates', async (_title, object, checkScope, certificates) => {
   await cluster.review(object);

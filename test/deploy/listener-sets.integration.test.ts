@@ -7,6 +7,7 @@ import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { RunningProxy } from '../dataplane/runtime/running-proxy.js';
 import { makeCa, sign } from '../support/client-pairs.js';
 import { freePorts } from '../support/free-ports.js';
+import { PASSED, ScriptedChecker } from '../support/scripted-checker.js';
 import { problemsOf } from './gateway-status.js';
 import { deleted, gatewayClass, type GatewayCluster, httpRoute, openCluster, prefixRule } from './gateway-support.js';
 import { http, https, listenerSet, setRoute, sharedGateway } from './listener-set-objects.js';
@@ -62,6 +63,7 @@ const origins = ['infra', 'a', 'b'].map((name) => ({ name, server: createServer(
 const secure = createHttpsServer(await issue('backend', ['pass.edge.test']), (_, reply) => reply.end('secure'));
 const proxy = new RunningProxy();
 let cluster: GatewayCluster;
+let checkedFiles = new Map<string, string>();
 
 beforeAll(async () => {
   await Promise.all(origins.map(({ server }) => once(server.listen(0, '127.0.0.1'), 'listening')));
@@ -73,12 +75,17 @@ beforeAll(async () => {
     await certificate('a/rsa', ['a.edge.test'], true),
     await certificate('b/greedy', ['*.b.test', '*.edge.test', 'deep.eu.edge.test', 'a.edge.test', 'www.b.test']),
   ];
-  cluster = await openCluster(objects, {
+  const checker = new ScriptedChecker(async (request) => {
+    checkedFiles = new Map((await request.files()).map(({ name, text }) => [name, text]));
+    return PASSED;
+  });
+  const settings = {
     nbthread: 1,
     bind: { http: [`127.0.0.1:${ingressHttp}`], https: [`127.0.0.1:${ingressHttps}`] },
     status: { bind: `127.0.0.1:${status}` },
     gateway: { useListenerPorts: true, bindAddresses: ['127.0.0.1'] },
-  });
+  };
+  cluster = await openCluster(objects, settings, checker);
   await proxy.start(Object.fromEntries(await cluster.files()));
 });
 
@@ -130,6 +137,12 @@ it("verifies clients with the Gateway's CA, also on a port that a set adds", asy
     expect(await visit(port, 'a.edge.test')).toBe('refused');
     expect(await visit(port, 'a.edge.test', client)).toBe('a/rsa a');
   }
+});
+
+it('checks only the first and the new certificate of the port for a new set', async () => {
+  await cluster.review(listenerSet('a/new', [https('web', 'new.example', 'rsa', OPEN)], 3));
+  const list = checkedFiles.get(`crt-lists/infra_edge_${OPEN}.txt`) ?? '';
+  expect(list).toMatch(/^certs\/b_greedy\.pem _default\n{5,}certs\/a_rsa\.pem new\.example\n$/);
 });
 
 it('adds the hostname and certificate of a new set without a reload', async () => {

@@ -264,6 +264,8 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
       ['certs/a.pem a.test', 'certs/b.pem [verify required] b.test'],
       ['# comment', '', 'certs/a.pem a.test', 'certs/b.pem b.test'],
       ['certs/a.pem a.test', 'certs/missing.pem b.test'],
+      ['certs/a.pem a.test', 'certs/b.pem b.test', 'certs/a.pem c.test'],
+      ['certs/a.pem a.test', 'certs/b.pem b.test', 'certs/missing.pem c.test'],
       ['# none'],
     ].map((ownList) => ({ ownList, files: { 'a.pem': 'valid', 'ca.pem': 'ca' } })),
     pem: file('b.pem', 'valid', 'renewed', 'mismatched'),

@@ -1,4 +1,5 @@
 import { MAIN_FILE } from '../../config/render-config.js';
+import { upToFirstEntry, withoutUnaffectedEntries } from './crt-list-entries.js';
 import { FILE_ROLES, type FileUse } from './references.js';
 import type { ScopeIndex } from './scope-index.js';
 import { factsOf } from './unit-facts.js';
@@ -22,7 +23,7 @@ export class Selection {
 
   add(units: Iterable<Unit>): void {
     for (const unit of units) {
-      // A whole crt-list replaces its first entry, and moves to the end so that `addDependencies` visits it.
+      // A whole crt-list replaces a part of it, and moves to the end so that `addDependencies` visits it.
       if (this.units.get(unit.id)?.text.length !== unit.text.length) this.units.delete(unit.id);
       this.units.set(unit.id, unit);
     }
@@ -32,9 +33,15 @@ export class Selection {
   addAffected({ removed, added }: UnitChanges): void {
     const { index } = this;
     const names = new Set<string>();
+    const files = new Set([...removed, ...added].map(fileOf));
+    files.delete(MAIN_FILE);
+    const paths = new Set([...files].flatMap(pathsReaching));
+    const acceptedTexts = new Map(added.map(({ id }) => [id, '']));
+    for (const { id, text } of removed) acceptedTexts.set(id, text);
     const affect = (units: Iterable<Unit>): void => {
       for (const unit of units) {
-        this.add([unit]);
+        if (!this.units.has(unit.id))
+          this.add([withoutUnaffectedEntries(unit, acceptedTexts.get(unit.id) ?? unit.text, paths)]);
         const { isShared, isProfile, defines } = index.factsOf(unit);
         if (isProfile) this.affectedProfiles.add(unit.id);
         if (!isShared) for (const name of defines) names.add(name);
@@ -47,9 +54,7 @@ export class Selection {
       for (const name of facts.defines) names.add(name);
     }
     for (const unit of added) for (const use of index.factsOf(unit).files) this.#addNewUse(use);
-    const files = new Set([...removed, ...added].map(fileOf));
-    files.delete(MAIN_FILE);
-    for (const path of new Set([...files].flatMap(pathsReaching))) {
+    for (const path of paths) {
       this.reachesUnknown ||= index.has('unknown', path);
       for (const role of FILE_ROLES) {
         for (const unit of index.find(role, path)) {
@@ -141,11 +146,6 @@ export class Selection {
   #isFirstVisit(key: string): boolean {
     return this.#followed.size < this.#followed.add(key).size;
   }
-}
-
-function upToFirstEntry(crtList: Unit): Unit {
-  const entry = /(?:^|\n)[ \t]*[^#\s][^\n]*\n/.exec(crtList.text);
-  return entry === null ? crtList : { ...crtList, text: crtList.text.slice(0, entry.index + entry[0].length) };
 }
 
 /** Given a path, HAProxy may read that file, the files of that directory, or companions such as `PATH.key`. */
