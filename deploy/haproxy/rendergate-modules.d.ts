@@ -63,6 +63,7 @@ declare module 'rendergate' {
     host: string;
     table: string;
     isSingleLabel?: boolean | undefined;
+    isStream?: boolean | undefined;
     aliasOf?: string | undefined;
     scheme?: 'http' | 'https' | undefined;
     port?: number | undefined;

@@ -54,7 +54,7 @@ async function start(objects: object[], settings: object = {}): Promise<void> {
 }
 
 test.each([
-  ['no listener is supported', gateway('shop', 'edge', [{ ...HTTP_LISTENER, protocol: 'TCP' }], ADDRESS)],
+  ['no listener is supported', gateway('shop', 'edge', [{ ...HTTP_LISTENER, protocol: 'UDP' }], ADDRESS)],
   ['its class is missing', deleted(gatewayClass)],
 ])('the Service stays and targets no Pod port while %s', async (_title, fault) => {
   await start([edge]);

@@ -134,7 +134,7 @@ describe('Gateways with Services', () => {
   });
 
   test.each<[string, object]>([
-    ['Accepted=False UnsupportedProtocol', { protocol: 'TCP' }],
+    ['Accepted=False UnsupportedProtocol', { protocol: 'UDP' }],
     ['Conflicted=True HostnameConflict', {}],
     ['Conflicted=True ProtocolConflict', { protocol: 'HTTPS' }],
     ['ResolvedRefs=False InvalidRouteKinds', { port: 81, allowedRoutes: { kinds: [{ kind: 'GRPCRoute' }] } }],
@@ -160,7 +160,7 @@ describe('Gateways with Services', () => {
   );
 
   test('a route is counted, and its author gets no warning about the Gateway', async () => {
-    await store(edge({}, [HTTP_LISTENER, { name: 'tcp', port: 22, protocol: 'TCP' }]));
+    await store(edge({}, [HTTP_LISTENER, { name: 'udp', port: 53, protocol: 'UDP' }]));
     const route = httpRoute('shop', 'web', { rules: [prefixRule('/', 'web')] });
     expect(await cluster.review(route)).toMatchObject({ allowed: true, warnings: [] });
     await store(route);

@@ -32,6 +32,6 @@ export function declareConnectionBackends(traffic: Traffic, backends: Passthroug
 /** Declares that the connections for a host go to a backend. */
 export function declarePassthroughHost(traffic: Traffic, host: string, backend: string, field: string): void {
   const site = { entryPoint: ENTRY_POINT, host, table: host, field };
-  traffic.listener({ ...site, scheme: 'https' });
+  traffic.listener({ ...site, scheme: 'https', isStream: true });
   traffic.route({ ...site, path: '/', pathType: 'prefix', backends: [{ name: backend }] });
 }

@@ -30,9 +30,9 @@ export function terminatesTls(listener: HasProtocol): boolean {
   return usesTls(listener) && !listener.passthrough;
 }
 
-/** The server name tells HTTPS and TLS listeners apart. */
+/** The host or the server name must tell the listeners apart. */
 export function canSharePort(a: HasProtocol, b: HasProtocol): boolean {
-  return a.protocol === b.protocol || (usesTls(a) && usesTls(b));
+  return (a.protocol === 'HTTP' && b.protocol === 'HTTP') || (usesTls(a) && usesTls(b));
 }
 
 export function unsupportedProtocol({ protocol }: HasProtocol): Problem {

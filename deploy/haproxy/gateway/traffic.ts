@@ -3,7 +3,7 @@ import type { TrafficFailure } from 'rendergate';
 import type { Instance } from '../common/instance.js';
 import { declareFault, gatewayEntryPoint } from '../common/traffic.js';
 import { isValid } from './listeners.js';
-import { usesTls } from './protocols.js';
+import { isStream, usesTls } from './protocols.js';
 import type { ListenerSpec, ObjectName, PortState, Problem } from './types.js';
 
 interface Context {
@@ -30,7 +30,10 @@ export function declareListeners(
     const failure: TrafficFailure | undefined =
       !cause && isValid(listener)
         ? undefined
-        : { status: scheme && 404, cause: (cause ?? own[0])?.message ?? 'the listener is not served' };
+        : {
+            status: isStream(listener) ? undefined : scheme && 404,
+            cause: (cause ?? own[0])?.message ?? 'the listener is not served',
+          };
     traffic.listener({
       ...{
         entryPoint: gatewayEntryPoint(gateway.namespace, gateway.name, port),
@@ -40,7 +43,8 @@ export function declareListeners(
         field,
         failure,
       },
-      scheme: scheme ?? (usesTls(listener) ? 'https' : 'http'),
+      scheme: protocol === 'TCP' ? undefined : (scheme ?? (usesTls(listener) ? 'https' : 'http')),
+      isStream: isStream(listener) || undefined,
       rank: `${failure ? 1 : 0} ${String(index).padStart(2, '0')}`,
       access: verifiesClients && protocol === 'HTTPS' ? [{ type: 'client certificate' }] : undefined,
     });

@@ -1,11 +1,12 @@
 // HAProxy sees no requests, so of the access rules only source ranges can be enforced.
-import { readAnnotations, type Settings } from '../annotations/read.js';
+import { annotationField, readAnnotations, type Settings } from '../annotations/read.js';
 import { ANNOTATIONS, PREFIX } from '../annotations/table.js';
 import type { SourceRanges } from '../backend/model.js';
 import { annotationPath, type Instance, rejectAccessRule } from '../common/instance.js';
 import { checkAnnotations } from '../gateway/annotations.js';
 import { routeKindOf } from '../routes/kinds.js';
 import type { RouteProblem } from '../routes/types.js';
+import { MAX_SOURCE_RANGES } from './limits.js';
 
 const CONSEQUENCE = 'its connections are rejected';
 const SETTINGS: (keyof typeof ANNOTATIONS)[] = ['allowSourceRange', 'denySourceRange', 'enableGlobalAuth'];
@@ -55,8 +56,12 @@ export function checkStreamAccess(instance: Instance): StreamAccess {
     const reason = `the operator's global authentication cannot be enforced on ${kind}s`;
     refuse(annotationPath(key), reason, { fix: `set ${key} to "false" if the application checks its clients` });
   }
-  const restriction = problems[0] && { ...problems[0], reason: 'UnsupportedValue' };
   const { allowSourceRange: allow, denySourceRange: deny } = settings;
+  if ((allow?.length ?? 0) + (deny?.length ?? 0) > MAX_SOURCE_RANGES) {
+    const field = annotationField(instance, allow ? 'allowSourceRange' : 'denySourceRange');
+    refuse(field, `there are more than ${MAX_SOURCE_RANGES} source ranges`, { fix: 'merge them into larger networks' });
+  }
+  const restriction = problems[0] && { ...problems[0], reason: 'UnsupportedValue' };
   // Quarantine writes this list.
   const deniesAll = ['0.0.0.0/0', '::/0'].every((all) => deny?.includes(all));
   return {

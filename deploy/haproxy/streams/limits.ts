@@ -10,6 +10,9 @@ export const MAX_BACKEND_REFS = 16;
 /** The labels after the "*". The frontend makes one lookup for each length. */
 export const MAX_WILDCARD_LABELS = 10;
 
+/** Leaves room for the servers in the size limit for backends. */
+export const MAX_SOURCE_RANGES = 10000;
+
 /** Keeps the plan, the claims and the map entries of a route within render.maxInstanceBytes. */
 const MAX_LENGTH = 850000;
 const OVERHEAD = 60;

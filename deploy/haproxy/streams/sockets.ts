@@ -29,11 +29,16 @@ export function internalBind(
   podPort: number,
   options: string[],
 ): SafeText {
-  return terminationBind(extraContext, options, `-${mode}-${podPort}`);
+  return terminationBind(extraContext, options, suffixOf(mode, podPort));
 }
 
 /** The PROXY protocol keeps the client address. */
 export function internalServer(extraContext: ExtraContext, mode: StreamMode, podPort: number): SafeText {
   const line = (address: SafeText): SafeText => text`  server internal ${address} send-proxy-v2`;
-  return withTerminationSocket(extraContext, line, `-${mode}-${podPort}`);
+  return withTerminationSocket(extraContext, line, suffixOf(mode, podPort));
+}
+
+/** Short, because the path of a Unix socket is limited to about 100 characters. */
+function suffixOf(mode: StreamMode, podPort: number): string {
+  return `-${mode.charAt(0)}${podPort}`;
 }

@@ -124,8 +124,8 @@ function targetsOf({ backends, canary }: Answer): unknown {
   return [new Map([...shares].map(([service, weight]) => [service, weight / total])), canary];
 }
 
-function failuresOf({ backends }: Answer): ReadonlySet<number | undefined> {
-  return new Set(backends.map(({ failure }) => failure?.status));
+function failuresOf({ backends }: Answer): ReadonlySet<number | 'closed' | undefined> {
+  return new Set(backends.map(({ failure }) => failure && (failure.status ?? 'closed')));
 }
 
 /** Whether a route that had TLS is served on other entry points now, and on none of them with TLS. */

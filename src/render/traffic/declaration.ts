@@ -11,6 +11,8 @@ export interface ListenerRecord {
   readonly table: string;
   /** A wildcard covers one label instead of any number. */
   readonly isSingleLabel?: boolean;
+  /** It forwards whole connections, so it needs no certificate, and closes those without a route. */
+  readonly isStream?: boolean;
   /** Routes see this host instead of the request's. */
   readonly aliasOf?: string;
   readonly scheme?: Scheme;
@@ -144,7 +146,7 @@ const place = {
 const TYPES: Readonly<Record<TrafficKind, Type>> = {
   listener: {
     ...{ entryPoint: key, host: key, table: key, 'isSingleLabel?': flag, 'aliasOf?': key, 'scheme?': scheme },
-    ...{ 'port?': number, 'rank?': key, 'field?': text, 'access?': access, 'failure?': failure },
+    ...{ 'port?': number, 'rank?': key, 'field?': text, 'access?': access, 'failure?': failure, 'isStream?': flag },
   },
   certificate: { entryPoint: key, host: key, secret: key, 'rank?': key },
   route: {

@@ -38,12 +38,13 @@ function impactOf(change: TrafficChange): Impact {
 }
 
 function phrasesOf({
-  before: { answer: was, route },
-  after: { answer: is },
+  before: { answer: was, route, listener: former },
+  after: { answer: is, listener },
   types,
   lostRules,
 }: TrafficChange): string[] {
-  if (is === undefined) return [types.includes('tls-removed') ? 'now only without TLS' : 'now 404'];
+  const unrouted = (listener ?? former)?.record.isStream === true ? 'now closed' : 'now 404';
+  if (is === undefined) return [types.includes('tls-removed') ? 'now only without TLS' : unrouted];
   if (was === undefined || route === undefined) {
     const extras = [...(is.certificate === undefined ? [] : ['TLS']), ...is.access.map(ruleTitle)];
     return [[destinationOf(is), ...extras].join(', ')];

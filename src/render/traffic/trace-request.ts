@@ -42,6 +42,10 @@ function traceAt(kinds: Kinds, router: Router, entryPoint: string, request: Traf
   const answer = answerOf(kinds, router, requests, resolution);
   const closed = whyClosed(router, entryPoint);
   if (closed !== undefined) return answer === undefined ? { ...trace, refusal: closed } : { ...trace, answer };
+  if (listener?.record.isStream === true)
+    return answer === undefined
+      ? refuse({ cause: `no route takes the connections for ${host}` })
+      : { ...trace, answer };
   if (scheme === 'https' && certificate === undefined) {
     const reason = listener?.record.failure?.cause ?? `there is no certificate for ${host}`;
     return refuse({ cause: `the TLS handshake fails: ${reason}` });

@@ -89,7 +89,8 @@ function lossWarning(kinds: Kinds, { before, after }: TrafficChange): Wording {
   const [loser, title] = [titleOf(before.answer.object), titleOf(objectOf(kinds, winner))];
   if (after.route !== undefined) return [`${loser} loses `, ` to ${title}`];
   const field = winner.record.field === undefined ? '' : `${winner.record.field} of `;
-  return [`${loser} loses `, `: ${field}${title} takes the host, and answers 404`];
+  const outcome = after.listener?.record.isStream === true ? 'closes its connections' : 'answers 404';
+  return [`${loser} loses `, `: ${field}${title} takes the host, and ${outcome}`];
 }
 
 function tlsWarning({ before: { answer } }: TrafficChange): Wording {

@@ -4,7 +4,8 @@ import { text } from 'node:stream/consumers';
 import { connect as connectTls, createServer as createTlsServer } from 'node:tls';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { freePorts } from '../../support/free-ports.js';
-import { backendRef, gateway, gatewayClass, httpRoute, prefixRule } from '../gateway-support.js';
+import { caBundle, tlsPolicy } from '../backend-tls-objects.js';
+import { backendRef, gateway, GATEWAY_GROUP, gatewayClass, httpRoute, prefixRule } from '../gateway-support.js';
 import { LiveSite, type Output } from '../live-site.js';
 import { service } from '../objects.js';
 import { startOrigin } from '../origin.js';
@@ -34,17 +35,29 @@ async function greeter(name: string, usesTls = false): Promise<object[]> {
 const OBJECTS = [
   gatewayClass,
   tlsSecret('shop/tls', await issue('proxy', ['*.end.test', 'web.test'])),
-  gateway('shop', 'edge', [
-    ...[tcpListener('tcp', tcp), tcpListener('weighted', weighted), tcpListener('vacant', vacant)],
-    passthroughListener('any', passthrough),
-    passthroughListener('zone', passthrough, '*.zone.test'),
-    passthroughListener('exact', passthrough, 'exact.test'),
-    terminatingListener('end', terminate, '*.end.test'),
-    passthroughListener('mixed-pass', mixed, '*.test'),
-    terminatingListener('mixed-end', mixed, '*.end.test'),
-    terminatingListener('mixed-web', mixed, 'web.test', 'HTTPS'),
-    { ...terminatingListener('mixed-broken', mixed, 'broken.test'), tls: { certificateRefs: [{ name: 'missing' }] } },
-  ]),
+  gateway(
+    'shop',
+    'edge',
+    [
+      ...[tcpListener('tcp', tcp), tcpListener('weighted', weighted), tcpListener('vacant', vacant)],
+      passthroughListener('any', passthrough),
+      passthroughListener('zone', passthrough, '*.zone.test'),
+      passthroughListener('exact', passthrough, 'exact.test'),
+      terminatingListener('end', terminate, '*.end.test'),
+      passthroughListener('mixed-pass', mixed, '*.test'),
+      terminatingListener('mixed-end', mixed, '*.end.test'),
+      terminatingListener('mixed-web', mixed, 'web.test', 'HTTPS'),
+      { ...terminatingListener('mixed-broken', mixed, 'broken.test'), tls: { certificateRefs: [{ name: 'missing' }] } },
+    ],
+    { allowedListeners: { namespaces: { from: 'Same' } } },
+  ),
+  {
+    apiVersion: `${GATEWAY_GROUP}/v1`,
+    kind: 'ListenerSet',
+    metadata: { namespace: 'shop', name: 'team' },
+    spec: { parentRef: { name: 'edge' }, listeners: [passthroughListener('team', mixed, 'team.test')] },
+  },
+  tlsRoute('team', ['team.test'], { to: ['tls-b'], spec: { parentRefs: [{ kind: 'ListenerSet', name: 'team' }] } }),
   ...(await Promise.all([greeter('a'), greeter('b'), greeter('tls-a', true), greeter('tls-b', true)])).flat(),
   ...[...service('shop', 'web', origin.port), ...service('shop', 'loop', passthrough), ...service('shop', 'empty')],
   httpRoute('shop', 'web', { rules: [prefixRule('/', 'web')] }),
@@ -69,6 +82,11 @@ const OBJECTS = [
   tlsRoute('invalid', ['invalid.test'], { on: ['any'], to: ['missing'] }),
   tlsRoute('empty', ['empty.test'], { on: ['any'], to: ['empty'] }),
   tlsRoute('loop', ['loop.test'], { on: ['any'], to: ['loop'] }),
+  ...[caBundle('ca', application.cert), ...(await greeter('verified', true)), ...(await greeter('impostor', true))],
+  ...[tlsPolicy('verified', { hostname: 'app.test' }), tlsPolicy('impostor', { hostname: 'other.test' })],
+  ...['verified', 'impostor'].map((name) =>
+    tlsRoute(name, [`${name}.end.test`], { on: ['any', 'end', 'mixed-end'], to: [name] }),
+  ),
   tlsRoute('end', ['db.end.test'], { on: ['end', 'mixed-end'] }),
   ...Object.entries({
     allowed: { 'rendergate.dev/allow-source-range': CLIENT },
@@ -144,6 +162,7 @@ describe.each([
     ['exact.test', 'application tls-b'],
     ['one.zone.test', 'application tls-b'],
     ['allowed.test', 'application tls-b'],
+    ['impostor.end.test', 'application impostor'],
     ['two.zone.test', REJECTED],
     ['test', REJECTED],
     ['app.example', REJECTED],
@@ -160,6 +179,8 @@ describe.each([
   it.each([
     ['db.end.test', 'proxy a'],
     ['allowed.end.test', 'proxy b'],
+    ['verified.end.test', 'proxy verified'],
+    ['impostor.end.test', REJECTED],
     ['unlisted.end.test', REJECTED],
     ['denied.end.test', REJECTED],
     ['other.end.test', REJECTED],
@@ -169,6 +190,7 @@ describe.each([
 
   it('a shared port passes other names through, except those of a listener that is not served', async () => {
     const answers = [await overTls(mixed, 'app.test'), await overTls(mixed, 'broken.test')];
+    expect(await overTls(mixed, 'team.test')).toBe('application tls-b');
     expect(answers).toEqual(['application tls-a', REJECTED]);
   });
 
