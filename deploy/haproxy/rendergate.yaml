@@ -308,7 +308,7 @@ spec:
     # The parts of haproxy.cfg that exist only while a Gateway is served.
     gateway-global: { templateFile: gateway/global.eta, requires: [gateways] }
     gateway-frontend: { templateFile: gateway/frontend.eta, requires: [gateways] }
-    gateway-sessions: { templateFile: routes/session.eta, requires: [gatewayclasses, gateways, httproutes] }
+    gateway-sessions: { templateFile: routes/session.eta, requires: [gatewayclasses, gateways] }
     gateway-binds: { templateFile: gateway/binds.eta, requires: [gateways] }
     stream-frontend: { templateFile: streams/frontend.eta, requires: [gateways] }
 

@@ -59,7 +59,6 @@ const FILTER_RULES = [
   filtered('/forwarded-remove', requestHeaders({ remove: FORWARDED })),
   filtered('/forwarded-add', requestHeaders({ add: FORWARDED.map((name) => ({ name, value: 'new' })) })),
   filtered('/forwarded-set', requestHeaders({ set: FORWARDED.map((name) => ({ name, value: 'new' })) })),
-  filtered('/events', ...both({ set: pairs(CONNECTION_HEADERS), add: pairs({ 'x-add': 'new' }) })),
   filtered('/large', ...both({ set: pairs(LARGE) })),
   prefixRule('/ref', 'web', {
     filters: [...both(CHANGES), rewrite({ hostname: 'rule.test', ...prefixPath('/rule') })],
@@ -158,6 +157,7 @@ describe('traffic', () => {
       referenceGrant('other', 'shop', { kind: 'HTTPRoute', namespace: 'shop' }, { kind: 'Service' }),
       ...routesOf([
         ...FILTER_RULES,
+        filtered('/events', ...both({ set: pairs(CONNECTION_HEADERS), add: pairs({ 'x-add': 'new' }) })),
         filtered('/literals', ...both({ set: pairs(LITERALS) })),
         ...['tls', 'unknown', 'empty', 'external', 'missing'].map((name) => prefixRule(`/${name}`, name)),
         prefixRule('/h2c', '', {

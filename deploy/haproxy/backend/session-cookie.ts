@@ -3,7 +3,7 @@
 import { sortBy, unique } from 'rendergate';
 
 export interface SessionToken {
-  /** The end of the backend's name, after SESSION_MARKER. */
+  /** It follows SESSION_MARKER in the backend's name. */
   id: string;
   /** The token is in the header `SessionCookie.name`, not in a cookie. */
   isHeader: boolean;

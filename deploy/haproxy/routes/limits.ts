@@ -2,6 +2,7 @@
 // So the limits that deny a route are far below what can be served, and they assume that every reference resolves.
 import { fail, toJson } from 'rendergate';
 import { filterBackendsLength } from './filter-backends.js';
+import { forwardingLength } from './filters/forwarding.js';
 import type { Filters } from './filters/types.js';
 import { checkMapEntries, claimedMarkers, mapEntryLengths, MAX_LINE_LENGTH } from './map.js';
 import type { RoutePlan, RouteSite } from './types.js';
@@ -95,6 +96,6 @@ function matchCount({ rules }: RoutePlan): number {
 export function filterLength(filters: Filters | undefined): number {
   if (!filters) return 0;
   const { cors, path, redirect, ...rest } = filters;
-  const fixed = (cors ? 8000 : 0) + (path || redirect ? 1500 : 0);
+  const fixed = (cors ? 8000 : 0) + (path || redirect ? 1500 : 0) + forwardingLength(filters);
   return fixed + filterBackendsLength(filters) + 8 * toJson([cors, path, redirect]).length + 4 * toJson(rest).length;
 }

@@ -22,7 +22,7 @@ export function streamPlanOf(instance: Pick<Instance, 'renderSubject' | 'shared'
  */
 export function publishStreamRoute(instance: RouteInstance, parents: RouteParent[]): void {
   const { restricts, restriction, isBlocked } = checkStreamAccess(instance);
-  const findings: RouteFindings = { rejection: [], dropped: [], invalid: [], unresolved: [], isBlocked };
+  const findings: RouteFindings = { rejection: [], dropped: [], invalid: [], ignored: [], unresolved: [], isBlocked };
   const hostnames = readHostnames(instance, findings.rejection);
   const refs = attempt(findings.rejection, () => readRule(instance, findings)) ?? [];
   const attached = attachStreamRoute(instance, parents, hostnames ?? ['*'], findings.unresolved);

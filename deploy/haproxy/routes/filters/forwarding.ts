@@ -10,13 +10,16 @@ import type { Filters } from './types.js';
 
 export function forwardingPolicy(instance: Instance, backend: string, filters: Filters): Policy {
   const { requestHeaders, session } = filters;
-  const changesForwardedFor = requestHeaders?.some(({ name }) => name.toLowerCase() === 'x-forwarded-for');
   return {
     ...retryPolicy(instance.extraContext, filters),
     sessionCookie: session && routeSessionCookie(instance, backend, session),
-    addsForwardedFor: (changesForwardedFor && hasShippedForwardFor(instance.extraContext)) || undefined,
+    addsForwardedFor: (changesForwardedFor(requestHeaders) && hasShippedForwardFor(instance.extraContext)) || undefined,
     requestHeaders,
   };
+}
+
+function changesForwardedFor(changes: Filters['requestHeaders'] = []): boolean {
+  return changes.some(({ name }) => name.toLowerCase() === 'x-forwarded-for');
 }
 
 function hasShippedForwardFor({ defaults }: ExtraContext): boolean {
@@ -29,4 +32,10 @@ export function publishForwarding({ shared, extraContext }: Instance, { backends
   const all = backends.flatMap(({ filters }) => filters ?? []);
   if (all.some((filters) => needsDeadlineScript(extraContext, filters))) requireScript(shared, DEADLINE_SCRIPT);
   if (all.some(({ session }) => session)) shared.publish('session', 'any', true);
+}
+
+/** What these policies count toward the size limit, besides the values in `filters`. */
+export function forwardingLength({ timeout, retry, session, requestHeaders }: Filters): number {
+  const ofSession = session ? 7000 + session.paths.reduce((sum, path) => sum + 250 + 4 * path.length, 0) : 0;
+  return (timeout ? 1500 : 0) + (retry ? 1000 : 0) + ofSession + (changesForwardedFor(requestHeaders) ? 700 : 0);
 }

@@ -97,7 +97,7 @@ function digest(value: unknown): string {
 }
 
 /**
- * The end of the name of a backend with sessions. It stays the same if the rule's matches, filters or weights change.
+ * The part of a backend's name that identifies it in sessions. It stays the same if the rule's matches, filters or weights change.
  * @param target Identifies the route and the Service port.
  */
 export function sessionSuffix(target: string, filters: Filters | undefined): string {
@@ -107,6 +107,7 @@ export function sessionSuffix(target: string, filters: Filters | undefined): str
 
 export function routeSessionCookie(instance: Instance, backend: string, session: SessionFilter): SessionCookie {
   const { rule, isHeader, isPermanent, lifetime, idleTimeout, paths } = session;
+  const id = backend.split(SESSION_MARKER)[1]?.slice(0, SESSION_ID_LENGTH) ?? '';
   const scope = [routeId(instance), rule];
   const name = session.name ?? `${isHeader ? 'x-' : ''}session-${digest(scope).slice(0, 8)}`;
   return {
@@ -121,6 +122,6 @@ export function routeSessionCookie(instance: Instance, backend: string, session:
     sameSite: 'Lax',
     omitsSameSiteForOldBrowsers: false,
     redispatch: true,
-    token: { id: backend.slice(-SESSION_ID_LENGTH), isHeader, lifetime, idleTimeout },
+    token: { id, isHeader, lifetime, idleTimeout },
   };
 }
