@@ -41,7 +41,8 @@ const samples = Array.from({ length: EXPRESSIONS }, (_, at) => ({
 }));
 
 const LONG = 'a'.repeat(9000);
-const HEAVY = '[a-z0-9-]{1,63}';
+/** Two of them nearly fill a map entry. */
+const LARGE = ['v', 'w'].map((name) => ({ name, ...regex('[a-z0-9-]{1,60}') }));
 
 let site: GatewaySite;
 
@@ -70,7 +71,7 @@ beforeAll(async () => {
       header: header('(.*a)*(bc)+'),
       query: query('(a|ab)*c'),
     }),
-    route('large.test', { large: query(HEAVY), deep: header('.{1,255}') }),
+    route('large.test', { large: { queryParams: LARGE }, deep: header('.{1,255}') }),
     ...samples.map(({ host, flag, source }) =>
       route(host, { header: header(flag + source), query: query(flag + source) }),
     ),
@@ -131,7 +132,7 @@ test.each<[string, Partial<Ask>]>([
   ['header', { headers: { v: `${'abc'.repeat(4000)}bc` } }],
   ['query', { path: `/?v=${'ab%61'.repeat(2000)}c` }],
   ['rest', { path: `/${LONG}?v=ab`, headers: { v: LONG.slice(5000) } }],
-  ['large', { host: 'large.test', path: `/?v=${'%61'.repeat(63)}` }],
+  ['large', { host: 'large.test', path: `/?w=a&v=${'%61'.repeat(60)}` }],
   ['deep', { host: 'large.test', headers: { v: LONG.slice(0, 255) } }],
 ])('a long request cannot avoid the rule "%s"', async (label, ask) => {
   expect(await outcome({ host: 'long.test', ...ask })).toBe(label);

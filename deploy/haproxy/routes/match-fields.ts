@@ -4,6 +4,7 @@ import type { Optional } from '../common/kubernetes.js';
 import { parsePath } from '../common/url-paths.js';
 import type { HttpMatch, ValueMatch } from '../gateway/api.js';
 import { isHeaderValue, readToken } from './filters/headers.js';
+import { type RegexBudget, regexBudget } from './regex/budget.js';
 import { readExpression, readPathExpression } from './regex/expression.js';
 import { LINE, QUERY_VALUE } from './regex/subjects.js';
 import type { NameValue, RouteMatch, RouteProblem } from './types.js';
@@ -15,20 +16,25 @@ const MAX_ENCODED_LENGTH = 3 * MAX_PATH_LENGTH;
 const MAX_CONDITIONS = 16;
 
 /** Validates one match and applies the defaults. If it is not supported, adds to `problems` and returns undefined. */
-export function readMatch(given: Optional<HttpMatch>, field: string, problems: RouteProblem[]): RouteMatch | undefined {
+export function readMatch(
+  given: Optional<HttpMatch>,
+  field: string,
+  problems: RouteProblem[],
+  budget = regexBudget(),
+): RouteMatch | undefined {
   const before = problems.length;
   const { path: pathMatch, method = null, headers: headerMatches, queryParams } = parseMapping(given, field);
   const { type, value } = parseMapping(pathMatch, `${field}.path`);
   requireOneOf(type, ['PathPrefix', 'Exact', 'RegularExpression'], `${field}.path.type`, problems);
   requireOneOf(method, METHODS, `${field}.method`, problems);
-  const headers = readConditions(headerMatches, `${field}.headers`, true, problems);
-  const query = readConditions(queryParams, `${field}.queryParams`, false, problems);
+  const headers = readConditions(headerMatches, `${field}.headers`, true, problems, budget);
+  const query = readConditions(queryParams, `${field}.queryParams`, false, problems, budget);
   if (problems.length > before) return undefined;
 
   const valueField = `${field}.path.value`;
   return {
     ...(type === 'RegularExpression'
-      ? readPathExpression(value ?? '/', valueField)
+      ? readPathExpression(value ?? '/', valueField, budget)
       : readLiteralPath(value, valueField, type === 'Exact')),
     ...(method !== null && { method }),
     ...(headers.length > 0 && { headers }),
@@ -52,11 +58,12 @@ function requireOneOf(value: Optional<string>, supported: string[], field: strin
 }
 
 /** Of several entries with one name, only the first counts. */
-export function readConditions(
+function readConditions(
   list: Optional<readonly Optional<ValueMatch>[]>,
   listField: string,
   isHeader: boolean,
   problems: RouteProblem[],
+  budget: RegexBudget,
 ): NameValue[] {
   const conditions = new Map<string, NameValue>();
   parseList(list, listField, MAX_CONDITIONS, (entry, field) => {
@@ -66,7 +73,7 @@ export function readConditions(
     if (conditions.has(name)) return;
     requireOneOf(type, ['Exact', 'RegularExpression'], `${field}.type`, problems);
     if (type === 'RegularExpression') {
-      const regex = readExpression(value, `${field}.value`, isHeader ? LINE : QUERY_VALUE);
+      const regex = readExpression(value, `${field}.value`, isHeader ? LINE : QUERY_VALUE, budget);
       conditions.set(name, { name, value: regex.source, regex });
     } else {
       conditions.set(name, { name, value: parseValue(value, `${field}.value`, isHeader) });

@@ -13,7 +13,7 @@ import { checkFilterServices } from './filters/services.js';
 import { MAX_TARGETS } from './map.js';
 import { readMatch } from './match-fields.js';
 import { attempt } from './problems.js';
-import { type ExpressionCounter, expressionCounter } from './regex/count.js';
+import { type RegexBudget, regexBudget } from './regex/budget.js';
 import type { RouteBackend, RouteFindings, RouteInstance, RouteMatch, RoutePlan, RouteProblem } from './types.js';
 import { widerGrpcMatches, widerHttpMatches } from './wider-match.js';
 
@@ -51,9 +51,9 @@ export function readRouteRules(
   { blocked, restricts }: RouteAccess,
 ): PlannedRules & { ifResolved?: PlannedRules } {
   const given = orDefault(instance.item.spec?.rules);
-  const count = expressionCounter();
+  const budget = regexBudget();
   const rules = parseList(given, 'spec.rules', MAX_RULES, (rule, field) =>
-    readRule(instance, rule, field, findings, restricts, count),
+    readRule(instance, rule, field, findings, restricts, budget),
   );
   warnAboutRepeatedNames(instance, listOf(given));
   const invalid = rules.filter(({ problems }) => problems.length > 0);
@@ -88,16 +88,15 @@ function readRule(
   field: string,
   { rejection, unresolved, ignored }: RouteFindings,
   isRestricted: boolean,
-  count: ExpressionCounter,
+  budget: RegexBudget,
 ): Rule {
   const rule = parseMapping(given, field);
   const problems: RouteProblem[] = [];
   const isFiltered = hasAccessFilter(rule);
   const wider: RouteMatch[] = [];
   const matches = parseList(orDefault(rule.matches), `${field}.matches`, MAX_MATCHES, (entry, matchField) => {
-    const match =
-      attempt(problems, () => count(entry, matchField)) && readRouteMatch(instance, entry, matchField, problems);
-    const standIn = !match && (isFiltered || isRestricted) && widerMatch(instance, entry);
+    const match = readRouteMatch(instance, entry, matchField, problems, budget);
+    const standIn = !match && (isFiltered || isRestricted) && widerMatch(instance, entry, budget);
     if (standIn) {
       wider.push(standIn);
       const message = `restricts access, so all of ${quote(standIn.path)} is refused (HTTP 500); correct the match`;
@@ -136,20 +135,23 @@ function readRouteMatch(
   given: unknown,
   field: string,
   problems: RouteProblem[],
+  budget: RegexBudget,
 ): RouteMatch | undefined {
   return attempt(problems, () =>
     isGrpcRoute(renderSubject)
       ? readGrpcMatch(given as GrpcMatch, field, problems)
-      : readMatch(given as HttpMatch, field, problems),
+      : readMatch(given as HttpMatch, field, problems, budget),
   );
 }
 
 /** Never a match for every path, which would refuse the requests of unrelated routes. */
-function widerMatch(instance: RouteInstance, given: unknown): RouteMatch | undefined {
+function widerMatch(instance: RouteInstance, given: unknown, budget: RegexBudget): RouteMatch | undefined {
   const candidates: unknown[] = isGrpcRoute(instance.renderSubject)
     ? widerGrpcMatches(given as GrpcMatch)
     : widerHttpMatches(given as HttpMatch);
-  return candidates.map((one) => readRouteMatch(instance, one, '', [])).find((match) => match && match.path !== '/');
+  return candidates
+    .map((one) => readRouteMatch(instance, one, '', [], budget))
+    .find((match) => match && match.path !== '/');
 }
 
 function readShares(

@@ -97,19 +97,11 @@ function* overlaps(router: Router, route: Route): Generator<Requests> {
     const below = scan(router.index, 'route', [entryPoint, table, reversed(pattern)], path.replace(/\/$/, ''));
     router.spend(below.length);
     for (const { record: other } of below.filter(isLower)) {
-      if (router.coversPath(record, other)) {
-        yield* intersection(router, record, other, other);
-      } else if (
-        regex &&
-        other.pathType === 'prefix' &&
-        other.path.startsWith(regex.prefix) &&
-        router.reaches(regex, other.path)
-      ) {
-        yield* intersection(router, record, other, {
-          ...record,
-          path: other.path,
-          regex: { ...regex, prefix: other.path },
-        });
+      if (regex === undefined || other.pathType !== 'prefix') {
+        if (router.coversPath(record, other)) yield* intersection(router, record, other, other);
+      } else if (other.path.startsWith(regex.prefix) && router.reaches(regex, other.path)) {
+        const within = { ...record, path: other.path, regex: { ...regex, prefix: other.path } };
+        yield* intersection(router, record, other, within);
       }
     }
   }

@@ -16,6 +16,7 @@ routes:
   older: { hostnames: [shared.example.com], rules: [{ backendRefs: *web }], metadata: { creationTimestamp: "2020-01-01T00:00:00Z" } }
   newer: { hostnames: [shared.example.com], rules: [{ backendRefs: *api }], metadata: { creationTimestamp: "2021-01-01T00:00:00Z" } }
   regex-path: { rules: [{ matches: [{ path: { type: RegularExpression, value: /a.* } }], backendRefs: *web }] }
+  regex-lookahead: { rules: [{ matches: [{ path: { type: RegularExpression, value: "/(?!a).*" } }], backendRefs: *web }] }
   regex-conditions:
     rules:
       - { matches: [{ headers: [{ type: RegularExpression, name: A, value: b.* }] }], backendRefs: *web }

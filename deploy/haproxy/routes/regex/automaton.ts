@@ -71,12 +71,14 @@ function link(syntax: Syntax, next: Node, add: (fields: Omit<Node, 'id'>) => Nod
   const { body, min, max } = syntax;
   let first = next;
   if (max === Infinity) {
-    first = add({ next: [next] });
-    first.next.push(link(body, first, add));
+    const loop = add({ next: [next] });
+    const once = link(body, loop, add);
+    loop.next.push(once);
+    first = min === 0 ? loop : once;
   } else {
     for (let count = min; count < max; count++) first = add({ next: [next, link(body, first, add)] });
   }
-  for (let count = 0; count < min; count++) first = link(body, first, add);
+  for (let count = max === Infinity ? 1 : 0; count < min; count++) first = link(body, first, add);
   return first;
 }
 

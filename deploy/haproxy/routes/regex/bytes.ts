@@ -8,6 +8,7 @@ const ALPHABET = `${String.fromCharCode(...Array.from({ length: 256 }, (_, byte)
 
 /** @param atom An ASCII character, an escape, a class or ".". */
 export function bytesMatching(atom: string, ignoresCase = false): ByteSet {
+  if (atom.length === 1 && atom !== '.' && !ignoresCase) return setOf(atom);
   const source = atom.replace(/\\(?:x([89a-fA-F].)|.)/g, (escape, hex?: string) => (hex ? `\\ue0${hex}` : escape));
   let set = 0n;
   for (const { 0: run, index } of ALPHABET.matchAll(new RegExp(`${source}+`, ignoresCase ? 'gis' : 'gs'))) {

@@ -6,6 +6,7 @@ import { hasControlCharacter } from '../../common/fields.js';
 import { regexProblem, tokensOf } from '../../common/regex.js';
 import type { RouteMatch } from '../types.js';
 import { automatonOf, type Spend, type State } from './automaton.js';
+import { countExpression, countSteps, type RegexBudget, regexBudget } from './budget.js';
 import { type ByteSet, onlyMember, setOf } from './bytes.js';
 import { patternOf } from './elimination.js';
 import { splitAtSearch } from './search.js';
@@ -26,23 +27,23 @@ export type Expression = {
 type PathMatch = Pick<RouteMatch, 'path' | 'exact' | 'regex'>;
 
 const SYNTAX = 'up to 200 characters of literals, classes, groups, alternatives, anchors and quantifiers';
-// Keeps a route within the render time of a review.
 const MAX_STEPS = 60000;
 const MAX_SIZE = 8000;
 // PCRE allows 250 levels of parentheses.
 const MAX_DEPTH = 200;
 
-export function readExpression(value: unknown, field: string, subject: Subject): Expression {
-  return compile(parseSource(value, field), field, subject);
+export function readExpression(value: unknown, field: string, subject: Subject, budget: RegexBudget): Expression {
+  return compile(parseSource(value, field), field, subject, budget);
 }
 
-export function readPathExpression(value: unknown, field: string): PathMatch {
-  return pathMatch(parseSource(value, field), field);
+export function readPathExpression(value: unknown, field: string, budget: RegexBudget): PathMatch {
+  return pathMatch(parseSource(value, field), field, budget);
 }
 
 /** A path with these elements. An element is literal text or an expression, and `undefined` is any element. */
 export function elementsMatch(
   elements: readonly ({ value: string; field: string; isRegex: boolean } | undefined)[],
+  budget = regexBudget(),
 ): PathMatch {
   const sources = elements.map((element) => {
     if (!element) return '[^/]+';
@@ -51,11 +52,11 @@ export function elementsMatch(
     return `(?:${tokens.filter((token) => token !== '^' && token !== '$').join('')})`;
   });
   const blamed = elements.findLast((element) => element?.isRegex) ?? elements.findLast(Boolean);
-  return pathMatch(`/${sources.join('/')}`, blamed?.field ?? 'spec.rules');
+  return pathMatch(`/${sources.join('/')}`, blamed?.field ?? 'spec.rules', budget);
 }
 
-function pathMatch(source: string, field: string): PathMatch {
-  const regex = compile(source, field, LINE, setOf('/'));
+function pathMatch(source: string, field: string, budget: RegexBudget): PathMatch {
+  const regex = compile(source, field, LINE, budget, setOf('/'));
   return { path: /^(?:\/[^/]+)*\//.exec(regex.prefix)?.[0] ?? '/', exact: false, regex };
 }
 
@@ -75,7 +76,14 @@ function parseSource(value: unknown, field: string): string {
 }
 
 /** @param firstBytes The text starts with one of them. */
-function compile(source: string, field: string, subject: Subject, firstBytes?: ByteSet): Expression {
+function compile(
+  source: string,
+  field: string,
+  subject: Subject,
+  budget: RegexBudget,
+  firstBytes?: ByteSet,
+): Expression {
+  countExpression(budget, field);
   const failAsComplex = (): never =>
     fail(field, 'is too complex', {
       value: source,
@@ -83,7 +91,10 @@ function compile(source: string, field: string, subject: Subject, firstBytes?: B
       fix: 'split its alternatives into several matches, use smaller counts, or replace .* with a class such as [^/]*',
     });
   let steps = 0;
-  const spend: Spend = (more) => void ((steps += more) > MAX_STEPS && failAsComplex());
+  const spend: Spend = (more) => {
+    countSteps(budget, more, field);
+    if ((steps += more) > MAX_STEPS) failAsComplex();
+  };
   const statesOf = (syntax: Syntax): [State, ...State[]] => {
     const [first, ...others] = automatonOf(syntax, subject.alphabet, spend);
     if (!first) fail(field, 'matches nothing', { value: source, fix: 'check its anchors and classes' });
