@@ -23,8 +23,7 @@ export interface Resources {
   referencedSecrets: ResourceAccessor<Secret>;
   gatewayclasses: ResourceAccessor<GatewayClass>;
   gateways: ResourceAccessor<Gateway>;
-  /** Missing if the watch is disabled. */
-  listenersets?: ResourceAccessor<ListenerSet>;
+  listenersets: ResourceAccessor<ListenerSet>;
   httproutes: ResourceAccessor<HttpRoute>;
   /** Their fields are among those of an HTTPRoute. */
   tlsroutes: ResourceAccessor<HttpRoute>;

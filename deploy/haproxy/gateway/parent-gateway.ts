@@ -1,6 +1,6 @@
 // The references from routes and ListenerSets to their parents.
 import { isName, listOf } from '../common/fields.js';
-import { type Instance, warn } from '../common/instance.js';
+import { type Instance, type Resources, warn } from '../common/instance.js';
 import { matchesSelector } from '../common/label-selector.js';
 import type { Optional } from '../common/kubernetes.js';
 import type { ObjectReference } from './api.js';
@@ -45,7 +45,9 @@ export function warnIfGatewayMissing(instance: Instance, field: string, parent: 
 }
 
 export function warnIfSetMissing(instance: Instance, field: string, parent: ObjectName): void {
-  const set = instance.resources.listenersets?.find(parent.namespace, parent.name);
+  // The watch can be disabled.
+  const { listenersets }: Partial<Resources> = instance.resources;
+  const set = listenersets?.find(parent.namespace, parent.name);
   if (!set) return warnNotFound(instance, field, 'ListenerSet', parent);
   const gateway = parentName(set.spec?.parentRef, 'Gateway', parent.namespace);
   if (gateway) warnIfGatewayMissing(instance, field, gateway);
