@@ -16,6 +16,7 @@ export const ROOT_TEST = 'TestConformance';
 
 /** Why the GatewayClass does not declare these features. */
 const UNSUPPORTED_FEATURES: Readonly<Record<string, string>> = {
+  BackendTLSPolicySANValidation: 'HAProxy verifies only the name that it sends as SNI, and no URI',
   GatewayInfrastructure:
     "the feature needs the Gateway's Service in the Gateway's namespace, and it is in rendergate's",
 };
