@@ -31,14 +31,11 @@ const HEADER: KnownFields = { name: true, value: true };
 const VALUE_MATCH: KnownFields = { ...HEADER, type: true };
 const HEADER_MODIFIER: KnownFields = { set: HEADER, add: HEADER, remove: true };
 const PATH_MODIFIER: KnownFields = { type: true, replaceFullPath: true, replacePrefixMatch: true };
-const GRPC_FILTER: KnownFields = {
+const FILTER: KnownFields = {
   type: true,
   requestHeaderModifier: HEADER_MODIFIER,
   responseHeaderModifier: HEADER_MODIFIER,
   requestMirror: { backendRef: BACKEND, percent: true, fraction: { numerator: true, denominator: true } },
-};
-const HTTP_FILTER: KnownFields = {
-  ...GRPC_FILTER,
   requestRedirect: { scheme: true, hostname: true, port: true, path: PATH_MODIFIER, statusCode: true },
   urlRewrite: { hostname: true, path: PATH_MODIFIER },
   cors: {
@@ -57,11 +54,20 @@ const HTTP_FILTER: KnownFields = {
     forwardBody: { maxSize: true },
   },
 };
-const SESSION_PERSISTENCE: KnownFields = {
-  type: true,
-  sessionName: true,
-  absoluteTimeout: true,
-  cookieConfig: { lifetimeType: true },
+/** HTTPRoutes and GRPCRoutes share the code for everything but their matches. */
+const RULE: KnownFields = {
+  name: true,
+  filters: FILTER,
+  backendRefs: { ...BACKEND, weight: true, filters: FILTER },
+  timeouts: { request: true, backendRequest: true },
+  retry: { codes: true, attempts: true, backoff: true },
+  sessionPersistence: {
+    type: true,
+    sessionName: true,
+    absoluteTimeout: true,
+    idleTimeout: true,
+    cookieConfig: { lifetimeType: true },
+  },
 };
 
 const ROUTE: KnownFields = { parentRefs: { ...BACKEND, sectionName: true }, useDefaultGateways: 'None' };
@@ -87,24 +93,16 @@ export const KNOWN_FIELDS: Readonly<Record<string, KnownFields>> = {
     ...ROUTE,
     hostnames: true,
     rules: {
-      name: true,
+      ...RULE,
       matches: { path: { type: true, value: true }, method: true, headers: VALUE_MATCH, queryParams: VALUE_MATCH },
-      filters: HTTP_FILTER,
-      backendRefs: { ...BACKEND, weight: true, filters: HTTP_FILTER },
-      timeouts: { request: true, backendRequest: true },
-      retry: { codes: true, attempts: true, backoff: true },
-      sessionPersistence: SESSION_PERSISTENCE,
     },
   },
   grpcroutes: {
     ...ROUTE,
     hostnames: true,
     rules: {
-      name: true,
+      ...RULE,
       matches: { method: { type: true, service: true, method: true }, headers: VALUE_MATCH },
-      filters: GRPC_FILTER,
-      backendRefs: { ...BACKEND, weight: true, filters: GRPC_FILTER },
-      sessionPersistence: SESSION_PERSISTENCE,
     },
   },
   tlsroutes: { ...ROUTE, hostnames: true, rules: STREAM_RULE },
