@@ -4,13 +4,14 @@ import { Difference } from './comparison.js';
 import { gatewayWorkload } from './gateway-workload.js';
 import { History } from './history.js';
 import { permissiveWorkload } from './permissive-workload.js';
+import { routeKindsWorkload } from './route-kinds-workload.js';
 import { randomGraph, SCENARIOS } from './scenarios.js';
 import { shippedWorkload } from './shipped-workload.js';
 import { Tally } from './tally.js';
 import { configOf, issueKeyPairs, type KeyPairs, type Workload } from './workload.js';
 
 const PERMISSIVE = ['graph', ...Object.keys(SCENARIOS)];
-export const SCENARIO_NAMES: readonly string[] = ['shipped', 'gateway', ...PERMISSIVE];
+export const SCENARIO_NAMES: readonly string[] = ['shipped', 'gateway', 'route-kinds', ...PERMISSIVE];
 
 /** Consecutive seeds go through this list. About a quarter of the histories use the shipped configuration. */
 const ROTATION = PERMISSIVE.flatMap((name, index) =>
@@ -76,6 +77,7 @@ export async function runCampaign(options: CampaignOptions): Promise<CampaignRes
 function workloadOf(name: string, random: Random, pairs: KeyPairs): Workload {
   if (name === 'shipped') return shippedWorkload(random, pairs);
   if (name === 'gateway') return gatewayWorkload(random, pairs);
+  if (name === 'route-kinds') return routeKindsWorkload(random, pairs);
   const scenario = SCENARIOS[name];
   return permissiveWorkload(random, pairs, [...(scenario ? [scenario] : []), randomGraph(random)]);
 }

@@ -2,7 +2,7 @@
  * Usage: node dist/test/fuzz/shipped.js [--histories N] [--seed S]
  *
  * Random histories of the shipped configuration, with Ingresses and with valid and damaged Gateway API objects. A warm
- * render must equal a cold one, no template may throw a JavaScript error, and no HTTPRoute may be quarantined.
+ * render must equal a cold one, no template may throw a JavaScript error, and no route may be quarantined.
  */
 import { parseArgs } from 'node:util';
 import { isMainThread, Worker, workerData } from 'node:worker_threads';
@@ -13,6 +13,7 @@ import { Renderer } from '../../src/render/worker/renderer.js';
 import { createCompartment, lockdownThread } from '../../src/template/compartment.js';
 import { GATEWAY_GROUP } from '../deploy/gateway-objects.js';
 import { gatewayWorkload } from '../differential/gateway-workload.js';
+import { routeKindsWorkload } from '../differential/route-kinds-workload.js';
 import { issueKeyPairs, type KeyPairs, type Workload } from '../differential/workload.js';
 import { compareWithCold } from './cold-render.js';
 import { Comparison, Difference } from './comparison.js';
@@ -43,7 +44,7 @@ function runHistories(pairs: KeyPairs): void {
     const seed = Number(values.seed) + index;
     const random = new Random(seed);
     try {
-      runHistory(context, gatewayWorkload(random, pairs), random);
+      runHistory(context, (seed % 2 === 0 ? gatewayWorkload : routeKindsWorkload)(random, pairs), random);
     } catch (error) {
       if (!(error instanceof Difference)) throw error;
       tally.failures++;
@@ -89,7 +90,7 @@ function store(renderer: Renderer, changes: readonly ObjectChange[]): boolean {
   renderer.stores.apply(changes);
   const reply = renderer.reconcile({ timeoutMs: undefined });
   if (reply.kind !== 'rendered') throw failure(reply);
-  const wrong = reply.quarantined.find(({ alias, reason }) => alias === 'httproutes' || /\w+Error: /.test(reason));
+  const wrong = reply.quarantined.find(({ alias, reason }) => alias.endsWith('routes') || /\w+Error: /.test(reason));
   if (wrong) throw failure(wrong.faults);
   renderer.accept(reply.render);
   return reply.quarantined.length === 0;
