@@ -49,7 +49,7 @@ export function attachPolicies(
     if (identity === undefined) return;
     for (const listener of listeners) listener.identity = identity;
     if (identity !== UNUSABLE_IDENTITY) return;
-    const message = `Gateway ${gateway} has no usable client certificate for a BackendTLSPolicy (HTTP 503); see its status`;
+    const message = `Gateway ${gateway} has no usable client certificate, so Services with a BackendTLSPolicy are closed; see its status`;
     unresolved.push({ field, reason: 'InvalidClientCertificateRef', message });
   });
 }

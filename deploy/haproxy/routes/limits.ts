@@ -60,7 +60,9 @@ export function checkAdmissionLimits(plan: RoutePlan, accessLength: number): voi
 
 /** Fails if the rules cannot be served on any site. Returns their length. */
 export function checkPlanLength({ rules, backends }: RoutePlan): number {
-  const { length } = toJson({ rules, backends });
+  // A BackendTLSPolicy must not take an admitted route past the limit.
+  const own = backends.map((one) => (one.service ? { ...one, service: { ...one.service, tls: undefined } } : one));
+  const { length } = toJson({ rules, backends: own });
   if (length > MAX_PLAN_LENGTH) {
     fail('spec.rules', 'the matches and filters are too large', {
       expected: `at most ${MAX_PLAN_LENGTH} characters, counting the filters of a rule once for each backend`,
