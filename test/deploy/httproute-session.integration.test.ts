@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { createServer, type Server } from 'node:http';
+import { connect } from 'node:http2';
 import type { AddressInfo } from 'node:net';
 
 import {
@@ -11,12 +12,14 @@ import {
   openGatewaySite,
   prefixRule,
 } from './gateway-support.js';
+import { call, grpcRoute, type GrpcServer, startGrpcServer } from './grpc-support.js';
 import { pairs, requestHeaders } from './httproute-filters.js';
 import { service } from './objects.js';
 import type { Answer } from './site.js';
 
 const PODS = ['old-1', 'old-2', 'old-3', 'new-1', 'new-2'];
 const servers: Server[] = [];
+const grpcServers: GrpcServer[] = [];
 const ports = new Map<string, number>();
 /** `after` is another process, with other weights and filters, a new Pod, and no Pods for the Service `gone`. */
 let before: GatewaySite, after: GatewaySite;
@@ -44,13 +47,19 @@ function objects(isAfter: boolean): object[] {
     split('/header', { type: 'Header', sessionName: 'X-Session' }),
     split('/permanent', { sessionName: 'id', absoluteTimeout: '1h', cookieConfig: { lifetimeType: 'Permanent' } }),
     split('/idle', { sessionName: '__Host-id', absoluteTimeout: '1h', idleTimeout: '10m' }),
+    { ...split('', {}), matches: [{ path: { type: 'RegularExpression', value: '/items/(7|8)' } }] },
     split('/gone', { sessionName: 'id' }, 'gone'),
     prefixRule('/even', '', { sessionPersistence: {}, backendRefs: [backendRef('old'), backendRef('new')] }),
   ];
   return [
     gatewayClass,
     gateway('shop', 'edge'),
-    httpRoute('shop', 'web', { rules }, { uid: 'first' }),
+    httpRoute('shop', 'web', { hostnames: ['a.test'], rules }, { uid: 'first' }),
+    grpcRoute('shop', 'web', {
+      hostnames: ['grpc.test'],
+      rules: [{ sessionPersistence: { type: 'Header', sessionName: 'x-session' }, backendRefs: [backendRef('grpc')] }],
+    }),
+    ...serviceOf('grpc', ['grpc-1', 'grpc-2']),
     ...serviceOf('old', PODS.slice(isAfter ? 0 : 1, 3)),
     ...serviceOf('new', PODS.slice(3)),
     ...serviceOf('gone', isAfter ? [] : ['old-1']),
@@ -67,11 +76,17 @@ beforeAll(async () => {
     await once(server.listen(0, '127.0.0.1'), 'listening');
     ports.set(pod, (server.address() as AddressInfo).port);
   }
+  for (const pod of ['grpc-1', 'grpc-2']) {
+    const server = await startGrpcServer(pod);
+    grpcServers.push(server);
+    ports.set(pod, server.port);
+  }
   [before, after] = await Promise.all([openGatewaySite(objects(false)), openGatewaySite(objects(true))]);
 });
 
 afterAll(async () => {
   for (const server of servers) server.close().closeAllConnections();
+  for (const server of grpcServers) server.close();
   await Promise.all([before.close(), after.close()]);
 });
 
@@ -123,6 +138,22 @@ test('a header carries the session', async () => {
   const { headers } = await ask(before, '/header/login');
   expect(headers['set-cookie']).toEqual(['app=1', 'rendergate-session=; Max-Age=0']);
   expect(headers['x-session']).toMatch(/^[\w.]{55}$/);
+});
+
+test('a session of a regular expression match keeps its Pod', async () => {
+  const first = await ask(before, '/items/7');
+  expect(setCookie(first)).toContain('; Path=/items;');
+  expect(await podsFor(after, '/items/8', { cookie: cookieOf(first) })).toEqual([first.text]);
+});
+
+test('a GRPCRoute has sessions', async () => {
+  const client = connect(`http://127.0.0.1:${before.portOf('shop/edge')}`);
+  const first = await call(client, 'grpc.test/a.B/C');
+  const headers = { 'x-session': first['x-session'] };
+  const later = await Promise.all(Array.from({ length: 20 }, () => call(client, 'grpc.test/a.B/C', headers)));
+  client.destroy();
+  expect(first).toMatchObject({ 'grpc-status': '0', 'x-session': expect.any(String) });
+  expect(new Set(later.map((answer) => answer['x-server']))).toEqual(new Set([first['x-server']]));
 });
 
 test('a session starts again if it has expired, is damaged, or its Service has no Pods', async () => {

@@ -26,10 +26,6 @@ routes:
       - { matches: [{ path: { value: /five } }], timeouts: { backendRequest: 5s }, backendRefs: *web }
       - { matches: [{ path: { value: /none } }], timeouts: { request: 0s }, backendRefs: *web }
       - { matches: [{ path: { value: /invalid } }], timeouts: { request: soon }, backendRefs: *web }
-  unsupported-fields:
-    rules:
-      - { matches: [{ path: { value: /retry } }], retry: { attempts: 2 }, backendRefs: *web }
-      - { matches: [{ path: { value: /session } }], sessionPersistence: { type: Cookie }, backendRefs: *web }
   access-annotation: { metadata: { annotations: { rendergate.dev/auth-tls-secret: ca } }, rules: [{ backendRefs: *web }] }
   ignored-annotation: { metadata: { annotations: { rendergate.dev/hsts: "true", nginx.ingress.kubernetes.io/ssl-redirect: "true" } }, rules: [{ backendRefs: *web }] }
   a-route-with-a-name-so-long-that-the-name-of-its-backend-has-to-be-shortened-and-gets-a-digest-at-its-end: { hostnames: [long.example.com], rules: [{ backendRefs: *web }] }
