@@ -1,5 +1,6 @@
 import { toJson } from 'rendergate';
 import type { Rank } from '../common/claims.js';
+import type { ExtraContext } from '../common/settings.js';
 import type { Split, StreamListener } from './types.js';
 
 // The limits of the CRDs.
@@ -12,6 +13,15 @@ export const MAX_WILDCARD_LABELS = 10;
 
 /** Leaves room for the servers in the size limit for backends. */
 export const MAX_SOURCE_RANGES = 10000;
+
+/** What HAProxy derives from the shipped `fd-hard-limit`. */
+const DEFAULT_MAXCONN = 25000;
+
+/** The open connections of all TLSRoutes and TCPRoutes of a namespace: half of `maxconn`. */
+export function maxNamespaceConnections({ global }: ExtraContext): number {
+  const given = Object.entries(global ?? {}).flatMap((line) => /^maxconn\s+(\d+)/.exec(line.join(' '))?.[1] ?? []);
+  return Math.ceil(Number(given.at(-1) ?? DEFAULT_MAXCONN) / 2);
+}
 
 /** Keeps the plan, the claims and the map entries of a route within render.maxInstanceBytes. */
 const MAX_LENGTH = 850000;

@@ -4,6 +4,7 @@ import { text } from 'node:stream/consumers';
 import { connect as connectTls, createServer as createTlsServer } from 'node:tls';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { freePorts } from '../../support/free-ports.js';
+import { until } from '../../support/until.js';
 import { caBundle, tlsPolicy } from '../backend-tls-objects.js';
 import { backendRef, gateway, GATEWAY_GROUP, gatewayClass, httpRoute, prefixRule } from '../gateway-support.js';
 import { LiveSite, type Output } from '../live-site.js';
@@ -14,7 +15,7 @@ import { passthroughListener, tcpListener, tcpRoute, terminatingListener, tlsRou
 
 const CLIENT = '127.0.0.7';
 const REJECTED = 'rejected';
-const [tcp, weighted, vacant, passthrough, terminate, mixed] = await freePorts(6);
+const [tcp, weighted, vacant, passthrough, terminate, mixed, circular] = await freePorts(7);
 const application = await issue('application', ['app.test']);
 const origin = await startOrigin('web');
 const servers: Server[] = [];
@@ -40,6 +41,7 @@ const OBJECTS = [
     'edge',
     [
       ...[tcpListener('tcp', tcp), tcpListener('weighted', weighted), tcpListener('vacant', vacant)],
+      tcpListener('circular', circular),
       passthroughListener('any', passthrough),
       passthroughListener('zone', passthrough, '*.zone.test'),
       passthroughListener('exact', passthrough, 'exact.test'),
@@ -61,6 +63,8 @@ const OBJECTS = [
   ...(await Promise.all([greeter('a'), greeter('b'), greeter('tls-a', true), greeter('tls-b', true)])).flat(),
   ...[...service('shop', 'web', origin.port), ...service('shop', 'loop', passthrough), ...service('shop', 'empty')],
   httpRoute('shop', 'web', { rules: [prefixRule('/', 'web')] }),
+  ...service('shop', 'circular', circular),
+  tcpRoute('circular', { on: ['circular'], to: ['circular'] }),
   tcpRoute('older', { on: ['tcp'] }),
   tcpRoute('newer', { on: ['tcp'], to: ['b'], age: 1 }),
   tcpRoute('weighted', {
@@ -111,7 +115,7 @@ describe.each([
   let output: Output;
   beforeAll(async () => {
     site = await LiveSite.create(bindOptions);
-    output = await site.render(OBJECTS);
+    output = await site.render(OBJECTS, { global: { maxconn: 400 } });
     await site.start(output);
   }, 60_000);
   afterAll(() => site.stop());
@@ -208,6 +212,16 @@ describe.each([
     socket.write('GET / HTTP/1.1\r\nHost: app.test\r\n\r\n');
     expect(await text(socket).catch(() => '')).toBe('');
   });
+
+  // Behind the PROXY protocol, the second connection lacks its header.
+  if (bindOptions.length === 0) {
+    it('a TCP Service that leads back to the listener takes half of maxconn, and releases it', async () => {
+      expect(await overTcp(circular)).toBe(REJECTED);
+      const row = /^tcproute:shop_circular_circular_80,BACKEND,.*/m.exec(await site.ask('@1 show stat'));
+      expect(row?.[0].split(',')[7]).toBe('200');
+      await until(async () => (await overTcp(tcp)) === 'a', 10_000, 'a connection to another route');
+    });
+  }
 
   it('a Service that leads back to the listener takes one connection', async () => {
     expect(await overTls(passthrough, 'loop.test')).toBe(REJECTED);
