@@ -17,7 +17,7 @@ const MAX_ALT_NAMES = 5;
 export function readVerifiedName({ spec }: BackendTlsPolicy): { name: string; restriction?: string } {
   const { hostname, subjectAltNames } = spec?.validation ?? {};
   const name = parseHost(hostname, HOSTNAME);
-  if (name.startsWith('*') || isIp(name)) {
+  if (name.startsWith('*') || Boolean(isIp(name))) {
     fail(HOSTNAME, 'is a wildcard or an IP address', { fix: "use a DNS name from the server's certificate" });
   }
   const altNames = parseList(subjectAltNames, ALT_NAMES, MAX_ALT_NAMES, (entry, field) =>

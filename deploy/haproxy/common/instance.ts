@@ -26,6 +26,7 @@ export interface Resources {
   listenersets: ResourceAccessor<ListenerSet>;
   httproutes: ResourceAccessor<HttpRoute>;
   /** Their fields are among those of an HTTPRoute. */
+  grpcroutes: ResourceAccessor<HttpRoute>;
   tlsroutes: ResourceAccessor<HttpRoute>;
   tcproutes: ResourceAccessor<HttpRoute>;
   referencegrants: ResourceAccessor<ReferenceGrant>;

@@ -66,8 +66,9 @@ export function publishListenerSetPlan(instance: ListenerSetInstance): void {
   shared.publish('plan', key, { gateway: parent, listeners: planned, ...(refusal && { refusal }) });
   listeners.forEach((listener, index) => {
     if (!isHolding(listener, index)) return;
-    const { name: _name, kinds: _kinds, namespaces: _namespaces, ...held } = planListener(listener, !rejected);
-    shared.publish(`listeners of ${gateway}`, held.id, held);
+    const { id, socket, port, protocol, hostname, passthrough, programmed } = planListener(listener, !rejected);
+    const optional = { ...(hostname && { hostname }), ...(passthrough && { passthrough }) };
+    shared.publish(`listeners of ${gateway}`, id, { id, socket, port, protocol, programmed, ...optional });
   });
   if (!rejected && listeners.some(isValid)) shared.publish(`attached to ${gateway}`, key, true);
   const hasAddress = state?.hasAddress ?? false;
