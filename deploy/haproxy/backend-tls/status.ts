@@ -42,7 +42,7 @@ export function reportPolicy(instance: PolicyInstance): StatusVariants | undefin
   if (ancestors.length > MAX_ANCESTORS) {
     warn(instance, 'TooManyAncestors', `applies to more Gateways than the ${MAX_ANCESTORS} that its status can list`);
   }
-  return statusOf(instance, policy, ancestors.slice(0, MAX_ANCESTORS), [...notes, ...warnAboutUnknownFields(instance)]);
+  return statusOf(instance, policy, ancestors.slice(0, MAX_ANCESTORS), notes);
 }
 
 function ignoredParts({ spec }: BackendTlsPolicy, { restriction }: CheckedPolicy): string[] {
