@@ -162,8 +162,9 @@ describe('annotations on Gateway API objects', () => {
     expect(allowed).toBe(true);
     expect(warnings.join(' ')).toContain('requests get a 403');
     await cluster.store(gateway('a', 'late'));
-    const accepted = { type: 'Accepted', status: 'False', message: expect.stringMatching(/allow-source-range.*403/) };
-    expect(cluster.status(early)?.deployed).toMatchObject({ parents: [{ conditions: [accepted, {}] }] });
+    const accepted = { type: 'Accepted', status: 'True', message: expect.stringMatching(/allow-source-range.*403/) };
+    const unresolved = { type: 'ResolvedRefs', status: 'False', reason: 'AccessRuleNotEnforced' };
+    expect(cluster.status(early)?.deployed).toMatchObject({ parents: [{ conditions: [accepted, unresolved] }] });
   });
 
   it('closes the ports of a stored Gateway', async () => {

@@ -7,14 +7,16 @@ import {
   gatewayClass,
   type GatewaySite,
   HTTP_LISTENER,
+  httpRoute,
   openGatewaySite,
+  prefixRule,
 } from './gateway-support.js';
 import { call, frame, grpcRoute, type GrpcServer, methodRule, startCall, startGrpcServer } from './grpc-support.js';
 import { service } from './objects.js';
 import { type Origin, startOrigin } from './origin.js';
 import { issue, tlsSecret } from './tls-objects.js';
 
-const NAMES = ['exact', 'service', 'method', 'regex', 'header', 'any'];
+const NAMES = ['exact', 'service', 'services', 'method', 'regex', 'header', 'any'];
 const CART = 'shop.v1.Cart';
 const V2 = [{ name: 'Version', value: '2' }];
 
@@ -30,8 +32,12 @@ const ROUTES = [
   on('all', [
     methodRule(undefined, 'any'),
     methodRule(undefined, 'header', V2),
+    methodRule({ method: 'Add' }, 'method'),
+    methodRule({ type: 'RegularExpression', method: 'Find.*' }, 'method'),
+    methodRule({ type: 'RegularExpression', service: 'shop\\.v\\d\\.\\w+' }, 'services'),
     methodRule({ service: CART }, 'service'),
     methodRule({ service: CART }, 'header', V2),
+    methodRule({ type: 'RegularExpression', service: '.*Cart', method: '^(Add|Remove)$' }, 'regex'),
     methodRule({ service: `.${CART}`, method: 'Add' }, 'exact'),
   ]),
   on('one', [methodRule({ service: CART, method: 'Add' }, 'exact'), methodRule({ service: 'Gone' }, 'missing')]),
@@ -40,6 +46,14 @@ const ROUTES = [
     { ...methodRule(undefined, 'any'), filters: [modifier('Request', 'x-added'), modifier('Response', 'x-filter')] },
     { ...methodRule({ service: 'Admin' }, 'any'), filters: [{ type: 'Login' }] },
   ]),
+  httpRoute('a', 'older', { hostnames: ['shared.test'], rules: [prefixRule('/', 'web')] }, OLD),
+  on('shared', [
+    methodRule(undefined, 'any'),
+    methodRule(undefined, 'header', [{ name: 'content-type', value: 'application/grpc+json' }]),
+  ]),
+  on('other', [methodRule(undefined, 'any')], OLD),
+  httpRoute('a', 'newer', { hostnames: ['other.test'], rules: [prefixRule('/', 'web')] }),
+  on('headers', [methodRule(undefined, 'header', [{ type: 'RegularExpression', name: 'version', value: '2\\d' }])]),
   on('tls', [methodRule(undefined, 'tls')]),
   on('private', [methodRule(undefined, 'any')], { annotations: { 'rendergate.dev/allow-source-range': '192.0.2.1' } }),
 ];
@@ -71,9 +85,9 @@ beforeAll(async () => {
 }, 60_000);
 
 afterAll(async () => {
+  for (const server of [origin, ...servers]) server.close();
   for (const session of [h2c, h2]) session.destroy();
   await site.close();
-  for (const server of [origin, ...servers]) server.close();
 });
 
 describe('a GRPCRoute', () => {
@@ -82,7 +96,17 @@ describe('a GRPCRoute', () => {
     [`all.test/${CART}/Add`, 'exact', { version: '2' }],
     [`all.test/${CART}/add`, 'service'],
     [`all.test/${CART}/List`, 'header', { version: '2' }],
-    [`all.test/${CART}s/Add`, 'any'],
+    [`all.test/${CART}/Remove`, 'regex', { version: '2' }],
+    [`all.test/${CART}/RemoveAll`, 'service'],
+    [`all.test/${CART}s/Add`, 'services'],
+    ['all.test/Other/Add', 'method', { version: '2' }],
+    ['all.test/Other/FindAll', 'method'],
+    ['all.test/Other/AddAll', 'any'],
+    ['all.test/Other/Deeper/Add', 'any'],
+    ['shared.test/Other/List', 'any'],
+    ['shared.test/Other/List', 'header', { 'content-type': 'application/grpc+json' }],
+    ['other.test/Other/List', 'any'],
+    ['headers.test/Other/List', 'header', { version: '21' }],
     ['all.test/Other/List', 'header', { version: '2' }],
     ['all.test/Other/List', 'any', { 'content-type': 'application/grpc+proto' }],
     ['tls.test/Other/List', 'tls'],
@@ -109,6 +133,16 @@ describe('a GRPCRoute', () => {
   it('gives other requests an HTTP error', async () => {
     expect(await site.ask('a/edge', { host: 'one.test', path: '/Gone/Get' })).toMatchObject({ status: 500 });
     expect(await site.ask('a/edge', { host: 'one.test', path: '/' })).toMatchObject({ status: 404 });
+  });
+
+  it.each(['shared.test', 'other.test'])('leaves other requests for %s to an HTTPRoute', async (host) => {
+    expect(await site.ask('a/edge', { host, path: '/Other/List' })).toMatchObject({ status: 200 });
+    const form = await call(h2c, `${host}/Other/List`, { 'content-type': 'application/json' });
+    expect([form[':status'], form['x-server']]).toEqual([200, undefined]);
+  });
+
+  it('for all calls needs no search of the patterns', () => {
+    expect(site.files.get('httproutes.map')).toMatch(/^~other\.test@\S+ \S+application\/grpc/m);
   });
 
   it('weighs each call of a connection, and gives an invalid backend its share', async () => {

@@ -6,13 +6,18 @@
 //   CONDITION\r CONDITION\r ... VALUE\n    a line for each match, in order of precedence
 //   \n
 //   :METHOD\r\n
+//   =START OF THE CONTENT TYPE\r\n
 //   name: value\r\n ...
 //   \r\n
 //
 // A condition is the text of the request's line that satisfies it.
 import { hasControlCharacter } from '../common/fields.js';
-import { expressionsOf, hasConditions } from './matches.js';
-import type { RouteMatch } from './types.js';
+import { hasConditions } from './matches.js';
+import type { NameValue, RouteMatch } from './types.js';
+
+export const GRPC_TYPE = 'application/grpc';
+/** The only expression that a list can hold. Most GRPCRoutes have it. */
+export const GRPC_CONDITION = { name: 'content-type', value: `${GRPC_TYPE}.*` };
 
 const EARLIER_MATCHES = '(?:[^\\n]++\\n)*?';
 const MET_CONDITION = '([^\\r\\n]++\\r)(?=(?>.*?\\n(?=\\n)).*?\\n\\1)';
@@ -25,13 +30,22 @@ export const LIST_PATTERN = `(?s)^(?>${EARLIER_MATCHES}(?:${MET_CONDITION})++${V
 export function isListable(match: RouteMatch): boolean {
   const { headers = [], query = [] } = match;
   const isText = headers.every(({ value }) => value.isWellFormed() && !hasControlCharacter(value));
-  return hasConditions(match) && query.length === 0 && expressionsOf(match).length === 0 && isText;
+  const hasExpression = match.regex !== undefined || headers.some((header) => header.regex && !isGrpcCondition(header));
+  return hasConditions(match) && query.length === 0 && !hasExpression && isText;
+}
+
+function isGrpcCondition({ name, value, regex }: NameValue): boolean {
+  return regex !== undefined && name === GRPC_CONDITION.name && value === GRPC_CONDITION.value;
+}
+
+function lineOf(header: NameValue): string {
+  return isGrpcCondition(header) ? `=${GRPC_TYPE}` : `${header.name}: ${header.value}`;
 }
 
 /** The result is one word that the Runtime API takes without escaping. */
 export function matchList(matches: readonly { match: RouteMatch; value: string }[]): string {
   const lines = matches.map(({ match: { method, headers = [] }, value }) => {
-    const conditions = [...(method ? [`:${method}`] : []), ...headers.map((each) => `${each.name}: ${each.value}`)];
+    const conditions = [...(method ? [`:${method}`] : []), ...headers.map(lineOf)];
     return `${[...conditions, value].join('\r')}\n`;
   });
   return lines.join('').replace(/[^\w/|:.-]+/g, encodeURIComponent);

@@ -2,20 +2,18 @@ import { sortBy } from 'rendergate';
 import { isList, listOf, parseList, parseMapping, quote } from '../common/fields.js';
 import { warn } from '../common/instance.js';
 import type { Optional } from '../common/kubernetes.js';
-import type { GrpcMatch, HttpMatch, HttpRule } from '../gateway/api.js';
+import type { HttpMatch, HttpRule } from '../gateway/api.js';
 import type { RouteAccess } from './access.js';
 import { hasAccessFilter } from './access-filters.js';
 import { namedService, parseWeight, resolveBackendRef, routeBackend } from './backend-refs.js';
 import { readFilters } from './filters/read.js';
-import { failureAnswer, isGrpcRoute } from './grpc.js';
-import { readGrpcMatch } from './grpc-matches.js';
 import { checkFilterServices } from './filters/services.js';
+import { failureAnswer } from './grpc.js';
 import { MAX_TARGETS } from './map.js';
-import { readMatch } from './match-fields.js';
+import { readRouteMatch, widerMatch } from './match-kinds.js';
 import { attempt } from './problems.js';
 import { type RegexBudget, regexBudget } from './regex/budget.js';
 import type { RouteBackend, RouteFindings, RouteInstance, RouteMatch, RoutePlan, RouteProblem } from './types.js';
-import { widerGrpcMatches, widerHttpMatches } from './wider-match.js';
 
 interface Share {
   backend: RouteBackend;
@@ -130,30 +128,6 @@ function readRule(
   };
 }
 
-function readRouteMatch(
-  { renderSubject }: RouteInstance,
-  given: unknown,
-  field: string,
-  problems: RouteProblem[],
-  budget: RegexBudget,
-): RouteMatch | undefined {
-  return attempt(problems, () =>
-    isGrpcRoute(renderSubject)
-      ? readGrpcMatch(given as GrpcMatch, field, problems)
-      : readMatch(given as HttpMatch, field, problems, budget),
-  );
-}
-
-/** Never a match for every path, which would refuse the requests of unrelated routes. */
-function widerMatch(instance: RouteInstance, given: unknown, budget: RegexBudget): RouteMatch | undefined {
-  const candidates: unknown[] = isGrpcRoute(instance.renderSubject)
-    ? widerGrpcMatches(given as GrpcMatch)
-    : widerHttpMatches(given as HttpMatch);
-  return candidates
-    .map((one) => readRouteMatch(instance, one, '', [], budget))
-    .find((match) => match && match.path !== '/');
-}
-
 function readShares(
   instance: RouteInstance,
   rule: HttpRule,
@@ -201,7 +175,10 @@ function warnAboutPathParameters(
   matches: readonly Optional<HttpMatch>[],
   ruleField: string,
 ): void {
-  const index = matches.findIndex((match) => typeof match?.path?.value === 'string' && /;|%3b/i.test(match.path.value));
+  const index = matches.findIndex((match) => {
+    const { type, value } = match?.path ?? {};
+    return type !== 'RegularExpression' && typeof value === 'string' && /;|%3b/i.test(value);
+  });
   if (index === -1) return;
   const field = `${ruleField}.matches[${index}].path.value`;
   warn(instance, 'PathParameterIgnored', `${field}: the text from ";" to the next "/" is ignored; remove it`);

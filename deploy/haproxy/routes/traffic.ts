@@ -87,7 +87,8 @@ export function declareRouteFaults(
   const isWithdrawn = rejection.length > 0 && !isHeld;
   for (const problem of new Set([...invalid, ...rejection, ...unresolved.filter(({ isOwn }) => isOwn)])) {
     const { field, message } = problem;
-    const scope = rejection.includes(problem) && !invalid.includes(problem) ? undefined : ruleOf(problem);
+    const scope =
+      isWithdrawn || (rejection.includes(problem) && !invalid.includes(problem)) ? undefined : ruleOf(problem);
     declareFault(traffic, withoutStatus(message), {
       field,
       scope,

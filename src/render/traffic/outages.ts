@@ -44,7 +44,8 @@ function isBrokenBy({ before, after, types }: TrafficChange, fault: FaultRecord,
     answer !== undefined && refKey(answer.object) === refKey(object);
   const isInScope = (side: typeof before): boolean =>
     scope === undefined || (isOwn(side) && `${side.answer?.rule}.`.startsWith(`${scope}.`));
-  if (omitsRoutes === true && types.includes('removed') && isInScope(before)) return true;
+  const isOmitted = types.includes('removed') || (types.includes('owner') && isOwn(before));
+  if (omitsRoutes === true && isOmitted && isInScope(before)) return true;
   // A failing route that takes another object's requests is new, not broken.
   const wasAskedFor = after.route === undefined || isOwn(before);
   return types.includes('failing') && !(after.route && types.includes('removed')) && wasAskedFor && isInScope(after);

@@ -12,7 +12,7 @@ const resource = (alias: string, more: Partial<WatchedResource>): WatchedResourc
 });
 const RESOURCES = [
   resource('sites', { absentIfForbidden: { unlessApplied: 'site' } }),
-  resource('pages', { requires: ['sites'], otherVersions: ['v1beta1'] }),
+  resource('pages', { requires: ['sites'], otherVersions: ['v1beta1'], absentIfForbidden: {} }),
 ];
 
 let fake: FakeApiServer;
@@ -84,6 +84,14 @@ it('starts without a forbidden resource, warns once, and uses it when it is gran
   expect(log).toEqual([expect.stringMatching(/helm upgrade.*no permission to list/)]);
   served.set('v1/sites', list(1, []));
   await until(() => cluster.absent.length === 0);
+});
+
+it('starts without a forbidden resource that names no applied objects', async () => {
+  served.set('v1/pages', refusal(403)).set('v1/services', list(1, [object('site', 1)]));
+  await (
+    await start()
+  ).synced;
+  expect([cluster.absent, cluster.problems]).toEqual([['pages'], []]);
 });
 
 it.each([
