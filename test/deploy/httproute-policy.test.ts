@@ -37,8 +37,10 @@ test.each<[string, object]>([
 });
 
 test.each<[string, object | null]>([
-  ...['RequestMirror', 'ExtensionRef', 'ExternalAuth', 'constructor'].map((type): [string, object] => [type, { type }]),
+  ...['ExtensionRef', 'constructor'].map((type): [string, object] => [type, { type }]),
   ['unsupported type', null],
+  ['has no requestMirror', { type: 'RequestMirror' }],
+  ['has no externalAuth', { type: 'ExternalAuth' }],
   ['has no cors', { type: 'CORS' }],
   ['cannot change Content-Length', set({ 'Content-Length': '0' })],
   ['cannot change upgrade', requestHeaders({ remove: ['upgrade'] })],

@@ -5,6 +5,8 @@ import type { AddressInfo, Server } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
 
+import { planBetween } from '../../src/dataplane/runtime/plan-update.js';
+import { serviceWithEndpoints, withCheckedCluster } from './checked-cluster.js';
 import {
   backendRef,
   gateway,
@@ -82,8 +84,19 @@ describe('traffic', () => {
         ...service('other', 'b', await recorder('b')),
         ...service('closed', 'c', await recorder('c')),
         ...service('shop', 'silent', await listen(createServer((_, response) => held.push(response)))),
+        ...service(
+          'shop',
+          'hints',
+          await listen(
+            createServer((_, response) => {
+              response.writeEarlyHints({ link: '</a>; rel=preload' });
+              held.push(response);
+            }),
+          ),
+        ),
         ...service('shop', 'empty'),
-        ...h2Service('h2-web', h2Web),
+        ...service('shop', 'grpc', h2Web),
+        ...service('shop', 'grpc-copy', h2Copy),
         ...h2Service('h2-copy', h2Copy),
         referenceGrant('other', 'shop', { kind: 'HTTPRoute', namespace: 'shop' }, { kind: 'Service' }),
         route('one', [mirror('a')]),
@@ -98,7 +111,15 @@ describe('traffic', () => {
         ]),
         route('broken', [mirror('missing'), mirror('c', {}, { namespace: 'closed' }), mirror('empty'), mirror('a')]),
         route('silent', [mirror('silent')]),
-        route('grpc', [mirror('h2-copy')], { backendRefs: [backendRef('h2-web')] }),
+        route('hints', [mirror('hints')]),
+        route('h2c', [mirror('h2-copy')]),
+        {
+          ...httpRoute('shop', 'grpc', {
+            hostnames: ['grpc.test'],
+            rules: [{ filters: [mirror('grpc-copy')], backendRefs: [backendRef('grpc')] }],
+          }),
+          kind: 'GRPCRoute',
+        },
         route('private', [mirror('a')], {}, { annotations: { 'rendergate.dev/allow-source-range': '127.0.0.2' } }),
       ],
       { nbthread: 1, defaults: { 'compression algo': 'gzip' } },
@@ -167,10 +188,15 @@ describe('traffic', () => {
     expect(await settled(1)).toMatchObject([{ body: 'onetwo' }]);
   });
 
-  test('mirrors a gRPC stream over h2c when it ends, and does not hold it back', async () => {
+  test('uses the appProtocol of the mirror', async () => {
+    await ask('/h2c');
+    expect(await settled(1)).toMatchObject([{ service: 'h2', path: '/h2c' }]);
+  });
+
+  test('a GRPCRoute mirrors a stream when it ends, and does not hold it back', async () => {
     const session = connect(`http://127.0.0.1:${site.portOf('shop/edge')}`);
     const headers = { 'content-type': 'application/grpc', te: 'trailers' };
-    const stream = session.request({ ':path': '/grpc/Call', ':method': 'POST', ...headers });
+    const stream = session.request({ ':authority': 'grpc.test', ':path': '/grpc/Call', ':method': 'POST', ...headers });
     stream.write('\0\0\0\0\x01a');
     await once(stream, 'data');
     await once(stream.end('\0\0\0\0\x01b'), 'close');
@@ -210,15 +236,19 @@ describe('traffic', () => {
     ]);
   });
 
-  test('a silent mirror has 64 copies in progress, and gets more once it answers', async () => {
-    const answers = await Promise.all(Array.from({ length: 100 }, () => ask('/silent')));
-    expect(new Set(answers.map(({ status }) => status))).toEqual(new Set([200]));
-    await until(() => held.length >= 64);
-    await settled(0);
-    expect(held).toHaveLength(64);
-    for (const response of held.splice(0)) response.destroy();
-    while (held.length === 0) await ask('/silent');
-  });
+  test.each(['/hints', '/silent'])(
+    'the mirror of %s has 64 unanswered copies, and gets more once they end',
+    async (path) => {
+      const own = (): ServerResponse[] => held.filter(({ req }) => req.url === path);
+      const answers = await Promise.all(Array.from({ length: 100 }, () => ask(path)));
+      expect(new Set(answers.map(({ status }) => status))).toEqual(new Set([200]));
+      await until(() => own().length >= 64);
+      await settled(0);
+      expect(own()).toHaveLength(64);
+      for (const response of held.splice(0)) response.destroy();
+      while (own().length === 0) await ask(path);
+    },
+  );
 });
 
 describe('status and admission', () => {
@@ -260,6 +290,39 @@ describe('status and admission', () => {
     } finally {
       await cluster.close();
     }
+  });
+
+  test('keeps checks scoped, and changes endpoints without a reload', async () => {
+    const externalAuth = { protocol: 'HTTP', backendRef: backendRef('a'), http: {}, forwardBody: { maxSize: 10 } };
+    const filters = [mirror('a'), { type: 'ExternalAuth', externalAuth }];
+    await withCheckedCluster([...BASE, ...services, route('one', filters)], async (cluster) => {
+      await cluster.admit(route('two', filters));
+      expect(cluster.world.records.at(-1)).toMatchObject({ checkScope: 'change' });
+      const before = await cluster.files();
+      await cluster.store(...service('shop', 'a', 5));
+      const { reload, commands } = planBetween(before, await cluster.files());
+      expect(reload).toBeUndefined();
+      expect(commands.filter(({ verb }) => verb === 'add server')).toHaveLength(4);
+    });
+  });
+
+  test('shares the limits of a route with its mirrors', async () => {
+    const ports = Array.from({ length: 256 }, (_, index) => index + 1);
+    const mirrors = (from: number): object[] => ports.slice(from, from + 16).map((port) => mirror('big', {}, { port }));
+    const withRefs = (count: number): object => {
+      const backendRefs = ports.slice(0, count).map((port) => backendRef('big', { port }));
+      const rules = ports
+        .slice(0, 16)
+        .map((at) => prefixRule(`/${at}`, '', { filters: mirrors(16 * at - 16), backendRefs }));
+      return httpRoute('shop', 'big', { rules });
+    };
+    await withCheckedCluster([...BASE, ...serviceWithEndpoints('shop', 'big', 30, { ports })], async (cluster) => {
+      expect(await cluster.admit(withRefs(1))).toContain('too many endpoints');
+      const config = await cluster.file('haproxy.cfg');
+      expect(config.match(/^backend .*:mirror$/gm)).toHaveLength(256);
+      expect(config.match(/^ +server 198/gm)?.length).toBeLessThanOrEqual(5000);
+      await expect(cluster.admit(withRefs(2))).rejects.toThrow('split the route');
+    });
   });
 
   test('without Lua, serves the rule without its mirror', async () => {

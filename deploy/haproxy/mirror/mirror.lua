@@ -3,6 +3,7 @@
 
 local MAX_BODY_BYTES = 65536
 local MAX_BODY_PARTS = 1024
+local MAX_RESPONSES = 4 -- including interim ones
 -- The copies in progress in one thread, for one mirror, one route and one namespace.
 local MAX_PENDING = { 64, 128, 256 }
 -- Longer than the timeouts of the frontend and its backends.
@@ -37,14 +38,19 @@ end
 
 -- Tells whether the frontend has answered in a way that leaves the connection usable.
 local function read_answer(socket)
-  local is_usable = false
-  while true do
-    local line = socket:receive('*l')
-    if not line then return false end
-    if line == '' then return is_usable end
-    if string.find(line, '^HTTP/1%.1 204') then is_usable = true end
-    if line == 'connection: close' then is_usable = false end
+  for _ = 1, MAX_RESPONSES do
+    local status, closes = tonumber(string.sub(socket:receive('*l') or '', 10, 12)), false
+    if not status then return false end
+    repeat
+      local line = socket:receive('*l')
+      if not line then return false end
+      closes = closes or line == 'connection: close'
+    until line == ''
+    if status >= 200 then return status == 204 and not closes end
   end
+  -- The frontend may still wait for this mirror, so the copy has to keep counting.
+  core.sleep(SOCKET_TIMEOUT_SECONDS)
+  return false
 end
 
 local function disconnect(worker)

@@ -87,7 +87,7 @@ describe('traffic', () => {
         route('body', [auth({}, { forwardBody: { maxSize: 10 } })]),
         route('largest', [auth({}, { forwardBody: { maxSize: 65_535 } })]),
         route('ordered', [
-          requestHeaders({ set: pairs({ 'x-tenant': 'shop' }), remove: ['x-user'] }),
+          requestHeaders({ set: pairs({ 'x-tenant': 'shop' }), remove: ['x-user', 'x-forwarded-for'] }),
           auth({ allowedHeaders: ['x-tenant'], ...copied }),
         ]),
         route('twice', [auth({ path: '/rule', ...copied })], {
@@ -221,6 +221,7 @@ describe('traffic', () => {
     await ask('/ordered', { 'x-tenant': 'other' });
     expect(checks).toMatchObject([{ headers: { 'x-tenant': 'shop' } }]);
     expect(forwarded).toMatchObject([{ headers: { 'x-user': 'ada' } }]);
+    expect(forwarded[0]?.headers).not.toHaveProperty('x-forwarded-for');
   });
 
   test('the checks of the rule and the backendRef both apply, each with its own headers', async () => {

@@ -88,7 +88,7 @@ export function authCheckOf({ prefix, sent, copied, maxBodyBytes }: AuthFilter, 
     service: { backend },
     target: text`${prefix === '' ? text`` : fmt(prefix)}%[pathq]`,
     clientHeaders: unique(['authorization', ...sent]),
-    // HAProxy adds this header only after the rules.
+    // HAProxy adds this header only after the rules. The value is the same as for auth-url.
     addedHeaders: sent.includes('x-forwarded-for') ? [{ name: 'x-forwarded-for', value: text`%[src]` }] : [],
     copiedHeaders: copied,
     alwaysSetsCookies: false,
