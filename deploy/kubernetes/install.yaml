@@ -221,6 +221,10 @@ spec:
                                 - field
                                 - setting
                               x-kubernetes-preserve-unknown-fields: true
+                            maxItems:
+                              minimum: 1
+                              maximum: 9007199254740991
+                              type: integer
                           required:
                             - keys
                           x-kubernetes-preserve-unknown-fields: true
@@ -746,10 +750,15 @@ rules:
   - apiGroups:
       - gateway.networking.k8s.io
     resources:
+      - backendtlspolicies
       - gatewayclasses
       - gateways
+      - grpcroutes
       - httproutes
+      - listenersets
       - referencegrants
+      - tcproutes
+      - tlsroutes
     verbs:
       - get
       - list
@@ -766,9 +775,14 @@ rules:
   - apiGroups:
       - gateway.networking.k8s.io
     resources:
+      - backendtlspolicies/status
       - gatewayclasses/status
       - gateways/status
+      - grpcroutes/status
       - httproutes/status
+      - listenersets/status
+      - tcproutes/status
+      - tlsroutes/status
     verbs:
       - patch
   - apiGroups:

@@ -185,6 +185,10 @@ spec:
                                 - field
                                 - setting
                               x-kubernetes-preserve-unknown-fields: true
+                            maxItems:
+                              minimum: 1
+                              maximum: 9007199254740991
+                              type: integer
                           required:
                             - keys
                           x-kubernetes-preserve-unknown-fields: true

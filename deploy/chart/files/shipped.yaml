@@ -120,6 +120,32 @@ spec:
         listeners:
           keys:
             - name
+    listenersets:
+      apiVersion: gateway.networking.k8s.io/v1
+      kind: ListenerSet
+      resource: listenersets
+      ownership:
+        by: parent
+        owners:
+          - gateways
+        paths:
+          - $.spec.parentRef
+      quarantineFallbacks:
+        module: quarantine/fallbacks
+        function: listenerSetFallbacks
+      requires:
+        - gateways
+        - namespaces
+      optional: true
+      absentIfForbidden:
+        unlessApplied: gateway.rendergate.dev/listener-sets
+      review: true
+      ignoreFields:
+        - $.status
+      statusLists:
+        listeners:
+          keys:
+            - name
     httproutes:
       apiVersion: gateway.networking.k8s.io/v1
       kind: HTTPRoute
@@ -128,6 +154,7 @@ spec:
         by: parent
         owners:
           - gateways
+          - listenersets
         paths:
           - $.spec.parentRefs[*]
       quarantineFallbacks:
@@ -138,6 +165,98 @@ spec:
       requires:
         - gateways
         - namespaces
+      review: true
+      ignoreFields:
+        - $.status
+      statusLists:
+        parents:
+          keys:
+            - parentRef
+          owner:
+            field: controllerName
+            setting: controller
+    grpcroutes:
+      apiVersion: gateway.networking.k8s.io/v1
+      kind: GRPCRoute
+      resource: grpcroutes
+      ownership:
+        by: parent
+        owners:
+          - gateways
+          - listenersets
+        paths:
+          - $.spec.parentRefs[*]
+      quarantineFallbacks:
+        module: quarantine/fallbacks
+        function: routeFallbacks
+      requires:
+        - gateways
+        - namespaces
+      optional: true
+      absentIfForbidden: {}
+      review: true
+      ignoreFields:
+        - $.status
+      statusLists:
+        parents:
+          keys:
+            - parentRef
+          owner:
+            field: controllerName
+            setting: controller
+    tlsroutes:
+      apiVersion: gateway.networking.k8s.io/v1
+      kind: TLSRoute
+      resource: tlsroutes
+      ownership:
+        by: parent
+        owners:
+          - gateways
+          - listenersets
+        paths:
+          - $.spec.parentRefs[*]
+      quarantineFallbacks:
+        module: streams/fallbacks
+        function: streamRouteFallbacks
+      otherVersions:
+        - v1alpha3
+        - v1alpha2
+      requires:
+        - gateways
+        - namespaces
+      optional: true
+      absentIfForbidden: {}
+      review: true
+      ignoreFields:
+        - $.status
+      statusLists:
+        parents:
+          keys:
+            - parentRef
+          owner:
+            field: controllerName
+            setting: controller
+    tcproutes:
+      apiVersion: gateway.networking.k8s.io/v1
+      kind: TCPRoute
+      resource: tcproutes
+      ownership:
+        by: parent
+        owners:
+          - gateways
+          - listenersets
+        paths:
+          - $.spec.parentRefs[*]
+      quarantineFallbacks:
+        module: streams/fallbacks
+        function: streamRouteFallbacks
+      otherVersions:
+        - v1alpha2
+      requires:
+        - gateways
+        - namespaces
+      optional: true
+      absentIfForbidden: {}
       review: true
       ignoreFields:
         - $.status
@@ -167,6 +286,35 @@ spec:
       review: true
       indexBy:
         - $.metadata.namespace
+    backendtlspolicies:
+      apiVersion: gateway.networking.k8s.io/v1
+      kind: BackendTLSPolicy
+      resource: backendtlspolicies
+      ownership:
+        by: shared
+        owners:
+          - gateways
+        failOpen: true
+      quarantineFallbacks:
+        module: backend-tls/fallbacks
+        function: policyFallbacks
+      otherVersions:
+        - v1alpha3
+      requires:
+        - gateways
+      optional: true
+      absentIfForbidden: {}
+      review: true
+      ignoreFields:
+        - $.status
+      statusLists:
+        ancestors:
+          keys:
+            - ancestorRef
+          owner:
+            field: controllerName
+            setting: controller
+          maxItems: 16
     namespaces:
       apiVersion: v1
       kind: Namespace
@@ -240,6 +388,8 @@ spec:
       directory: annotations
     backend:
       directory: backend
+    backend-tls:
+      directory: backend-tls
     common:
       directory: common
     external-auth:
@@ -248,12 +398,16 @@ spec:
       directory: gateway
     ingress:
       directory: ingress
+    mirror:
+      directory: mirror
     proxy:
       directory: proxy
     quarantine:
       directory: quarantine
     routes:
       directory: routes
+    streams:
+      directory: streams
     tls:
       directory: tls
   snippets:
@@ -273,6 +427,8 @@ spec:
       templateFile: backend/fixed-responses.eta
     backend-source-ranges:
       templateFile: backend/source-ranges.eta
+    backend-connection-ranges:
+      templateFile: backend/connection-ranges.eta
     backend-cors:
       templateFile: backend/cors.eta
     backend-client-limits:
@@ -287,6 +443,14 @@ spec:
       templateFile: backend/redirect.eta
     backend-session-cookie:
       templateFile: backend/session-cookie.eta
+    backend-session-token:
+      templateFile: backend/session-token.eta
+    backend-forwarded-for:
+      templateFile: backend/forwarded-for.eta
+    backend-retries:
+      templateFile: backend/retries.eta
+    backend-deadline:
+      templateFile: backend/deadline.eta
     backend-response-rewrite:
       templateFile: backend/response-rewrite.eta
     backend-fallback:
@@ -299,8 +463,12 @@ spec:
       templateFile: backend/canary.eta
     backend-rewrite:
       templateFile: backend/rewrite.eta
+    backend-mirroring:
+      templateFile: mirror/rules.eta
     backend-status:
       templateFile: backend/status.eta
+    backend-grpc-status:
+      templateFile: backend/grpc-status.eta
     backend-servers:
       templateFile: backend/servers.eta
     backend-userlist:
@@ -314,9 +482,10 @@ spec:
       requires:
         - gatewayclasses
         - gateways
-        - httproutes
     error-pages-frontend:
       templateFile: backend/error-pages-frontend.eta
+    mirror-frontend:
+      templateFile: mirror/frontend.eta
     external-auth-proxy:
       templateFile: external-auth/proxy.eta
     external-auth-tls:
@@ -335,8 +504,17 @@ spec:
       templateFile: gateway/frontend.eta
       requires:
         - gateways
+    gateway-sessions:
+      templateFile: routes/session.eta
+      requires:
+        - gatewayclasses
+        - gateways
     gateway-binds:
       templateFile: gateway/binds.eta
+      requires:
+        - gateways
+    stream-frontend:
+      templateFile: streams/frontend.eta
       requires:
         - gateways
   components:
@@ -486,6 +664,18 @@ spec:
         - recordEvent
         - statusPatch
         - declareTraffic
+    reference-grant:
+      sources:
+        - referencegrants
+      requires:
+        - gatewayclasses
+        - gateways
+        - referencegrants
+      group: reference-grant
+      kind: text
+      templateFile: gateway/reference-grant.eta
+      effects:
+        - recordEvent
     gateway:
       sources:
         - gateways
@@ -499,6 +689,33 @@ spec:
         - publishValue
         - recordEvent
         - declareTraffic
+    listenerset:
+      sources:
+        - listenersets
+      requires:
+        - gatewayclasses
+        - gateways
+        - listenersets
+      group: routing
+      kind: text
+      templateFile: gateway/listener-set.eta
+      effects:
+        - publishValue
+        - recordEvent
+    gateway-listeners:
+      sources:
+        - gateways
+      requires:
+        - gatewayclasses
+        - gateways
+      group: gateway-listeners
+      kind: crtList
+      templateFile: gateway/merge.eta
+      consumes:
+        - routing
+      effects:
+        - publishValue
+        - declareTraffic
     gateway-plan:
       sources:
         - gateways
@@ -506,10 +723,29 @@ spec:
         - gatewayclasses
         - gateways
       group: gateways
-      kind: crtList
+      kind: text
       templateFile: gateway/plan.eta
       consumes:
         - routing
+        - gateway-listeners
+      effects:
+        - publishValue
+        - recordEvent
+        - declareTraffic
+    listenerset-plan:
+      sources:
+        - listenersets
+      requires:
+        - gatewayclasses
+        - gateways
+        - listenersets
+      group: listener-sets
+      kind: text
+      templateFile: gateway/listener-set-plan.eta
+      consumes:
+        - routing
+        - gateway-listeners
+        - gateways
       effects:
         - publishValue
         - recordEvent
@@ -525,6 +761,8 @@ spec:
       templateFile: gateway/sockets.eta
       consumes:
         - gateways
+      optionalConsumes:
+        - listener-sets
     gateway-service:
       sources:
         - gateways
@@ -539,6 +777,7 @@ spec:
     gateway-status:
       sources:
         - gateways
+        - listenersets
       requires:
         - gatewayclasses
         - gateways
@@ -549,20 +788,23 @@ spec:
         - gateways
       optionalConsumes:
         - routes
+        - listener-sets
       effects:
         - statusPatch
     httproute:
       sources:
         - httproutes
+        - grpcroutes
       requires:
         - gatewayclasses
         - gateways
-        - httproutes
       group: routes
       kind: text
       templateFile: routes/route.eta
       consumes:
         - gateways
+      optionalConsumes:
+        - listener-sets
       effects:
         - publishValue
         - recordEvent
@@ -571,18 +813,64 @@ spec:
     httproute-backends:
       sources:
         - httproutes
+        - grpcroutes
       requires:
         - gatewayclasses
         - gateways
-        - httproutes
       group: backends
       kind: haproxy
       templateFile: proxy/backends.eta
       consumes:
         - routes
+        - gateways
       effects:
         - backendPlan
         - recordEvent
+        - declareTraffic
+    backend-tls:
+      sources:
+        - backendtlspolicies
+      requires:
+        - gatewayclasses
+        - gateways
+        - backendtlspolicies
+      group: gateways
+      kind: text
+      templateFile: backend-tls/policy.eta
+      effects:
+        - publishValue
+    backend-tls-system-cas:
+      sources:
+        - backendtlspolicies
+      requires:
+        - gatewayclasses
+        - gateways
+        - backendtlspolicies
+      group: backends
+      kind: haproxy
+      whenAnyPathExists:
+        - $.spec.validation.wellKnownCACertificates
+      templateFile: backend-tls/system-cas.eta
+      effects:
+        - backendPlan
+    backend-tls-status:
+      sources:
+        - backendtlspolicies
+      requires:
+        - gatewayclasses
+        - gateways
+        - backendtlspolicies
+      group: backend-tls
+      kind: text
+      templateFile: backend-tls/status.eta
+      consumes:
+        - gateways
+      optionalConsumes:
+        - routes
+      effects:
+        - publishValue
+        - recordEvent
+        - statusPatch
         - declareTraffic
     gateway-listener-map:
       sources:
@@ -590,18 +878,20 @@ spec:
       requires:
         - gatewayclasses
         - gateways
-      group: listener-map
+      group: gateway-listener-map
       kind: map
       templateFile: gateway/listener-map.eta
       consumes:
         - gateways
+      optionalConsumes:
+        - listener-sets
     httproute-index:
       sources:
         - httproutes
+        - grpcroutes
       requires:
         - gatewayclasses
         - gateways
-        - httproutes
       group: httproute-index
       kind: map
       templateFile: routes/index.eta
@@ -612,10 +902,10 @@ spec:
     httproute-patterns:
       sources:
         - httproutes
+        - grpcroutes
       requires:
         - gatewayclasses
         - gateways
-        - httproutes
       group: httproute-patterns
       kind: map
       templateFile: routes/patterns.eta
@@ -623,6 +913,81 @@ spec:
         - routes
       effects:
         - recordEvent
+    stream-sockets:
+      sources:
+        - gateways
+      requires:
+        - gatewayclasses
+        - gateways
+      group: stream-sockets
+      kind: haproxy
+      templateFile: streams/sockets.eta
+      consumes:
+        - gateways
+      optionalConsumes:
+        - listener-sets
+    stream-internal-backends:
+      sources:
+        - gateways
+      requires:
+        - gatewayclasses
+        - gateways
+      group: backends
+      kind: haproxy
+      templateFile: streams/internal-backends.eta
+      consumes:
+        - gateways
+      optionalConsumes:
+        - listener-sets
+    stream-route:
+      sources:
+        - tlsroutes
+        - tcproutes
+      requires:
+        - gatewayclasses
+        - gateways
+      group: routes
+      kind: text
+      templateFile: streams/route.eta
+      consumes:
+        - gateways
+      optionalConsumes:
+        - listener-sets
+      effects:
+        - publishValue
+        - recordEvent
+        - declareTraffic
+    stream-map:
+      sources:
+        - tlsroutes
+        - tcproutes
+      requires:
+        - gatewayclasses
+        - gateways
+      group: stream-map
+      kind: map
+      templateFile: streams/map.eta
+      consumes:
+        - routes
+      effects:
+        - recordEvent
+        - statusPatch
+    stream-backends:
+      sources:
+        - tlsroutes
+        - tcproutes
+      requires:
+        - gatewayclasses
+        - gateways
+      group: backends
+      kind: haproxy
+      templateFile: streams/backends.eta
+      consumes:
+        - routes
+      effects:
+        - backendPlan
+        - recordEvent
+        - declareTraffic
   outputs:
     haproxy.cfg:
       kind: haproxy
@@ -646,12 +1011,17 @@ spec:
       kind: map
       requires:
         - gateways
-      template: <%~ group('listener-map') %>
+      template: <%~ group('gateway-listener-map') %>
     httproutes.map:
       kind: map
       requires:
         - gateways
       templateFile: routes/httproutes.map.eta
+    streams.map:
+      kind: map
+      requires:
+        - gateways
+      template: <%~ group('stream-map') %>
     crt-list.txt:
       kind: crtList
       templateFile: ingress/crt-list.txt.eta
@@ -660,7 +1030,7 @@ spec:
       requires:
         - gateways
       cell:
-        group: gateways
+        group: gateway-listeners
         name: crt-list
     error-pages.lua:
       kind: text
@@ -668,9 +1038,19 @@ spec:
     external-auth.lua:
       kind: text
       templateFile: external-auth/check.lua
+    mirror.lua:
+      kind: text
+      requires:
+        - gateways
+      templateFile: mirror/mirror.lua
     basic-auth.lua:
       kind: text
       templateFile: backend/basic-auth.lua
+    deadline.lua:
+      kind: text
+      requires:
+        - gateways
+      templateFile: backend/deadline.lua
     gateway-services.yaml:
       kind: resources
       requires:
@@ -688,6 +1068,15 @@ spec:
       cell:
         group: routing
         name: secret-file
+    backend-cas/:
+      kind: text
+      sensitive: true
+      requires:
+        - gateways
+        - backendtlspolicies
+      cell:
+        group: backend-tls
+        name: ca-file
     route-secrets/:
       kind: text
       sensitive: true
