@@ -31,7 +31,7 @@ ingressClass:
   compatibility: ""
 
 gatewayAPI:
-  # Serves Gateways and HTTPRoutes once the cluster has their CRDs. false also removes their RBAC rules and Services.
+  # Serves Gateways and their routes once the cluster has their CRDs. false also removes their RBAC rules and Services.
   enabled: true
 
 gatewayClass:
