@@ -19,6 +19,7 @@ import { issue, tlsSecret } from './tls-objects.js';
 const NAMES = ['exact', 'service', 'services', 'method', 'regex', 'header', 'any'];
 const CART = 'shop.v1.Cart';
 const V2 = [{ name: 'Version', value: '2' }];
+const OLD = { creationTimestamp: '2020-01-01T00:00:00Z' };
 
 const on = (host: string, rules: object[], metadata: object = {}): object =>
   grpcRoute('a', host, { hostnames: [`${host}.test`], rules }, metadata);
