@@ -115,6 +115,14 @@ describe('a listener with a hostname', () => {
     expect((await review(named('root'))).warnings).toMatch(/shop\/any-host loses b\.test\/docs to /);
   });
 
+  it('warns when a new hostname alone lets a route take longer paths', async () => {
+    const before = httpRoute('shop', 'root', { ...NAMED, rules: [prefixRule('/', 'web')] });
+    await cluster.store(before);
+    const { warnings } = await review(named('root'));
+    await cluster.store(deleted(before));
+    expect(warnings).toMatch(/shop\/any-host loses b\.test\/docs to /);
+  });
+
   it('keeps a route without hostnames on the fast path until another route names the host', async () => {
     expect(await keyOfDocs()).toBe('=b.test');
     const first = await review(named('a'));

@@ -77,8 +77,9 @@ function keysOf(declaration: Declaration): readonly string[] {
 
 /** Regular expressions have the empty path, because a lookup has to try all of a host's. */
 export function routeKey({ record, owner }: Declaration<'route'>): string {
-  const { entryPoint, table = '', host, path, pathType } = record;
-  return join('route', entryPoint, table, reversed(host), pathType === 'regex' ? '' : path, matchKey(record), owner);
+  const { entryPoint, table = '', host, precedenceHost = '', path, pathType } = record;
+  const match = matchKey(record) + precedenceHost;
+  return join('route', entryPoint, table, reversed(host), pathType === 'regex' ? '' : path, match, owner);
 }
 
 /** What distinguishes the routes of one host and path. */
