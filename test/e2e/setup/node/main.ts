@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import type { V1ConfigMap, V1EndpointSlice, V1Pod, V1Secret, V1Service } from '@kubernetes/client-node';
 import { findAssets } from '../assets.js';
 import { startControlPlane } from '../control-plane.js';
+import { KUBELET_PORT, startLogServer } from './log-server.js';
 import { createNodeNetwork, NODE_IP, NODE_NAME, SERVICE_RANGE } from './network.js';
 import { NodeApi } from './node-api.js';
 import { PodWorker } from './pod.js';
@@ -44,7 +45,14 @@ spawn(
 );
 
 const api = new NodeApi(kubeconfig);
-await api.create('/api/v1/nodes', { metadata: { name: NODE_NAME } });
+await startLogServer(join(directory, 'logs'));
+await api.create('/api/v1/nodes', {
+  metadata: { name: NODE_NAME },
+  status: {
+    addresses: [{ type: 'InternalIP', address: NODE_IP }],
+    daemonEndpoints: { kubeletEndpoint: { Port: KUBELET_PORT } },
+  },
+});
 const configMaps = api.informer<V1ConfigMap>('/api/v1/configmaps');
 const secrets = api.informer<V1Secret>('/api/v1/secrets');
 const slices = api.informer<V1EndpointSlice>('/apis/discovery.k8s.io/v1/endpointslices');
