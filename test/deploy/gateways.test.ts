@@ -137,7 +137,7 @@ describe('Gateways with Services', () => {
     ['Accepted=False UnsupportedProtocol', { protocol: 'UDP' }],
     ['Conflicted=True HostnameConflict', {}],
     ['Conflicted=True ProtocolConflict', { protocol: 'HTTPS' }],
-    ['ResolvedRefs=False InvalidRouteKinds', { port: 81, allowedRoutes: { kinds: [{ kind: 'GRPCRoute' }] } }],
+    ['ResolvedRefs=False InvalidRouteKinds', { port: 81, allowedRoutes: { kinds: [{ kind: 'TCPRoute' }] } }],
   ])('a listener gets %s and a warning', async (problem, fields) => {
     const object = edge({}, [HTTP_LISTENER, { ...HTTP_LISTENER, name: 'bad', ...fields }]);
     const { allowed, warnings } = await cluster.review(object);
@@ -165,7 +165,7 @@ describe('Gateways with Services', () => {
     expect(await cluster.review(route)).toMatchObject({ allowed: true, warnings: [] });
     await store(route);
     expect(cluster.status(edge())?.deployed?.['listeners']).toMatchObject([
-      { attachedRoutes: 1, supportedKinds: [{ kind: 'HTTPRoute' }] },
+      { attachedRoutes: 1, supportedKinds: [{ kind: 'HTTPRoute' }, { kind: 'GRPCRoute' }] },
       { attachedRoutes: 0, supportedKinds: [] },
     ]);
   });

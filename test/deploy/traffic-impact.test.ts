@@ -16,8 +16,12 @@ const wide = ingress('shop', 'wide', paths('office.test', '/wiki'), { 'allow-sou
 
 const HTTPS = { name: 'https', port: 443, protocol: 'HTTPS', tls: { certificateRefs: [{ name: 'shop' }] } };
 const edge = (listeners = [HTTP_LISTENER, HTTPS], spec = {}) => gateway('shop', 'edge', listeners, spec);
-const RETRY = { retry: { attempts: 2 } };
-const [cart, pay, broken] = [prefixRule('/cart', 'web'), prefixRule('/pay', 'web'), prefixRule('/old', 'web', RETRY)];
+const UNSUPPORTED = { filters: [{ type: 'RequestRedirect', requestRedirect: { scheme: 'ftp' } }] };
+const [cart, pay, broken] = [
+  prefixRule('/cart', 'web'),
+  prefixRule('/pay', 'web'),
+  prefixRule('/old', 'web', UNSUPPORTED),
+];
 const route = (rules, spec = {}) => httpRoute('shop', 'api', { hostnames: ['api.test'], rules, ...spec });
 
 let cluster;
@@ -40,9 +44,11 @@ async function warningsOf(object, operation) {
 
 describe('an update that breaks routes which it still asks for', () => {
   it('is denied with the field, the cause, the routes and the fix', async () => {
-    const { allowed, message } = await cluster.review(route([{ ...cart, ...RETRY }, pay, broken]));
+    const { allowed, message } = await cluster.review(route([{ ...cart, ...UNSUPPORTED }, pay, broken]));
     expect(allowed).toBe(false);
-    expect(message).toContain('spec.rules[0].retry: is not supported; this would break api.test/cart\n');
+    expect(message).toContain(
+      'spec.rules[0].filters[0].requestRedirect.scheme: is not http or https; this would break api.test/cart\n',
+    );
     expect(message).toMatch(/fix: +change or remove it/);
   });
 
@@ -52,7 +58,7 @@ describe('an update that breaks routes which it still asks for', () => {
   it.each([
     ['spec.rules[0].matches[0].path.type', 'api.test/cart\n', route([{ ...cart, ...glob }, pay, broken])],
     ['spec.rules[1].backendRefs[0]', 'api.test/pay\n', route([cart, { ...pay, ...bucket }, broken])],
-    ['spec.rules[0].retry', 'api.test/pay\n', route([{ ...pay, ...RETRY }, broken])],
+    ['spec.rules[0].filters[0].requestRedirect.scheme', 'api.test/pay\n', route([{ ...pay, ...UNSUPPORTED }, broken])],
     ['spec.rules[0].http.paths[0].backend', 'office.test/\n', ingress('shop', 'office', { rules: [resource] }, OFFICE)],
     [
       'spec.infrastructure.parametersRef',
@@ -79,12 +85,12 @@ describe('an update that breaks routes which it still asks for', () => {
   const missingSecret = { ...HTTPS, tls: { certificateRefs: [{ name: 'missing' }] } };
   it.each([
     ['a create', httpRoute('shop', 'new', { hostnames: ['new.test'], rules: [broken] })],
-    ['a new rule that served nothing', route([cart, pay, broken, prefixRule('/new', 'web', RETRY)])],
+    ['a new rule that served nothing', route([cart, pay, broken, prefixRule('/new', 'web', UNSUPPORTED)])],
     ['a missing Service', route([prefixRule('/cart', 'missing'), pay, broken])],
     ['a missing grant', route([{ ...cart, backendRefs: [backendRef('web', { namespace: 'other' })] }, pay, broken])],
     [
       'a missing Service beside a new unsupported rule',
-      route([prefixRule('/cart', 'missing'), pay, broken, prefixRule('/new', 'web', RETRY)]),
+      route([prefixRule('/cart', 'missing'), pay, broken, prefixRule('/new', 'web', UNSUPPORTED)]),
     ],
     ['a missing Secret', edge([HTTP_LISTENER, missingSecret])],
     ['removing the rule before an unsupported one', route([cart, broken])],

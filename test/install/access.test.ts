@@ -36,10 +36,15 @@ describe('access rights', () => {
       '/secrets',
       '/services',
       'discovery.k8s.io/endpointslices',
+      'gateway.networking.k8s.io/backendtlspolicies',
       'gateway.networking.k8s.io/gatewayclasses',
       'gateway.networking.k8s.io/gateways',
+      'gateway.networking.k8s.io/grpcroutes',
       'gateway.networking.k8s.io/httproutes',
+      'gateway.networking.k8s.io/listenersets',
       'gateway.networking.k8s.io/referencegrants',
+      'gateway.networking.k8s.io/tcproutes',
+      'gateway.networking.k8s.io/tlsroutes',
       'networking.k8s.io/ingressclasses',
       'networking.k8s.io/ingresses',
     ];
@@ -92,9 +97,14 @@ describe('access rights', () => {
     expect(allowed(rules, 'create')).toEqual(['events.k8s.io/events']);
     expect(allowed(rules, 'patch')).toEqual([
       'events.k8s.io/events',
+      'gateway.networking.k8s.io/backendtlspolicies/status',
       'gateway.networking.k8s.io/gatewayclasses/status',
       'gateway.networking.k8s.io/gateways/status',
+      'gateway.networking.k8s.io/grpcroutes/status',
       'gateway.networking.k8s.io/httproutes/status',
+      'gateway.networking.k8s.io/listenersets/status',
+      'gateway.networking.k8s.io/tcproutes/status',
+      'gateway.networking.k8s.io/tlsroutes/status',
       'networking.k8s.io/ingresses/status',
     ]);
     for (const verb of ['update', 'delete', 'deletecollection']) expect(allowed(rules, verb)).toEqual([]);
