@@ -375,7 +375,6 @@ spec:
                         type: string
                         nullable: true
                       sources:
-                        minItems: 1
                         type: array
                         items:
                           type: string

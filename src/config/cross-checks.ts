@@ -125,6 +125,8 @@ function checkComponents(spec: Spec, names: KnownNames, diagnostics: Diagnostics
       diagnostics.add(path, message);
     }
     if (source !== undefined) checkAlias(source, [...path, 'source'], names, diagnostics);
+    if (sources?.length === 0 && !requires?.length)
+      diagnostics.add([...path, 'sources'], 'is empty; name at least one alias of watchedResources');
     checkAliases(sources ?? [], [...path, 'sources'], names, diagnostics);
     checkAliases(requires, [...path, 'requires'], names, diagnostics);
     checkOnDemand(spec, component, path, diagnostics);

@@ -43,13 +43,18 @@ function withoutOwners(resource: unknown, removed: ReadonlySet<unknown>): unknow
   return { ...(resource as Mapping), ownership: { ...(ownership as Mapping), owners } };
 }
 
-/** Undefined if the component has no source left. */
+/**
+ * A component without a source left is removed, unless it states what it `requires`. Then it stays without instances,
+ * so that outputs can still read its group.
+ */
 function withoutSources(component: unknown, removed: ReadonlySet<unknown>): unknown {
   if (removed.has(ownValue(component, 'source'))) return undefined;
   const all = listAt(component, 'sources');
   const sources = all.filter((alias) => !removed.has(alias));
   if (sources.length === all.length) return component;
-  return sources.length === 0 ? undefined : { ...(component as Mapping), sources };
+  if (sources.length > 0) return { ...(component as Mapping), sources };
+  const isKept = listAt(component, 'requires').length > 0;
+  return isKept ? { ...(component as Mapping), sources, consumes: [], optionalConsumes: [] } : undefined;
 }
 
 /** Drops the entries for which `change` returns undefined. */

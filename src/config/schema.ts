@@ -161,7 +161,7 @@ const component = z.strictObject({
   ...template,
   mode: z.literal('resourceProjection').optional(),
   source: text.optional(),
-  sources: z.array(text).min(1, 'is empty; name at least one alias of watchedResources').optional(),
+  sources: z.array(text).optional(),
   bindings: z.strictObject(template).optional(),
   group,
   kind: z.enum(OUTPUT_KINDS).default('haproxy'),

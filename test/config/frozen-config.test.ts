@@ -79,14 +79,16 @@ describe('an explicit release', () => {
     expect(sources.filter(({ file, text }) => texts.get(file) !== text)).toEqual([]);
   });
 
-  it('changes no watch, setting or applied kind', () => {
+  it('drops the watches of later kinds, and changes no other watch, setting or applied kind', () => {
     const rest = ({ watchedResources, extraContext, apply, check }) => ({
       watches: watchedResources.map((watch) => ({ ...watch, quarantineFallbacks: 'quarantineFallbacks' in watch })),
       extraContext,
       apply,
       check,
     });
-    expect(rest(load({ extends: 'shipped-0.1' }))).toEqual(rest(load({})));
+    const later = ['backendtlspolicies', 'grpcroutes', 'listenersets', 'tcproutes', 'tlsroutes'];
+    const watchedResources = Object.fromEntries(later.map((alias) => [alias, { enabled: false }]));
+    expect(rest(load({ extends: 'shipped-0.1' }))).toEqual(rest(load({ watchedResources })));
   });
 });
 

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { gateway, gatewayClass, httpRoute, openCluster, prefixRule } from './gateway-support.js';
+import { gateway, gatewayClass, httpRoute, openCluster, prefixRule, renderCluster } from './gateway-support.js';
 import { grpcRoute, methodRule } from './grpc-support.js';
 import { service } from './objects.js';
 
@@ -29,3 +29,16 @@ it('routes of two kinds with one name have their own plans, backends and attachm
     await cluster.close();
   }
 }, 60_000);
+
+it.each([
+  [['tlsroutes', 'tcproutes'], true],
+  [['httproutes', 'grpcroutes'], false],
+  [['httproutes', 'grpcroutes', 'tlsroutes', 'tcproutes'], false],
+])('serves Gateways while %j are disabled', async (aliases, hasRoute) => {
+  const route = httpRoute('shop', 'web', { rules: [prefixRule('/', 'web')] });
+  const objects = [gatewayClass, gateway('shop', 'edge'), ...service('shop', 'web'), route];
+  const watchedResources = Object.fromEntries(aliases.map((alias) => [alias, { enabled: false }]));
+  const config = (await renderCluster(objects, {}, { watchedResources })).get('haproxy.cfg');
+  expect(config).toContain('frontend gateways');
+  expect(config?.includes('backend route:shop_web')).toBe(hasRoute);
+});
