@@ -1,7 +1,7 @@
 import { Lexer, LineCounter, parseAllDocuments, type Document, type YAMLParseError } from 'yaml';
 
 /** Characters: an object ends at 1.5 MiB in etcd, and the parser takes 4 s for the worst MiB known. */
-export const MAX_CHARACTERS = 1024 * 1024;
+export const MAX_CHARACTERS = 1.5 * 1024 * 1024;
 
 /** Of brackets in brackets, and of anything once read: above what a RenderConfig may have, far below what ends a stack. */
 export const MAX_YAML_DEPTH = 100;

@@ -61,7 +61,7 @@ function damaged(text: string, at: number, damage: Damage): string {
 
 describe('the shipped document', () => {
   it('loads', () => {
-    expect(parseConfig(SHIPPED, 'rendergate.yaml', readTemplate).components).toHaveLength(22);
+    expect(parseConfig(SHIPPED, 'rendergate.yaml', readTemplate).components).toHaveLength(34);
   });
 
   it('with one to three fields damaged loads, or each mistake has a place in it', () => {

@@ -101,8 +101,8 @@ describe('a RenderConfig object', () => {
   it('may be no object at all', () => {
     for (const value of [{}, { spec: null }, { spec: [] }, { apiVersion: 1, kind: {}, metadata: 'x', spec: 'y' }])
       expect(() => parseConfigObject(value)).toThrow(ConfigError);
-    expect(mistakesOf((draft) => Object.assign(draft.spec.extraContext, { text: 'x'.repeat(1_100_000) }))).toEqual([
-      'spec: is larger than 1048576 characters',
+    expect(mistakesOf((draft) => Object.assign(draft.spec.extraContext, { text: 'x'.repeat(1_600_000) }))).toEqual([
+      'spec: is larger than 1572864 characters',
     ]);
   });
 });

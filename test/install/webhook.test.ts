@@ -38,19 +38,20 @@ describe('the installed registration', () => {
 describe('the rules that the leader writes', () => {
   it('name only reviewed resources', () => {
     const matches = [...webhookMatches(reviewScope(shipped).resources, 'gate').values()];
+    const routes = ['grpcroutes', 'httproutes', 'tcproutes', 'tlsroutes'];
+    const gatewayApi = [
+      'backendtlspolicies',
+      'gatewayclasses',
+      'gateways',
+      'listenersets',
+      'referencegrants',
+      ...routes,
+    ];
+    const owned = [...gatewayApi, 'ingressclasses', 'ingresses'].sort();
     expect(matches.map(({ rules }) => rules?.flatMap(({ resources }) => resources))).toEqual([
-      ['gatewayclasses', 'gateways', 'httproutes', 'ingressclasses', 'ingresses', 'referencegrants'],
+      owned,
       ['secrets', 'services'],
-      [
-        'gatewayclasses',
-        'gateways',
-        'httproutes',
-        'ingressclasses',
-        'ingresses',
-        'referencegrants',
-        'secrets',
-        'services',
-      ],
+      [...owned, 'secrets', 'services'].sort(),
     ]);
   });
 
