@@ -170,7 +170,7 @@ test.each([
   ['tls.certificateRefs', gateway('shop', 'a', [https({ name: 'none' })])],
   ['add one in infra', gateway('shop', 'a', [https({ namespace: 'infra', name: 'tls' })])],
   ['change one port', gateway('shop', 'a', [{ ...HTTP_LISTENER, port: 443 }, https({ name: 'tls' })])],
-  ['spec.addresses: ', gateway('shop', 'a', [HTTP_LISTENER], { addresses: [{ value: '192.0.2.1' }] })],
+  ['spec.addresses: ', gateway('shop', 'a', [HTTP_LISTENER], { addresses: [{ value: '127.0.0.1' }] })],
 ])('a review says "%s"', async (message, object) => {
   expect(JSON.stringify(await cluster.review(object))).toContain(message);
 });

@@ -33,7 +33,7 @@ const broken: Edit = (text) => `${text}\n  no-such-keyword\n`;
 const saying =
   (word: string): Edit =>
   (text) =>
-    text.replace("'no route'", word);
+    text.replace("string 'no route'", `string ${word}`);
 
 const ingress = (name: string, annotations: string, host = name, service = 'app'): string => `---
 apiVersion: networking.k8s.io/v1
