@@ -14,6 +14,7 @@ type Rule = Readonly<Record<'apiGroups' | 'resources' | 'verbs', string[]>> & { 
 
 const program = process.env['HELM'] ?? findAssets()?.helm;
 const DIGEST = 'rendergate.dev/check-digest';
+const LATER_KINDS = /^(backendtlspolicies|grpcroutes|listenersets|tcproutes|tlsroutes)\b/;
 const HELM_LABELS = ['app.kubernetes.io/instance', 'app.kubernetes.io/managed-by'];
 
 const idOf = ({ kind, metadata }: Manifest): string => `${kind} ${metadata.namespace ?? ''}/${metadata.name}`;
@@ -24,10 +25,12 @@ function helm(...args: string[]): SpawnSyncReturns<string> {
 }
 
 /** Removes differences of form: Helm's labels, the grouping of RBAC rules, and how the configuration is serialized. */
-function comparable(objects: readonly Manifest[]): unknown {
+function comparable(objects: readonly Manifest[], ignoredResources?: RegExp): unknown {
   const entries = objects.map((object) => [
     idOf(object),
-    object.kind.endsWith('Role') ? { ...object, rules: permissions(object['rules'] as Rule[]) } : object,
+    object.kind.endsWith('Role')
+      ? { ...object, rules: permissions(object['rules'] as Rule[], ignoredResources) }
+      : object,
   ]);
   return JSON.parse(JSON.stringify(Object.fromEntries(entries)), (key, value: unknown): unknown => {
     if (HELM_LABELS.includes(key)) return undefined;
@@ -36,9 +39,11 @@ function comparable(objects: readonly Manifest[]): unknown {
   });
 }
 
-function permissions(rules: readonly Rule[]): string[] {
+function permissions(rules: readonly Rule[], ignored?: RegExp): string[] {
   const all = rules.flatMap(({ apiGroups, resources, resourceNames, verbs }) =>
-    resources.map((resource) => JSON.stringify([apiGroups, resource, resourceNames, verbs])),
+    resources
+      .filter((resource) => !ignored?.test(resource))
+      .map((resource) => JSON.stringify([apiGroups, resource, resourceNames, verbs])),
   );
   return [...new Set(all)].sort();
 }
@@ -70,7 +75,14 @@ function permissions(rules: readonly Rule[]): string[] {
     const charted = (loadAll(stdout) as (Manifest | null)[]).filter((object) => object !== null);
     const { config, options } = resolveInstall({ namespace, values, existingNamespace: true });
     const printed = installation(config, options).flatMap(({ objects }) => objects);
-    expect(comparable(charted.filter((object) => !isHook(object)))).toEqual(comparable(printed));
+    // These values select the frozen templates, which the chart cannot tell. It also grants the kinds that they ignore.
+    const ignored = names.includes('overrides') ? LATER_KINDS : undefined;
+    expect(
+      comparable(
+        charted.filter((object) => !isHook(object)),
+        ignored,
+      ),
+    ).toEqual(comparable(printed));
     expect(charted.filter(isHook).map(idOf).sort()).toEqual(runtimeObjects(options).map(idOf).sort());
   });
 

@@ -76,10 +76,16 @@ describe('rendergate diff', () => {
   });
 
   it('denies an update that breaks a served route, and leaves it out of the impact', async () => {
-    expect(await report([route()], [route({ retry: { attempts: 2 } })], ...GATEWAY)).toMatchObject({
+    expect(
+      await report(
+        [route()],
+        [route({ filters: [{ type: 'ExtensionRef', extensionRef: { group: '', kind: 'A', name: 'a' } }] })],
+        ...GATEWAY,
+      ),
+    ).toMatchObject({
       code: 1,
       verdict: 'denied',
-      changes: [{ operation: 'UPDATE', message: expect.stringContaining('spec.rules[0].retry') }],
+      changes: [{ operation: 'UPDATE', message: expect.stringContaining('spec.rules[0].filters[0]') }],
       impact: { total: 0 },
       reload: { action: 'none' },
     });
