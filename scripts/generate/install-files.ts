@@ -4,7 +4,7 @@ import { parse, stringify } from 'yaml';
 import * as z from 'zod';
 import { resolveInstall } from '../../src/tools/manifests.js';
 import { CLUSTER_SCOPED } from '../../src/config/cluster-scoped.js';
-import { NAMESPACES_FROM } from '../../src/config/inherited-spec.js';
+import { NAMESPACES_FROM, REPLACEABLE_WATCHES } from '../../src/config/inherited-spec.js';
 import { renderConfigDefinition } from '../../src/install/crd.js';
 import { printInstallation, printRemoval } from '../../src/install/print.js';
 import { valuesSchema } from '../../src/install/values-schema.js';
@@ -25,6 +25,7 @@ export function generatedFiles(): Record<string, string> {
       spec,
       clusterScopedKinds: [...CLUSTER_SCOPED],
       namespacesFrom: NAMESPACES_FROM,
+      replaceableWatches: REPLACEABLE_WATCHES,
     }),
   };
 }

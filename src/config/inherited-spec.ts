@@ -20,10 +20,13 @@ export const NAMESPACES_FROM: Readonly<Record<string, readonly string[]>> = {
   referencedConfigMaps: ['secrets', GATEWAYS, 'ingresses'],
 };
 
+/** A document's own watch of one of these kinds, or with one of these aliases, turns off only that kind. */
+export const REPLACEABLE_WATCHES = ['backendtlspolicies', 'grpcroutes', 'listenersets', 'tcproutes', 'tlsroutes'];
+
 /** The shipped spec, adjusted so that it works with what an extending document replaces or limits. */
 export function inheritedSpec(base: unknown, document: unknown): unknown {
   const own = ownValue(document, 'spec');
-  let spec = withNamespaces(ownValue(base, 'spec'), own);
+  let spec = withNamespaces(withoutReplaced(ownValue(base, 'spec'), own), own);
   // The shipped haproxy.cfg has the profiles and the peers section that backends refer to, and the frontend of the Gateways.
   if (replacesMainFile(own))
     spec = merge(spec, {
@@ -43,14 +46,11 @@ export function inheritedSpec(base: unknown, document: unknown): unknown {
 export function gatewayWarning(base: unknown, document: unknown): string | undefined {
   const own = ownValue(document, 'spec');
   if (typeof valueAt(own, ['watchedResources', GATEWAYS, 'enabled']) === 'boolean') return undefined;
-  const routes = entriesOf(valueAt(base, ['spec', 'watchedResources']))
-    .filter(([, entry]) => valueAt(entry, ['ownership', 'by']) === 'parent')
-    .map(([, entry]) => ownValue(entry, 'kind'));
-  const off = `the shipped Gateway API support is off, so it serves no ${['Gateway', ...routes].join(' or ')}`;
+  const off = 'the shipped Gateway API support is off, so it serves no Gateway or route';
   const field = `spec.watchedResources.${GATEWAYS}.enabled`;
   if (replacesMainFile(own))
     return `${off}: spec.outputs replaces ${MAIN_FILE}. Include the gateway-* snippets in it and set ${field} to true, or set it to false to silence this warning`;
-  const clash = gatewayClash(ownValue(base, 'spec'), own);
+  const clash = gatewayClash(withoutReplaced(ownValue(base, 'spec'), own), own);
   return clash && `${off}: ${clash}. Rename or remove yours, or set ${field} to false to silence this warning`;
 }
 
@@ -76,6 +76,15 @@ function withNamespaces(spec: unknown, own: unknown): unknown {
     return namespaces ? [[alias, { namespaces }]] : [];
   });
   return merge(spec, { watchedResources: Object.fromEntries(limits) as object });
+}
+
+function withoutReplaced(spec: unknown, own: unknown): unknown {
+  const defined = entriesOf(ownValue(own, 'watchedResources')).filter(([, entry]) => ownValue(entry, 'kind'));
+  const replaced = REPLACEABLE_WATCHES.filter((alias) => {
+    const kind = valueAt(spec, ['watchedResources', alias, 'kind']);
+    return defined.some(([name, entry]) => name === alias || ownValue(entry, 'kind') === kind);
+  });
+  return replaced.length > 0 ? withoutResources(spec, replaced) : spec;
 }
 
 /** The first watch, component, group or output of the document that the Gateway API support defines too. */

@@ -59,6 +59,7 @@ function permissions(rules: readonly Rule[], ignored?: RegExp): string[] {
     ['edge', ['gateways', 'no-gateways']],
     ['edge', ['own-main-file']],
     ['edge', ['own-routes']],
+    ['edge', ['own-kinds']],
     ['edge', ['invented-kinds']],
     ['kube-system', ['production', 'operators', 'reduced']],
   ])('agrees with `manifests` in the namespace %s with the values %j', (namespace, names) => {

@@ -22,7 +22,7 @@ const CLASH = {
   outputs: { 'mine.txt': { kind: 'text', template: "<%~ group('routes') %>" } },
 };
 const WARNING =
-  'Gateway API support is off, so it serves no Gateway or HTTPRoute: spec.components.mine uses the group "routes"';
+  'Gateway API support is off, so it serves no Gateway or route: spec.components.mine uses the group "routes"';
 
 describe('a configuration that turns Gateway API off as a side effect', () => {
   const config = join(scratch.path, 'rendergate.yaml');
@@ -57,4 +57,20 @@ describe('a configuration that turns Gateway API off as a side effect', () => {
     expect(warnings({ ...CLASH, watchedResources: { gateways: { enabled: false } } })).toBeUndefined();
     expect(warnings({})).toBeUndefined();
   });
+});
+
+it.each([
+  ['tlsroutes', 'TLSRoute', 'tlsroutes'],
+  ['mine', 'GRPCRoute', 'grpcroutes'],
+  ['policies', 'BackendTLSPolicy', 'backendtlspolicies'],
+])('the own watch %s of %s replaces only that kind', (alias, kind, resource) => {
+  const watch = { apiVersion: 'gateway.networking.k8s.io/v1', kind, resource };
+  const { warnings, watchedResources, components } = parseCheckedObject(
+    document({ watchedResources: { [alias]: watch } }),
+  );
+  expect(warnings).toBeUndefined();
+  expect(watchedResources.filter((one) => one.kind === kind)).toMatchObject([{ alias, review: false }]);
+  const sources = components.flatMap((one) => one.sources);
+  expect(sources).toContain('httproutes');
+  expect(sources).not.toContain(resource);
 });

@@ -1165,3 +1165,9 @@ namespacesFrom:
     - secrets
     - gateways
     - ingresses
+replaceableWatches:
+  - backendtlspolicies
+  - grpcroutes
+  - listenersets
+  - tcproutes
+  - tlsroutes

@@ -28,6 +28,12 @@ It follows src/config/inherited-spec.ts. */}}
 {{- $spec := $shipped.spec }}
 {{- $own := include "rendergate.overrides" . | fromJson }}
 {{- $watches := $own.watchedResources | default dict }}
+{{- range $alias := $shipped.replaceableWatches }}
+  {{- $kind := (get $spec.watchedResources $alias).kind }}
+  {{- range $name, $watch := $watches }}
+    {{- if and ($watch).kind (or (eq $name $alias) (eq $watch.kind $kind)) }}{{ include "rendergate.removeResource" (list $spec $alias) }}{{ end }}
+  {{- end }}
+{{- end }}
 {{- range $alias, $watch := $spec.watchedResources }}
   {{- $sources := empty ($watch.ownership).owners | ternary (get $shipped.namespacesFrom $alias | default list) (list "ingresses") }}
   {{- range reverse $sources }}
@@ -58,7 +64,9 @@ It follows src/config/inherited-spec.ts. */}}
 {{- $_ := unset $spec.watchedResources $alias }}
 {{- range $section := list $spec.controllerResources $spec.components $spec.outputs }}
   {{- range $name, $entry := $section }}
-    {{- if or (has $alias $entry.requires) (deepEqual $entry.sources (list $alias)) }}{{ $_ := unset $section $name }}{{ end }}
+    {{- if or (has $alias $entry.requires) (deepEqual $entry.sources (list $alias)) }}{{ $_ := unset $section $name }}
+    {{- else if has $alias $entry.sources }}{{ $_ := set $entry "sources" (without $entry.sources $alias) }}
+    {{- end }}
   {{- end }}
 {{- end }}
 {{- range $spec.apply.kinds }}
