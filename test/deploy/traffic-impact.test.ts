@@ -58,7 +58,17 @@ describe('an update that breaks routes which it still asks for', () => {
   it.each([
     ['spec.rules[0].matches[0].path.type', 'api.test/cart\n', route([{ ...cart, ...glob }, pay, broken])],
     ['spec.rules[1].backendRefs[0]', 'api.test/pay\n', route([cart, { ...pay, ...bucket }, broken])],
-    ['spec.rules[0].filters[0].requestRedirect.scheme', 'api.test/pay\n', route([{ ...pay, ...UNSUPPORTED }, broken])],
+    [
+      'spec.rules[0].filters[0].requestRedirect.scheme',
+      'api.test/pay\n',
+      route([{ ...pay, ...UNSUPPORTED }, broken, prefixRule('/new', 'web')]),
+    ],
+    // Without a valid rule, the route is not accepted and loses all its requests.
+    [
+      'spec.rules[0].filters[0].requestRedirect.scheme',
+      'api.test/cart, api.test/pay\n',
+      route([{ ...pay, ...UNSUPPORTED }]),
+    ],
     ['spec.rules[0].http.paths[0].backend', 'office.test/\n', ingress('shop', 'office', { rules: [resource] }, OFFICE)],
     [
       'spec.infrastructure.parametersRef',
