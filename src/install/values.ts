@@ -1,4 +1,4 @@
-import { type Document, LineCounter, parse, parseAllDocuments, type Tags } from 'yaml';
+import { type Document, LineCounter, parse, parseAllDocuments, Scalar, type Tags, visit } from 'yaml';
 import { Diagnostics } from '../config/diagnostics.js';
 import { ConfigError } from '../config/render-config.js';
 import { ownValue, reportIssues, valueAt } from '../config/schema-issues.js';
@@ -22,6 +22,11 @@ interface Layer {
   readonly diagnostics: Diagnostics;
 }
 
+const EMPTY = 'is empty; give it a value, or delete the line';
+
+/** In a plain scalar, where it stands for indentation or a separator. Between words it is text. */
+const NO_BREAK_SPACE = /(?<=^[ -]*|[:,])\u00a0|\u00a0(?=#|$)/m;
+
 /** Merges files over the chart's defaults as Helm does: later ones win, and null removes a default. Throws ConfigError. */
 export function parseValues(files: readonly ValuesFile[]): ParsedValues {
   const layers = files.flatMap(layersOf);
@@ -33,7 +38,10 @@ export function parseValues(files: readonly ValuesFile[]): ParsedValues {
   for (const issue of result.error.issues) {
     const path = issue.code === 'unrecognized_keys' ? [...issue.path, ...issue.keys.slice(0, 1)] : issue.path;
     const layer = layers.findLast(({ value }) => valueAt(value, path) !== undefined) ?? layers.at(-1);
-    if (layer !== undefined) reportIssues([issue], merged, valueNames, layer.diagnostics);
+    if (layer === undefined) continue;
+    if (issue.code !== 'unrecognized_keys' && valueAt(layer.value, path) === null)
+      layer.diagnostics.addToName(path, EMPTY);
+    else reportIssues([issue], merged, valueNames, layer.diagnostics);
   }
   throwMistakes(layers);
   throw result.error;
@@ -53,10 +61,28 @@ export function overlay(base: unknown, top: unknown, nulls: 'keep' | 'remove'): 
 function layersOf({ name, text }: ValuesFile): Layer[] {
   const lineCounter = new LineCounter();
   const options = { version: '1.1', customTags: helmTags, prettyErrors: false, lineCounter } as const;
-  return parseAllDocuments(text.replaceAll(/\r\n?/g, '\n'), options).map((document) => {
+  const source = text.replaceAll(/\r\n?/g, '\n');
+  return parseAllDocuments(source, options).map((document) => {
     const diagnostics = new Diagnostics(name, document, lineCounter);
-    return { value: valueOf(document, diagnostics), diagnostics };
+    const pasted = pasteMistake(document, source);
+    const value = pasted ? diagnostics.addAt(pasted.offset, [], pasted.message, true) : valueOf(document, diagnostics);
+    return { value, diagnostics };
   });
+}
+
+/** What comes along when values are copied from a web page. YAML reads it as text, so its own errors would mislead. */
+function pasteMistake(document: Document.Parsed, source: string): { offset: number; message: string } | undefined {
+  const [start, , end] = document.range;
+  const fence = source.slice(start, end).search(/^(```|~~~)/m);
+  if (fence !== -1) return { offset: start + fence, message: 'is a Markdown code fence; delete the line' };
+  let offset: number | undefined;
+  visit(document, {
+    Scalar(_key, { type, range }) {
+      const at = type === Scalar.PLAIN && range ? source.slice(range[0], range[1]).search(NO_BREAK_SPACE) : -1;
+      if (at !== -1 && range) offset ??= range[0] + at;
+    },
+  });
+  return offset === undefined ? undefined : { offset, message: 'has a no-break space (U+00A0); use a normal space' };
 }
 
 /** Helm reads YAML 1.1, where `yes` is true, but leaves dates and `12:30` as strings. */

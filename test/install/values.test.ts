@@ -31,6 +31,13 @@ describe('manifests --values', () => {
     expect(resolve(content).options.replicas).toBe(7);
   });
 
+  it('keeps no-break spaces and fences inside of texts', () => {
+    const { podAnnotations } = resolve(
+      'server:\n  podAnnotations:\n    a: 5\u00a0kB\n    b: |\n      ```\n      \u00a0\n',
+    ).options.values.server;
+    expect(podAnnotations).toEqual({ a: '5\u00a0kB', b: '```\n\u00a0\n' });
+  });
+
   it('lets flags override values, and runs HAProxy from the same image', () => {
     const { options } = resolve(`${text}image: { repository: one }`, { replicas: 4, image: 'two:2' });
     expect(options).toMatchObject({ replicas: 4, image: 'two:2', haproxyImage: 'two:2' });
@@ -44,6 +51,15 @@ describe('manifests --values', () => {
     ['server: {}\nserver: {}', /values.yaml:2:1.*unique/],
     ['extraContext: &a { b: *a }', /invalid YAML/],
     ['- a', /must be a mapping/],
+    ['server:\n\u00a0\u00a0replicas: 3', /values.yaml:2:1.*no-break space/],
+    ['server:\n  replicas:\u00a03', /values.yaml:2:12.*no-break space/],
+    ['server:\n  podLabels:\n    a: b\n   \u00a0c: d', /values.yaml:4:4.*no-break space/],
+    ['service:\n  type: NodePort\u00a0\n', /values.yaml:2:17.*no-break space/],
+    ['```yaml\nserver: { replicas: 3 }\n```', /values.yaml:1:1.*Markdown code fence/],
+    ['server: { replicas: 3 }\n```', /values.yaml:2:1.*Markdown code fence/],
+    ['server:\n  replicas:', /values.yaml:2:3.*server.replicas: is empty/],
+    ['service:', /values.yaml:1:1.*service: is empty/],
+    ['service:\n  annotations:\n    a:', /values.yaml:3:5.*is empty/],
     ['extraContext: { trustedProxy: [] }', /did you mean "trustedProxies"/],
     ['config: { components: { hosts: { template: "<% if ( %>" } } }', /does not compile/],
   ])('rejects %j', (content, message) => {

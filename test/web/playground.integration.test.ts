@@ -98,6 +98,19 @@ describe('the first example', () => {
     expect(await traced('proxy/haproxy.cfg.eta')).toHaveLength(1);
   });
 
+  test('groups the templates by folder', async () => {
+    const select = page.getByLabel('Template file');
+    expect(await select.locator('> option').allTextContents()).toEqual(['rendergate.yaml']);
+    expect(await select.locator('optgroup[label="proxy/"] option').allTextContents()).toContain('proxy/backends.eta');
+  });
+
+  test('does not call an Ingress of another class allowed', async () => {
+    await append('change.yaml', '  ingressClassName: other');
+    expect(await verdict()).toMatch(/^Not judged[^]*does not serve this Ingress/);
+    await button('Reset').click();
+    expect(await verdict()).toMatch(/^Allowed/);
+  });
+
   test('is denied and repaired by mouse', async () => {
     await button('Break the timeout').click();
     expect(await verdict()).toMatch(/^Denied[^]*denied the request[^]*5 parsecs/);

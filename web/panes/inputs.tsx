@@ -3,6 +3,7 @@ import { useLayoutEffect, useState } from 'preact/hooks';
 import type { Completions, Diagnostic, Position, Workspace } from '../api.js';
 import { Editor, type EditorProps } from '../editor/editor.js';
 import { editing } from '../editor/extensions.js';
+import { fileOptions } from '../file-options.js';
 import type { Trace } from '../source-map.js';
 import { TabbedPane } from '../tabs.js';
 
@@ -49,11 +50,7 @@ export function Inputs(props: Props): VNode {
 
   const fileSelect = (
     <select aria-label="Template file" value={file} onChange={(event) => setFile(event.currentTarget.value)}>
-      {Object.keys(workspace.files).map((name) => (
-        <option key={name} value={name}>
-          {name}
-        </option>
-      ))}
+      {fileOptions(Object.keys(workspace.files))}
     </select>
   );
   return (

@@ -22,6 +22,7 @@ function headline({ value, error }: Answer<Evaluation>): [title: string, tone: '
       ? ['Not reviewed', 'warning']
       : ['No change to review', 'neutral'];
   if (!verdict.allowed) return ['Denied', 'bad'];
+  if (verdict.notJudged !== undefined) return ['Not judged', 'warning'];
   return [
     verdict.warnings.length > 0 ? `Allowed with ${count(verdict.warnings.length, 'warning')}` : 'Allowed',
     'good',
@@ -53,6 +54,7 @@ export function VerdictPane({ answer, onOpen, onRetry }: Props): VNode {
             {answer.error} <button onClick={onRetry}>Try again</button>
           </p>
         )}
+        {verdict?.notJudged !== undefined && <p>The API server stores this change, but {verdict.notJudged}.</p>}
         {verdict && (
           <pre>
             <span class="muted">{`$ ${verdict.command}\n`}</span>

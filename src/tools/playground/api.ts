@@ -77,6 +77,8 @@ export interface Diagnostic {
 
 export interface Verdict {
   readonly allowed: boolean;
+  /** Why an allowed change says nothing about whether the object is valid. */
+  readonly notJudged?: string;
   /** For example `kubectl apply -f change.yaml`. */
   readonly command: string;
   /** What kubectl prints, warnings included. */

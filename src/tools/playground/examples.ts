@@ -6,7 +6,13 @@ import { packageRoot, SHIPPED_CONFIG } from '../../util/package-root.js';
 import type { Example, Workspace } from './api.js';
 import { editableFiles } from './workspace-config.js';
 
-export const DEMO_OBJECTS: string = join(packageRoot(), 'deploy/demo/manifests');
+const DEMO = join(packageRoot(), 'deploy/demo');
+
+/** The files with the objects that the playground starts with. */
+export function demoFiles(): string[] {
+  const names = readdirSync(join(DEMO, 'manifests')).sort();
+  return [...names.map((name) => join(DEMO, 'manifests', name)), join(DEMO, 'playground-classes.yaml')];
+}
 
 /** An entry of deploy/demo/playground.yaml. */
 interface Entry extends Omit<Example, 'workspace' | 'suggestions'>, Partial<Workspace> {
@@ -16,11 +22,10 @@ interface Entry extends Omit<Example, 'workspace' | 'suggestions'>, Partial<Work
 
 export function loadExamples(): Example[] {
   const shipped = editableFiles(SHIPPED_CONFIG, loadConfig(SHIPPED_CONFIG));
-  const demo = readdirSync(DEMO_OBJECTS)
-    .sort()
-    .map((name) => readFileSync(join(DEMO_OBJECTS, name), 'utf8'))
+  const demo = demoFiles()
+    .map((path) => readFileSync(path, 'utf8'))
     .join('---\n');
-  const entries = parse(readFileSync(join(DEMO_OBJECTS, '../playground.yaml'), 'utf8')) as readonly Entry[];
+  const entries = parse(readFileSync(join(DEMO, 'playground.yaml'), 'utf8')) as readonly Entry[];
   return entries.map(
     ({ files = shipped, objects = demo, change, operation = 'apply', suggestions = [], ...about }) => ({
       ...about,

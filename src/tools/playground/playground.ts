@@ -13,7 +13,7 @@ import type { Example, Workspace } from './api.js';
 import { guardedChecker } from '../../check/check-guard.js';
 import { loadCompletions } from './completions.js';
 import { Evaluator } from './evaluator.js';
-import { loadExamples, DEMO_OBJECTS } from './examples.js';
+import { demoFiles, loadExamples } from './examples.js';
 import { type Manifest, toYaml } from './manifests.js';
 import { withGeneratedSecrets } from './secrets.js';
 import { type PlaygroundServer, startServer } from './server.js';
@@ -61,7 +61,7 @@ export async function startPlayground(options: PlaygroundOptions): Promise<Playg
 }
 
 async function ownExample(
-  { resources = [DEMO_OBJECTS], ...options }: PlaygroundOptions,
+  { resources = demoFiles(), ...options }: PlaygroundOptions,
   config: RenderConfig,
   files: Workspace['files'],
   notices: string[],

@@ -22,6 +22,8 @@ export interface Review {
   readonly object: EditorObject;
   readonly operation: 'CREATE' | 'UPDATE' | 'DELETE';
   readonly judgement: Judgement;
+  /** Why rendergate ignores the object. */
+  readonly ignored: string | undefined;
   /** Absent if the change does not render or is not watched. */
   readonly rendered?: {
     readonly change: ObjectChange;
@@ -50,8 +52,8 @@ export async function reviewChange(
   if (second !== undefined) return refuse(second, 'a change has one object; move this one to the objects');
   const old = stored.objects.find((candidate) => isSameObject(candidate, object));
   if (isDelete && old === undefined) return refuse(object, `${object.range.label} is not among the objects`);
-  const ignored = isDelete ? undefined : whyNotServed(object, engine);
-  if (ignored !== undefined)
+  const ignored = whyNotServed(isDelete && old !== undefined ? old : object, engine);
+  if (ignored !== undefined && !isDelete)
     diagnostics.push({ severity: 'warning', message: `not served: ${ignored}`, position: fieldPosition(object) });
 
   const operation = isDelete ? 'DELETE' : old === undefined ? 'CREATE' : 'UPDATE';
@@ -75,13 +77,13 @@ export async function reviewChange(
     const byRef = new Map([...stored.byRef, ...parsed.byRef]);
     diagnostics.push(...faults.flatMap((fault) => faultDiagnostics(fault, byRef)));
   }
-  if (render === undefined || change === undefined) return { object, operation, judgement };
+  if (render === undefined || change === undefined) return { object, operation, judgement, ignored };
   const [files, work, impact] = await Promise.all([
     host.request('files', { render, all: true }),
     host.request('reviewWork', { render }),
     impactOf(judgement, engine),
   ]);
-  return { object, operation, judgement, rendered: { change, files, work, impact } };
+  return { object, operation, judgement, ignored, rendered: { change, files, work, impact } };
 }
 
 /** The API server stores such a change without asking, but it still affects the outputs. */

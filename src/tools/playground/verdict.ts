@@ -16,12 +16,21 @@ export function kubectlVerdict(review: Review, { mode }: AdmissionSettings): Ver
     warnings.unshift(warningLine(`would be ${decision.kind}: ${decision.message}`));
   const allowed = mode === 'warn' || decision.kind === 'allowed';
   const result = allowed ? success(review) : failure(review, decision);
+  const notJudged = allowed ? whyNotJudged(review) : undefined;
   return {
     allowed,
+    ...(notJudged !== undefined && { notJudged }),
     warnings,
     command: `kubectl ${review.operation === 'DELETE' ? 'delete' : 'apply'} -f ${FILE}`,
     text: [...warnings.map((warning) => `Warning: ${warning}`), result].join('\n'),
   };
+}
+
+function whyNotJudged({ object, ignored, judgement: { decision } }: Review): string | undefined {
+  if (ignored !== undefined) return `rendergate does not serve this ${object.kind}: ${ignored}`;
+  if (decision.kind === 'unjudged') return 'the review gave no verdict, and admission.mode is warn';
+  const isBypassed = decision.kind === 'allowed' && decision.reason === 'out-of-scope';
+  return isBypassed ? `the webhook does not review this ${object.kind}` : undefined;
 }
 
 function success({ object: { apiVersion, kind, name }, operation }: Review): string {

@@ -142,6 +142,21 @@ describe('evaluation', () => {
     expect(await evaluate(example('new-ingress'))).toEqual({ ...first, warm: true, milliseconds: expect.any(Number) });
   });
 
+  it("judges an Ingress of the manual's class, and says when an object is not judged", async () => {
+    const broken = example('new-ingress', 0);
+    const withClass = (name: string) =>
+      broken.change.replace(/^spec:\n( +ingressClassName: .*\n)?/m, `spec:\n  ingressClassName: ${name}\n`);
+    const verdictFor = async (change: string) => (await evaluate({ ...broken, change })).verdict;
+    expect((await verdictFor(withClass('rendergate')))?.text).toMatch(/denied the request[^]*5 parsecs/);
+    expect(await verdictFor(withClass('nginx'))).toMatchObject({
+      allowed: true,
+      notJudged: expect.stringContaining('class "nginx"'),
+    });
+    const namespace = '{ apiVersion: v1, kind: Namespace, metadata: { name: new } }';
+    expect((await verdictFor(namespace))?.notJudged).toBe('the webhook does not review this Namespace');
+    expect((await evaluate(example('new-ingress'))).verdict).not.toHaveProperty('notJudged');
+  });
+
   it('allows, warns about and denies an HTTPRoute', async () => {
     const moved = await evaluate(example('route'));
     expect(moved).toMatchObject({
