@@ -249,6 +249,7 @@ spec:
     external-auth: { directory: external-auth }
     gateway: { directory: gateway }
     ingress: { directory: ingress }
+    logs: { directory: logs }
     mirror: { directory: mirror }
     proxy: { directory: proxy }
     quarantine: { directory: quarantine }
@@ -303,6 +304,8 @@ spec:
     # Rules that both frontends have.
     frontend-headers: { templateFile: proxy/frontend-headers.eta }
     frontend-target: { templateFile: proxy/frontend-target.eta }
+    log-requests: { templateFile: logs/requests.eta }
+    log-connections: { templateFile: logs/connections.eta }
     # Exists only while some host's TLS is passed through.
     frontend-passthrough: { templateFile: proxy/frontend-passthrough.eta }
     # The parts of haproxy.cfg that exist only while a Gateway is served.
@@ -588,6 +591,21 @@ spec:
       templateFile: streams/backends.eta
       consumes: [routes]
       effects: [backendPlan, recordEvent, declareTraffic]
+    ingress-log-names:
+      sources: [ingresses]
+      whenSetting: jsonAccessLog
+      group: log-names
+      kind: map
+      templateFile: logs/names.eta
+      consumes: [routing]
+    route-log-names:
+      sources: [httproutes, grpcroutes, tlsroutes, tcproutes]
+      requires: [gatewayclasses, gateways]
+      whenSetting: jsonAccessLog
+      group: log-names
+      kind: map
+      templateFile: logs/names.eta
+      consumes: [routes]
 
   outputs:
     haproxy.cfg: { kind: haproxy, templateFile: proxy/haproxy.cfg.eta }
@@ -599,6 +617,7 @@ spec:
     listeners.map: { kind: map, requires: [gateways], template: "<%~ group('gateway-listener-map') %>" }
     httproutes.map: { kind: map, requires: [gateways], templateFile: routes/httproutes.map.eta }
     streams.map: { kind: map, requires: [gateways], template: "<%~ group('stream-map') %>" }
+    log-names.map: { kind: map, whenSetting: jsonAccessLog, template: "<%~ group('log-names') %>" }
     crt-list.txt: { kind: crtList, templateFile: ingress/crt-list.txt.eta }
     crt-lists/: { kind: crtList, requires: [gateways], cell: { group: gateway-listeners, name: crt-list } }
     error-pages.lua: { kind: text, templateFile: backend/error-pages.lua }
@@ -673,6 +692,10 @@ spec:
     status: { bind: "*:8404", page: false, metrics: true }
     # The number of HAProxy threads. Each uses memory for every server. Default: one per CPU, at most 4 (always 4 before 3.0).
     nbthread: null
+    # Writes the access log to stdout as JSON, and HAProxy's notices to stderr. See docs/reference/access-log.md.
+    jsonAccessLog: false
+    # Sends an ID with each request, and with inResponse returns it. Only trustedProxies can supply their own.
+    requestId: { enabled: false, header: X-Request-ID, inResponse: false }
     # DNS servers (address:port) for ExternalName Services. Default: those in /etc/resolv.conf.
     nameservers: []
     # Keeps rate-limit counters across reloads. Needs the section `peers reload`, so it is off if you replace haproxy.cfg.

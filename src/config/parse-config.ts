@@ -4,6 +4,7 @@ import { controllerAlias } from './controller-resources.js';
 import { checkFallbacks } from './fallback-checks.js';
 import { crossCheck, namesIn } from './cross-checks.js';
 import { Diagnostics, type FieldPath } from './diagnostics.js';
+import { withoutUnset } from './conditional-entries.js';
 import { withoutDisabled } from './disabled-resources.js';
 import { checkContextNames, extendDocument, withoutRemovals } from './extend.js';
 import { gatewayWarning } from './inherited-spec.js';
@@ -72,7 +73,8 @@ function parseSource(own: Source, checkTemplate: CheckTemplate): RenderConfig {
   const { diagnostics } = own;
   if (isOtherKind(own.root)) throw otherKind(own.root, diagnostics);
   const base = baseOf(own, checkTemplate);
-  const { root, templates } = base === undefined ? { ...own, root: withoutDisabled(own.root) } : inherit(own, base);
+  const { root, templates } =
+    base === undefined ? { ...own, root: withoutDisabled(withoutUnset(own.root)) } : inherit(own, base);
   refuseProto(root, diagnostics);
   const config = parseRepairing(root, diagnostics);
   if (config === undefined) throw sortedError(diagnostics.list);
@@ -100,7 +102,7 @@ function mistakesOf({ diagnostics, templates }: Source, modules: RenderConfig['m
 
 /** Merges two documents. Each template is read, and each mistake placed, in the document that it comes from. */
 function inherit(own: Source, base: Base): { readonly root: unknown; readonly templates: TemplateLookup } {
-  const root = withoutDisabled(extendDocument(base.root, own.root, own.diagnostics));
+  const root = withoutDisabled(withoutUnset(extendDocument(base.root, own.root, own.diagnostics)));
   const isInherited = (path: FieldPath): boolean =>
     valueAt(own.root, path) === undefined && valueAt(root, path) !== undefined;
   own.diagnostics.inherit((path) => (isInherited(path) ? base.diagnosticsOf(path) : undefined));

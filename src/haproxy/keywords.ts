@@ -103,10 +103,10 @@ const KEYWORDS = {
       req.cook_val req.fhdr req.fhdr_cnt req.hdr req.hdr_cnt req.hdr_ip req.hdr_names req.hdr_val req.ver res.cook
       res.cook_cnt res.fhdr res.fhdr_cnt res.hdr res.hdr_cnt res.hdr_ip res.hdr_names res.hdr_val res.ver src
       src_is_local src_port srv_id srv_name status str unique-id url url_ip url_param url_port urlp urlp_val uuid var`,
-    local: `base32+src be_id date_us dst_conn dst_is_local env fc_dst fc_dst_port fc_rcvd_proxy fc_src fc_src_port
-      fe_id fe_name hostname http_auth_bearer http_auth_pass http_auth_type http_auth_user pid req.body req.body_param
-      req.hdrs req.len req.proto_http req.ssl_alpn req.ssl_hello_type req.ssl_sni req.ssl_ver req_ssl_hello_type
-      req_ssl_sni res.body_size so_id so_name stopping thread wait_end`,
+    local: `base32+src be_id date_us dst_conn dst_is_local env fc_dst fc_dst_port fc_err_str fc_rcvd_proxy fc_src
+      fc_src_port fe_id fe_name hostname http_auth_bearer http_auth_pass http_auth_type http_auth_user pid req.body
+      req.body_param req.hdrs req.len req.proto_http req.ssl_alpn req.ssl_hello_type req.ssl_sni req.ssl_ver
+      req_ssl_hello_type req_ssl_sni res.body_size so_id so_name stopping thread wait_end`,
     naming: `avg_queue be_conn be_conn_free be_sess_rate connslots fe_conn fe_req_rate fe_sess_rate http_auth
       http_auth_group nbsrv queue srv_conn srv_conn_free srv_is_up srv_iweight srv_queue srv_sess_rate srv_uweight
       srv_weight table_avl table_cnt`,

@@ -14,6 +14,8 @@ export interface HaproxyMaster {
   state(): Promise<MasterState>;
   /** What it wrote to its log. */
   said(): string;
+  /** What it wrote to stdout. */
+  printed(): string;
   /** Resolves when no process of it is left. */
   stop(): Promise<void>;
 }
@@ -29,7 +31,9 @@ export async function startHaproxyMaster(
 ): Promise<HaproxyMaster> {
   const args = ['-W', '-S', socket, '-C', directory, ...['haproxy.cfg', ...more].flatMap((file) => ['-f', file])];
   // A process group of its own: workers of earlier reloads would outlive a master that is killed.
-  const child = spawn(findHaproxy() ?? 'haproxy', args, { stdio: ['ignore', 'ignore', 'pipe'], detached: true });
+  const child = spawn(findHaproxy() ?? 'haproxy', args, { stdio: ['ignore', 'pipe', 'pipe'], detached: true });
+  let printed = '';
+  child.stdout.on('data', (data: Buffer) => (printed += data.toString()));
   let said = '';
   child.stderr.on('data', (data: Buffer) => (said += data.toString()));
   const stop = async (): Promise<void> => {
@@ -56,7 +60,7 @@ export async function startHaproxyMaster(
     await stop();
     throw error;
   }
-  return { pid: child.pid ?? 0, state, said: () => said, stop };
+  return { pid: child.pid ?? 0, state, said: () => said, printed: () => printed, stop };
 }
 
 /** '' while it does not answer. */

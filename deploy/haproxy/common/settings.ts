@@ -31,6 +31,8 @@ export interface ExtraContext {
   backendProfiles?: boolean;
   lua?: boolean;
   nameservers?: string[];
+  jsonAccessLog?: boolean;
+  requestId?: { enabled?: boolean; header?: string; inResponse?: boolean };
   global?: Directives;
   defaults?: Directives;
 }

@@ -66,6 +66,8 @@ export interface Snippets {
 
   'error-pages-frontend': undefined;
   'mirror-frontend': undefined;
+  'log-requests': undefined;
+  'log-connections': { frontend: 'streams' | 'passthrough' };
   'lua-global': undefined;
   'lua-routes': undefined;
   'external-auth-proxy': undefined;

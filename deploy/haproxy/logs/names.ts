@@ -1,0 +1,47 @@
+// The name of a backend can be shortened, so the log looks up its owner in a map. A rule in the backend would give each
+// object a profile of its own, and a new profile needs a reload.
+import { identifier } from 'rendergate';
+import { backendCopies } from '../backend-tls/identities.js';
+import type { Instance } from '../common/instance.js';
+import { ingressPlanOf } from '../ingress/claims.js';
+import { hostRedirects } from '../ingress/host-aliases.js';
+import { unroutedBackend } from '../ingress/server-snippets.js';
+import { routeKindOf, routePlanOf } from '../routes/kinds.js';
+import { streamPlanOf } from '../streams/plan.js';
+
+interface Named {
+  name: string;
+  service?: { namespace: string; name: string } | undefined;
+}
+
+/** The entries of log-names.map for one object: BACKEND and NAMESPACE/KIND/NAME/SERVICE NAMESPACE/SERVICE. */
+export function logNames(instance: Instance): Map<string, string> {
+  const { renderSubject: subject } = instance;
+  const isIngress = subject.alias === 'ingresses';
+  const kind = isIngress ? 'Ingress' : routeKindOf(subject).kind;
+  const entries = (isIngress ? ofIngress(instance) : ofRoute(instance)).map(({ name, service }): [string, string] => {
+    const parts = [subject.namespace, kind, subject.name, ...(service ? [service.namespace, service.name] : [])];
+    // This changes no valid name, and keeps any other from breaking the JSON.
+    return [name, parts.map((part) => identifier(part).slice(0, 253)).join('/')];
+  });
+  return new Map(entries);
+}
+
+function ofIngress(instance: Instance): Named[] {
+  const plan = ingressPlanOf(instance);
+  if (!plan) return [];
+  const { namespace } = instance.renderSubject;
+  return [
+    ...plan.backends.map(({ name, service }) => ({ name, service: { namespace, name: service } })),
+    ...hostRedirects(instance, plan).map(({ backend }) => ({ name: backend })),
+    ...(plan.nginx ? [{ name: unroutedBackend(instance) }] : []),
+  ];
+}
+
+function ofRoute(instance: Instance): Named[] {
+  if (routeKindOf(instance.renderSubject).isStream) {
+    return streamPlanOf(instance)?.splits.flatMap(({ backends }) => backends) ?? [];
+  }
+  const plan = routePlanOf(instance);
+  return plan ? backendCopies(plan) : [];
+}
