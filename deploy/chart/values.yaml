@@ -18,6 +18,15 @@ fullnameOverride: ""
 # Stops `rendergate manifests` from creating, labelling and deleting the namespace. The chart never does.
 existingNamespace: false
 
+# Labels of the installed objects and Pods, except the IngressClass, the GatewayClass and the CRD.
+commonLabels: {}
+
+# Of the server and the follower: debug, info, warn or error.
+logLevel: info
+
+# Limits the watches, the webhook and RBAC to these namespaces, which must exist. Default: all.
+watchNamespaces: [] # [shop, blog]
+
 ingressClass:
   create: true
   # Default: the name of the cluster-scoped objects.
@@ -108,15 +117,35 @@ haproxy:
   topologySpreadConstraints: []
 
 # The Service in front of HAProxy. Its address is written to the status of each Ingress.
-# The Service of each Gateway gets the same settings, except nodePorts. extraContext.gateway.service overrides them.
+# The Service of each Gateway gets the same settings, except nodePorts, loadBalancerIP and internal.
+# extraContext.gateway.service overrides them.
 service:
   type: LoadBalancer
+  labels: {}
   annotations: {}
   # Local preserves client addresses, which allow lists and rate limits need.
   externalTrafficPolicy: Local
+  # SingleStack, PreferDualStack or RequireDualStack. HAProxy listens on IPv6 if the Service gets that family.
+  ipFamilyPolicy: ""
+  ipFamilies: [] # [IPv4, IPv6]
   loadBalancerClass: ""
+  loadBalancerIP: ""
   loadBalancerSourceRanges: []
   nodePorts: {} # { http: 30080, https: 30443 }
+  # A second Service with the same routes. It inherits none of the values above.
+  # A LoadBalancer needs the annotations, class or address that make it internal.
+  internal:
+    enabled: false
+    type: LoadBalancer
+    labels: {}
+    annotations: {}
+    externalTrafficPolicy: Local
+    ipFamilyPolicy: ""
+    ipFamilies: []
+    loadBalancerClass: ""
+    loadBalancerIP: ""
+    loadBalancerSourceRanges: []
+    nodePorts: {}
 
 # Lets cert-manager issue the webhook certificate. By default the server issues and rotates it.
 certManager:

@@ -642,6 +642,8 @@ spec:
     publishService: ""
     # Fixed addresses, which take precedence over publishService. With neither, no status is written.
     publishedAddresses: [] # [{ ip: 203.0.113.7 }] or [{ hostname: lb.example.com }]
+    # Services in rendergate's namespace. While one has the family IPv6, a listening address `*` covers IPv6 too.
+    ipFamiliesFrom: []
     # rendergate serves the IngressClasses with this spec.controller.
     controller: rendergate.dev/haproxy
     # Annotations for every Ingress that does not set them. Those of ingress-nginx apply only in a compatible class.
@@ -683,7 +685,7 @@ spec:
       # They instruct other controllers, such as external-dns. Empty: all but the reserved keys. none: no key.
       infrastructureKeys: [] # [service.beta.kubernetes.io/*]
       # The Service of each Gateway. Without a selector for the HAProxy Pods, none is rendered. Also accepts labels,
-      # externalTrafficPolicy, ipFamilyPolicy, loadBalancerClass and loadBalancerSourceRanges.
+      # externalTrafficPolicy, ipFamilyPolicy, ipFamilies, loadBalancerClass and loadBalancerSourceRanges.
       service: { type: LoadBalancer, selector: {}, annotations: {} }
     # Networks of HTTP proxies in front of HAProxy, such as a CDN or an ALB. Only their X-Forwarded-* headers are trusted.
     # Any host in these networks can claim any client address.

@@ -8,6 +8,7 @@ import { NAMESPACES_FROM, REPLACEABLE_WATCHES } from '../../src/config/inherited
 import { renderConfigDefinition } from '../../src/install/crd.js';
 import { printInstallation, printRemoval } from '../../src/install/print.js';
 import { valuesSchema } from '../../src/install/values-schema.js';
+import { LIMITED_WATCHES, NAMED_OBJECTS } from '../../src/install/watch-namespaces.js';
 import { SHIPPED_CONFIG } from './paths.js';
 
 /** The committed files that are derived from the source, by path. */
@@ -24,6 +25,8 @@ export function generatedFiles(): Record<string, string> {
     'deploy/chart/files/shipped.yaml': generated({
       spec,
       clusterScopedKinds: [...CLUSTER_SCOPED],
+      limitedWatches: LIMITED_WATCHES,
+      namedObjects: NAMED_OBJECTS,
       namespacesFrom: NAMESPACES_FROM,
       replaceableWatches: REPLACEABLE_WATCHES,
     }),

@@ -38,10 +38,12 @@ interface Rule {
  */
 export function serverAccess(
   loaded: RenderConfig,
-  { namespace, fullname }: Pick<InstallOptions, 'namespace' | 'fullname'>,
+  { namespace, fullname, values }: Pick<InstallOptions, 'namespace' | 'fullname'> & Partial<InstallOptions>,
 ): Manifest[] {
   const config = { ...loaded, watchedResources: inNamespace(namespace, loaded.watchedResources) };
-  const cluster = [...watchedRules(config, undefined), ...clusterRules(fullname)];
+  const isLimited = (values?.watchNamespaces ?? []).length > 0;
+  const events = isLimited ? [WRITE_EVENTS] : [];
+  const cluster = [...watchedRules(config, undefined), ...(isLimited ? [] : [WRITE_EVENTS]), webhookRule(fullname)];
   return [
     serviceAccount(NAME, namespace),
     { apiVersion: `${RBAC}/v1`, kind: 'ClusterRole', metadata: metadata(fullname), rules: cluster },
@@ -50,8 +52,9 @@ export function serverAccess(
       ...NAMESPACE_RULES,
       ...ownApplyRules(config),
       ...watchedRules(config, namespace),
+      ...events,
     ]),
-    ...accessElsewhere(config, namespace, fullname),
+    ...accessElsewhere(config, namespace, fullname, events),
   ];
 }
 
@@ -87,17 +90,16 @@ const PUBLISH_SECRETS: Rule = {
   verbs: ['get', 'list', 'create', 'update', 'delete'],
 };
 
-/** Cluster-wide, because an Event is created in the namespace of its object. */
-const clusterRules = (fullname: string): Rule[] => [
-  { apiGroups: ['events.k8s.io'], resources: ['events'], verbs: ['create', 'patch'] },
-  // No create, so that a registration that was deleted in an emergency stays deleted.
-  {
-    apiGroups: ['admissionregistration.k8s.io'],
-    resources: ['validatingwebhookconfigurations'],
-    resourceNames: [fullname],
-    verbs: [...READ, 'patch'],
-  },
-];
+/** An Event is created in the namespace of its object. */
+const WRITE_EVENTS: Rule = { apiGroups: ['events.k8s.io'], resources: ['events'], verbs: ['create', 'patch'] };
+
+/** No create, so that a registration that was deleted in an emergency stays deleted. */
+const webhookRule = (fullname: string): Rule => ({
+  apiGroups: ['admissionregistration.k8s.io'],
+  resources: ['validatingwebhookconfigurations'],
+  resourceNames: [fullname],
+  verbs: [...READ, 'patch'],
+});
 
 /** RBAC cannot limit `create` by name. */
 const NAMESPACE_RULES: readonly Rule[] = [
@@ -140,7 +142,7 @@ function appliedRules({ apply }: RenderConfig): Rule[] {
 }
 
 /** A Role in each other namespace. Those namespaces must exist, except the published one, which the install creates. */
-function accessElsewhere(config: RenderConfig, own: string, fullname: string): Manifest[] {
+function accessElsewhere(config: RenderConfig, own: string, fullname: string, events: readonly Rule[]): Manifest[] {
   const { apply, watchedResources } = config;
   const applied = apply.kinds.length === 0 ? [] : apply.namespaces;
   const published = publishedNamespace(own);
@@ -148,7 +150,7 @@ function accessElsewhere(config: RenderConfig, own: string, fullname: string): M
   named.delete(own);
   return [...named].sort().flatMap((namespace) => {
     const rules = [
-      ...(namespace === published ? [PUBLISH_SECRETS] : []),
+      ...(namespace === published ? [PUBLISH_SECRETS] : events),
       ...(applied.includes(namespace) ? appliedRules(config) : []),
       ...watchedRules(config, namespace),
     ];

@@ -5,12 +5,12 @@ import {
   FOLLOWERS_NAME,
   HAPROXY_NAME,
   type InstallOptions,
+  logArguments,
   type Manifest,
   metadata,
   PUBLISHED_NAME,
   publishedNamespace,
   selectorOf,
-  withoutEmpty,
 } from './manifest.js';
 import {
   CONTAINER_SECURITY,
@@ -26,6 +26,7 @@ import {
   tokenVolume,
 } from './pod.js';
 import { HEALTH_PORT } from './server.js';
+import { trafficServices } from './services.js';
 
 const CONFIG = '/var/run/haproxy-config';
 const MASTER = '/var/run/haproxy-master';
@@ -55,7 +56,7 @@ export function haproxy(config: RenderConfig, options: InstallOptions): Manifest
   return [
     serviceAccount(HAPROXY_NAME, namespace),
     ...namespacedAccess(HAPROXY_NAME, publishedNamespace(namespace), [READ_SECRETS], { name: HAPROXY_NAME, namespace }),
-    service(own, options),
+    ...trafficServices(options),
     followers(metadata(FOLLOWERS_NAME, namespace, 'haproxy')),
     disruptionBudget(own, 'haproxy'),
     {
@@ -70,27 +71,6 @@ export function haproxy(config: RenderConfig, options: InstallOptions): Manifest
       },
     },
   ];
-}
-
-/** Leaves out the fields that the API server rejects for the Service's type. */
-function service(own: Manifest['metadata'], { values }: InstallOptions): Manifest {
-  const { type, annotations, externalTrafficPolicy, loadBalancerClass, loadBalancerSourceRanges, nodePorts } =
-    values.service;
-  const isExternal = type !== 'ClusterIP';
-  const portNamed = (name: 'http' | 'https', port: number): object =>
-    withoutEmpty({ name, port, targetPort: name, protocol: 'TCP', nodePort: isExternal ? nodePorts[name] : undefined });
-  return {
-    apiVersion: 'v1',
-    kind: 'Service',
-    metadata: { ...own, ...withoutEmpty({ annotations }) },
-    spec: {
-      type,
-      ...(isExternal ? { externalTrafficPolicy } : {}),
-      ...(type === 'LoadBalancer' ? withoutEmpty({ loadBalancerClass, loadBalancerSourceRanges }) : {}),
-      selector: selectorOf('haproxy'),
-      ports: [portNamed('http', 80), portNamed('https', 443)],
-    },
-  };
 }
 
 /**
@@ -161,7 +141,7 @@ function follower(name: string, { namespace, image, values }: InstallOptions, mo
   return {
     name,
     ...imageFields(image, values),
-    args: ['follow', '--kube', ...published, '--output', CONFIG, ...more],
+    args: ['follow', '--kube', ...published, '--output', CONFIG, ...more, ...logArguments(values)],
     resources: values.haproxy.followerResources,
     securityContext: CONTAINER_SECURITY,
     volumeMounts: [

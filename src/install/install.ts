@@ -1,6 +1,7 @@
 import type { RenderConfig } from '../config/render-config.js';
 import { serverAccess } from './access.js';
 import { certificates, issuedSecrets } from './cert-manager.js';
+import { withCommonLabels } from './common-labels.js';
 import { configMap } from './config-map.js';
 import { renderConfigDefinition } from './crd.js';
 import { gatewayClass, gatewayOwner } from './gateway-api.js';
@@ -51,7 +52,10 @@ export function installation(config: RenderConfig, options: InstallOptions): Sec
     [WEBHOOK_NOTE, webhook],
   ];
   return sections
-    .map(([note, objectsOf]) => ({ note, objects: objectsOf(config, options) }))
+    .map(([note, objectsOf]) => ({
+      note,
+      objects: objectsOf(config, options).map((object) => withCommonLabels(object, options.values.commonLabels)),
+    }))
     .filter(({ objects }) => objects.length > 0);
 }
 

@@ -2,8 +2,10 @@ import { isDeepStrictEqual } from 'node:util';
 import { parse, stringify } from 'yaml';
 import { valueAt } from '../config/schema-issues.js';
 import { API_VERSION, KIND } from '../config/schema.js';
-import { DEFAULT_TLS_SECRET, HAPROXY_NAME, type InstallOptions, NAME, selectorOf, withoutEmpty } from './manifest.js';
+import { DEFAULT_TLS_SECRET, HAPROXY_NAME, type InstallOptions, NAME, withoutEmpty } from './manifest.js';
+import { serviceContext } from './services.js';
 import { overlay, type ParsedValues } from './values.js';
+import { withWatchNamespaces } from './watch-namespaces.js';
 
 type Install = Pick<InstallOptions, 'fullname' | 'namespace'>;
 
@@ -13,7 +15,8 @@ const HEAD = { apiVersion: API_VERSION, kind: KIND, metadata: { name: 'haproxy' 
 export function documentOfValues(parsed: ParsedValues, install: Install): Record<string, unknown> {
   const { mode } = parsed.values.admission;
   const spec = { extends: 'shipped', admission: { mode }, extraContext: installContext(parsed, install) };
-  return { ...HEAD, spec: overlay(spec, overrides(parsed), 'keep') };
+  const document = { ...HEAD, spec: overlay(spec, overrides(parsed), 'keep') };
+  return withWatchNamespaces(document, parsed.values.watchNamespaces, install.namespace) as Record<string, unknown>;
 }
 
 /** The user's own RenderConfig with the values applied. Its text is kept where they change nothing. */
@@ -22,7 +25,8 @@ export function applyValues(text: string, parsed: ParsedValues, install: Install
   const isExtension = valueAt(own, ['spec', 'extends']) !== undefined;
   const extraContext = overlay(installContext(parsed, install), valueAt(own, ['spec', 'extraContext']) ?? {}, 'keep');
   const wired = isExtension ? overlay(own, { spec: { extraContext } }, 'keep') : own;
-  const document = overlay(wired, { spec: overrides(parsed) }, isExtension ? 'keep' : 'remove');
+  const overridden = overlay(wired, { spec: overrides(parsed) }, isExtension ? 'keep' : 'remove');
+  const document = withWatchNamespaces(overridden, parsed.values.watchNamespaces, install.namespace);
   return isDeepStrictEqual(document, own) ? text : documentText(document);
 }
 
@@ -32,12 +36,11 @@ export function documentText(document: unknown): string {
 
 /** What ties the shipped templates to one install. */
 function installContext({ values }: ParsedValues, { fullname, namespace }: Install): object {
-  const service = withoutEmpty({ ...values.service, nodePorts: undefined, selector: selectorOf('haproxy') });
   return {
     controller: `rendergate.dev/${fullname === NAME ? 'haproxy' : fullname}`,
     publishService: HAPROXY_NAME,
     ...(values.ingressClass.compatibility && { defaultCertificate: `${namespace}/${DEFAULT_TLS_SECRET}` }),
-    gateway: { service },
+    ...serviceContext(values),
   };
 }
 

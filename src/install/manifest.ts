@@ -78,6 +78,10 @@ export function metadata(
   return { name, ...(namespace === undefined ? {} : { namespace }), labels: { ...extraLabels, ...labels } };
 }
 
+export function logArguments({ logLevel }: Values): string[] {
+  return logLevel === 'info' ? [] : ['--log-level', logLevel];
+}
+
 export function isEmpty(value: unknown): boolean {
   return value === undefined || value === '' || (typeof value === 'object' && Object.keys(value ?? {}).length === 0);
 }

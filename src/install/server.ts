@@ -6,6 +6,7 @@ import {
   DEFAULT_TLS_SECRET,
   FOLLOWERS_NAME,
   type InstallOptions,
+  logArguments,
   type Manifest,
   metadata,
   NAME,
@@ -144,6 +145,7 @@ function serveArguments({ namespace, fullname, renderConfig, values }: InstallOp
     ...(renderConfig === undefined ? ['--config', CONFIG_FOLDER] : ['--render-config', renderConfig]),
     ...['--output', `${RUN_FOLDER}/output`, '--certs', `${RUN_FOLDER}/certs`],
     ...['--port', String(HTTPS_PORT), '--health-port', String(HEALTH_PORT), '--propagation', String(PROPAGATION)],
+    ...logArguments(values),
   ];
 }
 

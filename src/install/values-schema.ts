@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { EXTENDABLE } from '../config/schema.js';
+import { serviceValues } from './service-values.js';
 
 // The defaults are in deploy/chart/values.yaml. Those here apply when null removes a value.
 const QUOTE = 'must be a string; put it in quotes';
@@ -51,6 +52,19 @@ export const valuesSchema = z.strictObject({
   imagePullSecrets: z.array(z.strictObject({ name: z.string() })).default([]),
   fullnameOverride: name,
   existingNamespace: z.boolean(),
+  commonLabels: strings.describe(
+    'Labels of the installed objects and Pods, except the IngressClass, the GatewayClass and the CRD. No selector uses them.',
+  ),
+  logLevel: z
+    .enum(['debug', 'info', 'warn', 'error'])
+    .default('info')
+    .describe('The minimum level that the server and the follower log: `debug`, `info`, `warn` or `error`.'),
+  watchNamespaces: z
+    .array(z.string(QUOTE).regex(/^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/, 'must be the name of one namespace'))
+    .default([])
+    .describe(
+      '[Limits](../guides/watch-namespaces.md) the watches, the webhook and RBAC to these namespaces. Empty: all.',
+    ),
   ingressClass: z.strictObject({
     create: z.boolean(),
     name,
@@ -94,14 +108,7 @@ export const valuesSchema = z.strictObject({
     startupTimeoutSeconds: z.int().min(10).max(86_400).default(1800),
     followerResources: resources,
   }),
-  service: z.strictObject({
-    type: z.enum(['LoadBalancer', 'NodePort', 'ClusterIP']),
-    annotations: strings,
-    externalTrafficPolicy: z.enum(['Local', 'Cluster']),
-    loadBalancerClass: z.string().default(''),
-    loadBalancerSourceRanges: z.array(z.string()).default([]),
-    nodePorts: z.strictObject({ http: port.optional(), https: port.optional() }).default({}),
-  }),
+  service: serviceValues,
   certManager: z.strictObject({ enabled: z.boolean(), issuerRef: strings }),
   networkPolicy: z.strictObject({ enabled: z.boolean(), apiServerPorts: z.array(port).min(1), extraEgress: list }),
   serviceMonitor: z.strictObject({
@@ -120,7 +127,8 @@ export type Values = z.output<typeof valuesSchema>;
 /** The names that are valid at a path, for "did you mean". */
 export function valueNames(path: readonly PropertyKey[]): string[] {
   const shapeOf = (schema: unknown): Readonly<Record<PropertyKey, unknown>> => {
-    if (schema instanceof z.ZodDefault || schema instanceof z.ZodArray) return shapeOf(schema.unwrap());
+    if (schema instanceof z.ZodDefault || schema instanceof z.ZodPrefault || schema instanceof z.ZodArray)
+      return shapeOf(schema.unwrap());
     return schema instanceof z.ZodObject ? schema.shape : {};
   };
   const names = path.filter((step) => typeof step === 'string');

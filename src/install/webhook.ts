@@ -46,7 +46,7 @@ const PROBE: WebhookMatch = {
  * fields. So a first install blocks nothing, and applying this again neither disarms them nor causes a field conflict.
  */
 export function webhook(_config: RenderConfig, { namespace, fullname, values }: InstallOptions): Manifest[] {
-  const entry = (name: string, failurePolicy: string, namespaceSelector: object): object => ({
+  const entry = (name: string, failurePolicy: string, matchExpressions: readonly object[]): object => ({
     name,
     admissionReviewVersions: ['v1'],
     clientConfig: { service: { namespace, name: NAME, path: '/validate', port: 443 } },
@@ -54,12 +54,17 @@ export function webhook(_config: RenderConfig, { namespace, fullname, values }: 
     timeoutSeconds: values.admission.timeoutSeconds,
     failurePolicy,
     matchPolicy: 'Equivalent',
-    namespaceSelector,
+    namespaceSelector: { matchExpressions },
   });
   const exempt = [publishedNamespace(namespace), 'kube-system'];
   const own = namespaces('In', [namespace]);
+  const { watchNamespaces } = values;
+  const watchedExcept = (excluded: readonly string[], more: readonly string[] = []): object[] => [
+    ...namespaces('NotIn', excluded),
+    ...(watchNamespaces.length > 0 ? namespaces('In', [...watchNamespaces, ...more]) : []),
+  ];
   // Neither rendergate nor the cluster may need a review in order to start.
-  const others = namespaces('NotIn', [namespace, ...exempt]);
+  const others = watchedExcept([namespace, ...exempt]);
   const annotations = { 'cert-manager.io/inject-ca-from': `${namespace}/${NAME}` };
   return [
     {
@@ -71,13 +76,13 @@ export function webhook(_config: RenderConfig, { namespace, fullname, values }: 
         // A server that lacks a valid RenderConfig must be repairable. It checks each one again before using it.
         { ...entry(CONFIG_WEBHOOK_NAME, 'Ignore', own), ...RENDER_CONFIGS },
         entry(DEPENDENCY_WEBHOOK_NAME, values.admission.dependencyFailurePolicy, others),
-        entry(BEST_EFFORT_WEBHOOK_NAME, 'Ignore', namespaces('NotIn', exempt)),
+        entry(BEST_EFFORT_WEBHOOK_NAME, 'Ignore', watchedExcept(exempt, [namespace])),
         { ...entry(PROBE_WEBHOOK_NAME, 'Fail', own), ...PROBE },
       ],
     },
   ];
 }
 
-function namespaces(operator: 'In' | 'NotIn', names: readonly string[]): object {
-  return { matchExpressions: [{ key: 'kubernetes.io/metadata.name', operator, values: [...new Set(names)] }] };
+function namespaces(operator: 'In' | 'NotIn', names: readonly string[]): object[] {
+  return [{ key: 'kubernetes.io/metadata.name', operator, values: [...new Set(names)] }];
 }

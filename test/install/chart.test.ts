@@ -60,6 +60,8 @@ function permissions(rules: readonly Rule[], ignored?: RegExp): string[] {
     ['edge', ['own-main-file']],
     ['edge', ['own-routes']],
     ['edge', ['own-kinds']],
+    ['edge', ['operators', 'gateways', 'services']],
+    ['edge', ['watch-namespaces']],
     ['edge', ['invented-kinds']],
     ['kube-system', ['production', 'operators', 'reduced']],
   ])('agrees with `manifests` in the namespace %s with the values %j', (namespace, names) => {
@@ -108,6 +110,8 @@ function permissions(rules: readonly Rule[], ignored?: RegExp): string[] {
   it.each([
     ['server.replica=3', /replica/],
     ['admission.mode=audit', /admission.mode/],
+    ['service.internal.enabled=true', /service.internal would get a public address/],
+    ['watchNamespaces={shop},extraContext.defaultCertificate=pki/tls', /namespace pki, which is not watched/],
     ['image.repository=example.com/gate:1', /image.repository/],
   ])('rejects --set %s', (setting, message) => {
     expect(helm('template', '--set', setting)).toMatchObject({ status: 1, stderr: expect.stringMatching(message) });

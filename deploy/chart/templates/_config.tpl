@@ -4,8 +4,12 @@
 {{- $controller := printf "rendergate.dev/%s" (eq $fullname "rendergate" | ternary "haproxy" $fullname) }}
 {{- $context := dict "controller" $controller "publishService" "rendergate-haproxy" }}
 {{- $service := dict "selector" (include "rendergate.selectorLabels" "haproxy" | fromYaml) }}
-{{- range $key, $value := omit .Values.service "nodePorts" }}{{ if $value }}{{ $_ := set $service $key (deepCopy $value) }}{{ end }}{{ end }}
+{{- range $key, $value := omit .Values.service "nodePorts" "loadBalancerIP" "internal" }}{{ if $value }}{{ $_ := set $service $key (deepCopy $value) }}{{ end }}{{ end }}
 {{- $_ := set $context "gateway" (dict "service" $service) }}
+{{- $internal := .Values.service.internal | default dict }}
+{{- if or .Values.watchNamespaces $service.ipFamilyPolicy $service.ipFamilies (and $internal.enabled (or $internal.ipFamilyPolicy $internal.ipFamilies)) }}
+  {{- $_ := set $context "ipFamiliesFrom" (list "rendergate" "rendergate-haproxy" "rendergate-haproxy-internal") }}
+{{- end }}
 {{- if .Values.ingressClass.compatibility }}
   {{- $_ := set $context "defaultCertificate" (printf "%s/rendergate-default-tls" .Release.Namespace) }}
 {{- end }}
@@ -18,7 +22,33 @@
 {{- $_ = set $spec "extends" ($spec.extends | default "shipped") }}
 {{- $_ = set $spec "extraContext" $context }}
 {{- $_ = set $spec "admission" (set ($spec.admission | default dict) "mode" .Values.admission.mode) }}
+{{- if .Values.watchNamespaces }}{{ include "rendergate.limitWatches" (list . $spec) }}{{ end }}
 {{- toJson $spec }}
+{{- end }}
+
+{{/* Takes the root and the overrides, and applies watchNamespaces to them. It follows src/install/watch-namespaces.ts. */}}
+{{- define "rendergate.limitWatches" -}}
+{{- $root := first . }}
+{{- $spec := last . }}
+{{- $shipped := $root.Files.Get "files/shipped.yaml" | fromYaml }}
+{{- $watches := $spec.watchedResources | default dict }}
+{{- range $shipped.limitedWatches }}{{ if not (hasKey $watches .) }}{{ $_ := set $watches . dict }}{{ end }}{{ end }}
+{{- range $alias, $watch := $watches }}
+  {{- if and (kindIs "map" $watch) (not (hasKey $watch "namespaces")) }}
+    {{- if empty $watch.kind | ternary (has $alias $shipped.limitedWatches) (not (has $watch.kind $shipped.clusterScopedKinds)) }}
+      {{- $namespaces := $root.Values.watchNamespaces }}
+      {{- $setting := get $shipped.namedObjects $alias }}
+      {{- with get $spec.extraContext $setting | toString | regexFind "^[^/]+/" | trimSuffix "/" }}
+        {{- if not (has . (append $namespaces $root.Release.Namespace)) }}
+          {{- fail (printf "extraContext.%s is in the namespace %s, which is not watched: add it to watchNamespaces, or move the object to %s" $setting . $root.Release.Namespace) }}
+        {{- end }}
+        {{- $namespaces = append $namespaces . }}
+      {{- end }}
+      {{- $_ := set $watch "namespaces" (uniq $namespaces) }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+{{- $_ := set $spec "watchedResources" $watches }}
 {{- end }}
 
 {{/* The parts of the effective configuration that RBAC rules, ports and limits depend on, as JSON.

@@ -15,11 +15,15 @@
 {{- .Release.Namespace }}-published
 {{- end }}
 
-{{/* No version label: an upgrade during an outage must not need to write the IngressClass, which is reviewed. */}}
-{{- define "rendergate.labels" -}}
+{{/* No version label and no commonLabels: an upgrade during an outage must not need to write a class, which is reviewed. */}}
+{{- define "rendergate.fixedLabels" -}}
 app.kubernetes.io/name: rendergate
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
 app.kubernetes.io/managed-by: {{ .Release.Service }}
+{{- end }}
+
+{{- define "rendergate.labels" -}}
+{{- merge (include "rendergate.fixedLabels" . | fromYaml) (.Values.commonLabels | default dict) | toYaml }}
 {{- end }}
 
 {{/* Takes the component. The selector of a Deployment is immutable, so these must never change. */}}
@@ -30,12 +34,12 @@ app.kubernetes.io/component: {{ . }}
 
 {{/* Takes root and name, and optionally namespace, component and labels. */}}
 {{- define "rendergate.metadata" -}}
-{{- $labels := include "rendergate.labels" .root | fromYaml }}
+{{- $labels := include "rendergate.fixedLabels" .root | fromYaml }}
 {{- with .component }}{{ $_ := set $labels "app.kubernetes.io/component" . }}{{ end -}}
 name: {{ .name | quote }}
 namespace: {{ .namespace | default .root.Release.Namespace | quote }}
 labels:
-  {{- merge $labels (.labels | default dict) | toYaml | nindent 2 }}
+  {{- merge $labels (.labels | default dict) (.root.Values.commonLabels | default dict) | toYaml | nindent 2 }}
 {{- end }}
 
 {{- define "rendergate.image" -}}
@@ -64,4 +68,9 @@ labels:
 {{- if or (eq $wanted "true") (and (eq $wanted "auto") (.Capabilities.APIVersions.Has "gateway.networking.k8s.io/v1/GatewayClass")) }}
   {{- $class.name | default (include "rendergate.fullname" .) }}
 {{- end }}
+{{- end }}
+
+{{/* The arguments that set the log level, as list items. */}}
+{{- define "rendergate.logArguments" -}}
+{{- if ne (.Values.logLevel | default "info") "info" }}{{ list "--log-level" .Values.logLevel | toYaml }}{{ end }}
 {{- end }}

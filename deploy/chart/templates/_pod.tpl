@@ -12,7 +12,7 @@ selector:
 template:
   metadata:
     labels:
-      {{- merge (fromYaml $selector) ($values.podLabels | default dict) | toYaml | nindent 6 }}
+      {{- merge (fromYaml $selector) ($values.podLabels | default dict) (.root.Values.commonLabels | default dict) | toYaml | nindent 6 }}
     {{- with merge (.annotations | default dict) ($values.podAnnotations | default dict) }}
     annotations:
       {{- toYaml . | nindent 6 }}
@@ -138,6 +138,7 @@ args:
   - --output
   - /var/run/haproxy-config
   {{- toYaml .args | nindent 2 }}
+  {{- with include "rendergate.logArguments" .root }}{{ nindent 2 . }}{{ end }}
 volumeMounts:
   - { name: config, mountPath: /var/run/haproxy-config }
   - { name: master, mountPath: /var/run/haproxy-master }

@@ -12,7 +12,7 @@ kind: GatewayClass
 metadata:
   name: {{ quote . }}
   labels:
-    {{- include "rendergate.labels" $ | nindent 4 }}
+    {{- include "rendergate.fixedLabels" $ | nindent 4 }}
 spec:
   controllerName: {{ quote $spec.extraContext.controller }}
 {{- end }}

@@ -5,7 +5,7 @@ kind: IngressClass
 metadata:
   name: {{ include "rendergate.className" . | quote }}
   labels:
-    {{- include "rendergate.labels" . | nindent 4 }}
+    {{- include "rendergate.fixedLabels" . | nindent 4 }}
   {{- $isDefault := include "rendergate.isDefaultClass" . }}
   {{- if or $isDefault .Values.ingressClass.compatibility }}
   annotations:

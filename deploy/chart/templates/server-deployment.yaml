@@ -84,6 +84,7 @@ spec:
             - "8081"
             - --propagation
             - "10"
+            {{- with include "rendergate.logArguments" . }}{{ nindent 12 . }}{{ end }}
           env:
             - name: POD_NAME
               valueFrom: { fieldRef: { apiVersion: v1, fieldPath: metadata.name } }

@@ -15,7 +15,9 @@ metadata:
   labels:
     {{- include "rendergate.labels" . | nindent 4 }}
 rules:
+  {{- if not .Values.watchNamespaces }}
   - { apiGroups: [events.k8s.io], resources: [events], verbs: [create, patch] }
+  {{- end }}
   # No create: a webhook that an administrator deleted stays deleted.
   - apiGroups: [admissionregistration.k8s.io]
     resources: [validatingwebhookconfigurations]
@@ -59,6 +61,9 @@ rules:
   {{- end }}
   {{- else if eq $namespace $published }}
   - { apiGroups: [""], resources: [secrets], verbs: [get, list, create, update, delete] }
+  {{- end }}
+  {{- if and $.Values.watchNamespaces (ne $namespace $published) }}
+  - { apiGroups: [events.k8s.io], resources: [events], verbs: [create, patch] }
   {{- end }}
   {{- with get $rules $namespace }}
   {{- toYaml . | nindent 2 }}

@@ -7,12 +7,20 @@ spec:
     {{- include "rendergate.selectorLabels" "server" | nindent 4 }}
   ports:
     - { name: https, port: 443, targetPort: https, protocol: TCP }
+{{- $services := dict "rendergate-haproxy" .Values.service }}
+{{- if (.Values.service.internal).enabled }}
+  {{- $internal := merge (deepCopy .Values.service.internal) (dict "type" "LoadBalancer" "externalTrafficPolicy" "Local") }}
+  {{- if and (eq $internal.type "LoadBalancer") (not (or $internal.annotations $internal.loadBalancerClass $internal.loadBalancerIP)) }}
+    {{- fail "service.internal would get a public address; set the annotations, loadBalancerClass or loadBalancerIP that make your load balancer internal" }}
+  {{- end }}
+  {{- $_ := set $services "rendergate-haproxy-internal" $internal }}
+{{- end }}
+{{- range $serviceName, $service := $services }}
 ---
-{{- $service := .Values.service }}
 apiVersion: v1
 kind: Service
 metadata:
-  {{- include "rendergate.metadata" (dict "root" $ "name" "rendergate-haproxy" "component" "haproxy") | nindent 2 }}
+  {{- include "rendergate.metadata" (dict "root" $ "name" $serviceName "component" "haproxy" "labels" $service.labels) | nindent 2 }}
   {{- with $service.annotations }}
   annotations:
     {{- toYaml . | nindent 4 }}
@@ -26,10 +34,19 @@ spec:
   {{- with $service.loadBalancerClass }}
   loadBalancerClass: {{ quote . }}
   {{- end }}
+  {{- with $service.loadBalancerIP }}
+  loadBalancerIP: {{ quote . }}
+  {{- end }}
   {{- with $service.loadBalancerSourceRanges }}
   loadBalancerSourceRanges:
     {{- toYaml . | nindent 4 }}
   {{- end }}
+  {{- end }}
+  {{- with $service.ipFamilyPolicy }}
+  ipFamilyPolicy: {{ . }}
+  {{- end }}
+  {{- with $service.ipFamilies }}
+  ipFamilies: {{ toJson . }}
   {{- end }}
   selector:
     {{- include "rendergate.selectorLabels" "haproxy" | nindent 4 }}
@@ -43,6 +60,7 @@ spec:
       nodePort: {{ . }}
       {{- end }}
     {{- end }}
+{{- end }}
 ---
 # The server finds the HAProxy Pods through this Service and asks which configuration each one runs.
 apiVersion: v1

@@ -14,6 +14,11 @@ namespaceSelector:
     - key: kubernetes.io/metadata.name
       operator: {{ .operator }}
       values: {{ .names | uniq | toJson }}
+    {{- with .watched }}
+    - key: kubernetes.io/metadata.name
+      operator: In
+      values: {{ uniq . | toJson }}
+    {{- end }}
 {{- end }}
 {{- $namespace := .Release.Namespace }}
 {{- $timeout := .Values.admission.timeoutSeconds | default 10 }}
@@ -21,6 +26,10 @@ namespaceSelector:
 {{- $own := dict "namespace" $namespace "timeout" $timeout "operator" "In" "names" (list $namespace) }}
 {{- $others := dict "namespace" $namespace "timeout" $timeout "operator" "NotIn" "names" (prepend $exempt $namespace) }}
 {{- $ownAndOthers := dict "namespace" $namespace "timeout" $timeout "operator" "NotIn" "names" $exempt }}
+{{- with .Values.watchNamespaces }}
+  {{- $_ := set $others "watched" . }}
+  {{- $_ = set $ownAndOthers "watched" (append . $namespace) }}
+{{- end }}
 # The leader writes the missing rules and matchConditions once a replica can answer.
 # Do not add them here, not even as empty lists: every upgrade would overwrite them.
 apiVersion: admissionregistration.k8s.io/v1

@@ -9,6 +9,7 @@ export interface ExtraContext {
   controller?: string;
   publishService?: string;
   publishedAddresses?: Address[];
+  ipFamiliesFrom?: string[];
   opensslSecurityLevel?: number;
   defaultCertificate?: string;
   errorPageService?: string;
@@ -50,6 +51,7 @@ export interface GatewayOptions {
     annotations?: Record<string, string>;
     externalTrafficPolicy?: string;
     ipFamilyPolicy?: string;
+    ipFamilies?: string[];
     loadBalancerClass?: string;
     loadBalancerSourceRanges?: string[];
   };

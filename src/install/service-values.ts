@@ -1,0 +1,68 @@
+import * as z from 'zod';
+
+const strings = z.record(z.string(), z.string('must be a string; put it in quotes')).default({});
+const port = z.int().min(1).max(65_535).optional();
+const type = z.enum(['LoadBalancer', 'NodePort', 'ClusterIP']).describe('`LoadBalancer`, `NodePort` or `ClusterIP`.');
+const externalTrafficPolicy = z
+  .enum(['Local', 'Cluster'])
+  .describe('`Local` preserves client addresses, which allow lists and rate limits need. `Cluster` does not.');
+
+const shared = {
+  labels: strings.describe('Labels of the Service.'),
+  annotations: strings.describe('Annotations of the Service.'),
+  ipFamilyPolicy: z
+    .enum(['', 'SingleStack', 'PreferDualStack', 'RequireDualStack'])
+    .default('')
+    .describe(
+      '`SingleStack`, `PreferDualStack` or `RequireDualStack`. HAProxy listens on IPv6 if the Service gets that family.',
+    ),
+  ipFamilies: z
+    .array(z.enum(['IPv4', 'IPv6']))
+    .max(2)
+    .default([])
+    .describe('`IPv4`, `IPv6` or both. Kubernetes does not let you change the first one later.'),
+  loadBalancerClass: z.string().default('').describe('The load balancer implementation.'),
+  loadBalancerIP: z
+    .string()
+    .regex(/^([\d.]+|[\da-fA-F.]*:[\da-fA-F:.]+)?$/, 'must be an IP address')
+    .default('')
+    .describe('The address to request from the load balancer.'),
+  loadBalancerSourceRanges: z
+    .array(z.string())
+    .default([])
+    .describe('The client networks that the load balancer admits.'),
+  nodePorts: z
+    .strictObject({ http: port, https: port })
+    .default({})
+    .describe('Fixed node ports, such as `{ http: 30080, https: 30443 }`.'),
+};
+
+const internal = z
+  .strictObject({
+    enabled: z
+      .boolean()
+      .default(false)
+      .describe(
+        'Adds the [internal Service](../guides/integrations.md#an-internal-load-balancer) `rendergate-haproxy-internal`. It inherits no value from `service`.',
+      ),
+    type: type.default('LoadBalancer'),
+    externalTrafficPolicy: externalTrafficPolicy.default('Local'),
+    ...shared,
+  })
+  .refine(
+    (one) =>
+      !one.enabled ||
+      one.type !== 'LoadBalancer' ||
+      Object.keys(one.annotations).length > 0 ||
+      one.loadBalancerClass !== '' ||
+      one.loadBalancerIP !== '',
+    'would get a public address; set the annotations, loadBalancerClass or loadBalancerIP that make your load balancer internal',
+  );
+
+/** The value `service`. */
+export const serviceValues = z.strictObject({
+  type,
+  externalTrafficPolicy,
+  ...shared,
+  internal: internal.prefault({}),
+});

@@ -1,0 +1,60 @@
+import {
+  HAPROXY_NAME,
+  type InstallOptions,
+  type Manifest,
+  metadata,
+  NAME,
+  selectorOf,
+  withoutEmpty,
+} from './manifest.js';
+import type { Values } from './values-schema.js';
+
+type ServiceValues = Omit<Values['service'], 'internal'>;
+
+const INTERNAL_NAME = `${HAPROXY_NAME}-internal`;
+
+/** The Service in front of HAProxy, and the internal one if it is enabled. */
+export function trafficServices(options: InstallOptions): Manifest[] {
+  const { service: main } = options.values;
+  return [
+    service(HAPROXY_NAME, main, options),
+    ...(main.internal.enabled ? [service(INTERNAL_NAME, main.internal, options)] : []),
+  ];
+}
+
+/** The settings of the shipped templates that follow from the Services. */
+export function serviceContext({ service: main, watchNamespaces }: Values): object {
+  const { internal } = main;
+  const shared = { ...main, nodePorts: undefined, loadBalancerIP: undefined, internal: undefined };
+  const setsFamilies = [main, ...(internal.enabled ? [internal] : [])].some(
+    ({ ipFamilyPolicy, ipFamilies }) => ipFamilyPolicy !== '' || ipFamilies.length > 0,
+  );
+  // The webhook's Service has the cluster's primary family. A limited install cannot read that from the API server's.
+  const ipFamiliesFrom = [NAME, HAPROXY_NAME, INTERNAL_NAME];
+  return {
+    ...((setsFamilies || watchNamespaces.length > 0) && { ipFamiliesFrom }),
+    gateway: { service: withoutEmpty({ ...shared, selector: selectorOf('haproxy') }) },
+  };
+}
+
+/** Leaves out the fields that the API server rejects for the Service's type. */
+function service(name: string, settings: ServiceValues, { namespace }: InstallOptions): Manifest {
+  const { type, labels, annotations, externalTrafficPolicy, ipFamilyPolicy, ipFamilies, nodePorts } = settings;
+  const { loadBalancerClass, loadBalancerIP, loadBalancerSourceRanges } = settings;
+  const isExternal = type !== 'ClusterIP';
+  const portNamed = (name: 'http' | 'https', port: number): object =>
+    withoutEmpty({ name, port, targetPort: name, protocol: 'TCP', nodePort: isExternal ? nodePorts[name] : undefined });
+  return {
+    apiVersion: 'v1',
+    kind: 'Service',
+    metadata: { ...metadata(name, namespace, 'haproxy', labels), ...withoutEmpty({ annotations }) },
+    spec: {
+      type,
+      ...(isExternal ? { externalTrafficPolicy } : {}),
+      ...(type === 'LoadBalancer' ? withoutEmpty({ loadBalancerClass, loadBalancerIP, loadBalancerSourceRanges }) : {}),
+      ...withoutEmpty({ ipFamilyPolicy, ipFamilies }),
+      selector: selectorOf('haproxy'),
+      ports: [portNamed('http', 80), portNamed('https', 443)],
+    },
+  };
+}
