@@ -254,6 +254,7 @@ spec:
     proxy: { directory: proxy }
     quarantine: { directory: quarantine }
     routes: { directory: routes }
+    settings: { directory: settings }
     streams: { directory: streams }
     tls: { directory: tls }
 
@@ -303,6 +304,7 @@ spec:
     external-auth-tls: { templateFile: external-auth/tls.eta }
     # Rules that both frontends have.
     frontend-headers: { templateFile: proxy/frontend-headers.eta }
+    frontend-settings: { templateFile: settings/frontend.eta }
     frontend-target: { templateFile: proxy/frontend-target.eta }
     log-requests: { templateFile: logs/requests.eta }
     log-connections: { templateFile: logs/connections.eta }
@@ -670,7 +672,7 @@ spec:
     # Enables the annotation ssl-passthrough. While an Ingress uses it, all other HTTPS connections take one more hop.
     allowSslPassthrough: true
     # Listening addresses. `*` is every IPv4 address and, in an IPv6 cluster, every IPv6 address.
-    # `options` are added to each bind line, for example accept-proxy.
+    # `options` are added to each bind line, for example tfo.
     bind: { http: ["*:8080"], https: ["*:8443"], options: [] }
     gateway:
       # The addresses, without a port, on which HAProxy listens for Gateways.
@@ -690,6 +692,15 @@ spec:
     # Networks of HTTP proxies in front of HAProxy, such as a CDN or an ALB. Only their X-Forwarded-* headers are trusted.
     # Any host in these networks can claim any client address.
     trustedProxies: [] # [10.0.7.0/28, 2001:db8:7::/64]
+    # Expects the PROXY protocol from these networks, or from every client if none is listed.
+    proxyProtocol: { enabled: false, networks: [] }
+    # These apply to all Ingresses and routes. Values are literal text. See docs/reference/settings.md.
+    requestHeaders: {} # { set: { X-Cluster: eu-1 }, add: {}, remove: [X-Internal-*] }
+    responseHeaders: {}
+    hsts: { enabled: false } # also maxAge, includeSubDomains and preload
+    tlsProfile: {} # { name: intermediate }; also minVersion, maxVersion, ciphers and cipherSuites
+    compression: { enabled: false } # also types
+    errorPages: {} # { "404": { body: <h1>Not found</h1>, contentType: text/html } }
     # /healthz for probes, /metrics for Prometheus, and with `page: true` /status. The last two name every backend.
     status: { bind: "*:8404", page: false, metrics: true }
     # The number of HAProxy threads. Each uses memory for every server. Default: one per CPU, at most 4 (always 4 before 3.0).

@@ -102,8 +102,8 @@ export interface Https {
   acmeOnly?: boolean | undefined;
   /** Redirects all HTTP requests to HTTPS, or those for these hosts. */
   redirect?: true | string[] | undefined;
-  /** With `forwarded`, the header is also set if TLS has ended at a trusted proxy. */
-  hsts?: 'direct' | 'forwarded' | undefined;
+  /** With `forwarded`, the header is also set if TLS has ended at a trusted proxy. `off` opts out of extraContext.hsts. */
+  hsts?: 'direct' | 'forwarded' | 'off' | undefined;
 }
 
 export interface ClientCertificateRule {

@@ -1,11 +1,12 @@
 import { toJson } from 'rendergate';
+import type { TrafficSettings } from '../settings/types.js';
 import type { Address } from './kubernetes.js';
 
 /** Directives by the start of their line. `true` writes the key alone; `false` and `null` write nothing. */
 export type Directives = Record<string, string | number | boolean | null>;
 
 /** The keys are described in rendergate.yaml. */
-export interface ExtraContext {
+export interface ExtraContext extends TrafficSettings {
   controller?: string;
   publishService?: string;
   publishedAddresses?: Address[];

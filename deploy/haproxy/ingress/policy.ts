@@ -47,7 +47,7 @@ export function policyOf(instance: IngressInstance, draft: BackendDraft): Policy
     balance,
     timeouts: { ...timeouts, server: timeouts.server ?? idle, tunnel: idle },
     proxyHeaders: (settings.proxyHeaders ?? settings.nginx) || undefined,
-    https: httpsOf(draft),
+    https: httpsOf(instance, draft),
     clientCertificates: clientAuth.length > 0 || settings.authTlsSecret ? clientAuth : undefined,
     cors,
     responseHeaders:
@@ -74,10 +74,11 @@ function idleTimeout({ proxyReadTimeout: read, proxySendTimeout: send }: Setting
   return seconds === undefined ? undefined : `${seconds}s`;
 }
 
-function httpsOf({ settings, solver, toHttps }: BackendDraft): Https | undefined {
+function httpsOf({ extraContext }: IngressInstance, { settings, solver, toHttps }: BackendDraft): Https | undefined {
   const redirect = toHttps === true || toHttps.length > 0 ? toHttps : undefined;
   const byClass = settings.hsts === undefined && settings.nginx ? 'direct' : undefined;
-  const hsts = settings.hsts ? 'forwarded' : byClass;
+  const isOff = settings.hsts === false && extraContext.hsts?.enabled;
+  const hsts = isOff ? 'off' : settings.hsts ? 'forwarded' : byClass;
   return solver || redirect || hsts ? { acmeOnly: solver, redirect, hsts } : undefined;
 }
 

@@ -1,5 +1,6 @@
 import { checkDefaultAnnotations } from '../annotations/defaults.js';
 import { type ExtraContext, invalidSetting } from '../common/settings.js';
+import { proxyProtocol } from '../settings/proxy-protocol.js';
 
 interface ProxySettings {
   nbthread: number | string | null;
@@ -52,11 +53,14 @@ export function proxySettings(extraContext: ExtraContext): ProxySettings {
     throw invalidSetting('allowSslPassthrough', allowSslPassthrough, 'set true or false');
   }
   const global = Object.keys(extraContext.global ?? {});
+  const bind = { http: ['*:8080'], https: ['*:8443'], options: [], ...extraContext.bind };
+  const { isAccepted, networks } = proxyProtocol(extraContext);
+  const addsOption = isAccepted && networks.length === 0 && !bind.options.includes('accept-proxy');
   return {
     nbthread,
     setsThreads: nbthread !== null || global.some((line) => /^(nbthread|thread-|cpu-)/.test(line)),
     setsFileLimit: global.some((line) => /^(maxconn|ulimit-n)\b/.test(line)),
-    bind: { http: ['*:8080'], https: ['*:8443'], options: [], ...extraContext.bind },
+    bind: addsOption ? { ...bind, options: [...bind.options, 'accept-proxy'] } : bind,
     status,
     nameservers: extraContext.nameservers ?? [],
   };

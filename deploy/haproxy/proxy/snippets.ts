@@ -75,6 +75,7 @@ export interface Snippets {
 
   'frontend-headers': { port: LogFormat; scheme?: LogFormat };
   'frontend-passthrough': { terminates: boolean };
+  'frontend-settings': undefined;
   'frontend-target': undefined;
   'gateway-binds': undefined;
   'gateway-frontend': undefined;

@@ -54,7 +54,8 @@ export const ROUTING_ANNOTATIONS = {
     expected: '"true" or "false"',
     description:
       'Sets `Strict-Transport-Security: max-age=31536000; includeSubDomains` on HTTPS responses. This is the ' +
-      'default in a class with ingress-nginx compatibility.',
+      'default in a class with ingress-nginx compatibility. The setting [`hsts`](settings.md#hsts) replaces the value, ' +
+      'and `"false"` opts out of that setting.',
     example: 'true',
   },
   permanentRedirect: {

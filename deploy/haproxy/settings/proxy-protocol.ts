@@ -1,0 +1,40 @@
+import { isCidr, isIp, type SafeText, text } from 'rendergate';
+import { join } from '../backend/words.js';
+import type { ExtraContext } from '../common/settings.js';
+import { BOOLEAN, readFields } from './fields.js';
+
+interface ProxyProtocol {
+  /** Some connections start with a PROXY header. */
+  isAccepted: boolean;
+  /** Where they come from. Empty if all do. */
+  networks: string[];
+}
+
+export function proxyProtocol({ proxyProtocol: given, bind }: ExtraContext): ProxyProtocol {
+  const { enabled = false, networks = [] } = readFields('proxyProtocol', given, {
+    enabled: BOOLEAN,
+    networks: { each: [(one) => isCidr(one) || isIp(one), 'give an address or a network such as 10.0.0.0/24'] },
+  });
+  const hasOption = bind?.options?.includes('accept-proxy') ?? false;
+  if (enabled && hasOption && networks.length > 0) {
+    throw new Error(
+      'extraContext.proxyProtocol.networks has no effect with accept-proxy in extraContext.bind.options; remove accept-proxy',
+    );
+  }
+  return { isAccepted: enabled || hasOption, networks: enabled ? networks : [] };
+}
+
+/** Whole lines that define the ACL `sends_proxy` on an address. */
+export function senderAcl(networks: string[], address: 'src' | 'fc_dst'): SafeText {
+  return join(
+    networks.map((network) => text`  acl sends_proxy ${address} -n ${network}\n`),
+    text``,
+  );
+}
+
+/** Whole lines for a frontend with public sockets. They precede its other rules. HAProxy 2.6 ignores them in `defaults`. */
+export function expectProxyRules(extraContext: ExtraContext): SafeText {
+  const { networks } = proxyProtocol(extraContext);
+  if (networks.length === 0) return text``;
+  return text`${senderAcl(networks, 'src')}  tcp-request connection expect-proxy layer4 if sends_proxy\n`;
+}
