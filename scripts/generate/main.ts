@@ -6,11 +6,13 @@ import { CLI_PAGE, cliReference } from './cli-reference.js';
 import { COMPATIBILITY_PAGE, compatibilityPage } from './compatibility-page.js';
 import { generatedFiles } from './install-files.js';
 import { PROJECT_ROOT } from './paths.js';
+import { VALUES_PAGE, valuesPage } from './values-page.js';
 
 const files = {
   ...generatedFiles(),
   [ANNOTATIONS_PAGE]: annotationsPage(),
   [COMPATIBILITY_PAGE]: compatibilityPage(),
   [CLI_PAGE]: cliReference(),
+  [VALUES_PAGE]: valuesPage(),
 };
 for (const [path, text] of Object.entries(files)) writeFileSync(resolve(PROJECT_ROOT, path), text);

@@ -22,19 +22,25 @@ const quantities = z.record(z.string(), z.union([z.string(), z.number()], 'must 
 const resources = z.strictObject({ requests: quantities.optional(), limits: quantities.optional() }).default({});
 
 const workload = {
-  replicas: z.int().min(1).max(100),
-  resources,
-  podAnnotations: strings,
-  podLabels: strings,
-  priorityClassName: name,
-  nodeSelector: strings,
-  tolerations: list,
-  affinity: mapping,
-  topologySpreadConstraints: list,
+  replicas: z.int().min(1).max(100).describe('The number of Pods.'),
+  resources: resources.describe('Requests and limits of the main container. See [Sizing](../guides/sizing.md).'),
+  podAnnotations: strings.describe('Annotations of the Pods.'),
+  podLabels: strings.describe('Labels of the Pods.'),
+  priorityClassName: name.describe('The PriorityClass of the Pods.'),
+  nodeSelector: strings.describe('The labels that a node must have.'),
+  tolerations: list.describe('Tolerations of the Pods.'),
+  affinity: mapping.describe('Replaces the default, which prefers different nodes.'),
+  topologySpreadConstraints: list.describe('Replaces the default, which prefers different zones.'),
 };
 
 const section = z.record(z.string(), z.unknown()).optional();
-const optionalObject = { enabled: z.boolean(), labels: strings };
+
+function optionalObject(what: string): { enabled: z.ZodBoolean; labels: typeof strings } {
+  return {
+    enabled: z.boolean().describe(`Creates ${what}. See [Monitoring](../guides/monitoring.md).`),
+    labels: strings.describe('Labels of that object.'),
+  };
+}
 
 /** The values of the chart and of `manifests --values`. The chart's values.schema.json is generated from this. */
 export const valuesSchema = z.strictObject({
@@ -44,14 +50,31 @@ export const valuesSchema = z.strictObject({
       .regex(
         /^([\w.-]+:\d+\/)?[A-Za-z0-9][\w./-]*$/,
         'must be a repository such as example.com/rendergate, without a tag',
-      ),
-    tag: optionalText(/\w[\w.-]{0,127}(@sha256:[a-f0-9]{64})?/, 'an image tag'),
-    digest: optionalText(/sha256:[a-f0-9]{64}/, '"sha256:" and 64 hexadecimal digits'),
-    pullPolicy: z.enum(['', 'Always', 'IfNotPresent', 'Never']).default(''),
+      )
+      .describe('The image, without a tag.'),
+    tag: optionalText(/\w[\w.-]{0,127}(@sha256:[a-f0-9]{64})?/, 'an image tag').describe(
+      'Empty: the version of rendergate. Quote a numeric tag, or use `--set-string`.',
+    ),
+    digest: optionalText(/sha256:[a-f0-9]{64}/, '"sha256:" and 64 hexadecimal digits').describe(
+      '`sha256:...`. Takes precedence over the tag.',
+    ),
+    pullPolicy: z
+      .enum(['', 'Always', 'IfNotPresent', 'Never'])
+      .default('')
+      .describe('`Always`, `IfNotPresent` or `Never`. Empty: Kubernetes chooses.'),
   }),
-  imagePullSecrets: z.array(z.strictObject({ name: z.string() })).default([]),
-  fullnameOverride: name,
-  existingNamespace: z.boolean(),
+  imagePullSecrets: z
+    .array(z.strictObject({ name: z.string() }))
+    .default([])
+    .describe('Registry credentials, such as `[{ name: registry-login }]`.'),
+  fullnameOverride: name.describe(
+    'Name of the [cluster-scoped objects](../getting-started/install.md#a-second-install). Empty: `rendergate` in the namespace `rendergate`, otherwise `rendergate-NAMESPACE`.',
+  ),
+  existingNamespace: z
+    .boolean()
+    .describe(
+      'Stops `rendergate manifests` from creating, labelling and deleting the namespace. The chart never does.',
+    ),
   commonLabels: strings.describe(
     'Labels of the installed objects and Pods, except the IngressClass, the GatewayClass and the CRD. No selector uses them.',
   ),
@@ -66,22 +89,51 @@ export const valuesSchema = z.strictObject({
       '[Limits](../guides/watch-namespaces.md) the watches, the webhook and RBAC to these namespaces. Empty: all.',
     ),
   ingressClass: z.strictObject({
-    create: z.boolean(),
-    name,
-    default: z.literal([true, false, 'auto']),
-    compatibility: z.enum(['', 'ingress-nginx']).default(''),
+    create: z.boolean().describe('Creates the IngressClass.'),
+    name: name.describe('Empty: the name of the cluster-scoped objects.'),
+    default: z
+      .literal([true, false, 'auto'])
+      .describe(
+        'Serves Ingresses without a class. `auto` is true only if `helm install` finds no other IngressClass. With `manifests`, `helm template` or Argo CD it is false.',
+      ),
+    compatibility: z
+      .enum(['', 'ingress-nginx'])
+      .default('')
+      .describe(
+        '`ingress-nginx` turns on [ingress-nginx compatibility](ingress-nginx.md) for the class. It also generates a [default certificate](tls.md#default-certificate), so set it even with `create: false`.',
+      ),
   }),
   // `helm upgrade --reuse-values` passes no default for a value that the old chart lacked.
-  gatewayAPI: z.strictObject({ enabled: z.boolean().default(true) }).default({ enabled: true }),
+  gatewayAPI: z
+    .strictObject({
+      enabled: z
+        .boolean()
+        .default(true)
+        .describe('Serves [Gateway API](../guides/gateway-api.md) once the cluster has its CRDs.'),
+    })
+    .default({ enabled: true }),
   gatewayClass: z
-    .strictObject({ create: z.literal([true, false, 'auto']).default('auto'), name })
+    .strictObject({
+      create: z
+        .literal([true, false, 'auto'])
+        .default('auto')
+        .describe('Creates the GatewayClass. `auto` is true only if Helm finds its CRD.'),
+      name: name.describe('Empty: the name of the cluster-scoped objects.'),
+    })
     .default({ create: 'auto', name: '' }),
   admission: z.strictObject({
-    mode: z.enum(['enforce', 'warn']),
-    dependencyFailurePolicy: z.enum(['Ignore', 'Fail']),
-    timeoutSeconds: z.int().min(3).max(30).default(10),
+    mode: z.enum(['enforce', 'warn']).describe('`enforce` denies bad changes. `warn` admits them with a warning.'),
+    dependencyFailurePolicy: z
+      .enum(['Ignore', 'Fail'])
+      .describe('`Fail` blocks Service and TLS Secret writes while rendergate is down.'),
+    timeoutSeconds: z
+      .int()
+      .min(3)
+      .max(30)
+      .default(10)
+      .describe('How long the API server waits for a review. See [slow reviews](../concepts/checks.md#slow-reviews).'),
   }),
-  extraContext: mapping,
+  extraContext: mapping.describe('[Settings](settings.md) of the shipped templates.'),
   config: z
     .strictObject({
       extends: z.enum(EXTENDABLE).optional(),
@@ -97,29 +149,62 @@ export const valuesSchema = z.strictObject({
       apply: section,
       http: section,
     })
-    .default({}),
-  renderConfig: name,
-  server: z.strictObject({ ...workload, checkerResources: resources }),
+    .default({})
+    .describe(
+      'Overrides `components`, `outputs`, `watchedResources` and other RenderConfig fields. Templates are inline, and `null` removes a shipped entry. RBAC rules follow.',
+    ),
+  renderConfig: name.describe(
+    'Follows this RenderConfig object instead of the ConfigMap. Set `admission.mode` and `extraContext`, including `controller` and `publishService: rendergate-haproxy`, in that object.',
+  ),
+  server: z.strictObject({
+    ...workload,
+    checkerResources: resources.describe(
+      'Requests and limits of the sidecar that runs `haproxy -c`. Its default memory limit follows from `config.check`.',
+    ),
+  }),
   haproxy: z.strictObject({
     ...workload,
-    image: optionalText(/[A-Za-z0-9][\w./:@-]*/, 'an image such as example.com/haproxy:3.0'),
-    nbthread: z.int().min(0).max(64).default(0),
-    reloadIntervalSeconds: z.number().min(0).max(3600),
-    startupTimeoutSeconds: z.int().min(10).max(86_400).default(1800),
-    followerResources: resources,
+    image: optionalText(/[A-Za-z0-9][\w./:@-]*/, 'an image such as example.com/haproxy:3.0').describe(
+      "Empty: the rendergate image. Must have `sh`, `ln`, `mv`, `rm` and `sleep`, and should have the checker's HAProxy version.",
+    ),
+    nbthread: z
+      .int()
+      .min(0)
+      .max(64)
+      .default(0)
+      .describe('0 is one thread per CPU, at most 4. More threads need a higher memory limit.'),
+    reloadIntervalSeconds: z.number().min(0).max(3600).describe('Minimum time between reloads.'),
+    startupTimeoutSeconds: z
+      .int()
+      .min(10)
+      .max(86_400)
+      .default(1800)
+      .describe('How long a starting HAProxy may take to load its configuration.'),
+    followerResources: resources.describe(
+      'Requests and limits of the sidecar that fetches the configuration and reloads HAProxy.',
+    ),
   }),
   service: serviceValues,
-  certManager: z.strictObject({ enabled: z.boolean(), issuerRef: strings }),
-  networkPolicy: z.strictObject({ enabled: z.boolean(), apiServerPorts: z.array(port).min(1), extraEgress: list }),
-  serviceMonitor: z.strictObject({
-    ...optionalObject,
-    interval: z.string().regex(/^(\d+(ms|s|m|h))+$/, 'must be a duration such as 30s'),
+  certManager: z.strictObject({
+    enabled: z.boolean().describe('cert-manager issues the webhook certificate.'),
+    issuerRef: strings.describe('Your own issuer, which must fill in `ca.crt`. Empty: a CA for this install.'),
   }),
-  prometheusRule: z.strictObject(optionalObject),
-  dashboard: z.strictObject(optionalObject),
-  // Unused here. Helm passes both when this chart is a dependency of another.
-  global: section,
-  enabled: z.boolean().optional(),
+  networkPolicy: z.strictObject({
+    enabled: z.boolean().describe('Restricts the traffic of the server Pods.'),
+    apiServerPorts: z.array(port).min(1).describe('The ports on which the server can reach the API server.'),
+    extraEgress: list.describe('Further egress rules.'),
+  }),
+  serviceMonitor: z.strictObject({
+    ...optionalObject('a ServiceMonitor'),
+    interval: z
+      .string()
+      .regex(/^(\d+(ms|s|m|h))+$/, 'must be a duration such as 30s')
+      .describe('The scrape interval.'),
+  }),
+  prometheusRule: z.strictObject(optionalObject('a PrometheusRule with the alerts')),
+  dashboard: z.strictObject(optionalObject('a ConfigMap with the Grafana dashboard')),
+  global: section.describe('Unused. Helm passes it when this chart is a dependency of another.'),
+  enabled: z.boolean().optional().describe('Unused. A parent chart can name it in a `condition`.'),
 });
 
 export type Values = z.output<typeof valuesSchema>;

@@ -90,7 +90,7 @@ scenario('helm install with watchNamespaces', whyNoCluster(), (step) => {
   step('intercepts no write in other namespaces, even during an outage', async (cluster) => {
     const createService = (namespace: string): Promise<string> =>
       cluster.kubectl(['create', 'service', 'clusterip', 'late', '--tcp=80', '-n', namespace, '--dry-run=server']);
-    await cluster.kubectl(['delete', 'service', 'rendergate', '-n', 'rendergate']);
+    await cluster.kubectl(['delete', 'deployment', 'rendergate', '-n', 'rendergate']);
     await cluster.eventually(() => expect(createService('shop')).rejects.toThrow(/failed calling webhook/));
 
     expect(await createService('other')).toContain('created');
