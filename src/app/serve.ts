@@ -201,6 +201,8 @@ async function openService(
     onOpen: (iteration) =>
       void checkerVersion(iteration).then((version) => log.info({ version: version ?? 'unknown' }, 'checker')),
   }));
+  const needsReviews = (): boolean => iterations.current?.config.watchedResources.some(({ review }) => review) ?? true;
+  metrics.addCondition('rendergate_webhook_unarmed', () => policies.isUnarmed() && needsReviews());
   health.setReady(startChecks(iterations, leaderTasks));
   leaderTasks.eachTerm((term) => leadIn(term, iterations, metrics));
   metrics.setLevels({ isLeader: !leaderTasks.isElected });

@@ -1,8 +1,9 @@
 import { Counter, Gauge, Histogram, type Registry } from 'prom-client';
+import type { FallbackMarker } from '../dataplane/fallback/fallback-marker.js';
 import type { ProxyMetrics } from '../dataplane/reload/proxy-updater.js';
 
 /** Metrics of the process that updates a local HAProxy. */
-export function createProxyMetrics(registry: Registry): ProxyMetrics {
+export function createProxyMetrics(registry: Registry, marker?: FallbackMarker): ProxyMetrics {
   const registers = [registry];
   const counter = (name: string, help: string, ...labelNames: string[]): Counter =>
     new Counter({ name, help, labelNames, registers });
@@ -23,10 +24,17 @@ export function createProxyMetrics(registry: Registry): ProxyMetrics {
     help: '1 while a published change waits for a reload.',
     registers,
   });
+  const fallback: Gauge = new Gauge({
+    name: 'rendergate_proxy_fallback',
+    help: '1 from a start of HAProxy on the fallback configuration until a reload succeeds.',
+    registers,
+    collect: () => fallback.set(Number(marker?.exists() ?? false)),
+  });
   return {
     recordReload: (cause, result, seconds) => {
       reloads.inc({ cause, result });
       duration.observe(seconds);
+      if (result === 'succeeded') marker?.remove();
     },
     recordRuntimeUpdate: (count) => {
       updates.inc();

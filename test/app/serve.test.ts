@@ -161,6 +161,28 @@ describe('without a certificate', () => {
   });
 });
 
+it('reports in a metric whether the webhook is armed', async () => {
+  const watches: ServerResponse[] = [];
+  api.watches[0] = (response, _query, request) => {
+    response.flushHeaders();
+    if (request.url?.includes('/validatingwebhookconfigurations?') === true) watches.push(response);
+  };
+  const reports = (value: number): Promise<void> =>
+    until(async () => (await probe('/metrics').catch(String)).includes(`\nrendergate_webhook_unarmed ${value}`));
+  const register = (version: number, rules: object[]): void => {
+    const metadata = { name: 'rendergate', resourceVersion: String(version) };
+    const webhooks = [{ name: 'validate.rendergate.dev', rules }];
+    for (const watch of watches) watch.write(event('MODIFIED', { metadata, webhooks }));
+  };
+  start();
+  await reports(1);
+  await until(() => watches.length > 0);
+  register(2, [{ resources: ['ingresses'] }]);
+  await reports(0);
+  register(3, []);
+  await reports(1);
+});
+
 describe('with the first certificate', () => {
   it('serves HTTPS, and the plain port goes on in the connections that it has', async () => {
     answers.set('POST secrets', (response) => refusal(403)(response, new URLSearchParams(), response.req));

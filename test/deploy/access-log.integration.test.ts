@@ -252,6 +252,7 @@ describe('the JSON access log', () => {
     await site.ask('reload');
     await until(() => /Former worker.*exited/.test(site.master.said().slice(before)));
     expect(site.master.said()).toContain('Proxy http stopped');
+    expect(site.master.said()).not.toMatch(/WARNING.*config :/);
     expect(lines()).toHaveLength(length);
   });
 });

@@ -124,8 +124,10 @@ afterAll(() => scratch.remove());
     const cases = [
       ['RendergateColdRenderStuck', 'rendergate_cold'],
       ['RendergateReviewsUnjudged', 'rendergate_unjudged_reviews_total', '0+1x20', '0 1 2x18'],
+      ['RendergateWebhookUnarmed', 'rendergate_webhook_unarmed'],
       ['RendergateObjectsQuarantined', 'rendergate_quarantined_objects'],
       ['RendergateProxyStale', 'rendergate_proxy_stale'],
+      ['RendergateProxyOnFallback', 'rendergate_proxy_fallback'],
       ['RendergateReconcileFailing', 'rendergate_reconcile_failing'],
       ['RendergateNoLeader', 'rendergate_leader', '0x20', '0 0 1x18'],
       ['RendergateConfigRejected', 'rendergate_config_rejected'],

@@ -6,6 +6,8 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
 import pino from 'pino';
+import { Registry } from 'prom-client';
+import { openReloader } from '../../src/app/startup/open-reloader.js';
 import { killGroup } from '../../src/check/run-program.js';
 import { directoryStore } from '../../src/dataplane/fallback/directory-store.js';
 import { publicationOf } from '../../src/dataplane/publish/publication.js';
@@ -133,7 +135,7 @@ ${ingress('canary', 'rendergate.dev/canary: "true", rendergate.dev/canary-weight
     const get = (name: string) => send({ host: `${name}.test` }, http);
     const ask = async (line: string) => String(await askMaster(target.socket, line, signal).catch(() => ''));
     return {
-      ...{ child, get, ask, publish, http, socket: target.socket },
+      ...{ child, get, ask, publish, http, output, socket: target.socket },
       ended: once(child, 'close'),
       log: () => log,
       serves: (name: string, text: string) =>
@@ -253,6 +255,20 @@ ${ingress('canary', 'rendergate.dev/canary: "true", rendergate.dev/canary-weight
     expect((await proxy.get('unknown')).text).toBe('repaired');
     proxy.child.kill('SIGTERM');
     expect(await proxy.ended).toEqual([0, null]);
+  });
+
+  it('reports the fallback in a metric until a reload succeeds', async () => {
+    const { output, socket: reloadSocket, ...proxy } = await startProxy({ current: broken, verified: saying('old') });
+    await proxy.serves('unknown', 'old');
+    await until(async () => (await proxy.ask('show proc')) !== '', WAIT_MS);
+    const observers = { registry: new Registry(), onRunning: () => undefined };
+    const updater = openReloader({ output, reloadSocket, reloadInterval: 0 }, pino({ level: 'silent' }), observers);
+    await expect(updater?.reload(signal)).rejects.toThrow('rejected the published configuration');
+    expect(await observers.registry.metrics()).toContain('\nrendergate_proxy_fallback 1');
+    await proxy.publish(saying('repaired'));
+    await updater?.reload(signal);
+    updater?.close();
+    expect(await observers.registry.metrics()).toContain('\nrendergate_proxy_fallback 0');
   });
 
   it('fails if neither output loads', async () => {

@@ -21,6 +21,16 @@ groups:
           description: >-
             rendergate in {{ $labels.namespace }} answers reviews with 503 or 504. The reason label of
             rendergate_reviews_total gives the cause.
+      - alert: RendergateWebhookUnarmed
+        expr: max by (namespace) (rendergate_webhook_unarmed) == 1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: Changes are stored without review.
+          description: >-
+            The webhook of rendergate in {{ $labels.namespace }} is not registered or has no rules. Search the leader's
+            log for "the webhook is not".
       - alert: RendergateObjectsQuarantined
         expr: max by (namespace) (rendergate_quarantined_objects) > 0
         for: 15m
@@ -41,6 +51,16 @@ groups:
           description: >-
             {{ $labels.namespace }}/{{ $labels.pod }} may route to Pods that no longer exist. The log of its follow
             container gives the cause.
+      - alert: RendergateProxyOnFallback
+        expr: rendergate_proxy_fallback == 1
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: A proxy runs the fallback configuration.
+          description: >-
+            {{ $labels.namespace }}/{{ $labels.pod }} could not start from the newest configuration, and serves older
+            routes and endpoints. The log of its haproxy container gives the cause.
       - alert: RendergateReconcileFailing
         expr: max by (namespace) (rendergate_reconcile_failing) == 1
         for: 10m

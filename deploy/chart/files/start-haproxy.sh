@@ -38,6 +38,7 @@ for candidate in "$output/current" "$output/verified/current"; do
   }
   # HAProxy reuses its arguments at each reload, so it reads through a link that moves to "current" after the start.
   rm -f "$socket.pid" && ln -sfn "$release" "$socket.config" && ln -sfn "$output/current" "$socket.next" || exit 1
+  case $candidate in "$output/current") rm -f "$socket.fallback" ;; *) echo >"$socket.fallback" ;; esac
   say "loading $release"
   "$@" -W -db -S "$socket,mode,600" -p "$socket.pid" -C "$socket.config" -f haproxy.cfg &
   pid=$! loading=yes
@@ -50,4 +51,5 @@ for candidate in "$output/current" "$output/verified/current"; do
   [ ! -s "$socket.pid" ] || break
   say "$candidate did not load (exit code $status)"
 done
+rm -f "$socket.fallback"
 exit "$status"

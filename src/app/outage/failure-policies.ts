@@ -6,6 +6,7 @@ import {
   CONFIG_WEBHOOK_NAME,
   CONFIGURATION,
   DEPENDENCY_WEBHOOK_NAME,
+  isArmed,
   WEBHOOK_NAME,
   type WebhookConfiguration,
 } from '../../cluster/webhook/webhook-configuration.js';
@@ -13,6 +14,8 @@ import {
 export interface FailurePolicies {
   /** Whether the webhook of this name has `failurePolicy: Ignore`. */
   ignores(webhook: string): boolean;
+  /** Whether the registration is known to be missing or without rules. */
+  isUnarmed(): boolean;
   close(): void;
 }
 
@@ -29,15 +32,27 @@ export function watchFailurePolicies(
   log: Logger,
 ): FailurePolicies {
   if (client === undefined || name === undefined)
-    return { ignores: (webhook) => IGNORED_BY_DEFAULT.includes(webhook), close: () => undefined };
+    return {
+      ignores: (webhook) => IGNORED_BY_DEFAULT.includes(webhook),
+      isUnarmed: () => false,
+      close: () => undefined,
+    };
   let registered: WebhookConfiguration | undefined;
+  let isUnarmed = false;
   const watch = followObject<WebhookConfiguration>({
     ...{ client, log, untilListed: 'of the reviews that cannot be judged, only deletions are admitted' },
     object: { ...CONFIGURATION, name },
-    onObject: (object) => (registered = object),
+    onObject: (object) => {
+      registered = object;
+      isUnarmed = !isArmed(object?.webhooks ?? []);
+    },
   });
   watch.start();
-  return { ignores: (webhook) => isIgnored(registered, webhook), close: () => void watch.close() };
+  return {
+    ignores: (webhook) => isIgnored(registered, webhook),
+    isUnarmed: () => isUnarmed,
+    close: () => void watch.close(),
+  };
 }
 
 /** A registration of the first release sends every watched resource to one webhook. */

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import type { Logger } from 'pino';
 import type { Registry } from 'prom-client';
+import { fallbackMarker } from '../../dataplane/fallback/fallback-marker.js';
 import { pinStartingRelease } from '../../dataplane/handover/starting-pin.js';
 import type { CutConnections } from '../../dataplane/reload/old-workers.js';
 import { ProxyUpdater } from '../../dataplane/reload/proxy-updater.js';
@@ -49,7 +50,7 @@ export function openReloader(
     );
   }
   if ('socket' in target) pinStartingRelease(flags.output, target.socket, log);
-  const metrics = createProxyMetrics(registry);
+  const metrics = createProxyMetrics(registry, 'socket' in target ? fallbackMarker(target.socket, log) : undefined);
   const onCut = (cut: CutConnections): void => {
     metrics.recordCutConnections(cut.cause, cut.connections);
     log.warn({ ...cut, fix: CUT_FIXES[cut.cause] }, 'connections of an old HAProxy worker cut');

@@ -44,6 +44,7 @@ export const BEST_EFFORT_WEBHOOK_NAME = 'best-effort.rendergate.dev';
 /** Matches only a dry run of the Lease `PROBE_LEASE`, which shows whether the API server can reach a replica. */
 export const PROBE_WEBHOOK_NAME = 'probe.rendergate.dev';
 export const PROBE_LEASE = 'rendergate-webhook-probe';
+export const REVIEW_WEBHOOKS = [WEBHOOK_NAME, DEPENDENCY_WEBHOOK_NAME, BEST_EFFORT_WEBHOOK_NAME];
 export const CONFIGURATION = {
   apiVersion: 'admissionregistration.k8s.io/v1',
   kind: 'ValidatingWebhookConfiguration',
@@ -72,4 +73,8 @@ export async function readRegisteredBundle(
   const found = await readConfiguration(client, name, signal);
   const entry = found?.webhooks?.find((webhook) => webhook.name === WEBHOOK_NAME);
   return entry === undefined ? undefined : Buffer.from(entry.clientConfig?.caBundle ?? '', 'base64').toString('utf8');
+}
+
+export function isArmed(webhooks: readonly Webhook[]): boolean {
+  return webhooks.some(({ name, rules = [] }) => REVIEW_WEBHOOKS.includes(name) && rules.length > 0);
 }

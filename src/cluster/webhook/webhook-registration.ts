@@ -10,13 +10,13 @@ import { runSyncLoop } from '../../util/sync-loop.js';
 import { messageOf } from '../../util/system-error.js';
 import { type ClusterOwners, type OwnerScope, OwnerWatches } from './owner-watches.js';
 import {
-  BEST_EFFORT_WEBHOOK_NAME,
   CONFIG_WEBHOOK_NAME,
   CONFIGURATION,
   configurationPath,
-  DEPENDENCY_WEBHOOK_NAME,
+  isArmed,
   PROBE_WEBHOOK_NAME,
   readConfiguration,
+  REVIEW_WEBHOOKS,
   type Webhook,
   WEBHOOK_NAME,
   type WebhookConfiguration,
@@ -54,7 +54,6 @@ const ARMING_RETRY_MS = 1_000;
 /** A new Pod needs some seconds to become an endpoint of its Service. Until then, failed probes are expected. */
 const QUIET_PROBES = 15;
 
-const REVIEW_WEBHOOKS = [WEBHOOK_NAME, DEPENDENCY_WEBHOOK_NAME, BEST_EFFORT_WEBHOOK_NAME];
 const OWN_WEBHOOKS = [...REVIEW_WEBHOOKS, CONFIG_WEBHOOK_NAME, PROBE_WEBHOOK_NAME];
 
 /**
@@ -246,8 +245,4 @@ export class WebhookRegistration {
 
 function hasWebhook(webhooks: readonly Webhook[], name: string): boolean {
   return webhooks.some((webhook) => webhook.name === name);
-}
-
-function isArmed(webhooks: readonly Webhook[]): boolean {
-  return webhooks.some(({ name, rules = [] }) => REVIEW_WEBHOOKS.includes(name) && rules.length > 0);
 }
