@@ -89,10 +89,43 @@ server:
   affinity: {}
   # Default: prefer different zones.
   topologySpreadConstraints: []
+  # Variables and mounts are added to the container "rendergate".
+  extraEnv: []
+  extraVolumes: []
+  extraVolumeMounts: []
+  extraContainers: []
+  # Add minAvailable or maxUnavailable, as a number or a percentage. Default: maxUnavailable is 1.
+  podDisruptionBudget:
+    enabled: true
+  # How long a terminating Pod still accepts reviews.
+  drainSeconds: 10
+  # When a terminating Pod is killed. It must be above drainSeconds. 0 is drainSeconds + 40.
+  terminationGracePeriodSeconds: 0
 
 # The Pods that carry traffic.
 haproxy:
+  # Deployment or DaemonSet. See docs/guides/bare-metal.md for this and the next three values.
+  kind: Deployment
+  # Opens all of the Pod's ports on the node, including 8404 and 8081, which have no authentication.
+  hostNetwork: false
+  # Forwards only these ports of the node to HAProxy.
+  hostPort:
+    enabled: false
+    ports: { http: 80, https: 443 }
+  # Writes the addresses of the nodes with ready Pods to the Ingress status, instead of the Service's.
+  # true, false or auto. auto is true with hostNetwork or hostPort.
+  publishNodeAddresses: auto
+  # Ignored with a DaemonSet or autoscaling.
   replicas: 2
+  # A HorizontalPodAutoscaler. Read docs/guides/sizing.md#autoscaling before you turn it on in a running install.
+  autoscaling:
+    enabled: false
+    minReplicas: 2
+    maxReplicas: 10
+    # Percentages of the requests in haproxy.resources. 0 is no target.
+    targetCPUUtilizationPercentage: 80
+    targetMemoryUtilizationPercentage: 0
+    behavior: {} # { scaleDown: { stabilizationWindowSeconds: 600 } }
   # Full reference of another HAProxy image. Default: the rendergate image, so that one build checks and serves.
   image: ""
   # Threads per worker. 0 keeps the default of the shipped configuration, which is at most 4.
@@ -115,6 +148,18 @@ haproxy:
   tolerations: []
   affinity: {}
   topologySpreadConstraints: []
+  # Variables and mounts are added to the container "haproxy".
+  extraEnv: []
+  extraVolumes: []
+  extraVolumeMounts: []
+  extraContainers: []
+  # Add minAvailable or maxUnavailable, as a number or a percentage. Default: maxUnavailable is 1.
+  podDisruptionBudget:
+    enabled: true
+  # How long a terminating Pod still accepts connections, so that load balancers can remove it first.
+  drainSeconds: 40
+  # When a terminating Pod is killed. It must be above drainSeconds. 0 is drainSeconds + 50.
+  terminationGracePeriodSeconds: 0
 
 # The Service in front of HAProxy. Its address is written to the status of each Ingress.
 # The Service of each Gateway gets the same settings, except nodePorts, loadBalancerIP and internal.

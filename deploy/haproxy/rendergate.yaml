@@ -323,6 +323,7 @@ spec:
       group: routing
       kind: text
       templateFile: ingress/ingress.eta
+      optionalConsumes: [node-addresses]
       effects: [publishValue, recordEvent, statusPatch, declareTraffic]
     hosts:
       sources: [ingresses]
@@ -642,6 +643,8 @@ spec:
   extraContext:
     # The Service in rendergate's namespace whose address is written to the status of served Ingresses.
     publishService: ""
+    # Writes the addresses of HAProxy's nodes in place of that Service's. The chart sets it, and adds the watch that it needs.
+    publishNodeAddresses: false
     # Fixed addresses, which take precedence over publishService. With neither, no status is written.
     publishedAddresses: [] # [{ ip: 203.0.113.7 }] or [{ hostname: lb.example.com }]
     # Services in rendergate's namespace. While one has the family IPv6, a listening address `*` covers IPv6 too.

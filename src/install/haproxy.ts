@@ -1,6 +1,8 @@
 import type { Json, RenderConfig } from '../config/render-config.js';
 import { namespacedAccess, READ_SECRETS, serviceAccount } from './access.js';
+import { autoscaler } from './autoscaler.js';
 import { chartFile } from './chart-files.js';
+import { hostPortOf, usesNodePorts } from './haproxy-node.js';
 import {
   FOLLOWERS_NAME,
   HAPROXY_NAME,
@@ -11,10 +13,12 @@ import {
   PUBLISHED_NAME,
   publishedNamespace,
   selectorOf,
+  withoutEmpty,
 } from './manifest.js';
 import {
   CONTAINER_SECURITY,
   disruptionBudget,
+  gracePeriod,
   imageFields,
   memoryVolume,
   POD_SECURITY,
@@ -32,14 +36,6 @@ const CONFIG = '/var/run/haproxy-config';
 const MASTER = '/var/run/haproxy-master';
 const SOCKET = `${MASTER}/master.sock`;
 
-/**
- * Seconds for which a terminating HAProxy still accepts connections, before it drains the open ones. A load balancer
- * removes a node after three failed health checks, which AWS sends every 10 s and others more often.
- */
-const PROPAGATION = 40;
-const GRACE = PROPAGATION + 50;
-/** The follower runs as long as HAProxy, so that endpoints stay current while connections drain. */
-const LIFECYCLE = { preStop: { sleep: { seconds: PROPAGATION } } };
 const STARTUP_PERIOD = 2;
 
 /**
@@ -52,25 +48,36 @@ const HAPROXY_MEMORY = { containerName: 'haproxy', resource: 'limits.memory', di
 export function haproxy(config: RenderConfig, options: InstallOptions): Manifest[] {
   const { namespace, values } = options;
   const own = metadata(HAPROXY_NAME, namespace, 'haproxy');
-  const labels = selectorOf('haproxy');
   return [
     serviceAccount(HAPROXY_NAME, namespace),
     ...namespacedAccess(HAPROXY_NAME, publishedNamespace(namespace), [READ_SECRETS], { name: HAPROXY_NAME, namespace }),
     ...trafficServices(options),
     followers(metadata(FOLLOWERS_NAME, namespace, 'haproxy')),
-    disruptionBudget(own, 'haproxy'),
-    {
-      apiVersion: 'apps/v1',
-      kind: 'Deployment',
-      metadata: own,
-      spec: {
-        replicas: values.haproxy.replicas,
-        strategy: ROLLING,
-        selector: { matchLabels: labels },
-        template: { metadata: podMetadata('haproxy', values), spec: podSpec(config, options) },
-      },
-    },
+    ...disruptionBudget(own, 'haproxy', values),
+    workload(own, config, options),
+    ...autoscaler(own, values),
   ];
+}
+
+/** A new Pod cannot start beside an old one that has the node's ports. */
+const STOP_FIRST = { type: 'RollingUpdate', rollingUpdate: { maxSurge: 0, maxUnavailable: 1 } };
+
+function workload(own: Manifest['metadata'], config: RenderConfig, options: InstallOptions): Manifest {
+  const { values } = options;
+  const { kind, replicas, autoscaling } = values.haproxy;
+  const strategy = usesNodePorts(values) ? STOP_FIRST : ROLLING;
+  return {
+    apiVersion: 'apps/v1',
+    kind,
+    metadata: own,
+    spec: {
+      ...(kind === 'DaemonSet'
+        ? { updateStrategy: strategy }
+        : { ...(!autoscaling.enabled && { replicas }), strategy }),
+      selector: { matchLabels: selectorOf('haproxy') },
+      template: { metadata: podMetadata('haproxy', values), spec: podSpec(config, options) },
+    },
+  };
 }
 
 /**
@@ -89,13 +96,15 @@ function followers(own: Manifest['metadata']): Manifest {
 
 /** All containers run as one user: files with private keys and the master socket have mode 0600. */
 function podSpec(config: RenderConfig, options: InstallOptions): object {
+  const { hostNetwork, extraContainers, extraVolumes } = options.values.haproxy;
   const interval = ['--reload-interval', String(options.values.haproxy.reloadIntervalSeconds)];
   return {
     serviceAccountName: HAPROXY_NAME,
     // Only the containers that need the token mount it. HAProxy faces the internet and has none.
     automountServiceAccountToken: false,
     enableServiceLinks: false,
-    terminationGracePeriodSeconds: GRACE,
+    terminationGracePeriodSeconds: gracePeriod('haproxy', options.values),
+    ...(hostNetwork && { hostNetwork, dnsPolicy: 'ClusterFirstWithHostNet' }),
     securityContext: POD_SECURITY,
     ...podSettings('haproxy', options.values),
     // HAProxy cannot start without a configuration. This container exits when the first one has arrived.
@@ -106,11 +115,17 @@ function podSpec(config: RenderConfig, options: InstallOptions): object {
         ...follower('follow', options, ['--reload-socket', SOCKET, '--health-port', String(HEALTH_PORT), ...interval]),
         ports: [{ name: 'follow', containerPort: HEALTH_PORT, protocol: 'TCP' }],
         env: [{ name: 'HAPROXY_MEMORY', valueFrom: { resourceFieldRef: HAPROXY_MEMORY } }],
-        lifecycle: LIFECYCLE,
+        lifecycle: lifecycle(options),
       },
+      ...extraContainers,
     ],
-    volumes: [memoryVolume('config'), memoryVolume('master'), memoryVolume('tmp'), tokenVolume()],
+    volumes: [memoryVolume('config'), memoryVolume('master'), memoryVolume('tmp'), tokenVolume(), ...extraVolumes],
   };
+}
+
+/** The follower runs as long as HAProxy, so that endpoints stay current while connections drain. */
+function lifecycle({ values }: Pick<InstallOptions, 'values'>): object {
+  return { preStop: { sleep: { seconds: values.haproxy.drainSeconds } } };
 }
 
 function haproxyContainer(config: RenderConfig, { haproxyImage, values }: InstallOptions): object {
@@ -122,16 +137,20 @@ function haproxyContainer(config: RenderConfig, { haproxyImage, values }: Instal
     // Inline, because haproxy.image may be an image without our files.
     command: ['sh', '-c', chartFile('files/start-haproxy.sh'), 'start-haproxy'],
     args: [CONFIG, SOCKET, 'haproxy'],
-    ports: Object.entries(ports).map(([name, containerPort]) => ({ name, containerPort, protocol: 'TCP' })),
+    ports: Object.entries(ports).map(([name, containerPort]) =>
+      withoutEmpty({ name, containerPort, hostPort: hostPortOf(name, containerPort, values), protocol: 'TCP' }),
+    ),
+    ...withoutEmpty({ env: values.haproxy.extraEnv }),
     startupProbe: probe('/healthz', 'status', STARTUP_PERIOD, startupAttempts),
     readinessProbe: probe('/healthz', 'status', 5, 2),
     livenessProbe: probe('/healthz', 'status', 10, 6),
-    lifecycle: LIFECYCLE,
+    lifecycle: lifecycle({ values }),
     resources: values.haproxy.resources,
     securityContext: CONTAINER_SECURITY,
     volumeMounts: [
       { name: 'config', mountPath: CONFIG, readOnly: true },
       { name: 'master', mountPath: MASTER },
+      ...values.haproxy.extraVolumeMounts,
     ],
   };
 }

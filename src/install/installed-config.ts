@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { parse, stringify } from 'yaml';
 import { valueAt } from '../config/schema-issues.js';
 import { API_VERSION, KIND } from '../config/schema.js';
+import { nodeAddressSpec } from './haproxy-node.js';
 import { DEFAULT_TLS_SECRET, HAPROXY_NAME, type InstallOptions, NAME, withoutEmpty } from './manifest.js';
 import { serviceContext } from './services.js';
 import { overlay, type ParsedValues } from './values.js';
@@ -15,7 +16,8 @@ const HEAD = { apiVersion: API_VERSION, kind: KIND, metadata: { name: 'haproxy' 
 export function documentOfValues(parsed: ParsedValues, install: Install): Record<string, unknown> {
   const { mode } = parsed.values.admission;
   const spec = { extends: 'shipped', admission: { mode }, extraContext: installContext(parsed, install) };
-  const document = { ...HEAD, spec: overlay(spec, overrides(parsed), 'keep') };
+  const withNodes = overlay(spec, nodeAddressSpec(parsed.values, install.namespace), 'keep');
+  const document = { ...HEAD, spec: overlay(withNodes, overrides(parsed), 'keep') };
   return withWatchNamespaces(document, parsed.values.watchNamespaces, install.namespace) as Record<string, unknown>;
 }
 
@@ -25,7 +27,8 @@ export function applyValues(text: string, parsed: ParsedValues, install: Install
   const isExtension = valueAt(own, ['spec', 'extends']) !== undefined;
   const extraContext = overlay(installContext(parsed, install), valueAt(own, ['spec', 'extraContext']) ?? {}, 'keep');
   const wired = isExtension ? overlay(own, { spec: { extraContext } }, 'keep') : own;
-  const overridden = overlay(wired, { spec: overrides(parsed) }, isExtension ? 'keep' : 'remove');
+  const withNodes = overlay(wired, { spec: nodeAddressSpec(parsed.values, install.namespace) }, 'keep');
+  const overridden = overlay(withNodes, { spec: overrides(parsed) }, isExtension ? 'keep' : 'remove');
   const document = withWatchNamespaces(overridden, parsed.values.watchNamespaces, install.namespace);
   return isDeepStrictEqual(document, own) ? text : documentText(document);
 }

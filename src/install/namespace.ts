@@ -1,15 +1,17 @@
 import type { RenderConfig } from '../config/render-config.js';
+import { usesNodePorts } from './haproxy-node.js';
 import { type InstallOptions, type Manifest, NAME, publishedNamespace } from './manifest.js';
 
-/** The namespaces, which enforce the restricted Pod Security Standard. */
+/** The namespaces, which enforce the restricted Pod Security Standard unless HAProxy needs ports of the node. */
 export function namespaces(_config: RenderConfig, { namespace, values }: InstallOptions): Manifest[] {
-  const levels = ['enforce', 'audit', 'warn'].map(
-    (mode) => [`pod-security.kubernetes.io/${mode}`, 'restricted'] as const,
-  );
-  const labels = { 'app.kubernetes.io/name': NAME, ...Object.fromEntries(levels) };
+  const labels = (name: string): object => {
+    const level = name === namespace && usesNodePorts(values) ? 'privileged' : 'restricted';
+    const levels = ['enforce', 'audit', 'warn'].map((mode) => [`pod-security.kubernetes.io/${mode}`, level] as const);
+    return { 'app.kubernetes.io/name': NAME, ...Object.fromEntries(levels) };
+  };
   return [...(values.existingNamespace ? [] : [namespace]), publishedNamespace(namespace)].map((name) => ({
     apiVersion: 'v1',
     kind: 'Namespace',
-    metadata: { name, labels },
+    metadata: { name, labels: labels(name) },
   }));
 }

@@ -14,6 +14,8 @@ export function networkPolicy(config: RenderConfig, { namespace, values }: Insta
   if (!enabled) return [];
   const urls = portsOfOrigins(config).map((number) => port(number));
   const own = { podSelector: { matchLabels: selectorOf('server') } };
+  // No selector matches a Pod in the node's network.
+  const followers = values.haproxy.hostNetwork ? {} : { to: [{ podSelector: { matchLabels: selectorOf('haproxy') } }] };
   return [
     {
       apiVersion: 'networking.k8s.io/v1',
@@ -29,7 +31,7 @@ export function networkPolicy(config: RenderConfig, { namespace, values }: Insta
           // A replica asks its siblings whether they can review (decision 0029, 4).
           { to: [own], ports: [port(HTTPS_PORT)] },
           // The server asks the followers whether HAProxy runs the published configuration.
-          { to: [{ podSelector: { matchLabels: selectorOf('haproxy') } }], ports: [port(HEALTH_PORT)] },
+          { ...followers, ports: [port(HEALTH_PORT)] },
           ...(urls.length === 0 ? [] : [{ ports: urls }]),
           ...extraEgress,
         ],

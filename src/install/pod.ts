@@ -1,3 +1,4 @@
+import { UsageError } from '../util/usage-error.js';
 import { type Component, type Manifest, selectorOf, USER, withoutEmpty } from './manifest.js';
 import type { Values } from './values-schema.js';
 
@@ -59,20 +60,42 @@ function spreading(component: Component): object {
 export const ROLLING = { type: 'RollingUpdate', rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } };
 
 /**
- * Lets a drain evict one Pod at a time. With `minAvailable`, a single replica would block the drain forever, and so would
- * unready Pods.
+ * By default a drain evicts one Pod at a time. With `minAvailable`, a single replica would block the drain forever, and so
+ * would unready Pods.
  */
-export function disruptionBudget(metadata: Manifest['metadata'], component: Component): Manifest {
-  return {
-    apiVersion: 'policy/v1',
-    kind: 'PodDisruptionBudget',
-    metadata,
-    spec: {
-      maxUnavailable: 1,
-      selector: { matchLabels: selectorOf(component) },
-      unhealthyPodEvictionPolicy: 'AlwaysAllow',
-    },
+export function disruptionBudget(metadata: Manifest['metadata'], component: Component, values: Values): Manifest[] {
+  const { enabled, minAvailable, maxUnavailable } = values[component].podDisruptionBudget;
+  if (!enabled) return [];
+  if (minAvailable !== undefined && maxUnavailable !== undefined)
+    throw new UsageError(`${component}.podDisruptionBudget has both minAvailable and maxUnavailable; remove one`);
+  const isDaemonSet = component === 'haproxy' && values.haproxy.kind === 'DaemonSet';
+  // Kubernetes computes the other forms from a scale subresource, which a DaemonSet lacks.
+  if (isDaemonSet && typeof minAvailable !== 'number') {
+    if ((minAvailable ?? maxUnavailable) === undefined) return [];
+    throw new UsageError(
+      'haproxy.podDisruptionBudget of a DaemonSet supports only a number in minAvailable; set that, or remove the limit',
+    );
+  }
+  const spec = {
+    ...(minAvailable === undefined ? { maxUnavailable: maxUnavailable ?? 1 } : { minAvailable }),
+    selector: { matchLabels: selectorOf(component) },
+    unhealthyPodEvictionPolicy: 'AlwaysAllow',
   };
+  return [{ apiVersion: 'policy/v1', kind: 'PodDisruptionBudget', metadata, spec }];
+}
+
+/** The default time after the drain period. The server gives reviews in flight 30 s, and then stops its checkers. */
+const SECONDS_TO_FINISH = { server: 40, haproxy: 50 };
+
+export function gracePeriod(component: Component, values: Values): number {
+  const { drainSeconds, terminationGracePeriodSeconds } = values[component];
+  const grace = terminationGracePeriodSeconds || drainSeconds + SECONDS_TO_FINISH[component];
+  if (grace <= drainSeconds)
+    throw new UsageError(
+      `${component}.terminationGracePeriodSeconds (${grace}) must be above ${component}.drainSeconds (${drainSeconds}), ` +
+        'or Pods are killed with open requests; raise it, or lower drainSeconds',
+    );
+  return grace;
 }
 
 /** A probe over plain HTTP. */

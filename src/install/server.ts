@@ -19,6 +19,7 @@ import { credentialsMount, credentialsVolume } from './read-urls.js';
 import {
   CONTAINER_SECURITY,
   disruptionBudget,
+  gracePeriod,
   imageFields,
   memoryVolume,
   POD_SECURITY,
@@ -37,11 +38,6 @@ export const HEALTH_PORT = 8081;
 const RUN_FOLDER = '/var/run/rendergate';
 const TLS_FOLDER = '/var/run/rendergate-tls';
 
-/** Seconds for which a replica keeps serving after SIGTERM, until every node has removed it from the Service. */
-const PROPAGATION = 10;
-/** After that, reviews in flight get 30 s, and then the render thread and the checkers stop. */
-const GRACE = PROPAGATION + 30 + 10;
-
 /** The webhook server: Deployment, PodDisruptionBudget and the Service by which the API server calls it. */
 export function server(config: RenderConfig, options: InstallOptions): Manifest[] {
   const { namespace, replicas } = options;
@@ -50,7 +46,7 @@ export function server(config: RenderConfig, options: InstallOptions): Manifest[
   const annotations = { 'rendergate.dev/check-digest': checkDigest(config) };
   return [
     service(own),
-    disruptionBudget(own, 'server'),
+    ...disruptionBudget(own, 'server', options.values),
     {
       apiVersion: 'apps/v1',
       kind: 'Deployment',
@@ -84,16 +80,17 @@ function podSpec(config: RenderConfig, options: InstallOptions): object {
     // Only the server's container mounts the token. The checker has none.
     automountServiceAccountToken: false,
     enableServiceLinks: false,
-    terminationGracePeriodSeconds: GRACE,
+    terminationGracePeriodSeconds: gracePeriod('server', options.values),
     securityContext: POD_SECURITY,
     ...podSettings('server', options.values),
     initContainers: [checkerContainer(config, options)],
-    containers: [container(config, options)],
+    containers: [container(config, options), ...options.values.server.extraContainers],
     volumes: [
       ...[configVolume('config', options.files), memoryVolume('run'), memoryVolume('tmp'), tokenVolume()],
       ...CHECKER_VOLUMES,
       ...(options.values.certManager.enabled ? [{ name: 'tls', secret: { secretName: ISSUED_SECRET } }] : []),
       ...credentialsVolume(config),
+      ...options.values.server.extraVolumes,
     ],
   };
 }
@@ -109,6 +106,7 @@ function container(config: RenderConfig, options: InstallOptions): object {
       fieldEnv('POD_UID', 'metadata.uid'),
       fieldEnv('POD_NAMESPACE', 'metadata.namespace'),
       fieldEnv('POD_IP', 'status.podIP'),
+      ...values.server.extraEnv,
     ],
     ports: [
       { name: 'https', containerPort: HTTPS_PORT, protocol: 'TCP' },
@@ -129,6 +127,7 @@ function container(config: RenderConfig, options: InstallOptions): object {
       CHECKER_SOCKET_MOUNT,
       ...(values.certManager.enabled ? [{ name: 'tls', mountPath: TLS_FOLDER, readOnly: true }] : []),
       ...credentialsMount(config),
+      ...values.server.extraVolumeMounts,
     ],
   };
 }
@@ -144,7 +143,8 @@ function serveArguments({ namespace, fullname, renderConfig, values }: InstallOp
     ...(values.ingressClass.compatibility ? ['--generate-certificate', DEFAULT_TLS_SECRET] : []),
     ...(renderConfig === undefined ? ['--config', CONFIG_FOLDER] : ['--render-config', renderConfig]),
     ...['--output', `${RUN_FOLDER}/output`, '--certs', `${RUN_FOLDER}/certs`],
-    ...['--port', String(HTTPS_PORT), '--health-port', String(HEALTH_PORT), '--propagation', String(PROPAGATION)],
+    ...['--port', String(HTTPS_PORT), '--health-port', String(HEALTH_PORT)],
+    ...['--propagation', String(values.server.drainSeconds)],
     ...logArguments(values),
   ];
 }

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { EXTENDABLE } from '../config/schema.js';
+import { haproxyPodValues, serverPodValues } from './pod-values.js';
 import { serviceValues } from './service-values.js';
 
 // The defaults are in deploy/chart/values.yaml. Those here apply when null removes a value.
@@ -158,12 +159,14 @@ export const valuesSchema = z.strictObject({
   ),
   server: z.strictObject({
     ...workload,
+    ...serverPodValues,
     checkerResources: resources.describe(
       'Requests and limits of the sidecar that runs `haproxy -c`. Its default memory limit follows from `config.check`.',
     ),
   }),
   haproxy: z.strictObject({
     ...workload,
+    ...haproxyPodValues,
     image: optionalText(/[A-Za-z0-9][\w./:@-]*/, 'an image such as example.com/haproxy:3.0').describe(
       "Empty: the rendergate image. Must have `sh`, `ln`, `mv`, `rm` and `sleep`, and should have the checker's HAProxy version.",
     ),

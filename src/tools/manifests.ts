@@ -5,6 +5,7 @@ import { CONFIG_FILE, configFileOf } from '../config/load-config.js';
 import { parseConfig } from '../config/parse-config.js';
 import { decode, readOrThrow, templateReader } from '../config/read-files.js';
 import type { RenderConfig } from '../config/render-config.js';
+import { AUTOSCALING_WARNING } from '../install/autoscaler.js';
 import { templateFiles } from '../install/config-files.js';
 import { applySizeWarnings, configMap } from '../install/config-map.js';
 import { servesGateways } from '../install/gateway-api.js';
@@ -117,6 +118,7 @@ function warnings(flags: ManifestsOptions, { image, namespace, fullname, values 
 
 function configWarnings(config: RenderConfig, options: InstallOptions): string[] {
   const found = [...(config.warnings ?? []), ...configMap(config, options).flatMap(applySizeWarnings)];
+  if (options.values.haproxy.autoscaling.enabled) found.push(AUTOSCALING_WARNING);
   if (options.values.gatewayClass.create === true && !servesGateways(config))
     found.push(
       'no GatewayClass is printed, because Gateway API is off in this configuration (see docs/guides/configure.md#turning-gateway-api-off).',

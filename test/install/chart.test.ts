@@ -1,14 +1,17 @@
 import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it } from '@jest/globals';
+import { afterAll, describe, expect, it } from '@jest/globals';
 import { loadAll } from 'js-yaml';
 import { parse } from 'yaml';
 import { resolveInstall } from '../../src/tools/manifests.js';
 import { CHART } from '../../src/install/chart-files.js';
 import { installation, runtimeObjects } from '../../src/install/install.js';
 import type { Manifest } from '../../src/install/manifest.js';
+import { haproxyPodValues, serverPodValues } from '../../src/install/pod-values.js';
 import { findAssets } from '../e2e/setup/assets.js';
 import { PROJECT_ROOT } from '../support/project.js';
+import { makeScratch } from '../support/scratch.js';
 
 type Rule = Readonly<Record<'apiGroups' | 'resources' | 'verbs', string[]>> & { readonly resourceNames?: string[] };
 
@@ -16,6 +19,9 @@ const program = process.env['HELM'] ?? findAssets()?.helm;
 const DIGEST = 'rendergate.dev/check-digest';
 const LATER_KINDS = /^(backendtlspolicies|grpcroutes|listenersets|tcproutes|tlsroutes)\b/;
 const HELM_LABELS = ['app.kubernetes.io/instance', 'app.kubernetes.io/managed-by'];
+
+const scratch = makeScratch('rg-chart-');
+afterAll(() => scratch.remove());
 
 const idOf = ({ kind, metadata }: Manifest): string => `${kind} ${metadata.namespace ?? ''}/${metadata.name}`;
 const isHook = ({ metadata }: Manifest): boolean => JSON.stringify(metadata).includes('helm.sh/hook');
@@ -62,6 +68,8 @@ function permissions(rules: readonly Rule[], ignored?: RegExp): string[] {
     ['edge', ['own-kinds']],
     ['edge', ['operators', 'gateways', 'services']],
     ['edge', ['watch-namespaces']],
+    ['edge', ['autoscaled']],
+    ['edge', ['daemon-set']],
     ['edge', ['invented-kinds']],
     ['kube-system', ['production', 'operators', 'reduced']],
   ])('agrees with `manifests` in the namespace %s with the values %j', (namespace, names) => {
@@ -87,6 +95,30 @@ function permissions(rules: readonly Rule[], ignored?: RegExp): string[] {
       ),
     ).toEqual(comparable(printed));
     expect(charted.filter(isHook).map(idOf).sort()).toEqual(runtimeObjects(options).map(idOf).sort());
+  });
+
+  it.each([
+    ['haproxy: { terminationGracePeriodSeconds: 40 }', 'must be above haproxy.drainSeconds (40)'],
+    ['server: { podDisruptionBudget: { minAvailable: 0, maxUnavailable: 1 } }', 'has both minAvailable and'],
+    ['haproxy: { kind: DaemonSet, podDisruptionBudget: { maxUnavailable: 1 } }', 'only a number in minAvailable'],
+    ['haproxy: { kind: DaemonSet, autoscaling: { enabled: true } }', 'cannot scale a DaemonSet'],
+    ['haproxy: { autoscaling: { enabled: true, minReplicas: 11 } }', '(11) is above maxReplicas (10)'],
+    ['haproxy: { autoscaling: { enabled: true, targetCPUUtilizationPercentage: 0 } }', 'has no target'],
+    ['haproxy: { autoscaling: { enabled: true }, resources: { requests: { cpu: null } } }', 'requests.cpu; set that'],
+    ['haproxy: { hostNetwork: true, hostPort: { enabled: true } }', 'HAProxy listens on 8080'],
+  ])('refuses the contradiction in %s, as `manifests` does', (text, message) => {
+    const file = join(scratch.path, 'values.yaml');
+    writeFileSync(file, text);
+    expect(helm('template', '-f', file)).toMatchObject({ status: 1, stderr: expect.stringContaining(message) });
+    const { config, options } = resolveInstall({ namespace: 'rendergate', values: [file] });
+    expect(() => installation(config, options)).toThrow(message);
+  });
+
+  it('needs no defaults for the values of Pods, which `helm upgrade --reuse-values` does not pass', () => {
+    const absent = Object.entries({ server: serverPodValues, haproxy: haproxyPodValues }).flatMap(([part, values]) =>
+      Object.keys(values).map((name) => `--set=${part}.${name}=null`),
+    );
+    expect(helm('template', ...absent)).toMatchObject({ status: 0, stdout: helm('template').stdout });
   });
 
   it('creates the GatewayClass if the cluster has its CRD', () => {

@@ -22,6 +22,7 @@
 {{- $_ = set $spec "extends" ($spec.extends | default "shipped") }}
 {{- $_ = set $spec "extraContext" $context }}
 {{- $_ = set $spec "admission" (set ($spec.admission | default dict) "mode" .Values.admission.mode) }}
+{{- include "rendergate.addNodeAddresses" (list $spec .) }}
 {{- if .Values.watchNamespaces }}{{ include "rendergate.limitWatches" (list . $spec) }}{{ end }}
 {{- toJson $spec }}
 {{- end }}

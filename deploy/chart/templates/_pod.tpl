@@ -1,11 +1,22 @@
-{{/* The spec of a Deployment without the Pod spec. Takes root and component, and optionally annotations. */}}
+{{/* The spec of a Deployment or DaemonSet without the Pod spec. Takes root and component, and optionally annotations. */}}
 {{- define "rendergate.deploymentSpec" -}}
 {{- $values := get .root.Values .component }}
 {{- $selector := include "rendergate.selectorLabels" .component -}}
-replicas: {{ $values.replicas }}
-strategy:
+{{ eq (toString $values.kind) "DaemonSet" | ternary "updateStrategy" "strategy" }}:
   type: RollingUpdate
+  {{- /* A new Pod cannot start beside an old one that has the node's ports. */}}
+  {{- if include "rendergate.usesNodePorts" $values }}
+  rollingUpdate: { maxSurge: 0, maxUnavailable: 1 }
+  {{- else }}
   rollingUpdate: { maxSurge: 1, maxUnavailable: 0 }
+  {{- end }}
+{{- if ($values.autoscaling).enabled }}
+{{- with include "rendergate.replicasToKeep" .root }}
+replicas: {{ . }}
+{{- end }}
+{{- else if ne (toString $values.kind) "DaemonSet" }}
+replicas: {{ $values.replicas }}
+{{- end }}
 selector:
   matchLabels:
     {{- $selector | nindent 4 }}
@@ -17,6 +28,60 @@ template:
     annotations:
       {{- toYaml . | nindent 6 }}
     {{- end }}
+{{- end }}
+
+{{/* The current replicas of an autoscaled Deployment, if leaving the field out would reset it to 1. That is so with
+client-side apply, and with server-side apply until the first scaling takes the field from Helm. */}}
+{{- define "rendergate.replicasToKeep" -}}
+{{- with lookup "apps/v1" "Deployment" .Release.Namespace "rendergate-haproxy" }}
+  {{- $isServerSide := false }}
+  {{- $isApplied := false }}
+  {{- range .metadata.managedFields }}
+    {{- $fields := dig "fieldsV1" "f:spec" dict . }}
+    {{- if and (eq .operation "Apply") (hasKey $fields "f:selector") }}
+      {{- $isServerSide = true }}
+      {{- $isApplied = or $isApplied (hasKey $fields "f:replicas") }}
+    {{- end }}
+  {{- end }}
+  {{- if or $isApplied (not $isServerSide) }}{{ .spec.replicas }}{{ end }}
+{{- end }}
+{{- end }}
+
+{{/* Takes the values of a component. "true" or empty. */}}
+{{- define "rendergate.usesNodePorts" -}}
+{{- if or .hostNetwork (.hostPort).enabled }}true{{ end }}
+{{- end }}
+
+{{/* Takes a RenderConfig's spec and root. Adds what publishes the addresses of HAProxy's nodes, below the spec's own fields. */}}
+{{- define "rendergate.addNodeAddresses" -}}
+{{- $root := last . }}
+{{- $wanted := dig "publishNodeAddresses" "auto" $root.Values.haproxy | toString }}
+{{- if or (eq $wanted "true") (and (eq $wanted "auto") (include "rendergate.usesNodePorts" $root.Values.haproxy)) }}
+  {{- $added := $root.Files.Get "files/node-addresses.yaml" | fromYaml }}
+  {{- $_ := set $added.watchedResources.haproxyPods "namespaces" (list $root.Release.Namespace) }}
+  {{- include "rendergate.overlay" (list $added (first .)) }}
+  {{- include "rendergate.overlay" (list (first .) $added) }}
+{{- end }}
+{{- end }}
+
+{{/* Takes root and component. */}}
+{{- define "rendergate.drainSeconds" -}}
+{{- (get .root.Values .component).drainSeconds | default (eq .component "server" | ternary 10 40) | int }}
+{{- end }}
+
+{{/* Takes root and component. */}}
+{{- define "rendergate.gracePeriod" -}}
+{{- $drain := include "rendergate.drainSeconds" . | int }}
+{{- $grace := (get .root.Values .component).terminationGracePeriodSeconds | default (eq .component "server" | ternary 40 50 | add $drain) | int }}
+{{- if le $grace $drain }}
+{{- fail (printf "%s.terminationGracePeriodSeconds (%d) must be above %s.drainSeconds (%d), or Pods are killed with open requests; raise it, or lower drainSeconds" .component $grace .component $drain) }}
+{{- end }}
+{{- $grace }}
+{{- end }}
+
+{{/* Takes a list, which can be absent, and an indentation. Continues a YAML list with its items. */}}
+{{- define "rendergate.items" -}}
+{{- with first . }}{{ toYaml . | nindent (last $) }}{{ end }}
 {{- end }}
 
 {{/* Security and scheduling fields of a Pod. Takes root, name and component. */}}

@@ -3,14 +3,18 @@
 {{- $socket := "/var/run/haproxy-master/master.sock" }}
 {{- $follow := list "--reload-socket" $socket "--health-port" "8081" "--reload-interval" (toString .Values.haproxy.reloadIntervalSeconds) -}}
 apiVersion: apps/v1
-kind: Deployment
+kind: {{ .Values.haproxy.kind | default "Deployment" }}
 metadata:
   {{- include "rendergate.metadata" $haproxy | nindent 2 }}
 spec:
   {{- include "rendergate.deploymentSpec" $haproxy | nindent 2 }}
     spec:
       {{- include "rendergate.podSettings" $haproxy | nindent 6 }}
-      terminationGracePeriodSeconds: 90
+      terminationGracePeriodSeconds: {{ include "rendergate.gracePeriod" $haproxy }}
+      {{- if .Values.haproxy.hostNetwork }}
+      hostNetwork: true
+      dnsPolicy: ClusterFirstWithHostNet
+      {{- end }}
       initContainers:
         - name: first-configuration
           {{- include "rendergate.follower" (dict "root" . "args" (list "--once")) | nindent 10 }}
@@ -27,21 +31,34 @@ spec:
           args: [/var/run/haproxy-config, {{ $socket }}, haproxy]
           ports:
             {{- range $name, $default := dict "http" 8080 "https" 8443 }}
+            {{- $port := dig "bind" $name list $context | first | include "rendergate.port" | default $default | int }}
             - name: {{ $name }}
-              containerPort: {{ dig "bind" $name list $context | first | include "rendergate.port" | default $default }}
+              containerPort: {{ $port }}
+              {{- if ($.Values.haproxy.hostPort).enabled }}
+              {{- $hostPort := dig "ports" $name (eq $name "http" | ternary 80 443) $.Values.haproxy.hostPort | int }}
+              {{- if and $.Values.haproxy.hostNetwork (ne $hostPort $port) }}
+              {{- fail (printf "haproxy.hostPort.ports.%s is %d, but with haproxy.hostNetwork no port is forwarded and HAProxy listens on %d; turn one of them off, or set extraContext.bind.%s (see docs/guides/bare-metal.md)" $name $hostPort $port $name) }}
+              {{- end }}
+              hostPort: {{ $hostPort }}
+              {{- end }}
               protocol: TCP
             {{- end }}
             - name: status
               containerPort: {{ dig "status" "bind" "" $context | include "rendergate.port" | default 8404 }}
               protocol: TCP
+          {{- with .Values.haproxy.extraEnv }}
+          env:
+            {{- toYaml . | nindent 12 }}
+          {{- end }}
           {{- include "rendergate.probes" (dict "port" "status" "live" "/healthz" "ready" "/healthz" "startupSeconds" (.Values.haproxy.startupTimeoutSeconds | default 1800)) | nindent 10 }}
           # Serve until load balancers have dropped this node.
           lifecycle:
             preStop:
-              sleep: { seconds: 40 }
+              sleep: { seconds: {{ include "rendergate.drainSeconds" $haproxy }} }
           volumeMounts:
             - { name: config, mountPath: /var/run/haproxy-config, readOnly: true }
             - { name: master, mountPath: /var/run/haproxy-master }
+            {{- include "rendergate.items" (list .Values.haproxy.extraVolumeMounts 12) }}
         - name: follow
           {{- include "rendergate.follower" (dict "root" . "args" $follow) | nindent 10 }}
           ports:
@@ -52,9 +69,11 @@ spec:
                 resourceFieldRef: { containerName: haproxy, resource: limits.memory, divisor: "1" }
           lifecycle:
             preStop:
-              sleep: { seconds: 40 }
+              sleep: { seconds: {{ include "rendergate.drainSeconds" $haproxy }} }
+        {{- include "rendergate.items" (list .Values.haproxy.extraContainers 8) }}
       volumes:
         - { name: config, emptyDir: { medium: Memory } }
         - { name: master, emptyDir: { medium: Memory } }
         - { name: tmp, emptyDir: { medium: Memory } }
         {{- include "rendergate.tokenVolume" . | nindent 8 }}
+        {{- include "rendergate.items" (list .Values.haproxy.extraVolumes 8) }}

@@ -21,11 +21,14 @@ spec:
             matchLabels:
               {{- include "rendergate.selectorLabels" "server" | nindent 14 }}
       ports: [{ port: 8443, protocol: TCP }]
-    - to:
+    - ports: [{ port: 8081, protocol: TCP }]
+      {{- /* No selector matches a Pod in the node's network. */}}
+      {{- if not .Values.haproxy.hostNetwork }}
+      to:
         - podSelector:
             matchLabels:
               {{- include "rendergate.selectorLabels" "haproxy" | nindent 14 }}
-      ports: [{ port: 8081, protocol: TCP }]
+      {{- end }}
     {{- $ports := list }}
     {{- range $origin, $_ := ((include "rendergate.spec" . | fromJson).http).origins }}
     {{- $port := include "rendergate.port" $origin | default (hasPrefix "https:" $origin | ternary "443" "80") }}

@@ -16,7 +16,7 @@ spec:
   {{- include "rendergate.deploymentSpec" $server | nindent 2 }}
     spec:
       {{- include "rendergate.podSettings" $server | nindent 6 }}
-      terminationGracePeriodSeconds: 50
+      terminationGracePeriodSeconds: {{ include "rendergate.gracePeriod" $server }}
       initContainers:
         # Runs HAProxy on unreviewed input, so it has its own user, no token and no network.
         - name: checker
@@ -83,7 +83,7 @@ spec:
             - --health-port
             - "8081"
             - --propagation
-            - "10"
+            - {{ include "rendergate.drainSeconds" $server | quote }}
             {{- with include "rendergate.logArguments" . }}{{ nindent 12 . }}{{ end }}
           env:
             - name: POD_NAME
@@ -94,6 +94,7 @@ spec:
               valueFrom: { fieldRef: { apiVersion: v1, fieldPath: metadata.namespace } }
             - name: POD_IP
               valueFrom: { fieldRef: { apiVersion: v1, fieldPath: status.podIP } }
+            {{- include "rendergate.items" (list .Values.server.extraEnv 12) }}
           ports:
             - { name: https, containerPort: 8443, protocol: TCP }
             - { name: health, containerPort: 8081, protocol: TCP }
@@ -112,6 +113,8 @@ spec:
             {{- if $credentials }}
             - { name: credentials, mountPath: /etc/rendergate/credentials, readOnly: true }
             {{- end }}
+            {{- include "rendergate.items" (list .Values.server.extraVolumeMounts 12) }}
+        {{- include "rendergate.items" (list .Values.server.extraContainers 8) }}
       volumes:
         - name: config
           configMap:
@@ -128,3 +131,4 @@ spec:
         {{- if $credentials }}
         - { name: credentials, secret: { secretName: rendergate-credentials, optional: true } }
         {{- end }}
+        {{- include "rendergate.items" (list .Values.server.extraVolumes 8) }}

@@ -1,4 +1,5 @@
 import { isIp } from 'rendergate';
+import type { Shared } from './cells.js';
 import { listOf } from './fields.js';
 import type { ControllerResources } from './instance.js';
 import type { Address, Optional, Service } from './kubernetes.js';
@@ -6,11 +7,13 @@ import type { ExtraContext } from './settings.js';
 
 /** The addresses for status.loadBalancer.ingress. */
 export function statusAddresses(
-  { publishedAddresses, publishService }: ExtraContext,
+  { publishedAddresses, publishNodeAddresses, publishService }: ExtraContext,
   controller: ControllerResources,
+  shared: Shared,
 ): Address[] {
   const fixed = listOf(publishedAddresses);
   const useService = fixed.length === 0 && publishService;
+  if (useService && publishNodeAddresses) return [...shared.selectValues('node-addresses', 'address')];
   const addresses = useService ? controller.services.get(String(publishService)).flatMap(serviceAddresses) : fixed;
   return addresses.filter(({ ip, hostname }) => ip || hostname).map(({ ip, hostname }) => (ip ? { ip } : { hostname }));
 }

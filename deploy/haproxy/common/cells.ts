@@ -30,8 +30,11 @@ import type { RoutePlan } from '../routes/types.js';
 import type { StreamPlan, StreamReport, StreamSocket } from '../streams/types.js';
 import type { FileSource, SecretFile } from '../tls/secret-files.js';
 import type { Rank } from './claims.js';
+import type { Address } from './kubernetes.js';
 
 interface Cells {
+  /** By IP address. Published by the component in deploy/chart/files/node-addresses.yaml, if the install adds it. */
+  'node-addresses': { address: Address };
   /** Published by the components `ingress`, `gateway` and `listenerset`. */
   routing: UserlistCells & {
     /** By "namespace/name". */

@@ -9,6 +9,7 @@ export type Directives = Record<string, string | number | boolean | null>;
 export interface ExtraContext extends TrafficSettings {
   controller?: string;
   publishService?: string;
+  publishNodeAddresses?: boolean;
   publishedAddresses?: Address[];
   ipFamiliesFrom?: string[];
   opensslSecurityLevel?: number;

@@ -12,7 +12,7 @@ import { PodWorker } from './pod.js';
 import { Services } from './services.js';
 
 const CONTROLLERS =
-  'deployment,replicaset,endpointslice,garbagecollector,namespace,serviceaccount,root-ca-cert-publisher';
+  'daemonset,deployment,replicaset,endpointslice,garbagecollector,horizontalpodautoscaling,namespace,serviceaccount,root-ca-cert-publisher';
 
 const [directory] = process.argv.slice(2);
 const assets = findAssets();
@@ -29,6 +29,8 @@ const { kubeconfig } = await startControlPlane(
   assets,
   [
     '--bind-address=0.0.0.0',
+    // No controller would remove the taint of a new node, which keeps DaemonSets away.
+    '--disable-admission-plugins=TaintNodesByCondition',
     `--advertise-address=${NODE_IP}`,
     `--cert-dir=${certificates}`,
     `--service-cluster-ip-range=${SERVICE_RANGE}`,

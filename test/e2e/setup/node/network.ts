@@ -33,6 +33,9 @@ export function createNodeNetwork(): void {
   ]);
 }
 
+/** The network namespace of this process, which is the test cluster's own. */
+export const NODE_NETWORK: PodNetwork = { ip: NODE_IP, path: '/proc/1/ns/net', remove: () => undefined };
+
 let lastHost = 1;
 
 export function createPodNetwork(): PodNetwork {

@@ -5,7 +5,8 @@ import { hasStatus } from '../../../../src/cluster/client/api-error.js';
 import { pullImage } from '../images.js';
 import { type Container, startContainer } from './container.js';
 import { unsupported } from './environment.js';
-import { createPodNetwork, NODE_IP, NODE_NAME } from './network.js';
+import { forwardHostPorts } from './host-ports.js';
+import { createPodNetwork, NODE_IP, NODE_NAME, NODE_NETWORK, type PodNetwork } from './network.js';
 import { pathOf } from './node-api.js';
 import { runPreStop, sleep, untilFailing, untilPassing } from './probes.js';
 import { Volume, type VolumeSources } from './volumes.js';
@@ -15,7 +16,7 @@ const RESTART_SECONDS = 2;
 
 /** Runs one Pod, from scheduling to deletion. */
 export class PodWorker {
-  readonly #network = createPodNetwork();
+  readonly #network: PodNetwork;
   readonly #deletion = new AbortController();
   readonly #running = new Set<Container>();
   readonly #ready = new Set<V1Container>();
@@ -33,7 +34,8 @@ export class PodWorker {
   ) {
     const { metadata, spec } = pod;
     if (spec === undefined || spec.restartPolicy === 'OnFailure') unsupported('restartPolicy: OnFailure');
-    if ([spec.hostNetwork, spec.hostPID, spec.shareProcessNamespace].includes(true)) unsupported('shared namespaces');
+    if ([spec.hostPID, spec.shareProcessNamespace].includes(true)) unsupported('shared namespaces');
+    this.#network = spec.hostNetwork === true ? NODE_NETWORK : createPodNetwork();
     const podIP = this.#network.ip;
     this.#pod = {
       ...pod,
@@ -56,6 +58,7 @@ export class PodWorker {
       if (hasStatus(error, 404) || hasStatus(error, 409)) return this.#network.remove();
       throw error;
     }
+    const hostPorts = forwardHostPorts(this.#pod.spec ?? { containers: [] }, this.#network.ip);
     let starting: Promise<void> | undefined;
     do {
       const missing = await this.#prepare();
@@ -63,6 +66,7 @@ export class PodWorker {
       await this.#report(starting === undefined ? missing : undefined);
     } while (await sleep(SYNC_SECONDS, this.#deletion.signal));
     await this.#terminate();
+    for (const listener of hostPorts) listener.close();
     this.#network.remove();
     await this.sources.api.deleteNow('pods', this.#pod);
   }

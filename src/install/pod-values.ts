@@ -1,0 +1,81 @@
+import * as z from 'zod';
+
+// `helm upgrade --reuse-values` passes no default for these values, so the chart's templates repeat the defaults.
+const objects = z.array(z.record(z.string(), z.unknown())).default([]);
+const port = z.int().min(1).max(65_535);
+const PODS = 'must be a number of Pods or a percentage such as 50%';
+const pods = z.union([z.int().min(0), z.string().regex(/^(100|\d{1,2})%$/, PODS)], PODS).optional();
+
+const common = {
+  extraEnv: objects.describe('More environment variables for the main container.'),
+  extraVolumes: objects.describe('More volumes for the Pod.'),
+  extraVolumeMounts: objects.describe('More volume mounts for the main container.'),
+  extraContainers: objects.describe('More containers for the Pod.'),
+  podDisruptionBudget: z
+    .strictObject({
+      enabled: z.boolean().default(true).describe('Creates a PodDisruptionBudget.'),
+      minAvailable: pods.describe('The number or percentage of Pods that evictions must leave.'),
+      maxUnavailable: pods.describe(
+        'The number or percentage of Pods that can be evicted at once; 1 if neither is set.',
+      ),
+    })
+    .prefault({})
+    .describe('Limits evictions, with either `minAvailable` or `maxUnavailable`.'),
+};
+
+const drainSeconds = z.int().min(1).max(3600);
+const graceSeconds = z.int().min(0).max(86_400).default(0);
+
+export const serverPodValues = {
+  ...common,
+  drainSeconds: drainSeconds.default(10).describe('How long a terminating Pod still accepts reviews.'),
+  terminationGracePeriodSeconds: graceSeconds.describe('When a terminating Pod is killed; 0 is `drainSeconds` + 40.'),
+};
+
+export const haproxyPodValues = {
+  ...common,
+  // A load balancer removes a node after three failed health checks, which AWS sends every 10 s and others more often.
+  drainSeconds: drainSeconds.default(40).describe('How long a terminating Pod still accepts connections.'),
+  terminationGracePeriodSeconds: graceSeconds.describe('When a terminating Pod is killed; 0 is `drainSeconds` + 50.'),
+  kind: z
+    .enum(['Deployment', 'DaemonSet'])
+    .default('Deployment')
+    .describe('A DaemonSet runs one Pod on each node, and ignores `replicas`.'),
+  hostNetwork: z.boolean().default(false).describe("Opens all of the Pod's ports in the node's network."),
+  hostPort: z
+    .strictObject({
+      enabled: z.boolean().default(false).describe('Forwards two ports of the node to HAProxy.'),
+      ports: z
+        .strictObject({
+          http: port.default(80).describe("The node's port for HTTP."),
+          https: port.default(443).describe("The node's port for HTTPS."),
+        })
+        .prefault({})
+        .describe("The node's ports."),
+    })
+    .prefault({})
+    .describe('Host ports for HTTP and HTTPS.'),
+  publishNodeAddresses: z
+    .literal([true, false, 'auto'])
+    .default('auto')
+    .describe("Writes the nodes' addresses to the Ingress status; `auto` does so with `hostNetwork` or `hostPort`."),
+  autoscaling: z
+    .strictObject({
+      enabled: z.boolean().default(false).describe('Creates a HorizontalPodAutoscaler, and ignores `replicas`.'),
+      minReplicas: z.int().min(1).default(2).describe('The lowest number of Pods.'),
+      maxReplicas: z.int().min(1).default(10).describe('The highest number of Pods.'),
+      targetCPUUtilizationPercentage: z
+        .int()
+        .min(0)
+        .default(80)
+        .describe("The target as a percentage of HAProxy's CPU request; 0 is none."),
+      targetMemoryUtilizationPercentage: z
+        .int()
+        .min(0)
+        .default(0)
+        .describe("The target as a percentage of HAProxy's memory request; 0 is none."),
+      behavior: z.record(z.string(), z.unknown()).default({}).describe("The autoscaler's `spec.behavior`."),
+    })
+    .prefault({})
+    .describe('Scales the Deployment with its load.'),
+};
