@@ -434,6 +434,9 @@ spec:
                             - backendPlan
                             - declareTraffic
                           type: string
+                      whenSetting:
+                        type: string
+                        nullable: true
                       whenAnyPathExists:
                         minItems: 1
                         maxItems: 16
@@ -467,6 +470,9 @@ spec:
                         type: string
                       sensitive:
                         type: boolean
+                        nullable: true
+                      whenSetting:
+                        type: string
                         nullable: true
                       requires:
                         type: array
@@ -1594,6 +1600,7 @@ spec:
                 }
                 # HAProxy reuses its arguments at each reload, so it reads through a link that moves to "current" after the start.
                 rm -f "$socket.pid" && ln -sfn "$release" "$socket.config" && ln -sfn "$output/current" "$socket.next" || exit 1
+                case $candidate in "$output/current") rm -f "$socket.fallback" ;; *) echo >"$socket.fallback" ;; esac
                 say "loading $release"
                 "$@" -W -db -S "$socket,mode,600" -p "$socket.pid" -C "$socket.config" -f haproxy.cfg &
                 pid=$! loading=yes
@@ -1606,6 +1613,7 @@ spec:
                 [ ! -s "$socket.pid" ] || break
                 say "$candidate did not load (exit code $status)"
               done
+              rm -f "$socket.fallback"
               exit "$status"
             - start-haproxy
           args:

@@ -398,6 +398,9 @@ spec:
                             - backendPlan
                             - declareTraffic
                           type: string
+                      whenSetting:
+                        type: string
+                        nullable: true
                       whenAnyPathExists:
                         minItems: 1
                         maxItems: 16
@@ -431,6 +434,9 @@ spec:
                         type: string
                       sensitive:
                         type: boolean
+                        nullable: true
+                      whenSetting:
+                        type: string
                         nullable: true
                       requires:
                         type: array

@@ -398,6 +398,8 @@ spec:
       directory: gateway
     ingress:
       directory: ingress
+    logs:
+      directory: logs
     mirror:
       directory: mirror
     proxy:
@@ -406,6 +408,8 @@ spec:
       directory: quarantine
     routes:
       directory: routes
+    settings:
+      directory: settings
     streams:
       directory: streams
     tls:
@@ -492,8 +496,14 @@ spec:
       templateFile: external-auth/tls.eta
     frontend-headers:
       templateFile: proxy/frontend-headers.eta
+    frontend-settings:
+      templateFile: settings/frontend.eta
     frontend-target:
       templateFile: proxy/frontend-target.eta
+    log-requests:
+      templateFile: logs/requests.eta
+    log-connections:
+      templateFile: logs/connections.eta
     frontend-passthrough:
       templateFile: proxy/frontend-passthrough.eta
     gateway-global:
@@ -524,6 +534,8 @@ spec:
       group: routing
       kind: text
       templateFile: ingress/ingress.eta
+      optionalConsumes:
+        - node-addresses
       effects:
         - publishValue
         - recordEvent
@@ -988,6 +1000,30 @@ spec:
         - backendPlan
         - recordEvent
         - declareTraffic
+    ingress-log-names:
+      sources:
+        - ingresses
+      whenSetting: jsonAccessLog
+      group: log-names
+      kind: map
+      templateFile: logs/names.eta
+      consumes:
+        - routing
+    route-log-names:
+      sources:
+        - httproutes
+        - grpcroutes
+        - tlsroutes
+        - tcproutes
+      requires:
+        - gatewayclasses
+        - gateways
+      whenSetting: jsonAccessLog
+      group: log-names
+      kind: map
+      templateFile: logs/names.eta
+      consumes:
+        - routes
   outputs:
     haproxy.cfg:
       kind: haproxy
@@ -1022,6 +1058,10 @@ spec:
       requires:
         - gateways
       template: <%~ group('stream-map') %>
+    log-names.map:
+      kind: map
+      whenSetting: jsonAccessLog
+      template: <%~ group('log-names') %>
     crt-list.txt:
       kind: crtList
       templateFile: ingress/crt-list.txt.eta
@@ -1099,7 +1139,9 @@ spec:
     concurrency: 2
   extraContext:
     publishService: ""
+    publishNodeAddresses: false
     publishedAddresses: []
+    ipFamiliesFrom: []
     controller: rendergate.dev/haproxy
     defaultAnnotations: {}
     configBackend: false
@@ -1131,11 +1173,27 @@ spec:
         selector: {}
         annotations: {}
     trustedProxies: []
+    proxyProtocol:
+      enabled: false
+      networks: []
+    requestHeaders: {}
+    responseHeaders: {}
+    hsts:
+      enabled: false
+    tlsProfile: {}
+    compression:
+      enabled: false
+    errorPages: {}
     status:
       bind: "*:8404"
       page: false
       metrics: true
     nbthread: null
+    jsonAccessLog: false
+    requestId:
+      enabled: false
+      header: X-Request-ID
+      inResponse: false
     nameservers: []
     keepRateLimits: true
     backendProfiles: true
@@ -1158,6 +1216,15 @@ clusterScopedKinds:
   - RuntimeClass
   - StorageClass
   - ValidatingWebhookConfiguration
+limitedWatches:
+  - ingresses
+  - services
+  - endpointslices
+  - secrets
+namedObjects:
+  secrets: defaultCertificate
+  services: errorPageService
+  endpointslices: errorPageService
 namespacesFrom:
   referencedSecrets:
     - secrets
