@@ -1,5 +1,4 @@
-import type { Instance, Resources } from './instance.js';
-import type { Service } from './kubernetes.js';
+import type { ControllerResources, Instance, Resources } from './instance.js';
 import { invalidSetting } from './settings.js';
 
 export type IpFamily = 'ipv4' | 'ipv6';
@@ -11,7 +10,7 @@ export function clusterIpFamily(resources: Pick<Resources, 'services'>): IpFamil
 
 interface Listener extends Pick<Instance, 'extraContext'> {
   resources: Pick<Resources, 'services'>;
-  controller: { readonly [alias: string]: { get(name: string): readonly unknown[] } };
+  controller: Pick<ControllerResources, 'services'>;
 }
 
 /**
@@ -23,6 +22,6 @@ export function listenFamily({ resources, controller, extraContext }: Listener):
   if (!Array.isArray(names) || names.some((name) => typeof name !== 'string')) {
     throw invalidSetting('ipFamiliesFrom', names, "list the names of Services in rendergate's namespace");
   }
-  const services = names.flatMap((name: string) => controller.services.get(name)) as Service[];
+  const services = names.flatMap((name: string) => controller.services.get(name));
   return services.some(({ spec }) => spec?.ipFamilies?.includes('IPv6')) ? 'ipv6' : clusterIpFamily(resources);
 }
