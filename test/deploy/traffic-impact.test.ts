@@ -67,7 +67,7 @@ describe('an update that breaks routes which it still asks for', () => {
     [
       'spec.rules[0].filters[0].requestRedirect.scheme',
       'api.test/cart, api.test/pay\n',
-      route([{ ...pay, ...UNSUPPORTED }]),
+      route([{ ...pay, ...UNSUPPORTED }, broken]),
     ],
     ['spec.rules[0].http.paths[0].backend', 'office.test/\n', ingress('shop', 'office', { rules: [resource] }, OFFICE)],
     [
