@@ -30,7 +30,7 @@ export interface ConfigReviewOptions {
 }
 
 /** Other reviews wait while a configuration is compiled. A full copy of the shipped one has to fit. */
-const MAX_CHARACTERS = 1024 * 1024;
+const MAX_CHARACTERS = 1.25 * 1024 * 1024;
 const TOO_LARGE = 'too large to compile during admission: check its status for errors';
 
 const DELETED =
