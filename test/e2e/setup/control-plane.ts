@@ -86,7 +86,12 @@ export async function startControlPlane(
   await ready();
   const env = { ...process.env, KUBECONFIG: kubeconfig, HOME: scratch.path };
   const kubectl: ControlPlane['kubectl'] = (args, input) => {
-    const { status, stdout, stderr } = spawnSync(assets.kubectl, args, { input, encoding: 'utf8', env });
+    const { status, stdout, stderr } = spawnSync(assets.kubectl, args, {
+      input,
+      encoding: 'utf8',
+      env,
+      maxBuffer: Infinity,
+    });
     return { code: status ?? -1, text: `${stdout}${stderr}` };
   };
   return {
