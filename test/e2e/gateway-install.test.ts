@@ -116,7 +116,9 @@ const routeOf = (...parentRefs: object[]): object => httpRoute('shop', 'new', { 
       apply(GRANT);
       await shows('reason: ResolvedRefs', 'httproutes', '-n', 'shop');
       await shows('type: IPAddress', 'gateway', 'edge', '-n', 'shop');
-      const [marker] = loadConfig(SHIPPED_CONFIG).watchedResources.flatMap((one) => one.absentIfForbidden ?? []);
+      const marker = loadConfig(SHIPPED_CONFIG).watchedResources.find(
+        ({ alias }) => alias === 'gateways',
+      )?.absentIfForbidden;
       expect(await get('services', '-n', 'rendergate', '-l', marker?.unlessApplied ?? 'none')).toContain(
         'kind: Service',
       );

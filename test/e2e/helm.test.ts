@@ -95,6 +95,8 @@ scenario('helm install with only the image set', whyNoCluster(), (step) => {
       'upgrade',
       ...RENDERGATE,
       '--set=extraContext.publishedAddresses[0].hostname=lb.example.com',
+      // Refusing a setting takes two renders, and a review that runs out of time admits it.
+      '--set=admission.timeoutSeconds=30,config.admission.budget=25s',
       '--wait',
       TIMEOUT,
     ]);
