@@ -625,9 +625,9 @@ spec:
     crt-lists/: { kind: crtList, requires: [gateways], cell: { group: gateway-listeners, name: crt-list } }
     error-pages.lua: { kind: text, templateFile: backend/error-pages.lua }
     external-auth.lua: { kind: text, templateFile: external-auth/check.lua }
-    mirror.lua: { kind: text, requires: [gateways], templateFile: mirror/mirror.lua }
+    mirror.lua: { kind: text, templateFile: mirror/mirror.lua }
     basic-auth.lua: { kind: text, templateFile: backend/basic-auth.lua }
-    deadline.lua: { kind: text, requires: [gateways], templateFile: backend/deadline.lua }
+    deadline.lua: { kind: text, templateFile: backend/deadline.lua }
     gateway-services.yaml: { kind: resources, requires: [gateways], templateFile: gateway/services.yaml.eta }
     certs/: { kind: text, sensitive: true, cell: { group: certificates, name: file } }
     secrets/: { kind: text, sensitive: true, cell: { group: routing, name: secret-file } }

@@ -70,7 +70,9 @@ describe('Gateway API in an extension of the shipped configuration', () => {
         'crt-list.txt',
         'error-pages.lua',
         'external-auth.lua',
+        'mirror.lua',
         'basic-auth.lua',
+        'deadline.lua',
       ]);
       expect(world.runtime.coordinator.quarantined).toEqual([]);
     } finally {

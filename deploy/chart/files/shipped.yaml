@@ -1080,16 +1080,12 @@ spec:
       templateFile: external-auth/check.lua
     mirror.lua:
       kind: text
-      requires:
-        - gateways
       templateFile: mirror/mirror.lua
     basic-auth.lua:
       kind: text
       templateFile: backend/basic-auth.lua
     deadline.lua:
       kind: text
-      requires:
-        - gateways
       templateFile: backend/deadline.lua
     gateway-services.yaml:
       kind: resources
