@@ -24,6 +24,8 @@ async function answering(...answers: readonly string[]): Promise<void> {
   const queue = [...answers];
   server = createServer({ allowHalfOpen: true }, (connection) => {
     connection.once('data', () => connection.end((queue.length > 1 ? queue.shift() : queue[0]) ?? ''));
+    // A client whose deadline passes can leave without a command. The open connection would block `server.close`.
+    connection.on('end', () => connection.end());
     connection.on('error', () => undefined);
   });
   await new Promise<void>((resolve) => server?.listen(socket, resolve));
