@@ -16,7 +16,10 @@ export async function withCheckedCluster(
   const checker = createHaproxyChecker({ settings: { ...shippedWith().check, timeoutMs: 60_000 } });
   // The verdicts must not depend on the speed of the machine.
   const admission = { budget: '29s', renderTimeout: '25s' };
-  const cluster = await openCluster(objects, { nbthread: 1 }, checker, undefined, { admission });
+  const cluster = await openCluster(objects, { nbthread: 1 }, checker, undefined, {
+    admission,
+    check: { timeout: '60s' },
+  });
   const admit = async (object: object): Promise<string> => {
     const answer = await cluster.review(object);
     if (!answer.allowed) throw new Error(`denied: ${answer.message}`);

@@ -15,8 +15,9 @@ afterEach(async () => {
   server = undefined;
 });
 
-function reloaderOf(target: ReloadTarget): Reloader {
-  return createReloader({ target, log, timeoutMs: 400 });
+/** Only a test that expects the timeout gets a short one. */
+function reloaderOf(target: ReloadTarget, reason = ''): Reloader {
+  return createReloader({ target, log, timeoutMs: reason.includes('400 ms') ? 400 : 60_000 });
 }
 
 /** Something that answers each command with the next text; the last one stays. */
@@ -48,12 +49,12 @@ describe('a reload through the master socket', () => {
     ['is no master', ['<html>'], 'is not an HAProxy master socket'],
   ])('is refused where the other side %s', async (_, answers, reason) => {
     await answering(...answers);
-    await expect(reloaderOf({ socket, directory: scratch.path }).reload()).rejects.toThrow(reason);
+    await expect(reloaderOf({ socket, directory: scratch.path }, reason).reload()).rejects.toThrow(reason);
   });
 
   it('says what to do where there is no socket', async () => {
     const missing = join(scratch.path, 'missing.sock');
-    await expect(reloaderOf({ socket: missing, directory: scratch.path }).reload()).rejects.toThrow(
+    await expect(reloaderOf({ socket: missing, directory: scratch.path }, '400 ms').reload()).rejects.toThrow(
       `there is no socket: ${missing}; HAProxy still runs the previous configuration; start HAProxy in master-worker mode`,
     );
   });
@@ -71,11 +72,11 @@ describe('a reload by command', () => {
     ['takes too long', node('setInterval(() => {}, 1000)'), 'did not finish within 400 ms'],
     ['does not exist', { command: ['no-such-program-here'] }, 'correct --reload-command'],
   ])('is refused where it %s', async (_, target, reason) => {
-    await expect(reloaderOf(target).reload()).rejects.toThrow(reason);
+    await expect(reloaderOf(target, reason).reload()).rejects.toThrow(reason);
   });
 
   it('gets twice the time after a timeout', async () => {
-    const reloader = reloaderOf(node('setInterval(() => {}, 1000)'));
+    const reloader = reloaderOf(node('setInterval(() => {}, 1000)'), '400 ms');
     await expect(reloader.reload()).rejects.toThrow('within 400 ms');
     await expect(reloader.reload()).rejects.toThrow('within 800 ms');
   });
