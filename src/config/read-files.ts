@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, posix, relative } from 'node:path';
+import { gunzipSync } from 'node:zlib';
 import { nearest } from './diagnostics.js';
 import { ConfigError } from './render-config.js';
 import type { ReadTemplate } from './templates.js';
@@ -102,7 +103,17 @@ function readBounded(path: string, folder?: string): { text: string } | { proble
     const stats = statSync(real);
     if (!stats.isFile()) return { problem: 'is not a file' };
     if (stats.size > MAX_BYTES) return { problem: `is larger than ${MAX_BYTES} bytes` };
-    return { text: decode(readFileSync(real)) };
+    return textOfFile(readFileSync(real));
+  } catch (error) {
+    return problemOf(error);
+  }
+}
+
+/** The text in a file's bytes. An install compresses the files of a large configuration with gzip. */
+export function textOfFile(bytes: Buffer): { text: string } | { problem: string } {
+  try {
+    const isCompressed = bytes.toString('hex', 0, 2) === '1f8b';
+    return { text: decode(isCompressed ? gunzipSync(bytes, { maxOutputLength: MAX_BYTES }) : bytes) };
   } catch (error) {
     return problemOf(error);
   }
@@ -116,6 +127,9 @@ export function decode(bytes: Buffer): string {
 
 const REASONS: Readonly<Record<string, string>> = {
   ERR_ENCODING_INVALID_ENCODED_DATA: 'is not UTF-8 text',
+  ERR_BUFFER_TOO_LARGE: `is larger than ${MAX_BYTES} bytes after decompression`,
+  Z_BUF_ERROR: 'is a truncated gzip file',
+  Z_DATA_ERROR: 'is a damaged gzip file',
   ENAMETOOLONG: 'has a name that is too long',
   OUTSIDE: LINKS_OUTSIDE.problem,
   OUTSIDE_BELOW: 'contains a link to a directory outside the configuration directory',

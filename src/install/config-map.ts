@@ -1,7 +1,9 @@
 import { createHash } from 'node:crypto';
+import { gzipSync } from 'node:zlib';
 import { IMAGE_ANNOTATION } from '../config/annotations.js';
+import { CONFIG_FILE } from '../config/read-files.js';
 import type { RenderConfig } from '../config/render-config.js';
-import { type ConfigFile, type InstallOptions, type Manifest, metadata, NAME } from './manifest.js';
+import { type ConfigFile, type InstallOptions, type Manifest, metadata, NAME, withoutEmpty } from './manifest.js';
 
 export const CONFIG_MAP = `${NAME}-config`;
 
@@ -17,12 +19,22 @@ export class ConfigTooLargeError extends Error {
   readonly code = 'CONFIG_TOO_LARGE';
 }
 
+interface StoredFile {
+  readonly path: string;
+  /** A Buffer is compressed with gzip. */
+  readonly content: string | Buffer;
+}
+
 /** The ConfigMap with the RenderConfig and its template files. Throws ConfigTooLargeError. */
 export function configMap(_config: RenderConfig, { namespace, files, image }: InstallOptions): Manifest[] {
-  requireSize(files);
-  const data = Object.fromEntries(files.map(({ path, text }) => [keyOf(path), text]));
+  const data: Record<string, string> = {};
+  const binaryData: Record<string, string> = {};
+  for (const { path, content } of fitted(files)) {
+    if (typeof content === 'string') data[keyOf(path)] = content;
+    else binaryData[keyOf(path)] = content.toString('base64');
+  }
   const own = { ...metadata(CONFIG_MAP, namespace, 'server'), annotations: { [IMAGE_ANNOTATION]: image } };
-  return [{ apiVersion: 'v1', kind: 'ConfigMap', metadata: own, data }];
+  return [{ apiVersion: 'v1', kind: 'ConfigMap', metadata: own, data, ...withoutEmpty({ binaryData }) }];
 }
 
 /** The volume that puts each key back at the path that `templateFile` says. */
@@ -60,16 +72,22 @@ export function pathOf(key: string): string {
   return Buffer.from(bytes, 'latin1').toString();
 }
 
-function requireSize(files: readonly ConfigFile[]): void {
-  const sized = files.map(({ path, text }) => ({ path, bytes: Buffer.byteLength(text) }));
-  const total = sized.reduce((sum, { bytes }) => sum + bytes, 0);
-  if (total <= MAX_BYTES) return;
-  const largest = sized.sort((a, b) => b.bytes - a.bytes).slice(0, 3);
-  const list = largest.map(({ path, bytes }) => `${path} (${bytes})`).join(', ');
+/** Compresses all files but the document if they do not fit as text. */
+function fitted(files: readonly ConfigFile[]): StoredFile[] {
+  const plain = files.map(({ path, text }) => ({ path, content: text }));
+  if (sizeOf(...plain) <= MAX_BYTES) return plain;
+  const packed = files.map(({ path, text }) => ({ path, content: path === CONFIG_FILE ? text : gzipSync(text) }));
+  if (sizeOf(...packed) <= MAX_BYTES) return packed;
+  const largest = packed.toSorted((a, b) => sizeOf(b) - sizeOf(a)).slice(0, 3);
+  const list = largest.map((file) => `${file.path} (${sizeOf(file)})`).join(', ');
   throw new ConfigTooLargeError(
-    `the configuration takes ${total} bytes, and a ConfigMap holds ${MAX_BYTES}, so the API server would refuse it; ` +
-      `shorten its largest files: ${list}`,
+    `the configuration takes ${sizeOf(...packed)} bytes with its templates compressed, and a ConfigMap holds ` +
+      `${MAX_BYTES}, so the API server would refuse it; shorten its largest files: ${list}`,
   );
+}
+
+function sizeOf(...files: readonly StoredFile[]): number {
+  return files.reduce((sum, { content }) => sum + Buffer.byteLength(content), 0);
 }
 
 /** Client-side apply copies the whole object into an annotation, and annotations are limited to 256 KiB. */

@@ -1,11 +1,14 @@
+import { randomBytes } from 'node:crypto';
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { gzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
+import { mountedConfig } from '../../src/app/mounted-config.js';
 import { loadConfig } from '../../src/config/load-config.js';
 import type { RenderConfig } from '../../src/config/render-config.js';
 import { configFiles } from '../support/config-files.js';
-import { checkDigest, configMap, ConfigTooLargeError, keyOf } from '../../src/install/config-map.js';
+import { checkDigest, CONFIG_FOLDER, configMap, ConfigTooLargeError, keyOf } from '../../src/install/config-map.js';
 import { SHIPPED_CONFIG } from '../support/project.js';
 import { makeScratch } from '../support/scratch.js';
 import { deployment, only, options, shipped } from './installed.js';
@@ -28,11 +31,11 @@ afterAll(() => scratch.remove());
 /** As the kubelet mounts it: files of a hidden folder, which is swapped as a whole, behind links. */
 function mount(folder: string): string {
   const { name, items } = deployment('rendergate').template.spec.volumes[0]?.configMap ?? { name: 'none', items: [] };
-  const { data } = only<{ data: Record<string, string> }>('ConfigMap', name);
+  const { data, binaryData = {} } = only<Record<string, Record<string, string>>>('ConfigMap', name);
   const hidden = '..2026_12_07_10_00_00.1';
   for (const { key, path } of items) {
     mkdirSync(dirname(join(folder, hidden, path)), { recursive: true });
-    writeFileSync(join(folder, hidden, path), data[key] ?? '');
+    writeFileSync(join(folder, hidden, path), data[key] ?? Buffer.from(binaryData[key], 'base64'));
   }
   symlinkSync(hidden, join(folder, '..data'));
   for (const top of new Set(items.map(({ path }) => path.split('/')[0] ?? '')))
@@ -80,7 +83,7 @@ describe('the ConfigMap', () => {
   });
 
   it('that would be too large is refused with the size, what follows and the largest files', () => {
-    const files = [...options.files, { path: 'templates/huge.eta', text: 'ä'.repeat(512 * 1024) }];
+    const files = [...options.files, { path: 'templates/huge.eta', text: randomBytes(1024 * 1024).toString('base64') }];
     const error = (() => {
       try {
         configMap(shipped, { ...options, files });
@@ -90,8 +93,23 @@ describe('the ConfigMap', () => {
     })();
     expect(error).toBeInstanceOf(ConfigTooLargeError);
     expect(String(error)).toMatch(
-      /takes \d+ bytes, and a ConfigMap holds 1048576, .* refuse it; shorten .*: templates\/huge\.eta \(1048576\), /,
+      /takes \d+ bytes .*, and a ConfigMap holds 1048576, .* refuse it; shorten .*: templates\/huge\.eta \(\d{7}\), /,
     );
+  });
+
+  it('has text while it fits, and is reviewed alike when it is compressed', () => {
+    const padding = { path: 'padding.eta', text: ' '.repeat(1024 * 1024) };
+    const [small] = configMap(shipped, { ...options, files: options.files.slice(0, 2) });
+    const [large] = configMap(shipped, { ...options, files: [...options.files, padding] });
+    expect(small).not.toHaveProperty('binaryData');
+    expect(Object.keys(large.data)).toEqual(['rendergate.yaml']);
+    const { parse } = mountedConfig(CONFIG_FOLDER, 'rendergate');
+    expect(parse(large).modules).toEqual(shipped.modules);
+
+    const withFile = (bytes: Buffer) => () =>
+      parse({ ...large, binaryData: { ...large.binaryData, [keyOf('proxy/lua.eta')]: bytes.toString('base64') } });
+    expect(withFile(gzipSync('text').subarray(0, 12))).toThrow('is a truncated gzip file');
+    expect(withFile(gzipSync(Buffer.alloc(17 * 1024 * 1024)))).toThrow('bytes after decompression');
   });
 
   it('may be exactly as large as the API server allows', () => {
