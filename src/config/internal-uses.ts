@@ -1,5 +1,5 @@
 import { fieldName, type FieldPath } from './diagnostics.js';
-import { PART_SECTIONS } from './frozen-config.js';
+import { FROZEN_SETTINGS, PART_SECTIONS } from './frozen-config.js';
 import { entriesOf, listAt, ownValue, valueAt } from './schema-issues.js';
 import { shown } from './schema.js';
 import type { References, Templates } from './templates.js';
@@ -81,7 +81,22 @@ export function internalUses(
     if (typeof module === 'string') refer(path, 'names the shipped module', 'modules', module);
     else if (valueAt(bases.frozen, path)) uses.frozen.push({ path, what: 'names a function of a shipped module' });
   }
+  if (uses.current.length === 0) uses.frozen.push(...ownSettings(own, parts, bases.current));
   return uses;
+}
+
+/**
+ * The keys that the document's own parts read, and that shipped settings have taken since release 0.1. None if it sets
+ * another newer setting, because then it was not written for that release.
+ */
+function ownSettings(own: unknown, parts: readonly Part[], current: unknown): Use[] {
+  const newer = sectionOf(own, 'extraContext')
+    .map(([key]) => key)
+    .filter((key) => !FROZEN_SETTINGS.includes(key) && valueAt(current, ['spec', 'extraContext', key]) !== undefined);
+  const read = new Set(parts.flatMap(({ references }) => references.settings));
+  if (!newer.every((key) => read.has(key))) return [];
+  const what = 'is read by your templates, and has the name of a newer shipped setting';
+  return newer.map((key) => ({ path: ['spec', 'extraContext', key], what }));
 }
 
 function sectionOf(document: unknown, section: string): [string, unknown][] {

@@ -27,11 +27,13 @@ export type SourceKind = OutputKind | 'module';
 /** The modules that code imports, the snippets that it renders and the groups whose cells it reads. Undefined: computed. */
 export interface References {
   readonly modules: readonly string[];
+  /** Keys of `extraContext`. */
+  readonly settings: readonly string[];
   readonly snippets: readonly (string | undefined)[];
   readonly groups: readonly (string | undefined)[];
 }
 
-export const NO_REFERENCES: References = { modules: [], snippets: [], groups: [] };
+export const NO_REFERENCES: References = { modules: [], settings: [], snippets: [], groups: [] };
 
 /** The compiler, which is a higher layer. */
 export interface CheckTemplate {

@@ -22,14 +22,25 @@ export function referencesOf(source: TemplateSource, kind?: SourceKind): Referen
     const { imports } = kind === 'module' ? compiledModule(source) : compileRendered(source);
     const modules = imports.map(({ module }) => module);
     // A module has no accessors but those that a template passes to it.
-    return { ...(kind === 'module' ? NO_REFERENCES : accessedNames(templateTree(source))), modules };
+    return {
+      ...(kind === 'module' ? NO_REFERENCES : accessedNames(templateTree(source))),
+      modules,
+      settings: settingsIn(source.text),
+    };
   } catch (error) {
     if (error instanceof TemplateCompileError) return NO_REFERENCES;
     throw error;
   }
 }
 
-function accessedNames(tree: AnyNode): Omit<References, 'modules'> {
+const SETTING = /\bextraContext(?:\??\.|(?:\?\.)?\[['"])(\w+)|\{([^{}]*)\}\s*=\s*extraContext\b(?![.?[])/g;
+
+/** The keys that the text takes from `extraContext` by name or by destructuring. */
+function settingsIn(text: string): string[] {
+  return [...text.matchAll(SETTING)].flatMap(([, key, pattern = '']) => key ?? pattern.match(/\w+/g) ?? []);
+}
+
+function accessedNames(tree: AnyNode): Omit<References, 'modules' | 'settings'> {
   const parents = new Map<AnyNode, AnyNode | undefined>();
   visit(tree, (node, parent) => parents.set(node, parent));
   const names = [...parents.keys()].filter(

@@ -17,6 +17,11 @@ const component = (fields) => ({
 describe('extends: shipped', () => {
   it.each([
     ['settings', { extraContext: { nbthread: 2 }, watchedResources: { gateways: { enabled: false } } }],
+    ['a newer setting that its own template does not read', { extraContext: { lua: false }, ...output('lua-load') }],
+    [
+      'a newer setting that its own template reads, beside another',
+      { extraContext: { lua: false, jsonAccessLog: true }, ...output('<%= extraContext.lua %>') },
+    ],
     ['an extension point', { snippets: { 'extra-backend': { template: '  retries 1\n' } } }],
     ['a module that only it has', output("<% import 'ingress/plan' %>")],
     ['text in a shipped group', component({ template: '<% const all = [shared]; %># mine' })],
@@ -44,6 +49,12 @@ describe('extends: shipped', () => {
     ],
     ['spec.modules.mine imports the shipped module "cors",', { modules: { mine: { code: "import './cors.js';" } } }],
     ['spec.outputs.mine renders the shipped snippet "gateway-global",', output("<%~ snippet('gateway-global') %>")],
+    ...['<%= extraContext.hsts %>', "<%= extraContext['hsts'] %>", "<% const { a, hsts = '' } = extraContext %>"].map(
+      (template) => [
+        'spec.extraContext.hsts is read by your templates, and has the name of a newer shipped setting,',
+        { extraContext: { hsts: 'max-age=60' }, ...output(template) },
+      ],
+    ),
     ['spec.outputs.mine renders a snippet whose name is computed,', output('<%~ snippet(extraContext.name) %>')],
     ['spec.outputs.mine uses the cells of the shipped group "routing",', output("<%= count('routing', 'x') %>")],
     ['spec.components.mine uses the cells of the shipped group "routing",', component({ consumes: ['routing'] })],
@@ -143,6 +154,6 @@ describe('the references of a template', () => {
     ["shared['select']('a'); snippet(`a${b}`)", [undefined], [undefined]],
   ])('%s', (code, snippets, groups) => {
     const source = { name: 'a', text: `<% ${code} %>`, file: '', firstLine: 1 };
-    expect(referencesOf(source)).toEqual({ modules: [], snippets, groups });
+    expect(referencesOf(source)).toEqual({ modules: [], settings: [], snippets, groups });
   });
 });
