@@ -13,7 +13,7 @@ import { renderCluster } from './gateway-support.js';
 import { LiveSite, type Output } from './live-site.js';
 import { ingress, ingressClass, rule, service } from './objects.js';
 import { tcpListener, tcpRoute, terminatingListener } from './streams/objects.js';
-import { issue, tlsSecret } from './tls-objects.js';
+import { issue, secret, tlsSecret } from './tls-objects.js';
 
 const LITERAL = `100% %[src] $HOME \${PATH} "a" 'b' \\n # {x}`;
 const POLICY = 'p'.repeat(3000);
@@ -35,10 +35,15 @@ const SETTINGS = {
   compression: { enabled: true },
   errorPages: {
     400: { body: 'bad' },
+    401: { body: 'who' },
     403: { body: 'forbidden' },
     404: { body: PAGE },
+    413: { body: 'large' },
+    429: { body: 'often' },
     500: { body: 'broken' },
+    502: { body: 'garbled' },
     503: { body: '{"down":true}', contentType: 'application/json' },
+    504: { body: 'late' },
   },
   proxyProtocol: { enabled: true, networks: [`${BALANCER}/32`, '2001:db8::/32'] },
 };
@@ -47,6 +52,8 @@ const certificate = await issue('site', ['web.test']);
 const mirrored: string[] = [];
 const pod = createServer(({ url = '', headers }, response) => {
   if (url.endsWith('/missing')) return void response.writeHead(404).end('from the application');
+  if (url.endsWith('/garbled')) return void response.socket?.end('no HTTP\r\n\r\n');
+  if (url === '/late') return;
   const type = url.endsWith('.png') ? 'image/png' : 'application/json';
   response.writeHead(200, { 'content-type': type, 'x-powered-by': 'pod', 'x-add': 'a' });
   response.end(JSON.stringify({ headers, padding: LARGE }));
@@ -98,6 +105,11 @@ beforeAll(async () => {
       'response-headers': 'X-Own: route',
       hsts: 'true',
     }),
+    at('late', { 'timeout-server': '100ms' }),
+    at('small', { 'body-size-max': '1k' }),
+    at('limited', { 'rate-limit-rpm': '1', 'rate-limit-burst-multiplier': '1' }),
+    at('staff', { 'auth-secret': 'staff' }),
+    secret('shop/staff', { auth: 'ann:$apr1$s$bHQMM1UunWFj8XWEuTGlW.' }),
     at('no-hsts', { hsts: 'false' }),
     at('paged', { 'custom-http-errors': '503', 'default-backend': 'web' }, 'down'),
     at('private', { 'allow-source-range': CLIENT }),
@@ -255,6 +267,18 @@ it('an Ingress can turn hsts off', async () => {
 it('errorPages cover access rules and invalid backends', async () => {
   expect(await ask(ports.Ingress.http, '/private')).toMatchObject({ status: 403, text: 'forbidden' });
   expect(await ask(ports.HTTPRoute.http, '/invalid')).toMatchObject({ status: 500, text: 'broken' });
+});
+
+it.each([
+  [401, 'who', '/staff', {}],
+  [413, 'large', '/small', { 'content-length': '2000' }],
+  [429, 'often', '/limited', {}],
+  [502, 'garbled', '/web/garbled', {}],
+  [504, 'late', '/late', {}],
+])('errorPages cover the status %d', async (status, text, path, headers) => {
+  if (status === 429) await ask(ports.Ingress.http, path);
+  const challenge = status === 401 && { headers: { 'www-authenticate': expect.stringMatching(/^Basic /) } };
+  expect(await ask(ports.Ingress.http, path, headers)).toMatchObject({ status, text, ...challenge });
 });
 
 it('custom-http-errors take precedence over errorPages', async () => {
