@@ -1,6 +1,5 @@
 import { chmodSync, lstatSync, rmSync } from 'node:fs';
-import type { Server } from 'node:http';
-import { connect } from 'node:net';
+import { connect, type Server } from 'node:net';
 
 /** The message names the socket, the problem and the fix. */
 export class SocketPathError extends Error {

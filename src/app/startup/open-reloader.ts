@@ -6,6 +6,7 @@ import { pinStartingRelease } from '../../dataplane/handover/starting-pin.js';
 import type { CutConnections } from '../../dataplane/reload/old-workers.js';
 import { ProxyUpdater } from '../../dataplane/reload/proxy-updater.js';
 import { createReloader, type ReloadTarget } from '../../dataplane/reload/reload.js';
+import { RouteMetrics } from '../../dataplane/route-metrics/route-metrics.js';
 import { RuntimeUpdater } from '../../dataplane/runtime/runtime-updater.js';
 import { createProxyMetrics } from '../../server/proxy-metrics.js';
 import { UsageError } from '../../util/usage-error.js';
@@ -37,11 +38,7 @@ const CUT_FIXES: Readonly<Record<CutConnections['cause'], string>> = {
 };
 
 /** Undefined without `--reload-socket` and `--reload-command`. Throws UsageError for both, or for an empty command. */
-export function openReloader(
-  flags: ReloadFlags,
-  log: Logger,
-  { registry, onRunning }: ReloadObservers,
-): ProxyUpdater | undefined {
+export function openReloader(flags: ReloadFlags, log: Logger, observers: ReloadObservers): ProxyUpdater | undefined {
   const target = targetOf(flags);
   if (target === undefined) {
     if (flags.reloadInterval === undefined && flags.runtimeUpdates !== false) return undefined;
@@ -50,6 +47,12 @@ export function openReloader(
     );
   }
   if ('socket' in target) pinStartingRelease(flags.output, target.socket, log);
+  const { registry } = observers;
+  const routeMetrics = 'socket' in target ? new RouteMetrics(target, registry, log) : undefined;
+  const onRunning = (version: string): void => {
+    routeMetrics?.poll();
+    observers.onRunning(version);
+  };
   const metrics = createProxyMetrics(registry, 'socket' in target ? fallbackMarker(target.socket, log) : undefined);
   const onCut = (cut: CutConnections): void => {
     metrics.recordCutConnections(cut.cause, cut.connections);
@@ -66,6 +69,7 @@ export function openReloader(
     runtime,
     intervalMs,
     onRunning,
+    onClose: () => routeMetrics?.close(),
     metrics,
     log,
   });

@@ -22,6 +22,7 @@ export interface ProxyUpdaterOptions {
   readonly intervalMs: number;
   /** Called with the version of an HAProxy that is taken over without a reload. */
   readonly onRunning: (version: string) => void;
+  readonly onClose?: () => void;
   readonly metrics: ProxyMetrics;
   readonly log: Pick<Logger, 'info'>;
 }
@@ -110,6 +111,7 @@ export class ProxyUpdater implements Reloader {
 
   close(): void {
     this.options.runtime?.close();
+    this.options.onClose?.();
   }
 
   /** The changes since the release that an earlier process left HAProxy with, if that is known. */

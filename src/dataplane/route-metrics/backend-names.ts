@@ -1,0 +1,52 @@
+import { readFile, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+
+/** Each line has a backend and its route. See deploy/haproxy/logs/names.ts. */
+const NAMES_FILE = 'log-names.map';
+
+/** A change of a route can rename its backend. The old one may finish requests for this long. */
+const RENAMED_MS = 10 * 60_000;
+
+export interface NamesChange {
+  readonly routes: ReadonlySet<string>;
+  /** A route that still exists has lost a backend. */
+  readonly hasRenamed: boolean;
+}
+
+/** The route of each backend in the published output. */
+export class BackendNames {
+  #version = '';
+  #backends = new Map<string, { readonly route: string; readonly expires?: number }>();
+
+  constructor(private readonly directory: string) {}
+
+  routeOf(backend: string): string | undefined {
+    return this.#backends.get(backend)?.route;
+  }
+
+  /** Undefined if the file is unchanged or cannot be read. */
+  async refresh(): Promise<NamesChange | undefined> {
+    const lines = (await this.#readChanged().catch(() => undefined))?.matchAll(/^([^#\s]+) (\S+)$/gm);
+    if (lines === undefined) return undefined;
+    const [before, now] = [this.#backends, performance.now()];
+    this.#backends = new Map([...lines].map(([, backend = '', route = '']) => [backend, { route }]));
+    const routes = new Set([...this.#backends.values()].map(({ route }) => route));
+    let hasRenamed = false;
+    for (const [backend, { route, expires }] of before) {
+      if (this.#backends.has(backend) || !routes.has(route) || (expires ?? now) < now) continue;
+      this.#backends.set(backend, { route, expires: expires ?? now + RENAMED_MS });
+      hasRenamed ||= expires === undefined;
+    }
+    return { routes, hasRenamed };
+  }
+
+  async #readChanged(): Promise<string | undefined> {
+    const path = join(this.directory, NAMES_FILE);
+    const { ino, mtimeMs, size } = await stat(path);
+    const version = `${ino} ${mtimeMs} ${size}`;
+    if (version === this.#version) return undefined;
+    const text = await readFile(path, 'utf8');
+    this.#version = version;
+    return text;
+  }
+}

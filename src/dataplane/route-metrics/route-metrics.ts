@@ -1,0 +1,148 @@
+import type { Logger } from 'pino';
+import type { Registry } from 'prom-client';
+import type { MasterTarget } from '../reload/master-socket.js';
+import { BackendNames } from './backend-names.js';
+import { receiveLatencySamples } from './latency-samples.js';
+import { RouteSeries } from './route-series.js';
+import { type BackendCounters, WorkerConnection, type WorkerInfo } from './worker-connection.js';
+
+const POLL_MS = 500;
+/** After this many polls without a worker, the metrics count as turned off. */
+const MAX_MISSED_POLLS = 10;
+
+interface Worker {
+  readonly connection: WorkerConnection;
+  info: WorkerInfo;
+  counted: ReadonlyMap<string, BackendCounters>;
+}
+
+/**
+ * Adds up the counters of a local HAProxy's workers by route, and receives its latency samples. It is idle unless the
+ * configuration has a stats socket beside the master socket.
+ */
+export class RouteMetrics {
+  readonly #createdAt = performance.now();
+  readonly #series: RouteSeries;
+  readonly #names: BackendNames;
+  readonly #workers = new Map<string, Worker>();
+  /** The last worker whose connection failed. It may be connected again. */
+  #lost: Worker | undefined;
+  #stopSamples: (() => void) | undefined;
+  #timer: NodeJS.Timeout | undefined;
+  #missedPolls = MAX_MISSED_POLLS;
+  #queue = Promise.resolve();
+  #scrape: Promise<void> | undefined;
+  #isClosed = false;
+
+  constructor(
+    private readonly target: MasterTarget,
+    registry: Registry,
+    private readonly log: Pick<Logger, 'warn'>,
+  ) {
+    this.#names = new BackendNames(target.directory);
+    const scrape = (): Promise<void> => (this.#scrape ??= this.#run(true).finally(() => (this.#scrape = undefined)));
+    this.#series = new RouteSeries(registry, scrape);
+  }
+
+  /** Call it when a worker has started. */
+  poll(): void {
+    void this.#run(false);
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.poll();
+  }
+
+  #run(isScrape: boolean): Promise<void> {
+    return (this.#queue = this.#queue.then(async () => {
+      clearTimeout(this.#timer);
+      if (this.#isClosed) return this.#stop();
+      await this.#update(isScrape);
+      this.#missedPolls = this.#workers.size > 0 ? 0 : this.#missedPolls + 1;
+      if (this.#missedPolls >= MAX_MISSED_POLLS) return this.#stop();
+      this.#timer = setTimeout(() => this.poll(), POLL_MS).unref();
+    }));
+  }
+
+  async #update(isScrape: boolean): Promise<void> {
+    // HAProxy 3.4 deletes a renamed backend at run time, with its counters.
+    const hasRenamed = this.#workers.size > 0 && (await this.#refreshNames());
+    await Promise.all([...this.#workers.values()].map((worker) => this.#read(worker, isScrape || hasRenamed)));
+    if ([...this.#workers.values()].some(({ info }) => !info.isStopping)) return;
+    const worker = await this.#connect();
+    if (worker === undefined) return;
+    await this.#refreshNames();
+    await this.#read(worker, isScrape);
+    this.#stopSamples ??= await this.#receiveSamples();
+  }
+
+  async #refreshNames(): Promise<boolean> {
+    const change = await this.#names.refresh();
+    if (change !== undefined) this.#series.retain(change.routes);
+    return change?.hasRenamed ?? false;
+  }
+
+  /** Undefined if no new worker answers. */
+  async #connect(): Promise<Worker | undefined> {
+    try {
+      const connection = await WorkerConnection.open(`${this.target.socket}.stats`);
+      const info = await connection.info();
+      if (this.#workers.has(info.identity)) return void connection.close();
+      const worker: Worker = { connection, info, counted: new Map() };
+      if (this.#lost?.info.identity === info.identity) worker.counted = this.#lost.counted;
+      // An earlier process has exported the requests of an older worker. Prometheus would count them twice.
+      else if (info.uptimeMs > performance.now() - this.#createdAt) worker.counted = await connection.counters();
+      this.#workers.set(info.identity, worker);
+      return worker;
+    } catch {
+      return undefined;
+    }
+  }
+
+  /** Listing many backends is slow, so that is done only on demand, when the worker is replaced, and at its end. */
+  async #read(worker: Worker, needsCounts: boolean): Promise<void> {
+    const { connection, info: before } = worker;
+    try {
+      const { isStopping, connections } = (worker.info = await connection.info());
+      const hasEnded = isStopping && connections === 0;
+      if (needsCounts || hasEnded || isStopping !== before.isStopping) this.#count(worker, await connection.counters());
+      if (!hasEnded) return;
+    } catch {
+      this.#lost = worker;
+    }
+    connection.close();
+    this.#workers.delete(before.identity);
+  }
+
+  #count(worker: Worker, backends: ReadonlyMap<string, BackendCounters>): void {
+    for (const [name, { id, responses }] of backends) {
+      const before = worker.counted.get(name);
+      const route = this.#names.routeOf(name);
+      const added = responses.map((count, at) => count - (before?.responses[at] ?? 0));
+      const isNew = before?.id !== id || added.some((count) => count < 0);
+      if (route !== undefined && (isNew || added.some(Boolean))) this.#series.count(route, isNew ? responses : added);
+    }
+    worker.counted = backends;
+  }
+
+  async #receiveSamples(): Promise<(() => void) | undefined> {
+    try {
+      return await receiveLatencySamples(`${this.target.socket}.latency`, (backend, seconds) => {
+        const route = this.#names.routeOf(backend);
+        if (route !== undefined) this.#series.observe(route, seconds);
+      });
+    } catch (error) {
+      this.log.warn({ problem: (error as Error).message }, 'the latency histogram gets no samples');
+      return undefined;
+    }
+  }
+
+  #stop(): void {
+    for (const { connection } of this.#workers.values()) connection.close();
+    this.#workers.clear();
+    this.#stopSamples?.();
+    this.#stopSamples = undefined;
+    this.#series.retain(new Set());
+  }
+}

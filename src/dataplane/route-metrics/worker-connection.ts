@@ -1,0 +1,93 @@
+import { connect, type Socket } from 'node:net';
+
+/** HAProxy's counters of responses, in the order of the columns `hrsp_*`. */
+export const STATUS_CLASSES = ['1xx', '2xx', '3xx', '4xx', '5xx', 'other'] as const;
+
+export interface WorkerInfo {
+  /** Differs between two workers, also if a restarted container reuses the process id. */
+  readonly identity: string;
+  readonly uptimeMs: number;
+  /** A reload has replaced the worker, or HAProxy is shutting down. */
+  readonly isStopping: boolean;
+  readonly connections: number;
+}
+
+export interface BackendCounters {
+  /** Changes if the backend is deleted and added again. */
+  readonly id: string;
+  /** By status class. */
+  readonly responses: readonly number[];
+}
+
+const PROMPT = '\n> ';
+const TIMEOUT_MS = 5_000;
+
+/**
+ * An interactive connection to the stats socket of one HAProxy worker. A replaced worker does not exit while it is open,
+ * so its final counters can be read. Ask one thing at a time. Every failure closes the connection.
+ */
+export class WorkerConnection {
+  readonly #socket: Socket;
+  #received: string[] = [];
+  #tail = '';
+  #waiting: { resolve(answer: string): void; reject(error: Error): void } | undefined;
+
+  private constructor(path: string) {
+    this.#socket = connect({ path }).setEncoding('latin1');
+    this.#socket.on('data', (text: string) => this.#receive(text));
+    this.#socket.on('error', (error) => this.#waiting?.reject(error));
+    this.#socket.on('close', () => this.#waiting?.reject(new Error('the worker closed the connection')));
+    this.#socket.on('timeout', () => this.#socket.destroy(new Error('the worker does not answer')));
+  }
+
+  static async open(path: string): Promise<WorkerConnection> {
+    const connection = new WorkerConnection(path);
+    await connection.#ask('prompt');
+    return connection;
+  }
+
+  async info(): Promise<WorkerInfo> {
+    const answer = await this.#ask('show info float');
+    const field = (name: string): number => Number(new RegExp(`^${name}: (\\S+)`, 'm').exec(answer)?.[1]);
+    return {
+      identity: `${field('Pid')} ${field('Start_time_sec')}`,
+      uptimeMs: 1000 * field('Uptime_sec'),
+      isStopping: field('Stopping') === 1,
+      connections: field('CurrConns'),
+    };
+  }
+
+  /** The HTTP backends that have sent a response, by name. */
+  async counters(): Promise<Map<string, BackendCounters>> {
+    const [header = '', ...rows] = (await this.#ask('show stat -1 2 -1')).split('\n');
+    const [id = 0, first = 0] = ['iid', 'hrsp_1xx'].map((name) => header.split(',').indexOf(name));
+    const backends = new Map<string, BackendCounters>();
+    for (const row of rows) {
+      const columns = row.split(',', first + STATUS_CLASSES.length);
+      const responses = columns.slice(first).map(Number);
+      if (responses.some((count) => count > 0)) backends.set(columns[0] ?? '', { id: columns[id] ?? '', responses });
+    }
+    return backends;
+  }
+
+  close(): void {
+    this.#socket.destroy();
+  }
+
+  #ask(command: string): Promise<string> {
+    return new Promise((resolve, reject) => {
+      if (!this.#socket.writable) return reject(new Error('the worker closed the connection'));
+      this.#waiting = { resolve, reject };
+      this.#socket.setTimeout(TIMEOUT_MS).write(`${command}\n`);
+    });
+  }
+
+  #receive(text: string): void {
+    this.#received.push(text);
+    this.#tail = (this.#tail + text.slice(-PROMPT.length)).slice(-PROMPT.length);
+    if (this.#tail !== PROMPT) return;
+    this.#socket.setTimeout(0);
+    this.#waiting?.resolve(this.#received.join(''));
+    [this.#received, this.#tail] = [[], ''];
+  }
+}

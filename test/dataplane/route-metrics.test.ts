@@ -1,0 +1,61 @@
+import { expect, it } from '@jest/globals';
+import { Registry } from 'prom-client';
+import type * as Metrics from '../../deploy/haproxy/logs/metrics.js';
+import { loadModule } from '../../scripts/generate/load-module.js';
+import { readSamples } from '../../src/dataplane/route-metrics/latency-samples.js';
+import { RouteSeries } from '../../src/dataplane/route-metrics/route-series.js';
+
+const frame = (data: string, rest = 'GET /'): string => {
+  const message = `<134>1 2026-03-02T09:15:04+00:00 - haproxy 8 - ${data} ${rest}`;
+  return `${message.length} ${message}`;
+};
+const sample = (backend: string, status: number, ms: number): string =>
+  `[latency backend="${backend}" status="${status}" ms="${ms}"]`;
+
+it('reads samples wherever the stream is cut, and skips notices, WebSockets and forged text', () => {
+  const forged = `x\n${frame(sample('victim', 200, 1))}`;
+  const stream = [
+    frame(sample('a', 200, 12), forged),
+    frame('-'),
+    frame(sample('b', 101, 9)),
+    frame(sample('c', -1, 0)),
+  ].join('');
+  for (let cut = 0; cut < stream.length; cut++) {
+    const found: unknown[] = [];
+    const read = (text: string): string | undefined => readSamples(text, (...one) => found.push(one.join(' ')));
+    expect(read(`${read(stream.slice(0, cut))}${stream.slice(cut)}`)).toBe('');
+    expect(found).toEqual(['a 0.012', 'c 0']);
+  }
+  expect(readSamples('GET / HTTP/1.1', () => undefined)).toBeUndefined();
+});
+
+it('leaves room for other namespaces, and sums the routes that do not fit', async () => {
+  const registry = new Registry();
+  const series = new RouteSeries(registry, () => Promise.resolve(), 8);
+  const routes = (namespace: string, length: number): string[] =>
+    Array.from({ length }, (_, at) => `${namespace}/Ingress/r${at}/${namespace}/web`);
+  const counted = async (): Promise<string[]> =>
+    [
+      ...(await registry.metrics()).matchAll(/namespace="(\w+)",object_kind="\w*",object_name="(.+?)".*"2xx"} (\d+)/g),
+    ].map(([, namespace, name, count]) => `${namespace}/${name} ${count}`);
+  for (const route of [...routes('big', 100), ...routes('small', 1)]) series.count(route, [0, 1]);
+  expect(await counted()).toEqual(['big/r0 1', 'big/r1 1', 'big/r2 1', 'big/r3 1', 'big/(other) 96', 'small/r0 1']);
+
+  series.retain(new Set([...routes('big', 5), ...routes('small', 1)].slice(3)));
+  series.count('big/Ingress/new/big/web', [0, 1]);
+  expect(await counted()).toEqual(['big/r3 1', 'big/(other) 96', 'small/r0 1', 'big/new 1']);
+
+  series.retain(new Set(routes('small', 1)));
+  expect(await counted()).toEqual(['small/r0 1']);
+});
+
+it.each<[object, string]>([
+  [{ routeMetrics: 'yes' }, 'routeMetrics is "yes"; set true or false'],
+  [{ latencySamplePercent: 0.5 }, 'set a whole number from 0 to 100'],
+  [{ defaults: { 'option dontlog-normal': true } }, 'defaults["option dontlog-normal"] keeps requests'],
+  [{ defaults: { option: 'logasap' } }, 'set extraContext.latencySamplePercent to 0'],
+  [{ defaults: { 'option httplog': false } }, 'defaults["option httplog"] keeps requests'],
+])('refuses %j', (settings, message) => {
+  const { routeMetrics } = loadModule<typeof Metrics>('logs/metrics');
+  expect(() => routeMetrics({ routeMetrics: true, ...settings })).toThrow(message);
+});
