@@ -2,7 +2,7 @@ import { availableParallelism } from 'node:os';
 
 /** They need minutes, and most of them a control plane: `npm run e2e` runs them alone. */
 const ON_A_CONTROL_PLANE =
-  'test/(docs/tutorial|e2e/(api-contract|apply|arming|callers|certificates|checker|cluster|crash|faults|follow|followers|gateway-install|helm|install|kubectl|leadership|ownership|promotion|readiness|reload|render-config|replicas|rolling|status|stores|takeover|upgrade|watch-namespaces|workloads))\\.test\\.ts$';
+  'test/(docs/tutorial|e2e/(api-contract|apply|arming|callers|certificates|checker|cluster|crash|faults|follow|followers|gateway-install|helm|install|kubectl|leadership|operations|ownership|promotion|readiness|reload|render-config|replicas|rolling|status|stores|takeover|upgrade|watch-namespaces|workloads))\\.test\\.ts$';
 
 /** Suites that start many processes, threads or servers: `npm run test:integration` runs them. */
 const INTEGRATION = `test/(${[

@@ -62,6 +62,7 @@ const THROUGHPUT_ROWS = [
   'throughput-route-to-minimal',
   'throughput-header-3000-to-30',
   'throughput-3000-to-30',
+  'throughput-with-route-metrics',
   'throughput-route-to-ingress',
   'throughput-header-to-ingress',
 ];

@@ -1,9 +1,12 @@
-import { execFileSync } from 'node:child_process';
+import { execFile, execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { Registry } from 'prom-client';
 import { findProgram } from '../src/check/find-program.js';
+import { RouteMetrics } from '../src/dataplane/route-metrics/route-metrics.js';
 import { routeCluster } from '../src/tools/bench/generate/routes.js';
-import { startHaproxyMaster } from '../test/support/haproxy-master.js';
+import { startHaproxyMaster, startHaproxyMasterWith } from '../test/support/haproxy-master.js';
 import { CLI } from '../test/support/project.js';
 import { withAnnotationMix } from './annotation-mix.js';
 import { cluster, type Manifest, placeOf } from './data.js';
@@ -23,7 +26,7 @@ const PODS = `global\n  nbthread 1\n${DEFAULTS}frontend pods\n  bind :${POD_PORT
 const MINIMAL = `global\n  log stdout format raw local0\n${DEFAULTS}  log global\n  option httplog
 listen proxy\n  bind :${HTTP_PORT}\n`;
 
-type LoadName = 'minimal' | 'small' | 'large' | 'ingress' | 'route' | 'header' | 'fewHeaders';
+type LoadName = 'minimal' | 'small' | 'large' | 'ingress' | 'metrics' | 'route' | 'header' | 'fewHeaders';
 
 interface Load {
   readonly output: string;
@@ -32,6 +35,8 @@ interface Load {
   readonly applications: readonly number[];
   /** Sends the header with which a route chooses the previous application. */
   readonly isCanary?: true;
+  /** This process collects the route metrics, as a follower does. */
+  readonly hasMetrics?: true;
 }
 
 /** Requests per second through HAProxy. wrk, the proxy and the Pods share this machine. */
@@ -73,6 +78,13 @@ export async function throughputRows(names: readonly string[], size = 3_000): Pr
         'x',
         `${both(rates.large, rates.small)}; the last ${ACTIVE_HOSTS} hosts get the requests`,
       ),
+      atLeast(
+        'throughput-with-route-metrics',
+        medianRatio(rates.metrics, rates.ingress),
+        0.9,
+        'x',
+        `${both(rates.metrics, rates.ingress)}; ${size} plain Ingresses with routeMetrics and its collector, and without`,
+      ),
       reported(
         'throughput-route-to-ingress',
         medianRatio(rates.route, rates.ingress),
@@ -108,6 +120,7 @@ function loads(size: number): Record<LoadName, Load> {
     small: lastHosts(small, 30),
     large: lastHosts(rendered(cluster(size).map(withAnnotationMix)), size),
     ingress: lastHosts(rendered(cluster(size)), size),
+    metrics: { ...lastHosts(rendered(cluster(size), { routeMetrics: true }), size), hasMetrics: true },
     route: { ...gateway, applications: plainRoutes.slice(-ACTIVE_HOSTS) },
     header: { ...gateway, applications: [lastHeaderMatch(output)], isCanary: true },
     fewHeaders: {
@@ -140,25 +153,34 @@ async function interleavedRates<Name extends string>(named: Record<Name, Load>):
   return rates;
 }
 
-function rendered(objects: readonly Manifest[]): string {
+function rendered(objects: readonly Manifest[], extraContext: object = {}): string {
   const { path } = temporaryDirectory();
   const [output, resources] = [join(path, 'output'), manifestDirectory(objects)];
-  execFileSync(process.execPath, [CLI, 'render', '--config', trafficConfig(), '--resources', resources, '-o', output], {
-    stdio: 'pipe',
-  });
+  execFileSync(
+    process.execPath,
+    [CLI, 'render', '--config', trafficConfig(extraContext), '--resources', resources, '-o', output],
+    {
+      stdio: 'pipe',
+    },
+  );
   return output;
 }
 
 async function requestRate(load: Load): Promise<number> {
   const directory = directoryWith('requests.lua', requestScript(load));
-  const proxy = await startHaproxyMaster(load.output, join(directory, 'master.sock'));
+  const [socket, registry] = [join(directory, 'master.sock'), new Registry()];
+  const metrics = load.hasMetrics && new RouteMetrics({ socket, directory: load.output }, registry, console);
+  const proxy = await startHaproxyMasterWith({ RENDERGATE_MASTER_SOCKET: socket }, load.output, socket);
   try {
+    await registry.metrics();
     if (load.isCanary) await verifyHeaderMatch(load);
     const args = ['-t1', '-c32', '-d2s', '-s', join(directory, 'requests.lua'), `http://127.0.0.1:${load.port}`];
-    const report = execFileSync('wrk', args, { encoding: 'utf8' });
+    const { stdout: report } = await promisify(execFile)('wrk', args);
     if (/Non-2xx|Socket errors/.test(report)) throw new Error(`requests failed:\n${report}`);
+    if (metrics && !(await registry.metrics()).includes('_seconds_count{')) throw new Error('no latency was sampled');
     return Number(/Requests\/sec:\s+(\S+)/.exec(report)?.[1]);
   } finally {
+    metrics?.close();
     await proxy.stop();
   }
 }

@@ -192,6 +192,9 @@ service:
     loadBalancerSourceRanges: []
     nodePorts: {}
 
+# Further ports of those Services, each forwarded to a Service. See docs/guides/tcp-services.md.
+tcp: {} # { "5432": db/postgres:5432, "22": git/ssh:ssh }
+
 # Lets cert-manager issue the webhook certificate. By default the server issues and rotates it.
 certManager:
   enabled: false

@@ -256,6 +256,7 @@ spec:
     routes: { directory: routes }
     settings: { directory: settings }
     streams: { directory: streams }
+    tcp: { directory: tcp }
     tls: { directory: tls }
 
   # proxy/snippets.ts has their arguments.
@@ -308,6 +309,8 @@ spec:
     frontend-target: { templateFile: proxy/frontend-target.eta }
     log-requests: { templateFile: logs/requests.eta }
     log-connections: { templateFile: logs/connections.eta }
+    route-metrics: { templateFile: logs/metrics.eta }
+    tcp-frontend: { templateFile: tcp/frontend.eta }
     # Exists only while some host's TLS is passed through.
     frontend-passthrough: { templateFile: proxy/frontend-passthrough.eta }
     # The parts of haproxy.cfg that exist only while a Gateway is served.
@@ -594,9 +597,16 @@ spec:
       templateFile: streams/backends.eta
       consumes: [routes]
       effects: [backendPlan, recordEvent, declareTraffic]
+    tcp-backends:
+      sources: [services]
+      whenAnySetting: [tcpServices]
+      group: tcp-backends
+      kind: haproxy
+      templateFile: tcp/backends.eta
+      effects: [recordEvent]
     ingress-log-names:
       sources: [ingresses]
-      whenSetting: jsonAccessLog
+      whenAnySetting: [jsonAccessLog, routeMetrics]
       group: log-names
       kind: map
       templateFile: logs/names.eta
@@ -604,7 +614,7 @@ spec:
     route-log-names:
       sources: [httproutes, grpcroutes, tlsroutes, tcproutes]
       requires: [gatewayclasses, gateways]
-      whenSetting: jsonAccessLog
+      whenAnySetting: [jsonAccessLog, routeMetrics]
       group: log-names
       kind: map
       templateFile: logs/names.eta
@@ -620,7 +630,7 @@ spec:
     listeners.map: { kind: map, requires: [gateways], template: "<%~ group('gateway-listener-map') %>" }
     httproutes.map: { kind: map, requires: [gateways], templateFile: routes/httproutes.map.eta }
     streams.map: { kind: map, requires: [gateways], template: "<%~ group('stream-map') %>" }
-    log-names.map: { kind: map, whenSetting: jsonAccessLog, template: "<%~ group('log-names') %>" }
+    log-names.map: { kind: map, whenAnySetting: [jsonAccessLog, routeMetrics], templateFile: logs/names.map.eta }
     crt-list.txt: { kind: crtList, templateFile: ingress/crt-list.txt.eta }
     crt-lists/: { kind: crtList, requires: [gateways], cell: { group: gateway-listeners, name: crt-list } }
     error-pages.lua: { kind: text, templateFile: backend/error-pages.lua }
@@ -677,6 +687,8 @@ spec:
     # Listening addresses. `*` is every IPv4 address and, in an IPv6 cluster, every IPv6 address.
     # `options` are added to each bind line, for example tfo.
     bind: { http: ["*:8080"], https: ["*:8443"], options: [] }
+    # Forwards ports of HAProxy to Services. The chart's value `tcp` sets it. See docs/guides/tcp-services.md.
+    tcpServices: {} # { "5432": "db/postgres:5432" }
     gateway:
       # The addresses, without a port, on which HAProxy listens for Gateways.
       bindAddresses: ["*"]
@@ -710,6 +722,10 @@ spec:
     nbthread: null
     # Writes the access log to stdout as JSON, and HAProxy's notices to stderr. See docs/reference/access-log.md.
     jsonAccessLog: false
+    # Exports request counts and a latency histogram for each Ingress and route. See docs/reference/route-metrics.md.
+    routeMetrics: false
+    # The share of the requests that the histogram observes. 0 turns the histogram off.
+    latencySamplePercent: 10
     # Sends an ID with each request, and with inResponse returns it. Only trustedProxies can supply their own.
     requestId: { enabled: false, header: X-Request-ID, inResponse: false }
     # DNS servers (address:port) for ExternalName Services. Default: those in /etc/resolv.conf.

@@ -434,8 +434,10 @@ spec:
                             - backendPlan
                             - declareTraffic
                           type: string
-                      whenSetting:
-                        type: string
+                      whenAnySetting:
+                        type: array
+                        items:
+                          type: string
                         nullable: true
                       whenAnyPathExists:
                         minItems: 1
@@ -471,8 +473,10 @@ spec:
                       sensitive:
                         type: boolean
                         nullable: true
-                      whenSetting:
-                        type: string
+                      whenAnySetting:
+                        type: array
+                        items:
+                          type: string
                         nullable: true
                       requires:
                         type: array
@@ -1630,6 +1634,13 @@ spec:
             - name: status
               containerPort: 8404
               protocol: TCP
+          env:
+            - name: RENDERGATE_HTTP_PORT
+              value: "8080"
+            - name: RENDERGATE_HTTPS_PORT
+              value: "8443"
+            - name: RENDERGATE_STATUS_PORT
+              value: "8404"
           startupProbe:
             httpGet:
               path: /healthz

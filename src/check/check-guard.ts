@@ -13,13 +13,16 @@ const DIRECTIVES = new Set([
 ]);
 const TUNING = /^(?:tune\.|ssl-default-)/;
 
-/** The shipped lines with variables. They are harmless in the checker's empty environment. */
+/** Shipped lines that the rules below would refuse. Their variables are harmless in the checker's empty environment. */
 const SHIPPED_LINES: ReadonlySet<string> = new Set([
   'server-state-file "${RENDERGATE_MASTER_SOCKET}.servers"',
   'server "${HAPROXY_LOCALPEER}"',
+  ...['format rfc5424', 'maxlen 1024', 'size 1048576'],
 ]);
 /** The shipped sockets beside the master socket. The rest of such a line is checked. */
-const SHIPPED_SOCKET = /^(\s*(?:bind|server [\w-]+)) "unix@\$\{RENDERGATE_MASTER_SOCKET\}\.(?:peers|tls)" /;
+const SHIPPED_SOCKET = /^(\s*(?:bind|server [\w-]+|stats socket)) "unix@\$\{RENDERGATE_MASTER_SOCKET\}\.[a-z]+" /;
+/** A port that the Pod declares, in a condition or at the end of an address. */
+const POD_PORT = /(?<=[(:])"\$\{?RENDERGATE_(?:HTTPS?|STATUS)_PORT\}?"/g;
 
 const FILE_OPTION = /^(?:-f.*|(?:.+-)?(?:file|crt)|errorfile|crt-list|tls-ticket-keys|namespace|ech)$/;
 const RELATIVE_PATH = /^[\w+=~-][\w.+=~-]*(?:\/[\w+=~-][\w.+=~-]*)*\/?$/;
@@ -60,7 +63,7 @@ export function unsafeLines(files: readonly CheckFile[]): CheckFinding[] {
   let isInBackend = false;
   mains[0]?.text.split('\n').forEach((line, index) => {
     if (SHIPPED_LINES.has(line.trim())) return;
-    const all = splitWords(line.replace(SHIPPED_SOCKET, '$1 unix@socket '));
+    const all = splitWords(line.replace(SHIPPED_SOCKET, '$1 unix@socket ').replace(POD_PORT, '0'));
     if (all === undefined) return refuse(index + 1, 'environment variables, unclosed quotes or non-ASCII escapes');
     if (loadsShippedScript(all, files)) return;
     const words = all[0] === 'no' ? all.slice(1) : all;
@@ -112,7 +115,7 @@ function nameProblem(words: readonly string[], isInBackend: boolean): string | u
   const isDeferred =
     isInBackend && keyword.startsWith('server') && methods.length > 0 && methods.every((m) => /^(last,)?none$/.test(m));
   const own = isDeferred ? undefined : words[ADDRESS_INDEX.get(keyword) ?? -1];
-  const isStream = keyword === 'log' && /^(?:global|stdout|stderr)$/.test(own ?? '');
+  const isStream = keyword === 'log' && /^(?:global|stdout|stderr|ring@[\w-]+)$/.test(own ?? '');
   const addresses = [
     ...(own === undefined || isStream ? [] : [own]),
     ...(HAS_ADDRESS_OPTIONS.test(keyword) ? valuesOf(words, ADDRESS_OPTION) : []),

@@ -1,13 +1,17 @@
 import { entriesOf, ownValue, valueAt } from './schema-issues.js';
 import { isRecord } from '../util/is-record.js';
 
-/** Removes the components and outputs whose `whenSetting` is not true, from a document that is not validated yet. */
+/** Removes the components and outputs whose `whenAnySetting` names no setting that is on, from a document that is not validated yet. */
 export function withoutUnset(document: unknown): unknown {
   const spec = ownValue(document, 'spec');
   if (!isRecord(document) || !isRecord(spec)) return document;
+  const isOn = (key: string): boolean => {
+    const value = valueAt(spec, ['extraContext', key]);
+    return value === true || (isRecord(value) && Object.keys(value).length > 0);
+  };
   const isKept = ([, entry]: readonly [string, unknown]): boolean => {
-    const key = ownValue(entry, 'whenSetting');
-    return typeof key !== 'string' || valueAt(spec, ['extraContext', key]) === true;
+    const keys = ownValue(entry, 'whenAnySetting');
+    return !Array.isArray(keys) || keys.some((key) => typeof key !== 'string' || isOn(key));
   };
   const sections = ['components', 'outputs']
     .filter((name) => !entriesOf(spec[name]).every(isKept))

@@ -169,7 +169,7 @@ const component = z.strictObject({
   consumes: names,
   optionalConsumes: names,
   effects: orEmpty(z.array(z.enum(COMPONENT_EFFECTS)).default([])),
-  whenSetting: text.optional(),
+  whenAnySetting: z.array(text).optional(),
   whenAnyPathExists: z
     .array(path('names and [*]'))
     .min(1, 'is empty, so the component would never run; name a path or leave the field out')
@@ -181,7 +181,7 @@ const output = z.strictObject({
   ...template,
   kind: z.enum(OUTPUT_KINDS),
   sensitive: z.boolean().default(false),
-  whenSetting: text.optional(),
+  whenAnySetting: z.array(text).optional(),
   requires,
   cell: z.strictObject({ group: text, name: text }).optional(),
 });

@@ -40,8 +40,8 @@ const KEYWORDS = {
     'proxy playground': 'defaults frontend listen',
     'separable playground': 'userlist',
     indirect: 'acme crt-store',
-    playground: 'cache global http-errors peers resolvers',
-    none: 'fcgi-app log-forward mailers program ring traces',
+    playground: 'cache global http-errors peers resolvers ring',
+    none: 'fcgi-app log-forward mailers program traces',
   },
   directive: {
     'local localGlobal playground': 'description log-tag maxconn',
@@ -93,7 +93,7 @@ const KEYWORDS = {
       proto proxy-v2-options rise slowstart ssl-max-ver ssl-min-ver verify verifyhost weight ws`,
     dns: 'resolvers',
     dynamic: 'ca-file crl-file crt sni',
-    local: `agent-addr agent-inter agent-port agent-send curves ecdhe hash-key max-reuse npn on-marked-down
+    local: `agent-addr agent-inter agent-port agent-send curves ecdhe hash-key log-proto max-reuse npn on-marked-down
       on-marked-up sigalgs`,
   },
   fetch: {

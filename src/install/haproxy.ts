@@ -31,6 +31,7 @@ import {
 } from './pod.js';
 import { HEALTH_PORT } from './server.js';
 import { trafficServices } from './services.js';
+import { tcpPorts } from './tcp-ports.js';
 
 const CONFIG = '/var/run/haproxy-config';
 const MASTER = '/var/run/haproxy-master';
@@ -129,7 +130,8 @@ function lifecycle({ values }: Pick<InstallOptions, 'values'>): object {
 }
 
 function haproxyContainer(config: RenderConfig, { haproxyImage, values }: InstallOptions): object {
-  const ports = listening(config);
+  const ports = Object.entries(listening(config));
+  const hostPorts = values.haproxy.hostPort.enabled ? tcpPorts(values) : [];
   const startupAttempts = Math.ceil(values.haproxy.startupTimeoutSeconds / STARTUP_PERIOD);
   return {
     name: 'haproxy',
@@ -137,10 +139,17 @@ function haproxyContainer(config: RenderConfig, { haproxyImage, values }: Instal
     // Inline, because haproxy.image may be an image without our files.
     command: ['sh', '-c', chartFile('files/start-haproxy.sh'), 'start-haproxy'],
     args: [CONFIG, SOCKET, 'haproxy'],
-    ports: Object.entries(ports).map(([name, containerPort]) =>
-      withoutEmpty({ name, containerPort, hostPort: hostPortOf(name, containerPort, values), protocol: 'TCP' }),
-    ),
-    ...withoutEmpty({ env: values.haproxy.extraEnv }),
+    ports: [
+      ...ports.map(([name, containerPort]) =>
+        withoutEmpty({ name, containerPort, hostPort: hostPortOf(name, containerPort, values), protocol: 'TCP' }),
+      ),
+      ...hostPorts.map(({ port, podPort }) => ({ containerPort: podPort, hostPort: port, protocol: 'TCP' })),
+    ],
+    env: [
+      // The Pod keeps listening on its declared ports when the settings change. See deploy/haproxy/proxy/ports.ts.
+      ...ports.map(([name, port]) => ({ name: `RENDERGATE_${name.toUpperCase()}_PORT`, value: String(port) })),
+      ...values.haproxy.extraEnv,
+    ],
     startupProbe: probe('/healthz', 'status', STARTUP_PERIOD, startupAttempts),
     readinessProbe: probe('/healthz', 'status', 5, 2),
     livenessProbe: probe('/healthz', 'status', 10, 6),

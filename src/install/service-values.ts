@@ -32,9 +32,9 @@ const shared = {
     .default([])
     .describe('The client networks that the load balancer admits.'),
   nodePorts: z
-    .strictObject({ http: port, https: port })
+    .strictObject({ http: port, https: port, tcp: z.record(z.string(), port.unwrap()).optional() })
     .default({})
-    .describe('Fixed node ports, such as `{ http: 30080, https: 30443 }`.'),
+    .describe('Fixed node ports, such as `{ http: 30080, https: 30443, tcp: { "5432": 30432 } }`.'),
 };
 
 const internal = z

@@ -7,6 +7,7 @@ import {
   selectorOf,
   withoutEmpty,
 } from './manifest.js';
+import { tcpPorts } from './tcp-ports.js';
 import type { Values } from './values-schema.js';
 
 type ServiceValues = Omit<Values['service'], 'internal'>;
@@ -23,7 +24,8 @@ export function trafficServices(options: InstallOptions): Manifest[] {
 }
 
 /** The settings of the shipped templates that follow from the Services. */
-export function serviceContext({ service: main, watchNamespaces }: Values): object {
+export function serviceContext(values: Values): object {
+  const { service: main, watchNamespaces } = values;
   const { internal } = main;
   const shared = { ...main, nodePorts: undefined, loadBalancerIP: undefined, internal: undefined };
   const setsFamilies = [main, ...(internal.enabled ? [internal] : [])].some(
@@ -33,17 +35,18 @@ export function serviceContext({ service: main, watchNamespaces }: Values): obje
   const ipFamiliesFrom = [NAME, HAPROXY_NAME, INTERNAL_NAME];
   return {
     ...((setsFamilies || watchNamespaces.length > 0) && { ipFamiliesFrom }),
+    ...withoutEmpty({ tcpServices: Object.fromEntries(tcpPorts(values).map((one) => [one.podPort, one.target])) }),
     gateway: { service: withoutEmpty({ ...shared, selector: selectorOf('haproxy') }) },
   };
 }
 
 /** Leaves out the fields that the API server rejects for the Service's type. */
-function service(name: string, settings: ServiceValues, { namespace }: InstallOptions): Manifest {
+function service(name: string, settings: ServiceValues, { namespace, values }: InstallOptions): Manifest {
   const { type, labels, annotations, externalTrafficPolicy, ipFamilyPolicy, ipFamilies, nodePorts } = settings;
   const { loadBalancerClass, loadBalancerIP, loadBalancerSourceRanges } = settings;
   const isExternal = type !== 'ClusterIP';
-  const portNamed = (name: 'http' | 'https', port: number): object =>
-    withoutEmpty({ name, port, targetPort: name, protocol: 'TCP', nodePort: isExternal ? nodePorts[name] : undefined });
+  const portOf = (name: string, port: number, targetPort: string | number, nodePort: number | undefined): object =>
+    withoutEmpty({ name, port, targetPort, protocol: 'TCP', nodePort: isExternal ? nodePort : undefined });
   return {
     apiVersion: 'v1',
     kind: 'Service',
@@ -54,7 +57,12 @@ function service(name: string, settings: ServiceValues, { namespace }: InstallOp
       ...(type === 'LoadBalancer' ? withoutEmpty({ loadBalancerClass, loadBalancerIP, loadBalancerSourceRanges }) : {}),
       ...withoutEmpty({ ipFamilyPolicy, ipFamilies }),
       selector: selectorOf('haproxy'),
-      ports: [portNamed('http', 80), portNamed('https', 443)],
+      ports: [
+        portOf('http', 80, 'http', nodePorts.http),
+        portOf('https', 443, 'https', nodePorts.https),
+        // With a number as its target, a new port needs no new Pods.
+        ...tcpPorts(values).map(({ port, podPort }) => portOf(`${port}-tcp`, port, podPort, nodePorts.tcp?.[port])),
+      ],
     },
   };
 }

@@ -188,6 +188,18 @@ export const valuesSchema = z.strictObject({
     ),
   }),
   service: serviceValues,
+  tcp: z
+    .record(
+      z.string().regex(/^[1-9]\d{0,4}$/, 'must be a port'),
+      z
+        .string(QUOTE)
+        .regex(
+          /^[a-z0-9-]{1,63}\/[a-z0-9-]{1,63}:[a-z0-9-]{1,63}(:(PROXY)?){0,2}$/,
+          'must be a Service and its port, as NAMESPACE/NAME:PORT',
+        ),
+    )
+    .default({})
+    .describe('[TCP services](../guides/tcp-services.md) by port, such as `{ "5432": db/postgres:5432 }`.'),
   certManager: z.strictObject({
     enabled: z.boolean().describe('cert-manager issues the webhook certificate.'),
     issuerRef: strings.describe('Your own issuer, which must fill in `ca.crt`. Empty: a CA for this install.'),

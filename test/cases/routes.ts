@@ -76,8 +76,8 @@ async function startProxy(
 function rewrite(text: string, backends: ReadonlyMap<string, Server>, folder: string, entrances: Entrance[]): string {
   const local = text.replace(NOT_HERE, '').replace(SERVER_ADDRESS, (address) => localAddress(backends, address));
   return local.replace(/^(\s*bind\s+)(?:'[^']*'|"[^"]*"|\S+)(.*)$/gm, (line, start: string, options: string) => {
-    // The peers socket exists only under start-haproxy.sh, and takes no requests.
-    if (line.includes('RENDERGATE_MASTER_SOCKET')) return line;
+    // These sockets exist only in a Pod.
+    if (line.includes('${RENDERGATE_')) return line;
     const socket = join(folder, `s${entrances.length}`);
     entrances.push({ socket, tls: /\sssl\b/.test(options) });
     return `${start}unix@${socket}${options}`;

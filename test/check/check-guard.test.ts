@@ -12,7 +12,7 @@ const inBackend = (lines: string): CheckFile[] => [
 
 describe('the guard of the playground checker', () => {
   it.each([
-    ...['lua-load a.lua', '"lua-"load a.lua', 'lua\\x2dload a.lua', 'ssl-engine x', 'program p', 'ring r'],
+    ...['lua-load a.lua', '"lua-"load a.lua', 'lua\\x2dload a.lua', 'ssl-engine x', 'program p', 'backing-file /x'],
     ...['setenv A b', 'crt-base /x', 'default-path origin /x', 'filter spoe config a.conf', 'server-state-file /x'],
     ...['errorfile 503 /x', 'acl a path -f ../x', 'acl a path -fx /x', 'acl a path -f "$A"', 'acl a path -f opt@/x'],
     ...['http-request return file /x', 'http-request return lf-file a.txt', 'http-error status 500 errorfile /x'],
@@ -29,6 +29,8 @@ describe('the guard of the playground checker', () => {
     ],
     ...['acl a src a.invalid', 'acl a src -f list.txt', 'http-request deny if !{ var(txn.a) -m ip a.invalid }'],
     'bind "unix@${RENDERGATE_MASTER_SOCKET}.tls" ssl crt /x',
+    'ring r\n server s a.invalid:1 init-addr none',
+    'bind a.invalid:"${RENDERGATE_HTTP_PORT}"',
     'peers p\n server s a.invalid:1 init-addr none',
     'peers p\n.if 0\nbackend c\n.endif\n server s a.invalid:1 init-addr none',
   ])('refuses %j', (lines) => {
@@ -45,6 +47,7 @@ describe('the guard of the playground checker', () => {
     ...['server s [2001:db8::1]:80 ssl ca-file @system-ca', 'server s a.invalid:1 resolvers r init-addr last,none'],
     ...['acl a src 192.0.2.0/24 ::1', 'acl a src -n -f list.txt', 'acl a src,table_conn_cur(t) gt 1', 'acl a path /x'],
     'bind "unix@${RENDERGATE_MASTER_SOCKET}.tls" ssl crt-list good.txt',
+    '.if defined(RENDERGATE_HTTP_PORT) && !streq("$RENDERGATE_HTTP_PORT",8080)\n bind *:"${RENDERGATE_HTTP_PORT}"\n.endif',
   ])('accepts %j', (lines) => {
     expect(unsafeLines(inBackend(lines))).toEqual([]);
   });

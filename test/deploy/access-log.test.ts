@@ -10,7 +10,7 @@ import { ingress, ingressClass, rule, service } from './objects.js';
 it.each<[object, string]>([
   [{ jsonAccessLog: 'true' }, 'jsonAccessLog is "true"; set true or false'],
   [{ requestId: true }, 'requestId is true; give a mapping'],
-  [{ requestId: { name: 'X-ID' } }, 'with the keys enabled, header and inResponse'],
+  [{ requestId: { name: 'X-ID' } }, 'requestId.name is unknown; use one of enabled, header, inResponse'],
   [{ requestId: { inResponse: 1 } }, 'requestId.inResponse is 1'],
   [{ requestId: { header: 'X\n  http-request deny' } }, 'letters, digits and hyphens'],
   [{ requestId: { header: 'Authorization' } }, 'without another purpose'],

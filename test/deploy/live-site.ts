@@ -10,7 +10,7 @@ import { copyConfig } from '../cases/config-copy.js';
 import { manifests } from '../cli/run-cli.js';
 import { filesIn } from '../support/files-in.js';
 import { freePorts } from '../support/free-ports.js';
-import { type HaproxyMaster, startHaproxyMaster } from '../support/haproxy-master.js';
+import { type HaproxyMaster, startHaproxyMasterWith } from '../support/haproxy-master.js';
 import { makeScratch } from '../support/scratch.js';
 import { render } from './site.js';
 
@@ -21,8 +21,10 @@ const { signal } = new AbortController();
 /** A real HAProxy with the shipped configuration, updated as `serve` and `follow` do with `--reload-socket`. */
 export class LiveSite {
   readonly warnings: string[] = [];
+  readonly registry = new Registry();
   readonly #scratch = makeScratch();
   readonly #output = this.#scratch.folder('output');
+  readonly current = join(this.#output, 'current');
   readonly socket = join(this.#scratch.path, 'master.sock');
   readonly #publisher = createPublisher({ directory: this.#output });
   #updater: ProxyUpdater | undefined;
@@ -55,12 +57,12 @@ export class LiveSite {
     return filesIn(rendered);
   }
 
-  async start(output: Output): Promise<void> {
+  async start(output: Output, variables: Readonly<Record<string, string>> = {}): Promise<void> {
     await this.#write(output);
-    this.#master = await startHaproxyMaster(join(this.#output, 'current'), this.socket);
+    this.#master = await startHaproxyMasterWith(variables, this.current, this.socket);
     const log = pino({ level: 'warn' }, { write: (line) => void this.warnings.push(line) });
     const flags = { output: this.#output, reloadSocket: this.socket, reloadInterval: 0 };
-    this.#updater = openReloader(flags, log, { registry: new Registry(), onRunning: () => undefined });
+    this.#updater = openReloader(flags, log, { registry: this.registry, onRunning: () => undefined });
     await this.deploy(output);
   }
 

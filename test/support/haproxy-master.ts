@@ -24,14 +24,25 @@ export interface HaproxyMaster {
  * A real HAProxy in master-worker mode, begun as the README says. `socket` may carry options: `PATH,level,user`. `more`:
  * paths of files that it reads as well.
  */
-export async function startHaproxyMaster(
+export function startHaproxyMaster(
   directory: string,
   socket: string,
   ...more: readonly string[]
 ): Promise<HaproxyMaster> {
+  return startHaproxyMasterWith({}, directory, socket, more);
+}
+
+/** The same with more environment variables, such as those of a Pod. */
+export async function startHaproxyMasterWith(
+  variables: Readonly<Record<string, string>>,
+  directory: string,
+  socket: string,
+  more: readonly string[] = [],
+): Promise<HaproxyMaster> {
+  const env = { ...process.env, ...variables };
   const args = ['-W', '-S', socket, '-C', directory, ...['haproxy.cfg', ...more].flatMap((file) => ['-f', file])];
   // A process group of its own: workers of earlier reloads would outlive a master that is killed.
-  const child = spawn(findHaproxy() ?? 'haproxy', args, { stdio: ['ignore', 'pipe', 'pipe'], detached: true });
+  const child = spawn(findHaproxy() ?? 'haproxy', args, { stdio: ['ignore', 'pipe', 'pipe'], detached: true, env });
   let printed = '';
   child.stdout.on('data', (data: Buffer) => (printed += data.toString()));
   let said = '';

@@ -184,7 +184,7 @@ describe('with a cluster', () => {
     expect(stdout).toContain('shop/a (class nginx): works with differences\n');
     expect(stdout).toContain('shop/b (class internal): works\n');
     expect(stdout).toMatch(
-      /Deployment edge\/public \(class nginx\)[^]*proxy-send-timeout: "600"[^]*--tcp-services-configmap: /,
+      /Deployment edge\/public \(class nginx\)[^]*proxy-send-timeout: "600"[^]*tcp:\s+"22": git\/ssh:22/,
     );
     expect(stdout).toMatch(/DaemonSet edge\/internal \(class internal\)[^]*need no value: hsts\n/);
     expect(stdout).toMatch(

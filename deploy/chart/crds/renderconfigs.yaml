@@ -398,8 +398,10 @@ spec:
                             - backendPlan
                             - declareTraffic
                           type: string
-                      whenSetting:
-                        type: string
+                      whenAnySetting:
+                        type: array
+                        items:
+                          type: string
                         nullable: true
                       whenAnyPathExists:
                         minItems: 1
@@ -435,8 +437,10 @@ spec:
                       sensitive:
                         type: boolean
                         nullable: true
-                      whenSetting:
-                        type: string
+                      whenAnySetting:
+                        type: array
+                        items:
+                          type: string
                         nullable: true
                       requires:
                         type: array

@@ -412,6 +412,8 @@ spec:
       directory: settings
     streams:
       directory: streams
+    tcp:
+      directory: tcp
     tls:
       directory: tls
   snippets:
@@ -504,6 +506,10 @@ spec:
       templateFile: logs/requests.eta
     log-connections:
       templateFile: logs/connections.eta
+    route-metrics:
+      templateFile: logs/metrics.eta
+    tcp-frontend:
+      templateFile: tcp/frontend.eta
     frontend-passthrough:
       templateFile: proxy/frontend-passthrough.eta
     gateway-global:
@@ -1000,10 +1006,22 @@ spec:
         - backendPlan
         - recordEvent
         - declareTraffic
+    tcp-backends:
+      sources:
+        - services
+      whenAnySetting:
+        - tcpServices
+      group: tcp-backends
+      kind: haproxy
+      templateFile: tcp/backends.eta
+      effects:
+        - recordEvent
     ingress-log-names:
       sources:
         - ingresses
-      whenSetting: jsonAccessLog
+      whenAnySetting:
+        - jsonAccessLog
+        - routeMetrics
       group: log-names
       kind: map
       templateFile: logs/names.eta
@@ -1018,7 +1036,9 @@ spec:
       requires:
         - gatewayclasses
         - gateways
-      whenSetting: jsonAccessLog
+      whenAnySetting:
+        - jsonAccessLog
+        - routeMetrics
       group: log-names
       kind: map
       templateFile: logs/names.eta
@@ -1060,8 +1080,10 @@ spec:
       template: <%~ group('stream-map') %>
     log-names.map:
       kind: map
-      whenSetting: jsonAccessLog
-      template: <%~ group('log-names') %>
+      whenAnySetting:
+        - jsonAccessLog
+        - routeMetrics
+      templateFile: logs/names.map.eta
     crt-list.txt:
       kind: crtList
       templateFile: ingress/crt-list.txt.eta
@@ -1155,6 +1177,7 @@ spec:
       https:
         - "*:8443"
       options: []
+    tcpServices: {}
     gateway:
       bindAddresses:
         - "*"
@@ -1186,6 +1209,8 @@ spec:
       metrics: true
     nbthread: null
     jsonAccessLog: false
+    routeMetrics: false
+    latencySamplePercent: 10
     requestId:
       enabled: false
       header: X-Request-ID

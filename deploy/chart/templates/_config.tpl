@@ -10,6 +10,9 @@
 {{- if or .Values.watchNamespaces $service.ipFamilyPolicy $service.ipFamilies (and $internal.enabled (or $internal.ipFamilyPolicy $internal.ipFamilies)) }}
   {{- $_ := set $context "ipFamiliesFrom" (list "rendergate" "rendergate-haproxy" "rendergate-haproxy-internal") }}
 {{- end }}
+{{- $tcp := dict }}
+{{- range include "rendergate.tcpPorts" . | fromJsonArray }}{{ $_ := set $tcp .podPort .target }}{{ end }}
+{{- with $tcp }}{{ $_ := set $context "tcpServices" . }}{{ end }}
 {{- if .Values.ingressClass.compatibility }}
   {{- $_ := set $context "defaultCertificate" (printf "%s/rendergate-default-tls" .Release.Namespace) }}
 {{- end }}

@@ -74,3 +74,24 @@ labels:
 {{- define "rendergate.logArguments" -}}
 {{- if ne (.Values.logLevel | default "info") "info" }}{{ list "--log-level" .Values.logLevel | toYaml }}{{ end }}
 {{- end }}
+
+{{/* The entries of the value tcp, as a JSON list. It follows src/install/tcp-ports.ts. */}}
+{{- define "rendergate.tcpPorts" -}}
+{{- $ports := list }}
+{{- $used := list 8081 }}
+{{- range $key, $target := .Values.tcp }}
+  {{- $port := atoi $key }}
+  {{- $isMoved := and (not $.Values.haproxy.hostNetwork) (or (lt $port 1024) (has $port (list 8080 8081 8404 8443))) }}
+  {{- $podPort := $isMoved | ternary (add $port 10000 | int) $port }}
+  {{- if or (has $port (list 80 443)) (gt $port 65535) (has $podPort $used) }}
+    {{- fail (printf "tcp.%s needs a port that is already in use or above 65535; choose another" $key) }}
+  {{- end }}
+  {{- $used = append $used $podPort }}
+  {{- $namespace := splitList "/" $target | first }}
+  {{- if and $.Values.watchNamespaces (not (has $namespace $.Values.watchNamespaces)) }}
+    {{- fail (printf "tcp.%s is in the namespace %s, which is not watched: add it to watchNamespaces" $key $namespace) }}
+  {{- end }}
+  {{- $ports = append $ports (dict "port" $key "podPort" (toString $podPort) "target" $target) }}
+{{- end }}
+{{- toJson $ports }}
+{{- end }}

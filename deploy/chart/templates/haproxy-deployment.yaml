@@ -29,9 +29,11 @@ spec:
               {{- .Files.Get "files/start-haproxy.sh" | trim | nindent 14 }}
             - start-haproxy
           args: [/var/run/haproxy-config, {{ $socket }}, haproxy]
+          {{- $ports := dict "status" (dig "status" "bind" "" $context | include "rendergate.port" | default 8404 | int) }}
           ports:
             {{- range $name, $default := dict "http" 8080 "https" 8443 }}
             {{- $port := dig "bind" $name list $context | first | include "rendergate.port" | default $default | int }}
+            {{- $_ := set $ports $name $port }}
             - name: {{ $name }}
               containerPort: {{ $port }}
               {{- if ($.Values.haproxy.hostPort).enabled }}
@@ -44,12 +46,19 @@ spec:
               protocol: TCP
             {{- end }}
             - name: status
-              containerPort: {{ dig "status" "bind" "" $context | include "rendergate.port" | default 8404 }}
+              containerPort: {{ $ports.status }}
               protocol: TCP
-          {{- with .Values.haproxy.extraEnv }}
+            {{- if (.Values.haproxy.hostPort).enabled }}
+            {{- range include "rendergate.tcpPorts" . | fromJsonArray }}
+            - { containerPort: {{ .podPort }}, hostPort: {{ .port }}, protocol: TCP }
+            {{- end }}
+            {{- end }}
           env:
-            {{- toYaml . | nindent 12 }}
-          {{- end }}
+            {{- /* The Pod keeps listening on its declared ports when the settings change. */}}
+            {{- range $name, $port := $ports }}
+            - { name: RENDERGATE_{{ upper $name }}_PORT, value: {{ quote $port }} }
+            {{- end }}
+            {{- include "rendergate.items" (list .Values.haproxy.extraEnv 12) }}
           {{- include "rendergate.probes" (dict "port" "status" "live" "/healthz" "ready" "/healthz" "startupSeconds" (.Values.haproxy.startupTimeoutSeconds | default 1800)) | nindent 10 }}
           # Serve until load balancers have dropped this node.
           lifecycle:

@@ -60,6 +60,15 @@ spec:
       nodePort: {{ . }}
       {{- end }}
     {{- end }}
+    {{- range include "rendergate.tcpPorts" $ | fromJsonArray }}
+    - name: {{ .port }}-tcp
+      port: {{ .port }}
+      targetPort: {{ .podPort }}
+      protocol: TCP
+      {{- with and (ne $service.type "ClusterIP") (dig "nodePorts" "tcp" .port 0 $service) }}
+      nodePort: {{ . }}
+      {{- end }}
+    {{- end }}
 {{- end }}
 ---
 # The server finds the HAProxy Pods through this Service and asks which configuration each one runs.

@@ -35,6 +35,9 @@ export interface ExtraContext extends TrafficSettings {
   lua?: boolean;
   nameservers?: string[];
   jsonAccessLog?: boolean;
+  routeMetrics?: boolean;
+  latencySamplePercent?: number;
+  tcpServices?: Record<string, string | null>;
   requestId?: { enabled?: boolean; header?: string; inResponse?: boolean };
   global?: Directives;
   defaults?: Directives;

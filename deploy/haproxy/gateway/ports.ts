@@ -6,7 +6,8 @@ import { listOf } from '../common/fields.js';
 import { objectKey } from '../common/instance.js';
 import type { Service } from '../common/kubernetes.js';
 import type { ExtraContext } from '../common/settings.js';
-import { proxySettings } from '../proxy/settings.js';
+import { boundPorts } from '../proxy/ports.js';
+import { tcpServices } from '../tcp/services.js';
 import { serviceOf } from './service.js';
 import { gatewaySettings } from './settings.js';
 import type { GatewayInstance, Problem, SocketSpec } from './types.js';
@@ -36,7 +37,10 @@ export function podPortOf(instance: GatewayInstance, { name, port }: SocketSpec)
   const reason = 'PortUnavailable';
   if (gatewaySettings(extraContext).useListenerPorts) {
     if (reservedPorts(extraContext).has(port)) {
-      return { reason, message: `HAProxy uses port ${port} for Ingresses or its status; choose another` };
+      return {
+        reason,
+        message: `HAProxy uses port ${port} for Ingresses, a TCP service or its status; choose another`,
+      };
     }
     const winner = winnerOf(shared, 'gateway-listeners', 'gateway-port', String(port));
     if (winner.name !== name) {
@@ -98,13 +102,6 @@ function portsOf(service: Service | undefined): { port: unknown; targetPort: num
     .filter(({ targetPort }) => Number.isInteger(targetPort));
 }
 
-/** HAProxy accepts two bind lines for one port, and the kernel then splits the connections between them. */
 function reservedPorts(extraContext: ExtraContext): Set<number> {
-  const { bind, status } = proxySettings(extraContext);
-  const addresses = [...bind.http, ...bind.https, status.bind].join(',');
-  const ports = new Set<number>();
-  for (const [, first, last = first] of addresses.matchAll(/:(\d{1,5})(?:-(\d{1,5}))?(?=,|$)/g)) {
-    for (let port = Number(first); port <= Number(last); port++) ports.add(port);
-  }
-  return ports;
+  return new Set([...boundPorts(extraContext), ...tcpServices(extraContext).map(({ port }) => port)]);
 }

@@ -28,7 +28,7 @@ const requestFields = (): Record<string, string> => ({
 });
 const connectionFields = (): Record<string, string> => ({ host: escaped('var(txn.sni)', 253), total_ms: '%Tt' });
 
-type Logged = 'requests' | 'streams' | 'passthrough';
+type Logged = 'requests' | 'streams' | 'passthrough' | 'tcp-services';
 
 /** The directives that make a frontend write JSON to stdout. */
 export function jsonLogDirectives(logged: Logged): SafeText {

@@ -17,10 +17,12 @@ export function directiveLines(directives: Directives): SafeText {
 /**
  * In HAProxy, `*` covers only IPv4, so an IPv6 cluster gets a second line for `::`. Other clusters do not, because
  * HAProxy fails to start with it on a node without IPv6. `v6only` keeps 192.0.2.1 from appearing as ::ffff:192.0.2.1.
+ * @param port Follows an address that ends with ":".
  */
-export function bindLines(address: string, ipFamily: IpFamily, options: string[] = []): SafeText {
-  const binds = [text`  bind ${address}`];
-  if (ipFamily === 'ipv6' && address.startsWith('*:')) binds.push(text`  bind ${`::${address.slice(1)}`} v6only`);
+export function bindLines(address: string, ipFamily: IpFamily, options: string[] = [], port = text``): SafeText {
+  const binds = [text`  bind ${address}${port}`];
+  if (ipFamily === 'ipv6' && address.startsWith('*:'))
+    binds.push(text`  bind ${`::${address.slice(1)}`}${port} v6only`);
   return lines(binds.map((bind) => options.reduce((line, option) => text`${line} ${option}`, bind)));
 }
 

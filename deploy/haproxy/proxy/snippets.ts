@@ -67,7 +67,9 @@ export interface Snippets {
   'error-pages-frontend': undefined;
   'mirror-frontend': undefined;
   'log-requests': undefined;
-  'log-connections': { frontend: 'streams' | 'passthrough' };
+  'log-connections': { frontend: 'streams' | 'passthrough' | 'tcp-services' };
+  'route-metrics': undefined;
+  'tcp-frontend': undefined;
   'lua-global': undefined;
   'lua-routes': undefined;
   'external-auth-proxy': undefined;

@@ -34,6 +34,6 @@ export function readFields<T extends object>(
   return Object.fromEntries(fields) as Partial<T>;
 }
 
-function checkValue(field: string, value: unknown, [isValid, fix]: Check): void {
+export function checkValue(field: string, value: unknown, [isValid, fix]: Check): void {
   if (!isValid(value)) throw invalidSetting(field, value, fix);
 }

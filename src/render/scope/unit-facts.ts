@@ -7,6 +7,7 @@ import { References, VARIABLE } from './references.js';
 import type { Unit } from './units.js';
 
 const PROXY_SECTIONS = keywordsOf('section', 'proxy');
+const RING_SETTINGS = wordSet('format maxlen size timeout');
 /** Lines of `peers` that have the syntax of a proxy's. */
 const PEER_KEYWORDS = wordSet('bind default-server disabled enabled server');
 const SEPARABLE_SECTIONS = keywordsOf('section', 'separable');
@@ -135,7 +136,7 @@ function readHeader(words: readonly string[], facts: UnitFacts): void {
 /** Lines before the unit's first header are read as a proxy's. `layoutOf` verifies that assumption. */
 function readLine(words: readonly string[], isProfile: boolean, section = 'frontend'): References {
   const line = new References();
-  const isPeer = section === 'peers' && PEER_KEYWORDS.has(words[0] ?? '');
+  const isPeer = section === 'ring' ? words[0] === 'server' : section === 'peers' && PEER_KEYWORDS.has(words[0] ?? '');
   if (PROXY_SECTIONS.has(section) || isPeer) readDirective(words, line);
   else if (!isLocal(words, section)) line.unknown();
   // HAProxy resolves some references of these sections only for the proxies that use them, which may be left out.
@@ -149,7 +150,9 @@ function readLine(words: readonly string[], isProfile: boolean, section = 'front
 function isLocal([keyword = '', ...values]: readonly string[], section: string): boolean {
   if (section === 'userlist') return keyword === 'user' || keyword === 'group';
   if (section === 'peers') return keyword === 'peer' && values.length === 2;
-  return section === 'global' && LOCAL_SETTINGS.has(keyword);
+  if (section === 'ring') return RING_SETTINGS.has(keyword);
+  const isPlainSocket = keyword === 'stats' && /^socket \S+( (mode|level) \w+)*$/.test(values.join(' '));
+  return section === 'global' && (LOCAL_SETTINGS.has(keyword) || isPlainSocket);
 }
 
 function affectsTls([keyword = '']: readonly string[], section: string | undefined, line: References): boolean {

@@ -1,15 +1,24 @@
 // Translates the command-line flags of ingress-nginx into chart values.
 import { isIP } from 'node:net';
+import { valuesSchema } from '../../install/values-schema.js';
 import { type ChartValues, invalid, type Outcome, UNNEEDED, unsupported } from './chart-values.js';
 import type { Controller } from './controller.js';
 import { booleanOf, NGINX_PREFIX } from './ingress.js';
 
 type Translation = (value: string, values: ChartValues, controller: Controller) => Outcome;
 
-const services: Translation = (value, _, { referenced }) =>
+const udpServices: Translation = (value, _, { referenced }) =>
   referenced.get(value)?.size === 0
     ? UNNEEDED
-    : unsupported('TCP and UDP ports are not proxied; expose those Services with a load balancer');
+    : unsupported('UDP ports are not proxied; expose those Services with a load balancer');
+
+const tcpServices: Translation = (value, values, { referenced }) => {
+  const entries = referenced.get(value);
+  if (entries === undefined) return unsupported('its ConfigMap was not found; copy its entries to the chart value tcp');
+  if (entries.size === 0) return UNNEEDED;
+  const { data } = valuesSchema.shape.tcp.safeParse(Object.fromEntries(entries));
+  return data ? values.set(['tcp'], data) : invalid('a ConfigMap of ports and NAMESPACE/NAME:PORT');
+};
 
 const FLAGS: Readonly<Record<string, Translation>> = {
   'annotations-prefix': (value) =>
@@ -35,13 +44,13 @@ const FLAGS: Readonly<Record<string, Translation>> = {
       ['extraContext', 'publishedAddresses'],
       value.split(',').map((address) => (isIP(address) ? { ip: address } : { hostname: address })),
     ),
-  'tcp-services-configmap': services,
-  'udp-services-configmap': services,
+  'tcp-services-configmap': tcpServices,
+  'udp-services-configmap': udpServices,
   'watch-ingress-without-class': (value, values) =>
     booleanOf(value) ? values.set(['ingressClass', 'default'], true) : UNNEEDED,
   'watch-namespace': (value, values) =>
     value === '' ? UNNEEDED : values.set(['config', 'watchedResources', 'ingresses', 'namespaces'], [value]),
-  'watch-namespace-selector': () => unsupported('list the namespaces in config.watchedResources.ingresses.namespaces'),
+  'watch-namespace-selector': () => unsupported('list the namespaces in the chart value watchNamespaces'),
 };
 
 /** They configure the process, its webhook, its metrics or its class. */

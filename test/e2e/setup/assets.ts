@@ -11,6 +11,7 @@ export interface Assets {
   readonly kubectl: string;
   readonly helm: string | undefined;
   readonly controllerManager: string | undefined;
+  readonly prometheus: string | undefined;
   readonly promtool: string | undefined;
 }
 
@@ -41,6 +42,7 @@ export function findAssets(): Assets | undefined {
     kubectl: join(folder, 'kubectl'),
     helm: findTool('helm', folder),
     controllerManager: findTool('kube-controller-manager', folder),
+    prometheus: findTool('prometheus', folder),
     promtool: findTool('promtool', folder),
   };
 }

@@ -6,3 +6,4 @@ haproxy:
 extraContext:
   bind: { http: ["*:80"], https: ["*:443"] }
 watchNamespaces: [shop]
+tcp: { "22": "shop/ssh:22" }

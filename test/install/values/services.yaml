@@ -8,4 +8,5 @@ service:
   internal:
     enabled: true
     annotations: { networking.gke.io/load-balancer-type: Internal }
-    nodePorts: { http: 30081 }
+    nodePorts: { http: 30081, tcp: { "22": 30022 } }
+tcp: { "5432": "db/postgres:5432", "22": "git/ssh:ssh::PROXY", "8080": "shop/admin:80", "11211": "db/cache:11211" }

@@ -1,0 +1,41 @@
+// What HAProxy provides for the route metrics. docs/reference/route-metrics.md describes who reads it.
+import type { ExtraContext } from '../common/settings.js';
+import { BOOLEAN, checkValue } from '../settings/fields.js';
+
+/** A prime, so that clients that take turns in a fixed order are all sampled. */
+const SAMPLE_WINDOW = 101;
+
+interface RouteMetrics {
+  /** The argument of HAProxy's `sample`. Undefined without a histogram. */
+  sample: string | undefined;
+}
+
+/** Undefined if the metrics are off. */
+export function routeMetrics(extraContext: ExtraContext): RouteMetrics | undefined {
+  const { routeMetrics: isOn = false, latencySamplePercent: percent = 10 } = extraContext;
+  checkValue('routeMetrics', isOn, BOOLEAN);
+  checkValue('latencySamplePercent', percent, [
+    () => Number.isInteger(percent) && percent >= 0 && percent <= 100,
+    'set a whole number from 0 to 100',
+  ]);
+  if (!isOn) return undefined;
+  if (percent === 0) return { sample: undefined };
+  const conflict = conflictingDefault(extraContext);
+  if (conflict !== undefined) {
+    throw new Error(
+      `extraContext.defaults["${conflict}"] keeps requests or their durations from the latency histogram; ` +
+        'remove it, or set extraContext.latencySamplePercent to 0',
+    );
+  }
+  const count = Math.round((percent * SAMPLE_WINDOW) / 100);
+  const positions = Array.from({ length: count }, (_, at) => 1 + Math.floor((at * SAMPLE_WINDOW) / count));
+  return { sample: `${positions.join()}:${SAMPLE_WINDOW}` };
+}
+
+/** The samples are log messages, so they depend on the options of the access log. */
+function conflictingDefault({ defaults = {}, jsonAccessLog }: ExtraContext): string | undefined {
+  const set = Object.entries(defaults ?? {}).filter(([, value]) => value !== false && value !== null);
+  const find = (pattern: RegExp): string | undefined => set.find((line) => pattern.test(line.join(' ')))?.[0];
+  const hasFormat = jsonAccessLog || defaults?.['option httplog'] !== false || find(/^log-format\s/);
+  return find(/^(option (dontlog-normal|logasap)|log-format-sd)\b/) ?? (hasFormat ? undefined : 'option httplog');
+}

@@ -1,0 +1,175 @@
+import { once } from 'node:events';
+import { existsSync } from 'node:fs';
+import { createServer, type ServerResponse } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { Registry } from 'prom-client';
+import { unsafeLines } from '../../src/check/check-guard.js';
+import { RouteMetrics } from '../../src/dataplane/route-metrics/route-metrics.js';
+import { until } from '../support/until.js';
+import { gateway, gatewayClass, HTTP_LISTENER, httpRoute, prefixRule } from './gateway-objects.js';
+import { renderCluster } from './gateway-support.js';
+import { LiveSite, type Output } from './live-site.js';
+import { ingress, ingressClass, rule, service } from './objects.js';
+import { send } from './site.js';
+
+const ON = { routeMetrics: true, latencySamplePercent: 100 };
+const held: ServerResponse[] = [];
+const pod = createServer(({ url }, response) => {
+  if (url === '/hold') held.push(response);
+  else setTimeout(() => response.end(), url === '/slow' ? 300 : 0);
+});
+let site: LiveSite;
+let objects: object[];
+
+const web = (name: string, to = 'web'): object =>
+  ingress('shop', name, { rules: [rule(`${name}.test`, ['Prefix', '/', to])] });
+
+async function render(settings: object, more: object[] = []): Promise<Output> {
+  const { http, status } = site.ports;
+  const local = {
+    bind: { http: [`127.0.0.1:${http}`], https: [] },
+    status: { bind: `127.0.0.1:${status}` },
+    gateway: { bindAddresses: ['127.0.0.1'], useListenerPorts: true },
+    nbthread: 2,
+  };
+  return Object.fromEntries(await renderCluster([...objects, ...more], { ...local, ...settings }));
+}
+
+async function requests(times: number, name: string, path = '/', port = site.ports.http): Promise<void> {
+  for (let sent = 0; sent < times; sent++) await send({ host: `${name}.test`, path }, port);
+}
+
+/** The sum of the samples of a metric that have all these labels. */
+async function total(metric: string, labels: object, registry = site.registry): Promise<number> {
+  const wanted = Object.entries(labels).map(([name, value]) => `${name}="${value}"`);
+  return (await registry.metrics())
+    .split('\n')
+    .filter((line) => line.startsWith(`rendergate_route_${metric}{`) && wanted.every((one) => line.includes(one)))
+    .reduce((sum, line) => sum + Number(line.split(' ')[1]), 0);
+}
+
+async function expectTotal(metric: string, labels: object, expected: number): Promise<void> {
+  await until(async () => (await total(metric, labels)) >= expected, 20_000).catch(() => undefined);
+  expect(await total(metric, labels)).toBe(expected);
+}
+
+beforeAll(async () => {
+  await once(pod.listen(0, '127.0.0.1'), 'listening');
+  site = await LiveSite.create();
+  objects = [
+    ingressClass,
+    gatewayClass,
+    ...service('shop', 'web', (pod.address() as AddressInfo).port),
+    ...service('shop', 'down'),
+    web('front'),
+    web('broken', 'down'),
+    web('busy'),
+    gateway('shop', 'edge', [{ ...HTTP_LISTENER, port: site.ports.gateway }]),
+    httpRoute('shop', 'api', { hostnames: ['api.test'], rules: [prefixRule('/', 'web')] }),
+  ];
+  await site.start(await render({}), { RENDERGATE_MASTER_SOCKET: site.socket });
+});
+
+afterAll(async () => {
+  await site.stop();
+  pod.close().closeAllConnections();
+});
+
+// Each test builds on the one before.
+it('has no series and no sockets while the setting is off', async () => {
+  await requests(1, 'front');
+  expect(await site.registry.metrics()).not.toMatch(/^rendergate_route/m);
+  expect(['stats', 'latency'].filter((name) => existsSync(`${site.socket}.${name}`))).toEqual([]);
+});
+
+it('counts the requests of each object by status class', async () => {
+  const output = await render(ON);
+  expect(unsafeLines(Object.entries(output).map(([name, text]) => ({ name, text, sensitive: false })))).toEqual([]);
+  await site.deploy(output);
+  await requests(3, 'front');
+  await requests(2, 'broken');
+  await requests(4, 'api', '/', site.ports.gateway);
+  await requests(1, 'nobody');
+
+  const front = { object_namespace: 'shop', object_kind: 'Ingress', object_name: 'front', service_name: 'web' };
+  await expectTotal('requests_total', { ...front, code: '2xx' }, 3);
+  await expectTotal('requests_total', { object_name: 'broken', service_name: 'down', code: '5xx' }, 2);
+  await expectTotal('requests_total', { object_kind: 'HTTPRoute', object_name: 'api', code: '2xx' }, 4);
+  await expectTotal('requests_total', {}, 9);
+});
+
+it('observes their durations, which no client can forge', async () => {
+  await requests(1, 'front', '/slow');
+  await requests(1, 'nobody', '/[latency%20backend="shop_front_web_80"%20status="200"%20ms="1"]');
+
+  await expectTotal('request_seconds_count', { object_name: 'front' }, 4);
+  await expectTotal('request_seconds_count', { object_name: 'broken' }, 2);
+  expect(await total('request_seconds_sum', { object_name: 'front' })).toBeGreaterThan(0.29);
+});
+
+it('loses no request in reloads, including one that an old worker finishes', async () => {
+  const outputs = [await render({ ...ON, nbthread: 1 }), await render(ON)];
+  const finished = requests(1, 'busy', '/hold');
+  await until(() => held.length === 1);
+  let [sent, isSending] = [1, true];
+  const sending = (async () => {
+    for (; isSending; sent++) await requests(1, 'busy');
+  })();
+  for (const output of outputs) {
+    await site.deploy(output);
+    const before = sent;
+    await until(() => sent > before + 200);
+  }
+  isSending = false;
+  await sending;
+  held.pop()?.end();
+  await finished;
+
+  await until(async () => (await site.master.state()).oldWorkers.length === 0, 20_000, 'the old workers to exit');
+  await expectTotal('requests_total', { object_name: 'busy' }, sent);
+  await expectTotal('requests_total', { object_name: 'front' }, 4);
+});
+
+it('starts from zero in a new process, so that no request is exported twice', async () => {
+  const registry = new Registry();
+  const second = new RouteMetrics({ socket: site.socket, directory: site.current }, registry, {
+    warn: () => undefined,
+  });
+  try {
+    expect(await total('requests_total', {}, registry)).toBe(0);
+    await requests(1, 'front');
+    await until(async () => (await total('requests_total', {}, registry)) === 1, 20_000);
+  } finally {
+    second.close();
+  }
+});
+
+it('needs no reload to name a new object, and removes the series with the object', async () => {
+  await site.deploy(await render(ON, [web('brief')]));
+  await requests(2, 'brief');
+  await expectTotal('requests_total', { object_name: 'brief' }, 2);
+  await expectTotal('request_seconds_count', { object_name: 'brief' }, 2);
+  const without = await render(ON);
+  const withNames = await render(ON, [web('brief')]);
+  expect(await site.publish({ ...withNames, 'log-names.map': without['log-names.map'] ?? '' })).toBe(false);
+
+  await site.deploy(without);
+
+  expect(await site.registry.metrics()).not.toContain('brief');
+});
+
+it('samples the given share, also with the JSON log', async () => {
+  await site.deploy(await render({ routeMetrics: true, jsonAccessLog: true }, [web('sampled')]));
+  await requests(202, 'sampled');
+
+  await expectTotal('requests_total', { object_name: 'sampled' }, 202);
+  await expectTotal('request_seconds_count', { object_name: 'sampled' }, 20);
+  await until(() => site.master.printed().match(/"name":"sampled"/g)?.length === 202, 20_000, 'all log lines');
+});
+
+it('drops all series when it is turned off', async () => {
+  await site.deploy(await render({}));
+  await until(async () => !/^rendergate_route/m.test(await site.registry.metrics()), 30_000, 'no series');
+  expect(site.warnings).toEqual([]);
+});

@@ -1,0 +1,144 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect } from '@jest/globals';
+import type { V1Service } from '@kubernetes/client-node';
+import { PROJECT_ROOT } from '../support/project.js';
+import { findAssets } from './setup/assets.js';
+import { imageOf, WEB_IMAGE } from './setup/images.js';
+import { scenario } from './setup/scenario.js';
+import { type TestCluster, TIMEOUT, whyNoCluster } from './setup/test-cluster.js';
+
+const OWN = ['-n', 'rendergate'];
+const WEB_URL = 'http://chart-example.local/';
+const PROMETHEUS = '127.0.0.1:9090';
+const prometheus = findAssets()?.prometheus;
+const panels: { title: string; targets: { expr: string }[] }[] = JSON.parse(
+  readFileSync(join(PROJECT_ROOT, 'deploy/chart/files/dashboard.json'), 'utf8'),
+).panels;
+
+let address = '';
+
+async function upgrade(cluster: TestCluster, ...values: string[]): Promise<void> {
+  const image = 'image.repository=registry.example/rendergate,image.tag=e2e';
+  const base = [image, 'server.replicas=1,haproxy.replicas=1,haproxy.drainSeconds=3', 'extraContext.routeMetrics=true'];
+  const all = [...base, ...values].map((value) => `--set=${value}`);
+  const chart = join(PROJECT_ROOT, 'deploy/chart');
+  await cluster.helm(['upgrade', '--install', 'rendergate', chart, ...OWN, '--create-namespace', ...all]);
+  await cluster.kubectl(['rollout', 'status', 'deployment', ...OWN, TIMEOUT]);
+}
+
+function installApplication(cluster: TestCluster, name: string, values: string): Promise<string> {
+  const web = `--set=image.repository=registry.example/web,image.tag=e2e,ingress.enabled=true,${values}`;
+  return cluster.helm(['install', name, './web', '-n', 'shop', '--create-namespace', web]);
+}
+
+/** Scrapes the three targets of the chart's ServiceMonitor, and adds the labels that the Prometheus Operator does. */
+function startPrometheus(cluster: TestCluster): void {
+  const label = (from: string, target_label: string): object => ({
+    source_labels: [`__meta_kubernetes_${from}`],
+    target_label,
+  });
+  const job = {
+    job_name: 'rendergate',
+    scrape_interval: '1s',
+    params: { scope: ['global', 'frontend', 'backend', 'sticktable'] },
+    kubernetes_sd_configs: [{ role: 'pod', kubeconfig_file: 'kubeconfig', namespaces: { names: ['rendergate'] } }],
+    relabel_configs: [
+      { source_labels: ['__meta_kubernetes_pod_container_port_name'], regex: 'health|follow|status', action: 'keep' },
+      label('namespace', 'namespace'),
+      label('pod_name', 'pod'),
+      label('pod_label_app_kubernetes_io_name', 'service'),
+    ],
+  };
+  writeFileSync(join(cluster.directory, 'prometheus.yaml'), JSON.stringify({ scrape_configs: [job] }));
+  const args = ['--config.file=prometheus.yaml', '--storage.tsdb.path=tsdb', `--web.listen-address=${PROMETHEUS}`];
+  cluster.spawn(prometheus ?? '', args).stderr.resume();
+}
+
+/** The labels of the series that a panel shows. */
+async function shown(cluster: TestCluster, title: string): Promise<Record<string, string>[]> {
+  const expr = panels.find((panel) => panel.title === title)?.targets[0]?.expr ?? '';
+  const query = expr.replaceAll('$namespace', 'rendergate').replaceAll('$__rate_interval', '5m');
+  const answer = await cluster.curl(
+    '127.0.0.1',
+    `http://${PROMETHEUS}/api/v1/query`,
+    '--data-urlencode',
+    `query=${query}`,
+  );
+  return JSON.parse(answer).data.result.map(({ metric }) => metric);
+}
+
+const whyNot = whyNoCluster() ?? (prometheus === undefined ? 'it needs the program prometheus on the PATH' : undefined);
+
+scenario('operating an install', whyNot, (step) => {
+  step('exposes a TCP service on the Service, without Gateway API', async (cluster) => {
+    cluster.pushImage('registry.example/rendergate:e2e', imageOf(PROJECT_ROOT));
+    cluster.pushImage('registry.example/web:e2e', WEB_IMAGE);
+    await cluster.helm(['create', 'web']);
+    await installApplication(cluster, 'web', 'replicaCount=1');
+
+    await upgrade(cluster, 'tcp.22=shop/web:80');
+    startPrometheus(cluster);
+
+    const service = await cluster.get<V1Service>('service', 'rendergate-haproxy', ...OWN);
+    address = service.status?.loadBalancer?.ingress?.[0]?.ip ?? '';
+    await cluster.eventually(async () =>
+      expect(await cluster.curl(address, 'http://no-ingress.test:22/')).toMatch(/^web-/),
+    );
+  });
+
+  step('answers every query of the dashboard, and names the busy, slow and failing routes', async (cluster) => {
+    const host =
+      'ingress.hosts[0].host=down.test,ingress.hosts[0].paths[0].path=/,ingress.hosts[0].paths[0].pathType=Prefix';
+    await installApplication(cluster, 'down', `replicaCount=0,${host}`);
+    const names = async (title: string): Promise<string[]> =>
+      (await shown(cluster, title)).map((labels) => `${labels['object_namespace']}/${labels['object_name']}`);
+
+    await cluster.eventually(async () => {
+      await cluster.curl(address, `${WEB_URL}[1-40]`);
+      await cluster.curl(address, 'http://down.test/[1-11]').catch(() => undefined);
+      expect(await names('Failing routes')).toEqual(['shop/down-web']);
+      expect(await names('Busiest routes')).toEqual(['shop/web', 'shop/down-web']);
+      expect(await names('Slowest routes, p95')).toContain('shop/web');
+    });
+    await cluster.eventually(async () => {
+      await cluster.kubectl(['annotate', 'ingress', 'web', '-n', 'shop', '--overwrite', `reviewed=${Date.now()}`]);
+      const empty: string[] = [];
+      for (const { title } of panels) if ((await shown(cluster, title)).length === 0) empty.push(title);
+      expect(empty).toEqual([]);
+    });
+  });
+
+  step('drops no request while bind.http changes', async (cluster) => {
+    const failures: string[] = [];
+    let [answered, isSending] = [0, true];
+    const sending = (async () => {
+      while (isSending)
+        await cluster
+          .curl(address, `${WEB_URL}[1-5]`, '--rate', '20/s', '-H', 'Connection: close', '--fail-early')
+          .then(
+            () => answered++,
+            (error: Error) => failures.push(error.message),
+          );
+    })();
+    try {
+      // The old Pod gets the new setting before its replacement exists.
+      await cluster.kubectl(['rollout', 'pause', 'deployment/rendergate-haproxy', ...OWN]);
+      const upgraded = upgrade(cluster, 'tcp.22=shop/web:80', 'extraContext.bind.http={*:9080}');
+      const pod = ['get', 'pods', ...OWN, '-l', 'app.kubernetes.io/component=haproxy', '-o'];
+      const ip = await cluster.kubectl([...pod, 'jsonpath={.items[0].status.podIP}']);
+      await cluster.eventually(() => cluster.curl(ip, 'http://chart-example.local:9080/'));
+      await cluster.kubectl(['rollout', 'resume', 'deployment/rendergate-haproxy', ...OWN]);
+      await upgraded;
+      const ports = 'jsonpath={.items[*].spec.containers[0].ports[0].containerPort}';
+      await cluster.eventually(async () => expect(await cluster.kubectl([...pod, ports])).toBe('9080'));
+    } finally {
+      isSending = false;
+      await sending;
+    }
+
+    expect(failures).toEqual([]);
+    expect(answered).toBeGreaterThan(0);
+    expect(cluster.containerFailures()).toBe('');
+  });
+});
