@@ -20,7 +20,7 @@ import type { CheckSettings } from '../config/render-config.js';
 import { createDrain, type Drain } from './drain.js';
 import { BodyBudget, readBytes } from './request-body.js';
 import { refuse, sendText } from './status-reply.js';
-import { listenOnSocket } from './unix-socket.js';
+import { listenOnSocket } from '../util/unix-socket.js';
 
 export interface CheckerServerOptions {
   readonly socket: string;

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from '@jest/globals';
-import type { V1Service } from '@kubernetes/client-node';
+import type { V1PodList, V1Service } from '@kubernetes/client-node';
 import { PROJECT_ROOT } from '../support/project.js';
 import { findAssets } from './setup/assets.js';
 import { imageOf, WEB_IMAGE } from './setup/images.js';
@@ -33,23 +33,17 @@ function installApplication(cluster: TestCluster, name: string, values: string):
 }
 
 /** Scrapes the three targets of the chart's ServiceMonitor, and adds the labels that the Prometheus Operator does. */
-function startPrometheus(cluster: TestCluster): void {
-  const label = (from: string, target_label: string): object => ({
-    source_labels: [`__meta_kubernetes_${from}`],
-    target_label,
-  });
-  const job = {
-    job_name: 'rendergate',
-    scrape_interval: '1s',
-    params: { scope: ['global', 'frontend', 'backend', 'sticktable'] },
-    kubernetes_sd_configs: [{ role: 'pod', kubeconfig_file: 'kubeconfig', namespaces: { names: ['rendergate'] } }],
-    relabel_configs: [
-      { source_labels: ['__meta_kubernetes_pod_container_port_name'], regex: 'health|follow|status', action: 'keep' },
-      label('namespace', 'namespace'),
-      label('pod_name', 'pod'),
-      label('pod_label_app_kubernetes_io_name', 'service'),
-    ],
-  };
+async function startPrometheus(cluster: TestCluster): Promise<void> {
+  const { items } = await cluster.get<V1PodList>('pods', ...OWN, '--field-selector=status.phase=Running');
+  const static_configs = items.map(({ metadata, spec, status }) => ({
+    targets: spec.containers
+      .flatMap(({ ports = [] }) => ports)
+      .filter(({ name }) => ['health', 'follow', 'status'].includes(name))
+      .map(({ containerPort }) => `${status.podIP}:${containerPort}`),
+    labels: { namespace: metadata.namespace, pod: metadata.name },
+  }));
+  const params = { scope: ['global', 'frontend', 'backend', 'sticktable'] };
+  const job = { job_name: 'rendergate', scrape_interval: '1s', params, static_configs };
   writeFileSync(join(cluster.directory, 'prometheus.yaml'), JSON.stringify({ scrape_configs: [job] }));
   const args = ['--config.file=prometheus.yaml', '--storage.tsdb.path=tsdb', `--web.listen-address=${PROMETHEUS}`];
   cluster.spawn(prometheus ?? '', args).stderr.resume();
@@ -78,7 +72,7 @@ scenario('operating an install', whyNot, (step) => {
     await installApplication(cluster, 'web', 'replicaCount=1');
 
     await upgrade(cluster, 'tcp.22=shop/web:80');
-    startPrometheus(cluster);
+    await startPrometheus(cluster);
 
     const service = await cluster.get<V1Service>('service', 'rendergate-haproxy', ...OWN);
     address = service.status?.loadBalancer?.ingress?.[0]?.ip ?? '';

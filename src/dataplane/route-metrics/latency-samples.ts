@@ -1,5 +1,5 @@
 import { createServer, type Socket } from 'node:net';
-import { listenOnSocket } from '../../server/unix-socket.js';
+import { listenOnSocket } from '../../util/unix-socket.js';
 
 export type OnSample = (backend: string, seconds: number) => void;
 

@@ -9,6 +9,7 @@ import { type BackendCounters, WorkerConnection, type WorkerInfo } from './worke
 const POLL_MS = 500;
 /** After this many polls without a worker, the metrics count as turned off. */
 const MAX_MISSED_POLLS = 10;
+const MAX_UNNAMED = 1000;
 
 interface Worker {
   readonly connection: WorkerConnection;
@@ -27,6 +28,8 @@ export class RouteMetrics {
   readonly #workers = new Map<string, Worker>();
   /** The last worker whose connection failed. It may be connected again. */
   #lost: Worker | undefined;
+  /** Samples that wait for the next poll, because their backend may be newer than the names. */
+  readonly #unnamed: [backend: string, seconds: number][] = [];
   #stopSamples: (() => void) | undefined;
   #timer: NodeJS.Timeout | undefined;
   #missedPolls = MAX_MISSED_POLLS;
@@ -78,8 +81,10 @@ export class RouteMetrics {
   }
 
   async #refreshNames(): Promise<boolean> {
+    const unnamed = this.#unnamed.splice(0);
     const change = await this.#names.refresh();
     if (change !== undefined) this.#series.retain(change.routes);
+    for (const [backend, seconds] of unnamed) this.#observe(backend, seconds);
     return change?.hasRenamed ?? false;
   }
 
@@ -126,11 +131,17 @@ export class RouteMetrics {
     worker.counted = backends;
   }
 
+  #observe(backend: string, seconds: number): boolean {
+    const route = this.#names.routeOf(backend);
+    if (route !== undefined) this.#series.observe(route, seconds);
+    return route !== undefined;
+  }
+
   async #receiveSamples(): Promise<(() => void) | undefined> {
     try {
       return await receiveLatencySamples(`${this.target.socket}.latency`, (backend, seconds) => {
-        const route = this.#names.routeOf(backend);
-        if (route !== undefined) this.#series.observe(route, seconds);
+        if (!this.#observe(backend, seconds) && this.#unnamed.length < MAX_UNNAMED)
+          this.#unnamed.push([backend, seconds]);
       });
     } catch (error) {
       this.log.warn({ problem: (error as Error).message }, 'the latency histogram gets no samples');
