@@ -20,7 +20,8 @@ const SHIPPED_LINES: ReadonlySet<string> = new Set([
   ...['format rfc5424', 'maxlen 1024', 'size 1048576'],
 ]);
 /** The shipped sockets beside the master socket. The rest of such a line is checked. */
-const SHIPPED_SOCKET = /^(\s*(?:bind|server [\w-]+|stats socket)) "unix@\$\{RENDERGATE_MASTER_SOCKET\}\.[a-z]+" /;
+const SHIPPED_SOCKET =
+  /^(\s*(?:bind|server [\w-]+|stats socket)) "unix@\$\{RENDERGATE_MASTER_SOCKET\}\.(?:peers|tls|stats|latency)" /;
 /** A port that the Pod declares, in a condition or at the end of an address. */
 const POD_PORT = /(?<=[(:])"\$\{?RENDERGATE_(?:HTTPS?|STATUS)_PORT\}?"/g;
 
