@@ -2,7 +2,7 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { OutcomeSink } from '../../src/reconcile/outcome.js';
-import { until } from '../e2e/defined-answer.js';
+import { until } from '../support/until.js';
 import { refreshGauges } from '../../src/app/refresh-gauges.js';
 import { createMetrics } from '../../src/server/metrics.js';
 import { component, output, renderConfig, site } from '../support/render-config.js';

@@ -7,7 +7,7 @@ import { type Candidate, IterationSwap, type Outcome } from '../../../src/app/it
 import type { RuntimeOptions } from '../../../src/app/runtime.js';
 import type { Cluster, ClusterSink } from '../../../src/cluster/cluster.js';
 import type { ObjectChange } from '../../../src/render/protocol/objects.js';
-import { until } from '../../e2e/defined-answer.js';
+import { until } from '../../support/until.js';
 import { component, output, renderConfig, site, siteObject } from '../../support/render-config.js';
 import { makeScratch } from '../../support/scratch.js';
 import { byLine, Held, ScriptedChecker, unavailable } from '../../support/scripted-checker.js';

@@ -4,7 +4,7 @@ import pino from 'pino';
 import type { ApiCall, ApiClient } from '../../../src/cluster/client/api-client.js';
 import { ApiError } from '../../../src/cluster/client/api-error.js';
 import { SharedRecord } from '../../../src/cluster/leader/shared-record.js';
-import { until } from '../../e2e/defined-answer.js';
+import { until } from '../../support/until.js';
 
 type Value = { readonly entries: readonly string[] };
 

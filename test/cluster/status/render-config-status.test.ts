@@ -7,7 +7,7 @@ import {
   type RenderConfigObject,
   RenderConfigStatus,
 } from '../../../src/cluster/status/render-config-status.js';
-import { until } from '../../e2e/defined-answer.js';
+import { until } from '../../support/until.js';
 
 type Status = NonNullable<RenderConfigObject['status']>;
 

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 
-import { until } from '../../e2e/defined-answer.js';
+import { until } from '../../support/until.js';
 import { renderConfig, site } from '../../support/render-config.js';
 import { openRooted, type World } from '../../support/runtime-world.js';
 import { makeScratch, type Scratch } from '../../support/scratch.js';

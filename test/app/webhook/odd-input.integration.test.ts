@@ -3,11 +3,12 @@ import { readFileSync } from 'node:fs';
 
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 
-import { fields } from '../cases/answer.js';
-import type { KubernetesObject } from '../cases/case-schema.js';
-import { expectAlive, expectDefined, until } from './defined-answer.js';
-import { badIngress, ingress, openShop, readReply, reviewOf, uidOf } from './shop.js';
-import type { IngressParts, Shop } from './shop.js';
+import { fields } from '../../cases/answer.js';
+import type { KubernetesObject } from '../../cases/case-schema.js';
+import { until } from '../../support/until.js';
+import { expectAlive, expectDefined } from './defined-answer.js';
+import { badIngress, ingress, openShop, readReply, reviewOf, uidOf } from '../../e2e/shop.js';
+import type { IngressParts, Shop } from '../../e2e/shop.js';
 
 let shop: Shop;
 

@@ -3,11 +3,11 @@ import { request as httpsRequest } from 'node:https';
 
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 
-import { fields } from '../cases/answer.js';
-import type { CheckerStandIn } from '../cases/case-schema.js';
+import { fields } from '../../cases/answer.js';
+import type { CheckerStandIn } from '../../cases/case-schema.js';
 import { expectAlive, expectDefined } from './defined-answer.js';
-import { badIngress, ingress, openShop, reviewOf, uidOf } from './shop.js';
-import type { Reply, Shop } from './shop.js';
+import { badIngress, ingress, openShop, reviewOf, uidOf } from '../../e2e/shop.js';
+import type { Reply, Shop } from '../../e2e/shop.js';
 
 let shop: Shop;
 

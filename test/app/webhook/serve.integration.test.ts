@@ -3,13 +3,13 @@ import { join } from 'node:path';
 
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 
-import { CheckerShim, findHaproxy } from '../cases/checker-shim.js';
-import { copyConfig } from '../cases/config-copy.js';
-import { readRelease } from '../cases/case-world.js';
-import { makeScratch, type Scratch } from '../support/scratch.js';
-import { type ServeOptions, type ServeProcess, startServe } from '../support/server.js';
-import { until } from './defined-answer.js';
-import { ingress, readReply, reviewOf, shopObjects } from './shop.js';
+import { CheckerShim, findHaproxy } from '../../cases/checker-shim.js';
+import { copyConfig } from '../../cases/config-copy.js';
+import { readRelease } from '../../cases/case-world.js';
+import { makeScratch, type Scratch } from '../../support/scratch.js';
+import { type ServeOptions, type ServeProcess, startServe } from '../../support/server.js';
+import { until } from '../../support/until.js';
+import { ingress, readReply, reviewOf, shopObjects } from '../../e2e/shop.js';
 
 let scratch: Scratch;
 let shim: CheckerShim;

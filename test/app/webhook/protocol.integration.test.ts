@@ -1,9 +1,10 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 
-import { readRelease } from '../cases/case-world.js';
-import { expectAlive, expectDefined, until } from './defined-answer.js';
-import { badIngress, filler, ingress, MIB, openShop, readReply, reviewOf, uidOf } from './shop.js';
-import type { Shop } from './shop.js';
+import { readRelease } from '../../cases/case-world.js';
+import { until } from '../../support/until.js';
+import { expectAlive, expectDefined } from './defined-answer.js';
+import { badIngress, filler, ingress, MIB, openShop, readReply, reviewOf, uidOf } from '../../e2e/shop.js';
+import type { Shop } from '../../e2e/shop.js';
 
 /** Small, so that the tests of deadlines take little time. */
 const BUDGET_MS = 3_000;

@@ -4,12 +4,12 @@ import { join } from 'node:path';
 
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 
-import type { KubernetesObject } from '../cases/case-schema.js';
-import { developmentCertificate } from '../../src/server/development-certificate.js';
-import { CLI } from '../support/project.js';
-import { makeScratch } from '../support/scratch.js';
-import { base64, CANARY, ingress, openShop, reviewOf } from './shop.js';
-import type { Reply, Shop } from './shop.js';
+import type { KubernetesObject } from '../../cases/case-schema.js';
+import { developmentCertificate } from '../../../src/server/development-certificate.js';
+import { CLI } from '../../support/project.js';
+import { makeScratch } from '../../support/scratch.js';
+import { base64, CANARY, ingress, openShop, reviewOf } from '../../e2e/shop.js';
+import type { Reply, Shop } from '../../e2e/shop.js';
 
 const HOST = 'tls-user.example.com';
 const scratch = makeScratch('rg-secret-');
