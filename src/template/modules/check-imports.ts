@@ -21,10 +21,13 @@ export function checkImports({ source, imports }: CompiledTemplate, modules: rea
 }
 
 function unknownNames({ module, bindings }: ModuleImport, modules: readonly ModuleSpec[]): string[] {
-  const names = [BUILTIN_MODULE, ...modules.map(({ name }) => name)];
-  if (!names.includes(module)) return [`module ${shown(module)} is not in spec.modules${hintFor(module, names)}`];
+  const spec = moduleNamed(module, modules);
+  if (spec === undefined && module !== BUILTIN_MODULE) {
+    const names = [BUILTIN_MODULE, ...modules.map(({ name }) => name)];
+    return [`module ${shown(module)} is not in spec.modules${hintFor(module, names)}`];
+  }
   const exports = module === BUILTIN_MODULE ? BUILTIN_EXPORTS : compiledByName(module, modules)?.exports;
-  const replaced = modules.find(({ name }) => name === module)?.replaces;
+  const replaced = spec?.replaces;
   return bindings.flatMap(({ exported }) => {
     if (exported === undefined || exports === undefined || exports.includes(exported)) return [];
     if (replaced !== undefined && compiledModule(replaced).exports?.includes(exported) === true) return [];
@@ -47,11 +50,20 @@ function importPath(from: string, to: string, modules: readonly ModuleSpec[], se
 
 /** Undefined for a module that does not compile. That is reported once, at the module. */
 function compiledByName(name: string, modules: readonly ModuleSpec[]): CompiledTemplate | undefined {
-  const source = modules.find((module) => module.name === name)?.source;
+  const source = moduleNamed(name, modules)?.source;
   try {
     return source && compiledModule(source);
   } catch (error) {
     if (error instanceof TemplateCompileError) return undefined;
     throw error;
   }
+}
+
+const indexes = new WeakMap<readonly ModuleSpec[], ReadonlyMap<string, ModuleSpec>>();
+
+/** Indexed, because the search for cycles looks up every module once for each import. */
+function moduleNamed(name: string, modules: readonly ModuleSpec[]): ModuleSpec | undefined {
+  const index = indexes.get(modules) ?? new Map(modules.map((module) => [module.name, module]));
+  indexes.set(modules, index);
+  return index.get(name);
 }
