@@ -46,6 +46,11 @@ export interface ReadOptions {
 /** The content of stdin and of pipes, which can be read only once. */
 const streams = new Map<string, FileReading>();
 
+/** For a process that runs another command, with another stdin. */
+export function forgetStreams(): void {
+  streams.clear();
+}
+
 export function assertOneStdin(paths: readonly string[]): void {
   if (paths.filter((path) => path === '-').length > 1) throw new UsageError('standard input (-) can be read only once');
 }

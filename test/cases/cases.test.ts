@@ -6,8 +6,15 @@ import PQueue from 'p-queue';
 import { PROJECT_ROOT } from '../support/project.js';
 import { CONCURRENCY, findCaseTests } from './run-cases.js';
 
-/** Offline takes longer than all else here: `npm run cases` does both. */
-const tests = findCaseTests(join(PROJECT_ROOT, 'test/cases/data')).filter(({ name }) => !name.endsWith(' offline'));
+/**
+ * Both runners get their verdicts from the same engine. These kinds also depend on what only the commands do: what they print,
+ * how they read odd manifests, and how they update and delete stored objects. `npm run cases` runs every case both ways.
+ */
+const ALSO_OFFLINE = /^(?:security|injection|robustness|life cycle|scope):/;
+
+const tests = findCaseTests(join(PROJECT_ROOT, 'test/cases/data'), ({ runners, kind }) =>
+  runners.includes('https') && !ALSO_OFFLINE.test(kind) ? ['https'] : runners,
+);
 const queue = new PQueue({ concurrency: CONCURRENCY });
 const results = new Map<number, Promise<readonly string[]>>();
 

@@ -1,8 +1,7 @@
-import { spawn } from 'node:child_process';
 import { join } from 'node:path';
-import { performance } from 'node:perf_hooks';
 
-import { CLI, SHORT_LIVED } from '../support/project.js';
+import { type Outcome, runInNewProcess, runInSharedProcess } from '../cli/command-runner.js';
+import { invocationOf } from '../cli/run-cli.js';
 import { clumsyWords, haproxyRefuses, judgeAnswerForm, judgeLeaks } from './always.js';
 import { fields, readOfflineAnswer, show } from './answer.js';
 import type { Answer } from './answer.js';
@@ -15,13 +14,6 @@ import type { FilledReview } from './review-request.js';
 import { StoredObjects } from './stored-objects.js';
 
 const EXIT_CODES = { allowed: 0, denied: 1, unjudged: 2 } as const;
-
-interface Ended {
-  readonly code: number | null;
-  readonly stdout: string;
-  readonly stderr: string;
-  readonly seconds: number;
-}
 
 interface Judged {
   readonly answer: Answer;
@@ -106,7 +98,7 @@ class OfflineRun {
     return this.readAnswers(ended, group.length);
   }
 
-  private readAnswers(ended: Ended, expected: number): Answer[] {
+  private readAnswers(ended: Outcome, expected: number): Answer[] {
     const documents = parseList(ended.stdout);
     if (documents === undefined || documents.length !== expected) {
       const came = `exit ${ended.code}, stdout ${show(ended.stdout)}, stderr ${show(ended.stderr)}`;
@@ -184,9 +176,12 @@ class OfflineRun {
     return join(this.world.output, `render-${this.renders}`);
   }
 
-  private async call(args: readonly string[], input: string, resources = this.world.resources): Promise<Ended> {
+  private async call(args: readonly string[], input: string, resources = this.world.resources): Promise<Outcome> {
     const all = [...args, '--config', this.world.config.path, '--resources', resources];
-    const ended = await runCli(all, input, this.world.tmp);
+    // What becomes of a failing checker depends on how the process ends.
+    const hasStandIn = args[0] === 'review' && this.world.case.reviews.some(({ checker }) => checker !== undefined);
+    const run = hasStandIn ? runInNewProcess : runInSharedProcess;
+    const ended = await run(invocationOf(all, { input, env: { TMPDIR: this.world.tmp } }));
     this.faults.push(
       ...judgeLeaks('stderr', ended.stderr, this.world.forbidden),
       ...clumsyWords('stderr', ended.stderr),
@@ -216,25 +211,4 @@ function parseList(stdout: string): readonly unknown[] | undefined {
   } catch {
     return undefined;
   }
-}
-
-function runCli(args: readonly string[], input: string, tmp: string): Promise<Ended> {
-  const started = performance.now();
-  const child = spawn(process.execPath, [...SHORT_LIVED, CLI, ...args], {
-    env: { ...process.env, NODE_OPTIONS: '', TMPDIR: tmp },
-  });
-  const stdout: Buffer[] = [];
-  const stderr: Buffer[] = [];
-  child.stdout.on('data', (chunk: Buffer) => stdout.push(chunk));
-  child.stderr.on('data', (chunk: Buffer) => stderr.push(chunk));
-  // A program that ends without reading its input closes the pipe.
-  child.stdin.on('error', () => undefined);
-  child.stdin.end(input);
-  return new Promise((resolve, reject) => {
-    child.once('error', reject);
-    child.once('close', (code) => {
-      const text = (chunks: readonly Buffer[]): string => Buffer.concat(chunks).toString('utf8');
-      resolve({ code, stdout: text(stdout), stderr: text(stderr), seconds: (performance.now() - started) / 1000 });
-    });
-  });
 }

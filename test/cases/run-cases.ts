@@ -22,16 +22,18 @@ export const CONCURRENCY = 2;
 
 const RUNNERS = { https: runOverHttps, offline: runOffline } as const;
 
+type RunnersOf = (source: Case) => readonly Runner[];
+
 /** All tests of a directory of case files, in the order of their names. */
-export function findCaseTests(directory: string): CaseTest[] {
+export function findCaseTests(directory: string, runnersOf: RunnersOf = ({ runners }) => runners): CaseTest[] {
   const names = readdirSync(directory).filter((name) => /\.ya?ml$/.test(name));
-  return names.sort().flatMap((name) => testsOf(directory, name));
+  return names.sort().flatMap((name) => testsOf(directory, name, runnersOf));
 }
 
-function testsOf(directory: string, name: string): CaseTest[] {
+function testsOf(directory: string, name: string, runnersOf: RunnersOf): CaseTest[] {
   const read = readCaseFile(join(directory, name));
   if (!read.ok) return [{ name, run: () => Promise.resolve(read.problems) }];
-  return read.case.runners.map((runner) => ({ name: `${name} ${runner}`, run: () => runCase(read.case, runner) }));
+  return runnersOf(read.case).map((runner) => ({ name: `${name} ${runner}`, run: () => runCase(read.case, runner) }));
 }
 
 function readCaseFile(path: string): ReturnType<typeof readCase> {

@@ -9,7 +9,7 @@ import { copyConfig } from '../cases/config-copy.js';
 import { badIngress, shopObjects } from '../e2e/shop.js';
 import { PROJECT_ROOT } from '../support/project.js';
 import { makeScratch } from '../support/scratch.js';
-import { manifests, rendergate, withoutHaproxy } from './run-cli.js';
+import { manifests, rendergate, spawnRendergate, withoutHaproxy } from './run-cli.js';
 
 const scratch = makeScratch('rg-cli-');
 let resources: string;
@@ -69,7 +69,7 @@ describe('rendergate', () => {
     const config = join(scratch.path, 'endless.yaml');
     writeFileSync(config, ENDLESS);
     const files = ['--config', config, '--resources', resources];
-    const { code, stdout, stderr } = await rendergate([command, ...more, ...files], {
+    const { code, stdout, stderr } = await spawnRendergate([command, ...more, ...files], {
       input: JSON.stringify(badIngress('bad')),
     });
     expect(code).toBe(expected);

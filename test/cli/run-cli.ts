@@ -1,9 +1,7 @@
-import { spawn } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { text } from 'node:stream/consumers';
+import { join, resolve } from 'node:path';
 
-import { CLI, SHORT_LIVED } from '../support/project.js';
+import { type Invocation, type Outcome, runInNewProcess, runInSharedProcess } from './command-runner.js';
 
 export interface CliResult {
   readonly code: number | null;
@@ -26,20 +24,31 @@ const PROGRESS = /^rendering: \d+ of \d+ instances\n/gm;
 
 const SUMMARY = /^(?:(?:Resources|Review): .*\n(?: {2}.*\n)*)+$(?!\n)/m;
 
-/** Runs the built command line program to its end. */
+/** These end by themselves and leave nothing behind in the process. */
+const OFFLINE_COMMANDS = new Set(['config', 'diff', 'explain', 'manifests', 'migrate', 'render', 'review', 'validate']);
+
+/**
+ * Runs a command to its end. The offline commands of a test file share one process, unless they set `env` or `nodeFlags`.
+ * Use `spawnRendergate` to test the process itself.
+ */
 export async function rendergate(args: readonly string[], options: CliOptions = {}): Promise<CliResult> {
-  const { input = '', env = {}, cwd, nodeFlags = SHORT_LIVED } = options;
-  const child = spawn(process.execPath, [...nodeFlags, CLI, ...args], {
-    env: { ...process.env, NODE_OPTIONS: '', NO_COLOR: '1', ...env },
-    ...(cwd === undefined ? {} : { cwd }),
-  });
-  // It may end without having read its input.
-  child.stdin.on('error', () => undefined);
-  child.stdin.end(input);
-  const code = new Promise<number | null>((resolve) => child.once('close', resolve));
-  const [stdout, stderr] = await Promise.all([text(child.stdout), text(child.stderr)]);
+  const hasOwnSettings = Object.keys(options.env ?? {}).length > 0 || options.nodeFlags !== undefined;
+  if (hasOwnSettings || !OFFLINE_COMMANDS.has(args[0] ?? '')) return spawnRendergate(args, options);
+  return resultOf(await runInSharedProcess(invocationOf(args, options)));
+}
+
+/** Runs the bundled program to its end in a new process. */
+export async function spawnRendergate(args: readonly string[], options: CliOptions = {}): Promise<CliResult> {
+  return resultOf(await runInNewProcess(invocationOf(args, options), options.nodeFlags));
+}
+
+export function invocationOf(args: readonly string[], { input = '', env, cwd }: CliOptions): Invocation {
+  return { args, input, env: { ...process.env, NODE_OPTIONS: '', NO_COLOR: '1', ...env }, cwd: resolve(cwd ?? '.') };
+}
+
+function resultOf({ code, stdout, stderr }: Outcome): CliResult {
   return {
-    code: await code,
+    code,
     stdout,
     stderr: stderr.replace(PROGRESS, '').replace(SUMMARY, ''),
     summary: SUMMARY.exec(stderr)?.[0],
@@ -54,7 +63,10 @@ export function withoutHaproxy(): Readonly<Record<string, string>> {
   const hide = `import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 const { statSync } = fs;
-fs.statSync = (path, ...rest) => (/bin\\/haproxy$/.test(path) ? undefined : statSync(path, ...rest));
+fs.statSync = (path, ...rest) => {
+  const stats = statSync(path, ...rest);
+  return String(path).endsWith('/haproxy') && stats?.isFile() ? undefined : stats;
+};
 syncBuiltinESMExports();`;
   return { NODE_OPTIONS: `--import data:text/javascript,${encodeURIComponent(hide)}` };
 }

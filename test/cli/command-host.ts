@@ -1,0 +1,44 @@
+// A child process that runs one offline command after another, so that the program is loaded only once.
+import { closeSync, mkdtempSync, openSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+import { runCommand } from '../../src/cli/run.js';
+import { forgetStreams } from '../../src/input/read-input.js';
+import type { Invocation, Outcome } from './command-runner.js';
+
+/** Commands read descriptor 0 directly. A file that is opened takes the lowest free descriptor. */
+function replaceStdin(input: string): void {
+  const folder = mkdtempSync(join(tmpdir(), 'rg-stdin-'));
+  const file = join(folder, 'stdin');
+  writeFileSync(file, input);
+  closeSync(0);
+  if (openSync(file, 'r') !== 0) throw new Error('standard input could not be replaced');
+  rmSync(folder, { recursive: true });
+  forgetStreams();
+}
+
+function capture(stream: NodeJS.WriteStream): () => string {
+  const chunks: Buffer[] = [];
+  stream.write = (chunk: string | Uint8Array) => {
+    chunks.push(Buffer.from(chunk));
+    return true;
+  };
+  return () => Buffer.concat(chunks).toString();
+}
+
+async function run({ args, input, env, cwd }: Invocation): Promise<Outcome> {
+  for (const name of Object.keys(process.env)) delete process.env[name];
+  Object.assign(process.env, env);
+  process.chdir(cwd);
+  replaceStdin(input);
+  const stdout = capture(process.stdout);
+  const stderr = capture(process.stderr);
+  process.exitCode = 0;
+  const started = performance.now();
+  await runCommand(args);
+  return { code: process.exitCode, stdout: stdout(), stderr: stderr(), seconds: (performance.now() - started) / 1000 };
+}
+
+process.on('message', (invocation: Invocation) => void run(invocation).then((outcome) => process.send?.(outcome)));
+process.on('disconnect', () => process.exit());
