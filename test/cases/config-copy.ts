@@ -1,13 +1,17 @@
-import { cpSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 
-import { parseDocument } from 'yaml';
+import { type Document, parseDocument, stringify } from 'yaml';
 
+import { CURRENT } from '../../src/config/frozen-config.js';
+import { CONFIG_FILE } from '../../src/config/read-files.js';
+import { USUAL_COMMAND } from '../../src/config/render-config.js';
+import { isRecord } from '../../src/util/is-record.js';
 import { SHIPPED_CONFIG } from '../support/project.js';
 import { fields } from './answer.js';
 
-/** File of the RenderConfig document in the shipped folder and in every copy. */
-export const CONFIG_FILE = 'rendergate.yaml';
+type ConfigValue = readonly [path: readonly string[], value: unknown];
 
 export interface ConfigChanges {
   /** `config-backend` sets `extraContext.configBackend: true`. */
@@ -15,7 +19,9 @@ export interface ConfigChanges {
   /** Program that stands in front of the real checker. */
   readonly checker?: string;
   /** Values by path below `spec`: `['admission', 'budget'], '40s'`. */
-  readonly values?: readonly (readonly [path: readonly string[], value: unknown])[];
+  readonly values?: readonly ConfigValue[];
+  /** Copies the templates too, for a test that edits one. By default the document extends the shipped configuration. */
+  readonly withTemplates?: boolean;
 }
 
 export interface ConfigCopy {
@@ -27,27 +33,49 @@ export interface ConfigCopy {
 /** Replaces /etc/resolv.conf, so that no DNS query leaves the machine. Not port 53, where a local stub would forward it. */
 export const LOOPBACK_NAMESERVER = '127.0.0.1:9';
 
-const USUAL_CHECK = ['haproxy', '-c', '-C', '{dir}', '-f', 'haproxy.cfg'];
+let shipped: Document | undefined;
 
-/** Copies the shipped configuration with its templates into `directory` and changes what a test needs changed. */
+/** Writes a configuration into `directory` that equals the shipped one with these changes. */
 export function copyConfig(directory: string, changes: ConfigChanges = {}): ConfigCopy {
-  cpSync(SHIPPED_CONFIG, directory, { recursive: true });
-  const path = join(directory, configFileOf(directory));
-  const document = parseDocument(readFileSync(path, 'utf8'));
-  document.setIn(['spec', 'extraContext', 'nameservers'], [LOOPBACK_NAMESERVER]);
-  for (const feature of changes.features ?? []) document.setIn(['spec', 'extraContext', camelCase(feature)], true);
-  if (changes.checker !== undefined) {
-    const shipped = fields(fields(fields(document.toJS())['spec'])['check'])['command'];
-    const command = Array.isArray(shipped) ? shipped : USUAL_CHECK;
-    document.setIn(['spec', 'check', 'command'], [changes.checker, ...command.slice(1)]);
+  shipped ??= parseDocument(readFileSync(join(SHIPPED_CONFIG, CONFIG_FILE), 'utf8'));
+  const original = fields(shipped.toJS());
+  const changed = shipped.clone();
+  for (const [place, value] of valuesOf(changes)) changed.setIn(['spec', ...place], changed.createNode(value));
+  const document = fields(changed.toJS());
+  const path = join(directory, CONFIG_FILE);
+  // An extending document can only add to `apply.kinds`.
+  if (changes.withTemplates === true || changes.values?.some(([[section]]) => section === 'apply')) {
+    cpSync(SHIPPED_CONFIG, directory, { recursive: true });
+    writeFileSync(path, changed.toString());
+  } else {
+    const spec = { extends: CURRENT, ...fields(mergePatchBetween(original['spec'], document['spec'])) };
+    mkdirSync(directory, { recursive: true });
+    writeFileSync(path, stringify({ ...document, spec }, { aliasDuplicateObjects: false }));
   }
-  for (const [place, value] of changes.values ?? []) document.setIn(['spec', ...place], value);
-  writeFileSync(path, document.toString());
-  return { path, watched: watchedKinds(document.toJS()) };
+  return { path, watched: watchedKinds(document) };
 }
 
-function configFileOf(directory: string): string {
-  return readdirSync(directory).includes(CONFIG_FILE) ? CONFIG_FILE : 'renderconfig.yaml';
+function valuesOf({ features = [], checker, values = [] }: ConfigChanges): readonly ConfigValue[] {
+  return [
+    [['extraContext', 'nameservers'], [LOOPBACK_NAMESERVER]],
+    ...features.map((feature): ConfigValue => [['extraContext', camelCase(feature)], true]),
+    ...(checker === undefined
+      ? []
+      : [
+          [
+            ['check', 'command'],
+            [checker, ...USUAL_COMMAND.slice(1)],
+          ] as const,
+        ]),
+    ...values,
+  ];
+}
+
+/** `extends` merges mappings, so a key that `after` lacks has to be removed with null. */
+function mergePatchBetween(before: unknown, after: unknown): unknown {
+  if (!isRecord(before) || !isRecord(after)) return after ?? null;
+  const keys = Object.keys({ ...before, ...after }).filter((key) => !isDeepStrictEqual(before[key], after[key]));
+  return Object.fromEntries(keys.map((key) => [key, mergePatchBetween(before[key], after[key])]));
 }
 
 function camelCase(feature: string): string {

@@ -244,7 +244,7 @@ const SCREEN = { lines: 24, columns: 120 };
       [['admission', 'budget'], '1s'],
       [['http'], { origins: { [origin.origin]: {} }, timeout: '30s' }],
     ];
-    const { path } = copyConfig(scratch.folder('slow-config'), { values });
+    const { path } = copyConfig(scratch.folder('slow-config'), { values, withTemplates: true });
     const template = join(scratch.path, 'slow-config/ingress/ingress.eta');
     writeFileSync(template, `<% http.fetch('${origin.origin}/slow') %>${readFileSync(template, 'utf8')}`);
     // Where it is registered already.

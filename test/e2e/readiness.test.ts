@@ -76,7 +76,7 @@ const LATE = 'the first full render takes longer than render.timeout';
   /** One `rendergate serve`; `before` stands in front of a template of its configuration. */
   async function start(host: string, before = ''): Promise<ServeProcess> {
     const folder = scratch.folder(`config-${host}`);
-    const { path } = copyConfig(folder, { values: [[['render', 'timeout'], RENDER_TIMEOUT]] });
+    const { path } = copyConfig(folder, { values: [[['render', 'timeout'], RENDER_TIMEOUT]], withTemplates: true });
     const template = join(folder, 'ingress/ingress.eta');
     writeFileSync(template, before + readFileSync(template, 'utf8'));
     const replica = await startServe({

@@ -66,6 +66,7 @@ describe('SIGTERM', () => {
   });
 
   it('ends a service whose first render never returns', async () => {
+    copyConfig(scratch.folder('config'), { checker: shim.program, withTemplates: true });
     writeFileSync(join(scratch.path, 'config/ingress/hosts-map.eta'), '<% for (;;); %>');
     const server = await serve();
     await until(async () => (await server.get('/readyz?verbose')).text.includes('(instances,'));
