@@ -9,7 +9,7 @@ import { indexText, packPart } from '../../src/dataplane/publish/published-occur
 import { cutOccurrence } from '../support/encode-occurrence.js';
 import { findHaproxy } from '../cases/checker-shim.js';
 import { FakeApiServer, list, watch } from '../cluster/fake-api-server.js';
-import { type HaproxyMaster, startHaproxyMaster } from '../support/haproxy-master.js';
+import { type Haproxy, startHaproxy } from '../support/haproxy.js';
 import { CLI } from '../support/project.js';
 import { makeScratch, type Scratch } from '../support/scratch.js';
 import { collectLog } from '../support/server.js';
@@ -26,7 +26,7 @@ const CONFIG = 'defaults\n  mode http\n  timeout client 5s\nfrontend f\n  bind u
 (canRun ? describe : describe.skip)('rendergate follow says at /occurrence', () => {
   let scratch: Scratch;
   let api: FakeApiServer;
-  let haproxy: HaproxyMaster;
+  let haproxy: Haproxy;
   let socket: string;
   let stop: () => Promise<void> = () => Promise.resolve();
 
@@ -35,7 +35,7 @@ const CONFIG = 'defaults\n  mode http\n  timeout client 5s\nfrontend f\n  bind u
     socket = join(scratch.path, 'master.sock');
     api = await FakeApiServer.start();
     configure(CONFIG);
-    haproxy = await startHaproxyMaster(scratch.path, socket);
+    haproxy = await startHaproxy(scratch.path, { socket });
   });
 
   afterEach(async () => {
