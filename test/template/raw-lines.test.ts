@@ -105,9 +105,12 @@ describe('words', () => {
       .map((pieces) => `bogus${pieces.join('')}`);
     // What it prints of a control character is not what it saw, and such words are refused anyway.
     const clear = lines.filter((line) => !line.includes('$') && !/[\n\t]/.test(wordsOf(line).join('')));
-    // HAProxy stops after 50 faults.
-    for (let from = 0; from < clear.length; from += 45) {
-      const part = clear.slice(from, from + 45);
+    // HAProxy stops after 50 faults. Version 3.4 reports no keyword if it cannot split some line of the file.
+    const parts = [true, false].flatMap((canSplit) => {
+      const alike = clear.filter((line) => (splitWords(line) !== undefined) === canSplit);
+      return Array.from({ length: Math.ceil(alike.length / 45) }, (_, at) => alike.slice(at * 45, (at + 1) * 45));
+    });
+    for (const part of parts) {
       const said = haproxy(part);
       part.forEach((line, at) =>
         expect([line, said.includes(sayingOf(line, HEAD.length + at + 1))]).toEqual([line, true]),
