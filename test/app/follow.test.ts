@@ -7,26 +7,22 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { FollowerReport } from '../../src/dataplane/follow/followers.js';
 import { indexText, packPart } from '../../src/dataplane/publish/published-occurrence.js';
 import { cutOccurrence } from '../support/encode-occurrence.js';
-import { findHaproxy } from '../cases/checker-shim.js';
 import { FakeApiServer, list, watch } from '../cluster/fake-api-server.js';
-import { type Haproxy, startHaproxy } from '../support/haproxy.js';
+import { type HaproxyMaster, startHaproxyMaster } from '../support/haproxy-master.js';
 import { CLI } from '../support/project.js';
 import { makeScratch, type Scratch } from '../support/scratch.js';
 import { collectLog } from '../support/server.js';
 import { until } from '../support/until.js';
-
-const canRun = findHaproxy() !== undefined;
-if (!canRun) process.stderr.write('test/app/follow.test.ts is left out: it needs haproxy\n');
 
 /** Where it is asked: at both, as in clusters of either family, if this machine has them. */
 const hasIpv6 = Object.values(networkInterfaces()).some((own) => own?.some(({ address }) => address === '::1'));
 const LOOPBACKS = ['127.0.0.1', ...(hasIpv6 ? ['[::1]'] : [])];
 const CONFIG = 'defaults\n  mode http\n  timeout client 5s\nfrontend f\n  bind unix@f.sock\n';
 
-(canRun ? describe : describe.skip)('rendergate follow says at /occurrence', () => {
+describe('rendergate follow says at /occurrence', () => {
   let scratch: Scratch;
   let api: FakeApiServer;
-  let haproxy: Haproxy;
+  let haproxy: HaproxyMaster;
   let socket: string;
   let stop: () => Promise<void> = () => Promise.resolve();
 
@@ -35,7 +31,7 @@ const CONFIG = 'defaults\n  mode http\n  timeout client 5s\nfrontend f\n  bind u
     socket = join(scratch.path, 'master.sock');
     api = await FakeApiServer.start();
     configure(CONFIG);
-    haproxy = await startHaproxy(scratch.path, { socket });
+    haproxy = await startHaproxyMaster(scratch.path, socket);
   });
 
   afterEach(async () => {

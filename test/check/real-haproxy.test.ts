@@ -3,15 +3,7 @@ import { existsSync, writeFileSync, chmodSync } from 'node:fs';
 import { join } from 'node:path';
 import { generate } from 'selfsigned';
 import type { CheckFile, CheckOutcome } from '../../src/check/checker.js';
-import { findProgram } from '../../src/check/find-program.js';
 import { file, HAPROXY_CHECK, request, Workshop } from './stand-in.js';
-
-const installed = findProgram('haproxy', process.env['PATH']).kind === 'found';
-if (!installed)
-  process.stderr.write(
-    'haproxy is not installed: the tests with the real checker are skipped (apt-get install haproxy)\n',
-  );
-const describeWithHaproxy = installed ? describe : describe.skip;
 
 const DEFAULTS = 'defaults\n  mode http\n  timeout connect 1s\n  timeout client 1s\n  timeout server 1s\n';
 
@@ -30,7 +22,7 @@ async function pair(name: string): Promise<Pair> {
   return { cert: made.cert, key: made.private };
 }
 
-describeWithHaproxy('the real checker', () => {
+describe('the real checker', () => {
   let shop: Workshop;
   let one: Pair;
   let two: Pair;

@@ -1,4 +1,3 @@
-import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -6,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 
 import type { KubernetesObject } from '../../cases/case-schema.js';
 import { developmentCertificate } from '../../../src/server/development-certificate.js';
-import { CLI } from '../../support/project.js';
+import { documents, rendergate } from '../../cli/run-cli.js';
 import { makeScratch } from '../../support/scratch.js';
 import { base64, CANARY, ingress, openShop, reviewOf } from '../../e2e/shop.js';
 import type { Reply, Shop } from '../../e2e/shop.js';
@@ -170,16 +169,18 @@ describe('the data of a Secret', () => {
     await stored(secret(good));
   });
 
-  it.each(['text', 'json', 'diff'])('appears in nothing that the offline review prints as %s', (format) => {
+  it.each(['text', 'json', 'diff'])('appears in nothing that the offline review prints as %s', async (format) => {
     const { config, resources } = shop.places;
     const args = ['review', '--config', config, '--resources', resources, '-f', '-', '--operation', 'UPDATE'];
     const objects = [secret(other), ...broken().map(([, object]) => object), secret(other)];
-    const { stdout, stderr, status } = spawnSync(process.execPath, [CLI, ...args, '--output', format], {
-      input: objects.map((object) => `---\n${JSON.stringify(object)}\n`).join(''),
-      encoding: 'utf8',
-    });
-    expect(status).toBe(1);
-    expectSilent([stdout, stderr]);
+    const {
+      stdout,
+      stderr,
+      summary = '',
+      code,
+    } = await rendergate([...args, '--output', format], { input: documents(objects) });
+    expect(code).toBe(1);
+    expectSilent([stdout, stderr, summary]);
     if (format === 'diff') expect(stdout).toMatch(/^-sha256 [0-9a-f]{64}\n\+sha256 [0-9a-f]{64}$/m);
   });
 });

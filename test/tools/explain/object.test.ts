@@ -1,20 +1,13 @@
-import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 
 import { describe, expect, it } from '@jest/globals';
 
-import { CLI, PROJECT_ROOT } from '../../support/project.js';
+import { rendergate } from '../../cli/run-cli.js';
+import { PROJECT_ROOT } from '../../support/project.js';
 
 const RESOURCES = join(PROJECT_ROOT, 'deploy/demo/manifests');
 
-function explain(...words: string[]): Promise<{ code: number; stdout: string; stderr: string }> {
-  const args = [CLI, 'explain', ...words, '--resources', RESOURCES];
-  return new Promise((resolve) => {
-    execFile(process.execPath, args, (error, stdout, stderr) => {
-      resolve({ code: error === null ? 0 : Number(error.code), stdout, stderr });
-    });
-  });
-}
+const explain = (...words: string[]) => rendergate(['explain', ...words, '--resources', RESOURCES]);
 
 describe('rendergate explain', () => {
   it('tells what was written for an Ingress, and from what', async () => {
