@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { ingressClass, tlsSecret } from '../test/support/objects.js';
+import { ingressClass } from '../test/deploy/objects.js';
+import { tlsSecret } from '../test/deploy/tls-objects.js';
 import { send } from '../test/isolation/client.js';
 import { application, FAULT_KINDS, type FaultKind } from '../test/isolation/faulty-objects.js';
 import { type Counters, Installation } from '../test/isolation/installation.js';

@@ -10,7 +10,16 @@ import { ConfigError } from '../../src/config/render-config.js';
 import { SHIPPED_CONFIG } from '../support/project.js';
 
 const SHIPPED = readFileSync(join(SHIPPED_CONFIG, 'rendergate.yaml'), 'utf8');
-const readTemplate = templateReader(SHIPPED_CONFIG);
+const DOCUMENT = parseDocument(SHIPPED, { uniqueKeys: false });
+
+/** Every run reads the same files. */
+function once<T>(read: (name: string) => T): (name: string) => T {
+  const known = new Map<string, T>();
+  return (name) => known.get(name) ?? known.set(name, read(name)).get(name)!;
+}
+
+const reader = templateReader(SHIPPED_CONFIG);
+const readTemplate = Object.assign(once(reader), { list: once(reader.list!) });
 
 /** Loads, or tells mistakes that have a place in the text; anything else that is thrown fails the test. */
 function loadsOrTells(text: string): void {
@@ -45,18 +54,22 @@ const DAMAGES: readonly Damage[] = [
   (pair) => void (isScalar(pair.value) && (pair.value.value = [pair.value.value])),
 ];
 
-function damaged(text: string, at: number, damage: Damage): string {
-  const document = parseDocument(text, { uniqueKeys: false });
-  const pairs: Pair[] = [];
-  visit(document, { Pair: (_, pair) => void pairs.push(pair) });
-  const pair = pairs[at % Math.max(1, pairs.length)];
-  if (pair !== undefined) damage(pair, document);
-  try {
-    return String(document);
-  } catch {
-    // Not every damage can be written down after another.
-    return text;
+function damaged(damages: readonly (readonly [at: number, damage: Damage])[]): string {
+  const document = DOCUMENT.clone();
+  let text = SHIPPED;
+  for (const [at, damage] of damages) {
+    const pairs: Pair[] = [];
+    visit(document, { Pair: (_, pair) => void pairs.push(pair) });
+    const pair = pairs[at % Math.max(1, pairs.length)];
+    if (pair !== undefined) damage(pair, document);
+    try {
+      text = String(document);
+    } catch {
+      // Not every damage can be written down after another.
+      break;
+    }
   }
+  return text;
 }
 
 describe('the shipped document', () => {
@@ -68,7 +81,7 @@ describe('the shipped document', () => {
     const damage = fc.tuple(fc.nat(400), fc.constantFrom(...DAMAGES));
     fc.assert(
       fc.property(fc.array(damage, { minLength: 1, maxLength: 3 }), (damages) => {
-        loadsOrTells(damages.reduce((text, [at, how]) => damaged(text, at, how), SHIPPED));
+        loadsOrTells(damaged(damages));
       }),
       { numRuns: 100 },
     );

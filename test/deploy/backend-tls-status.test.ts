@@ -15,7 +15,8 @@ import {
   prefixRule,
   referenceGrant,
 } from './gateway-support.js';
-import { service, tlsSecret } from '../support/objects.js';
+import { service } from './objects.js';
+import { tlsSecret } from './tls-objects.js';
 
 const ca = await makeCa('ca');
 const client = await sign(ca);

@@ -1,3 +1,6 @@
+// The steps use `assert`, because `expect` would take most of the time.
+import assert from 'node:assert/strict';
+
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 
@@ -110,7 +113,7 @@ class Bench {
 
   #compareRuns(): void {
     const { runs, key } = this.#open;
-    expect(runs.sort()).toEqual(key.runs.sort());
+    assert.deepEqual(runs.sort(), key.runs.sort());
   }
 
   #set(input: string, value: number): void {
@@ -125,10 +128,10 @@ class Bench {
     const { inputs, session, key } = this.#open;
     key.ask(query);
     const expected = fromScratch(this.program, inputs, query);
-    if (expected !== undefined) expect(session.evaluate(query).value).toBe(expected);
+    if (expected !== undefined) assert.equal(session.evaluate(query).value, expected);
     else {
       counted.faults++;
-      expect(() => session.evaluate(query)).toThrow(ProgramFault);
+      assert.throws(() => session.evaluate(query), ProgramFault);
     }
   }
 
@@ -146,7 +149,7 @@ class Bench {
     marked.forEach((query) => this.#ask(query));
     if (key.rootKeys.some((query) => fromScratch(this.program, inputs, query) === undefined)) {
       counted.refusals++;
-      expect(() => session.toGeneration()).toThrow('left unevaluated');
+      assert.throws(() => session.toGeneration(), /left unevaluated/);
       return;
     }
     counted.commits++;
@@ -160,11 +163,11 @@ class Bench {
 
   #compareNodes(): void {
     const reachable = this.#key.reachable();
-    expect(new Set([...this.#generation.ids].map(([key]) => key))).toEqual(reachable);
-    expect(nodeCount(this.#generation)).toBe(reachable.size);
-    expect(auditGraph(this.#generation)).toBeUndefined();
+    assert.deepEqual(new Set([...this.#generation.ids].map(([key]) => key)), reachable);
+    assert.equal(nodeCount(this.#generation), reachable.size);
+    assert.equal(auditGraph(this.#generation), undefined);
     for (const query of this.#key.rootKeys) {
-      expect(nodeByKey(this.#generation, query)?.value).toBe(fromScratch(this.program, this.#inputs, query));
+      assert.equal(nodeByKey(this.#generation, query)?.value, fromScratch(this.program, this.#inputs, query));
     }
   }
 
