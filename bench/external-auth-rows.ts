@@ -4,9 +4,9 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { findProgram } from '../src/check/find-program.js';
 import { nginxClass, protectedIngress } from '../test/deploy/external-auth/objects.js';
-import { service } from '../test/deploy/objects.js';
+import { service } from '../test/support/objects.js';
 import { send } from '../test/deploy/site.js';
-import { startHaproxyMaster } from '../test/support/haproxy-master.js';
+import { startHaproxy } from '../test/support/haproxy.js';
 import { CLI } from '../test/support/project.js';
 import { until } from '../test/support/until.js';
 import type { Manifest } from './data.js';
@@ -96,8 +96,8 @@ export async function externalAuthRows(names: readonly string[]): Promise<readon
   writeFileSync(join(path, 'nginx.conf'), nginxConfig());
   const stops: (() => Promise<unknown>)[] = [];
   try {
-    stops.push((await startHaproxyMaster(path, join(path, 'pods.sock'))).stop);
-    stops.push((await startHaproxyMaster(rendered(join(path, 'output')), join(path, 'proxy.sock'))).stop);
+    stops.push((await startHaproxy(path, { socket: join(path, 'pods.sock') })).stop);
+    stops.push((await startHaproxy(rendered(join(path, 'output')), { socket: join(path, 'proxy.sock') })).stop);
     const nginx = spawn('nginx', ['-p', path, '-c', 'nginx.conf', '-e', 'stderr'], { stdio: 'inherit' });
     const exited = once(nginx, 'exit');
     stops.push(() => (nginx.kill(), exited));

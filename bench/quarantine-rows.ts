@@ -1,6 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { ingressClass } from '../test/deploy/objects.js';
-import { tlsSecret } from '../test/deploy/tls-objects.js';
+import { ingressClass, tlsSecret } from '../test/support/objects.js';
 import { send } from '../test/isolation/client.js';
 import { application, FAULT_KINDS, type FaultKind } from '../test/isolation/faulty-objects.js';
 import { type Counters, Installation } from '../test/isolation/installation.js';

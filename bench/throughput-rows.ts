@@ -6,7 +6,7 @@ import { Registry } from 'prom-client';
 import { findProgram } from '../src/check/find-program.js';
 import { RouteMetrics } from '../src/dataplane/route-metrics/route-metrics.js';
 import { routeCluster } from '../src/tools/bench/generate/routes.js';
-import { startHaproxyMaster, startHaproxyMasterWith } from '../test/support/haproxy-master.js';
+import { startHaproxy } from '../test/support/haproxy.js';
 import { CLI } from '../test/support/project.js';
 import { withAnnotationMix } from './annotation-mix.js';
 import { cluster, type Manifest, placeOf } from './data.js';
@@ -44,7 +44,7 @@ export async function throughputRows(names: readonly string[], size = 3_000): Pr
   if (findProgram('wrk', process.env['PATH']).kind === 'missing')
     return names.map((name) => skipped(name, 'needs wrk'));
   const podDirectory = directoryWith('haproxy.cfg', PODS);
-  const pods = await startHaproxyMaster(podDirectory, join(podDirectory, 'master.sock'));
+  const pods = await startHaproxy(podDirectory, { socket: join(podDirectory, 'master.sock') });
   try {
     const rates = await interleavedRates(loads(size));
     const both = (a: number[], b: number[]): string =>
@@ -170,7 +170,7 @@ async function requestRate(load: Load): Promise<number> {
   const directory = directoryWith('requests.lua', requestScript(load));
   const [socket, registry] = [join(directory, 'master.sock'), new Registry()];
   const metrics = load.hasMetrics && new RouteMetrics({ socket, directory: load.output }, registry, console);
-  const proxy = await startHaproxyMasterWith({ RENDERGATE_MASTER_SOCKET: socket }, load.output, socket);
+  const proxy = await startHaproxy(load.output, { socket, variables: { RENDERGATE_MASTER_SOCKET: socket } });
   try {
     await registry.metrics();
     if (load.isCanary) await verifyHeaderMatch(load);

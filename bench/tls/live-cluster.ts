@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { ApiClient } from '../../src/cluster/client/api-client.js';
 import type { Assets } from '../../test/e2e/setup/assets.js';
 import { type ControlPlane, startControlPlane } from '../../test/e2e/setup/control-plane.js';
-import { type HaproxyMaster, startHaproxyMaster } from '../../test/support/haproxy-master.js';
+import { type Haproxy, startHaproxy } from '../../test/support/haproxy.js';
 import { until } from '../../test/support/until.js';
 import { type Manifest, placeOf, refusedIngress, withoutClusterIp } from '../data.js';
 import { KubeStore } from '../kube-store.js';
@@ -19,7 +19,7 @@ export interface ApiServer {
 
 interface Rendergate {
   readonly server: Server;
-  readonly haproxy: HaproxyMaster;
+  readonly haproxy: Haproxy;
   readonly masterSocket: string;
 }
 
@@ -82,7 +82,7 @@ export async function startRendergate(
     nodeArgs,
     args: ['--kubeconfig', plane.kubeconfig, '--reload-socket', masterSocket],
   });
-  return { server, masterSocket, haproxy: await startHaproxyMaster(server.current, masterSocket) };
+  return { server, masterSocket, haproxy: await startHaproxy(server.current, { socket: masterSocket }) };
 }
 
 /** Waits until the server is in control of HAProxy and denies a bad Ingress. Returns a function that removes the webhook. */

@@ -8,7 +8,7 @@ import type { FollowerReport } from '../../src/dataplane/follow/followers.js';
 import { indexText, packPart } from '../../src/dataplane/publish/published-occurrence.js';
 import { cutOccurrence } from '../support/encode-occurrence.js';
 import { FakeApiServer, list, watch } from '../cluster/fake-api-server.js';
-import { type HaproxyMaster, startHaproxyMaster } from '../support/haproxy-master.js';
+import { type Haproxy, startHaproxy } from '../support/haproxy.js';
 import { CLI } from '../support/project.js';
 import { makeScratch, type Scratch } from '../support/scratch.js';
 import { collectLog } from '../support/server.js';
@@ -22,7 +22,7 @@ const CONFIG = 'defaults\n  mode http\n  timeout client 5s\nfrontend f\n  bind u
 describe('rendergate follow says at /occurrence', () => {
   let scratch: Scratch;
   let api: FakeApiServer;
-  let haproxy: HaproxyMaster;
+  let haproxy: Haproxy;
   let socket: string;
   let stop: () => Promise<void> = () => Promise.resolve();
 
@@ -31,7 +31,7 @@ describe('rendergate follow says at /occurrence', () => {
     socket = join(scratch.path, 'master.sock');
     api = await FakeApiServer.start();
     configure(CONFIG);
-    haproxy = await startHaproxyMaster(scratch.path, socket);
+    haproxy = await startHaproxy(scratch.path, { socket });
   });
 
   afterEach(async () => {

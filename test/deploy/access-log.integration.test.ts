@@ -16,11 +16,11 @@ import {
 } from './gateway-objects.js';
 import { call, grpcRoute, type GrpcServer, startGrpcServer } from './grpc-support.js';
 import { LiveSite } from './live-site.js';
-import { ingress, ingressClass, rule, service } from './objects.js';
+import { ingress, ingressClass, rule, service, tlsSecret } from '../support/objects.js';
 import { type Origin, type Seen, startOrigin } from './origin.js';
 import { type Ask, send, TRUSTED_PROXY } from './site.js';
 import { passthroughListener, tcpListener, tcpRoute, tlsRoute } from './streams/objects.js';
-import { issue, tlsSecret } from './tls-objects.js';
+import { issue } from './tls-objects.js';
 
 type Line = Record<string, unknown>;
 

@@ -5,7 +5,7 @@ import { splitWords } from '../../src/haproxy/tokenize.js';
 import { readDirective } from '../../src/render/scope/directives.js';
 import { References } from '../../src/render/scope/references.js';
 import { renderCluster, shippedWith } from './gateway-support.js';
-import { ingress, ingressClass, rule, service } from './objects.js';
+import { ingress, ingressClass, rule, service } from '../support/objects.js';
 
 it.each<[object, string]>([
   [{ jsonAccessLog: 'true' }, 'jsonAccessLog is "true"; set true or false'],

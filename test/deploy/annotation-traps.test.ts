@@ -2,7 +2,7 @@ import { afterAll, describe, expect, it } from '@jest/globals';
 
 import { documents, manifests, rendergate } from '../cli/run-cli.js';
 import { makeScratch } from '../support/scratch.js';
-import { ingress, ingressClass, rule, service } from './objects.js';
+import { ingress, ingressClass, rule, service } from '../support/objects.js';
 
 /** What HAProxy takes, and otherwise than who writes it may mean. */
 const scratch = makeScratch('rg-traps-');

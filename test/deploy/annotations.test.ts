@@ -9,7 +9,7 @@ import type { RenderHost } from '../../src/render/host/render-host.js';
 import type { ReviewRender } from '../../src/render/protocol/messages.js';
 import { renderReview, rootedHost } from '../support/rooted-host.js';
 import { ANNOTATION_ROWS, ANNOTATIONS_PAGE, annotationsPage } from '../../scripts/generate/annotations-page.js';
-import { ingress, ingressClass, rule, service } from './objects.js';
+import { ingress, ingressClass, rule, service } from '../support/objects.js';
 
 const scratch = makeScratch('rg-annotations-');
 afterAll(() => scratch.remove());

@@ -15,8 +15,7 @@ import {
   prefixRule,
   shippedWith,
 } from './gateway-support.js';
-import { service } from './objects.js';
-import { tlsSecret } from './tls-objects.js';
+import { service, tlsSecret } from '../support/objects.js';
 
 const ca = await makeCa('ca');
 const BASE = [gatewayClass, gateway('shop', 'edge'), ...service('shop', 'api', 8443), ...service('shop', 'web', 8080)];

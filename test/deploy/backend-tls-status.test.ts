@@ -15,8 +15,7 @@ import {
   prefixRule,
   referenceGrant,
 } from './gateway-support.js';
-import { service } from './objects.js';
-import { tlsSecret } from './tls-objects.js';
+import { service, tlsSecret } from '../support/objects.js';
 
 const ca = await makeCa('ca');
 const client = await sign(ca);

@@ -20,10 +20,9 @@ import {
   prefixRule,
 } from './gateway-support.js';
 import { grpcRoute } from './grpc-support.js';
-import { ingress, ingressClass, rule, service } from './objects.js';
+import { ingress, ingressClass, rule, secret, service, tlsSecret } from '../support/objects.js';
 import { send } from './site.js';
 import { passthroughListener, tcpListener, tcpRoute, terminatingListener, tlsRoute } from './streams/objects.js';
-import { secret, tlsSecret } from './tls-objects.js';
 
 const [INGRESS = 0, https, status, EDGE = 0, RED = 0, BLUE = 0, BROKEN = 0, TCP = 0, RED_TCP = 0, SNI = 0] =
   await freePorts(10);

@@ -7,9 +7,9 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { findHaproxy } from '../cases/checker-shim.js';
 import { until } from '../support/until.js';
 import { LiveSite } from './live-site.js';
-import { ingress, ingressClass, rule, service } from './objects.js';
+import { ingress, ingressClass, rule, secret, service } from '../support/objects.js';
 import { send } from './site.js';
-import { issue, secret } from './tls-objects.js';
+import { issue } from './tls-objects.js';
 
 const CANARY = { canary: 'true', 'canary-weight': '100' };
 

@@ -1,4 +1,4 @@
-import { ingress, ingressClass, rule, service } from './objects.js';
+import { ingress, ingressClass, rule, service } from '../support/objects.js';
 import { type GatewayCluster, type GatewaySite, openCluster, openGatewaySite } from './gateway-support.js';
 import { startOrigin } from './origin.js';
 import { send } from './site.js';

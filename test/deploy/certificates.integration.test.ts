@@ -6,9 +6,9 @@ import { manifests, rendergate } from '../cli/run-cli.js';
 import { makeCa, sign } from '../support/client-pairs.js';
 import { filesIn } from '../support/files-in.js';
 import { makeScratch } from '../support/scratch.js';
-import { ingressClass, service } from './objects.js';
+import { ingressClass, secret, service, tlsSecret } from '../support/objects.js';
 import { openSite, type Site } from './site.js';
-import { issue, secret, tlsIngress, tlsSecret } from './tls-objects.js';
+import { issue, tlsIngress } from './tls-objects.js';
 
 const RSA_ONLY = 'rsa_pss_rsae_sha256:rsa_pkcs1_sha256';
 const scratch = makeScratch();

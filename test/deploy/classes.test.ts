@@ -2,7 +2,7 @@ import { afterAll, describe, expect, it } from '@jest/globals';
 
 import { documents, manifests, rendergate } from '../cli/run-cli.js';
 import { makeScratch } from '../support/scratch.js';
-import { ingress, ingressClass, rule, service } from './objects.js';
+import { ingress, ingressClass, rule, service } from '../support/objects.js';
 
 /** What is said when an Ingress is not served for its class. */
 const scratch = makeScratch('rg-classes-');

@@ -1,8 +1,8 @@
 import { ec, pairOf } from '../support/x509-builder.js';
 import { backendLines } from './checked-cluster.js';
 import { type GatewayCluster, openCluster, referenceGrant } from './gateway-support.js';
-import { ingress, ingressClass, rule } from './objects.js';
-import { secret, tlsIngress } from './tls-objects.js';
+import { ingress, ingressClass, rule, secret } from '../support/objects.js';
+import { tlsIngress } from './tls-objects.js';
 
 const { cert, key } = pairOf(ec());
 const tls = (namespace: string) =>

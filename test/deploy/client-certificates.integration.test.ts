@@ -6,10 +6,10 @@ import { text } from 'node:stream/consumers';
 import { connect, type ConnectionOptions } from 'node:tls';
 import { makeCa, type Pair, sign } from '../support/client-pairs.js';
 import { makeScratch } from '../support/scratch.js';
-import { ingressClass, rule, service } from './objects.js';
+import { ingressClass, rule, secret, service, tlsSecret } from '../support/objects.js';
 import { type Seen, startOrigin } from './origin.js';
 import { openSite, type Site } from './site.js';
-import { issue, secret, tlsIngress, tlsSecret } from './tls-objects.js';
+import { issue, tlsIngress } from './tls-objects.js';
 
 const [ca, otherCa] = [await makeCa('ca'), await makeCa('ca')];
 const billing = await sign(ca, { names: ['billing'] });

@@ -13,7 +13,7 @@ import { ANNOTATION_ROWS } from '../../scripts/generate/annotations-page.js';
 import { COMPATIBILITY_PAGE, compatibilityPage } from '../../scripts/generate/compatibility-page.js';
 import { loadModule } from '../../scripts/generate/load-module.js';
 import { annotated, compatibleClass, NGINX } from './foreign-objects.js';
-import { ingressClass, rule, service } from './objects.js';
+import { ingressClass, rule, service } from '../support/objects.js';
 import { openSite } from './site.js';
 
 const AUTH_URL = { [`${NGINX}auth-url`]: 'https://login.example.com' };

@@ -6,7 +6,7 @@ import { text } from 'node:stream/consumers';
 import { expect, it } from '@jest/globals';
 import { freePorts } from '../support/free-ports.js';
 import { gateway, gatewayClass, openGatewaySite, renderCluster, stored } from './gateway-support.js';
-import { ingress, ingressClass, rule, service } from './objects.js';
+import { ingress, ingressClass, rule, service } from '../support/objects.js';
 
 const ipFamiliesFrom = ['absent', 'edge'];
 const hasIpv6 = Object.values(networkInterfaces()).some((list) => list?.some(({ address }) => address === '::1'));

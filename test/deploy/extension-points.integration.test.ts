@@ -12,7 +12,7 @@ import {
   prefixRule,
   shippedWith,
 } from './gateway-support.js';
-import { ingress, ingressClass, rule, service } from './objects.js';
+import { ingress, ingressClass, rule, service } from '../support/objects.js';
 import { send } from './site.js';
 
 // They end without a line break.

@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 
 import { backendRef, gateway, gatewayClass, type GatewaySite, httpRoute, openGatewaySite } from './gateway-support.js';
-import { ingress, rule, service } from './objects.js';
+import { ingress, rule, service } from '../support/objects.js';
 import { type Origin, startOrigin } from './origin.js';
 import { type Ask, send, TRUSTED_PROXY } from './site.js';
 

@@ -1,4 +1,4 @@
-import { ingress, ingressClass, rule } from './objects.js';
+import { ingress, ingressClass, rule } from '../support/objects.js';
 
 export const NGINX = 'nginx.ingress.kubernetes.io/';
 

@@ -8,8 +8,8 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { freePorts } from '../support/free-ports.js';
 import { compatibleClass, compatibleIngress } from './compatible-class.js';
 import { type GatewaySite, openCluster, openGatewaySite, renderCluster } from './gateway-support.js';
-import { ingress, ingressClass, rule, service } from './objects.js';
-import { issue, tlsSecret } from './tls-objects.js';
+import { ingress, ingressClass, rule, service, tlsSecret } from '../support/objects.js';
+import { issue } from './tls-objects.js';
 
 const maxHeaderSize = 100_000;
 const origin = createServer({ maxHeaderSize }, (incoming, response) => {

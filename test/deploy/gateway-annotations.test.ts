@@ -15,7 +15,7 @@ import {
   prefixRule,
 } from './gateway-support.js';
 import { loadModule } from '../../scripts/generate/load-module.js';
-import { service } from './objects.js';
+import { service } from '../support/objects.js';
 import { type Origin, startOrigin } from './origin.js';
 import type { Ask } from './site.js';
 

@@ -14,8 +14,8 @@ import {
   TENANT,
   times,
 } from './largest-objects.js';
-import { service } from './objects.js';
-import { issue, tlsSecret } from './tls-objects.js';
+import { service, tlsSecret } from '../support/objects.js';
+import { issue } from './tls-objects.js';
 
 const certificate = tlsSecret(`${TENANT}/${CERTIFICATE}`, await issue('any', ['any.test']));
 const services = times(256, (index) => service(TENANT, serviceName(index >> 4, index & 15), 8000)).flat();

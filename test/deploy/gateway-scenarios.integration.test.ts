@@ -14,9 +14,9 @@ import {
   openGatewaySite,
   prefixRule,
 } from './gateway-support.js';
-import { service } from './objects.js';
+import { service, tlsSecret } from '../support/objects.js';
 import { type Origin, type Seen, startOrigin } from './origin.js';
-import { issue, tlsSecret } from './tls-objects.js';
+import { issue } from './tls-objects.js';
 
 const CHALLENGE = '/.well-known/acme-challenge/a_B-1';
 const LONG_NAMESPACE = 'n'.repeat(63);

@@ -1,8 +1,3 @@
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { mkdirSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-
 import type { Checker } from '../../src/check/checker.js';
 import type { RenderConfig } from '../../src/config/render-config.js';
 import { refKey } from '../../src/render/protocol/keys.js';
@@ -11,14 +6,13 @@ import type { ObjectChange } from '../../src/render/protocol/objects.js';
 import type { StatusPatch } from '../../src/render/protocol/status.js';
 import { HELPERS } from '../../src/template/helpers.js';
 import { type Posted, postRequest } from '../admission/posting.js';
-import { findHaproxy } from '../cases/checker-shim.js';
 import { LOOPBACK_NAMESERVER } from '../cases/config-copy.js';
 import { configOf } from '../differential/workload.js';
 import { freePorts } from '../support/free-ports.js';
+import { serveFiles } from '../support/haproxy.js';
 import { openRooted, type World } from '../support/runtime-world.js';
-import { makeScratch } from '../support/scratch.js';
 import { PASSED, ScriptedChecker } from '../support/scripted-checker.js';
-import { type Answer, type Ask, send, untilHealthy } from './site.js';
+import { type Answer, type Ask, send } from './site.js';
 
 export * from './gateway-objects.js';
 
@@ -178,16 +172,7 @@ export async function openGatewaySite(
     if (socket !== undefined) ports.set(socket, (await freePorts(1))[0] ?? 0);
     lines.push(socket === undefined ? line : line.replace(/bind \S+/, `bind 127.0.0.1:${ports.get(socket)}`));
   }
-  const scratch = makeScratch('rg-gateway-');
-  for (const [name, text] of new Map(files).set('haproxy.cfg', edit(lines.join('\n')))) {
-    mkdirSync(dirname(join(scratch.path, name)), { recursive: true });
-    writeFileSync(join(scratch.path, name), text);
-  }
-  const haproxy = spawn(findHaproxy() ?? 'haproxy', ['-db', '-C', scratch.path, '-f', 'haproxy.cfg'], {
-    stdio: ['ignore', 'ignore', 'pipe'],
-  });
-  const exited = once(haproxy, 'exit').then(() => scratch.remove());
-  await untilHealthy(haproxy, status);
+  const haproxy = await serveFiles(new Map(files).set('haproxy.cfg', edit(lines.join('\n'))));
   const portOf = (gateway: string, port = 80): number => {
     const local = ports.get(HELPERS.identifier(...gateway.split('/'), port));
     if (local === undefined) throw new Error(`${gateway}:${port} is not among the sockets ${[...ports.keys()].join()}`);
@@ -198,9 +183,6 @@ export async function openGatewaySite(
     ingressPort: http,
     portOf,
     ask: (gateway, ask, port = ask.ca === undefined ? 80 : 443) => send(ask, portOf(gateway, port)),
-    close: () => {
-      haproxy.kill('SIGKILL');
-      return exited;
-    },
+    close: () => haproxy.stop(),
   };
 }

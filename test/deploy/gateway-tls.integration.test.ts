@@ -17,8 +17,8 @@ import {
   prefixRule,
   referenceGrant,
 } from './gateway-support.js';
-import { ingressClass, service } from './objects.js';
-import { issue, tlsIngress, tlsSecret } from './tls-objects.js';
+import { ingressClass, service, tlsSecret } from '../support/objects.js';
+import { issue, tlsIngress } from './tls-objects.js';
 
 const [http, https, status, OPEN = 0, STRICT = 0, OTHER_CA = 0, FALLBACK = 0, SPARE = 0] = await freePorts(8);
 const [ca, otherCa] = [await makeCa('ca'), await makeCa('other')];

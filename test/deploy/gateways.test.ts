@@ -15,7 +15,7 @@ import {
   stored,
 } from './gateway-support.js';
 import { problemsOf } from './gateway-status.js';
-import { service } from './objects.js';
+import { service } from '../support/objects.js';
 
 interface Service {
   metadata: { name: string; labels: Record<string, string>; annotations: Record<string, string> };

@@ -4,7 +4,7 @@ import { hasDynamicBackends } from '../dataplane/runtime/running-proxy.js';
 import { gateway, gatewayClass, HTTP_LISTENER } from './gateway-objects.js';
 import { call, grpcRoute, methodRule, startGrpcServer } from './grpc-support.js';
 import { LiveSite } from './live-site.js';
-import { service } from './objects.js';
+import { service } from '../support/objects.js';
 
 (hasDynamicBackends() ? it : it.skip)(
   'a running HAProxy serves its first GRPCRoute on an open connection, without a reload',

@@ -12,9 +12,9 @@ import {
   prefixRule,
 } from './gateway-support.js';
 import { call, frame, grpcRoute, type GrpcServer, methodRule, startCall, startGrpcServer } from './grpc-support.js';
-import { service } from './objects.js';
+import { service, tlsSecret } from '../support/objects.js';
 import { type Origin, startOrigin } from './origin.js';
-import { issue, tlsSecret } from './tls-objects.js';
+import { issue } from './tls-objects.js';
 
 const NAMES = ['exact', 'service', 'services', 'method', 'regex', 'header', 'any'];
 const CART = 'shop.v1.Cart';

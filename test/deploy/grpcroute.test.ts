@@ -17,7 +17,7 @@ import {
   stored,
 } from './gateway-support.js';
 import { grpcRoute, methodRule } from './grpc-support.js';
-import { service } from './objects.js';
+import { service } from '../support/objects.js';
 
 type Condition = Readonly<Record<'type' | 'status' | 'reason', string>>;
 

@@ -13,7 +13,7 @@ import {
   openCluster,
   prefixRule,
 } from './gateway-support.js';
-import { service } from './objects.js';
+import { service } from '../support/objects.js';
 import { type Origin, startOrigin } from './origin.js';
 
 const CHANGES = Number(process.env['RUNTIME_CHANGES'] ?? 100);

@@ -31,7 +31,7 @@ import {
   responseHeaders,
   rewrite,
 } from './httproute-filters.js';
-import { service } from './objects.js';
+import { service } from '../support/objects.js';
 import type { Seen } from './origin.js';
 import { type Answer, type Ask, TRUSTED_PROXY } from './site.js';
 

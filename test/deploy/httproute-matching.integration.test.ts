@@ -13,11 +13,11 @@ import {
   openGatewaySite,
   prefixRule,
 } from './gateway-support.js';
-import { service } from './objects.js';
+import { service, tlsSecret } from '../support/objects.js';
 import { type Origin, type Seen, startOrigin } from './origin.js';
 import { chooseRule, type Match, type Request, type Route } from './reference-matcher.js';
 import type { Ask } from './site.js';
-import { issue, tlsSecret } from './tls-objects.js';
+import { issue } from './tls-objects.js';
 
 const SEED = Number(process.env['MATCHING_SEED'] ?? 1);
 const GATEWAYS = Number(process.env['MATCHING_GATEWAYS'] ?? 10);

@@ -11,7 +11,7 @@ import {
   openCluster,
   prefixRule,
 } from './gateway-support.js';
-import { service } from './objects.js';
+import { service } from '../support/objects.js';
 
 const regex = (value: unknown): object => ({ type: 'RegularExpression', value });
 const matching = (...matches: object[]): object => ({ matches, backendRefs: [backendRef('web')] });

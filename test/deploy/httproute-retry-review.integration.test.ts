@@ -2,7 +2,7 @@ import { planBetween } from '../../src/dataplane/runtime/plan-update.js';
 import { PASSED, ScriptedChecker } from '../support/scripted-checker.js';
 import { backendRef, gateway, type GatewayCluster, gatewayClass, httpRoute, openCluster } from './gateway-support.js';
 import { pairs, responseHeaders } from './httproute-filters.js';
-import { service } from './objects.js';
+import { service } from '../support/objects.js';
 
 const route = (rule: object, name = 'web'): object =>
   httpRoute('shop', name, { hostnames: [`${name}.test`], rules: [{ backendRefs: [backendRef('web')], ...rule }] });

@@ -5,7 +5,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 
 import { freePorts } from '../support/free-ports.js';
 import { gateway, gatewayClass, type GatewaySite, httpRoute, openGatewaySite, prefixRule } from './gateway-support.js';
-import { service } from './objects.js';
+import { service } from '../support/objects.js';
 import type { Origin } from './origin.js';
 import type { Ask } from './site.js';
 import { startUnreachableEndpoint } from './unreachable-endpoint.js';

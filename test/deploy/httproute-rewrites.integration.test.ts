@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 
 import { Random } from '../fuzz/random.js';
 import { gateway, gatewayClass, type GatewaySite, httpRoute, openGatewaySite, prefixRule } from './gateway-support.js';
-import { service } from './objects.js';
+import { service } from '../support/objects.js';
 import { type Origin, type Seen, startOrigin } from './origin.js';
 
 const SEED = Number(process.env['REWRITE_SEED'] ?? 1);

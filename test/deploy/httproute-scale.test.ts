@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 
 import { gateway, gatewayClass, httpRoute, openCluster, prefixRule } from './gateway-support.js';
-import { service } from './objects.js';
+import { service } from '../support/objects.js';
 
 function route(host: string, index: number, backend = 'web'): object {
   const byHeader = { matches: [{ headers: [{ name: 'x-tenant', value: `${index}` }] }] };

@@ -14,7 +14,7 @@ import {
 } from './gateway-support.js';
 import { call, grpcRoute, type GrpcServer, startGrpcServer } from './grpc-support.js';
 import { pairs, requestHeaders } from './httproute-filters.js';
-import { service } from './objects.js';
+import { service } from '../support/objects.js';
 import type { Answer } from './site.js';
 
 const PODS = ['old-1', 'old-2', 'old-3', 'new-1', 'new-2'];

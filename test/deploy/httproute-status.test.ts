@@ -17,7 +17,7 @@ import {
   referenceGrant,
 } from './gateway-support.js';
 import { loadModule } from '../../scripts/generate/load-module.js';
-import { service } from './objects.js';
+import { service } from '../support/objects.js';
 
 interface Parent {
   readonly conditions: readonly Readonly<Record<'type' | 'status' | 'reason' | 'message', string>>[];

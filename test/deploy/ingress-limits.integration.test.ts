@@ -4,8 +4,8 @@ import { makeCa } from '../support/client-pairs.js';
 import { backendLines, serversByBackend, serviceWithEndpoints, withCheckedCluster } from './checked-cluster.js';
 import { deleted } from './gateway-support.js';
 import { longLabel, longName, times } from './largest-objects.js';
-import { ingress, ingressClass, rule, service } from './objects.js';
-import { issue, secret, tlsSecret } from './tls-objects.js';
+import { ingress, ingressClass, rule, secret, service, tlsSecret } from '../support/objects.js';
+import { issue } from './tls-objects.js';
 
 type Path = [type: string, path: string, service: string];
 

@@ -11,10 +11,10 @@ import { PASSED, ScriptedChecker } from '../support/scripted-checker.js';
 import { problemsOf } from './gateway-status.js';
 import { deleted, gatewayClass, type GatewayCluster, httpRoute, openCluster, prefixRule } from './gateway-support.js';
 import { http, https, listenerSet, setRoute, sharedGateway } from './listener-set-objects.js';
-import { service } from './objects.js';
+import { service, tlsSecret } from '../support/objects.js';
 import { send } from './site.js';
 import { passthroughListener, tcpListener } from './streams/objects.js';
-import { issue, tlsSecret } from './tls-objects.js';
+import { issue } from './tls-objects.js';
 
 const [ingressHttp, ingressHttps, status, OPEN = 0, STRICT = 0, ADDED = 0, PLAIN = 0, TCP = 0] = await freePorts(8);
 const ca = await makeCa('ca');

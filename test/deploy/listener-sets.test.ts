@@ -13,8 +13,8 @@ import {
   renderCluster,
 } from './gateway-support.js';
 import { http, https, listenerSet, setRoute, sharedGateway } from './listener-set-objects.js';
-import { service } from './objects.js';
-import { issue, tlsSecret } from './tls-objects.js';
+import { service, tlsSecret } from '../support/objects.js';
+import { issue } from './tls-objects.js';
 
 interface Deployed {
   attachedListenerSets?: number;

@@ -10,7 +10,7 @@ import { copyConfig } from '../cases/config-copy.js';
 import { manifests } from '../cli/run-cli.js';
 import { filesIn } from '../support/files-in.js';
 import { freePorts } from '../support/free-ports.js';
-import { type HaproxyMaster, startHaproxyMasterWith } from '../support/haproxy-master.js';
+import { type Haproxy, startHaproxy } from '../support/haproxy.js';
 import { makeScratch } from '../support/scratch.js';
 import { render } from './site.js';
 
@@ -28,7 +28,7 @@ export class LiveSite {
   readonly socket = join(this.#scratch.path, 'master.sock');
   readonly #publisher = createPublisher({ directory: this.#output });
   #updater: ProxyUpdater | undefined;
-  #master: HaproxyMaster | undefined;
+  #master: Haproxy | undefined;
   #count = 0;
 
   private constructor(
@@ -59,7 +59,7 @@ export class LiveSite {
 
   async start(output: Output, variables: Readonly<Record<string, string>> = {}): Promise<void> {
     await this.#write(output);
-    this.#master = await startHaproxyMasterWith(variables, this.current, this.socket);
+    this.#master = await startHaproxy(this.current, { socket: this.socket, variables });
     const log = pino({ level: 'warn' }, { write: (line) => void this.warnings.push(line) });
     const flags = { output: this.#output, reloadSocket: this.socket, reloadInterval: 0 };
     this.#updater = openReloader(flags, log, { registry: this.registry, onRunning: () => undefined });
@@ -81,7 +81,7 @@ export class LiveSite {
     return String(await askMaster(this.socket, command, signal));
   }
 
-  get master(): HaproxyMaster {
+  get master(): Haproxy {
     if (this.#master === undefined) throw new Error('HAProxy has not started');
     return this.#master;
   }

@@ -19,7 +19,7 @@ import {
   referenceGrant,
 } from './gateway-support.js';
 import { pairs, prefixPath, redirect, requestHeaders, rewrite } from './httproute-filters.js';
-import { service } from './objects.js';
+import { service } from '../support/objects.js';
 import type { Answer, Ask } from './site.js';
 
 interface Copy {

@@ -10,7 +10,7 @@ import type * as Servers from '../../deploy/haproxy/backend/servers.js';
 import type * as TlsSecret from '../../deploy/haproxy/tls/secret.js';
 import type { IngressInstance as Instance } from '../../deploy/haproxy/ingress/types.js';
 import { loadModule } from '../../scripts/generate/load-module.js';
-import { ingress, rule, to } from './objects.js';
+import { ingress, rule, to } from '../support/objects.js';
 
 /** An instance for the Ingress shop/web, with only the parts that a test gives it. */
 function instanceOf(spec: object, parts: object = {}): Instance {

@@ -10,7 +10,7 @@ import { manifests } from '../cli/run-cli.js';
 import { findAssets } from '../e2e/setup/assets.js';
 import { ingress, reviewOf, shopObjects } from '../e2e/shop.js';
 import { freePorts } from '../support/free-ports.js';
-import { type HaproxyMaster, startHaproxyMaster } from '../support/haproxy-master.js';
+import { type Haproxy, startHaproxy } from '../support/haproxy.js';
 import { SHIPPED_CONFIG } from '../support/project.js';
 import { makeScratch } from '../support/scratch.js';
 import { type ServeProcess, startServe } from '../support/server.js';
@@ -33,7 +33,7 @@ afterAll(() => scratch.remove());
   const config = join(scratch.folder('config'), 'rendergate.yaml');
   const socket = join(scratch.path, 'master.sock');
   let server: ServeProcess;
-  let haproxy: HaproxyMaster | undefined;
+  let haproxy: Haproxy | undefined;
   let http: string | undefined;
   let status: string | undefined;
 
@@ -58,7 +58,7 @@ afterAll(() => scratch.remove());
       args: ['--reload-socket', socket],
     });
     await exported('rendergate_reconcile_failing 1');
-    haproxy = await startHaproxyMaster(server.current, socket);
+    haproxy = await startHaproxy(server.current, { socket });
     await exported('rendergate_reconcile_failing 0');
   });
 

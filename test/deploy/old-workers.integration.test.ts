@@ -13,9 +13,9 @@ import { freePorts } from '../support/free-ports.js';
 import { until } from '../support/until.js';
 import { gateway, gatewayClass, httpRoute, prefixRule } from './gateway-objects.js';
 import { LiveSite, type Output } from './live-site.js';
-import { ingress, ingressClass, rule, service } from './objects.js';
+import { ingress, ingressClass, rule, secret, service, tlsSecret } from '../support/objects.js';
 import { send } from './site.js';
-import { issue, secret, tlsSecret } from './tls-objects.js';
+import { issue } from './tls-objects.js';
 
 const CLIENT = '127.0.0.7';
 const certificate = await issue('site', ['web.test', 'route.test', 'mutual.test']);

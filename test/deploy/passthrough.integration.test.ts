@@ -9,9 +9,9 @@ import { until } from '../support/until.js';
 import { compatibleClass, compatibleIngress } from './compatible-class.js';
 import { type GatewayCluster, openCluster, renderCluster } from './gateway-support.js';
 import { LiveSite, type Output } from './live-site.js';
-import { ingress, ingressClass, rule, service, to } from './objects.js';
+import { ingress, ingressClass, rule, service, tlsSecret, to } from '../support/objects.js';
 import { type Seen, startOrigin } from './origin.js';
-import { issue, tlsIngress, tlsSecret } from './tls-objects.js';
+import { issue, tlsIngress } from './tls-objects.js';
 
 const CLIENT = '127.0.0.7';
 const ON = { 'ssl-passthrough': 'true' };

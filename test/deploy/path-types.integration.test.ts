@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { planBetween } from '../../src/dataplane/runtime/plan-update.js';
 import { withCheckedCluster } from './checked-cluster.js';
-import { rule, service } from './objects.js';
+import { rule, service } from '../support/objects.js';
 import { classes, nginx, paths, stringPrefixClass } from './routing-cluster.js';
 
 const STRINGS = { ingressClassName: stringPrefixClass.metadata.name };

@@ -17,7 +17,7 @@ import {
   SIGNATURES,
 } from '../support/x509-builder.js';
 import { loadModule } from '../../scripts/generate/load-module.js';
-import { secret } from './tls-objects.js';
+import { secret } from '../support/objects.js';
 
 interface Published {
   readonly problem?: string;

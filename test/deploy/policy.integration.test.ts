@@ -8,7 +8,7 @@ import { manifests, rendergate } from '../cli/run-cli.js';
 import { filesIn } from '../support/files-in.js';
 import { makeScratch } from '../support/scratch.js';
 import { until } from '../support/until.js';
-import { ingress, ingressClass, rule, service } from './objects.js';
+import { ingress, ingressClass, rule, service } from '../support/objects.js';
 import { type Answer, type Ask, openSite, type Site } from './site.js';
 
 type Strings = Record<string, string>;

@@ -8,10 +8,10 @@ import { until } from '../support/until.js';
 import { gateway, gatewayClass, HTTP_LISTENER } from './gateway-objects.js';
 import { renderCluster } from './gateway-support.js';
 import { LiveSite, type Output } from './live-site.js';
-import { ingress, ingressClass, rule, service } from './objects.js';
+import { ingress, ingressClass, rule, service, tlsSecret } from '../support/objects.js';
 import { type Origin, startOrigin } from './origin.js';
 import { send } from './site.js';
-import { issue, tlsSecret } from './tls-objects.js';
+import { issue } from './tls-objects.js';
 
 const scratch = makeScratch();
 let site: LiveSite;

@@ -2,7 +2,7 @@ import { afterEach, describe, expect, it } from '@jest/globals';
 import { ANNOTATION_ROWS } from '../../scripts/generate/annotations-page.js';
 import { createHaproxyChecker } from '../../src/check/haproxy-checker.js';
 import { type GatewayCluster, openCluster, shippedWith } from './gateway-support.js';
-import { ingress, ingressClass, rule, service } from './objects.js';
+import { ingress, ingressClass, rule, service } from '../support/objects.js';
 import { CHALLENGE, classes, nginx, paths } from './routing-cluster.js';
 
 const BAD = { 'timeout-server': '5 parsecs' };

@@ -4,7 +4,7 @@ import type { RenderConfig } from '../../src/config/render-config.js';
 import type { ObjectChange } from '../../src/render/protocol/objects.js';
 import { SHIPPED_CONFIG } from '../support/project.js';
 import { openRooted, type World } from '../support/runtime-world.js';
-import { ingress, ingressClass, rule } from './objects.js';
+import { ingress, ingressClass, rule } from '../support/objects.js';
 
 const IP = { ip: '203.0.113.1' };
 const NAME = { hostname: 'lb.example.com' };

@@ -15,9 +15,9 @@ import {
   prefixRule,
   shippedWith,
 } from './gateway-support.js';
-import { ingress, ingressClass, rule, service } from './objects.js';
+import { ingress, ingressClass, rule, secret, service, tlsSecret } from '../support/objects.js';
 import { send } from './site.js';
-import { issue, secret, tlsIngress, tlsSecret } from './tls-objects.js';
+import { issue, tlsIngress } from './tls-objects.js';
 
 const OFFICE = { 'allow-source-range': '192.0.2.0/24' };
 const BAD = { 'timeout-server': '5 parsecs' };

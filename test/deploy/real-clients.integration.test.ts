@@ -14,8 +14,8 @@ import { PROJECT_ROOT } from '../support/project.js';
 import { makeScratch } from '../support/scratch.js';
 import { compatibleClass, compatibleIngress } from './compatible-class.js';
 import { type GatewaySite, openGatewaySite } from './gateway-support.js';
-import { service } from './objects.js';
-import { issue, tlsSecret } from './tls-objects.js';
+import { service, tlsSecret } from '../support/objects.js';
+import { issue } from './tls-objects.js';
 
 const run = promisify(execFile);
 const hasGit = spawnSync('git', ['--version']).status === 0;

@@ -10,7 +10,7 @@ import {
   openCluster,
   prefixRule,
 } from './gateway-support.js';
-import { service } from './objects.js';
+import { service } from '../support/objects.js';
 
 type Condition = Readonly<Record<'type' | 'status' | 'reason' | 'message', string>>;
 

@@ -11,8 +11,8 @@ import { PROJECT_ROOT } from '../support/project.js';
 import { openRooted } from '../support/runtime-world.js';
 import { ec, pairOf } from '../support/x509-builder.js';
 import { gateway, gatewayClass, HTTP_LISTENER, httpRoute, prefixRule, stored } from './gateway-support.js';
-import { ingress, ingressClass, rule, service } from './objects.js';
-import { secret, tlsIngress } from './tls-objects.js';
+import { ingress, ingressClass, rule, secret, service } from '../support/objects.js';
+import { tlsIngress } from './tls-objects.js';
 
 const [, RELEASE] = RELEASES;
 const hasRelease = whyNoRelease(RELEASE) === undefined;

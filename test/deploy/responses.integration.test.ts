@@ -12,7 +12,7 @@ import { renderReview, rootedHost } from '../support/rooted-host.js';
 import { makeScratch } from '../support/scratch.js';
 import { annotated, compatibleClass, NGINX } from './foreign-objects.js';
 import { LiveSite } from './live-site.js';
-import { rule, service } from './objects.js';
+import { rule, service } from '../support/objects.js';
 import { REWRITE_CASES } from './response-rewrites.js';
 import { type Ask, openSite, send, type Site } from './site.js';
 

@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { gateway, gatewayClass, httpRoute, openCluster, prefixRule, renderCluster } from './gateway-support.js';
 import { grpcRoute, methodRule } from './grpc-support.js';
-import { service } from './objects.js';
+import { service } from '../support/objects.js';
 
 it('routes of two kinds with one name have their own plans, backends and attachments', async () => {
   const edge = gateway('shop', 'edge');

@@ -10,7 +10,7 @@ import { until } from '../support/until.js';
 import { gateway, gatewayClass, HTTP_LISTENER, httpRoute, prefixRule } from './gateway-objects.js';
 import { renderCluster } from './gateway-support.js';
 import { LiveSite, type Output } from './live-site.js';
-import { ingress, ingressClass, rule, service } from './objects.js';
+import { ingress, ingressClass, rule, service } from '../support/objects.js';
 import { send } from './site.js';
 
 const ON = { routeMetrics: true, latencySamplePercent: 100 };

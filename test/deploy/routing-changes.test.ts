@@ -8,7 +8,7 @@ import { documents, manifests, rendergate } from '../cli/run-cli.js';
 import { SHIPPED_CONFIG } from '../support/project.js';
 import { makeScratch } from '../support/scratch.js';
 import { loadModule } from '../../scripts/generate/load-module.js';
-import { service } from './objects.js';
+import { service } from '../support/objects.js';
 import { canary, CHALLENGE, classes, native, nginx, paths, RESTRICTED } from './routing-cluster.js';
 import { render } from './site.js';
 

@@ -1,4 +1,4 @@
-import { ingress, ingressClass, rule, to } from './objects.js';
+import { ingress, ingressClass, rule, to } from '../support/objects.js';
 
 type Annotations = Readonly<Record<string, string>>;
 

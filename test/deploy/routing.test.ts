@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 
 import { developmentCertificate } from '../../src/server/development-certificate.js';
 import { makeScratch } from '../support/scratch.js';
-import { service } from './objects.js';
+import { service } from '../support/objects.js';
 import { type Origin, type Seen, startOrigin } from './origin.js';
 import { CHALLENGE, classes, ingresses, TLS_HOSTS } from './routing-cluster.js';
 import { type Ask, openSite, type Site, TRUSTED_PROXY } from './site.js';

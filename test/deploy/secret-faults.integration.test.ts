@@ -4,8 +4,8 @@ import { HAPROXY_CHECK, Workshop } from '../check/stand-in.js';
 import { certificate, ec, pairOf, pem, revocationListDer, rsa } from '../support/x509-builder.js';
 import { problemsOf } from './gateway-status.js';
 import { gateway, gatewayClass, type GatewayCluster, openCluster, stored } from './gateway-support.js';
-import { ingressClass, service } from './objects.js';
-import { secret, tlsIngress, tlsSecret } from './tls-objects.js';
+import { ingressClass, secret, service, tlsSecret } from '../support/objects.js';
+import { tlsIngress } from './tls-objects.js';
 
 const good = pairOf(ec());
 const mismatched = { ...good, key: pairOf(ec()).key };

@@ -11,9 +11,9 @@ import { until } from '../support/until.js';
 import { backendRef, gateway, gatewayClass, httpRoute, prefixRule } from './gateway-objects.js';
 import { renderCluster } from './gateway-support.js';
 import { LiveSite, type Output } from './live-site.js';
-import { ingress, ingressClass, rule, service } from './objects.js';
+import { ingress, ingressClass, rule, secret, service, tlsSecret } from '../support/objects.js';
 import { tcpListener, tcpRoute, terminatingListener } from './streams/objects.js';
-import { issue, secret, tlsSecret } from './tls-objects.js';
+import { issue } from './tls-objects.js';
 
 const LITERAL = `100% %[src] $HOME \${PATH} "a" 'b' \\n # {x}`;
 const POLICY = 'p'.repeat(3000);

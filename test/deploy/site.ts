@@ -1,4 +1,4 @@
-import { spawn, type ChildProcess } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { request as httpRequest, type IncomingMessage } from 'node:http';
@@ -7,11 +7,11 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { stringify } from 'yaml';
 
-import { findHaproxy } from '../cases/checker-shim.js';
 import { copyConfig } from '../cases/config-copy.js';
 import { rendergate } from '../cli/run-cli.js';
 import { makeScratch } from '../support/scratch.js';
 import { freePorts } from '../support/free-ports.js';
+import { startHaproxy } from '../support/haproxy.js';
 
 export interface Answer {
   readonly status: number;
@@ -75,15 +75,8 @@ export async function openSite(
   const output = join(scratch.path, 'output');
   mkdirSync(output);
   await render(config.path, resources, output);
-  const haproxy = spawn(findHaproxy() ?? 'haproxy', ['-db', '-C', output, '-f', 'haproxy.cfg'], {
-    stdio: ['ignore', 'ignore', 'pipe'],
-  });
-  const close = async (): Promise<void> => {
-    haproxy.kill('SIGKILL');
-    await once(haproxy, 'exit');
-    scratch.remove();
-  };
-  await untilHealthy(haproxy, status);
+  const haproxy = await startHaproxy(output);
+  const close = () => haproxy.stop().finally(() => scratch.remove());
   return { https, ask: (ask) => send(ask, ask.ca === undefined ? http : https), close };
 }
 

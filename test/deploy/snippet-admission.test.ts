@@ -3,7 +3,7 @@ import { manifests, rendergate } from '../cli/run-cli.js';
 import { makeScratch } from '../support/scratch.js';
 import { backendLines } from './checked-cluster.js';
 import { type GatewayCluster, openCluster, renderCluster } from './gateway-support.js';
-import { rule } from './objects.js';
+import { rule } from '../support/objects.js';
 import { baseObjects, type Options, site } from './snippet-objects.js';
 
 const DENY = { 'server-snippet': 'location /admin { deny all; }' };

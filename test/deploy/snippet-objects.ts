@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { compatibleClass, NGINX } from './foreign-objects.js';
-import { ingressClass, rule, service } from './objects.js';
+import { ingressClass, rule, service } from '../support/objects.js';
 import type { Origin } from './origin.js';
 
 type Strings = Record<string, string>;

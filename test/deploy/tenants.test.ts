@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 
-import { ingress, ingressClass, rule, service, to } from './objects.js';
+import { ingress, ingressClass, rule, service, to } from '../support/objects.js';
 import { startOrigin, type Origin, type Seen } from './origin.js';
 import { openSite, type Site } from './site.js';
 import { freePorts } from '../support/free-ports.js';

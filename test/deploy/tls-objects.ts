@@ -1,6 +1,6 @@
 import { generate } from 'selfsigned';
 import type { Pair } from '../support/client-pairs.js';
-import { ingress, rule } from './objects.js';
+import { ingress, rule } from '../support/objects.js';
 
 const DAY_MS = 86_400_000;
 
@@ -14,17 +14,6 @@ export async function issue(label: string, names: string[], { rsa = false, from 
     extensions: [{ name: 'subjectAltName', altNames: names.map((value) => ({ type: 2, value })) }],
   });
   return { cert: `${made.cert}\n`, key: made.private };
-}
-
-/** `title` is "namespace/name". */
-export function secret(title: string, texts: Record<string, string>, type = 'Opaque'): object {
-  const [namespace, name] = title.split('/');
-  const data = Object.entries(texts).map(([key, text]) => [key, Buffer.from(text).toString('base64')] as const);
-  return { apiVersion: 'v1', kind: 'Secret', type, metadata: { namespace, name }, data: Object.fromEntries(data) };
-}
-
-export function tlsSecret(title: string, { cert, key }: Pair): object {
-  return secret(title, { 'tls.crt': cert, 'tls.key': key }, 'kubernetes.io/tls');
 }
 
 /** An Ingress that sends its hosts to the Service `web`. A string in `tls` is an entry without hosts. */

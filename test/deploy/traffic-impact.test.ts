@@ -2,8 +2,8 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 
 import { backendRef, deleted, gateway, gatewayClass, HTTP_LISTENER } from './gateway-support.js';
 import { httpRoute, openCluster, prefixRule } from './gateway-support.js';
-import { ingress, ingressClass, rule, service, to } from './objects.js';
-import { issue, tlsSecret } from './tls-objects.js';
+import { ingress, ingressClass, rule, service, tlsSecret, to } from '../support/objects.js';
+import { issue } from './tls-objects.js';
 
 const OFFICE = { 'allow-source-range': '10.0.0.0/8' };
 const paths = (host, ...list) => ({ rules: [rule(host, ...list.map((path) => ['Prefix', path, 'web']))] });

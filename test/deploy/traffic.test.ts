@@ -8,7 +8,7 @@ import { developmentCertificate } from '../../src/server/development-certificate
 import type { IssuedCertificate } from '../../src/cluster/certificates/issue-certificate.js';
 import { freePorts } from '../support/free-ports.js';
 import { makeScratch } from '../support/scratch.js';
-import { ingress, ingressClass, rule, service, to } from './objects.js';
+import { ingress, ingressClass, rule, service, to } from '../support/objects.js';
 import { startEndingOrigin, startOrigin, type Origin, type Seen } from './origin.js';
 import { openSite, TRUSTED_PROXY, type Answer, type Ask, type Site } from './site.js';
 

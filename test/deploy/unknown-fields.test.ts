@@ -18,7 +18,7 @@ import {
   referenceGrant,
   shippedWith,
 } from './gateway-support.js';
-import { service } from './objects.js';
+import { service } from '../support/objects.js';
 
 const FILTERS = { requests: [{ type: 'ExternalAuth', externalAuth: { protocol: 'HTTP' } }] };
 const GUARDED = { ...HTTP_LISTENER, name: 'admin', hostname: 'admin.example.com', filters: FILTERS };

@@ -1,5 +1,5 @@
 import type { IssuedCertificate } from '../../src/cluster/certificates/issue-certificate.js';
-import { ingress, ingressClass, rule } from './objects.js';
+import { ingress, ingressClass, rule } from '../support/objects.js';
 
 export type Ports = Readonly<Record<'a' | 'b' | 'c' | 'dead' | 'h2' | 'tls', number>>;
 type Case = readonly [service: string, nginxAnnotations?: Readonly<Record<string, string>>];

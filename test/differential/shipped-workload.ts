@@ -1,6 +1,6 @@
 import { generateKeyPairSync } from 'node:crypto';
 import type { ObjectChange } from '../../src/render/protocol/objects.js';
-import { ingress, ingressClass, rule, service, to } from '../deploy/objects.js';
+import { ingress, ingressClass, rule, service, to } from '../support/objects.js';
 import type { Random } from '../fuzz/random.js';
 import { pairOf } from '../support/x509-builder.js';
 import { changeOf, configOf, type KeyPairs, type Workload } from './workload.js';

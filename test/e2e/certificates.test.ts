@@ -16,7 +16,7 @@ import {
 import { readRegisteredBundle } from '../../src/cluster/webhook/webhook-configuration.js';
 import { WebhookRegistration } from '../../src/cluster/webhook/webhook-registration.js';
 import type { ReviewCall, ReviewReply } from '../../src/server/contract.js';
-import { ingressClass } from '../deploy/objects.js';
+import { ingressClass } from '../support/objects.js';
 import { openSite } from '../deploy/site.js';
 import { watching } from '../install/installed.js';
 import { recordingLog, startTestServer, type TestServer } from '../server/running-server.js';

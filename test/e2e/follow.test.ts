@@ -7,7 +7,7 @@ import { parseIndex } from '../../src/dataplane/publish/published-occurrence.js'
 import { askMaster } from '../../src/dataplane/reload/master-socket.js';
 import { LOOPBACK_NAMESERVER } from '../cases/config-copy.js';
 import { freePorts } from '../support/free-ports.js';
-import { startHaproxyMaster } from '../support/haproxy-master.js';
+import { startHaproxy } from '../support/haproxy.js';
 import { findHaproxy } from '../cases/checker-shim.js';
 import { LogLines } from '../support/log-lines.js';
 import { CLI, SHIPPED_CONFIG } from '../support/project.js';
@@ -125,7 +125,7 @@ const NAMESPACE = 'rendergate-published';
     await server.published();
     await once(follow('--once').child, 'exit');
     const socket = join(scratch.path, 'master.sock');
-    const haproxy = await startHaproxyMaster(join(scratch.path, followed), socket);
+    const haproxy = await startHaproxy(join(scratch.path, followed), { socket });
     try {
       await follow('--reload-socket', socket).log.wait((line) => line['msg'] === 'HAProxy reloaded');
       const { workers } = await haproxy.state();

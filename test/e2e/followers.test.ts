@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { findHaproxy } from '../cases/checker-shim.js';
 import { copyConfig } from '../cases/config-copy.js';
 import { freePorts } from '../support/free-ports.js';
-import { type HaproxyMaster, startHaproxyMaster } from '../support/haproxy-master.js';
+import { type Haproxy, startHaproxy } from '../support/haproxy.js';
 import type { LogLine } from '../support/log-lines.js';
 import { CLI } from '../support/project.js';
 import { makeScratch } from '../support/scratch.js';
@@ -39,7 +39,7 @@ metadata: { name: <%= item.metadata.name %> }
 (canRun ? describe : describe.skip)('a leader that publishes to HAProxies in other Pods', () => {
   const scratch = makeScratch('rg-followers-');
   const children: ChildProcess[] = [];
-  const masters: HaproxyMaster[] = [];
+  const masters: Haproxy[] = [];
   let plane: ControlPlane;
   let relay: AddressRelay;
   let server: ServeProcess;
@@ -94,7 +94,7 @@ metadata: { name: <%= item.metadata.name %> }
     children.push(spawn(process.execPath, [CLI, 'follow', ...args], { stdio: ['ignore', 'ignore', 'inherit'] }));
     await until(() => existsSync(join(output, 'current')));
     writeFileSync(localFile(pod), '# nothing\n');
-    masters.push(await startHaproxyMaster(join(output, 'current'), socket, localFile(pod)));
+    masters.push(await startHaproxy(join(output, 'current'), { socket, moreFiles: [localFile(pod)] }));
   }
 
   function sliceOf(port: number): object {

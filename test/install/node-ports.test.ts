@@ -3,7 +3,7 @@ import { expect, it } from '@jest/globals';
 import { installation } from '../../src/install/install.js';
 import type { ObjectChange } from '../../src/render/protocol/objects.js';
 import { resolveInstall } from '../../src/tools/manifests.js';
-import { ingress, ingressClass, rule } from '../deploy/objects.js';
+import { ingress, ingressClass, rule } from '../support/objects.js';
 import { PROJECT_ROOT } from '../support/project.js';
 import { openRooted } from '../support/runtime-world.js';
 

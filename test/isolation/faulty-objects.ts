@@ -1,5 +1,5 @@
 // Applications that exist in a good and in a faulty state, for faults in bulk. The benchmark uses them too.
-import { secret, tlsSecret } from '../deploy/tls-objects.js';
+import { secret, tlsSecret } from '../support/objects.js';
 import { REFUSED_BY_HAPROXY } from './hostile-values.js';
 import { type Keys, unusableCas, unusablePairs } from './keys.js';
 import { HOSTILE, site } from './objects.js';

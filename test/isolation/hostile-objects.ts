@@ -1,8 +1,7 @@
 // Generates objects of the hostile tenant. They fit the API's schema; nothing else restricts them, except that every
 // address that HAProxy could connect to is on loopback.
 import { gateway, httpRoute, referenceGrant } from '../deploy/gateway-objects.js';
-import { ingress } from '../deploy/objects.js';
-import { secret, tlsSecret } from '../deploy/tls-objects.js';
+import { ingress, secret, tlsSecret } from '../support/objects.js';
 import type { Random } from '../fuzz/random.js';
 import { annotations, mutate } from './hostile-values.js';
 import { type Keys, unusableCas, unusablePairs } from './keys.js';

@@ -1,7 +1,6 @@
 // Objects at the size limits of their API.
 import { backendRef, gateway, httpRoute } from '../deploy/gateway-objects.js';
-import { ingress, rule } from '../deploy/objects.js';
-import { secret, tlsSecret } from '../deploy/tls-objects.js';
+import { ingress, rule, secret, tlsSecret } from '../support/objects.js';
 import type { Keys } from './keys.js';
 import type { Network } from './network.js';
 import { endpointSlice, HOSTILE, PATH, route, SHARED_GATEWAY, site, times } from './objects.js';

@@ -1,7 +1,6 @@
 // The innocent tenants: the objects that they store, and what their clients must get. Nothing here asks rendergate.
 import { backendRef, gateway, gatewayClass, namespaceObject, referenceGrant } from '../deploy/gateway-objects.js';
-import { ingressClass } from '../deploy/objects.js';
-import { secret, tlsSecret } from '../deploy/tls-objects.js';
+import { ingressClass, secret, tlsSecret } from '../support/objects.js';
 import { type Keys, UPSTREAM_NAME } from './keys.js';
 import { type Pod, PORTS } from './network.js';
 import { endpointSlice, HOSTILE, route, service, SHARED_GATEWAY, site, times } from './objects.js';

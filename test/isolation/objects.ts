@@ -1,5 +1,5 @@
 import { backendRef, httpRoute } from '../deploy/gateway-objects.js';
-import { ingress, rule } from '../deploy/objects.js';
+import { ingress, rule } from '../support/objects.js';
 import { PORTS } from './network.js';
 
 export interface Manifest {

@@ -1,5 +1,5 @@
 import { backendRef } from '../deploy/gateway-objects.js';
-import { tlsSecret } from '../deploy/tls-objects.js';
+import { tlsSecret } from '../support/objects.js';
 import type { Random } from '../fuzz/random.js';
 import { application, FAULT_KINDS, type FaultKind } from './faulty-objects.js';
 import type { HostileObjects } from './hostile-objects.js';

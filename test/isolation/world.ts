@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { referenceGrant } from '../deploy/gateway-objects.js';
-import { tlsSecret } from '../deploy/tls-objects.js';
+import { tlsSecret } from '../support/objects.js';
 import { IdleClients } from './idle-clients.js';
 import { type Counters, Installation, type Settings } from './installation.js';
 import type { Keys } from './keys.js';

@@ -1,6 +1,6 @@
 // Sends the same requests to NGINX and to HAProxy with rendergate's configuration, and compares the answers.
 import { isDeepStrictEqual } from 'node:util';
-import { rule, service, to } from '../deploy/objects.js';
+import { rule, service, to } from '../support/objects.js';
 import { type Origin, type Seen, startOrigin } from '../deploy/origin.js';
 import { classes } from '../deploy/routing-cluster.js';
 import { type Answer, openSite, send } from '../deploy/site.js';

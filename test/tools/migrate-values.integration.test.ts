@@ -12,9 +12,9 @@ import { findHaproxy } from '../cases/checker-shim.js';
 import { LOOPBACK_NAMESERVER } from '../cases/config-copy.js';
 import { documents, manifests, rendergate } from '../cli/run-cli.js';
 import { annotated, compatibleClass, NGINX } from '../deploy/foreign-objects.js';
-import { service } from '../deploy/objects.js';
+import { service, tlsSecret } from '../support/objects.js';
 import { type Ask, render, send, untilHealthy } from '../deploy/site.js';
-import { issue, tlsSecret } from '../deploy/tls-objects.js';
+import { issue } from '../deploy/tls-objects.js';
 import { freePorts } from '../support/free-ports.js';
 import { makeScratch } from '../support/scratch.js';
 

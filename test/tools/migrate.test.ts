@@ -5,7 +5,7 @@ import type { IngressReport, Report } from '../../src/tools/migrate/report.js';
 import { FakeApiServer, list, object, refusal } from '../cluster/fake-api-server.js';
 import { ANNOTATION_ROWS } from '../../scripts/generate/annotations-page.js';
 import { annotated, NGINX } from '../deploy/foreign-objects.js';
-import { ingressClass, rule, service } from '../deploy/objects.js';
+import { ingressClass, rule, service } from '../support/objects.js';
 import { documents, rendergate } from '../cli/run-cli.js';
 
 const nginx = (name: string, annotations: Record<string, string>, spec = {}): object =>

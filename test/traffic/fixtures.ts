@@ -4,8 +4,8 @@ import type { AddressInfo } from 'node:net';
 import { compatibleClass } from '../deploy/foreign-objects.js';
 import { stringPrefixClass } from '../deploy/routing-cluster.js';
 import { gatewayClass } from '../deploy/gateway-objects.js';
-import { ingressClass, service } from '../deploy/objects.js';
-import { issue, secret, tlsSecret } from '../deploy/tls-objects.js';
+import { ingressClass, secret, service, tlsSecret } from '../support/objects.js';
+import { issue } from '../deploy/tls-objects.js';
 import { CERTIFICATES, NAMESPACES, SERVICES } from './objects.js';
 
 /** The objects that routes refer to, and the Pods of the Services. */

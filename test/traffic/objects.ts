@@ -1,7 +1,7 @@
 // Random Ingresses, Gateways and HTTPRoutes. They draw on few names, so that they often clash.
 import { compatibleClass } from '../deploy/foreign-objects.js';
 import { backendRef, gateway, httpRoute, referenceGrant } from '../deploy/gateway-objects.js';
-import { ingress, to } from '../deploy/objects.js';
+import { ingress, to } from '../support/objects.js';
 import { stringPrefixClass } from '../deploy/routing-cluster.js';
 import type { Random } from '../fuzz/random.js';
 

@@ -1,15 +1,9 @@
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { mkdirSync, writeFileSync } from 'node:fs';
 import { request as httpRequest } from 'node:http';
 import { request as httpsRequest } from 'node:https';
-import { dirname, join } from 'node:path';
 import type { TLSSocket } from 'node:tls';
 import { HELPERS } from '../../src/template/helpers.js';
-import { findHaproxy } from '../cases/checker-shim.js';
-import { untilHealthy } from '../deploy/site.js';
 import { freePorts } from '../support/free-ports.js';
-import { makeScratch } from '../support/scratch.js';
+import { serveFiles } from '../support/haproxy.js';
 import { PORTS } from './objects.js';
 import { type TestRequest } from './requests.js';
 
@@ -27,12 +21,10 @@ export interface Observation {
   readonly target?: string | undefined;
 }
 
-const STATUS_PORT = 1024;
-
 /** `observe` replaces these addresses, and those of the Gateways, with free ports. */
 export const PROXY_SETTINGS = {
   bind: { http: ['127.0.0.1:80'], https: ['127.0.0.1:443'] },
-  status: { bind: `127.0.0.1:${STATUS_PORT}` },
+  status: { bind: '127.0.0.1:1024' },
   gateway: { bindAddresses: ['127.0.0.1'] },
   nbthread: 1,
   // Spares HAProxy the allocations for 50,000 files at each start.
@@ -44,18 +36,10 @@ export async function observe(
   files: readonly { readonly name: string; readonly text: string }[],
   requests: readonly TestRequest[],
 ): Promise<Observation[]> {
-  const scratch = makeScratch('rg-traffic-');
   const ports = new Map<string, number>();
-  for (const { name, text } of files) {
-    mkdirSync(dirname(join(scratch.path, name)), { recursive: true });
-    writeFileSync(join(scratch.path, name), name === 'haproxy.cfg' ? await instrumented(text, ports) : text);
-  }
-  const haproxy = spawn(findHaproxy() ?? 'haproxy', ['-db', '-C', scratch.path, '-f', 'haproxy.cfg'], {
-    stdio: ['ignore', 'ignore', 'pipe'],
-  });
-  const exited = once(haproxy, 'exit');
+  const texts = new Map(files.map(({ name, text }) => [name, text]));
+  const haproxy = await serveFiles(texts.set('haproxy.cfg', await instrumented(texts.get('haproxy.cfg') ?? '', ports)));
   try {
-    await untilHealthy(haproxy, ports.get(String(STATUS_PORT)) ?? 0);
     const observations: Observation[] = [];
     for (const request of requests) {
       const { gateway, port } = request;
@@ -64,9 +48,7 @@ export async function observe(
     }
     return observations;
   } finally {
-    haproxy.kill('SIGKILL');
-    await exited;
-    scratch.remove();
+    await haproxy.stop();
   }
 }
 

@@ -4,8 +4,8 @@ import { parseRequest } from '../../src/tools/explain/parse-request.js';
 import { explainRequest } from '../../src/tools/explain/request.js';
 import { Engine } from '../../src/tools/offline/engine.js';
 import { gateway, gatewayClass, shippedWith, stored } from '../deploy/gateway-support.js';
-import { ingress, ingressClass, rule, service } from '../deploy/objects.js';
-import { issue, tlsSecret } from '../deploy/tls-objects.js';
+import { ingress, ingressClass, rule, service, tlsSecret } from '../support/objects.js';
+import { issue } from '../deploy/tls-objects.js';
 import { PASSED, ScriptedChecker } from '../support/scripted-checker.js';
 
 const CHALLENGE = '/.well-known/acme-challenge/token';

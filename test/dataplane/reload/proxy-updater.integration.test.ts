@@ -12,14 +12,14 @@ import type { ProxyUpdater } from '../../../src/dataplane/reload/proxy-updater.j
 import { ReloadLoop } from '../../../src/dataplane/reload/reload-loop.js';
 import { findHaproxy } from '../../cases/checker-shim.js';
 import { freePorts } from '../../support/free-ports.js';
-import { type HaproxyMaster, startHaproxyMaster } from '../../support/haproxy-master.js';
+import { type Haproxy, startHaproxy } from '../../support/haproxy.js';
 import { makeScratch, type Scratch } from '../../support/scratch.js';
 import { until } from '../../support/until.js';
 
 (findHaproxy() === undefined ? describe.skip : describe)('a local HAProxy', () => {
   let scratch: Scratch;
   let ports: readonly number[];
-  let master: HaproxyMaster;
+  let master: Haproxy;
   let updater: ProxyUpdater;
   let loop: ReloadLoop;
   let term: AbortController;
@@ -69,7 +69,7 @@ backend app
   }
 
   const socket = (): string => join(scratch.path, 'master.sock');
-  const startMaster = async () => (master = await startHaproxyMaster(join(scratch.path, 'current'), socket()));
+  const startMaster = async () => (master = await startHaproxy(join(scratch.path, 'current'), { socket: socket() }));
   const confirmed = (occurrence: string): Promise<void> => until(() => loop.running === occurrence);
   const exported = (sample: string) => until(async () => (await registry.metrics()).includes(sample), 15_000, sample);
   const answer = async (): Promise<string> =>

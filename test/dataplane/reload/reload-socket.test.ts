@@ -11,7 +11,7 @@ import { ReloadError } from '../../../src/dataplane/reload/reload-error.js';
 import { reloadBySocket } from '../../../src/dataplane/reload/reload-socket.js';
 import { findHaproxy } from '../../cases/checker-shim.js';
 import { freePorts } from '../../support/free-ports.js';
-import { startHaproxyMaster, type HaproxyMaster } from '../../support/haproxy-master.js';
+import { startHaproxy, type Haproxy } from '../../support/haproxy.js';
 import { makeScratch, type Scratch } from '../../support/scratch.js';
 import { until } from '../../support/until.js';
 
@@ -41,7 +41,7 @@ async function failure(timeoutMs = 20_000, signal = new AbortController().signal
 }
 
 (canRun ? describe : describe.skip)('the master of a real HAProxy', () => {
-  let haproxy: HaproxyMaster | undefined;
+  let haproxy: Haproxy | undefined;
   let port: number;
 
   beforeEach(async () => void ([port = 0] = await freePorts(1)));
@@ -65,8 +65,8 @@ frontend f
   http-request return status 200 content-type text/plain string ${word}
 `;
   const answer = async (): Promise<string> => (await fetch(`http://127.0.0.1:${port}/`)).text();
-  const start = async (options = ''): Promise<HaproxyMaster> =>
-    (haproxy = await startHaproxyMaster(join(scratch.path, 'current'), `${socket}${options}`));
+  const start = async (options = ''): Promise<Haproxy> =>
+    (haproxy = await startHaproxy(join(scratch.path, 'current'), { socket: `${socket}${options}` }));
   const reload = (): Promise<string | undefined> => reloadBySocket(target(), 20_000, new AbortController().signal);
 
   it('reads the release that the link stands for now, and says which version serves it', async () => {

@@ -10,7 +10,7 @@ import { featuresOf } from '../../../src/dataplane/runtime/features.js';
 import { RuntimeUpdater, type UpdateResult } from '../../../src/dataplane/runtime/runtime-updater.js';
 import { findHaproxy } from '../../cases/checker-shim.js';
 import { makeCa } from '../../support/client-pairs.js';
-import { type HaproxyMaster, startHaproxyMaster } from '../../support/haproxy-master.js';
+import { type Haproxy, startHaproxy } from '../../support/haproxy.js';
 import { makeScratch } from '../../support/scratch.js';
 
 export type Files = Readonly<Record<string, string>>;
@@ -54,7 +54,7 @@ export class RunningProxy {
   readonly logs: string[] = [];
   updater: RuntimeUpdater;
   #files: Files = {};
-  #master: HaproxyMaster | undefined;
+  #master: Haproxy | undefined;
 
   constructor(private readonly sweepIntervalMs = 100) {
     this.updater = this.#newUpdater();
@@ -85,7 +85,7 @@ export class RunningProxy {
   /** Does not tell the updater. */
   async restart(): Promise<void> {
     await this.#master?.stop();
-    this.#master = await startHaproxyMaster(this.target.directory, this.target.socket);
+    this.#master = await startHaproxy(this.target.directory, { socket: this.target.socket });
   }
 
   publish(files: Files): Promise<UpdateResult> {

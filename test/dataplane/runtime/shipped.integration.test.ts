@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { planBetween } from '../../../src/dataplane/runtime/plan-update.js';
 import { manifests, rendergate } from '../../cli/run-cli.js';
-import { ingress, ingressClass, rule, service } from '../../deploy/objects.js';
+import { ingress, ingressClass, rule, service } from '../../support/objects.js';
 import { makeCa } from '../../support/client-pairs.js';
 import { filesIn } from '../../support/files-in.js';
 import { makeScratch } from '../../support/scratch.js';

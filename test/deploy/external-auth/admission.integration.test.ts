@@ -6,7 +6,7 @@ import { rendergate } from '../../cli/run-cli.js';
 import { makeScratch } from '../../support/scratch.js';
 import { backendLines } from '../checked-cluster.js';
 import { type GatewayCluster, openCluster, renderCluster, shippedWith } from '../gateway-support.js';
-import { rule, service } from '../objects.js';
+import { rule, service } from '../../support/objects.js';
 import { nginxClass, protectedIngress } from './objects.js';
 
 const URL = 'https://auth.example.com/check';

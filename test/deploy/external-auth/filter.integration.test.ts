@@ -16,7 +16,7 @@ import {
   referenceGrant,
 } from '../gateway-support.js';
 import { cors, pairs, redirect, requestHeaders } from '../httproute-filters.js';
-import { service } from '../objects.js';
+import { service } from '../../support/objects.js';
 import type { Answer, Ask } from '../site.js';
 
 interface Received {

@@ -9,10 +9,10 @@ import { freePorts } from '../../support/free-ports.js';
 import { makeScratch } from '../../support/scratch.js';
 import { until } from '../../support/until.js';
 import { LiveSite } from '../live-site.js';
-import { rule, service } from '../objects.js';
+import { rule, service, tlsSecret } from '../../support/objects.js';
 import { type Origin, type Seen, startOrigin } from '../origin.js';
 import { type Answer, type Ask, send } from '../site.js';
-import { issue, tlsSecret } from '../tls-objects.js';
+import { issue } from '../tls-objects.js';
 import { nginxClass, protectedIngress } from './objects.js';
 import { type OidcProvider, startOidcProvider } from './oidc-provider.js';
 

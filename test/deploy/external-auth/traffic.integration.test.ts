@@ -9,7 +9,7 @@ import { freePorts } from '../../support/free-ports.js';
 import { makeScratch } from '../../support/scratch.js';
 import { until } from '../../support/until.js';
 import { LiveSite, type Output } from '../live-site.js';
-import { rule, service } from '../objects.js';
+import { rule, service } from '../../support/objects.js';
 import { type Origin, type Seen, startOrigin } from '../origin.js';
 import { type Ask, send } from '../site.js';
 import { issue } from '../tls-objects.js';

@@ -8,9 +8,9 @@ import { until } from '../../support/until.js';
 import { caBundle, tlsPolicy } from '../backend-tls-objects.js';
 import { backendRef, gateway, GATEWAY_GROUP, gatewayClass, httpRoute, prefixRule } from '../gateway-support.js';
 import { LiveSite, type Output } from '../live-site.js';
-import { service } from '../objects.js';
+import { service, tlsSecret } from '../../support/objects.js';
 import { startOrigin } from '../origin.js';
-import { issue, tlsSecret } from '../tls-objects.js';
+import { issue } from '../tls-objects.js';
 import { passthroughListener, tcpListener, tcpRoute, terminatingListener, tlsRoute } from './objects.js';
 
 const CLIENT = '127.0.0.7';

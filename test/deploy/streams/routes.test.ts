@@ -2,8 +2,8 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { problemsOf } from '../gateway-status.js';
 import { backendRef, deleted, gateway, type GatewayCluster, gatewayClass } from '../gateway-support.js';
 import { HTTP_LISTENER, httpRoute, openCluster, prefixRule, referenceGrant } from '../gateway-support.js';
-import { service } from '../objects.js';
-import { issue, tlsSecret } from '../tls-objects.js';
+import { service, tlsSecret } from '../../support/objects.js';
+import { issue } from '../tls-objects.js';
 import { passthroughListener, tcpListener, tcpRoute, terminatingListener, tlsRoute } from './objects.js';
 
 interface Conditions {

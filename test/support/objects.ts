@@ -1,4 +1,6 @@
-/** Objects of a cluster whose Services lead to local ports, for the shipped configuration. */
+import type { Pair } from './client-pairs.js';
+
+/** The class that `ingress` names, which the shipped configuration serves. */
 export const ingressClass = {
   apiVersion: 'networking.k8s.io/v1',
   kind: 'IngressClass',
@@ -28,18 +30,30 @@ export function service(namespace: string, name: string, port?: number): object[
 
 export const to = (name: string): object => ({ service: { name, port: { number: 80 } } });
 
-/** `annotations` without their prefix. */
+type Annotations = Readonly<Record<string, string>>;
+
+function withPrefix(prefix: string, annotations: Annotations): Annotations {
+  return Object.fromEntries(
+    Object.entries(annotations).map(([key, value]) => [key.includes('/') ? key : `${prefix}/${key}`, value]),
+  );
+}
+
+export function nginxAnnotations(annotations: Annotations): Annotations {
+  return withPrefix('nginx.ingress.kubernetes.io', annotations);
+}
+
+/** An Ingress of the class `haproxy`, unless `spec` names another. Annotations without a prefix get `rendergate.dev/`. */
 export function ingress(
   namespace: string,
   name: string,
   spec: object,
-  annotations: Readonly<Record<string, string>> = {},
+  annotations: Annotations = {},
+  metadata: object = {},
 ): object {
-  const own = Object.entries(annotations).map(([key, value]) => [`rendergate.dev/${key}`, value]);
   return {
     apiVersion: 'networking.k8s.io/v1',
     kind: 'Ingress',
-    metadata: { name, namespace, annotations: Object.fromEntries(own) },
+    metadata: { name, namespace, annotations: withPrefix('rendergate.dev', annotations), ...metadata },
     spec: { ingressClassName: 'haproxy', ...spec },
   };
 }
@@ -47,4 +61,15 @@ export function ingress(
 export function rule(host: string | undefined, ...paths: [type: string, path: string, service: string][]): object {
   const http = { paths: paths.map(([pathType, path, name]) => ({ pathType, path, backend: to(name) })) };
   return host === undefined ? { http } : { host, http };
+}
+
+/** `title` is "namespace/name". */
+export function secret(title: string, texts: Record<string, string>, type = 'Opaque'): object {
+  const [namespace, name] = title.split('/');
+  const data = Object.entries(texts).map(([key, text]) => [key, Buffer.from(text).toString('base64')] as const);
+  return { apiVersion: 'v1', kind: 'Secret', type, metadata: { namespace, name }, data: Object.fromEntries(data) };
+}
+
+export function tlsSecret(title: string, { cert, key }: Pair): object {
+  return secret(title, { 'tls.crt': cert, 'tls.key': key }, 'kubernetes.io/tls');
 }
