@@ -8,7 +8,7 @@ const agent = new Agent({ keepAlive: true });
 
 /** The Pod port of the only Gateway in this output. */
 export function gatewayPort(output: string): number {
-  const port = /^\s*bind \S*:(\d+) .*\bname /m.exec(readFileSync(join(output, 'haproxy.cfg'), 'utf8'))?.[1];
+  const port = /^\s*bind \S*:(\d+) .*\bname (?!https?\b)/m.exec(readFileSync(join(output, 'haproxy.cfg'), 'utf8'))?.[1];
   if (port === undefined) throw new Error('the output has no bind line for a Gateway');
   return Number(port);
 }

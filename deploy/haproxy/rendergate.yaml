@@ -304,6 +304,7 @@ spec:
     external-auth-proxy: { templateFile: external-auth/proxy.eta }
     external-auth-tls: { templateFile: external-auth/tls.eta }
     # Rules that both frontends have.
+    frontend-handover: { templateFile: proxy/frontend-handover.eta }
     frontend-headers: { templateFile: proxy/frontend-headers.eta }
     frontend-settings: { templateFile: settings/frontend.eta }
     frontend-target: { templateFile: proxy/frontend-target.eta }
@@ -317,6 +318,7 @@ spec:
     gateway-global: { templateFile: gateway/global.eta, requires: [gateways] }
     gateway-frontend: { templateFile: gateway/frontend.eta, requires: [gateways] }
     gateway-sessions: { templateFile: routes/session.eta, requires: [gatewayclasses, gateways] }
+    gateway-handover: { templateFile: gateway/handover.eta, requires: [gateways] }
     gateway-binds: { templateFile: gateway/binds.eta, requires: [gateways] }
     stream-frontend: { templateFile: streams/frontend.eta, requires: [gateways] }
 

@@ -21,7 +21,7 @@ const SHIPPED_LINES: ReadonlySet<string> = new Set([
 ]);
 /** The shipped sockets beside the master socket. The rest of such a line is checked. */
 const SHIPPED_SOCKET =
-  /^(\s*(?:bind|server [\w-]+|stats socket)) "unix@\$\{RENDERGATE_MASTER_SOCKET\}\.(?:peers|tls|stats|latency)" /;
+  /^(\s*(?:bind|server [\w.:-]+|stats socket)) "unix@\$\{RENDERGATE_MASTER_SOCKET\}\.(?:peers|https?|stats|latency|\d+-[\da-f]{12})"(?=[ ,])/;
 /** A port that the Pod declares, in a condition or at the end of an address. */
 const POD_PORT = /(?<=[(:])"\$\{?RENDERGATE_(?:HTTPS?|STATUS)_PORT\}?"/g;
 
@@ -64,7 +64,7 @@ export function unsafeLines(files: readonly CheckFile[]): CheckFinding[] {
   let isInBackend = false;
   mains[0]?.text.split('\n').forEach((line, index) => {
     if (SHIPPED_LINES.has(line.trim())) return;
-    const all = splitWords(line.replace(SHIPPED_SOCKET, '$1 unix@socket ').replace(POD_PORT, '0'));
+    const all = splitWords(line.replace(SHIPPED_SOCKET, '$1 unix@socket').replace(POD_PORT, '0'));
     if (all === undefined) return refuse(index + 1, 'environment variables, unclosed quotes or non-ASCII escapes');
     if (loadsShippedScript(all, files)) return;
     const words = all[0] === 'no' ? all.slice(1) : all;

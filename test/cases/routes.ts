@@ -6,6 +6,7 @@ import { connect as connectTcp, type AddressInfo, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { connect as connectTls } from 'node:tls';
 
+import { withoutPrivateSockets } from '../support/haproxy.js';
 import { makeScratch } from '../support/scratch.js';
 import type { Scratch } from '../support/scratch.js';
 import type { Route } from './case-schema.js';
@@ -74,7 +75,7 @@ async function startProxy(
 
 /** Every server becomes one of ours, every bind line a Unix socket: no port is taken twice on this machine. */
 function rewrite(text: string, backends: ReadonlyMap<string, Server>, folder: string, entrances: Entrance[]): string {
-  const local = text.replace(NOT_HERE, '').replace(SERVER_ADDRESS, (address) => localAddress(backends, address));
+  const local = withoutPrivateSockets(text).replace(NOT_HERE, '').replace(SERVER_ADDRESS, (address) => localAddress(backends, address));
   return local.replace(/^(\s*bind\s+)(?:'[^']*'|"[^"]*"|\S+)(.*)$/gm, (line, start: string, options: string) => {
     // These sockets exist only in a Pod.
     if (line.includes('${RENDERGATE_')) return line;

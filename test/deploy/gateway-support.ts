@@ -168,7 +168,7 @@ export async function openGatewaySite(
   const ports = new Map<string, number>();
   const lines: string[] = [];
   for (const line of files.get('haproxy.cfg')?.split('\n') ?? []) {
-    const socket = /^\s*bind .* name (\S+)/.exec(line)?.[1];
+    const socket = /^\s*bind .* name (?!https?\b)(\S+)/.exec(line)?.[1];
     if (socket !== undefined) ports.set(socket, (await freePorts(1))[0] ?? 0);
     lines.push(socket === undefined ? line : line.replace(/bind \S+/, `bind 127.0.0.1:${ports.get(socket)}`));
   }

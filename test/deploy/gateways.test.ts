@@ -221,9 +221,10 @@ test('with useListenerPorts, the oldest Gateway gets a port that Ingresses do no
   };
   const cluster = await openCluster([gatewayClass, older, newer], settings, undefined, scratch.folder('standalone'));
   const files = await cluster.files().finally(() => cluster.close());
-  expect(files.get('haproxy.cfg')?.match(/bind .* name .*/g)).toEqual([
-    'bind 127.0.0.1:80 name shop_older_80 accept-proxy',
-    'bind :::80 name shop_older_80 v6only accept-proxy',
+  expect(files.get('haproxy.cfg')?.match(/[\d.:]*:80 name .*/g)).toEqual([
+    '127.0.0.1:80 name shop_older_80 accept-proxy mode 600',
+    '127.0.0.1:80 name shop_older_80 accept-proxy',
+    ':::80 name shop_older_80 v6only accept-proxy',
   ]);
   expect(await servicesIn('standalone')).toBe('');
   expect(problemsOf(cluster, older)).toEqual([]);

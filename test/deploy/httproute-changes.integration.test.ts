@@ -2,6 +2,7 @@ import { Agent } from 'node:http';
 
 import { planBetween } from '../../src/dataplane/runtime/plan-update.js';
 import { type Files, RunningProxy } from '../dataplane/runtime/running-proxy.js';
+import { withoutPrivateSockets } from '../support/haproxy.js';
 import { PASSED, ScriptedChecker } from '../support/scripted-checker.js';
 import {
   backendRef,
@@ -66,10 +67,10 @@ afterAll(async () => {
 /** Moves the Gateway to the proxy's `http.sock`, and the other frontends to sockets next to it. */
 function onUnixSockets(files: ReadonlyMap<string, string>, proxy: RunningProxy): Files {
   const config = (files.get('haproxy.cfg') ?? '').replace(
-    /bind \S+:(\d+)\S*( name)?/g,
+    /bind \S+:(\d+)\S*( name(?! https?\b))?/g,
     (_, port: string, name = '') => `bind ${proxy.path(name ? 'http.sock' : `${port}.sock`)}${name}`,
   );
-  return { ...Object.fromEntries(files), 'haproxy.cfg': config };
+  return { ...Object.fromEntries(files), 'haproxy.cfg': withoutPrivateSockets(config) };
 }
 
 test('changes of paths, matches, hostnames and weights need no reload and fail no request', async () => {

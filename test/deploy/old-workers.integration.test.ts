@@ -1,13 +1,12 @@
 import { once } from 'node:events';
+import { statSync } from 'node:fs';
 import { Agent, createServer, type IncomingMessage, request, type RequestOptions, type Server } from 'node:http';
 import { connect as connectHttp2 } from 'node:http2';
 import { type AddressInfo, connect, type Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
 import { connect as connectTls } from 'node:tls';
-import { afterAll, afterEach, describe, expect, it } from '@jest/globals';
-import { startHandover } from '../../src/dataplane/handover/request-handover.js';
-import { findHaproxy } from '../cases/checker-shim.js';
+import { afterAll, afterEach, describe, expect, it, jest } from '@jest/globals';
 import { makeCa, sign } from '../support/client-pairs.js';
 import { freePorts } from '../support/free-ports.js';
 import { until } from '../support/until.js';
@@ -15,6 +14,7 @@ import { gateway, gatewayClass, httpRoute, prefixRule } from './gateway-objects.
 import { LiveSite, type Output } from './live-site.js';
 import { ingress, ingressClass, rule, secret, service, tlsSecret } from '../support/objects.js';
 import { send } from './site.js';
+import { passthroughListener, tcpListener, tcpRoute, terminatingListener, tlsRoute } from './streams/objects.js';
 import { issue } from './tls-objects.js';
 
 const CLIENT = '127.0.0.7';
@@ -52,7 +52,7 @@ async function replyOf(response: IncomingMessage): Promise<Reply> {
   return { status, location: headers.location, ...(status === 200 && JSON.parse(body)) };
 }
 
-(findHaproxy() === undefined ? describe.skip : describe)('after a reload', () => {
+describe('after a reload', () => {
   const pods = Promise.all(['v1', 'v2', 'v3'].map(startPod));
   const sockets: Socket[] = [];
   let site: LiveSite;
@@ -88,17 +88,13 @@ async function replyOf(response: IncomingMessage): Promise<Reply> {
     ]);
   }
 
+  /** With this variable from start-haproxy.sh, the private sockets are files. Without it, they are abstract. */
+  const withScript = () => ({ RENDERGATE_MASTER_SOCKET: site.socket });
+
   const needingReload = (output: Output, mark: number): Output => ({
     ...output,
     'haproxy.cfg': `${output['haproxy.cfg']}\nbackend neighbour_${mark}\n`,
   });
-
-  async function reloadWithoutKey(): Promise<void> {
-    const [old] = (await site.master.state()).workers;
-    await site.ask('reload');
-    await until(async () => (await site.master.state()).workers.some((worker) => worker !== old));
-    await until(async () => !(await site.ask(`@!${old} show info`)).includes('Stopping: 0'));
-  }
 
   /** Makes one request. The result sends further ones on the same connection. */
   async function idle(host: string, port: number, { isTls = false, preface = '' } = {}) {
@@ -212,33 +208,71 @@ async function replyOf(response: IncomingMessage): Promise<Reply> {
     expect(await late()).toMatchObject({ status: 307, location: '/./' });
   });
 
-  it('only an old worker can state a client address', async () => {
+  it('only the private socket accepts a claimed client address', async () => {
     site = await LiveSite.create();
-    await site.start(await version(1, [hosted('closed', { 'allow-source-range': `${CLIENT}/32` })]));
-    const statusWith = async (key?: string): Promise<number> => {
-      const headers = {
-        'x-rendergate-handover-client': CLIENT,
-        ...(key !== undefined && { 'x-rendergate-handover': key }),
-      };
-      return (await send({ host: 'closed.test', headers }, site.ports.http)).status;
+    await site.start(await version(1, [hosted('closed', { 'allow-source-range': `${CLIENT}/32` })]), withScript());
+    const claim = async (to): Promise<string> => {
+      const socket = connect(to);
+      socket.write(`PROXY TCP4 ${CLIENT} 127.0.0.1 1000 80\r\nGET / HTTP/1.0\r\nhost: closed.test\r\n\r\n`);
+      return (await text(socket)).split(' ')[1];
     };
-    const guesses = () => Promise.all([undefined, '', '/', '-/-', 'wrong/'].map(statusWith));
-    expect(await guesses()).toEqual([403, 421, 421, 421, 421]);
-    await reloadWithoutKey();
-    expect(await guesses()).toEqual([403, 425, 425, 425, 425]);
+    expect(await claim({ host: '127.0.0.1', port: site.ports.http })).toBe('400');
+    expect(await claim({ path: `${site.socket}.http` })).toBe('200');
+    for (const name of ['http', 'https']) expect(statSync(`${site.socket}.${name}`).mode & 0o777).toBe(0o600);
   });
 
-  it('a request waits for the key of the new worker', async () => {
+  it('a request that a worker of 0.2.0 passes to the public port is not served under the address of the proxy', async () => {
     site = await LiveSite.create();
-    await site.start(await version(1));
-    const ask = await idle('web.test', site.ports.https, { isTls: true });
-    const [old] = (await site.master.state()).workers;
-    await reloadWithoutKey();
-    await site.ask(`experimental-mode on; @!${old} set var proc.replaced bool(1)`);
-    const reply = ask({ method: 'POST' }, 'data');
-    await until(async () => /^CumSslConns: [1-9]/m.test(await site.ask('@1 show info')));
-    await startHandover(site.socket, await site.master.state(), new AbortController().signal);
-    expect(await reply).toMatchObject({ status: 200, body: 'data', headers: { 'x-forwarded-proto': 'https' } });
+    await site.start(await version(1, [hosted('closed', { 'allow-source-range': '127.0.0.1/32' })]));
+    const headers = { 'x-rendergate-handover': 'key/', 'x-rendergate-handover-client': CLIENT };
+    const reply = await send({ host: 'closed.test', path: '/a?b', headers }, site.ports.http);
+    expect(reply).toMatchObject({ status: 307, headers: { location: '/./a?b' } });
+  });
+
+  it('idle HTTPS connections are served while another host starts and stops passthrough', async () => {
+    site = await LiveSite.create();
+    const without = await version(1);
+    await site.start(without, withScript());
+    for (const next of [await version(1, [hosted('vault', { 'ssl-passthrough': 'true' })]), without]) {
+      const ask = await idle('web.test', site.ports.https, { isTls: true });
+      await site.deploy(next);
+      expect(await ask({ method: 'POST' }, 'data')).toMatchObject({ status: 200, headers: { 'x-real-ip': CLIENT } });
+    }
+  });
+
+  describe('a request on a port that has changed its purpose reaches no Pod', () => {
+    const https = (port) => terminatingListener('tls', port, undefined, 'HTTPS');
+    const validation = { caCertificateRefs: [{ group: '', kind: 'Secret', name: 'ca' }] };
+    const route = (parent) =>
+      httpRoute('shop', 'other', { parentRefs: [{ name: parent }], rules: [prefixRule('/', 'web')] });
+    const second = { spec: { parentRefs: [{ name: 'second' }] }, to: ['web'] };
+    const changes = {
+      passthrough: (port) => [
+        gateway('shop', 'second', [passthroughListener('tls', port)]),
+        tlsRoute('other', ['route.test'], second),
+      ],
+      TCP: (port) => [gateway('shop', 'second', [tcpListener('tcp', port)]), tcpRoute('other', second)],
+      'another Gateway': (port) => [gateway('shop', 'third', [https(port)]), route('third')],
+      'client validation': (port) => [
+        gateway('shop', 'second', [https(port)], { tls: { frontend: { default: { validation } } } }),
+        route('second'),
+      ],
+    };
+
+    it.each(Object.entries(changes))('%s', async (name, change) => {
+      site = await LiveSite.create();
+      const [port] = await freePorts(1);
+      await site.start(await version(1, [gateway('shop', 'second', [https(port)]), route('second')]), withScript());
+      const next = await version(2, change(port));
+      const ask = await idle('route.test', port, { isTls: true });
+      const onConnection = jest.fn();
+      const pod = (await pods)[1].on('connection', onConnection);
+      await site.deploy(next);
+      // With TLS 1.3, the old worker may learn of a refused handshake only after it has sent the request.
+      expect(name === 'client validation' ? [307, 502] : [307]).toContain((await ask()).status);
+      pod.off('connection', onConnection);
+      expect(onConnection).not.toHaveBeenCalled();
+    });
   });
 
   it('no request on a keep-alive connection fails', async () => {

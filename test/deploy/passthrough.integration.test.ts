@@ -209,6 +209,6 @@ it('the operator can turn it off', async () => {
 
 it('HAProxy terminates TLS on the public port while no host is passed through', async () => {
   const files = await renderCluster([...BASE, hosted('shop/app', 'app.test', '/', { 'ssl-passthrough': 'false' })]);
-  expect(files.get('haproxy.cfg')).toContain('bind *:8443 ssl');
+  expect(files.get('haproxy.cfg')).toContain(',*:8443 name https ssl');
   expect(files.get('haproxy.cfg')).not.toContain('passthrough');
 });

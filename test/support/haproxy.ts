@@ -102,3 +102,8 @@ export async function serveFiles(files: Iterable<readonly [name: string, text: s
     throw error;
   }
 }
+
+/** For a test that moves the public ports to Unix sockets, which the frontends would take for their private ones. */
+export function withoutPrivateSockets(config: string): string {
+  return config.replace(/^ *tcp-request connection expect-proxy layer4 if !\{ src -m found \}.*\n/gm, '');
+}

@@ -56,7 +56,7 @@ export async function observe(
 async function instrumented(config: string, ports: Map<string, number>): Promise<string> {
   const lines: string[] = [];
   for (const line of config.split('\n')) {
-    const [, former, name] = /^\s*bind \S+:(\d+)(?:.* name (\S+))?/.exec(line) ?? [];
+    const [, former, name] = /^\s*bind \S+:(\d+)(?:.* name (?!https?\b)(\S+))?/.exec(line) ?? [];
     if (former === undefined) lines.push(line);
     else {
       const [port = 0] = await freePorts(1);

@@ -1,6 +1,5 @@
 // HAProxy cannot send a request to a second server once a response has arrived. So error-pages.lua fetches the page
 // through an internal frontend, from a backend that each object has for that purpose.
-import { sha256, toJson } from 'rendergate';
 import { isName } from '../common/fields.js';
 import { type ExtraContext, invalidSetting } from '../common/settings.js';
 import type { RouteNames } from './fallback.js';
@@ -22,11 +21,6 @@ export const PAGE_TIMEOUT_SECONDS = 5;
 export function errorPagesBackend(namespace: string, object: string, upstream: Upstream): Backend {
   const policy = { timeouts: { server: `${PAGE_TIMEOUT_SECONDS}s` } };
   return { name: `${namespace}_${object}${PAGES_SUFFIX}`, policy, upstream };
-}
-
-/** Abstract sockets belong to the network namespace, so proxies that share one need different names. */
-export function errorPagesSocket({ bind, status }: ExtraContext): string {
-  return `abns@rendergate-errors-${sha256(toJson([bind?.http ?? [], status?.bind ?? ''])).slice(0, 8)}`;
 }
 
 /** The operator's Service for objects that name none. */

@@ -1,4 +1,4 @@
-import { isCidr, sha256, toJson } from 'rendergate';
+import { isCidr } from 'rendergate';
 import type { ParseContext } from '../annotations/types.js';
 import type { LogFormat } from '../backend/model.js';
 import { isHost } from '../common/hostnames.js';
@@ -109,9 +109,4 @@ function globalOptions(given: Record<string, unknown>): AuthOptions | undefined 
     authTimeout: read('timeout', parseTimeoutSeconds),
   };
   return authUrl && { authUrl, ...options };
-}
-
-/** The address of the internal frontend. Two proxies on one host have different listeners, so they get different ones. */
-export function internalSocket({ bind, status }: ExtraContext): string {
-  return `abns@rendergate-auth-${sha256(toJson([bind?.http ?? [], status?.bind ?? ''])).slice(0, 8)}`;
 }

@@ -45,7 +45,8 @@ function publishHttpSocket(
     if (validation.isOptional) options.push('ca-ignore-err', 'all', 'crt-ignore-err', 'all');
     shared.publish('verifying-socket', name, true);
   }
-  shared.publish('socket', name, { name, podPort, options, validation, isInternal });
+  const protocol = certificates.length > 0 ? 'https' : 'http';
+  shared.publish('socket', name, { name, podPort, protocol, options, validation, isInternal });
 }
 
 function asksForValidation({ item }: GatewayInstance, port: number): boolean {

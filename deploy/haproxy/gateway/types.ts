@@ -126,6 +126,7 @@ export type GatewaySpec = {
 export interface BoundSocket {
   name: string;
   podPort: number;
+  protocol: 'http' | 'https';
   options: string[];
   validation: ClientValidation | null;
   /** The frontend `streams` has the port, and passes the HTTPS connections on. */

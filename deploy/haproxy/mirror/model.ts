@@ -1,7 +1,5 @@
 // The part of the backend model that sends copies of requests to other backends.
-import { sha256, toJson } from 'rendergate';
 import type { Target } from '../backend/model.js';
-import type { ExtraContext } from '../common/settings.js';
 
 export interface Mirroring {
   /** mirror.lua limits the copies in progress for each of these two. */
@@ -22,8 +20,3 @@ export interface Mirror {
 export const MIRROR_SCRIPT = 'mirror.lua';
 export const MIRROR_SUFFIX = ':mirror';
 export const MIRROR_TIMEOUT_SECONDS = 10;
-
-/** Abstract sockets belong to the network namespace, so proxies that share one need different names. */
-export function mirrorSocket({ bind, status }: ExtraContext): string {
-  return `abns@rendergate-mirror-${sha256(toJson([bind?.http ?? [], status?.bind ?? ''])).slice(0, 8)}`;
-}

@@ -19,11 +19,18 @@ export function directiveLines(directives: Directives): SafeText {
  * HAProxy fails to start with it on a node without IPv6. `v6only` keeps 192.0.2.1 from appearing as ::ffff:192.0.2.1.
  * @param port Follows an address that ends with ":".
  */
+export function bindArguments(address: string, ipFamily: IpFamily, options: string[], port = text``): SafeText[] {
+  const addresses = [text`${address}${port}`];
+  if (ipFamily === 'ipv6' && address.startsWith('*:')) addresses.push(text`${`::${address.slice(1)}`}${port} v6only`);
+  return addresses.map((one) => withOptions(one, options));
+}
+
 export function bindLines(address: string, ipFamily: IpFamily, options: string[] = [], port = text``): SafeText {
-  const binds = [text`  bind ${address}${port}`];
-  if (ipFamily === 'ipv6' && address.startsWith('*:'))
-    binds.push(text`  bind ${`::${address.slice(1)}`}${port} v6only`);
-  return lines(binds.map((bind) => options.reduce((line, option) => text`${line} ${option}`, bind)));
+  return lines(bindArguments(address, ipFamily, options, port).map((words) => text`  bind ${words}`));
+}
+
+export function withOptions(line: SafeText, options: string[]): SafeText {
+  return options.reduce((result, option) => text`${result} ${option}`, line);
 }
 
 /** Ends the text of an extension point with a line break, unless it is empty. */

@@ -2,6 +2,7 @@ import { lines, type SafeText, text } from 'rendergate';
 import type { IpFamily } from '../common/ip-family.js';
 import type { ExtraContext } from '../common/settings.js';
 import { bindLines, wholeLines } from './directives.js';
+import { isTcpAddress, sharedBindLines } from './private-sockets.js';
 import { proxySettings } from './settings.js';
 
 type PortName = 'http' | 'https' | 'status';
@@ -38,13 +39,22 @@ export function portBinds(
   name: PortName,
   ipFamily: IpFamily,
   options: string[] = [],
+  { hasPrivateSocket = false } = {},
 ): SafeText {
   const addresses = addressesOf(extraContext)[name];
-  const binds = wholeLines(lines(addresses.map((address) => bindLines(address, ipFamily, options))));
+  const shared = hasPrivateSocket ? addresses.findIndex(isTcpAddress) : -1;
+  // The name tells the rules that a connection can be handed over.
+  const optionsOf = (address: string): string[] =>
+    hasPrivateSocket && isTcpAddress(address) ? ['name', name, ...options] : options;
+  const linesOf = (address: string, at: number): SafeText =>
+    at === shared
+      ? sharedBindLines(extraContext, name, address, ipFamily, optionsOf(address))
+      : bindLines(address, ipFamily, optionsOf(address));
+  const binds = wholeLines(lines(addresses.map(linesOf)));
   const [host, ports] = [hostOf(addresses[0]), [...boundPorts(extraContext)]];
   if (host === undefined || ports.length > MAX_COMPARED_PORTS) return binds;
   const variable = `RENDERGATE_${name.toUpperCase()}_PORT`;
   const isOther = ports.map((port) => ` && !streq("$${variable}",${port})`).join('');
-  const declared = bindLines(`${host}:`, ipFamily, options, text([`"\${${variable}}"`]));
+  const declared = bindLines(`${host}:`, ipFamily, optionsOf(host), text([`"\${${variable}}"`]));
   return text`${binds}${text([`.if defined(${variable})${isOther}`])}\n${declared}\n.endif\n`;
 }

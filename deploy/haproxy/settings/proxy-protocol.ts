@@ -24,17 +24,10 @@ export function proxyProtocol({ proxyProtocol: given, bind }: ExtraContext): Pro
   return { isAccepted: enabled || hasOption, networks: enabled ? networks : [] };
 }
 
-/** Whole lines that define the ACL `sends_proxy` on an address. */
-export function senderAcl(networks: string[], address: 'src' | 'fc_dst'): SafeText {
-  return join(
-    networks.map((network) => text`  acl sends_proxy ${address} -n ${network}\n`),
-    text``,
-  );
-}
-
 /** Whole lines for a frontend with public sockets. They precede its other rules. HAProxy 2.6 ignores them in `defaults`. */
 export function expectProxyRules(extraContext: ExtraContext): SafeText {
   const { networks } = proxyProtocol(extraContext);
   if (networks.length === 0) return text``;
-  return text`${senderAcl(networks, 'src')}  tcp-request connection expect-proxy layer4 if sends_proxy\n`;
+  const acls = networks.map((network) => text`  acl sends_proxy src -n ${network}\n`);
+  return text`${join(acls, text``)}  tcp-request connection expect-proxy layer4 if sends_proxy\n`;
 }

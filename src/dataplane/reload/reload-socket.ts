@@ -89,7 +89,7 @@ class MasterReload {
         const after = await this.#outcome(before);
         if (hasRestarted(before, after)) continue;
         const { oldWorkers, version } = after;
-        const warning = await startHandover(this.#path, after, this.signal);
+        const warning = await startHandover(this.#path, oldWorkers, this.signal);
         if (warning !== undefined) this.listeners.onWarning?.(warning);
         await this.listeners.onReplaced?.(before.workers.filter((worker) => oldWorkers.includes(worker)));
         for (const cut of await endOldWorkers(this.target, oldWorkers, this.signal)) this.listeners.onCut?.(cut);
