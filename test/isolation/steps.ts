@@ -206,9 +206,11 @@ async function rollAfterReload(context: Context): Promise<void> {
   });
 }
 
-async function causeReload({ world, newName }: Context, change: Change): Promise<void> {
+/** HAProxy 3.4 adds a backend without a reload, unless it needs a new profile. A new timeout does. */
+async function causeReload({ world, random, newName }: Context, change: Change): Promise<void> {
   const name = newName();
-  await world.store([site(`${HOSTILE}/${name}`, `${name}.evil.test`, 'app')]);
+  const annotations = { 'timeout-server': `${61_000 + random.int(1_000_000)}ms` };
+  await world.store([site(`${HOSTILE}/${name}`, `${name}.evil.test`, 'app', annotations)]);
   await world.publish(change);
 }
 
