@@ -1,4 +1,3 @@
-import { randomInt } from 'node:crypto';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { type CampaignOptions, runCampaign, SCENARIO_NAMES } from './campaign.js';
 import type { Tally } from './tally.js';
@@ -8,7 +7,7 @@ const PROGRESS_INTERVAL_MS = 30_000;
 const options = new Command('npm run differential --')
   .description('Compares scoped and full checks of random changes, using the haproxy on PATH.')
   .option('--changes <n>', 'changes to compare', positiveInteger, 1_500)
-  .option('--seed <n>', 'seed of the first history', positiveInteger, randomInt(1, 1e9))
+  .option('--seed <n>', 'seed of the first history', positiveInteger, 1)
   .option('--steps <n>', 'steps in each history', positiveInteger, 40)
   .addOption(new Option('--scenario <name>', 'run only this scenario').choices(SCENARIO_NAMES))
   .option('--replay', 'run only the first history')

@@ -1,6 +1,6 @@
 import { generateKeyPairSync } from 'node:crypto';
 import type { ObjectChange } from '../../src/render/protocol/objects.js';
-import { ingress, ingressClass, rule, service, to } from '../support/objects.js';
+import { ingress, ingressClass, rule, service, tlsSecret, to } from '../support/objects.js';
 import type { Random } from '../fuzz/random.js';
 import { pairOf } from '../support/x509-builder.js';
 import { changeOf, configOf, type KeyPairs, type Workload } from './workload.js';
@@ -41,13 +41,13 @@ export function shippedWorkload(random: Random, [one, two]: KeyPairs): Workload 
   const pairs = [one, two, { ...one, cert: one.cert + one.ca }, { ...one, key: two.key }, unusable];
   const makers = {
     ingresses: (name: string) => randomIngress(random, name, random.chance(25) ? [random.pick(BAD)] : []),
-    secrets: (name: string) => secret(name, random.pick(pairs)),
+    secrets: (name: string) => tlsSecret(`test/${name}`, random.pick(pairs)),
     services: (name: string) => randomService(random, name),
     endpointslices: (name: string) => randomSlice(random, name),
   };
   const initial = NAMES.flatMap((name) => [
     changeOf('ingresses', name, randomIngress(random, name, [])),
-    changeOf('secrets', name, secret(name, one)),
+    changeOf('secrets', name, tlsSecret(`test/${name}`, one)),
     changeOf('services', name, makers.services(name)),
     changeOf('endpointslices', name, makers.endpointslices(name)),
   ]);
@@ -92,15 +92,5 @@ function randomSlice(random: Random, name: string): object {
     endpoints: random
       .some([1, 2, 3, 4], 60)
       .map((host) => ({ addresses: [`127.0.0.${host}`], conditions: { ready: random.chance(85) } })),
-  };
-}
-
-function secret(name: string, { cert, key }: { readonly cert: string; readonly key: string }): object {
-  return {
-    apiVersion: 'v1',
-    kind: 'Secret',
-    metadata: { namespace: 'test', name },
-    type: 'kubernetes.io/tls',
-    data: { 'tls.crt': btoa(cert), 'tls.key': btoa(key) },
   };
 }

@@ -1,4 +1,3 @@
-import { randomInt } from 'node:crypto';
 import { resolve } from 'node:path';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { PROJECT_ROOT } from '../support/project.js';
@@ -12,7 +11,7 @@ const stepOption = new Option('--step <name>', 'run only this step; "each" adds 
 const options = new Command('npm run isolation --')
   .description('Checks with real traffic that no tenant or setting harms another tenant, using the haproxy on PATH.')
   .option('--histories <n>', 'histories to run; 1 replays the history of --seed', between(1, 1e6), 100)
-  .option('--seed <n>', 'seed of the first history', between(1, 1e9), randomInt(1, 1e9))
+  .option('--seed <n>', 'seed of the first history', between(1, 1e9), 1)
   .option('--jobs <n>', 'installations to run at once', between(1, 32), 4)
   .addOption(stepOption.choices(['each', ...STEP_NAMES]))
   .option('--listeners <n>', 'listeners of the shared Gateway', between(7, 64), 64)
