@@ -1,7 +1,7 @@
 import type { TemplateCompartment } from '../../src/template/compartment.js';
 import { runBounded, TimedOut } from '../../src/render/worker/run-bounded.js';
 import { type FuzzConfig, randomConfig, renderConfigOf } from './fuzz-config.js';
-import { Difference } from './comparison.js';
+import { Crash, Difference } from './comparison.js';
 import { History } from './history.js';
 import { Random } from './random.js';
 import { type RecordingContext, recordingContext } from './recording-host.js';
@@ -14,13 +14,20 @@ const CONFIGS = 400;
 const COLD_EVERY = 4;
 /** A little more than the reviews' own bound, which costs them nothing then. */
 const LONGEST_MS = 70_000;
+/** Longer than most renders take here. Each preempted render costs this time. */
+const PREEMPT_AFTER_MS = 8;
 /** Histories that shrinking may run; more is patience without profit. */
 const SHRINK_RUNS = 3_000;
 
-/** A history that fails, made as small as it gets. */
-export interface Failure {
-  readonly seed: number;
+interface Problem {
+  /** A crash is an exception or an endless render. Only a difference comes from a comparison. */
+  readonly kind: 'difference' | 'crash';
   readonly message: string;
+}
+
+/** A history that fails, made as small as it gets. */
+export interface Failure extends Problem {
+  readonly seed: number;
   readonly config: FuzzConfig;
   readonly steps: readonly Step[];
 }
@@ -37,17 +44,18 @@ export class Campaign {
     const { config, context } = this.#configuration(random.int(CONFIGS));
     const steps = randomSteps(random);
     this.tally.histories++;
-    const message = tryHistory(config, context, steps, this.tally, COLD_EVERY);
-    if (message === undefined) return undefined;
-    return shrinks ? this.#shrink({ seed, message, config, steps }) : { seed, message, config, steps };
+    const problem = tryHistory(config, context, steps, this.tally, COLD_EVERY);
+    if (problem === undefined) return undefined;
+    const failure = { ...problem, seed, config, steps };
+    return shrinks ? this.#shrink(failure) : failure;
   }
 
   /** Runs a history that was saved. */
   replay({ seed, config, steps }: Pick<Failure, 'seed' | 'config' | 'steps'>): Failure | undefined {
     const context = recordingContext(this.compartment, renderConfigOf(config));
     this.tally.histories++;
-    const message = tryHistory(config, context, steps, this.tally);
-    return message === undefined ? undefined : { seed, message, config, steps };
+    const problem = tryHistory(config, context, steps, this.tally);
+    return problem && { ...problem, seed, config, steps };
   }
 
   #configuration(number: number): { readonly config: FuzzConfig; readonly context: RecordingContext } {
@@ -66,9 +74,9 @@ export class Campaign {
     const attempt = (config: FuzzConfig, steps: readonly Step[]): boolean => {
       if (++runs > SHRINK_RUNS || config.components.length === 0) return false;
       const context = recordingContext(this.compartment, renderConfigOf(config));
-      const message = tryHistory(config, context, steps, emptyTally());
-      if (message !== undefined) best = { ...best, message, config, steps };
-      return message !== undefined;
+      const problem = tryHistory(config, context, steps, emptyTally());
+      if (problem !== undefined) best = { ...best, ...problem, config, steps };
+      return problem !== undefined;
     };
     for (let before = 0; before !== sizeOf(best);) {
       before = sizeOf(best);
@@ -95,13 +103,19 @@ function tryHistory(
   steps: readonly Step[],
   tally: Tally,
   coldEvery = 1,
-): string | undefined {
+): Problem | undefined {
   try {
-    runBounded(() => new History(config, context, tally, coldEvery).run(steps), LONGEST_MS);
-    return undefined;
+    // A slow render can time out before the instance that is to be preempted. With more time, a seed always gives the same history.
+    for (let timeoutMs = PREEMPT_AFTER_MS; ; timeoutMs *= 4) {
+      const before = structuredClone(tally);
+      const history = new History(config, context, tally, coldEvery, timeoutMs);
+      if (runBounded(() => history.run(steps), LONGEST_MS)) return undefined;
+      Object.assign(tally, before);
+    }
   } catch (error) {
-    if (error instanceof TimedOut) return `does not end within ${LONGEST_MS} ms`;
-    if (error instanceof Difference) return error.message;
+    if (error instanceof TimedOut) return { kind: 'crash', message: `does not end within ${LONGEST_MS} ms` };
+    if (error instanceof Crash) return { kind: 'crash', message: error.message };
+    if (error instanceof Difference) return { kind: 'difference', message: error.message };
     throw error;
   }
 }

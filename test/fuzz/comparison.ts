@@ -11,6 +11,9 @@ import { difference, printable } from './same-state.js';
 /** The engine and the answer key did not agree. */
 export class Difference extends Error {}
 
+/** The engine threw an exception, so there was nothing to compare. */
+export class Crash extends Error {}
+
 /** Compares what the engine says with what the answer key says. Throws Difference. */
 export class Comparison {
   readonly #textOfDigest = new Map<string, string>();

@@ -8,11 +8,14 @@ import { PROJECT_ROOT } from '../support/project.js';
 
 const run = promisify(execFile);
 
-/** Its own process: the language's objects are frozen there for good. The seed is fixed; `npm run fuzz` takes others. */
+/** A fuzzer needs its own process, because it freezes the built-in objects. A larger heap saves garbage collections. */
+async function outputOf(script: string, ...options: readonly string[]): Promise<string> {
+  const path = join(PROJECT_ROOT, 'dist/test/fuzz', script);
+  return (await run(process.execPath, ['--min-semi-space-size=32', path, ...options])).stdout;
+}
+
 async function fuzz(...options: readonly string[]): Promise<readonly string[]> {
-  const main = join(PROJECT_ROOT, 'dist/test/fuzz/main.js');
-  const { stdout } = await run(process.execPath, [main, ...options]);
-  return stdout.trimEnd().split('\n');
+  return (await outputOf('main.js', ...options)).trimEnd().split('\n');
 }
 
 describe('the fuzzer', () => {
@@ -24,12 +27,7 @@ describe('the fuzzer', () => {
   }, 600_000); // twelve seconds of work, however little of the processor there is for it
 
   it('finds no difference and no JavaScript error in the shipped configuration', async () => {
-    const { stdout } = await run(process.execPath, [
-      join(PROJECT_ROOT, 'dist/test/fuzz/shipped.js'),
-      '--histories',
-      '4',
-    ]);
-    const tally = JSON.parse(stdout) as Record<string, number>;
+    const tally = JSON.parse(await outputOf('shipped.js', '--histories', '4')) as Record<string, number>;
     expect(tally).toMatchObject({ compared: 24, failures: 0 });
     expect(tally['damaged']).toBeGreaterThan(60);
     expect(tally['withRoutes']).toBeGreaterThan(8);

@@ -9,7 +9,7 @@ import type { ObjectChange, StoredQuarantine } from '../../src/render/protocol/o
 import { Renderer } from '../../src/render/worker/renderer.js';
 import { Reviews } from './reviews.js';
 import { auditGraph } from '../graph/audit.js';
-import { Comparison, Difference, eventText, fileText, resultText, statusText } from './comparison.js';
+import { Comparison, Crash, Difference, eventText, fileText, resultText, statusText } from './comparison.js';
 import { compareWithCold } from './cold-render.js';
 import type { FuzzConfig } from './fuzz-config.js';
 import type { Edit } from './naive-changes.js';
@@ -37,12 +37,12 @@ import { Random } from './random.js';
 
 /** The journal's length here: no history has as many changes between two renders, but `trim` has. */
 const JOURNAL_LENGTH = 64;
-/** Longer than any render takes here; each preempted one costs it. */
-const PREEMPTED_AFTER_MS = 8;
+/** Far more than any render here needs. An engine that loops is stopped then, and its reply differs from the answer key's. */
+const MAX_RUNS = 2_000;
 /** Checks in one cycle, as docs/internals/architecture.md#reconcile has it. */
 const MAX_CHECKS = 16;
 
-/** One history: every step is done to the engine and to the answer key, and what they say is compared. Throws Difference. */
+/** One history: every step is done to the engine and to the answer key, and what they say is compared. Throws Difference or Crash. */
 export class History {
   readonly #oracle: Oracle;
   #renderer: Renderer;
@@ -60,22 +60,26 @@ export class History {
     private readonly context: RecordingContext,
     private readonly tally: Tally,
     /** Accepted renders of which one is compared with a cold one, besides the last. */
-    private readonly coldEvery = 1,
+    private readonly coldEvery: number,
+    /** The timeout of a `preempt` step. */
+    private readonly preemptAfterMs: number,
   ) {
     this.#oracle = new Oracle(config);
     [this.#renderer, this.#reviews] = this.#start();
     this.#changeContext(NO_CONTEXT);
   }
 
-  run(steps: readonly Step[]): void {
+  /** Returns false if the history could not go on, because `preemptAfterMs` was too short. */
+  run(steps: readonly Step[]): boolean {
     for (const [at, step] of steps.entries()) {
-      if (this.#isOver) break;
       this.tally.steps[step.do]++;
       saidOf(`after step ${at + 1}, ${describeStep(step)}`, () => this.#step(step));
+      if (this.#isOver) return false;
     }
     saidOf('after all steps, a session that was pinned', () =>
       this.#pinned.forEach((one) => one.finish(this.#compare)),
     );
+    return true;
   }
 
   #start(): [Renderer, Reviews] {
@@ -285,7 +289,7 @@ export class History {
 
   #reconcile(stopAfter = Infinity): ReconcileReply {
     const { host, progress } = this.context;
-    host.onRun = (count) => count === stopAfter && progress.cancel();
+    host.onRun = (count) => count === Math.min(stopAfter, MAX_RUNS) && progress.cancel();
     const { reply, runs } = this.#rendered();
     host.onRun = () => undefined;
     const expected = this.#oracle.reconcile({ after: stopAfter, within: false });
@@ -387,7 +391,7 @@ export class History {
       isReached = count === within;
       while (isReached);
     };
-    const body = { timeoutMs: PREEMPTED_AFTER_MS, boundsCold: true };
+    const body = { timeoutMs: this.preemptAfterMs, boundsCold: true };
     const { value: reply, runs } = host.during(() => this.#renderer.reconcile(body) as ReconcileReply);
     host.onRun = () => undefined;
     const isStopped = reply.kind === 'stopped';
@@ -431,8 +435,8 @@ function saidOf(when: string, task: () => void): void {
   try {
     task();
   } catch (error) {
-    const said = error instanceof Difference ? error.message : `the engine threw ${(error as Error).stack}`;
-    throw new Difference(`${when}: ${said}`);
+    if (error instanceof Difference) throw new Difference(`${when}: ${error.message}`);
+    throw new Crash(`${when}: the engine threw ${(error as Error).stack}`);
   }
 }
 

@@ -5,13 +5,14 @@ import { Campaign, type Failure } from './campaign.js';
 import { describeStep } from './steps.js';
 import { describeTally, neverSeen } from './tally.js';
 
-const USAGE = `Usage: npm run fuzz -- [--histories N] [--seed S] [--minutes M] [--no-shrink]
+const USAGE = `Usage: npm run fuzz -- [--histories N] [--seed S] [--minutes M] [--no-shrink] [--skip-crashes]
        npm run fuzz -- --replay FILE
 
 Random histories of changes, renders, reviews, refusals and accidents: every render must equal a cold one and the answer
 key, byte for byte, and run exactly the instances whose observed inputs changed. History number i has the seed S + i;
 --histories 1 --seed S runs one again. Stops at the first difference, shrinks it, prints it and saves it as fuzz-S.json, which
---replay runs again, whatever the seeds stand for by then. Exit code 1 then.`;
+--replay runs again, whatever the seeds stand for by then. Exit code 1 then. --skip-crashes continues after a history in which the
+engine throws, to look for a difference.`;
 
 /** Fewer histories may miss a kind of step by chance. */
 const ENOUGH_FOR_ALL = 200;
@@ -22,6 +23,7 @@ interface Options {
   readonly seed: number;
   readonly minutes: number;
   readonly shrinks: boolean;
+  readonly skipsCrashes: boolean;
   readonly replay: string | undefined;
 }
 
@@ -52,13 +54,15 @@ function main(): number {
   return differences + missing.length === 0 ? 0 : 1;
 }
 
-function runAll(campaign: Campaign, { histories, seed, minutes, shrinks }: Options): Failure | undefined {
+function runAll(campaign: Campaign, options: Options): Failure | undefined {
+  const { histories, seed, minutes, shrinks, skipsCrashes } = options;
   console.log(`fuzz: seed ${seed}`);
   const started = performance.now();
   let printed = started;
   for (let at = 0; at < histories; at++) {
     const failure = campaign.run(seed + at, shrinks);
-    if (failure !== undefined) return failure;
+    if (failure?.kind === 'crash' && skipsCrashes) console.error(`skipped a crash at seed ${failure.seed}`);
+    else if (failure !== undefined) return failure;
     const now = performance.now();
     if (now - started > minutes * 60_000) return undefined;
     if (now - printed < PROGRESS_EVERY_MS) continue;
@@ -68,10 +72,11 @@ function runAll(campaign: Campaign, { histories, seed, minutes, shrinks }: Optio
   return undefined;
 }
 
-function printFailure({ seed, message, config, steps }: Failure): void {
+function printFailure({ kind, seed, message, config, steps }: Failure): void {
   // The parts of a key are joined by NUL, which makes a binary file of a log.
   const text = message.replaceAll('\0', ' ');
-  console.log(`\nDIFFERENCE in the history of seed ${seed} (npm run fuzz -- --histories 1 --seed ${seed}):\n${text}\n`);
+  const replay = `npm run fuzz -- --histories 1 --seed ${seed}`;
+  console.log(`\n${kind.toUpperCase()} in the history of seed ${seed} (${replay}):\n${text}\n`);
   console.log('components:');
   for (const { name, kind, sources, group, names, when } of config.components) {
     const gates = when === undefined ? '' : `, when there is ${when.join(' or ')}`;
@@ -105,13 +110,15 @@ function readOptions(): Options | undefined {
         seed: { type: 'string' },
         minutes: { type: 'string' },
         'no-shrink': { type: 'boolean' },
+        'skip-crashes': { type: 'boolean' },
         replay: { type: 'string' },
       },
     });
     const minutes = numberOf(values.minutes, Infinity);
     const histories = numberOf(values.histories, values.minutes === undefined ? 2_000 : Infinity);
-    const seed = numberOf(values.seed, Math.floor(Math.random() * 1_000_000_000));
-    return { histories, seed, minutes, shrinks: values['no-shrink'] !== true, replay: values.replay };
+    const seed = numberOf(values.seed, 1);
+    const shrinks = values['no-shrink'] !== true;
+    return { histories, seed, minutes, shrinks, skipsCrashes: values['skip-crashes'] === true, replay: values.replay };
   } catch {
     return undefined;
   }
