@@ -56,7 +56,8 @@ async function runInstallation(options: CampaignOptions & WorldOptions, first: n
     if (!(error instanceof Violation))
       throw new Error(`the test failed in ${world.origin}:\n${details}`, { cause: error });
     options.tally.add('violations');
-    const heading = `VIOLATION of ${error.property} in ${world.origin}: ${error.message}`;
+    const kind = world.installation.hasCrashed ? 'CRASH with a violation' : 'VIOLATION';
+    const heading = `${kind} of ${error.property} in ${world.origin}: ${error.message}`;
     options.onViolation([heading, ...replayHints(options, first, next), details].join('\n'));
     // A violation at the start would only repeat.
     if (next === first) return end;

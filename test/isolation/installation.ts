@@ -50,6 +50,7 @@ export class Installation {
   #server: ServeProcess | undefined;
   #haproxy: ChildProcess | undefined;
   #haproxyLog = '';
+  #isRestarting = false;
 
   /** `root` is the built project to run. */
   constructor(
@@ -65,6 +66,11 @@ export class Installation {
   get server(): ServeProcess {
     if (this.#server === undefined) throw new Error('the server has not been started');
     return this.#server;
+  }
+
+  /** The server has exited by itself, or has lost its render thread. */
+  get hasCrashed(): boolean {
+    return this.#hasExited() || this.#server?.log.lines.some(({ msg }) => msg === 'render thread lost') === true;
   }
 
   /** Writes the RenderConfig: the shipped one in this run's network, with `settings` in its `extraContext`. */
@@ -103,8 +109,10 @@ export class Installation {
 
   /** Replaces the server. HAProxy keeps running. */
   async restart(signal: NodeJS.Signals): Promise<void> {
+    this.#isRestarting = true;
     await this.server.stop(signal);
     await this.#serve();
+    this.#isRestarting = false;
   }
 
   /** Polls `condition`, and also whenever the server logs something. */
@@ -114,7 +122,7 @@ export class Installation {
       const { lines } = this.server.log;
       const seen = lines.length;
       if (await condition()) return;
-      if (performance.now() > deadline) throw new Violation('publishing', `${what} never came`);
+      if (performance.now() > deadline || this.#hasExited()) throw new Violation('publishing', `${what} never came`);
       for (let waited = 0; waited < 200 && lines.length === seen; waited += 5) await delay(5);
     }
   }
@@ -184,6 +192,16 @@ export class Installation {
     this.#server?.kill();
     killGroup(this.#haproxy?.pid);
     this.#scratch.remove();
+  }
+
+  #hasExited(): boolean {
+    if (this.#server === undefined || this.#isRestarting) return false;
+    try {
+      process.kill(this.#server.pid, 0);
+      return false;
+    } catch {
+      return true;
+    }
   }
 
   async #serve(): Promise<void> {

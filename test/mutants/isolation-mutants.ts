@@ -6,6 +6,8 @@ export interface IsolationMutant extends Mutant {
   /** The step of test/isolation that has to catch it, and the properties that it may break first. */
   readonly step: StepName;
   readonly properties: readonly Property[];
+  /** The listeners of the shared Gateway, if the mutant needs more than the minimum. */
+  readonly listeners?: number;
   /** The oldest HAProxy release that shows it. */
   readonly haproxy?: string;
 }
@@ -36,6 +38,7 @@ export const ISOLATION_MUTANTS: readonly IsolationMutant[] = [
     also: [UNCHECKED_CERTIFICATES],
     step: 'listener-secret',
     properties: ['gateway-service', 'routing'],
+    seed: 1002,
   },
   {
     what: 'isolation: the status of a Gateway with many listeners is too large',
@@ -44,6 +47,7 @@ export const ISOLATION_MUTANTS: readonly IsolationMutant[] = [
     replace: 'MAX_CHARACTERS = 65_536',
     step: 'listener-secret',
     properties: ['gateway-service'],
+    listeners: 64,
   },
   {
     what: "isolation: a change is denied for another tenant's unused Secret",
@@ -70,6 +74,7 @@ export const ISOLATION_MUTANTS: readonly IsolationMutant[] = [
     replace: 'if (true)',
     step: 'bulk',
     properties: ['publishing'],
+    seed: 1001,
   },
   {
     what: 'isolation: HAProxy has to find damaged CAs one at a time',
@@ -79,6 +84,7 @@ export const ISOLATION_MUTANTS: readonly IsolationMutant[] = [
     also: [{ file: 'reconcile/settle.js', find: 'refusals < DEFER_AFTER.both', replace: 'true' }],
     step: 'bulk',
     properties: ['publishing'],
+    seed: 1006,
   },
   {
     what: 'isolation: a restart forgets the verdicts of quarantined objects',
@@ -91,7 +97,7 @@ export const ISOLATION_MUTANTS: readonly IsolationMutant[] = [
   {
     what: 'isolation: an open revision serves in place of a restricted one',
     file: `${SHIPPED}/quarantine/fallbacks.ts`,
-    find: 'if (restrictionsOf(stored).size === 0)',
+    find: 'if (isOpen)',
     replace: 'if (true)',
     step: 'restrict-ingress',
     properties: ['access'],
@@ -103,20 +109,21 @@ export const ISOLATION_MUTANTS: readonly IsolationMutant[] = [
     replace: 'routePolicy(filters)',
     step: 'restrict-route',
     properties: ['access'],
+    seed: 1001,
   },
   {
     what: "isolation: idle connections keep an old worker's endpoints",
     file: 'dataplane/handover/request-handover.js',
-    find: '[SET_KEY, SET_REPLACED, setGrace]',
-    replace: '[SET_KEY]',
+    find: 'for (const worker of oldWorkers)',
+    replace: 'for (const worker of [])',
     step: 'idle-clients',
     properties: ['routing'],
   },
   {
     what: "isolation: idle connections with a client certificate keep an old worker's endpoints",
     file: 'dataplane/handover/request-handover.js',
-    find: '[SET_KEY, SET_REPLACED, setGrace]',
-    replace: '[SET_KEY, SET_REPLACED]',
+    find: 'GRACE_SECONDS = 3;',
+    replace: 'GRACE_SECONDS = 3_600;',
     step: 'idle-clients',
     properties: ['routing'],
   },

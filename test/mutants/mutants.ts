@@ -11,6 +11,8 @@ export interface Mutant extends Edit {
   readonly what: string;
   /** Further edits, where a second safeguard would hide the mistake. */
   readonly also?: readonly Edit[];
+  /** A history that shows it. The search starts there, so an outdated seed only costs time. */
+  readonly seed?: number;
 }
 
 /** Mistakes that an engine like this one is known to be written with. Each must show as a difference in a fuzz run. */
@@ -26,12 +28,14 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'render/stages/projection.js',
     find: 'reader.input(getKey(side, get));',
     replace: '',
+    seed: 1016,
   },
   {
     what: 'a second object with the key of a projection takes the place of the first',
     file: 'render/stages/projection.js',
     find: 'incumbents.length === 1 ? incumbents : ',
     replace: '',
+    seed: 1076,
   },
   {
     what: 'a demand-driven group stays when no output asks for it any more',
@@ -44,18 +48,21 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'render/output/render-outputs.js',
     find: 'if (session.outputRuns.reusable(output) === undefined)',
     replace: 'if (false)',
+    seed: 1010,
   },
   {
     what: 'an index that was substituted by one of the same content is used',
     file: 'render/session/seal.js',
     find: 'root === seal[at]',
     replace: 'true',
+    seed: 1006,
   },
   {
     what: 'who has read a URL is not told of its new text',
     file: 'render/session/render-session.js',
     find: 'this.#contents.follow(keys)',
     replace: '(this.#contents.follow(keys), [])',
+    seed: 1006,
   },
   {
     what: 'a read that finds nothing is not recorded',
@@ -63,18 +70,21 @@ export const MUTANTS: readonly Mutant[] = [
     find: 'this.reader.input(findKey(alias, namespace, name));',
     replace:
       'if (this.render.snapshot(alias).find(namespace, name)) this.reader.input(findKey(alias, namespace, name));',
+    seed: 1008,
   },
   {
     what: 'the cut-off compares texts and publications and forgets events',
     file: 'render/stages/instance-result.js',
     find: 'sameList(left.events, right.events, sameEvent)',
     replace: 'true',
+    seed: 1021,
   },
   {
     what: 'the cut-off forgets status patches',
     file: 'render/stages/instance-result.js',
     find: 'left.status === right.status',
     replace: 'true',
+    seed: 1012,
   },
   {
     what: "a retired instance's status patch stays",
@@ -87,12 +97,14 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'render/effects/effect-index.js',
     find: 'return next[1].status;',
     replace: 'return index.nextLowerPair(`${prefix}\\u{10ffff}`)?.[1].status;',
+    seed: 1012,
   },
   {
     what: 'the cut-off forgets that a rank is part of a publication',
     file: 'render/effects/contribution.js',
     find: 'a.rank === b.rank && ',
     replace: '',
+    seed: 1014,
   },
   {
     what: "a deleted object's instances are not retired",
@@ -111,18 +123,21 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'render/effects/contribution.js',
     find: "rank === '' ? '1' : `0${rank}`",
     replace: "'1'",
+    seed: 1005,
   },
   {
     what: 'a publication without a rank comes behind those that have one',
     file: 'render/effects/contribution-draft.js',
     find: "touched.rank === '' || ",
     replace: '',
+    seed: 1014,
   },
   {
     what: 'who has a rank takes a key from those that have none',
     file: 'render/effects/rank-faults.js',
     find: 'isRanked(incumbent) ?? true',
     replace: 'true',
+    seed: 1126,
   },
   {
     what: 'the last call of an owner wins instead of the first',
@@ -135,6 +150,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'render/effects/contribution.js',
     find: 'a?.owner === b?.owner && isRanked(a) === isRanked(b) && sameText(a, b)',
     replace: '(a === undefined) === (b === undefined)',
+    seed: 1005,
   },
   {
     what: 'a dropped session has written into the committed index',
@@ -147,6 +163,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'render/worker/renderer.js',
     find: '} = this.#openSession();',
     replace: '} = this.#openSession(); if (this.#newest) this.#newest = { ...this.#newest, cursors };',
+    seed: 1006,
   },
   {
     what: 'only the first two observers of an input are marked',
@@ -165,6 +182,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'render/protocol/keys.js',
     find: '[change.before, change.after]',
     replace: '[change.after]',
+    seed: 1021,
   },
   {
     what: 'a change that was taken back executes its readers',
@@ -177,54 +195,63 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'render/session/selection-invalidation.js',
     find: 'if (difference !== 0)',
     replace: '',
+    seed: 1032,
   },
   {
     what: 'a trimmed journal is read as if it were whole',
     file: 'store/object-store.js',
     find: 'if (revision < this.#journalStart)',
     replace: 'if (false)',
+    seed: 1013,
   },
   {
     what: 'a directory output keeps the file of a publication that is gone',
     file: 'render/session/session-results.js',
     find: '? withoutChunk(files, key)',
     replace: '? files',
+    seed: 1032,
   },
   {
     what: 'a quarantined object is served anew by a cold render',
     file: 'render/worker/renderer.js',
     find: 'overlay(snapshot, edits.get(alias) ?? [])',
     replace: 'snapshot',
+    seed: 1026,
   },
   {
     what: 'readers are told of a winner that was there only within a wave',
     file: 'render/session/selection-invalidation.js',
     find: '?.has(noted) === false',
     replace: ' !== undefined',
+    seed: 1126,
   },
   {
     what: 'what a lost journal may have mended is not tried again',
     file: 'render/quarantine/quarantine-manager.js',
     find: 'this.quarantine.possiblyRepaired(this.find)',
     replace: '[]',
+    seed: 1020,
   },
   {
     what: 'an old revision that is at fault itself is served on',
     file: 'render/quarantine/quarantine.js',
     find: '{ ...both, accepted: undefined }',
     replace: 'both',
+    seed: 1226,
   },
   {
     what: 'a change calls its object back from quarantine with every later render',
     file: 'render/quarantine/quarantine-manager.js',
     find: 'this.#seen = this.stores.cursors();\n        this.#seenContents',
     replace: 'this.#seenContents',
+    seed: 1020,
   },
   {
     what: 'what was put aside for its time is not tried again when what it reads changes',
     file: 'render/quarantine/quarantine-manager.js',
     find: '[] : this.readsOfObject(ref)',
     replace: '[] : []',
+    seed: 1106,
   },
   {
     what: 'an instance goes on when its object has none of its paths any more',
@@ -255,42 +282,49 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'render/stages/owner-io.js',
     find: 'this.plan.derivable.has(alias) ? rawAlias(alias) : alias',
     replace: 'alias',
+    seed: 1011,
   },
   {
     what: 'what has left the ledger is restored as it was derived',
     file: 'render/session/render-state.js',
     find: 'snapshots.get(rawAlias(alias)) ?? ',
     replace: '',
+    seed: 1289,
   },
   {
     what: 'an object that failed for what was derived of it is not called back when that changes',
     file: 'render/quarantine/quarantine-manager.js',
     find: ', ...session.ownerReads(ref)',
     replace: '',
+    seed: 1195,
   },
   {
     what: 'the instances of a binding that is gone stay',
     file: 'render/stages/bindings.js',
     find: 'this.host.retireInstance(key);',
     replace: 'void key;',
+    seed: 1008,
   },
   {
     what: 'a change of props is not told',
     file: 'render/stages/bindings.js',
     find: 'this.host.invalidate(bindingKey(component, alias));',
     replace: '',
+    seed: 1006,
   },
   {
     what: 'a change of one row is told to the instances of all',
     file: 'render/stages/bindings.js',
     find: 'before.textOf(alias) === after.textOf(alias)',
     replace: 'false',
+    seed: 1006,
   },
   {
     what: 'the signatures of objects go on without a component that is bound to them now',
     file: 'render/stages/bindings.js',
     find: 'this.host.invalidate(gatesKey(alias));',
     replace: '',
+    seed: 1012,
   },
   {
     what: 'changes that come in while the check runs are forgotten with those before',
@@ -303,29 +337,34 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'render/session/session-results.js',
     find: 'this.backendPlan.install(',
     replace: 'if (after !== undefined) this.backendPlan.install(',
+    seed: 1023,
   },
   {
     what: 'a backend does not follow the publications that it waits for',
     file: 'render/effects/backend-plan.js',
     find: 'this.#owners.set(winner.owner, group)',
     replace: 'undefined',
+    seed: 1115,
   },
   {
     what: 'texts name a backend on that is not in force any more',
     file: 'render/effects/backend-plan.js',
     find: 'onMoved(name);',
     replace: '',
+    seed: 1236,
   },
   {
     what: 'a profile stays when no backend in force needs it any more',
     file: 'render/effects/backend-plan.js',
     find: 'profile !== undefined && isNeeded ?',
     replace: 'profile !== undefined ?',
+    seed: 1060,
   },
   {
     what: 'what others contradicted is not tried again when they are gone',
     file: 'render/session/render-session.js',
     find: '(failedReads.get(owner) ?? []), input]',
     replace: '(failedReads.get(owner) ?? [])]',
+    seed: 1027,
   },
 ];

@@ -69,6 +69,7 @@ export const SCOPE_MUTANTS: readonly ScopeMutant[] = [
     find: "index.has('mentions', name)",
     replace: 'false',
     scenario: 'unknown-directives',
+    seed: 1001,
   },
   {
     what: 'scope: the readers of a changed file are left out',
@@ -111,6 +112,7 @@ export const SCOPE_MUTANTS: readonly ScopeMutant[] = [
     find: 'before.tlsSettings !== after.tlsSettings',
     replace: 'false',
     scenario: 'tls-settings',
+    seed: 1001,
   },
   {
     what: 'scope: a proxy is checked without its profile',
