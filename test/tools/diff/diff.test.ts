@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from '@jest/globals';
 
 import { documents, manifests, rendergate } from '../../cli/run-cli.js';
+import { ingress as anyIngress, rule as hostRule } from '../../support/objects.js';
 import { makeScratch } from '../../support/scratch.js';
 
 const scratch = makeScratch('rg-diff-');
@@ -27,13 +28,8 @@ function endpoints(address) {
 }
 
 function ingress(name, path, annotations = {}) {
-  const backend = { service: { name: 'web', port: { number: 80 } } };
-  return {
-    apiVersion: 'networking.k8s.io/v1',
-    kind: 'Ingress',
-    metadata: { name, namespace: 'shop', annotations },
-    spec: { rules: [{ host: 'shop.example.com', http: { paths: [{ path, pathType: 'Prefix', backend }] } }] },
-  };
+  const spec = { ingressClassName: undefined, rules: [hostRule('shop.example.com', ['Prefix', path, 'web'])] };
+  return anyIngress('shop', name, spec, annotations);
 }
 
 function route(rule = {}) {
@@ -122,10 +118,12 @@ describe('rendergate diff', () => {
   });
 
   it('takes an empty directory, stdin, and --resources that contain the new tree', async () => {
-    const added = tree([ingress('web', '/')]);
+    // HAProxy 3.4 adds a plain backend without a reload.
+    const web = ingress('web', '/', ALLOW_LIST);
+    const added = tree([web]);
     const created = await rendergate(['diff', tree([]), added, ...INPUT, '--resources', added, '--fail-on', 'reload']);
     expect([created.code, created.stdout]).toEqual([1, expect.stringContaining('(1 added)')]);
-    const input = documents([ingress('web', '/')]);
+    const input = documents([web]);
     const same = await rendergate(['diff', '-', added, ...INPUT, '--fail-on', 'any'], { input });
     expect([same.code, same.stdout]).toEqual([0, expect.stringContaining('Traffic: no route changes.')]);
   });
