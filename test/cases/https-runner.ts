@@ -1,6 +1,7 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { ingress, rule } from '../support/objects.js';
 import { SHORT_LIVED } from '../support/project.js';
 import { startServe } from '../support/server.js';
 import type { ServeProcess } from '../support/server.js';
@@ -201,19 +202,10 @@ class HttpsRun {
 
 const IN_THE_LOG = ['checkerRuns', 'executedAtMost', 'answeredWithinSeconds'] as const;
 
-const GOOD_INGRESS: KubernetesObject = {
-  apiVersion: 'networking.k8s.io/v1',
-  kind: 'Ingress',
-  metadata: { name: 'good-at-the-end', namespace: 'cases', creationTimestamp: '2026-05-01T08:00:00Z' },
-  spec: {
-    ingressClassName: 'haproxy',
-    rules: [
-      {
-        host: 'good-at-the-end.example.net',
-        http: {
-          paths: [{ path: '/', pathType: 'Prefix', backend: { service: { name: 'good', port: { number: 80 } } } }],
-        },
-      },
-    ],
-  },
-};
+const GOOD_INGRESS = ingress(
+  'cases',
+  'good-at-the-end',
+  { rules: [rule('good-at-the-end.example.net', ['Prefix', '/', 'good'])] },
+  {},
+  { creationTimestamp: '2026-05-01T08:00:00Z' },
+) as KubernetesObject;

@@ -25,7 +25,7 @@ export async function judgeState(
   if (asksForOutput(expect)) {
     failures.push(...judgeOutput(expect, { output: readRelease(await release()), seen: world.shim.seen() }));
   }
-  if (expect.routes !== undefined) failures.push(...(await judgeRoutes(world.haproxy, await release(), expect.routes)));
+  if (expect.routes !== undefined) failures.push(...(await judgeRoutes(await release(), expect.routes)));
   return failures;
 }
 

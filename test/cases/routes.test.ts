@@ -37,7 +37,7 @@ afterAll(() => scratch.remove());
 
 describe('routes in a real haproxy', () => {
   const judge = (host: string, path: string, to: string): Promise<string[]> =>
-    judgeRoutes(haproxy, join(scratch.path, 'release'), [{ host, path, to: [to] }]);
+    judgeRoutes(join(scratch.path, 'release'), [{ host, path, to: [to] }]);
 
   it('lead to the server that stands for an address', async () => {
     expect(await judge('a.example.com', '/x/y z', '192.0.2.10:8080')).toEqual([]);
@@ -56,7 +56,7 @@ describe('routes in a real haproxy', () => {
   it('say why haproxy did not start', async () => {
     mkdirSync(join(scratch.path, 'bad'));
     writeFileSync(join(scratch.path, 'bad/haproxy.cfg'), `${CONFIG}  parsecs 5\n`);
-    const [failure] = await judgeRoutes(haproxy, join(scratch.path, 'bad'), [{ host: 'a', path: '/', to: ['none'] }]);
+    const [failure] = await judgeRoutes(join(scratch.path, 'bad'), [{ host: 'a', path: '/', to: ['none'] }]);
     expect(failure).toContain("unknown keyword 'parsecs'");
   });
 });

@@ -1,4 +1,3 @@
-import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import { createServer, request, type Server } from 'node:http';
@@ -6,7 +5,7 @@ import { connect as connectTcp, type AddressInfo, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { connect as connectTls } from 'node:tls';
 
-import { withoutPrivateSockets } from '../support/haproxy.js';
+import { type Haproxy, startHaproxy, withoutPrivateSockets } from '../support/haproxy.js';
 import { makeScratch } from '../support/scratch.js';
 import type { Scratch } from '../support/scratch.js';
 import type { Route } from './case-schema.js';
@@ -17,20 +16,18 @@ const SERVER_ADDRESS = /\b192\.0\.2\.\d{1,3}:\d{1,5}\b/g;
 /** Directives of the global section that need another user, another place or a terminal. */
 const NOT_HERE = /^\s*(?:daemon|master-worker|chroot|user|group|uid|gid|pidfile|log|stats socket)\b.*$/gm;
 
-const START_LIMIT_MS = 10_000;
-
 interface Entrance {
   readonly socket: string;
   readonly tls: boolean;
 }
 
 /** Checks routes against a release directory in a real haproxy. Gives one line for each that leads elsewhere. */
-export async function judgeRoutes(haproxy: string, release: string, routes: readonly Route[]): Promise<string[]> {
+export async function judgeRoutes(release: string, routes: readonly Route[]): Promise<string[]> {
   const scratch = makeScratch('rg-route-');
   const backends = new Map<string, Server>();
   let proxy: RunningProxy | undefined;
   try {
-    proxy = await startProxy(haproxy, release, scratch, backends);
+    proxy = await startProxy(release, scratch, backends);
     const failures: string[] = [];
     for (const route of routes) {
       const came = await probe(proxy.entrances, route);
@@ -43,7 +40,7 @@ export async function judgeRoutes(haproxy: string, release: string, routes: read
   } catch (error) {
     return [`routes: ${error instanceof Error ? error.message : String(error)}`];
   } finally {
-    proxy?.process.kill('SIGKILL');
+    await proxy?.haproxy.stop();
     for (const server of backends.values()) server.closeAllConnections();
     for (const server of backends.values()) server.close();
     scratch.remove();
@@ -51,16 +48,11 @@ export async function judgeRoutes(haproxy: string, release: string, routes: read
 }
 
 interface RunningProxy {
-  readonly process: ChildProcess;
+  readonly haproxy: Haproxy;
   readonly entrances: readonly Entrance[];
 }
 
-async function startProxy(
-  haproxy: string,
-  release: string,
-  scratch: Scratch,
-  backends: Map<string, Server>,
-): Promise<RunningProxy> {
+async function startProxy(release: string, scratch: Scratch, backends: Map<string, Server>): Promise<RunningProxy> {
   const directory = join(scratch.path, 'c');
   cpSync(realpathSync(release), directory, { recursive: true });
   const file = join(directory, 'haproxy.cfg');
@@ -68,9 +60,7 @@ async function startProxy(
   for (const address of new Set(text.match(SERVER_ADDRESS))) backends.set(address, await startBackend(address));
   const entrances: Entrance[] = [];
   writeFileSync(file, rewrite(text, backends, scratch.path, entrances));
-  const child = spawn(haproxy, ['-db', '-C', directory, '-f', 'haproxy.cfg'], { stdio: ['ignore', 'ignore', 'pipe'] });
-  await untilListening(child, entrances);
-  return { process: child, entrances };
+  return { haproxy: await startHaproxy(directory), entrances };
 }
 
 /** Every server becomes one of ours, every bind line a Unix socket: no port is taken twice on this machine. */
@@ -101,34 +91,6 @@ async function startBackend(address: string): Promise<Server> {
   server.listen(0, '127.0.0.1');
   await once(server, 'listening');
   return server;
-}
-
-async function untilListening(child: ChildProcess, entrances: readonly Entrance[]): Promise<void> {
-  let said = '';
-  child.stderr?.on('data', (chunk: Buffer) => (said += chunk.toString()));
-  // All that it has said is there then, not when it exits.
-  const ended = once(child, 'close');
-  const deadline = Date.now() + START_LIMIT_MS;
-  for (const { socket } of entrances) {
-    while (!(await accepts(socket))) {
-      const gone = child.exitCode !== null || child.signalCode !== null;
-      if (gone) await ended;
-      if (gone || Date.now() > deadline) throw new Error(`haproxy did not start: ${said.slice(0, 1000)}`);
-      await Promise.race([ended, new Promise((resolve) => setTimeout(resolve, 20))]);
-    }
-  }
-}
-
-function accepts(socket: string): Promise<boolean> {
-  return new Promise((resolve) => {
-    const connection = connectTcp(socket);
-    const finish = (ok: boolean): void => {
-      connection.destroy();
-      resolve(ok);
-    };
-    connection.once('connect', () => finish(true));
-    connection.once('error', () => finish(false));
-  });
 }
 
 interface Came {

@@ -1,5 +1,4 @@
 // The chart values that migrate prints, installed by `rendergate manifests` and served by a real HAProxy.
-import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -8,14 +7,14 @@ import { join } from 'node:path';
 import { connect } from 'node:tls';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { parse, parseAllDocuments } from 'yaml';
-import { findHaproxy } from '../cases/checker-shim.js';
 import { LOOPBACK_NAMESERVER } from '../cases/config-copy.js';
 import { documents, manifests, rendergate } from '../cli/run-cli.js';
 import { annotated, compatibleClass, NGINX } from '../deploy/foreign-objects.js';
 import { service, tlsSecret } from '../support/objects.js';
-import { type Ask, render, send, untilHealthy } from '../deploy/site.js';
+import { type Ask, render, send } from '../deploy/site.js';
 import { issue } from '../deploy/tls-objects.js';
 import { freePorts } from '../support/free-ports.js';
+import { type Haproxy, startHaproxy } from '../support/haproxy.js';
 import { makeScratch } from '../support/scratch.js';
 
 const CONFIG_MAPS = {
@@ -49,7 +48,7 @@ const origin = createServer({ maxHeaderSize: 100_000 }, ({ headers }, response) 
   response.writeHead(200, { 'content-type': 'text/html', 'x-powered-by': 'php', 'x-version': '1' });
   response.end(JSON.stringify(headers).padEnd(2000));
 });
-let haproxy: ChildProcess | undefined;
+let haproxy: Haproxy | undefined;
 let ports: { http: number; https: number };
 let ca: string;
 
@@ -107,15 +106,12 @@ beforeAll(async () => {
   const after = manifests(scratch.folder('after'), [...objects, nginxClass]);
   const output = scratch.folder('output');
   await render(write('config.yaml', config ?? ''), after, output);
-  haproxy = spawn(findHaproxy() ?? 'haproxy', ['-db', '-C', output, '-f', 'haproxy.cfg'], {
-    stdio: ['ignore', 'ignore', 'pipe'],
-  });
-  await untilHealthy(haproxy, status);
+  haproxy = await startHaproxy(output);
 });
 
 afterAll(async () => {
   origin.close();
-  if (haproxy?.kill('SIGKILL')) await once(haproxy, 'exit');
+  await haproxy?.stop();
   scratch.remove();
 });
 

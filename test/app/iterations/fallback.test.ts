@@ -2,6 +2,8 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { manifests } from '../../cli/run-cli.js';
+import { ingress } from '../../support/objects.js';
+import { SHORT_LIVED } from '../../support/project.js';
 import { makeScratch, type Scratch } from '../../support/scratch.js';
 import { type ServeProcess, startServe } from '../../support/server.js';
 import { until } from '../../support/until.js';
@@ -31,8 +33,7 @@ const rejected = async (): Promise<string | undefined> =>
   /^rendergate_config_rejected (\d)/m.exec((await server.get('/metrics')).text)?.[1];
 
 function store(name: string, spec: object = {}): void {
-  const metadata = { name, namespace: 'shop' };
-  manifests(at(`manifests/${name}`), [{ apiVersion: 'networking.k8s.io/v1', kind: 'Ingress', metadata, spec }]);
+  manifests(at(`manifests/${name}`), [ingress('shop', name, spec)]);
 }
 
 function configure({ word = 'good', line = LINE, head = '', spec = {} } = {}): void {
@@ -56,7 +57,8 @@ function configure({ word = 'good', line = LINE, head = '', spec = {} } = {}): v
 }
 
 async function start(): Promise<void> {
-  server = await startServe({ config: at('rendergate.yaml'), resources: at('manifests'), output: at('out') });
+  const places = { config: at('rendergate.yaml'), resources: at('manifests'), output: at('out') };
+  server = await startServe({ ...places, nodeArgs: SHORT_LIVED });
 }
 
 /** Runs the good configuration, stops, makes the change and starts again. */

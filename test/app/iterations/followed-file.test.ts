@@ -2,6 +2,7 @@ import { mkdirSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { LogLine } from '../../support/log-lines.js';
+import { ingress } from '../../support/objects.js';
 import { makeScratch, type Scratch } from '../../support/scratch.js';
 import { type ServeProcess, startServe } from '../../support/server.js';
 import { until } from '../../support/until.js';
@@ -45,10 +46,7 @@ function configuration(name: string, line = GOOD): string {
 }
 
 async function serve(config: string): Promise<void> {
-  const metadata = { name: 'web', namespace: 'shop' };
-  const resources = manifests(join(scratch.path, 'manifests'), [
-    { apiVersion: 'networking.k8s.io/v1', kind: 'Ingress', metadata, spec: {} },
-  ]);
+  const resources = manifests(join(scratch.path, 'manifests'), [ingress('shop', 'web', {})]);
   server = await startServe({ config, resources, output: join(scratch.path, 'out') });
   await server.published();
 }

@@ -6,6 +6,7 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { CheckerShim, findHaproxy } from '../../cases/checker-shim.js';
 import { copyConfig } from '../../cases/config-copy.js';
 import { readRelease } from '../../cases/case-world.js';
+import { SHORT_LIVED } from '../../support/project.js';
 import { makeScratch, type Scratch } from '../../support/scratch.js';
 import { type ServeOptions, type ServeProcess, startServe } from '../../support/server.js';
 import { until } from '../../support/until.js';
@@ -36,7 +37,13 @@ function put(name: string, text: string): void {
 
 async function serve(more: Partial<ServeOptions> = {}): Promise<ServeProcess> {
   const places = { resources: join(scratch.path, 'resources'), output: join(scratch.path, 'out') };
-  const server = await startServe({ config, ...places, tmp: scratch.folder('tmp', 0o1777), ...more });
+  const server = await startServe({
+    config,
+    nodeArgs: SHORT_LIVED,
+    ...places,
+    tmp: scratch.folder('tmp', 0o1777),
+    ...more,
+  });
   servers.push(server);
   return server;
 }
