@@ -94,7 +94,8 @@ describe('rendergate follow says at /occurrence', () => {
   it('the version of one that refuses what is published, too', async () => {
     const digest = await publish('one');
     const { version } = await haproxy.state();
-    configure('no such section\n');
+    // The master of HAProxy 3.4 exits at a fault that it finds itself, so this is one that only a worker finds.
+    configure(`${CONFIG}  parsecs 5\n`);
     const problem = expect.stringContaining('it rejected the published configuration');
     expect(await reportAfter('reload failed')).toEqual({ occurrence: 'one', digest, problem, version });
   });
