@@ -65,7 +65,9 @@ async function startProxy(release: string, scratch: Scratch, backends: Map<strin
 
 /** Every server becomes one of ours, every bind line a Unix socket: no port is taken twice on this machine. */
 function rewrite(text: string, backends: ReadonlyMap<string, Server>, folder: string, entrances: Entrance[]): string {
-  const local = withoutPrivateSockets(text).replace(NOT_HERE, '').replace(SERVER_ADDRESS, (address) => localAddress(backends, address));
+  const local = withoutPrivateSockets(text)
+    .replace(NOT_HERE, '')
+    .replace(SERVER_ADDRESS, (address) => localAddress(backends, address));
   return local.replace(/^(\s*bind\s+)(?:'[^']*'|"[^"]*"|\S+)(.*)$/gm, (line, start: string, options: string) => {
     // These sockets exist only in a Pod.
     if (line.includes('${RENDERGATE_')) return line;

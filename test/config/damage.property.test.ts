@@ -15,11 +15,15 @@ const DOCUMENT = parseDocument(SHIPPED, { uniqueKeys: false });
 /** Every run reads the same files. */
 function once<T>(read: (name: string) => T): (name: string) => T {
   const known = new Map<string, T>();
-  return (name) => known.get(name) ?? known.set(name, read(name)).get(name)!;
+  return (name) => {
+    const found = known.get(name) ?? read(name);
+    known.set(name, found);
+    return found;
+  };
 }
 
 const reader = templateReader(SHIPPED_CONFIG);
-const readTemplate = Object.assign(once(reader), { list: once(reader.list!) });
+const readTemplate = Object.assign(once(reader), { list: reader.list && once(reader.list) });
 
 /** Loads, or tells mistakes that have a place in the text; anything else that is thrown fails the test. */
 function loadsOrTells(text: string): void {

@@ -1,6 +1,5 @@
 import { once } from 'node:events';
 import { Agent } from 'node:https';
-import { connect } from 'node:net';
 import { Readable } from 'node:stream';
 
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
@@ -16,7 +15,6 @@ import {
   REPLY,
   send,
   startTestServer,
-  until,
 } from './running-server.js';
 import type { TestServer } from './running-server.js';
 
