@@ -62,7 +62,7 @@ describe('routes in a real haproxy', () => {
 });
 
 describe('the checker shim', () => {
-  const shim = (name: string): CheckerShim => new CheckerShim(scratch.folder(name), haproxy, true);
+  const shim = (name: string): CheckerShim => new CheckerShim(scratch.folder(name), haproxy, false);
   const refuses = (program: string): Promise<string | undefined> =>
     haproxyRefuses(program, join(scratch.path, 'release'));
 
