@@ -20,7 +20,7 @@ import type { Reloader } from '../dataplane/reload/reload.js';
 import type { Applier, ApplyReport } from '../reconcile/rollout/applier.js';
 import { type ObjectRef, type QuarantineRecord, verdictIn } from '../render/protocol/objects.js';
 import { HttpInputs, type UrlBounds } from '../http/http-inputs.js';
-import { RenderHost } from '../render/host/render-host.js';
+import { RenderHost, type StartThread } from '../render/host/render-host.js';
 import { answerNeeds, type AnswerSources } from './answer-needs.js';
 import { quarantineBeside, quarantineInMemory, type QuarantineStore } from './quarantine-store.js';
 
@@ -55,6 +55,8 @@ export interface RuntimeOptions {
   readonly urls?: AnswerSources['inputs'];
   /** Replaces the configured checker. The runtime closes it. */
   readonly checker?: Checker;
+  /** Replaces the start of a new render thread. */
+  readonly startThread?: StartThread | undefined;
   /** The coordinator publishes only during the terms passed to `lead`. */
   readonly isElected?: boolean;
   /** Cold renders and their checks have a timeout too, and there is no audit. */
@@ -94,6 +96,7 @@ export function createRuntime(options: RuntimeOptions): Runtime {
   const inputs = options.urls === undefined ? openInputs(options, () => coordinator) : undefined;
   const host = new RenderHost({
     config,
+    startThread: options.startThread,
     onContents: (verdicts) => inputs?.settled(verdicts),
     objects: () => cluster.objects(),
     absent: () => cluster.absent,

@@ -4,7 +4,6 @@ import { createServer as createTlsServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { findHaproxy } from '../cases/checker-shim.js';
 import { until } from '../support/until.js';
 import { LiveSite } from './live-site.js';
 import { ingress, ingressClass, rule, secret, service } from '../support/objects.js';
@@ -24,7 +23,7 @@ function serviceWith(name: string, ports: readonly number[]): object[] {
   return [...service('shop', name), ...slices];
 }
 
-(findHaproxy() === undefined ? describe.skip : describe)('a running backend', () => {
+describe('a running backend', () => {
   const pods: Server[] = [];
   let site: LiveSite;
 

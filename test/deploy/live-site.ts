@@ -6,13 +6,10 @@ import { publicationOf } from '../../src/dataplane/publish/publication.js';
 import { createPublisher } from '../../src/dataplane/publish/publish-directory.js';
 import { askMaster } from '../../src/dataplane/reload/master-socket.js';
 import type { ProxyUpdater } from '../../src/dataplane/reload/proxy-updater.js';
-import { copyConfig } from '../cases/config-copy.js';
-import { manifests } from '../cli/run-cli.js';
-import { filesIn } from '../support/files-in.js';
 import { freePorts } from '../support/free-ports.js';
 import { type Haproxy, startHaproxy } from '../support/haproxy.js';
 import { makeScratch } from '../support/scratch.js';
-import { render } from './site.js';
+import { renderChecked } from './cluster.js';
 
 export type Output = Readonly<Record<string, string>>;
 
@@ -42,7 +39,6 @@ export class LiveSite {
   }
 
   async render(objects: readonly object[], extraContext: object = {}): Promise<Output> {
-    const folder = (name: string): string => this.#scratch.folder(`${name}-${this.#count++}`);
     const { http, https, status } = this.ports;
     const settings = {
       bind: { http: [`127.0.0.1:${http}`], https: [`127.0.0.1:${https}`], options: this.bindOptions },
@@ -51,10 +47,7 @@ export class LiveSite {
       nbthread: 1,
       ...extraContext,
     };
-    const values = Object.entries(settings).map(([key, value]) => [['extraContext', key], value] as const);
-    const rendered = folder('rendered');
-    await render(copyConfig(folder('config'), { values }).path, manifests(folder('input'), objects), rendered);
-    return filesIn(rendered);
+    return Object.fromEntries(await renderChecked(objects, settings));
   }
 
   async start(output: Output, variables: Readonly<Record<string, string>> = {}): Promise<void> {

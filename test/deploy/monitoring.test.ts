@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { parse } from 'yaml';
 import { createMetrics } from '../../src/server/metrics.js';
-import { findHaproxy } from '../cases/checker-shim.js';
 import { LOOPBACK_NAMESERVER } from '../cases/config-copy.js';
 import { manifests } from '../cli/run-cli.js';
 import { findAssets } from '../e2e/setup/assets.js';
@@ -29,7 +28,7 @@ const promtool = findAssets()?.promtool ?? (spawnSync('promtool', ['--version'])
 const scratch = makeScratch('rg-monitoring-');
 afterAll(() => scratch.remove());
 
-(findHaproxy() === undefined ? describe.skip : describe)('a running server and proxy', () => {
+describe('a running server and proxy', () => {
   const config = join(scratch.folder('config'), 'rendergate.yaml');
   const socket = join(scratch.path, 'master.sock');
   let server: ServeProcess;

@@ -67,7 +67,7 @@ ${ingress('open', '')}${ingress('limited', 'rendergate.dev/rate-limit-rps: "2"')
 ${ingress('split', '', 'split', 'missing')}
 ${ingress('canary', 'rendergate.dev/canary: "true", rendergate.dev/canary-weight: "100"', 'split')}`;
 
-(haproxy === undefined ? describe.skip : describe)('a proxy started by start-haproxy.sh', () => {
+describe('a proxy started by start-haproxy.sh', () => {
   const scratch = makeScratch();
   const origins = ['first', 'other port', 'other address'].map((name) => createServer((_, reply) => reply.end(name)));
   const groups: (number | undefined)[] = [];

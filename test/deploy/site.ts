@@ -1,17 +1,13 @@
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, writeFileSync } from 'node:fs';
 import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
-import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { stringify } from 'yaml';
 
-import { copyConfig } from '../cases/config-copy.js';
 import { rendergate } from '../cli/run-cli.js';
-import { makeScratch } from '../support/scratch.js';
 import { freePorts } from '../support/free-ports.js';
-import { startHaproxy } from '../support/haproxy.js';
+import { serveFiles } from '../support/haproxy.js';
+import { renderChecked } from './cluster.js';
 
 export interface Answer {
   readonly status: number;
@@ -41,43 +37,24 @@ export interface Site {
   close(): Promise<void>;
 }
 
-/**
- * Renders the objects with the shipped configuration by the real command and serves them with the real HAProxy, which
- * listens at these ports or any others.
- */
+/** Serves the objects with the shipped configuration. `features` are settings to turn on, and ports default to free ones. */
 export async function openSite(
   objects: readonly object[],
   features: readonly string[] = [],
   ports: { readonly http?: number; readonly status?: number } = {},
   extraContext: Readonly<Record<string, unknown>> = {},
 ): Promise<Site> {
-  const scratch = makeScratch('rg-site-');
   const [https = 0, ...free] = await freePorts(3);
   const { http = free[0] ?? 0, status = free[1] ?? 0 } = ports;
-  const bind = { http: [`127.0.0.1:${http}`], https: [`127.0.0.1:${https}`], options: [] };
-  const config = copyConfig(scratch.folder('config'), {
-    features,
-    values: [
-      [['extraContext', 'bind'], bind],
-      [
-        ['extraContext', 'trustedProxies'],
-        [`${TRUSTED_PROXY}/32`, '198.51.100.0/24'],
-      ],
-      [['extraContext', 'status'], { bind: `127.0.0.1:${status}`, page: true }],
-      ...Object.entries(extraContext).map(([key, value]): [string[], unknown] => [['extraContext', key], value]),
-    ],
+  const files = await renderChecked(objects, {
+    bind: { http: [`127.0.0.1:${http}`], https: [`127.0.0.1:${https}`], options: [] },
+    trustedProxies: [`${TRUSTED_PROXY}/32`, '198.51.100.0/24'],
+    status: { bind: `127.0.0.1:${status}`, page: true },
+    ...Object.fromEntries(features.map((name) => [name, true])),
+    ...extraContext,
   });
-  const resources = scratch.folder('resources');
-  writeFileSync(
-    join(resources, 'objects.yaml'),
-    objects.map((object) => stringify(object, { version: '1.1' })).join('---\n'),
-  );
-  const output = join(scratch.path, 'output');
-  mkdirSync(output);
-  await render(config.path, resources, output);
-  const haproxy = await startHaproxy(output);
-  const close = () => haproxy.stop().finally(() => scratch.remove());
-  return { https, ask: (ask) => send(ask, ask.ca === undefined ? http : https), close };
+  const haproxy = await serveFiles(files);
+  return { https, ask: (ask) => send(ask, ask.ca === undefined ? http : https), close: () => haproxy.stop() };
 }
 
 export async function render(config: string, resources: string, output: string): Promise<void> {

@@ -38,7 +38,7 @@ beforeAll(async () => {
   for (const host of ['tls.example.com', 'other.example.com']) {
     certificates.set(host, await developmentCertificate(join(scratch.path, host), [host]));
   }
-  site = await openSite([...cluster(), ...ingresses()], ['config-backend']);
+  site = await openSite([...cluster(), ...ingresses()], ['configBackend']);
 }, 60_000);
 
 afterAll(async () => {

@@ -11,7 +11,7 @@ import type { Applier, ApplyReport } from '../../src/reconcile/rollout/applier.j
 import type { ObjectChange } from '../../src/render/protocol/objects.js';
 import { ScriptedChecker } from './scripted-checker.js';
 
-export interface WorldOptions extends Pick<RuntimeOptions, 'fallback' | 'onCheck'> {
+export interface WorldOptions extends Pick<RuntimeOptions, 'fallback' | 'onCheck' | 'startThread'> {
   readonly config: RenderConfig;
   readonly objects?: readonly ObjectChange[];
   readonly checker?: Checker;
@@ -80,6 +80,7 @@ export function openWorld(options: WorldOptions): World {
     onApply: (report) => applies.push(report),
     ...(outcome === undefined ? {} : { outcome }),
     fallback: options.fallback,
+    startThread: options.startThread,
     onCheck: (...check) => options.onCheck?.(...check),
     credentials: options.credentials,
     urlBounds: options.urlBounds,

@@ -10,10 +10,15 @@ import type { NotificationName, ReconcileReply, RequestName, ReviewReply, Thread
 import type { ObjectChange, StoredQuarantine } from '../protocol/objects.js';
 import { portions } from './portions.js';
 import { RenderHandles } from './render-handles.js';
-import { RenderThread } from './render-thread.js';
+import { RenderThread, type ThreadConnection } from './render-thread.js';
+
+/** Returns a thread that has the host's configuration and no objects. */
+export type StartThread = (onLost: (reason: string) => void) => ThreadConnection;
 
 export interface RenderHostOptions {
   readonly config: RenderConfig;
+  /** Replaces the start of a new thread, for callers that reuse one. */
+  readonly startThread?: StartThread | undefined;
   /** All stored objects, for a new thread. The host keeps no copy. */
   readonly objects: () => readonly ObjectChange[] | Promise<readonly ObjectChange[]>;
   /** Fetches what suspended renders need. A failed fetch is an answer too. Undefined if the signal aborts. Never rejects. */
@@ -50,7 +55,7 @@ const MAX_RETRY_ROUNDS = 32;
  * accepted, reviews wait here instead of starting a cold render of their own.
  */
 export class RenderHost {
-  #thread: RenderThread;
+  #thread: ThreadConnection;
   #rooted = false;
   readonly #closing = new AbortController();
   /** Delays the restart of threads that die before their first accepted render, because each costs a cold render. */
@@ -203,14 +208,14 @@ export class RenderHost {
     return reply;
   }
 
-  async #supply(thread: RenderThread, needs: readonly Need[], signal: AbortSignal): Promise<boolean> {
+  async #supply(thread: ThreadConnection, needs: readonly Need[], signal: AbortSignal): Promise<boolean> {
     const answers = await this.options.provide?.(needs, signal);
     if (answers === undefined) return false;
     thread.tell('supply', { answers });
     return true;
   }
 
-  #kill(thread: RenderThread): void {
+  #kill(thread: ThreadConnection): void {
     void thread.terminate().then(() => {
       if (thread === this.#thread) this.#replace('it did not end a render that was cancelled', 0);
     });
@@ -259,15 +264,16 @@ export class RenderHost {
     await this.#thread.terminate();
   }
 
-  #start(): RenderThread {
-    const thread = new RenderThread(this.options.config, (reason) => this.#replace(reason));
+  #start(): ThreadConnection {
+    const onLost = (reason: string): void => this.#replace(reason);
+    const thread = this.options.startThread?.(onLost) ?? new RenderThread(this.options.config, onLost);
     const objects = this.options.objects();
     if ('then' in objects) this.#loadLater(thread, objects);
     else void this.#load(thread, objects).catch(() => undefined); // If the thread dies, #replace runs.
     return thread;
   }
 
-  #loadLater(thread: RenderThread, objects: Promise<readonly ObjectChange[]>): void {
+  #loadLater(thread: ThreadConnection, objects: Promise<readonly ObjectChange[]>): void {
     const loading = objects
       .then((changes) => {
         void this.#load(thread, changes).catch(() => undefined);
@@ -280,7 +286,7 @@ export class RenderHost {
   }
 
   /** Sends everything synchronously, so that the next render finds both the objects and the quarantine. */
-  async #load(thread: RenderThread, changes: readonly ObjectChange[]): Promise<void> {
+  async #load(thread: ThreadConnection, changes: readonly ObjectChange[]): Promise<void> {
     const sent: Promise<unknown>[] = portions(changes).map((portion) => thread.request('store', { changes: portion }));
     for (const alias of this.options.absent?.() ?? [])
       sent.push(thread.request('store', { changes: [], relist: { alias, isAbsent: true } }));

@@ -21,6 +21,12 @@ export class ThreadLost extends Error {
   }
 }
 
+/** What a host needs of its thread. */
+export type ThreadConnection = Pick<
+  RenderThread,
+  'progress' | 'reconciles' | 'rendersCold' | 'request' | 'tell' | 'cancel' | 'terminate'
+>;
+
 interface Waiting {
   resolve(body: unknown): void;
   reject(error: Error): void;

@@ -10,13 +10,12 @@ import { publicationOf } from '../../../src/dataplane/publish/publication.js';
 import { createPublisher } from '../../../src/dataplane/publish/publish-directory.js';
 import type { ProxyUpdater } from '../../../src/dataplane/reload/proxy-updater.js';
 import { ReloadLoop } from '../../../src/dataplane/reload/reload-loop.js';
-import { findHaproxy } from '../../cases/checker-shim.js';
 import { freePorts } from '../../support/free-ports.js';
 import { type Haproxy, startHaproxy } from '../../support/haproxy.js';
 import { makeScratch, type Scratch } from '../../support/scratch.js';
 import { until } from '../../support/until.js';
 
-(findHaproxy() === undefined ? describe.skip : describe)('a local HAProxy', () => {
+describe('a local HAProxy', () => {
   let scratch: Scratch;
   let ports: readonly number[];
   let master: Haproxy;

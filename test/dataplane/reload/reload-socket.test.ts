@@ -9,15 +9,10 @@ import type { MasterTarget } from '../../../src/dataplane/reload/master-socket.j
 import { endOldWorkers, mostOldWorkers } from '../../../src/dataplane/reload/old-workers.js';
 import { ReloadError } from '../../../src/dataplane/reload/reload-error.js';
 import { reloadBySocket } from '../../../src/dataplane/reload/reload-socket.js';
-import { findHaproxy } from '../../cases/checker-shim.js';
 import { freePorts } from '../../support/free-ports.js';
 import { startHaproxy, type Haproxy } from '../../support/haproxy.js';
 import { makeScratch, type Scratch } from '../../support/scratch.js';
 import { until } from '../../support/until.js';
-
-const canRun = findHaproxy() !== undefined;
-if (!canRun)
-  process.stderr.write('parts of test/dataplane/reload/reload-socket.test.ts are left out: they need haproxy\n');
 
 let scratch: Scratch;
 let socket: string;
@@ -40,7 +35,7 @@ async function failure(timeoutMs = 20_000, signal = new AbortController().signal
   return error;
 }
 
-(canRun ? describe : describe.skip)('the master of a real HAProxy', () => {
+describe('the master of a real HAProxy', () => {
   let haproxy: Haproxy | undefined;
   let port: number;
 

@@ -1,10 +1,9 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
-import { findHaproxy } from '../../cases/checker-shim.js';
 import { type Files, PREAMBLE, pemOf, RunningProxy } from './running-proxy.js';
 
 const [OLD, NEW] = [await pemOf('old'), await pemOf('new')];
 
-(findHaproxy() === undefined ? describe.skip : describe)('the size of a command', () => {
+describe('the size of a command', () => {
   let proxy: RunningProxy;
   afterEach(() => proxy.stop());
 
