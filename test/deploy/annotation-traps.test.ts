@@ -2,7 +2,7 @@ import { afterAll, describe, expect, it } from '@jest/globals';
 
 import { documents, manifests, rendergate } from '../cli/run-cli.js';
 import { makeScratch } from '../support/scratch.js';
-import { ingress, ingressClass, rule, service } from '../support/objects.js';
+import { ingress, ingressClass, rule, service, tlsSecret } from '../support/objects.js';
 
 /** What HAProxy takes, and otherwise than who writes it may mean. */
 const scratch = makeScratch('rg-traps-');
@@ -43,16 +43,7 @@ describe('a value with another meaning than elsewhere', () => {
 
 describe('a Secret', () => {
   const block = (label: string): string => `-----BEGIN ${label}-----\nAAAA\n-----END ${label}-----\n`;
-  const secret = (crt: string, key: string): object => {
-    const data = { 'tls.crt': Buffer.from(crt).toString('base64'), 'tls.key': Buffer.from(key).toString('base64') };
-    return {
-      apiVersion: 'v1',
-      kind: 'Secret',
-      type: 'kubernetes.io/tls',
-      metadata: { name: 'tls', namespace: 'shop' },
-      data,
-    };
-  };
+  const secret = (cert: string, key: string): object => tlsSecret('shop/tls', { cert, key });
   const certificate = block('CERTIFICATE');
   const key = block('PRIVATE KEY');
   /** OpenSSL reads no more of a line at once, and takes what follows for the next. */

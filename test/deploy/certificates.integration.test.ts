@@ -4,8 +4,8 @@ import { connect } from 'node:tls';
 import { planBetween } from '../../src/dataplane/runtime/plan-update.js';
 import { manifests, rendergate } from '../cli/run-cli.js';
 import { makeCa, sign } from '../support/client-pairs.js';
-import { filesIn } from '../support/files-in.js';
 import { makeScratch } from '../support/scratch.js';
+import { renderChecked } from './cluster.js';
 import { ingressClass, secret, service, tlsSecret } from '../support/objects.js';
 import { openSite, type Site } from './site.js';
 import { issue, tlsIngress } from './tls-objects.js';
@@ -104,12 +104,7 @@ test('reviews are scoped, and report certificates that clients would refuse', as
 }, 60_000);
 
 test('a renewal and new endpoints need no reload, also with two key types or client certificates', async () => {
-  const render = async (port: number): Promise<Map<string, string>> => {
-    const resources = manifests(join(scratch.path, `in-${port}`), await cluster(port));
-    const output = join(scratch.path, `out-${port}`);
-    expect(await rendergate(['render', '--resources', resources, '-o', output])).toMatchObject({ code: 0 });
-    return new Map(Object.entries(filesIn(output)));
-  };
+  const render = async (port: number) => renderChecked(await cluster(port));
   const { reload, commands } = planBetween(await render(8001), await render(8002));
   expect(reload).toBeUndefined();
   expect(commands.filter(({ verb }) => verb === 'commit ssl cert')).toMatchObject([{ subject: 'certs/shop_ec.pem' }]);

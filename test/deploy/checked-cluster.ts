@@ -9,14 +9,15 @@ export interface CheckedCluster extends GatewayCluster {
 }
 
 /** Runs a test against the shipped configuration, with the real HAProxy as the checker. */
-export async function withCheckedCluster(
+export async function withCheckedCluster<T>(
   objects: readonly object[],
-  test: (cluster: CheckedCluster) => Promise<void>,
-): Promise<void> {
+  test: (cluster: CheckedCluster) => Promise<T>,
+  extraContext: object = {},
+): Promise<T> {
   const checker = createHaproxyChecker({ settings: { ...shippedWith().check, timeoutMs: 60_000 } });
   // The verdicts must not depend on the speed of the machine.
   const admission = { budget: '29s', renderTimeout: '25s' };
-  const cluster = await openCluster(objects, { nbthread: 1 }, checker, undefined, {
+  const cluster = await openCluster(objects, { nbthread: 1, ...extraContext }, checker, undefined, {
     admission,
     check: { timeout: '60s' },
   });
@@ -32,7 +33,7 @@ export async function withCheckedCluster(
     return (await cluster.files()).get(name) ?? '';
   };
   try {
-    await test({ ...cluster, admit, file });
+    return await test({ ...cluster, admit, file });
   } finally {
     await cluster.close();
     await checker.close();

@@ -6,7 +6,7 @@ import { text } from 'node:stream/consumers';
 import { connect, type ConnectionOptions } from 'node:tls';
 import { makeCa, type Pair, sign } from '../support/client-pairs.js';
 import { makeScratch } from '../support/scratch.js';
-import { ingressClass, rule, secret, service, tlsSecret } from '../support/objects.js';
+import { ingress, ingressClass, nginxAnnotations, rule, secret, service, tlsSecret } from '../support/objects.js';
 import { type Seen, startOrigin } from './origin.js';
 import { openSite, type Site } from './site.js';
 import { issue, tlsIngress } from './tls-objects.js';
@@ -36,16 +36,9 @@ function revoke({ cert }: Pair): string {
 }
 
 function nginx(name: string, values: Record<string, string>, spec: object = {}): object {
-  const annotations = Object.fromEntries(
-    Object.entries(values).map(([key, value]) => [`nginx.ingress.kubernetes.io/${key}`, value]),
-  );
   const rules = [rule(`${name}.test`, ['Prefix', '/', 'web'])];
-  return {
-    apiVersion: 'networking.k8s.io/v1',
-    kind: 'Ingress',
-    metadata: { namespace: 'shop', name, annotations },
-    spec: { ingressClassName: 'nginx', rules, tls: [{ secretName: 'tls' }], ...spec },
-  };
+  const own = { ingressClassName: 'nginx', rules, tls: [{ secretName: 'tls' }], ...spec };
+  return ingress('shop', name, own, nginxAnnotations(values));
 }
 
 let site: Site;
@@ -159,7 +152,9 @@ test.each(['TLSv1.2', 'TLSv1.3'] as const)('a %s session is valid only for its h
   };
   expect(await resume('on.test', billing)).toMatchObject({ isResumed: true, status: 200 });
   expect(await resume('on.test', stranger)).toMatchObject({ status: 400 });
-  expect(await resume('any.wild.test', stranger)).toMatchObject({ status: 421 });
+  // HAProxy 3.4 does not resume the session of another host, and the new handshake has no certificate.
+  const foreign = await resume('any.wild.test', stranger);
+  expect(foreign.status).toBe(foreign.isResumed === true ? 421 : 400);
 });
 
 test('the application gets only the headers that HAProxy set', async () => {

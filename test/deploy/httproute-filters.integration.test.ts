@@ -31,7 +31,7 @@ import {
   responseHeaders,
   rewrite,
 } from './httproute-filters.js';
-import { service } from '../support/objects.js';
+import { service, tlsSecret } from '../support/objects.js';
 import type { Seen } from './origin.js';
 import { type Answer, type Ask, TRUSTED_PROXY } from './site.js';
 
@@ -133,18 +133,11 @@ describe('traffic', () => {
         socket.on('error', () => socket.destroy()).pipe(socket);
       }),
     );
-    const data = { 'tls.crt': btoa(pair.cert), 'tls.key': btoa(pair.key) };
     const https = { name: 'https', port: 443, protocol: 'HTTPS', tls: { certificateRefs: [{ name: 'tls' }] } };
     const objects = [
       gatewayClass,
       gateway('shop', 'edge', [HTTP_LISTENER, { ...HTTP_LISTENER, name: 'other', port: 8080 }, https]),
-      {
-        apiVersion: 'v1',
-        kind: 'Secret',
-        type: 'kubernetes.io/tls',
-        metadata: { namespace: 'shop', name: 'tls' },
-        data,
-      },
+      tlsSecret('shop/tls', pair),
       ...serviceWith('shop', 'web', web, 'kubernetes.io/ws'),
       ...serviceWith('shop', 'tls', await listen(createTlsServer(pair, echo)), 'kubernetes.io/wss'),
       ...serviceWith('shop', 'unknown', web, 'example.com/tls'),

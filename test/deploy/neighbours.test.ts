@@ -5,6 +5,7 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 
 import { developmentCertificate } from '../../src/server/development-certificate.js';
 import { rendergate } from '../cli/run-cli.js';
+import { ingress as ingressOf, ingressClass, rule, tlsSecret } from '../support/objects.js';
 import { makeScratch } from '../support/scratch.js';
 
 /** What the shipped configuration says when one namespace comes into the hosts of another. */
@@ -12,25 +13,15 @@ const scratch = makeScratch();
 const warnings = new Map<string, readonly string[]>();
 
 beforeAll(async () => {
-  const { cert, key } = await developmentCertificate(join(scratch.path, 'certs'), [
+  const pair = await developmentCertificate(join(scratch.path, 'certs'), [
     'shop.example.org',
     'b.example.com',
   ]);
-  const data = { 'tls.crt': Buffer.from(cert).toString('base64'), 'tls.key': Buffer.from(key).toString('base64') };
-  const secret = (namespace: string): object => ({
-    ...{ apiVersion: 'v1', kind: 'Secret', type: 'kubernetes.io/tls', data },
-    metadata: { name: 'tls', namespace },
-  });
   const resources = scratch.folder('resources');
   const stored = [
-    {
-      apiVersion: 'networking.k8s.io/v1',
-      kind: 'IngressClass',
-      metadata: { name: 'haproxy' },
-      spec: { controller: 'rendergate.dev/haproxy' },
-    },
-    secret('victim'),
-    secret('other'),
+    ingressClass,
+    tlsSecret('victim/tls', pair),
+    tlsSecret('other/tls', pair),
     ingress('victim', 'wild', ['*.example.com'], '2025-01-01T00:00:00Z', ['*.example.com']),
     ingress('victim', 'shop', ['shop.example.org'], '2025-01-01T00:00:00Z'),
   ];
@@ -66,17 +57,11 @@ function ingress(
   tls: readonly string[] = [],
   path = '/',
 ): object {
-  const backend = { service: { name: 'web', port: { number: 80 } } };
-  return {
-    apiVersion: 'networking.k8s.io/v1',
-    kind: 'Ingress',
-    metadata: { namespace, name, creationTimestamp },
-    spec: {
-      ingressClassName: 'haproxy',
-      ...(tls.length > 0 && { tls: [{ hosts: tls, secretName: 'tls' }] }),
-      rules: hosts.map((host) => ({ host, http: { paths: [{ path, pathType: 'Prefix', backend }] } })),
-    },
+  const spec = {
+    ...(tls.length > 0 && { tls: [{ hosts: tls, secretName: 'tls' }] }),
+    rules: hosts.map((host) => rule(host, ['Prefix', path, 'web'])),
   };
+  return ingressOf(namespace, name, spec, {}, { creationTimestamp });
 }
 
 describe('a namespace that comes into the hosts of another is told', () => {

@@ -1,15 +1,6 @@
-import { randomUUID } from 'node:crypto';
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { expect, it } from '@jest/globals';
 
-import { afterAll, expect, it } from '@jest/globals';
-
-import { copyConfig } from '../cases/config-copy.js';
-import { rendergate } from '../cli/run-cli.js';
-import { makeScratch } from '../support/scratch.js';
-
-const scratch = makeScratch('rg-operator-');
-afterAll(() => scratch.remove());
+import { withCheckedCluster } from './checked-cluster.js';
 
 /** The lines of global and defaults, as the shipped configuration has them with these of the operator. */
 async function sections(
@@ -17,18 +8,14 @@ async function sections(
   defaults: object = {},
   nbthread: number | null = null,
 ): Promise<readonly [global: string, defaults: string]> {
-  const folder = scratch.folder(randomUUID());
-  const config = copyConfig(folder, {
-    values: [
-      [['extraContext', 'global'], global],
-      [['extraContext', 'defaults'], defaults],
-      [['extraContext', 'nbthread'], nbthread],
-    ],
-  });
-  const output = join(folder, 'output');
-  const args = ['render', '--config', config.path, '--resources', scratch.folder('resources'), '-o', output];
-  expect(await rendergate(args)).toMatchObject({ code: 0, stderr: '' });
-  const text = readFileSync(join(output, 'haproxy.cfg'), 'utf8');
+  const text = await withCheckedCluster(
+    [],
+    (cluster) => {
+      expect([...cluster.events, ...cluster.world.log.filter(({ level }) => level >= 40)]).toEqual([]);
+      return cluster.file('haproxy.cfg');
+    },
+    { global, defaults, nbthread },
+  );
   const [, ownGlobal = '', ownDefaults = ''] = text.split(/^global$|^defaults common$/m);
   return [ownGlobal, ownDefaults];
 }

@@ -1,16 +1,13 @@
-import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
 
 import { afterAll, describe, expect, it } from '@jest/globals';
 
 import { planBetween } from '../../src/dataplane/runtime/plan-update.js';
 import { documents, manifests, rendergate } from '../cli/run-cli.js';
-import { SHIPPED_CONFIG } from '../support/project.js';
 import { makeScratch } from '../support/scratch.js';
+import { renderChecked } from './cluster.js';
 import { loadModule } from '../../scripts/generate/load-module.js';
 import { service } from '../support/objects.js';
 import { canary, CHALLENGE, classes, native, nginx, paths, RESTRICTED } from './routing-cluster.js';
-import { render } from './site.js';
 
 const scratch = makeScratch();
 afterAll(() => scratch.remove());
@@ -69,13 +66,8 @@ describe('a routing change', () => {
   }, 60_000);
 
   it('of canary weight and endpoints needs no reload', async () => {
-    const files = async (weight: string, port: number): Promise<Map<string, string>> => {
-      const objects = [...cluster(port), canary('main', { 'canary-weight': weight })];
-      const output = scratch.folder(`output-${weight}`);
-      await render(SHIPPED_CONFIG, manifests(scratch.folder(`input-${weight}`), objects), output);
-      const names = readdirSync(output).filter((name) => /\.(cfg|map|txt)$/.test(name));
-      return new Map(names.map((name) => [name, readFileSync(join(output, name), 'utf8')]));
-    };
+    const files = (weight: string, port: number): Promise<Map<string, string>> =>
+      renderChecked([...cluster(port), canary('main', { 'canary-weight': weight })]);
     const { commands, reload } = planBetween(await files('0', 8000), await files('30', 9000));
     expect(reload).toBeUndefined();
     expect(commands.flatMap(({ payload }) => payload ?? [])).toContain('a_main-canary_next_80/weight 300000');

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 
 import { developmentCertificate } from '../../src/server/development-certificate.js';
 import { makeScratch } from '../support/scratch.js';
-import { service } from '../support/objects.js';
+import { service, tlsSecret } from '../support/objects.js';
 import { type Origin, type Seen, startOrigin } from './origin.js';
 import { CHALLENGE, classes, ingresses, TLS_HOSTS } from './routing-cluster.js';
 import { type Ask, openSite, type Site, TRUSTED_PROXY } from './site.js';
@@ -16,14 +16,7 @@ beforeAll(async () => {
   for (const name of ['web', 'next', 'other']) origins.set(name, await startOrigin(name));
   const { cert, key, ca: issuer } = await developmentCertificate(scratch.folder('tls'), TLS_HOSTS);
   ca = issuer;
-  const data = { 'tls.crt': btoa(cert), 'tls.key': btoa(key) };
-  const secret = {
-    apiVersion: 'v1',
-    kind: 'Secret',
-    metadata: { name: 'tls', namespace: 'a' },
-    type: 'kubernetes.io/tls',
-    data,
-  };
+  const secret = tlsSecret('a/tls', { cert, key });
   const services = [...origins].flatMap(([name, { port }]) => [
     ...service('a', name, port),
     ...service('b', name, port),

@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { compatibleClass, NGINX } from './foreign-objects.js';
-import { ingressClass, rule, service } from '../support/objects.js';
+import { compatibleClass } from './foreign-objects.js';
+import { ingress, ingressClass, nginxAnnotations, rule, service } from '../support/objects.js';
 import type { Origin } from './origin.js';
 
 type Strings = Record<string, string>;
@@ -27,23 +27,16 @@ export function baseObjects(port: number): object[] {
 /** An Ingress that leads to the Service `web`, by default in the compatible class. */
 export function site(name: string, options: Options = {}): object {
   const { nginx = {}, own = {}, hosts = [`${name}.test`], paths = ['/'], namespace = 'shop', year = 2020 } = options;
-  const annotations = Object.fromEntries([
-    ...Object.entries(nginx).map(([key, value]) => [NGINX + key, value]),
-    ...Object.entries(own).map(([key, value]) => [`rendergate.dev/${key}`, value]),
-  ]);
   const routes = paths.map((given): [string, string, string] => {
     const [path = '', type = 'Prefix'] = given.split(' ').reverse();
     return [type, path, 'web'];
   });
-  return {
-    apiVersion: 'networking.k8s.io/v1',
-    kind: 'Ingress',
-    metadata: { namespace, name, annotations, creationTimestamp: `${year}-01-01T00:00:00Z` },
-    spec: {
-      ingressClassName: options.className ?? 'compatible',
-      rules: hosts.map((host) => (routes.length > 0 ? rule(host, ...routes) : { host })),
-    },
+  const spec = {
+    ingressClassName: options.className ?? 'compatible',
+    rules: hosts.map((host) => (routes.length > 0 ? rule(host, ...routes) : { host })),
   };
+  const metadata = { creationTimestamp: `${year}-01-01T00:00:00Z` };
+  return ingress(namespace, name, spec, { ...nginxAnnotations(nginx), ...own }, metadata);
 }
 
 /** Answers with the request's headers, and with the status in the query parameter `status`. */

@@ -1,5 +1,5 @@
 import type { IssuedCertificate } from '../../src/cluster/certificates/issue-certificate.js';
-import { ingress, ingressClass, rule } from '../support/objects.js';
+import { ingress, ingressClass, rule, secret } from '../support/objects.js';
 
 export type Ports = Readonly<Record<'a' | 'b' | 'c' | 'dead' | 'h2' | 'tls', number>>;
 type Case = readonly [service: string, nginxAnnotations?: Readonly<Record<string, string>>];
@@ -7,6 +7,8 @@ type Case = readonly [service: string, nginxAnnotations?: Readonly<Record<string
 const HTTPS = { 'backend-protocol': 'HTTPS' };
 const VERIFY = { ...HTTPS, 'proxy-ssl-secret': 'shop/ca', 'proxy-ssl-verify': 'on' };
 const COOKIE = { affinity: 'cookie' };
+/** New sessions take the servers in turn. HAProxy 3.4 picks them at random by default. */
+const COOKIE_IN_TURN = { ...COOKIE, 'load-balance': 'round_robin' };
 
 /** The Ingress of each case has the host NAME.test. */
 export const CASES = {
@@ -31,9 +33,9 @@ export const CASES = {
   vhost: ['web', { 'upstream-vhost': '$service_name.${namespace}.svc:80' }],
   hash: ['web', { 'upstream-hash-by': '$host$request_uri' }],
   'hash-parts': ['web', { 'upstream-hash-by': '$scheme|$remote_addr-$http_x_user$cookie_user$arg_user' }],
-  sticky: ['web', { ...COOKIE, 'affinity-mode': 'persistent' }],
-  moves: ['half-dead', { ...COOKIE, 'session-cookie-change-on-failure': 'true' }],
-  stays: ['half-dead', { ...COOKIE, 'session-cookie-change-on-failure': 'false' }],
+  sticky: ['web', { ...COOKIE_IN_TURN, 'affinity-mode': 'persistent' }],
+  moves: ['half-dead', { ...COOKIE_IN_TURN, 'session-cookie-change-on-failure': 'true' }],
+  stays: ['half-dead', { ...COOKIE_IN_TURN, 'session-cookie-change-on-failure': 'false' }],
   attributes: [
     'web',
     {
@@ -75,11 +77,11 @@ export function cluster(ports: Ports, server: IssuedCertificate, client: IssuedC
     ...service('declared-wrongly', [ports.a], { appProtocol: 'https' }),
     externalName('external', ports.a),
     externalName('external-tls', ports.tls),
-    secret('ca', { 'ca.crt': `\uFEFF# Our CA\n${server.ca}` }),
-    secret('other-ca', { 'ca.crt': client.ca }),
-    secret('invalid', { 'ca.crt': 'no certificate' }),
-    secret('pair', { 'ca.crt': server.ca, 'tls.crt': client.cert, 'tls.key': client.key }, 'kubernetes.io/tls'),
-    secret('site', { 'tls.crt': server.cert, 'tls.key': server.key }, 'kubernetes.io/tls'),
+    secret('shop/ca', { 'ca.crt': `\uFEFF# Our CA\n${server.ca}` }),
+    secret('shop/other-ca', { 'ca.crt': client.ca }),
+    secret('shop/invalid', { 'ca.crt': 'no certificate' }),
+    secret('shop/pair', { 'ca.crt': server.ca, 'tls.crt': client.cert, 'tls.key': client.key }, 'kubernetes.io/tls'),
+    secret('shop/site', { 'tls.crt': server.cert, 'tls.key': server.key }, 'kubernetes.io/tls'),
     ingress('shop', 'own', own, { ...COOKIE, 'backend-protocol': 'h2-tls', 'session-cookie-samesite': 'lax' }),
     { ...ingressClass, metadata: { name: 'plain' } },
     plainIngress('app-h2c', 'declared-h2c'),
@@ -127,9 +129,4 @@ function externalName(name: string, targetPort: number): object {
   return object('Service', name, {
     spec: { type: 'ExternalName', externalName: 'origin.test', ports: [{ port: 80, targetPort }] },
   });
-}
-
-function secret(name: string, values: Record<string, string>, type = 'Opaque'): object {
-  const entries = Object.entries(values).map(([key, value]) => [key, Buffer.from(value).toString('base64')]);
-  return object('Secret', name, { type, data: Object.fromEntries(entries) });
 }

@@ -1,9 +1,7 @@
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
 import * as http from 'node:http';
 import * as http2 from 'node:http2';
 import type { AddressInfo, Server } from 'node:net';
-import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { TLSSocket } from 'node:tls';
 
@@ -11,15 +9,13 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 
 import { issueCertificate } from '../../src/cluster/certificates/issue-certificate.js';
 import { planBetween } from '../../src/dataplane/runtime/plan-update.js';
-import { documents, manifests, rendergate } from '../cli/run-cli.js';
 import { type DnsServer, startDnsServer } from '../support/dns-server.js';
 import { freePorts } from '../support/free-ports.js';
-import { SHIPPED_CONFIG } from '../support/project.js';
-import { makeScratch } from '../support/scratch.js';
-import { type Answer, type Ask, openSite, render, type Site } from './site.js';
+import { withCheckedCluster } from './checked-cluster.js';
+import { renderChecked } from './cluster.js';
+import { type Answer, type Ask, openSite, type Site } from './site.js';
 import { CASES, cluster, nginxIngress } from './upstream-cluster.js';
 
-const scratch = makeScratch('rg-upstream-');
 const origins: Server[] = [];
 let site: Site;
 let dns: DnsServer;
@@ -27,7 +23,6 @@ let httpPort: number;
 let clusterIpPort: number;
 let ca: string;
 let objects: object[];
-let resources: string;
 
 function report(request: http.IncomingMessage | http2.Http2ServerRequest, response: { end(text: string): void }): void {
   const socket = request.socket as Partial<TLSSocket>;
@@ -72,7 +67,6 @@ beforeAll(async () => {
   ca = server.ca;
   dns = await startDnsServer(60);
   objects = cluster(ports, server, await issue('client.test'));
-  resources = manifests(scratch.folder('resources'), objects);
   site = await openSite(
     objects,
     [],
@@ -88,7 +82,6 @@ beforeAll(async () => {
 afterAll(async () => {
   for (const origin of origins) origin.close();
   dns.close();
-  scratch.remove();
   await site.close();
 });
 
@@ -207,23 +200,17 @@ describe('affinity', () => {
 });
 
 describe('changes', () => {
-  async function review(annotations: Record<string, string>): Promise<string> {
-    const input = documents([nginxIngress('new', ['tls', annotations])]);
-    return (await rendergate(['review', '-f', '-', '--resources', resources, '--output', 'json'], { input })).stdout;
-  }
-
-  async function rendered(name: string, from: string): Promise<Map<string, string>> {
-    const output = scratch.folder(name);
-    await render(SHIPPED_CONFIG, from, output);
-    const read = (file: string): string => readFileSync(join(output, file), 'utf8');
-    const files = ['haproxy.cfg', ...(read('haproxy.cfg').match(/secrets\/\S+/g) ?? [])];
-    return new Map(files.map((file) => [file, read(file)]));
-  }
+  const review = (annotations: Record<string, string>) =>
+    withCheckedCluster(objects, async (cluster) => {
+      const { message, warnings } = await cluster.review(nginxIngress('new', ['tls', annotations]));
+      const { verdict, checkScope } = cluster.world.records.at(-1) ?? {};
+      return { verdict, checkScope, message, warnings };
+    });
 
   it('get a scoped check', async () => {
     const names = ['named', 'mutual', 'send', 'vhost', 'hash-parts', 'stays', 'attributes'] as const;
     const all = Object.fromEntries(names.flatMap((name) => Object.entries(CASES[name][1])));
-    expect(JSON.parse(await review(all))).toMatchObject({ verdict: 'allowed', checkScope: 'change', warnings: [] });
+    expect(await review(all)).toMatchObject({ verdict: 'allowed', checkScope: 'change', warnings: [] });
   });
 
   it.each([
@@ -236,14 +223,14 @@ describe('changes', () => {
     [{ 'proxy-ssl-secret': 'missing' }, 'allowed', 'Secret shop/missing is missing'],
   ])('with %j are %s, with the cause', async (annotations, verdict, message) => {
     const result = await review({ 'backend-protocol': 'HTTPS', ...annotations });
-    expect(JSON.parse(result)).toMatchObject({ verdict });
-    expect(result).toContain(message);
+    expect(result).toMatchObject({ verdict });
+    expect(JSON.stringify(result)).toContain(message);
   });
 
   it('of endpoints need no reload', async () => {
     const moved = JSON.parse(JSON.stringify(objects).replaceAll('127.0.0.1', '127.0.0.3')) as object[];
-    const before = await rendered('before', resources);
-    const plan = planBetween(before, await rendered('after', manifests(scratch.folder('moved'), moved)), '3.0');
+    const before = await renderChecked(objects);
+    const plan = planBetween(before, await renderChecked(moved), '3.0');
     expect(before.get('haproxy.cfg')).toContain('timeout connect 7s');
     expect(plan.reload).toBeUndefined();
     expect(plan.commands.map(({ verb }) => verb)).toContain('add server');

@@ -1,6 +1,6 @@
 // Sends the same requests to NGINX and to HAProxy with rendergate's configuration, and compares the answers.
 import { isDeepStrictEqual } from 'node:util';
-import { rule, service, to } from '../support/objects.js';
+import { ingress, nginxAnnotations, rule, service, to } from '../support/objects.js';
 import { type Origin, type Seen, startOrigin } from '../deploy/origin.js';
 import { classes } from '../deploy/routing-cluster.js';
 import { type Answer, openSite, send } from '../deploy/site.js';
@@ -87,23 +87,15 @@ async function* samplesOf(
 }
 
 function manifestsOf({ host, ingresses, hasStringPrefixes }: Site): object[] {
-  return ingresses.map(({ annotations, paths, defaultBackend }, index) => ({
-    apiVersion: 'networking.k8s.io/v1',
-    kind: 'Ingress',
-    metadata: {
-      namespace: 'a',
-      name: `${host}-${index}`,
-      creationTimestamp: `202${index}-01-01T00:00:00Z`,
-      annotations: Object.fromEntries(
-        Object.entries(annotations).map(([name, value]) => [`nginx.ingress.kubernetes.io/${name}`, value]),
-      ),
-    },
-    spec: {
+  return ingresses.map(({ annotations, paths, defaultBackend }, index) => {
+    const spec = {
       ingressClassName: hasStringPrefixes ? 'strings' : 'nginx',
       defaultBackend: defaultBackend && to(defaultBackend),
       rules: [rule(host, ...paths.map(({ type, path, service }): [string, string, string] => [type, path, service]))],
-    },
-  }));
+    };
+    const metadata = { creationTimestamp: `202${index}-01-01T00:00:00Z` };
+    return ingress('a', `${host}-${index}`, spec, nginxAnnotations(annotations), metadata);
+  });
 }
 
 function outcomeOf({ status, headers, text }: Answer): Outcome {

@@ -77,7 +77,8 @@ frontend f
   it('that does not take a configuration serves the one before, and takes the next', async () => {
     publish('one', saying('one'));
     await start();
-    publish('broken', 'no such section\n');
+    // The worker must find the fault. The master of HAProxy 3.4.7 crashes if it cannot parse the file itself.
+    publish('broken', `${saying('broken')}  no-such-keyword\n`);
     for (let count = 0; count < 2; count++)
       // From HAProxy 2.7 on the master says why.
       expect((await failure()).message).toMatch(

@@ -102,6 +102,8 @@ const OBJECTS = [
   ]),
 ];
 
+const SETTINGS = { global: { maxconn: 400 } };
+
 afterAll(() => {
   origin.close();
   for (const server of servers) server.close();
@@ -115,7 +117,7 @@ describe.each([
   let output: Output;
   beforeAll(async () => {
     site = await LiveSite.create(bindOptions);
-    output = await site.render(OBJECTS, { global: { maxconn: 400 } });
+    output = await site.render(OBJECTS, SETTINGS);
     await site.start(output);
   }, 60_000);
   afterAll(() => site.stop());
@@ -237,7 +239,7 @@ describe.each([
       tlsRoute('new', ['new.test'], { on: ['any'], to: ['tls-b'] }),
       tlsRoute('new-end', ['new.end.test'], { on: ['mixed-end'], to: ['b'] }),
       tcpRoute('new', { on: ['vacant'], to: ['b'] }),
-    ]);
+    ], SETTINGS);
     const ask = () => Promise.all([overTls(passthrough, 'new.test'), overTls(mixed, 'new.end.test'), overTcp(vacant)]);
     for (const [next, answers] of [
       [created, ['application tls-b', 'proxy b', 'b']],
