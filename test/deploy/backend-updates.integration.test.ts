@@ -60,7 +60,8 @@ describe('a running backend', () => {
     const answers = async () =>
       [...new Set(await Promise.all(Array.from({ length: 40 }, () => answerOf('web.test'))))].sort();
     await site.start(await version([a]));
-    const neighbour = [hosted('other', 'other.test', 'next')];
+    // Its timeout needs a new profile, which HAProxy 3.4 cannot add without a reload either.
+    const neighbour = [hosted('other', 'other.test', 'next', { 'timeout-server': '9s' })];
     expect(await site.publish(await version([b, c], neighbour))).toBe(true);
     expect(await answers()).toEqual(['b', 'c']);
     await site.publish(await version([c], neighbour));

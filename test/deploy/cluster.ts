@@ -139,7 +139,10 @@ export async function renderCluster(
 }
 
 /** The same for objects as `rendergate render` reads them from manifests. Also throws if HAProxy refuses the output. */
-export async function renderChecked(objects: readonly object[], extraContext: object = {}): Promise<Map<string, string>> {
+export async function renderChecked(
+  objects: readonly object[],
+  extraContext: object = {},
+): Promise<Map<string, string>> {
   const { watchedResources, check } = shippedWith(extraContext);
   const accepts = acceptsOf(inNamespace('rendergate', watchedResources));
   const changes = objects.flatMap((object) => {

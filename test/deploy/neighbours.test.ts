@@ -13,10 +13,7 @@ const scratch = makeScratch();
 const warnings = new Map<string, readonly string[]>();
 
 beforeAll(async () => {
-  const pair = await developmentCertificate(join(scratch.path, 'certs'), [
-    'shop.example.org',
-    'b.example.com',
-  ]);
+  const pair = await developmentCertificate(join(scratch.path, 'certs'), ['shop.example.org', 'b.example.com']);
   const resources = scratch.folder('resources');
   const stored = [
     ingressClass,

@@ -234,12 +234,15 @@ describe.each([
   it('creating and deleting routes needs no reload on HAProxy 3.4', async () => {
     const [major, minor] = /^Version: (\d+)\.(\d+)/m.exec(await site.ask('@1 show info'))?.slice(1) ?? [];
     const reloads = Number(major) * 100 + Number(minor) < 304;
-    const created = await site.render([
-      ...OBJECTS,
-      tlsRoute('new', ['new.test'], { on: ['any'], to: ['tls-b'] }),
-      tlsRoute('new-end', ['new.end.test'], { on: ['mixed-end'], to: ['b'] }),
-      tcpRoute('new', { on: ['vacant'], to: ['b'] }),
-    ], SETTINGS);
+    const created = await site.render(
+      [
+        ...OBJECTS,
+        tlsRoute('new', ['new.test'], { on: ['any'], to: ['tls-b'] }),
+        tlsRoute('new-end', ['new.end.test'], { on: ['mixed-end'], to: ['b'] }),
+        tcpRoute('new', { on: ['vacant'], to: ['b'] }),
+      ],
+      SETTINGS,
+    );
     const ask = () => Promise.all([overTls(passthrough, 'new.test'), overTls(mixed, 'new.end.test'), overTcp(vacant)]);
     for (const [next, answers] of [
       [created, ['application tls-b', 'proxy b', 'b']],
