@@ -209,7 +209,9 @@ describe('changes', () => {
 
   it('get a scoped check', async () => {
     const names = ['named', 'mutual', 'send', 'vhost', 'hash-parts', 'stays', 'attributes'] as const;
-    const all = Object.fromEntries(names.flatMap((name) => Object.entries(CASES[name][1])));
+    const entries = names.flatMap((name) => Object.entries(CASES[name][1]));
+    // upstream-hash-by replaces load-balance.
+    const all = Object.fromEntries(entries.filter(([key]) => key !== 'load-balance'));
     expect(await review(all)).toMatchObject({ verdict: 'allowed', checkScope: 'change', warnings: [] });
   });
 
