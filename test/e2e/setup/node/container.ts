@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { closeSync, openSync } from 'node:fs';
+import { closeSync, existsSync, openSync, realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { json } from 'node:stream/consumers';
@@ -46,10 +46,15 @@ const BASE_IMAGE = [
   '/etc/group',
 ];
 const SYSTEM_FOLDERS = ['/usr/sbin', '/usr/bin', '/sbin', '/bin'];
-/** The folder of the test's HAProxy, unless that is the system's. It also has to hold any libraries that the system lacks. */
-const HAPROXY_FOLDERS = [dirname(findHaproxy() ?? '/usr/sbin/haproxy')].filter(
+/** The HAProxy that the tests found. Its folder also has to hold any libraries that the system lacks. */
+const HAPROXY = findHaproxy() ?? '/usr/sbin/haproxy';
+const HAPROXY_FOLDERS = [...new Set([dirname(HAPROXY), dirname(realpathSync(HAPROXY))])].filter(
   (path) => !SYSTEM_FOLDERS.includes(path),
 );
+/** Containers do not get these, so that one that cannot run `HAPROXY` fails instead of running another version. */
+const OTHER_HAPROXIES = ['/usr/local/sbin', ...SYSTEM_FOLDERS]
+  .map((folder) => join(folder, 'haproxy'))
+  .filter((path) => existsSync(path) && realpathSync(path) !== realpathSync(HAPROXY));
 const PATH = [...HAPROXY_FOLDERS, ...SYSTEM_FOLDERS].join(':');
 
 /** Starts the container's command as PID 1, with its own root file system, in the Pod's network namespace. */
@@ -120,12 +125,15 @@ function fileSystem({ spec, image, volumes }: ContainerOptions): string[] {
     return bind(join(volume.directory, subPath), mountPath, writable ? '--bind' : '--ro-bind');
   });
   return [
-    ...[...BASE_IMAGE, ...HAPROXY_FOLDERS].flatMap((path) => bind(path, path, '--ro-bind-try')),
+    ...BASE_IMAGE.flatMap((path) => bind(path, path, '--ro-bind-try')),
     ...bind(dirname(dirname(process.execPath)), '/opt/node'),
     ...bind('/run/resolv.conf', '/etc/resolv.conf'),
     ...['--proc', '/proc', '--dev', '/dev', '--chmod', '1777', '/dev/shm', '--perms', '1777', '--dir', '/tmp'],
     ...image.files.flatMap(({ source, target }) => bind(source, target)),
     ...mounts,
+    // After the volumes, because one at /tmp would hide a folder below it.
+    ...HAPROXY_FOLDERS.flatMap((path) => bind(path, path)),
+    ...OTHER_HAPROXIES.flatMap((path) => bind('/dev/null', path)),
     ...(spec.securityContext?.readOnlyRootFilesystem === true ? ['--remount-ro', '/'] : []),
   ];
 }
