@@ -1,8 +1,7 @@
 import { availableParallelism } from 'node:os';
 
 /** They need minutes, and most of them a control plane: `npm run e2e` runs them alone. */
-const ON_A_CONTROL_PLANE =
-  'test/(docs/tutorial|e2e/(api-contract|apply|arming|callers|certificates|checker|cluster|crash|faults|follow|followers|gateway-install|helm|install|kubectl|leadership|operations|ownership|promotion|readiness|reload|render-config|replicas|rolling|status|stores|takeover|upgrade|watch-namespaces|workloads))\\.test\\.ts$';
+const ON_A_CONTROL_PLANE = 'test/(docs/tutorial|e2e/[^/]+)\\.test\\.ts$';
 
 /** Suites that start many processes, threads or servers: `npm run test:integration` runs them. */
 const INTEGRATION = `test/(${[
@@ -47,7 +46,8 @@ export default {
   // Jest would take one worker on two cores; much of the time here is spent in child processes, and in waiting for them. A
   // control plane of its own for each file is work for a core: with one more they ran out of their time limits.
   maxWorkers: availableParallelism() + (isE2e ? 0 : 1),
+  ...(isE2e && { globalSetup: './test/e2e/setup/global-setup.mjs' }),
   testSequencer: './test/support/longest-first.mjs',
   reporters: ['default', ...(isE2e ? [] : ['./test/support/left-out.mjs'])],
-  testTimeout: 120_000,
+  testTimeout: isE2e ? 300_000 : 120_000,
 };

@@ -21,13 +21,9 @@ import {
 } from '../cluster/api-contract.js';
 import { kubeconfigContract } from '../cluster/client/kubeconfig-contract.js';
 import { until } from '../support/until.js';
-import { findAssets, HOW_TO_GET } from './setup/assets.js';
+import { requireAssets } from './setup/assets.js';
 import { type ControlPlane, startControlPlane } from './setup/control-plane.js';
 
-const assets = findAssets();
-if (assets === undefined)
-  process.stderr.write(`test/e2e/api-contract.test.ts is left out: it needs a control plane; ${HOW_TO_GET}\n`);
-const withAssets = assets === undefined ? describe.skip : describe;
 const log = pino({ enabled: false });
 
 const SITE_DEFINITION = {
@@ -48,20 +44,20 @@ const SITE_DEFINITION = {
   },
 };
 
-withAssets('kubectl', () => {
+describe('kubectl', () => {
   kubeconfigContract(async (env, context = '') => {
     const args = ['get', '--raw', '/echo', `--context=${context}`];
-    const { stdout } = await promisify(execFile)(assets?.kubectl ?? '', args, { env });
+    const { stdout } = await promisify(execFile)(requireAssets().kubectl, args, { env });
     return JSON.parse(stdout) as unknown;
   });
 });
 
-withAssets('a real kube-apiserver', () => {
+describe('a real kube-apiserver', () => {
   let plane: ControlPlane;
   let client: ApiClient;
 
   beforeAll(async () => {
-    if (assets !== undefined) plane = await startControlPlane(assets);
+    plane = await startControlPlane(requireAssets());
     client = new ApiClient({ kubeconfig: plane.kubeconfig });
     await client.json({
       method: 'POST',

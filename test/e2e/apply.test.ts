@@ -4,22 +4,18 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/glob
 import { application, ingressClass, type Manifest } from '../../bench/data.js';
 import { KubeStore } from '../../bench/kube-store.js';
 import { readDocuments } from '../../src/render/output/resource-documents.js';
-import { findHaproxy } from '../cases/checker-shim.js';
 import { copyConfig } from '../cases/config-copy.js';
 import { manifests, rendergate } from '../cli/run-cli.js';
 import { filesIn } from '../support/files-in.js';
 import { makeScratch } from '../support/scratch.js';
 import { type ServeProcess, startServe } from '../support/server.js';
 import { Random } from '../fuzz/random.js';
-import { until } from './defined-answer.js';
+import { until } from '../support/until.js';
 import { accountKubeconfig } from './setup/account.js';
-import { findAssets, HOW_TO_GET } from './setup/assets.js';
+import { requireAssets } from './setup/assets.js';
 import { type ControlPlane, startControlPlane } from './setup/control-plane.js';
+import { poll } from './setup/poll.js';
 import { EdgeWorld, service } from './setup/edge-world.js';
-
-const assets = findAssets();
-if (assets === undefined)
-  process.stderr.write(`test/e2e/apply.test.ts is left out: it needs a control plane; ${HOW_TO_GET}\n`);
 
 /** `RENDERGATE_BULK=5000` is the run that decision 0024 asks for; it takes minutes. */
 const BULK = Number(process.env['RENDERGATE_BULK'] ?? 600);
@@ -50,7 +46,7 @@ const ROUTE_KINDS = [
 
 const base64 = (bytes: number): string => Buffer.alloc(bytes, 'x').toString('base64');
 
-(assets === undefined ? describe.skip : describe)('rendered resources on a real kube-apiserver', () => {
+describe('rendered resources on a real kube-apiserver', () => {
   const scratch = makeScratch('rg-apply-');
   let plane: ControlPlane;
   let world: EdgeWorld;
@@ -58,9 +54,9 @@ const base64 = (bytes: number): string => Buffer.alloc(bytes, 'x').toString('bas
 
   beforeAll(async () => {
     // Each route has a Service with an address.
-    if (assets !== undefined) plane = await startControlPlane(assets, ['--service-cluster-ip-range', '10.0.0.0/12']);
+    plane = await startControlPlane(requireAssets(), ['--service-cluster-ip-range', '10.0.0.0/12']);
     world = new EdgeWorld(plane, scratch);
-  }, 120_000);
+  });
 
   afterAll(async () => {
     await world.close();
@@ -232,62 +228,58 @@ const base64 = (bytes: number): string => Buffer.alloc(bytes, 'x').toString('bas
     expect(() => read(tooLarge)).toThrow(/more than 1 MiB/);
   });
 
-  (findHaproxy() === undefined ? it.skip : it)(
-    'keep up with a bulk of routes and its teardown: one occurrence at a time, clean to the end',
-    async () => {
-      const held = await maps();
-      const { path: config } = copyConfig(scratch.folder('routes'), { values: MAP_OF_EACH_ROUTE });
-      const running = await start(config, await accountKubeconfig(plane, scratch.path, { config }));
-      const store = new KubeStore(world.client);
-      await store.create([ingressClass()]);
+  it('keep up with a bulk of routes and its teardown: one occurrence at a time, clean to the end', async () => {
+    const held = await maps();
+    const { path: config } = copyConfig(scratch.folder('routes'), { values: MAP_OF_EACH_ROUTE });
+    const running = await start(config, await accountKubeconfig(plane, scratch.path, { config }));
+    const store = new KubeStore(world.client);
+    await store.create([ingressClass()]);
 
-      // A configuration that differs from the stored one has its first cycle as a follower, which applies nothing.
-      const cycles = (): number =>
-        running.log.lines.filter(
-          ({ msg, role }) => ['published', 'reconciled'].includes(String(msg)) && role !== 'follower',
-        ).length;
-      const applications = (): number => running.log.lines.filter(({ msg }) => msg === 'resources applied').length;
-      const inBatches = async (job: (routes: readonly (readonly Manifest[])[]) => Promise<void>): Promise<void> => {
-        for (let at = 0; at < BULK; at += 50) {
-          await job(Array.from({ length: Math.min(50, BULK - at) }, (_, next) => application(at + next)));
-          // Never more than the one that is in flight.
-          expect(cycles() - applications()).toBeLessThanOrEqual(1);
-        }
-      };
-      /** Everything is applied, and what is published is what a cold process makes of the cluster's objects. */
-      const settled = async (count: number): Promise<void> => {
-        await until(async () => (await maps()).length === count);
-        await until(() => cycles() === applications());
-        const objects = [{ apiVersion: 'v1', kind: 'List', items: await store.all(ROUTE_KINDS) }];
-        const [resources, output] = [scratch.folder(`held-${count}`), scratch.folder(`cold-${count}`)];
-        const args = ['--config', config, '--resources', manifests(resources, objects), '-o', output];
-        expect(await rendergate(['render', ...args])).toMatchObject({ code: 0 });
-        const { 'maps.yaml': documents = '', 'gateway-services.yaml': services, ...files } = filesIn(output);
-        expect(services).toBe('');
-        expect(documents.match(/^---$/gm) ?? []).toHaveLength(count);
-        // The EndpointSlices of the last batch may come after its Ingresses.
-        await until(() => isDeepStrictEqual(filesIn(running.current), files));
-        expect(files['hosts.map']?.match(/example\.com/g) ?? []).toHaveLength(2 * count);
-      };
+    // A configuration that differs from the stored one has its first cycle as a follower, which applies nothing.
+    const cycles = (): number =>
+      running.log.lines.filter(
+        ({ msg, role }) => ['published', 'reconciled'].includes(String(msg)) && role !== 'follower',
+      ).length;
+    const applications = (): number => running.log.lines.filter(({ msg }) => msg === 'resources applied').length;
+    const inBatches = async (job: (routes: readonly (readonly Manifest[])[]) => Promise<void>): Promise<void> => {
+      for (let at = 0; at < BULK; at += 50) {
+        await job(Array.from({ length: Math.min(50, BULK - at) }, (_, next) => application(at + next)));
+        // Never more than the one that is in flight.
+        expect(cycles() - applications()).toBeLessThanOrEqual(1);
+      }
+    };
+    /** Everything is applied, and what is published is what a cold process makes of the cluster's objects. */
+    const settled = async (count: number): Promise<void> => {
+      await poll(async () => (await maps()).length === count);
+      await until(() => cycles() === applications());
+      const objects = [{ apiVersion: 'v1', kind: 'List', items: await store.all(ROUTE_KINDS) }];
+      const [resources, output] = [scratch.folder(`held-${count}`), scratch.folder(`cold-${count}`)];
+      const args = ['--config', config, '--resources', manifests(resources, objects), '-o', output];
+      expect(await rendergate(['render', ...args])).toMatchObject({ code: 0 });
+      const { 'maps.yaml': documents = '', 'gateway-services.yaml': services, ...files } = filesIn(output);
+      expect(services).toBe('');
+      expect(documents.match(/^---$/gm) ?? []).toHaveLength(count);
+      // The EndpointSlices of the last batch may come after its Ingresses.
+      await poll(() => isDeepStrictEqual(filesIn(running.current), files));
+      expect(files['hosts.map']?.match(/example\.com/g) ?? []).toHaveLength(2 * count);
+    };
 
-      // Each is an Ingress and what it leads to, which is there for as long as the Ingress is.
-      await inBatches(async (routes) => {
-        await store.create(routes.flatMap((route) => route.slice(1)));
-        await store.create(routes.flatMap((route) => route.slice(0, 1)));
-      });
-      await settled(BULK);
-      await inBatches(async (routes) => {
-        for (const objects of [routes.flatMap((route) => route.slice(0, 1)), routes.flatMap((route) => route.slice(1))])
-          await Promise.all(objects.map((object) => store.remove(object)));
-      });
-      await settled(0);
-      // Fewer cycles than batches: what came meanwhile was taken in together.
-      expect(applications()).toBeLessThan((2 * BULK) / 50);
-      expect(running.log.lines.filter(({ level }) => Number(level) >= 40)).toEqual([]);
-      const { text } = await running.get('/metrics');
-      // What the tests before had applied is rendered no more.
-      expect(text).toContain(`\nrendergate_resources_pruned_total ${held.length + BULK}\n`);
-    },
-    900_000,
-  );
+    // Each is an Ingress and what it leads to, which is there for as long as the Ingress is.
+    await inBatches(async (routes) => {
+      await store.create(routes.flatMap((route) => route.slice(1)));
+      await store.create(routes.flatMap((route) => route.slice(0, 1)));
+    });
+    await settled(BULK);
+    await inBatches(async (routes) => {
+      for (const objects of [routes.flatMap((route) => route.slice(0, 1)), routes.flatMap((route) => route.slice(1))])
+        await Promise.all(objects.map((object) => store.remove(object)));
+    });
+    await settled(0);
+    // Fewer cycles than batches: what came meanwhile was taken in together.
+    expect(applications()).toBeLessThan((2 * BULK) / 50);
+    expect(running.log.lines.filter(({ level }) => Number(level) >= 40)).toEqual([]);
+    const { text } = await running.get('/metrics');
+    // What the tests before had applied is rendered no more.
+    expect(text).toContain(`\nrendergate_resources_pruned_total ${held.length + BULK}\n`);
+  }, 900_000);
 });

@@ -10,19 +10,13 @@ import {
   type Webhook,
   type WebhookConfiguration,
 } from '../../src/cluster/webhook/webhook-configuration.js';
-import { findHaproxy } from '../cases/checker-shim.js';
 import { freePorts } from '../support/free-ports.js';
 import { makeScratch } from '../support/scratch.js';
 import { until } from '../support/until.js';
-import { findAssets, HOW_TO_GET } from './setup/assets.js';
+import { requireAssets, requireTool } from './setup/assets.js';
 import { type ControlPlane, startControlPlane } from './setup/control-plane.js';
 import { WebhookInstall } from './setup/webhook-install.js';
 import { ingress } from './shop.js';
-
-const assets = findAssets();
-const canRun = assets !== undefined && findHaproxy() !== undefined;
-if (!canRun)
-  process.stderr.write(`test/e2e/arming.test.ts is left out: it needs haproxy and a control plane; ${HOW_TO_GET}\n`);
 
 const CONTROLLER = 'rendergate.dev/haproxy';
 const CLASSES = '/apis/networking.k8s.io/v1/ingressclasses';
@@ -107,7 +101,7 @@ const ROUTES: [string, string, Write][] = [
 ];
 
 /** The tests run in order and share one cluster. */
-(canRun ? describe : describe.skip)('arming the webhook on a real kube-apiserver', () => {
+describe('arming the webhook on a real kube-apiserver', () => {
   const scratch = makeScratch('rg-arming-');
   let plane: ControlPlane;
   let client: ApiClient;
@@ -142,7 +136,7 @@ const ROUTES: [string, string, Write][] = [
     until(async () => (await calledBy(write)) === name, WAIT_MS, `a call of ${name}`);
 
   beforeAll(async () => {
-    if (assets !== undefined) plane = await startControlPlane(assets);
+    plane = await startControlPlane(requireAssets());
     client = new ApiClient({ kubeconfig: plane.kubeconfig });
     const [firstPort = 0, secondPort = 0] = await freePorts(2);
     first = new WebhookInstall(plane, scratch.path, 'rendergate', firstPort);
@@ -160,7 +154,7 @@ const ROUTES: [string, string, Write][] = [
       remove(`${INGRESSES}/terminating`),
     ])
       await client.json(write);
-  }, 120_000);
+  });
 
   afterAll(async () => {
     await first?.stop();
@@ -284,9 +278,9 @@ const ROUTES: [string, string, Write][] = [
     ),
   );
 
-  (assets?.helm === undefined ? it.skip : it).each(MODES)('stays armed through helm upgrade %s', (mode) =>
+  it.each(MODES)('stays armed through helm upgrade %s', (mode) =>
     expectUpgradeKeepsRules((policy) =>
-      first.helmUpgrade(assets?.helm ?? '', mode, '--set', `admission.dependencyFailurePolicy=${policy}`),
+      first.helmUpgrade(requireTool('helm'), mode, '--set', `admission.dependencyFailurePolicy=${policy}`),
     ),
   );
 

@@ -1,25 +1,20 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
-import { findHaproxy } from '../cases/checker-shim.js';
 import { makeCa, type Pair, sign } from '../support/client-pairs.js';
 import { SHIPPED_CONFIG } from '../support/project.js';
 import { makeScratch, type Scratch } from '../support/scratch.js';
 import { type ServeProcess, startServe } from '../support/server.js';
-import { findAssets, HOW_TO_GET } from './setup/assets.js';
+import { requireAssets } from './setup/assets.js';
 import { type ControlPlane, startControlPlane } from './setup/control-plane.js';
-import { ingress, shopObjects } from './shop.js';
+import { createShop } from './setup/create-shop.js';
+import { ingress } from './shop.js';
 import { registerWebhook, webhookOf } from './webhook.js';
-
-const assets = findAssets();
-const canRun = assets !== undefined && findHaproxy() !== undefined;
-if (!canRun)
-  process.stderr.write(`test/e2e/callers.test.ts is left out: it needs haproxy and a control plane; ${HOW_TO_GET}\n`);
 
 const base64 = (text: string): string => Buffer.from(text).toString('base64');
 
 /** As the operators' guide of Kubernetes has it: one user for the webhook, by its name or `*`. */
-(canRun ? describe : describe.skip)('a kube-apiserver that presents a client certificate', () => {
+describe('a kube-apiserver that presents a client certificate', () => {
   let plane: ControlPlane;
   let scratch: Scratch;
   let server: ServeProcess;
@@ -45,12 +40,9 @@ const base64 = (text: string): string => Buffer.from(text).toString('base64');
       plugins: [{ name: 'ValidatingAdmissionWebhook', configuration }],
     });
     const args = ['--admission-control-config-file', join(scratch.path, 'admission')];
-    if (assets !== undefined) plane = await startControlPlane(assets, args);
-    plane.mustKubectl(['create', 'namespace', 'shop']);
-    // The API server gives addresses of its own range.
-    const objects = JSON.stringify(shopObjects()).replace('"clusterIP":"203.0.113.200",', '');
-    plane.mustKubectl(['apply', '-f', '-'], `{"apiVersion":"v1","kind":"List","items":${objects}}`);
-  }, 120_000);
+    plane = await startControlPlane(requireAssets(), args);
+    createShop(plane);
+  });
 
   afterEach(async () => {
     plane.mustKubectl(['delete', 'validatingwebhookconfiguration', 'rendergate', '--ignore-not-found']);

@@ -3,8 +3,7 @@ import { once } from 'node:events';
 import { chmodSync, chownSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:net';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { findHaproxy } from '../cases/checker-shim.js';
+import { afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { copyConfig } from '../cases/config-copy.js';
 import type { LogLines } from '../support/log-lines.js';
 import { CLI, PROJECT_ROOT } from '../support/project.js';
@@ -17,12 +16,6 @@ const SERVER = { uid: 65_532, gid: 65_532 };
 const CHECKER = { uid: 65_533, gid: 65_533 };
 
 const PERL = '/usr/bin/perl';
-const isLinuxRoot = process.getuid?.() === 0 && process.platform === 'linux';
-const canRun = isLinuxRoot && existsSync(PERL) && findHaproxy() !== undefined;
-if (!canRun)
-  process.stderr.write(
-    'test/e2e/checker.test.ts is left out: it needs Linux, haproxy, perl, and root to start other users\n',
-  );
 
 let scratch: Scratch;
 let config: string;
@@ -99,7 +92,12 @@ async function serve(args: readonly string[], env: Readonly<Record<string, strin
 const probed = (): number | null =>
   spawnSync(process.execPath, [CLI, 'checker', '--socket', socket(), '--probe']).status;
 
-(canRun ? describe : describe.skip)('a checker in a container of its own', () => {
+describe('a checker in a container of its own', () => {
+  beforeAll(() => {
+    if (process.getuid?.() !== 0 || process.platform !== 'linux' || !existsSync(PERL))
+      throw new Error('This test needs Linux, perl, and root to start processes as other users');
+  });
+
   it('judges with the real HAProxy; killed, it is away, and judges again when it is back', async () => {
     const first = await startChecker();
     const server = await serve(['--checker-socket', socket()]);

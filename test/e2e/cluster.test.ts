@@ -5,35 +5,25 @@ import { pino } from 'pino';
 import { ApiClient } from '../../src/cluster/client/api-client.js';
 import { KubeCluster } from '../../src/cluster/watch/kube-cluster.js';
 import type { WatchedResource } from '../../src/config/render-config.js';
-import { findHaproxy } from '../cases/checker-shim.js';
 import { makeScratch, type Scratch } from '../support/scratch.js';
 import { type ServeProcess, startServe } from '../support/server.js';
 import { SHIPPED_CONFIG } from '../support/project.js';
-import { findAssets, HOW_TO_GET } from './setup/assets.js';
+import { requireAssets } from './setup/assets.js';
 import { type ControlPlane, startControlPlane } from './setup/control-plane.js';
-import { until } from './defined-answer.js';
-import { ingress, shopObjects } from './shop.js';
+import { createShop } from './setup/create-shop.js';
+import { until } from '../support/until.js';
+import { ingress } from './shop.js';
 import { registerWebhook, webhookOf } from './webhook.js';
 
-const assets = findAssets();
-const canRun = assets !== undefined && findHaproxy() !== undefined;
-if (!canRun)
-  process.stderr.write(`test/e2e/cluster.test.ts is left out: it needs haproxy and a control plane; ${HOW_TO_GET}\n`);
-
-(canRun ? describe : describe.skip)('against a real kube-apiserver', () => {
+describe('against a real kube-apiserver', () => {
   let plane: ControlPlane;
   let scratch: Scratch;
   let server: ServeProcess;
 
   beforeAll(async () => {
-    if (assets !== undefined) plane = await startControlPlane(assets);
-    plane.mustKubectl(['create', 'namespace', 'shop']);
-    // The API server gives addresses of its own range.
-    const objects = shopObjects().map(
-      (object) => JSON.parse(JSON.stringify(object).replace('"clusterIP":"203.0.113.200",', '')) as object,
-    );
-    expect(apply(...objects)).toMatchObject({ code: 0 });
-  }, 120_000);
+    plane = await startControlPlane(requireAssets());
+    createShop(plane);
+  });
 
   afterAll(() => plane.stop());
 

@@ -3,17 +3,14 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/glob
 import { Random } from '../fuzz/random.js';
 import { makeScratch } from '../support/scratch.js';
 import { type ServeProcess, startServe } from '../support/server.js';
-import { eventually, until } from './defined-answer.js';
-import { findAssets, HOW_TO_GET } from './setup/assets.js';
+import { eventually, until } from '../support/until.js';
+import { requireAssets } from './setup/assets.js';
 import { type ControlPlane, startControlPlane } from './setup/control-plane.js';
+import { poll } from './setup/poll.js';
 import { EdgeWorld, service } from './setup/edge-world.js';
 import { FaultProxy } from './setup/fault-proxy.js';
 import type { FaultName } from './setup/faults.js';
 import { MapHistory } from './setup/map-history.js';
-
-const assets = findAssets();
-if (assets === undefined)
-  process.stderr.write(`test/e2e/faults.test.ts is left out: it needs a control plane; ${HOW_TO_GET}\n`);
 
 /** More than one page of a list. */
 const FILLERS = 600;
@@ -30,7 +27,7 @@ const WATCH_FAULTS: readonly FaultName[] = [
   ...(['falls silent', 'silence'] as const),
 ];
 
-(assets === undefined ? describe.skip : describe)('a network that fails between us and a real kube-apiserver', () => {
+describe('a network that fails between us and a real kube-apiserver', () => {
   const scratch = makeScratch('rg-faults-');
   const random = new Random(11);
   const names = Array.from({ length: SHOPS }, (_, at) => `s${String(at).padStart(2, '0')}`);
@@ -42,14 +39,14 @@ const WATCH_FAULTS: readonly FaultName[] = [
   let version = 0;
 
   beforeAll(async () => {
-    if (assets !== undefined) plane = await startControlPlane(assets);
+    plane = await startControlPlane(requireAssets());
     proxy = await FaultProxy.start(plane.url);
     world = new EdgeWorld(plane, scratch);
     plane.mustKubectl(['create', 'namespace', 'other']);
     await world.store(...Array.from({ length: FILLERS }, (_, at) => service(`filler-${at}`, {}, 'other')));
     await world.store(...names.map(next));
     history = await MapHistory.start(world.client);
-  }, 120_000);
+  });
 
   afterAll(async () => {
     await server?.stop();
@@ -83,9 +80,9 @@ const WATCH_FAULTS: readonly FaultName[] = [
   /** The law of the issue: what came out is what a cold process makes of the server's objects, each applied once. */
   async function expectWhole(): Promise<void> {
     const cold = await world.coldState();
-    await until(async () => JSON.stringify(await world.state(output)) === JSON.stringify(cold));
+    await poll(async () => JSON.stringify(await world.state(output)) === JSON.stringify(cold));
     const uids = await world.uids();
-    await until(async () => JSON.stringify(sorted(await world.owned())) === JSON.stringify(sorted(uids)));
+    await poll(async () => JSON.stringify(sorted(await world.owned())) === JSON.stringify(sorted(uids)));
     expect(history.mistakes).toEqual([]);
     expect(world.line('foreign')).toBe('theirs');
   }

@@ -8,27 +8,24 @@ import { askMaster } from '../../src/dataplane/reload/master-socket.js';
 import { LOOPBACK_NAMESERVER } from '../cases/config-copy.js';
 import { freePorts } from '../support/free-ports.js';
 import { startHaproxy } from '../support/haproxy.js';
-import { findHaproxy } from '../cases/checker-shim.js';
 import { LogLines } from '../support/log-lines.js';
 import { CLI, SHIPPED_CONFIG } from '../support/project.js';
 import { filesIn } from '../support/files-in.js';
 import { makeScratch, type Scratch } from '../support/scratch.js';
 import { type ServeProcess, startServe } from '../support/server.js';
-import { eventually, until } from './defined-answer.js';
+import { eventually, until } from '../support/until.js';
 import { accountKubeconfig } from './setup/account.js';
-import { findAssets, HOW_TO_GET } from './setup/assets.js';
+import { requireAssets } from './setup/assets.js';
 import { type ControlPlane, startControlPlane } from './setup/control-plane.js';
+import { createShop } from './setup/create-shop.js';
+import { poll } from './setup/poll.js';
 import { ingress, shopObjects } from './shop.js';
-
-const assets = findAssets();
-const canRun = assets !== undefined && findHaproxy() !== undefined;
-if (!canRun)
-  process.stderr.write(`test/e2e/follow.test.ts is left out: it needs haproxy and a control plane; ${HOW_TO_GET}\n`);
 
 /** Of what is published, and nothing else. */
 const NAMESPACE = 'rendergate-published';
 
-(canRun ? describe : describe.skip)('a follower of published Secrets', () => {
+describe('a follower of published Secrets', () => {
+  const accounts = makeScratch('rg-accounts-');
   let plane: ControlPlane;
   let scratch: Scratch;
   let server: ServeProcess;
@@ -38,18 +35,19 @@ const NAMESPACE = 'rendergate-published';
   const children: ChildProcess[] = [];
 
   beforeAll(async () => {
-    if (assets !== undefined) plane = await startControlPlane(assets);
-    plane.mustKubectl(['create', 'namespace', 'shop']);
-    for (const object of shopObjects())
-      apply(JSON.parse(JSON.stringify(object).replace('"clusterIP":"203.0.113.200",', '')) as object);
-  }, 120_000);
+    plane = await startControlPlane(requireAssets());
+    createShop(plane);
+    publisher = await accountKubeconfig(plane, accounts.path);
+    reader = await accountKubeconfig(plane, accounts.path, { account: 'rendergate-haproxy' });
+  });
 
-  afterAll(() => plane.stop());
+  afterAll(async () => {
+    await plane.stop();
+    accounts.remove();
+  });
 
   beforeEach(async () => {
     scratch = makeScratch('rg-follow-');
-    publisher = await accountKubeconfig(plane, scratch.path);
-    reader = await accountKubeconfig(plane, scratch.path, { account: 'rendergate-haproxy' });
     server = await serve();
     await server.published();
   });
@@ -91,7 +89,7 @@ const NAMESPACE = 'rendergate-published';
 
   it('mirrors the last fully checked output until every check is full', async () => {
     const secrets = (): string => plane.mustKubectl(['get', 'secrets', '-n', NAMESPACE, '-o', 'name']);
-    await until(() => /-verified$/m.test(secrets()));
+    await poll(() => /-verified$/m.test(secrets()));
     await once(follow('--once').child, 'exit');
     const fallback = join(scratch.path, 'followed/verified/current');
     expect(filesIn(fallback)).toEqual(filesIn(server.current));
@@ -106,7 +104,7 @@ const NAMESPACE = 'rendergate-published';
     const spec = { extends: 'shipped', check: { scope: 'full' } };
     writeFileSync(config, JSON.stringify({ apiVersion: 'rendergate.dev/v1alpha1', kind: 'RenderConfig', spec }));
     server = await serve(config);
-    await until(() => !existsSync(fallback) && !secrets().includes('-verified'));
+    await poll(() => !existsSync(fallback) && !secrets().includes('-verified'));
     await eventually(() => expect(existsSync(join(scratch.path, 'out/verified'))).toBe(false));
   });
 

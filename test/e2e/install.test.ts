@@ -8,21 +8,16 @@ import { installed, watching } from '../install/installed.js';
 import { PROJECT_ROOT } from '../support/project.js';
 import { makeScratch } from '../support/scratch.js';
 import { eventually } from '../support/until.js';
-import { findAssets, HOW_TO_GET } from './setup/assets.js';
+import { requireAssets, requireTool } from './setup/assets.js';
 import { type ControlPlane, startControlPlane } from './setup/control-plane.js';
 import { ingress } from './shop.js';
-
-const assets = findAssets();
-const helmProgram = process.env['HELM'] ?? assets?.helm;
-if (assets === undefined)
-  process.stderr.write(`test/e2e/install.test.ts is left out: it needs a control plane; ${HOW_TO_GET}\n`);
 
 /** kubectl says "configured" of each PodDisruptionBudget, whose selector it always replaces; the object stays what it is. */
 const UNCHANGED = /^poddisruptionbudget.* configured$| unchanged$/;
 const VERSIONS = 'jsonpath={range .items[*]}{.kind} {.metadata.name} {.metadata.resourceVersion}{"\\n"}{end}';
 
 /** No Pods run here: what is proved is what the API server makes of the objects. */
-(assets === undefined ? describe.skip : describe)('the printed installation, on a real kube-apiserver', () => {
+describe('the printed installation, on a real kube-apiserver', () => {
   let plane: ControlPlane;
   let install: string;
   let objects: readonly { readonly kind: string; readonly metadata: { readonly name: string } }[];
@@ -31,14 +26,13 @@ const VERSIONS = 'jsonpath={range .items[*]}{.kind} {.metadata.name} {.metadata.
   const lines = (text: string): string[] => text.split('\n').filter((line) => line !== '');
 
   beforeAll(async () => {
-    if (assets === undefined) return;
     // Webhook calls go to endpoints, of which there are none, and never to a cluster IP outside this machine.
-    plane = await startControlPlane(assets, ['--enable-aggregator-routing=true']);
+    plane = await startControlPlane(requireAssets(), ['--enable-aggregator-routing=true']);
     install = await print();
     objects = loadAll(install) as typeof objects;
     expect(objects.length).toBeGreaterThan(15);
     plane.mustKubectl(['create', 'namespace', 'shop']);
-  }, 120_000);
+  });
 
   afterAll(() => plane.stop());
 
@@ -158,7 +152,7 @@ const VERSIONS = 'jsonpath={range .items[*]}{.kind} {.metadata.name} {.metadata.
       'secret/unrelated\n',
     );
     expect(state()).toEqual(before);
-  }, 120_000);
+  });
 
   it('does not start a server whose install was renamed by an upgrade', async () => {
     const scratch = makeScratch('rg-renamed-');
@@ -216,27 +210,25 @@ const VERSIONS = 'jsonpath={range .items[*]}{.kind} {.metadata.name} {.metadata.
     expect(plane.kubectl(['delete', 'ingress', 'web', '-n', 'shop']).code).toBe(0);
   });
 
-  (helmProgram === undefined ? it.skip : it)(
-    'with Helm, makes only the first class the default and uninstalls without Pods',
-    () => {
-      const helm = (...args: string[]): string =>
-        execFileSync(helmProgram ?? 'helm', [...args, '--kubeconfig', plane.kubeconfig], { encoding: 'utf8' });
-      const apply = (namespace: string): string =>
-        helm('upgrade', '--install', 'gate', CHART, '-n', namespace, '--create-namespace');
-      expect(apply('one')).toMatch(/WARNING: no image is set[^]*or without a class are served/);
-      expect(apply('two')).toContain('Only Ingresses with "ingressClassName: rendergate-two"');
-      apply('one');
-      const isDefault = (name: string): boolean =>
-        plane.mustKubectl(['get', 'ingressclass', name, '-o', 'yaml']).includes('is-default-class');
-      expect(['rendergate-one', 'rendergate-two'].map(isDefault)).toEqual([true, false]);
-      for (const name of ['rendergate-tls', 'unrelated'])
-        plane.mustKubectl(['create', 'secret', 'generic', name, '-n', 'one']);
-      helm('uninstall', 'gate', '-n', 'one');
-      const left = plane.mustKubectl(['get', 'all,secrets,cm,leases,ingressclasses', '-n', 'one', '-o', 'name']);
-      expect(lines(left)).toEqual(['secret/unrelated', 'ingressclass.networking.k8s.io/rendergate-two']);
-    },
-    120_000,
-  );
+  it('with Helm, makes only the first class the default and uninstalls without Pods', () => {
+    const helm = (...args: string[]): string =>
+      execFileSync(process.env['HELM'] ?? requireTool('helm'), [...args, '--kubeconfig', plane.kubeconfig], {
+        encoding: 'utf8',
+      });
+    const apply = (namespace: string): string =>
+      helm('upgrade', '--install', 'gate', CHART, '-n', namespace, '--create-namespace');
+    expect(apply('one')).toMatch(/WARNING: no image is set[^]*or without a class are served/);
+    expect(apply('two')).toContain('Only Ingresses with "ingressClassName: rendergate-two"');
+    apply('one');
+    const isDefault = (name: string): boolean =>
+      plane.mustKubectl(['get', 'ingressclass', name, '-o', 'yaml']).includes('is-default-class');
+    expect(['rendergate-one', 'rendergate-two'].map(isDefault)).toEqual([true, false]);
+    for (const name of ['rendergate-tls', 'unrelated'])
+      plane.mustKubectl(['create', 'secret', 'generic', name, '-n', 'one']);
+    helm('uninstall', 'gate', '-n', 'one');
+    const left = plane.mustKubectl(['get', 'all,secrets,cm,leases,ingressclasses', '-n', 'one', '-o', 'name']);
+    expect(lines(left)).toEqual(['secret/unrelated', 'ingressclass.networking.k8s.io/rendergate-two']);
+  });
 });
 
 function secret(namespace: string, type: string): object {

@@ -2,42 +2,34 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
 import type { KubernetesObject } from '../cases/case-schema.js';
-import { findHaproxy } from '../cases/checker-shim.js';
 import { type ConfigChanges, copyConfig } from '../cases/config-copy.js';
 import { TextServer } from '../http/text-server.js';
 import type { LogLine } from '../support/log-lines.js';
 import { SHIPPED_CONFIG } from '../support/project.js';
 import { makeScratch } from '../support/scratch.js';
 import { type ServeProcess, startServe } from '../support/server.js';
-import { eventually, until } from './defined-answer.js';
-import { findAssets, HOW_TO_GET } from './setup/assets.js';
+import { eventually, until } from '../support/until.js';
+import { requireAssets } from './setup/assets.js';
 import { type ControlPlane, startControlPlane } from './setup/control-plane.js';
+import { createShop } from './setup/create-shop.js';
 import { ingress, shopObjects } from './shop.js';
 import { awaitRegistrations, printedWebhook, registerWebhook } from './webhook.js';
-
-const assets = findAssets();
-const canRun = assets !== undefined && findHaproxy() !== undefined;
-if (!canRun)
-  process.stderr.write(`test/e2e/kubectl.test.ts is left out: it needs haproxy and a control plane; ${HOW_TO_GET}\n`);
 
 const SCREEN = { lines: 24, columns: 120 };
 
 /** Whoever types kubectl, with the printed registration between. */
-(canRun ? describe : describe.skip)('kubectl with the webhook on a real kube-apiserver', () => {
+describe('kubectl with the webhook on a real kube-apiserver', () => {
   const scratch = makeScratch('rg-kubectl-');
   let plane: ControlPlane;
   let server: ServeProcess;
 
   beforeAll(async () => {
-    if (assets !== undefined) plane = await startControlPlane(assets);
-    for (const name of ['shop', 'team', 'rendergate']) plane.mustKubectl(['create', 'namespace', name]);
-    // The API server gives addresses of its own range.
-    const objects = JSON.stringify(shopObjects()).replace('"clusterIP":"203.0.113.200",', '');
-    plane.mustKubectl(['apply', '-f', '-'], `{"apiVersion":"v1","kind":"List","items":${objects}}`);
+    plane = await startControlPlane(requireAssets());
+    createShop(plane, 'team', 'rendergate');
     server = await serve(SHIPPED_CONFIG);
     await server.published();
     register();
-  }, 120_000);
+  });
 
   afterAll(async () => {
     await server?.stop();

@@ -4,36 +4,26 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from
 import pino from 'pino';
 import { ApiClient } from '../../src/cluster/client/api-client.js';
 import { Leadership } from '../../src/cluster/leader/leadership.js';
-import { findHaproxy } from '../cases/checker-shim.js';
 import { Random } from '../fuzz/random.js';
 import type { LogLine } from '../support/log-lines.js';
 import { SHIPPED_CONFIG } from '../support/project.js';
 import { makeScratch, type Scratch } from '../support/scratch.js';
 import { type ServeProcess, startServe } from '../support/server.js';
-import { eventually, until } from './defined-answer.js';
-import { findAssets, HOW_TO_GET } from './setup/assets.js';
+import { eventually, until } from '../support/until.js';
+import { requireAssets } from './setup/assets.js';
 import { type ControlPlane, startControlPlane } from './setup/control-plane.js';
-import { badIngress, ingress, readReply, reviewOf, shopObjects } from './shop.js';
-
-const assets = findAssets();
-const canRun = assets !== undefined && findHaproxy() !== undefined;
-if (!canRun)
-  process.stderr.write(
-    `test/e2e/leadership.test.ts is left out: it needs haproxy and a control plane; ${HOW_TO_GET}\n`,
-  );
+import { createShop } from './setup/create-shop.js';
+import { badIngress, ingress, readReply, reviewOf } from './shop.js';
 
 const NAMESPACE = 'rendergate';
 
-(canRun ? describe : describe.skip)('leadership on a real kube-apiserver', () => {
+describe('leadership on a real kube-apiserver', () => {
   let plane: ControlPlane;
 
   beforeAll(async () => {
-    if (assets !== undefined) plane = await startControlPlane(assets);
-    for (const name of ['shop', NAMESPACE]) plane.mustKubectl(['create', 'namespace', name]);
-    // The API server gives addresses of its own range.
-    const objects = JSON.stringify(shopObjects()).replace('"clusterIP":"203.0.113.200",', '');
-    plane.mustKubectl(['apply', '-f', '-'], `{"apiVersion":"v1","kind":"List","items":${objects}}`);
-  }, 120_000);
+    plane = await startControlPlane(requireAssets());
+    createShop(plane, NAMESPACE);
+  });
 
   afterAll(() => plane.stop());
   afterEach(() => void plane.mustKubectl(['delete', 'lease', '--all', '-n', NAMESPACE]));

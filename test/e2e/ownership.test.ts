@@ -1,16 +1,14 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { findHaproxy } from '../cases/checker-shim.js';
 import { namespaceObject } from '../deploy/gateway-objects.js';
 import { INVENTED_SPEC, OWNERS, REQUESTS } from '../install/invented-kinds.js';
 import { freePorts } from '../support/free-ports.js';
 import { makeScratch } from '../support/scratch.js';
-import { until } from '../support/until.js';
 import { gatewayCrd } from './gateway-crds.js';
-import { findAssets } from './setup/assets.js';
+import { requireAssets } from './setup/assets.js';
 import { startControlPlane } from './setup/control-plane.js';
+import { poll } from './setup/poll.js';
 import { WebhookInstall } from './setup/webhook-install.js';
 
-const assets = findAssets();
 const WAIT_MS = 40_000;
 
 function inventedCrd(kind) {
@@ -18,7 +16,7 @@ function inventedCrd(kind) {
   return { ...crd, metadata: { name: `${spec.names.plural}.example.com` }, spec: { ...spec, group: 'example.com' } };
 }
 
-(assets && findHaproxy() ? describe : describe.skip)('kinds that only the configuration declares', () => {
+describe('kinds that only the configuration declares', () => {
   const scratch = makeScratch('rg-ownership-');
   let plane;
   let install;
@@ -29,7 +27,7 @@ function inventedCrd(kind) {
     (await plane.kubectlAside(['create', '--dry-run=server', '-f', '-'], JSON.stringify(object))).text;
 
   beforeAll(async () => {
-    plane = await startControlPlane(assets);
+    plane = await startControlPlane(requireAssets());
     const [port] = await freePorts(1);
     install = new WebhookInstall(plane, scratch.path, 'rendergate', port);
     apply(
@@ -55,13 +53,13 @@ function inventedCrd(kind) {
   it('are reviewed', async () => {
     const [[, route]] = REQUESTS;
     const bad = { ...route, spec: { ...route.spec, domain: '' } };
-    await until(async () => /denied.*spec\.domain.*is empty/s.test(await dryRun(bad)), WAIT_MS, 'a denial');
+    await poll(async () => /denied.*spec\.domain.*is empty/s.test(await dryRun(bad)), WAIT_MS, 'a denial');
   });
 
   it('reach the webhook that their parents decide', async () => {
     const [, foreign] = REQUESTS.find(([webhook]) => webhook === 'none');
     const bad = { ...foreign, spec: { ...foreign.spec, domain: '' } };
-    await until(async () => (await dryRun(bad)).includes(' created '), WAIT_MS, 'the bypass');
+    await poll(async () => (await dryRun(bad)).includes(' created '), WAIT_MS, 'the bypass');
     await install.stop();
     const found = [];
     for (const [, object] of REQUESTS) {

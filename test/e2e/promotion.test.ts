@@ -2,20 +2,17 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { Random } from '../fuzz/random.js';
 import { makeScratch } from '../support/scratch.js';
 import { type ServeProcess, startServe } from '../support/server.js';
-import { eventually, until } from './defined-answer.js';
-import { findAssets, HOW_TO_GET } from './setup/assets.js';
+import { eventually, until } from '../support/until.js';
+import { requireAssets } from './setup/assets.js';
 import { type ControlPlane, startControlPlane } from './setup/control-plane.js';
+import { poll } from './setup/poll.js';
 import { EdgeWorld, service } from './setup/edge-world.js';
 import { MapHistory } from './setup/map-history.js';
-
-const assets = findAssets();
-if (assets === undefined)
-  process.stderr.write(`test/e2e/promotion.test.ts is left out: it needs a control plane; ${HOW_TO_GET}\n`);
 
 const SERVICES = 300;
 const ROUNDS = 3;
 
-(assets === undefined ? describe.skip : describe)('the leader of three is killed while it applies', () => {
+describe('the leader of three is killed while it applies', () => {
   const scratch = makeScratch('rg-promotion-');
   const random = new Random(5);
   const names = Array.from({ length: SERVICES }, (_, at) => `s${String(at).padStart(3, '0')}`);
@@ -27,14 +24,14 @@ const ROUNDS = 3;
   const replicas: ServeProcess[] = [];
 
   beforeAll(async () => {
-    if (assets !== undefined) plane = await startControlPlane(assets);
+    plane = await startControlPlane(requireAssets());
     world = new EdgeWorld(plane, scratch);
     kubeconfig = world.kubeconfig();
     await world.store(...names.map((name) => service(name, { line: 'v0' })));
     history = await MapHistory.start(world.client);
     replicas.push(...(await Promise.all([start(), start(), start()])));
-    await until(() => isApplied('v0'));
-  }, 120_000);
+    await poll(() => isApplied('v0'));
+  });
 
   afterAll(async () => {
     await Promise.all(replicas.map((replica) => replica.stop()));
@@ -77,12 +74,12 @@ const ROUNDS = 3;
       const first = await leader().published();
       // The followers have rendered all of it as well.
       expect(first).toMatchObject({ cold: false, executed: 0 });
-      await until(() => isApplied(line));
+      await poll(() => isApplied(line));
       await leader().log.wait(({ msg, applied }) => msg === 'resources applied' && applied === SERVICES);
       expect([await world.owned(), await world.uids()]).toEqual([uids, uids]);
       replicas.push(await start());
     }
     expect(history.mistakes).toEqual([]);
     await eventually(() => expect(history.events).toBe(SERVICES * (ROUNDS + 1)));
-  }, 90_000);
+  });
 });

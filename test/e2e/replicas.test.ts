@@ -2,26 +2,22 @@ import { join } from 'node:path';
 import { writeFileSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
 import { developmentCertificate } from '../../src/server/development-certificate.js';
-import { findHaproxy } from '../cases/checker-shim.js';
 import { freePorts } from '../support/free-ports.js';
 import { SHIPPED_CONFIG } from '../support/project.js';
 import { makeScratch } from '../support/scratch.js';
 import { type ServeProcess, startServe } from '../support/server.js';
-import { until } from './defined-answer.js';
+import { until } from '../support/until.js';
 import { accountKubeconfig } from './setup/account.js';
-import { findAssets, HOW_TO_GET } from './setup/assets.js';
+import { requireAssets } from './setup/assets.js';
 import { type ControlPlane, startControlPlane } from './setup/control-plane.js';
-import { ingress, shopObjects } from './shop.js';
-
-const assets = findAssets();
-const canRun = assets !== undefined && findHaproxy() !== undefined;
-if (!canRun)
-  process.stderr.write(`test/e2e/replicas.test.ts is left out: it needs haproxy and a control plane; ${HOW_TO_GET}\n`);
+import { createShop } from './setup/create-shop.js';
+import { poll } from './setup/poll.js';
+import { ingress } from './shop.js';
 
 /** Namespace of what is published. */
 const PUBLISHED = 'rendergate-published';
 
-(canRun ? describe : describe.skip)('replicas on a real kube-apiserver', () => {
+describe('replicas on a real kube-apiserver', () => {
   const scratch = makeScratch('rg-replicas-');
   let plane: ControlPlane;
   let kubeconfig: string;
@@ -29,16 +25,14 @@ const PUBLISHED = 'rendergate-published';
   const ports: number[] = [];
 
   beforeAll(async () => {
-    if (assets !== undefined) plane = await startControlPlane(assets);
-    plane.mustKubectl(['create', 'namespace', 'shop']);
+    plane = await startControlPlane(requireAssets());
     kubeconfig = await accountKubeconfig(plane, scratch.path);
-    for (const object of shopObjects())
-      apply(JSON.parse(JSON.stringify(object).replace('"clusterIP":"203.0.113.200",', '')) as object);
+    createShop(plane);
     ports.push(...(await freePorts(2)));
     register(ports[0] ?? 0);
     await developmentCertificate(scratch.path, []);
     for (const port of ports) servers.push(await serve(port));
-  }, 120_000);
+  });
 
   afterAll(async () => {
     await Promise.all(servers.map((server) => server.stop()));
@@ -105,9 +99,9 @@ const PUBLISHED = 'rendergate-published';
     plane.mustKubectl(['get', 'secret', 'rendergate-published', '-n', PUBLISHED, '-o', 'jsonpath={.data}']);
 
   it('make their certificate and register it and their rules; then a bad change is denied', async () => {
-    await until(() => registered('clientConfig.caBundle') !== '' && registered('rules').includes('ingresses'));
-    await until(denies);
-    await until(() => apply(ingress('fresh', { host: 'fresh.example.com' })).code === 0);
+    await poll(() => registered('clientConfig.caBundle') !== '' && registered('rules').includes('ingresses'));
+    await poll(denies);
+    await poll(() => apply(ingress('fresh', { host: 'fresh.example.com' })).code === 0);
     expect(plane.mustKubectl(['get', 'secret', 'rendergate-tls', '-n', 'rendergate', '-o', 'name'])).toContain('tls');
   });
 
@@ -124,7 +118,7 @@ const PUBLISHED = 'rendergate-published';
       ...['patch', 'validatingwebhookconfiguration', 'rendergate', '--type=json'],
       ...['-p', JSON.stringify([{ op: 'replace', path: '/webhooks/0/rules', value: [] }])],
     ]);
-    await until(() => registered('rules').includes('ingresses'));
+    await poll(() => registered('rules').includes('ingresses'));
   });
 
   it('go on when the leader is killed: the other takes over, warm, and publishes', async () => {
@@ -138,10 +132,10 @@ const PUBLISHED = 'rendergate-published';
     await until(async () => (await leadership(survivor)) === 'leader');
     const { executed } = await survivor.published();
     expect(executed).toBe(0);
-    await until(() => apply(ingress('later', { host: 'later.example.com' })).code === 0);
-    await until(() => published() !== before);
-    await until(denies);
-  }, 90_000);
+    await poll(() => apply(ingress('later', { host: 'later.example.com' })).code === 0);
+    await poll(() => published() !== before);
+    await poll(denies);
+  });
 
   it('give the Lease back at their end', async () => {
     expect(await servers[0]?.stop('SIGTERM')).toBe(0);

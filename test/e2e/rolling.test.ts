@@ -1,30 +1,22 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
 import { ApiClient } from '../../src/cluster/client/api-client.js';
-import { findHaproxy } from '../cases/checker-shim.js';
 import { freePorts } from '../support/free-ports.js';
 import { SHIPPED_CONFIG } from '../support/project.js';
 import { makeScratch } from '../support/scratch.js';
 import { type ServeProcess, startServe } from '../support/server.js';
-import { until } from './defined-answer.js';
+import { until } from '../support/until.js';
 import { type AddressRelay, startAddressRelay } from './setup/address-relay.js';
-import { findAssets, HOW_TO_GET } from './setup/assets.js';
+import { requireAssets } from './setup/assets.js';
 import { type ControlPlane, startControlPlane } from './setup/control-plane.js';
+import { createShop } from './setup/create-shop.js';
 import { ReviewLoad } from './setup/review-load.js';
 import { ServiceNetwork } from './setup/service-network.js';
-import { shopObjects } from './shop.js';
-
-const assets = findAssets();
-const canRun = assets !== undefined && findHaproxy() !== undefined && process.platform === 'linux';
-if (!canRun)
-  process.stderr.write(
-    `test/e2e/rolling.test.ts is left out: it needs Linux, haproxy and a control plane; ${HOW_TO_GET}\n`,
-  );
 
 const NAMESPACE = 'rendergate';
 const REPLICAS = 3;
 const PER_SECOND = 50;
 
-(canRun ? describe : describe.skip)(`three replicas under ${PER_SECOND} reviews a second`, () => {
+describe(`three replicas under ${PER_SECOND} reviews a second`, () => {
   const scratch = makeScratch('rg-rolling-');
   let plane: ControlPlane;
   let relay: AddressRelay;
@@ -36,11 +28,9 @@ const PER_SECOND = 50;
   const pods: ServeProcess[] = [];
 
   beforeAll(async () => {
-    if (assets !== undefined) plane = await startControlPlane(assets);
+    plane = await startControlPlane(requireAssets());
     relay = await startAddressRelay(plane, NAMESPACE, (json) => json.replaceAll('198.51.100.', '127.0.0.'));
-    for (const name of ['shop', NAMESPACE]) plane.mustKubectl(['create', 'namespace', name]);
-    const objects = JSON.stringify(shopObjects()).replace('"clusterIP":"203.0.113.200",', '');
-    plane.mustKubectl(['apply', '-f', '-'], `{"apiVersion":"v1","kind":"List","items":${objects}}`);
+    createShop(plane, NAMESPACE);
     client = new ApiClient({ kubeconfig: plane.kubeconfig });
     network = await ServiceNetwork.start(client, NAMESPACE, (host) => host.replace('127.0.0.', '198.51.100.'));
     [port = 0] = await freePorts(1);
@@ -54,7 +44,7 @@ const PER_SECOND = 50;
       await load.stop();
       return load.failures.length === 0 && load.denied > 0;
     });
-  }, 120_000);
+  });
 
   afterAll(async () => {
     await network?.close();

@@ -2,7 +2,6 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { ApiClient } from '../../src/cluster/client/api-client.js';
 import { isStaleWrite } from '../../src/cluster/client/api-error.js';
-import { findHaproxy } from '../cases/checker-shim.js';
 import { copyConfig } from '../cases/config-copy.js';
 import { gatewayCrdDirectory } from '../conformance/gateway/go-module.js';
 import {
@@ -16,17 +15,13 @@ import {
 import { largestGateway, largestRoute, longName, NAMESPACE } from '../deploy/largest-objects.js';
 import { makeScratch } from '../support/scratch.js';
 import { type ServeProcess, startServe } from '../support/server.js';
-import { eventually, until } from './defined-answer.js';
+import { eventually, until } from '../support/until.js';
 import { accountKubeconfig } from './setup/account.js';
-import { findAssets, HOW_TO_GET } from './setup/assets.js';
+import { requireAssets } from './setup/assets.js';
 import { type ControlPlane, startControlPlane } from './setup/control-plane.js';
-import { badIngress, ingress, shopObjects } from './shop.js';
-
-const assets = findAssets();
-const haproxy = findHaproxy();
-const canRun = assets !== undefined && haproxy !== undefined;
-if (!canRun)
-  process.stderr.write(`test/e2e/status.test.ts is left out: it needs haproxy and a control plane; ${HOW_TO_GET}\n`);
+import { createShop } from './setup/create-shop.js';
+import { poll } from './setup/poll.js';
+import { badIngress, ingress } from './shop.js';
 
 const ADDRESS = '203.0.113.7';
 
@@ -68,7 +63,7 @@ function foreignParent(name: string): ParentStatus {
 }
 
 /** No webhook is registered: whatever is applied is stored. */
-(canRun ? describe : describe.skip)('statuses and Events on a real kube-apiserver', () => {
+describe('statuses and Events on a real kube-apiserver', () => {
   const scratch = makeScratch('rg-status-');
   let plane: ControlPlane;
   let config: string;
@@ -77,17 +72,14 @@ function foreignParent(name: string): ParentStatus {
   let leader: ServeProcess;
 
   beforeAll(async () => {
-    if (assets === undefined) return;
-    plane = await startControlPlane(assets);
+    plane = await startControlPlane(requireAssets());
     plane.mustKubectl(['apply', '--server-side', '-f', gatewayCrdDirectory()]);
-    plane.mustKubectl(['create', 'namespace', 'shop']);
-    for (const object of shopObjects())
-      apply(JSON.parse(JSON.stringify(object).replace('"clusterIP":"203.0.113.200",', '')) as object);
+    createShop(plane);
     const addresses = [['extraContext', 'publishedAddresses'], [{ ip: ADDRESS }]] as const;
-    config = copyConfig(scratch.folder('config'), { checker: haproxy ?? '', values: [addresses] }).path;
+    config = copyConfig(scratch.folder('config'), { values: [addresses] }).path;
     kubeconfig = await accountKubeconfig(plane, scratch.path);
     leader = await serve('first');
-  }, 120_000);
+  });
 
   afterAll(async () => {
     await leader?.stop();
@@ -123,7 +115,7 @@ function foreignParent(name: string): ParentStatus {
   };
 
   it('give an Ingress that is served its address, as kubectl shows it', async () => {
-    await until(() => address('stored') === ADDRESS);
+    await poll(() => address('stored') === ADDRESS);
     expect(plane.mustKubectl(['get', 'ingress', 'stored', '-n', 'shop'])).toMatch(
       /haproxy\s+stored\.example\.com\s+203\.0\.113\.7/,
     );
@@ -133,7 +125,7 @@ function foreignParent(name: string): ParentStatus {
   it('start no render for what they have written', async () => {
     const from = leader.revision();
     apply(ingress('fresh'));
-    await until(() => address('fresh') === ADDRESS);
+    await poll(() => address('fresh') === ADDRESS);
     const published = await leader.reconciledAfter(from);
     // The watch delivers this change after the status write, so every change that reached the stores is counted.
     apply(ingress('fresh', { annotations: { 'rendergate.dev/timeout-server': '6s' } }));
@@ -153,7 +145,7 @@ function foreignParent(name: string): ParentStatus {
     await leader.published();
     // Whatever the new leader has to write comes after this one.
     apply(ingress('later'));
-    await until(() => address('later') === ADDRESS);
+    await poll(() => address('later') === ADDRESS);
     expect([version('stored'), version('fresh')]).toEqual([versions[0], changed]);
     await eventually(async () => expect([written, await writes('status', 'written')]).toEqual([2, 1]));
   });
@@ -164,20 +156,20 @@ function foreignParent(name: string): ParentStatus {
       ...['patch', 'ingress', 'stored', '-n', 'shop', '--subresource=status', '--type=merge'],
       ...['-p', JSON.stringify({ status: other })],
     ]);
-    await until(() => address('stored') === ADDRESS);
-    await until(() => events('stored', 'StatusConflict').length === 1);
+    await poll(() => address('stored') === ADDRESS);
+    await poll(() => events('stored', 'StatusConflict').length === 1);
     await eventually(async () => expect(await writes('status', 'forced')).toBe(1));
   });
 
   it('take the address away from an Ingress that is no longer ours', async () => {
     apply(ingress('later', { spec: { ingressClassName: 'another' } }));
-    await until(() => address('later') === '');
+    await poll(() => address('later') === '');
     expect(field('later', '.metadata.managedFields[*].manager')).not.toContain('rendergate');
   });
 
   it('tell of an object in quarantine by one Event, which counts', async () => {
     apply(badIngress('odd'));
-    await until(() => events('odd', 'Quarantined').length === 1);
+    await poll(() => events('odd', 'Quarantined').length === 1);
     expect(events('odd', 'Quarantined')).toEqual([
       expect.objectContaining({
         type: 'Warning',
@@ -193,9 +185,9 @@ function foreignParent(name: string): ParentStatus {
     expect(address('odd')).toBe('');
 
     apply(ingress('odd'));
-    await until(() => address('odd') === ADDRESS);
+    await poll(() => address('odd') === ADDRESS);
     apply(badIngress('odd'));
-    await until(() => events('odd', 'Quarantined')[0]?.series?.count === 2);
+    await poll(() => events('odd', 'Quarantined')[0]?.series?.count === 2);
     expect(events('odd', 'Quarantined')).toHaveLength(1);
     expect(plane.mustKubectl(['describe', 'ingress', 'odd', '-n', 'shop'])).toMatch(/x2 over/);
     // It is served at its last accepted revision, so its address stays.
@@ -206,7 +198,7 @@ function foreignParent(name: string): ParentStatus {
     apply(
       ingress('without-secret', { service: 'web', spec: { tls: [{ secretName: 'gone', hosts: ['a.example.com'] }] } }),
     );
-    await until(() => events('without-secret', 'SecretMissing').length === 1);
+    await poll(() => events('without-secret', 'SecretMissing').length === 1);
     expect(events('without-secret', 'SecretMissing')[0]?.note).toBe(
       'shop/without-secret: Secret shop/gone of type kubernetes.io/tls is missing, no TLS for a.example.com',
     );
@@ -226,14 +218,14 @@ function foreignParent(name: string): ParentStatus {
     expect(events('unseen', 'Quarantined')).toEqual([]);
     await first.stop('SIGKILL');
     leader = follower;
-    await until(() => events('unseen', 'Quarantined').length === 1);
+    await poll(() => events('unseen', 'Quarantined').length === 1);
     expect(events('unseen', 'Quarantined')[0]).toMatchObject({ reportingInstance: 'third' });
     apply(ingress('next'));
-    await until(() => address('next') === ADDRESS);
+    await poll(() => address('next') === ADDRESS);
     // What the dead one told is not told again.
     expect(events('odd', 'Quarantined').map(({ series }) => series?.count)).toEqual([2]);
     expect(events('without-secret', 'SecretMissing')).toHaveLength(1);
-  }, 90_000);
+  });
 
   it('name no object in metrics', async () => {
     const { text } = await leader.get('/metrics');
@@ -315,7 +307,7 @@ function foreignParent(name: string): ParentStatus {
       leader = await serve('fourth');
       await reported('leaving');
       apply(ingress('last'));
-      await until(() => address('last') === ADDRESS);
+      await poll(() => address('last') === ADDRESS);
       expect(await parents('leaving')).toEqual([foreignParent('theirs')]);
       await eventually(async () => expect([await untouched(), await writes('status', 'written')]).toEqual([before, 2]));
       expect(before[2]).not.toHaveProperty('status');

@@ -5,15 +5,11 @@ import { type Narrowing, selectionOf } from '../../src/config/selection.js';
 import { selectionCondition } from '../../src/cluster/webhook/selection-condition.js';
 import { makeScratch } from '../support/scratch.js';
 import { type ServeProcess, startServe } from '../support/server.js';
-import { until } from './defined-answer.js';
+import { until } from '../support/until.js';
 import { accountKubeconfig } from './setup/account.js';
-import { findAssets, HOW_TO_GET } from './setup/assets.js';
+import { requireAssets } from './setup/assets.js';
 import { type ControlPlane, startControlPlane } from './setup/control-plane.js';
 import { printedWebhook, registerWebhook } from './webhook.js';
-
-const assets = findAssets();
-if (assets === undefined)
-  process.stderr.write(`test/e2e/stores.test.ts is left out: it needs a control plane; ${HOW_TO_GET}\n`);
 
 const SITE = `<% if (item.data.bad) fail('data.bad', 'is set');
 const secret = item.data.secret && resources.secrets.find('shop', item.data.secret); %>
@@ -74,14 +70,14 @@ const DEFINITION = {
   },
 };
 
-(assets === undefined ? describe.skip : describe)('stores over a real kube-apiserver', () => {
+describe('stores over a real kube-apiserver', () => {
   const scratch = makeScratch('rg-stores-');
   const config = join(scratch.path, 'rendergate.yaml');
   let plane: ControlPlane;
   let server: ServeProcess;
 
   beforeAll(async () => {
-    if (assets !== undefined) plane = await startControlPlane(assets);
+    plane = await startControlPlane(requireAssets());
     for (const namespace of ['shop', 'blog']) plane.mustKubectl(['create', 'namespace', namespace]);
     writeFileSync(config, JSON.stringify(CONFIG));
     store(
@@ -98,7 +94,7 @@ const DEFINITION = {
     });
     await server.published();
     registerWebhook(plane, printedWebhook(server, config));
-  }, 120_000);
+  });
 
   afterAll(async () => {
     await server.stop();
@@ -135,7 +131,7 @@ const DEFINITION = {
     await until(() => text() === 'a one\na routes 1\n');
     plane.mustKubectl(['delete', 'crd', 'routes.example.org']);
     await until(() => text() === 'a one\n');
-  }, 60_000);
+  });
 
   it('a Secret is read when a template asks for it, each version once', async () => {
     const secret = (name: string, word: string): object => ({

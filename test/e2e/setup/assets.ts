@@ -56,6 +56,19 @@ export const HOW_TO_GET =
   'point KUBEBUILDER_ASSETS to a folder with etcd, kube-apiserver and kubectl, or run ' +
   '`npm run e2e:setup`, which installs them with micromamba, or else builds them with Go 1.24 or newer (about ten minutes)';
 
+/** As `findAssets`, but throws with instructions if the programs are missing. */
+export function requireAssets(): Assets {
+  const assets = findAssets();
+  if (assets === undefined) throw new Error(`The end-to-end tests need a control plane; ${HOW_TO_GET}`);
+  return assets;
+}
+
+export function requireTool(name: 'kubectl' | 'helm' | 'prometheus'): string {
+  const path = requireAssets()[name];
+  if (path === undefined) throw new Error(`This test needs the program ${name}; install it on PATH`);
+  return path;
+}
+
 /** One line for a run without the tests on a control plane: why, and how to have them. */
 export function endToEndNote(): string {
   const title = 'The end-to-end tests on a control plane were left out';
