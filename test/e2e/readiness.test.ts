@@ -2,24 +2,18 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { developmentCertificate } from '../../src/server/development-certificate.js';
-import { findHaproxy } from '../cases/checker-shim.js';
 import { copyConfig } from '../cases/config-copy.js';
 import { freePorts } from '../support/free-ports.js';
 import { makeScratch, type Scratch } from '../support/scratch.js';
 import { type ServeProcess, startServe } from '../support/server.js';
-import { until } from './defined-answer.js';
+import { until } from '../support/until.js';
 import { type AddressRelay, startAddressRelay } from './setup/address-relay.js';
-import { findAssets, HOW_TO_GET } from './setup/assets.js';
+import { requireAssets } from './setup/assets.js';
 import { type ControlPlane, startControlPlane } from './setup/control-plane.js';
-import { badIngress, ingress, readReply, reviewOf, shopObjects } from './shop.js';
+import { createShop } from './setup/create-shop.js';
+import { poll } from './setup/poll.js';
+import { badIngress, ingress, readReply, reviewOf } from './shop.js';
 import { registerWebhook, webhookOf } from './webhook.js';
-
-const assets = findAssets();
-const canRun = assets !== undefined && findHaproxy() !== undefined && process.platform === 'linux';
-if (!canRun)
-  process.stderr.write(
-    `test/e2e/readiness.test.ts is left out: it needs Linux, haproxy and a control plane; ${HOW_TO_GET}\n`,
-  );
 
 const NAMESPACE = 'rendergate';
 const HOSTS = ['127.0.0.1', '127.0.0.2', '127.0.0.3'] as const;
@@ -29,13 +23,13 @@ const inCluster = (host: string): string => host.replace('127.0.0.', '198.51.100
 /** First lines of a template: what the instance of the stored Ingress does before it renders. */
 const NEVER_ENDS = "<% if (item.metadata.name === 'stored') for (;;); %>";
 const TAKES_SECONDS =
-  "<% if (item.metadata.name === 'stored') for (let j = 0, n = 0; j < 3; j++) for (let i = 0; i < 1e8; i++) n = (n + i) | 0; %>";
-/** Shorter than that, by far: the loop takes 1.5 s of a processor of 2025. */
+  "<% if (item.metadata.name === 'stored') for (let i = 0, n = 1; i < 5e8 && n > 0; i++) n = (n * 31) % 1000003; %>";
+/** Far shorter than that loop, in which each step needs the result of the one before, so it cannot be optimized away. */
 const RENDER_TIMEOUT = '500ms';
 const LATE = 'the first full render takes longer than render.timeout';
 
 /** Decision 0029, 4 and the rows of its table; the test plays kubelet and endpoint controller. */
-(canRun ? describe : describe.skip)('three replicas on a real kube-apiserver', () => {
+describe('three replicas on a real kube-apiserver', () => {
   let plane: ControlPlane;
   let relay: AddressRelay;
   let scratch: Scratch;
@@ -44,13 +38,10 @@ const LATE = 'the first full render takes longer than render.timeout';
   let replicas: ServeProcess[];
 
   beforeAll(async () => {
-    if (assets !== undefined) plane = await startControlPlane(assets);
+    plane = await startControlPlane(requireAssets());
     relay = await startAddressRelay(plane, NAMESPACE, (json) => json.replaceAll('198.51.100.', '127.0.0.'));
-    for (const name of ['shop', NAMESPACE]) plane.mustKubectl(['create', 'namespace', name]);
-    // The API server gives addresses of its own range.
-    const objects = JSON.stringify(shopObjects()).replace('"clusterIP":"203.0.113.200",', '');
-    plane.mustKubectl(['apply', '-f', '-'], `{"apiVersion":"v1","kind":"List","items":${objects}}`);
-  }, 120_000);
+    createShop(plane, NAMESPACE);
+  });
 
   afterAll(async () => {
     await relay.stop();
@@ -166,7 +157,7 @@ const LATE = 'the first full render takes longer than render.timeout';
     await entryIs(cold, /^500 .*it is unknown whether another replica can validate: 127.*ECONNREFUSED/);
     await cold.log.wait((line) => line['msg'] === 'cannot probe other replicas');
     // Then it does, and the cold one is better than none.
-    await until(async () => (await probed()).includes(HOSTS[2]));
+    await poll(async () => (await probed()).includes(HOSTS[2]));
     expect(await entryOf(cold)).toMatch(
       /^200 ok: first render not complete .* no other replica can validate: no other replica is Ready$/,
     );
@@ -175,7 +166,7 @@ const LATE = 'the first full render takes longer than render.timeout';
   it('first render running, no sibling can validate: Ready with a note, denied with the cause and the fix', async () => {
     await Promise.all(HOSTS.map((host) => start(host, NEVER_ENDS)));
     // Nobody is Ready at first, so nobody waits for anybody.
-    await until(async () => (await probed()).length === 3);
+    await poll(async () => (await probed()).length === 3);
     // Now each is among the Ready siblings of the others, which must not make them wait after all.
     const note =
       /^200 ok: first render not complete \(instances, .*: none of the 2 other Ready replicas has completed a render$/;
