@@ -2,7 +2,6 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { findHaproxy } from '../cases/checker-shim.js';
 import { copyConfig } from '../cases/config-copy.js';
 import { freePorts } from '../support/free-ports.js';
 import { type Haproxy, startHaproxy } from '../support/haproxy.js';
@@ -10,19 +9,14 @@ import type { LogLine } from '../support/log-lines.js';
 import { CLI } from '../support/project.js';
 import { makeScratch } from '../support/scratch.js';
 import { type ServeProcess, startServe } from '../support/server.js';
-import { eventually, until } from './defined-answer.js';
+import { eventually, until } from '../support/until.js';
 import { accountKubeconfig } from './setup/account.js';
 import { type AddressRelay, startAddressRelay } from './setup/address-relay.js';
-import { findAssets, HOW_TO_GET } from './setup/assets.js';
+import { requireAssets } from './setup/assets.js';
 import { type ControlPlane, startControlPlane } from './setup/control-plane.js';
-import { ingress, shopObjects } from './shop.js';
-
-const assets = findAssets();
-const canRun = assets !== undefined && findHaproxy() !== undefined && process.platform === 'linux';
-if (!canRun)
-  process.stderr.write(
-    `test/e2e/followers.test.ts is left out: it needs Linux, haproxy and a control plane; ${HOW_TO_GET}\n`,
-  );
+import { createShop } from './setup/create-shop.js';
+import { poll } from './setup/poll.js';
+import { ingress } from './shop.js';
 
 const NAMESPACE = 'rendergate';
 const SERVICE = 'rendergate-haproxy-followers';
@@ -36,7 +30,7 @@ metadata: { name: <%= item.metadata.name %> }
 `;
 
 /** The test plays kubelet and endpoint controller. */
-(canRun ? describe : describe.skip)('a leader that publishes to HAProxies in other Pods', () => {
+describe('a leader that publishes to HAProxies in other Pods', () => {
   const scratch = makeScratch('rg-followers-');
   const children: ChildProcess[] = [];
   const masters: Haproxy[] = [];
@@ -47,11 +41,9 @@ metadata: { name: <%= item.metadata.name %> }
   const localFile = (pod: string): string => join(scratch.path, `${pod}.cfg`);
 
   beforeAll(async () => {
-    if (assets !== undefined) plane = await startControlPlane(assets);
+    plane = await startControlPlane(requireAssets());
     relay = await startAddressRelay(plane, NAMESPACE, (json) => json.replaceAll('198.51.100.', '127.0.0.'));
-    plane.mustKubectl(['create', 'namespace', 'shop']);
-    const objects = JSON.stringify(shopObjects()).replace('"clusterIP":"203.0.113.200",', '');
-    plane.mustKubectl(['apply', '-f', '-'], `{"apiVersion":"v1","kind":"List","items":${objects}}`);
+    createShop(plane);
     const [http, https, status, port = 0] = await freePorts(4);
     const { path: config } = copyConfig(scratch.folder('config'), {
       values: [
@@ -74,7 +66,7 @@ metadata: { name: <%= item.metadata.name %> }
     const reader = await accountKubeconfig(plane, scratch.path, { config, account: 'rendergate-haproxy' });
     for (const [pod, host] of Object.entries(PODS)) await startPod(pod, host, port, reader);
     plane.mustKubectl(['apply', '-f', '-'], JSON.stringify(sliceOf(port)));
-  }, 180_000);
+  });
 
   afterAll(async () => {
     await server.stop();
@@ -113,27 +105,30 @@ metadata: { name: <%= item.metadata.name %> }
     };
   }
 
-  /** Changes the configuration, and the resources with it. */
-  const add = (name: string): string => plane.mustKubectl(['apply', '-f', '-'], JSON.stringify(ingress(name)));
+  /** Changes the configuration, and the resources with it. A new timeout needs a reload on every version of HAProxy. */
+  function add(name: string, timeout: string): void {
+    const annotations = { 'rendergate.dev/timeout-server': timeout };
+    plane.mustKubectl(['apply', '-f', '-'], JSON.stringify(ingress(name, { annotations })));
+  }
   const isApplied = (name: string): boolean =>
     plane.kubectl(['get', 'configmap', name, '-n', NAMESPACE, '-o', 'name']).code === 0;
   const said = (msg: string, from = 0): Promise<LogLine> => server.log.wait((line) => line['msg'] === msg, from);
 
   it('counts what is published as in use while no HAProxy is there, and says so', async () => {
     await said('no HAProxy Pod is Ready yet');
-    await until(() => isApplied('stored'));
+    await poll(() => isApplied('stored'));
   });
 
   it('applies resources once all HAProxies run the configuration of the same render', async () => {
-    add('taken');
+    add('taken', '11s');
     expect(await said('all proxies updated')).toMatchObject({ followers: 2 });
-    await until(() => isApplied('taken'));
+    await poll(() => isApplied('taken'));
   });
 
   it('holds them while one refuses it, says which and why, and releases them when that is mended', async () => {
     const from = server.log.lines.length;
     writeFileSync(localFile('haproxy-b'), 'nonsense\n');
-    add('held');
+    add('held', '12s');
     const { problem } = await said('reload failed', from);
     expect(problem).toMatch(/^haproxy-b: HAProxy was not reloaded: it rejected the published configuration/);
     await said('resources held', from);
@@ -145,5 +140,5 @@ metadata: { name: <%= item.metadata.name %> }
     await said('resources released', from);
     await until(async () => (await server.get('/readyz?verbose')).text.includes('[+]reconcile ok\n'));
     await eventually(() => expect(isApplied('held')).toBe(true));
-  }, 60_000);
+  });
 });

@@ -1,23 +1,24 @@
-import { type ChildProcess, spawn } from 'node:child_process';
-import { cpSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { Agent, request } from 'undici';
-import { findHaproxy } from '../cases/checker-shim.js';
-import { LOOPBACK_NAMESERVER } from '../cases/config-copy.js';
+import { copyConfig } from '../cases/config-copy.js';
 import { type Origin, startOrigin } from '../deploy/origin.js';
 import { freePorts } from '../support/free-ports.js';
-import { SHIPPED_CONFIG } from '../support/project.js';
+import { type Haproxy, startHaproxy } from '../support/haproxy.js';
 import { makeScratch } from '../support/scratch.js';
 import { type ServeProcess, startServe } from '../support/server.js';
-import { eventually, until } from './defined-answer.js';
+import { eventually, until } from '../support/until.js';
 import { ingress, shopObjects } from './shop.js';
 
-const haproxy = findHaproxy();
-if (haproxy === undefined) process.stderr.write('test/e2e/reload.test.ts is left out: it needs haproxy\n');
 const RELOADS = 50;
 
-(haproxy === undefined ? describe.skip : describe)('a HAProxy that serve keeps up to date', () => {
+/** Each round has a backend with a timeout of its own, which needs a reload on every version of HAProxy. */
+function route(round: number, host: string): object {
+  return ingress(`changing-${round}`, { host, annotations: { 'rendergate.dev/timeout-server': `${100 + round}s` } });
+}
+
+describe('a HAProxy that serve keeps up to date', () => {
   const scratch = makeScratch('rg-reload-');
   const [config, resources, output] = ['config', 'resources', 'out'].map((name) => join(scratch.path, name)) as [
     string,
@@ -27,21 +28,19 @@ const RELOADS = 50;
   const socket = join(scratch.path, 'master.sock');
   let origin: Origin;
   let server: ServeProcess;
-  let child: ChildProcess;
+  let haproxy: Haproxy;
   let url: string;
 
   beforeAll(async () => {
     origin = await startOrigin('web');
     const [http, https, status] = await freePorts(3);
     url = `http://127.0.0.1:${http}/`;
-    cpSync(SHIPPED_CONFIG, config, { recursive: true });
-    const file = join(config, 'rendergate.yaml');
-    const text = readFileSync(file, 'utf8')
-      .replace('nameservers: []', `nameservers: ["${LOOPBACK_NAMESERVER}"]`)
-      .replace('"*:8080"', `"127.0.0.1:${http}"`)
-      .replace('"*:8443"', `"127.0.0.1:${https}"`)
-      .replace('"*:8404"', `"127.0.0.1:${status}"`);
-    writeFileSync(file, text);
+    copyConfig(config, {
+      values: [
+        [['extraContext', 'bind'], { http: [`127.0.0.1:${http}`], https: [`127.0.0.1:${https}`] }],
+        [['extraContext', 'status', 'bind'], `127.0.0.1:${status}`],
+      ],
+    });
     mkdirSync(resources);
     const objects = JSON.stringify(shopObjects())
       .replace('"192.0.2.10"', '"127.0.0.1"')
@@ -55,15 +54,13 @@ const RELOADS = 50;
       args: ['--reload-socket', socket, '--reload-interval', '0'],
     });
     await server.published();
-    child = spawn(haproxy ?? '', ['-W', '-db', '-S', socket, '-C', join(output, 'current'), '-f', 'haproxy.cfg'], {
-      stdio: 'ignore',
-    });
+    haproxy = await startHaproxy(server.current, { socket });
     await until(async () => (await statusOf('stored.example.com')) === 200);
-  }, 60_000);
+  });
 
   afterAll(async () => {
     await server.stop();
-    child.kill('SIGKILL');
+    await haproxy.stop();
     origin.close();
     scratch.remove();
   });
@@ -97,19 +94,18 @@ const RELOADS = 50;
     };
     const clients = [ask(kept, 'kept'), ask(kept, 'kept'), ask(fresh, 'fresh'), ask(fresh, 'fresh')];
     for (let round = 1; round <= RELOADS; round++) {
-      // Another name makes another backend, which needs a reload.
-      put('changing.json', ingress(`changing-${round}`, { host: `v${round}.example.com` }));
+      put('changing.json', route(round, `v${round}.example.com`));
       await until(async () => (await statusOf(`v${round}.example.com`, fresh)) === 200);
     }
     isDone = true;
     await Promise.all(clients);
     expect([...answers.keys()].sort()).toEqual(['fresh 200', 'kept 200']);
     await until(() => server.log.lines.filter((line) => line['msg'] === 'HAProxy reloaded').length >= RELOADS);
-  }, 120_000);
+  });
 
   it('takes a new host without a reload', async () => {
     const from = server.log.lines.length;
-    put('changing.json', ingress(`changing-${RELOADS}`, { host: 'moved.example.com' }));
+    put('changing.json', route(RELOADS, 'moved.example.com'));
     await server.log.wait(({ msg }) => msg === 'HAProxy updated through the Runtime API', from);
     expect(await statusOf('moved.example.com')).toBe(200);
     await eventually(async () =>
@@ -120,18 +116,14 @@ const RELOADS = 50;
 
   it('that is away is told of, and takes the newest configuration once it is back', async () => {
     const from = server.log.lines.length;
-    const ended = new Promise((resolve) => child.once('exit', resolve));
-    child.kill('SIGTERM');
-    await ended;
-    put('changing.json', ingress('changing', { host: 'away.example.com' }));
+    await haproxy.stop();
+    put('changing.json', route(RELOADS + 1, 'away.example.com'));
     const { problem } = await server.log.wait((line) => line['msg'] === 'reload failed', from);
     expect(problem).toContain('HAProxy was not reloaded: ');
     await eventually(async () =>
       expect((await server.get('/readyz?verbose')).text).toContain('[+]reconcile ok: HAProxy was not reloaded'),
     );
-    child = spawn(haproxy ?? '', ['-W', '-db', '-S', socket, '-C', join(output, 'current'), '-f', 'haproxy.cfg'], {
-      stdio: 'ignore',
-    });
+    haproxy = await startHaproxy(server.current, { socket });
     await until(async () => (await statusOf('away.example.com')) === 200);
     await until(async () => !(await server.get('/readyz?verbose')).text.includes('was not reloaded'));
   });
