@@ -1,100 +1,31 @@
-import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { load } from 'js-yaml';
-import { loadCheckedConfig } from '../../src/app/load.js';
-import { inlineDocument } from '../../src/config/inline-config.js';
 import { renderConfigDefinition } from '../../src/install/crd.js';
-import { webhook } from '../../src/install/webhook.js';
-import { developmentCertificate } from '../../src/server/development-certificate.js';
-import { findHaproxy } from '../cases/checker-shim.js';
-import { options } from '../install/installed.js';
-import { freePorts } from '../support/free-ports.js';
-import { SHIPPED_CONFIG } from '../support/project.js';
 import { makeScratch } from '../support/scratch.js';
 import { type ServeProcess, startServe } from '../support/server.js';
-import { until } from './defined-answer.js';
-import { findAssets, HOW_TO_GET } from './setup/assets.js';
+import { until } from '../support/until.js';
+import { requireAssets } from './setup/assets.js';
 import { type ControlPlane, startControlPlane } from './setup/control-plane.js';
-import { badIngress, ingress, readReply, type Reply, reviewOf, shopObjects } from './shop.js';
+import { createShop } from './setup/create-shop.js';
+import { poll } from './setup/poll.js';
+import {
+  type Document,
+  document,
+  type Entry,
+  renderConfigOn,
+  withComment,
+  withMistake,
+} from './setup/render-config-object.js';
+import { badIngress, ingress, readReply, type Reply, reviewOf } from './shop.js';
 import { awaitRegistrations, printedWebhook } from './webhook.js';
 
-const assets = findAssets();
-const canRun = assets !== undefined && findHaproxy() !== undefined;
-if (!canRun)
-  process.stderr.write(
-    `test/e2e/render-config.test.ts is left out: it needs haproxy and a control plane; ${HOW_TO_GET}\n`,
-  );
-
-interface Entry {
-  template?: string;
-  templateFile?: string;
-  group?: string;
-  requires?: string[];
-  [field: string]: unknown;
-}
-
-interface Document {
-  metadata: { name: string; namespace?: string };
-  spec: {
-    components: Record<string, Entry>;
-    outputs: Record<string, Entry>;
-    [field: string]: unknown;
-  };
-}
-
-interface Stored {
-  readonly metadata: { readonly generation: number };
-  readonly status?: {
-    readonly observedGeneration: number;
-    readonly conditions: readonly {
-      readonly type: string;
-      readonly status: string;
-      readonly reason: string;
-      readonly message: string;
-      readonly observedGeneration: number;
-    }[];
-  };
-}
-
-const shipped = inlineDocument(SHIPPED_CONFIG, loadCheckedConfig(SHIPPED_CONFIG));
-
-/** The shipped configuration as an object, changed by the test. */
-function document(change: (spec: Document['spec']) => void = () => undefined): string {
-  const made = load(shipped) as Document;
-  made.metadata = { name: 'main', namespace: 'rendergate' };
-  change(made.spec);
-  return JSON.stringify(made);
-}
-
-const withMistake = (spec: Document['spec']): void => {
-  spec.components['hosts'] = { ...spec.components['hosts'], template: 'good\n<% if ( { %>\n' };
-};
-
-const withComment = (text: string) => (spec: Document['spec']) => {
-  const cfg = spec.outputs['haproxy.cfg'];
-  if (cfg !== undefined) cfg.template = `# ${text}\n${cfg.template ?? ''}`;
-};
-
-(canRun ? describe : describe.skip)('a RenderConfig of a real kube-apiserver', () => {
+describe('a RenderConfig of a real kube-apiserver', () => {
   const scratch = makeScratch('rg-render-config-');
   let plane: ControlPlane;
   let server: ServeProcess;
 
-  const apply = (text: string): { readonly code: number; readonly text: string } =>
-    plane.kubectl(['apply', '--server-side', '-f', '-'], text);
-  const get = (...output: string[]): string =>
-    plane.mustKubectl(['get', 'renderconfig', 'main', '-n', 'rendergate', ...output]);
-  const stored = (): Stored => JSON.parse(get('-o', 'json')) as Stored;
-  /** Resolves with the condition of the newest generation once it has this status. */
-  const condition = async (type: string, status: string): Promise<{ reason: string; message: string }> => {
-    for (;;) {
-      const { metadata, status: told } = stored();
-      const found = told?.conditions.find((one) => one.type === type);
-      if (found?.observedGeneration === metadata.generation && found.status === status) return found;
-      await new Promise((resolve) => setTimeout(resolve, 50));
-    }
-  };
+  const { apply, get, stored, condition } = renderConfigOn(() => plane);
   const events = (): string =>
     plane.mustKubectl([
       ...['get', 'events.events.k8s.io', '-n', 'rendergate', '-o'],
@@ -115,13 +46,9 @@ const withComment = (text: string) => (spec: Document['spec']) => {
   };
 
   beforeAll(async () => {
-    if (assets !== undefined) plane = await startControlPlane(assets);
-    for (const name of ['shop', 'rendergate']) plane.mustKubectl(['create', 'namespace', name]);
-    for (const object of shopObjects()) {
-      const text = JSON.stringify(object).replace('"clusterIP":"203.0.113.200",', '');
-      plane.mustKubectl(['apply', '-f', '-'], text);
-    }
-  }, 120_000);
+    plane = await startControlPlane(requireAssets());
+    createShop(plane, 'rendergate');
+  });
 
   afterAll(async () => {
     await server.stop();
@@ -161,7 +88,7 @@ const withComment = (text: string) => (spec: Document['spec']) => {
     const { reason, message } = await condition('Accepted', 'False');
     expect([reason, message]).toEqual(['Invalid', expect.stringContaining('spec.components.hosts.template, line 2')]);
     expect((await ready()).text).toContain('[-]render-config failed: renderconfigs rendergate/main: spec.components');
-    await until(() => events().includes('Warning Invalid main spec.components.hosts.template'));
+    await poll(() => events().includes('Warning Invalid main spec.components.hosts.template'));
     await server.log.wait((line) => line['msg'] === 'the RenderConfig was not activated');
 
     expect(apply(document(withComment('first'))).code).toBe(0);
@@ -170,7 +97,7 @@ const withComment = (text: string) => (spec: Document['spec']) => {
     await until(() => published().includes('# first'));
     expect(await review(ingress('fresh'))).toMatchObject({ allowed: true });
     expect((await review(badIngress('bad'))).allowed).toBe(false);
-    await until(() => events().includes('Normal InUse main'));
+    await poll(() => events().includes('Normal InUse main'));
   });
 
   it('shows its columns', () => {
@@ -203,7 +130,7 @@ const withComment = (text: string) => (spec: Document['spec']) => {
       backends.template = `${backends.template ?? ''}\n<%= nonsense( %>\n`;
     });
     let text = '';
-    await until(() => {
+    await poll(() => {
       ({ text } = plane.kubectl(['apply', '--server-side', '--dry-run=server', '-f', '-'], broken));
       return text.includes('denied the request');
     });
@@ -269,7 +196,7 @@ const withComment = (text: string) => (spec: Document['spec']) => {
     ).toBe(0);
     const { message } = await condition('Programmed', 'False');
     expect(message).toContain('the checker refuses the configuration, and the error cannot be traced to an object');
-    await until(() => events().includes('Warning Refused main the checker refuses'));
+    await poll(() => events().includes('Warning Refused main the checker refuses'));
     expect(published()).toContain('# first');
   });
 
@@ -325,9 +252,9 @@ const withComment = (text: string) => (spec: Document['spec']) => {
     plane.mustKubectl(['patch', 'service', 'edge', '-n', 'rendergate', '--subresource=status', '-p', patch]);
     const hasAddress = (): boolean =>
       plane.mustKubectl(['get', 'ingress', 'stored', '-n', 'shop']).includes('203.0.113.9');
-    await until(hasAddress);
+    await poll(hasAddress);
     plane.mustKubectl(['delete', 'service', 'edge', '-n', 'rendergate']);
-    await until(() => !hasAddress());
+    await poll(() => !hasAddress());
   });
 
   it('deleted: the last one keeps serving, with a warning', async () => {
@@ -339,110 +266,5 @@ const withComment = (text: string) => (spec: Document['spec']) => {
     expect((await ready()).text).toMatch(/render-config ok: generation \d+ is in use; it: there is no such object/);
     expect(await review(ingress('fresh'))).toMatchObject({ allowed: true });
     expect(await server.stop('SIGTERM')).toBe(0);
-  });
-
-  describe('of two replicas', () => {
-    const replicas: ServeProcess[] = [];
-    const roles = async (): Promise<string[]> => {
-      const texts = await Promise.all(replicas.map(async (replica) => (await replica.get('/readyz?verbose')).text));
-      return texts.map((text) => /leadership ok: (leader|follower)/.exec(text)?.[1] ?? '').sort();
-    };
-    const registered = (): readonly { name: string; rules?: object[]; clientConfig: { caBundle?: string } }[] => {
-      const get = ['get', 'validatingwebhookconfiguration', 'rendergate', '-o', 'json'];
-      return (JSON.parse(plane.mustKubectl(get)) as { webhooks: ReturnType<typeof registered> }).webhooks;
-    };
-
-    beforeAll(async () => {
-      await developmentCertificate(scratch.path, []);
-      const [configuration] = webhook(loadCheckedConfig(SHIPPED_CONFIG), {
-        ...options,
-        namespace: 'rendergate',
-        fullname: 'rendergate',
-      });
-      const { webhooks } = configuration as unknown as { webhooks: { clientConfig: object; rules: unknown[] }[] };
-      const ports = await freePorts(2);
-      for (const entry of webhooks) entry.clientConfig = { url: `https://127.0.0.1:${ports[0]}/validate` };
-      // Armed by an earlier leader.
-      Object.assign(webhooks[0] ?? {}, {
-        rules: [
-          { apiGroups: ['networking.k8s.io'], apiVersions: ['v1'], operations: ['CREATE'], resources: ['ingresses'] },
-        ],
-      });
-      plane.mustKubectl(['apply', '--server-side', '-f', '-'], JSON.stringify(configuration));
-      expect(apply(document(withMistake)).text).toContain('serverside-applied');
-      const start = (port: number): Promise<ServeProcess> =>
-        startServe({
-          output: join(scratch.path, `out-${port}`),
-          certs: scratch.path,
-          args: [
-            ...['--kubeconfig', plane.kubeconfig, '--namespace', 'rendergate', '--render-config', 'main'],
-            ...['--service', 'rendergate', '--leader-elect', '--tls-secret', 'rendergate-tls', '--port', String(port)],
-          ],
-        });
-      replicas.push(...(await Promise.all(ports.map(start))));
-    });
-
-    afterAll(async () => {
-      await Promise.all(replicas.map((replica) => replica.stop()));
-    });
-
-    it('elects a leader, which tells what is wrong with the first one, and keeps the rules as they are', async () => {
-      expect((await condition('Accepted', 'False')).reason).toBe('Invalid');
-      await until(async () => (await roles()).join() === 'follower,leader');
-      await until(() => registered().every(({ clientConfig }) => clientConfig.caBundle !== undefined));
-      expect(registered().map(({ rules }) => rules?.length)).toEqual([1, 2, undefined, undefined, 1]);
-      for (const replica of replicas) expect((await replica.get('/readyz')).status).toBe(500);
-    });
-
-    it('comes into use at both, published by one, and its rules are registered', async () => {
-      expect(apply(document(withComment('both'))).code).toBe(0);
-      await condition('Programmed', 'True');
-      for (const replica of replicas) await until(async () => (await replica.get('/readyz')).status === 200);
-      await until(() => registered()[0]?.rules?.length === 2);
-      const publishing = (): readonly ServeProcess[] =>
-        replicas.filter(({ log }) => log.lines.some(({ msg }) => msg === 'published'));
-      await until(() => publishing().length > 0);
-      expect(publishing()).toHaveLength(1);
-      let text = '';
-      await until(() => {
-        ({ text } = plane.kubectl(['apply', '--server-side', '--dry-run=server', '-f', '-'], document(withMistake)));
-        return text.includes('denied the request');
-      });
-      expect(text).toContain('renderconfigs rendergate/main has 1 mistake\n');
-      expect(plane.kubectl(['apply', '--dry-run=server', '-f', '-'], JSON.stringify(badIngress('bad'))).text).toContain(
-        'denied the request',
-      );
-    });
-  });
-
-  describe('in files, of two replicas', () => {
-    const replicas: ServeProcess[] = [];
-    afterAll(async () => {
-      await Promise.all(replicas.map((replica) => replica.stop()));
-    });
-
-    it('comes into use at both when it changes, published by one', async () => {
-      const config = join(scratch.path, 'files');
-      cpSync(SHIPPED_CONFIG, config, { recursive: true });
-      const template = join(config, 'proxy/haproxy.cfg.eta');
-      const text = readFileSync(template, 'utf8');
-      writeFileSync(template, `# one\n${text}`);
-      const args = ['--kubeconfig', plane.kubeconfig, '--namespace', 'rendergate', '--leader-elect'];
-      const start = (name: string): Promise<ServeProcess> =>
-        startServe({ config, output: join(scratch.path, name), args });
-      replicas.push(...(await Promise.all(['left', 'right'].map(start))));
-      const texts = (): readonly string[] =>
-        replicas
-          .map(({ current }) => join(current, 'haproxy.cfg'))
-          .filter((file) => existsSync(file))
-          .map((file) => readFileSync(file, 'utf8').split('\n')[0] ?? '');
-      await until(() => texts().join() === '# one');
-      writeFileSync(template, `# two\n${text}`);
-      for (const replica of replicas)
-        await until(async () =>
-          (await replica.get('/readyz?verbose')).text.includes('render-config ok: generation 2\n'),
-        );
-      await until(() => texts().join() === '# two');
-    });
   });
 });

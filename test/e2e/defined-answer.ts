@@ -1,1 +1,0 @@
-export { eventually, until } from '../support/until.js';
