@@ -3,13 +3,14 @@ import { existsSync, readdirSync, watch } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { ApiError } from '../../src/cluster/client/api-error.js';
-import { type ControlPlane } from '../e2e/setup/control-plane.js';
+import { requireAssets } from '../e2e/setup/assets.js';
+import { type ControlPlane, startControlPlane } from '../e2e/setup/control-plane.js';
 import { EdgeWorld, service } from '../e2e/setup/edge-world.js';
 import { MapHistory } from '../e2e/setup/map-history.js';
-import type { Random } from '../fuzz/random.js';
+import { Random } from '../fuzz/random.js';
 import { CLI } from '../support/project.js';
 import { filesIn } from '../support/files-in.js';
-import type { Scratch } from '../support/scratch.js';
+import { makeScratch, type Scratch } from '../support/scratch.js';
 import { collectLog, type ServeProcess, startServe } from '../support/server.js';
 import { until } from '../support/until.js';
 import { KnownStates } from './known-states.js';
@@ -24,12 +25,39 @@ const FOLLOWER_EVERY = 7;
 const KILLS = { starting: 1, time: 2, publishing: 4, applying: 4 } as const;
 type Kill = keyof typeof KILLS;
 
+/** Runs a campaign on a new control plane, and counts the kills by their moment. A mistake throws and keeps the files. */
+export async function runCampaign(
+  times: number,
+  seed: number,
+  onKill?: (number: number) => void,
+): Promise<ReadonlyMap<string, number>> {
+  const plane = await startControlPlane(requireAssets());
+  const scratch = makeScratch('rg-crash-');
+  let campaign: CrashCampaign | undefined;
+  let number = 1;
+  try {
+    campaign = await CrashCampaign.start(plane, scratch, new Random(seed));
+    for (; number <= times; number++) {
+      await campaign.run(number, number === times);
+      onKill?.(number);
+    }
+  } catch (cause) {
+    const replay = `npm run crash -- --times ${times} --seed ${seed}`;
+    throw new Error(`MISTAKE at kill ${number} (${replay}), files in ${scratch.path}: ${String(cause)}`, { cause });
+  } finally {
+    await campaign?.close();
+    await plane.stop();
+  }
+  scratch.remove();
+  return campaign.kills;
+}
+
 /**
  * `kill -9` of a serving process while it publishes and applies, again and again on the same output directory, cluster and
  * follower. After each: what is published and what is followed is whole and no older than before, and whatever was made is
  * in the owned set. Then and when: all is as a cold process makes it.
  */
-export class CrashCampaign {
+class CrashCampaign {
   /** Where it was killed, and how often. */
   readonly kills = new Map<string, number>();
   readonly #states = new KnownStates();
@@ -60,20 +88,15 @@ export class CrashCampaign {
   }
 
   /** One kill, and what is left. Throws for what is wrong with it. */
-  async run(number: number): Promise<void> {
+  async run(number: number, isLast: boolean): Promise<void> {
     const server = await this.#kill();
     await server.stop('SIGKILL');
     this.#checkFiles('output');
     this.#checkFiles('followed');
     await this.#checkOwned();
     if (number % FOLLOWER_EVERY === 0) this.#restartFollower();
-    if (number % REST_EVERY === 0) await this.#rest();
+    if (isLast || number % REST_EVERY === 0) await this.#rest();
     if (this.history.mistakes.length > 0) throw new Error(this.history.mistakes.join('; '));
-  }
-
-  /** Comes to rest at the end. */
-  async finish(): Promise<void> {
-    await this.#rest();
   }
 
   // --- Killing

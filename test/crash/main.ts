@@ -1,9 +1,5 @@
 import { parseArgs } from 'node:util';
-import { findAssets, HOW_TO_GET } from '../e2e/setup/assets.js';
-import { startControlPlane } from '../e2e/setup/control-plane.js';
-import { Random } from '../fuzz/random.js';
-import { makeScratch } from '../support/scratch.js';
-import { CrashCampaign } from './campaign.js';
+import { runCampaign } from './campaign.js';
 
 const USAGE = `Usage: npm run crash -- [--times N] [--seed S]
 
@@ -19,36 +15,21 @@ async function main(): Promise<number> {
     console.error(USAGE);
     return 2;
   }
-  const assets = findAssets();
-  if (assets === undefined) {
-    console.log(`crash: left out, since there is no control plane: ${HOW_TO_GET}\n0 passed, 0 failed`);
-    return 0;
-  }
   const { times, seed } = options;
   console.log(`crash: seed ${seed}`);
-  const scratch = makeScratch('rg-crash-');
-  const plane = await startControlPlane(assets);
-  const campaign = await CrashCampaign.start(plane, scratch, new Random(seed));
   let passed = 0;
   try {
-    for (; passed < times; passed++) {
-      await campaign.run(passed + 1);
-      if ((passed + 1) % 20 === 0) console.log(`${passed + 1} kills`);
-    }
-    await campaign.finish();
+    const kills = await runCampaign(times, seed, (number) => {
+      passed = number;
+      if (number % 20 === 0) console.log(`${number} kills`);
+    });
+    console.log([...kills].map(([how, count]) => `${how} ${count}`).join(', '));
+    console.log(`${passed} passed, 0 failed`);
+    return 0;
   } catch (error) {
-    const where = `kill ${passed + 1} (npm run crash -- --times ${times} --seed ${seed}), files in ${scratch.path}`;
-    console.log(`MISTAKE at ${where}: ${String(error)}`);
-    console.log(`${passed} passed, 1 failed`);
+    console.log(`${(error as Error).message}\n${passed} passed, 1 failed`);
     return 1;
-  } finally {
-    await campaign.close();
-    await plane.stop();
   }
-  scratch.remove();
-  console.log([...campaign.kills].map(([how, count]) => `${how} ${count}`).join(', '));
-  console.log(`${passed} passed, 0 failed`);
-  return 0;
 }
 
 function readOptions(): { readonly times: number; readonly seed: number } | undefined {
