@@ -3,18 +3,21 @@ import type { Random } from '../fuzz/random.js';
 import type { SoakCluster } from './soak-cluster.js';
 
 const WEIGHTS = { route: 30, endpoints: 30, label: 20, bad: 3, remove: 8, restore: 8 } as const;
+type Kind = keyof typeof WEIGHTS;
 
 interface App {
   version: number;
   isThere: boolean;
   isBad: boolean;
+  /** Settles when its last change has ended. */
+  idle: Promise<unknown>;
 }
 
 /** Random changes of applications: routes, endpoints, labels; some are refused by the checker, some go and come again. */
 export class Changes {
+  begun = 0;
   done = 0;
   readonly #apps: App[];
-  readonly #busy = new Set<number>();
   #version = 0;
 
   constructor(
@@ -22,20 +25,25 @@ export class Changes {
     private readonly random: Random,
     size: number,
   ) {
-    this.#apps = Array.from({ length: size }, () => ({ version: 0, isThere: true, isBad: false }));
+    this.#apps = Array.from({ length: size }, () => ({
+      version: 0,
+      isThere: true,
+      isBad: false,
+      idle: Promise.resolve(),
+    }));
   }
 
+  /** Draws a change at once, so that the seed alone decides it, and makes it after the earlier ones of its application. */
   async one(): Promise<void> {
     const number = this.random.int(this.#apps.length);
     const app = this.#apps[number];
-    if (app === undefined || this.#busy.has(number)) return;
-    this.#busy.add(number);
-    try {
-      await this.#change(number, app);
-      this.done++;
-    } finally {
-      this.#busy.delete(number);
-    }
+    if (app === undefined) return;
+    const kind = this.random.weighted<Kind>(WEIGHTS);
+    const change = app.idle.then(() => this.#change(kind, number, app));
+    app.idle = Promise.allSettled([change]);
+    this.begun++;
+    await change;
+    this.done++;
   }
 
   /** Everything there, and nothing that is refused: a cold render knows of no accepted revision. */
@@ -46,9 +54,9 @@ export class Changes {
     }
   }
 
-  async #change(number: number, app: App): Promise<void> {
+  async #change(kind: Kind, number: number, app: App): Promise<void> {
     if (!app.isThere) return this.#restore(number, app);
-    switch (this.random.weighted<keyof typeof WEIGHTS>(WEIGHTS)) {
+    switch (kind) {
       case 'route':
       case 'restore':
         return this.#route(number, app);

@@ -1,6 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import { median } from '../../bench/statistics.js';
 import { rendergate } from '../cli/run-cli.js';
 import { badIngress, ingress, readReply, reviewOf } from '../e2e/shop.js';
@@ -22,6 +21,8 @@ const QUARTER = SAMPLES / 4;
 const REST_MS = 120_000;
 const MIB = 1024 * 1024;
 
+export type Length = { readonly changes: number } | { readonly minutes: number };
+
 /** One thing that a soak has to show. */
 export interface Finding {
   readonly ok: boolean;
@@ -35,11 +36,11 @@ interface Sample {
   readonly published: number;
 }
 
-/** Runs a serving process under changes and reviews for so many minutes, and tells what came of it. */
+/** Runs a serving process under changes and reviews, and tells what came of it. */
 export async function soak(
   cluster: SoakCluster,
   size: number,
-  minutes: number,
+  length: Length,
   random: Random,
   say: (line: string) => void,
 ): Promise<readonly Finding[]> {
@@ -52,7 +53,7 @@ export async function soak(
   try {
     await server.published();
     const run = new SoakRun(cluster, server, size, random, say);
-    const samples = await run.run(minutes * 60_000);
+    const samples = await run.run(length);
     await run.changes.mend();
     const cold = join(scratch.path, 'cold');
     const args = ['render', '--config', SHIPPED_CONFIG, '--resources', await cluster.dump(), '-o', cold];
@@ -60,7 +61,7 @@ export async function soak(
     const isSame = await comesToRest(join(output, 'current'), cold);
     return [
       finding(code === 0 && isSame, `outputs equal those of a cold process ${code === 0 ? '' : stderr}`),
-      ...run.findings(minutes * 60),
+      ...run.findings(length),
       progress(samples),
       ...memory(samples),
     ];
@@ -74,6 +75,7 @@ class SoakRun {
   readonly changes: Changes;
   readonly #reviews = { allowed: 0, denied: 0, wrong: [] as string[] };
   readonly #failures: string[] = [];
+  #doneInTime = 0;
 
   constructor(
     cluster: SoakCluster,
@@ -85,42 +87,53 @@ class SoakRun {
     this.changes = new Changes(cluster, random, size);
   }
 
-  async run(ms: number): Promise<readonly Sample[]> {
+  async run(length: Length): Promise<readonly Sample[]> {
+    const startedAt = performance.now();
+    const part = (): number =>
+      'changes' in length
+        ? this.changes.begun / length.changes
+        : (performance.now() - startedAt) / 60_000 / length.minutes;
     const work = new Set<Promise<void>>();
     const begin = (job: Promise<void>): void => {
       const noted = job.catch((error: unknown) => void this.#failures.push(String(error)));
       work.add(noted);
       void noted.finally(() => work.delete(noted));
     };
-    const changing = setInterval(() => begin(this.changes.one()), 1_000 / CHANGES_A_SECOND);
+    const changing = setInterval(() => part() < 1 && begin(this.changes.one()), 1_000 / CHANGES_A_SECOND);
     const reviewing = setInterval(() => begin(this.#review()), REVIEW_EVERY_MS);
     const samples: Sample[] = [];
-    await delay(ms * WARM_UP);
-    for (let taken = 0; taken < SAMPLES; taken++) {
-      await delay((ms * (1 - WARM_UP)) / SAMPLES);
+    for (let left = SAMPLES - 1; left >= 0; left--) {
+      await until(() => part() >= 1 - ((1 - WARM_UP) * left) / SAMPLES);
       samples.push(await this.#sample());
     }
     clearInterval(changing);
     clearInterval(reviewing);
+    this.#doneInTime = this.changes.done;
     await Promise.all(work);
     return samples;
   }
 
-  findings(seconds: number): readonly Finding[] {
+  findings(length: Length): readonly Finding[] {
     const { allowed, denied, wrong } = this.#reviews;
-    const { done } = this.changes;
     const lost = this.server.log.lines.filter(({ msg }) => msg === 'render thread lost');
     const failed = this.server.log.lines.filter(({ problem }) => /^the checker (still )?refuses/.test(String(problem)));
     return [
       finding(failed.length === 0, `${failed.length} cycles did not isolate the faulty objects`),
       finding(this.#failures.length === 0, `no call of the soak itself failed ${this.#failures[0] ?? ''}`),
-      finding(done >= 0.9 * CHANGES_A_SECOND * seconds, `${done} changes in ${seconds} s`),
+      this.#amount(length),
       finding(
         wrong.length === 0,
         `${allowed} reviews allowed, ${denied} denied, ${wrong.length} wrong ${wrong[0] ?? ''}`,
       ),
       finding(lost.length === 0, `the render thread was lost ${lost.length} times`),
     ];
+  }
+
+  /** Only a run by the clock depends on the speed of the machine. */
+  #amount(length: Length): Finding {
+    if ('changes' in length) return finding(this.changes.done >= length.changes, `${this.changes.done} changes`);
+    const seconds = length.minutes * 60;
+    return finding(this.#doneInTime >= 0.9 * CHANGES_A_SECOND * seconds, `${this.#doneInTime} changes in ${seconds} s`);
   }
 
   /** By turns a good one and a bad one. */
