@@ -2,21 +2,21 @@ import { fork } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { messageOf } from '../src/util/system-error.js';
+import { withGuard } from './guards.js';
 import { inNetworkNamespace } from './network-namespace.js';
-import { withReportOnly } from './report-only.js';
 import { SUITES, type Suite } from './suites.js';
 import { crashed, isCrashed, isFailed, type Row, skipped, tableOf } from './table.js';
 
 const HELP = `usage: npm run bench -- [--json] [--only NAME] [--report-only]
 
   --json         print a JSON list of rows {name, value, unit, bound, ok, note} and nothing else;
-                 a row that did not run has ok: null and skipped: true, and a report-only row has its reason in reportOnly
+                 a row that did not run has ok: null and skipped: true, and a row with a separate target has target and meetsTarget
   --only NAME    measure and print one row, or one suite: ${Object.keys(SUITES).join(', ')}
   --report-only  exit with 0 whatever the bounds say
   --list         print the names of all rows
 
-Exit code: 0 when every row keeps its bound or is report-only, 1 when one misses it, 2 when a suite crashed.
-The suites after a crashed one still run.
+Exit code: 0 when every row keeps its bound, 1 when one misses it, 2 when a suite crashed.
+The suites after a crashed one still run. With RENDERGATE_NO_SKIPS=1, a row that cannot run gives 2 as well.
 `;
 
 interface Options {
@@ -33,7 +33,7 @@ async function main(): Promise<number> {
   for (const [name, suite] of suites) {
     if (!options.json) process.stderr.write(`bench: ${suite.rows.join(', ')} ...\n`);
     const measured = await runSuite(name, suite).then(
-      (sent) => sent.map(withReportOnly),
+      (sent) => sent.map(withGuard),
       (error: unknown) => suite.rows.map((row) => crashed(row, messageOf(error))),
     );
     if (!options.json && suites.length > 1) process.stderr.write(`${tableOf(measured)}\n`);
@@ -42,6 +42,7 @@ async function main(): Promise<number> {
   const shown = rows.filter((row) => options.only === undefined || options.only in SUITES || row.name === options.only);
   process.stdout.write(options.json ? `${JSON.stringify(shown, undefined, 2)}\n` : tableOf(shown));
   if (rows.some(isCrashed)) return 2;
+  if (process.env['RENDERGATE_NO_SKIPS'] === '1' && shown.some((row) => row.skipped)) return 2;
   return options.reportOnly || !shown.some(isFailed) ? 0 : 1;
 }
 

@@ -8,8 +8,9 @@ export interface Row {
   /** null: the row did not run. */
   readonly ok: boolean | null;
   readonly skipped?: true;
-  /** Why a missed bound does not fail the run. */
-  readonly reportOnly?: string;
+  /** What the figure should reach, if `bound` only guards today's. */
+  readonly target?: string;
+  readonly meetsTarget?: boolean;
   /** State of the JIT, what stands in which process, and what was measured beside it. */
   readonly note: string;
 }
@@ -46,16 +47,15 @@ export function isCrashed({ value, ok }: Row): boolean {
   return value === null && ok === false;
 }
 
-export function isFailed({ ok, reportOnly }: Row): boolean {
-  return ok === false && reportOnly === undefined;
+export function isFailed({ ok }: Row): boolean {
+  return ok === false;
 }
 
 function verdictOf(row: Row): string {
-  const { bound, ok, reportOnly } = row;
+  const { bound, ok } = row;
   if (isCrashed(row)) return 'CRASHED';
   if (ok === null) return 'skipped';
   if (bound === null) return 'reported';
-  if (reportOnly !== undefined) return `${ok ? 'ok' : 'missed'} (report-only)`;
   return ok ? 'ok' : 'FAILED';
 }
 
@@ -63,7 +63,7 @@ function rounded(value: number): number {
   return Number(value.toPrecision(4));
 }
 
-/** The rows as text, one line each, then the reasons of report-only rows and the totals. */
+/** The rows as text, one line each, then the totals. */
 export function tableOf(rows: readonly Row[]): string {
   const cells = rows.map((row) => [
     row.name,
@@ -71,15 +71,15 @@ export function tableOf(rows: readonly Row[]): string {
     row.unit,
     row.bound ?? '',
     verdictOf(row),
+    row.target === undefined ? '' : `${row.target}, ${row.meetsTarget ? 'met' : 'missed'}`,
     row.note,
   ]);
-  const all = [['name', 'value', 'unit', 'bound', 'ok', 'note'], ...cells];
-  const widths = [0, 1, 2, 3, 4].map((column) => Math.max(...all.map((line) => line[column]?.length ?? 0)));
+  const all = [['name', 'value', 'unit', 'bound', 'ok', 'target', 'note'], ...cells];
+  const widths = [0, 1, 2, 3, 4, 5].map((column) => Math.max(...all.map((line) => line[column]?.length ?? 0)));
   const lines = all.map((line) =>
     line.map((cell, column) => (column === 1 ? cell.padStart(widths[1] ?? 0) : cell.padEnd(widths[column] ?? 0))),
   );
-  const reasons = rows.flatMap(({ name, reportOnly }) => (reportOnly ? [`${name} is report-only: ${reportOnly}`] : []));
   const [failed, notRun] = [rows.filter(isFailed), rows.filter((row) => row.skipped)];
   const totals = `${rows.length} rows, ${failed.length} failed, ${notRun.length} skipped`;
-  return [...lines.map((line) => line.join('  ').trimEnd()), '', ...reasons, totals, ''].join('\n');
+  return [...lines.map((line) => line.join('  ').trimEnd()), '', totals, ''].join('\n');
 }

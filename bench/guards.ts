@@ -1,0 +1,26 @@
+import { atLeast, atMost, type Row } from './table.js';
+
+/**
+ * Rows that miss their target, or vary too much to hold it in every run. Each is bounded at today's figure, with room
+ * for that variation. docs/reference/performance.md gives the figures and their causes.
+ */
+export const GUARDS: Readonly<Record<string, number>> = {
+  'throughput-3000-to-30': 0.7,
+  'throughput-header-3000-to-30': 0.8,
+  'throughput-to-minimal': 0.6,
+  'throughput-route-to-minimal': 0.65,
+  'traefik-start-3000': 6.5,
+  'external-auth-to-nginx': 0.5,
+  'burst-time': 28,
+  'start-3000': 3,
+  'object-to-output-3000-unchecked': 25,
+};
+
+/** The guard becomes the row's bound, and its own bound becomes the target. */
+export function withGuard(row: Row): Row {
+  const { name, value, unit, bound, note } = row;
+  const guard = GUARDS[name];
+  if (guard === undefined || value === null || bound === null) return row;
+  const compare = bound.startsWith('>=') ? atLeast : atMost;
+  return { ...compare(name, value, guard, unit, note), target: bound, meetsTarget: row.ok === true };
+}
