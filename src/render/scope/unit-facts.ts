@@ -13,6 +13,7 @@ const PEER_KEYWORDS = wordSet('bind default-server disabled enabled server');
 const SEPARABLE_SECTIONS = keywordsOf('section', 'separable');
 const INDIRECT_KEYWORDS = new Set([...keywordsOf('section', 'indirect'), ...keywordsOf('directive', 'indirect')]);
 const LOCAL_SETTINGS = keywordsOf('directive', 'localGlobal');
+const CONDITIONAL = /^\.(?:if|elif|else|endif)(?:\s|$)/;
 
 /** What one unit shares with the rest of the configuration. It depends only on the unit's own text. */
 export class UnitFacts extends References {
@@ -25,12 +26,13 @@ export class UnitFacts extends References {
   inheritsByPosition = false;
   /** It has lines that belong to a section which started before it. */
   isContinuation = false;
+  hasConditional = false;
   /** A conditional block crosses the unit's boundary or contains a section header. */
   hasOpenConditional = false;
   lastSection: string | undefined;
   readonly userlists: string[] = [];
-  /** The lines that can affect whether a crt-list entry loads. */
-  readonly tlsSettings: { readonly line: string; readonly crtLists: readonly string[] }[] = [];
+  /** The lines that can affect whether a crt-list entry loads, each with its conditions. */
+  tlsSettings: { readonly line: string; readonly crtLists: readonly string[] }[] = [];
   /** Lines of `global`, split into words. */
   readonly globals: (readonly string[])[] = [];
 
@@ -51,7 +53,8 @@ export function factsOf({ segment, text }: Unit): UnitFacts {
   if (segment.syntax === 'data') return NO_FACTS;
   if (segment.syntax === 'config' && segment.kind === 'group' && /^\s*defaults\s/m.test(text)) {
     const profile = configFacts(text, true);
-    const isPlain = profile.isUnderstood && !profile.isIndirect && profile.tlsSettings.length === 0;
+    const isPlain =
+      profile.isUnderstood && !profile.isIndirect && !profile.hasConditional && profile.tlsSettings.length === 0;
     if (profile.isProfile && isPlain && !profile.isShared) return profile;
   }
   const facts = segment.syntax === 'config' ? configFacts(text) : crtListFacts(text);
@@ -74,7 +77,8 @@ function crtListFacts(text: string): UnitFacts {
 function configFacts(text: string, mayBeProfile = false): UnitFacts {
   const facts = new UnitFacts();
   facts.isProfile = mayBeProfile;
-  let depth = 0;
+  // For each open block, its `.if` line and the `.elif` and `.else` lines so far.
+  const blocks: string[][] = [];
   for (const line of text.split('\n')) {
     const words = wordsOf(line);
     const [keyword] = words;
@@ -87,27 +91,31 @@ function configFacts(text: string, mayBeProfile = false): UnitFacts {
     const isSpoe = keyword === 'filter' && words[1] === 'spoe';
     if (INDIRECT_KEYWORDS.has(keyword) || isSpoe || keyword.includes(VARIABLE)) facts.isIndirect = true;
     if (SECTION_KEYWORDS.has(keyword)) {
-      facts.hasOpenConditional ||= depth > 0;
+      facts.hasOpenConditional ||= blocks.length > 0;
       readHeader(words, facts);
       continue;
     }
     facts.isContinuation ||= facts.lastSection === undefined;
-    if (/^\.(?:if|elif|else|endif)$/.test(keyword)) {
-      if (keyword === '.if') depth++;
-      facts.hasOpenConditional ||= depth <= 0;
-      if (keyword === '.endif') depth--;
+    if (CONDITIONAL.test(keyword)) {
+      if (keyword === '.if') blocks.push([]);
+      facts.hasConditional = true;
+      facts.hasOpenConditional ||= blocks.length === 0;
+      if (keyword === '.endif') blocks.pop();
+      else blocks.at(-1)?.push(line.trim());
       facts.tlsSettings.push({ line: line.trim(), crtLists: [] });
       continue;
     }
     const references = readLine(words, facts.isProfile, facts.lastSection);
-    facts.add(references, depth > 0);
+    facts.add(references, blocks.length > 0);
     if (facts.lastSection === 'global') facts.globals.push(words);
     if (affectsTls(words, facts.lastSection, references)) {
       const crtLists = references.files.filter(({ role }) => role === 'crt-list').map(({ path }) => path);
-      facts.tlsSettings.push({ line: line.trim(), crtLists });
+      facts.tlsSettings.push({ line: [line.trim(), ...blocks.flat()].join('\n'), crtLists });
     }
   }
-  facts.hasOpenConditional ||= depth !== 0;
+  facts.hasOpenConditional ||= blocks.length > 0;
+  // Only an open block can enclose the lines of other units.
+  if (!facts.hasOpenConditional) facts.tlsSettings = facts.tlsSettings.filter(({ line }) => !CONDITIONAL.test(line));
   facts.isShared ||= facts.isContinuation || facts.hasOpenConditional;
   return facts;
 }

@@ -14,6 +14,7 @@ frontend web
   bind :443 ssl crt-list list
   http-request set-var(txn.b) path,map_str(paths.map)
 `;
+const inBlock = (start: string, end: string): string => HEAD.replace(/ +bind.*/, `${start}\n$&\n${end}`);
 const BASE: Parts = {
   head: HEAD,
   ...Object.fromEntries(
@@ -178,6 +179,9 @@ describe('widening', () => {
   it.each<[string, Parts, Parts, Partial<CheckSettings>]>([
     ['tls-settings', {}, { head: HEAD.replace('ssl', 'ssl ciphers x') }, {}],
     ['tls-settings', {}, { head: `global\n  ssl-default-bind-ciphers x\n${HEAD}` }, {}],
+    ['tls-settings', { head: inBlock('.if 0', '.endif') }, { head: inBlock('.if 1', '.endif') }, {}],
+    ['tls-settings', { head: inBlock('.if 1', '.endif') }, { head: inBlock('.if 1\n.else', '.endif') }, {}],
+    ['tls-settings', { head: inBlock('.if 0', '.endif') }, { head: inBlock('.if 0\n.endif', '') }, {}],
     ['tls-settings', { head: `${HEAD}  disabled\n` }, { head: HEAD }, {}],
     ['unknown-directive', { head: `global\n  crt-base certs\n${HEAD}` }, {}, {}],
     ['unknown-directive', { 'cfg:d': 'backend "$NAME"' }, {}, {}],
@@ -186,6 +190,11 @@ describe('widening', () => {
     ['custom-command', {}, {}, { command: ['true'] }],
   ])('checks everything for %s (%#)', (reason, accepted, change, settings) => {
     expect(planned(accepted, change, settings)).toMatchObject({ scope: 'full', reason, entries: 'abc' });
+  });
+
+  it('leaves out certificates if a conditional block without TLS settings is added', () => {
+    const plan = planned({}, { head: `${HEAD}.if 1\n  bind :80\n.else\n  bind :81\n.endif\n` });
+    expect(plan).toMatchObject({ scope: 'text', reason: 'shared-section', entries: 'a' });
   });
 
   it('keeps the certificate of an unchanged server in a check of the text', () => {
