@@ -142,15 +142,16 @@ export async function renderCluster(
 export async function renderChecked(
   objects: readonly object[],
   extraContext: object = {},
+  spec: object = {},
 ): Promise<Map<string, string>> {
-  const { watchedResources, check } = shippedWith(extraContext);
+  const { watchedResources, check } = shippedWith(extraContext, spec);
   const accepts = acceptsOf(inNamespace('rendergate', watchedResources));
   const changes = objects.flatMap((object) => {
     const manifests = parseManifests(JSON.stringify(object), 'object.json');
     if (manifests.problems.length > 0) throw new Error(JSON.stringify(manifests.problems));
     return manifests.objects.flatMap((one) => placesOf(one, accepts));
   });
-  return filesOf(await openCluster(changes, extraContext, createHaproxyChecker({ settings: check })));
+  return filesOf(await openCluster(changes, extraContext, createHaproxyChecker({ settings: check }), undefined, spec));
 }
 
 async function filesOf(cluster: GatewayCluster): Promise<Map<string, string>> {

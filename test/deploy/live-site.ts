@@ -38,7 +38,7 @@ export class LiveSite {
     return new LiveSite({ http, https, status, gateway }, bindOptions);
   }
 
-  async render(objects: readonly object[], extraContext: object = {}): Promise<Output> {
+  async render(objects: readonly object[], extraContext: object = {}, spec: object = {}): Promise<Output> {
     const { http, https, status } = this.ports;
     const settings = {
       bind: { http: [`127.0.0.1:${http}`], https: [`127.0.0.1:${https}`], options: this.bindOptions },
@@ -47,7 +47,7 @@ export class LiveSite {
       nbthread: 1,
       ...extraContext,
     };
-    return Object.fromEntries(await renderChecked(objects, settings));
+    return Object.fromEntries(await renderChecked(objects, settings, spec));
   }
 
   async start(output: Output, variables: Readonly<Record<string, string>> = {}): Promise<void> {

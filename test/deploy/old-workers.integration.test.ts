@@ -18,6 +18,7 @@ import { passthroughListener, tcpListener, tcpRoute, terminatingListener, tlsRou
 import { issue } from './tls-objects.js';
 
 const CLIENT = '127.0.0.7';
+const TEMPLATES = ['shipped', 'shipped-0.1'];
 const certificate = await issue('site', ['web.test', 'route.test', 'mutual.test']);
 const clientCa = await makeCa('clients');
 const clientPair = await sign(clientCa);
@@ -56,8 +57,10 @@ describe('after a reload', () => {
   const pods = Promise.all(['v1', 'v2', 'v3'].map(startPod));
   const sockets: Socket[] = [];
   let site: LiveSite;
+  let spec = {};
 
   afterEach(async () => {
+    spec = {};
     for (const socket of sockets.splice(0)) socket.destroy();
     await site.stop();
   });
@@ -74,7 +77,7 @@ describe('after a reload', () => {
     listenerPort = site.ports.gateway,
   ): Promise<Output> {
     const tls = (host: string): object => ({ tls: [{ hosts: [host], secretName: 'tls' }] });
-    return site.render([
+    const objects = [
       ingressClass,
       gatewayClass,
       tlsSecret('shop/tls', certificate),
@@ -85,7 +88,8 @@ describe('after a reload', () => {
       gateway('shop', 'edge', [{ name: 'http', protocol: 'HTTP', port: listenerPort }]),
       httpRoute('shop', 'route', { hostnames: ['route.test'], rules: [prefixRule('/', 'web')] }),
       ...more,
-    ]);
+    ];
+    return site.render(objects, {}, spec);
   }
 
   /** With this variable from start-haproxy.sh, the private sockets are files. Without it, they are abstract. */
@@ -113,7 +117,8 @@ describe('after a reload', () => {
     return ask;
   }
 
-  it('idle connections of every old worker reach current endpoints, and open streams continue', async () => {
+  it.each(TEMPLATES)('with %s, idle connections reach current endpoints, and open streams continue', async (name) => {
+    spec = { extends: name };
     site = await LiveSite.create();
     const { http, https, gateway: listener } = site.ports;
     const [first, second, third] = [await version(1), await version(2), await version(3)];
@@ -208,7 +213,8 @@ describe('after a reload', () => {
     expect(await late()).toMatchObject({ status: 307, location: '/./' });
   });
 
-  it('only the private socket accepts a claimed client address', async () => {
+  it.each(TEMPLATES)('with %s, only the private socket accepts a claimed client address', async (name) => {
+    spec = { extends: name };
     site = await LiveSite.create();
     await site.start(await version(1, [hosted('closed', { 'allow-source-range': `${CLIENT}/32` })]), withScript());
     const claim = async (to): Promise<string> => {
@@ -218,7 +224,7 @@ describe('after a reload', () => {
     };
     expect(await claim({ host: '127.0.0.1', port: site.ports.http })).toBe('400');
     expect(await claim({ path: `${site.socket}.http` })).toBe('200');
-    for (const name of ['http', 'https']) expect(statSync(`${site.socket}.${name}`).mode & 0o777).toBe(0o600);
+    for (const port of ['http', 'https']) expect(statSync(`${site.socket}.${port}`).mode & 0o777).toBe(0o600);
   });
 
   it('a request that a worker of 0.2.0 passes to the public port is not served under the address of the proxy', async () => {
