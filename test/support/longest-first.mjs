@@ -2,15 +2,12 @@ import Sequencer from '@jest/test-sequencer';
 
 /** Suites of many processes, the longest first: begun last, one would keep a single worker busy at the end. */
 const LONG = [
-  'e2e/upgrade',
-  'e2e/apply',
-  'e2e/helm',
-  'cases/cases',
-  'tools/review/review',
-  'fuzz/fuzz',
-  'e2e/serve',
-  'reconcile/coordinator',
-  'tools/explain/url',
+  ...['upgrade', 'helm', 'apply', 'workloads', 'takeover', 'operations', 'tutorial', 'rolling'].map((name) => `e2e/${name}`),
+  'cases/cases.integration',
+  'fuzz/fuzz.integration',
+  'deploy/released-overrides.integration',
+  'config/damage.property',
+  'tools/validate/shipped',
 ];
 
 /** A fresh clone knows no durations, so jest would go by the size of the files. */

@@ -2,13 +2,13 @@ import { once } from 'node:events';
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { findAssets } from '../e2e/setup/assets.js';
-import { BASE_IMAGE, imageOf } from '../e2e/setup/images.js';
-import { scenario } from '../e2e/setup/scenario.js';
-import { whyNoCluster } from '../e2e/setup/test-cluster.js';
+import { findAssets } from './setup/assets.js';
+import { BASE_IMAGE, imageOf } from './setup/images.js';
+import { scenario } from './setup/scenario.js';
+import { whyNoCluster } from './setup/test-cluster.js';
 import { PROJECT_ROOT } from '../support/project.js';
-import { captures, read, TUTORIAL } from './pages.js';
-import { followPage } from './transcript.js';
+import { captures, read, TUTORIAL } from '../docs/pages.js';
+import { followPage } from '../docs/transcript.js';
 
 scenario(TUTORIAL, whyNoCluster(), (step) => {
   step('its commands work as printed', async (cluster) => {
