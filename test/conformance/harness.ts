@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { imageOf } from '../e2e/setup/images.js';
-import { TestCluster, TIMEOUT, whyNoCluster } from '../e2e/setup/test-cluster.js';
+import { TestCluster, TIMEOUT } from '../e2e/setup/test-cluster.js';
 import { PROJECT_ROOT } from '../support/project.js';
 
 export interface Totals {
@@ -22,11 +22,6 @@ export async function runCommand(command: () => Promise<Totals | undefined>): Pr
     console.error((error as Error).message);
     process.exitCode = 2;
   }
-}
-
-export function assertClusterCanStart(): void {
-  const obstacle = whyNoCluster();
-  if (obstacle !== undefined) throw new Error(`The test cluster cannot start: ${obstacle}`);
 }
 
 /** Runs tests in a temporary cluster, and keeps its logs unless all pass. */

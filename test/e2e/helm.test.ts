@@ -7,7 +7,7 @@ import { imageOf, WEB_IMAGE } from './setup/images.js';
 import { gateway } from '../deploy/gateway-objects.js';
 import { gatewayCrd } from './gateway-crds.js';
 import { scenario } from './setup/scenario.js';
-import { type TestCluster, TIMEOUT, whyNoCluster } from './setup/test-cluster.js';
+import { type TestCluster, TIMEOUT } from './setup/test-cluster.js';
 import { DENIED, watchWebhooks } from './setup/webhook-events.js';
 import { badIngress, ingress } from './shop.js';
 
@@ -25,6 +25,8 @@ const WEB = [
   'shop',
   '--set=image.repository=registry.example/web,image.tag=e2e,ingress.enabled=true',
 ];
+/** The Pods of this image are the ones that the uninstall waits for. */
+const NEXT_IMAGE = '--set=image.tag=next,server.drainSeconds=3,haproxy.drainSeconds=1';
 const BAD_SETTING = '--set=extraContext.defaults.timeout server=5 parsecs';
 const SETTING = 'extraContext.defaults["timeout server"]';
 /** The host in the values of `helm create`. */
@@ -38,7 +40,7 @@ async function inventory(cluster: TestCluster): Promise<string[]> {
   return (await cluster.kubectl(['get', listed.join(), '-n', 'rendergate', '-o', 'name'])).trim().split('\n');
 }
 
-scenario('helm install with only the image set', whyNoCluster(), (step) => {
+scenario('helm install with only the image set', (step) => {
   let beforeInstall: readonly string[];
   let address: string;
 
@@ -123,7 +125,7 @@ scenario('helm install with only the image set', whyNoCluster(), (step) => {
 
   step('falls back on the accepted configuration if that setting comes with a new image', async (cluster) => {
     cluster.pushImage('registry.example/rendergate:next', imageOf(PROJECT_ROOT));
-    await cluster.helm(['upgrade', ...RENDERGATE, '--set=image.tag=next', BAD_SETTING, '--wait', TIMEOUT]);
+    await cluster.helm(['upgrade', ...RENDERGATE, NEXT_IMAGE, BAD_SETTING, '--wait', TIMEOUT]);
 
     await cluster.eventually(async () => {
       const events = await cluster.kubectl([
@@ -147,7 +149,7 @@ scenario('helm install with only the image set', whyNoCluster(), (step) => {
     await expect(cluster.helm(test)).rejects.toThrow();
     expect(readFileSync(join(cluster.logs, 'rendergate_rendergate-config-test_check.log'), 'utf8')).toContain(SETTING);
 
-    await cluster.helm(['upgrade', ...RENDERGATE, '--set=image.tag=next', '--wait', TIMEOUT]);
+    await cluster.helm(['upgrade', ...RENDERGATE, NEXT_IMAGE, '--wait', TIMEOUT]);
     expect(await cluster.helm(test)).toContain('Succeeded');
   });
 

@@ -3,15 +3,15 @@ import { join } from 'node:path';
 import { expect } from '@jest/globals';
 import type { V1PodList, V1Service } from '@kubernetes/client-node';
 import { PROJECT_ROOT } from '../support/project.js';
-import { findAssets } from './setup/assets.js';
+import { requireTool } from './setup/assets.js';
 import { imageOf, WEB_IMAGE } from './setup/images.js';
 import { scenario } from './setup/scenario.js';
-import { type TestCluster, TIMEOUT, whyNoCluster } from './setup/test-cluster.js';
+import { type TestCluster, TIMEOUT } from './setup/test-cluster.js';
 
 const OWN = ['-n', 'rendergate'];
 const WEB_URL = 'http://chart-example.local/';
 const PROMETHEUS = '127.0.0.1:9090';
-const prometheus = findAssets()?.prometheus;
+const prometheus = requireTool('prometheus');
 const panels: { title: string; targets: { expr: string }[] }[] = JSON.parse(
   readFileSync(join(PROJECT_ROOT, 'deploy/chart/files/dashboard.json'), 'utf8'),
 ).panels;
@@ -46,7 +46,7 @@ async function startPrometheus(cluster: TestCluster): Promise<void> {
   const job = { job_name: 'rendergate', scrape_interval: '1s', params, static_configs };
   writeFileSync(join(cluster.directory, 'prometheus.yaml'), JSON.stringify({ scrape_configs: [job] }));
   const args = ['--config.file=prometheus.yaml', '--storage.tsdb.path=tsdb', `--web.listen-address=${PROMETHEUS}`];
-  cluster.spawn(prometheus ?? '', args).stderr.resume();
+  cluster.spawn(prometheus, args).stderr.resume();
 }
 
 /** The labels of the series that a panel shows. */
@@ -62,9 +62,7 @@ async function shown(cluster: TestCluster, title: string): Promise<Record<string
   return JSON.parse(answer).data.result.map(({ metric }) => metric);
 }
 
-const whyNot = whyNoCluster() ?? (prometheus === undefined ? 'it needs the program prometheus on the PATH' : undefined);
-
-scenario('operating an install', whyNot, (step) => {
+scenario('operating an install', (step) => {
   step('exposes a TCP service on the Service, without Gateway API', async (cluster) => {
     cluster.pushImage('registry.example/rendergate:e2e', imageOf(PROJECT_ROOT));
     cluster.pushImage('registry.example/web:e2e', WEB_IMAGE);

@@ -2,10 +2,11 @@
 import { join } from 'node:path';
 import { expect } from '@jest/globals';
 import type { V1Service } from '@kubernetes/client-node';
+import { ingress, nginxAnnotations, rule } from '../support/objects.js';
 import { PROJECT_ROOT } from '../support/project.js';
 import { imageOf, WEB_IMAGE } from './setup/images.js';
 import { scenario } from './setup/scenario.js';
-import { TIMEOUT, whyNoCluster } from './setup/test-cluster.js';
+import { TIMEOUT } from './setup/test-cluster.js';
 
 const INGRESS_CLASS = {
   apiVersion: 'networking.k8s.io/v1',
@@ -21,19 +22,13 @@ const VALUES = [
 /** The password is "x". */
 const HTPASSWD = 'user:$apr1$s$bHQMM1UunWFj8XWEuTGlW.';
 
-function ingress(name: string, annotations: Record<string, string>): object {
+function nginxIngress(name: string, annotations: Record<string, string>): object {
   const host = `${name}.example.com`;
-  const paths = [{ path: '/', pathType: 'Prefix', backend: { service: { name: 'web', port: { number: 80 } } } }];
-  const prefixed = Object.entries(annotations).map(([key, value]) => [`nginx.ingress.kubernetes.io/${key}`, value]);
-  return {
-    apiVersion: 'networking.k8s.io/v1',
-    kind: 'Ingress',
-    metadata: { name, namespace: 'shop', annotations: Object.fromEntries(prefixed) },
-    spec: { ingressClassName: 'nginx', tls: [{ hosts: [host] }], rules: [{ host, http: { paths } }] },
-  };
+  const spec = { ingressClassName: 'nginx', tls: [{ hosts: [host] }], rules: [rule(host, ['Prefix', '/', 'web'])] };
+  return ingress('shop', name, spec, nginxAnnotations(annotations));
 }
 
-scenario('taking over the class nginx', whyNoCluster(), (step) => {
+scenario('taking over the class nginx', (step) => {
   let address: string;
 
   step('serves its Ingresses unchanged, with a generated certificate', async (cluster) => {
@@ -45,8 +40,8 @@ scenario('taking over the class nginx', whyNoCluster(), (step) => {
     await inShop('expose deployment web --port=80');
     await inShop(`create secret generic users --from-literal=auth=${HTPASSWD}`);
     await cluster.apply(INGRESS_CLASS);
-    await cluster.apply(ingress('basic', { 'auth-type': 'basic', 'auth-secret': 'users' }));
-    await cluster.apply(ingress('snippet', { 'server-snippet': 'location /admin { deny all; }' }));
+    await cluster.apply(nginxIngress('basic', { 'auth-type': 'basic', 'auth-secret': 'users' }));
+    await cluster.apply(nginxIngress('snippet', { 'server-snippet': 'location /admin { deny all; }' }));
 
     const chart = join(PROJECT_ROOT, 'deploy/chart');
     await cluster.helm(['install', 'rendergate', chart, '-n', 'rendergate', '--create-namespace', ...VALUES]);
@@ -66,8 +61,8 @@ scenario('taking over the class nginx', whyNoCluster(), (step) => {
   step('asks the authentication service of a new Ingress', async (cluster) => {
     const pods = ['get', 'pods', '-n', 'shop', '-o', 'jsonpath={.items[0].status.podIP}'];
     const service = await cluster.kubectl(pods);
-    await cluster.apply(ingress('allowed', { 'auth-url': `http://${service}/` }));
-    await cluster.apply(ingress('unreachable', { 'auth-url': `http://${service}:81/` }));
+    await cluster.apply(nginxIngress('allowed', { 'auth-url': `http://${service}/` }));
+    await cluster.apply(nginxIngress('unreachable', { 'auth-url': `http://${service}:81/` }));
 
     await cluster.eventually(async () => {
       expect(await cluster.curl(address, 'https://allowed.example.com/', '--insecure')).toMatch(/^web-/);
@@ -75,6 +70,7 @@ scenario('taking over the class nginx', whyNoCluster(), (step) => {
     });
   });
 
+  // Only this test waits for the default drain. HAProxy needs that time for its idle authentication connections.
   step('leaves the class and no Secret after an uninstall', async (cluster) => {
     await cluster.helm(['uninstall', 'rendergate', '-n', 'rendergate', TIMEOUT]);
     await cluster.kubectl(['wait', '--for=delete', 'pods', '--all', '-n', 'rendergate', TIMEOUT]);

@@ -1,26 +1,20 @@
 import { execFileSync } from 'node:child_process';
-import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { gunzipSync } from 'node:zlib';
-import { afterAll, describe, expect, it } from '@jest/globals';
+import { expect } from '@jest/globals';
 import type { V1ConfigMap, V1Ingress, V1Lease, V1PodList, V1Secret, V1Service } from '@kubernetes/client-node';
 import { generate } from 'selfsigned';
 import { parseDocument } from 'yaml';
-import { manifests } from '../cli/run-cli.js';
-import { filesIn } from '../support/files-in.js';
 import { PROJECT_ROOT } from '../support/project.js';
-import { makeScratch } from '../support/scratch.js';
-import { type ServeProcess, startServe } from '../support/server.js';
-import { until } from '../support/until.js';
 import { HAPROXY_IMAGE, imageOf, WEB_IMAGE } from './setup/images.js';
-import { buildRelease, RELEASES, whyNoRelease } from './setup/released.js';
+import { acceptedRevisions, buildRelease, PROGRAM, RELEASES } from './setup/released.js';
 import { scenario } from './setup/scenario.js';
-import { TEST_MS, type TestCluster, TIMEOUT, whyNoCluster } from './setup/test-cluster.js';
+import { type TestCluster, TIMEOUT } from './setup/test-cluster.js';
 import { DENIED, watchWebhooks } from './setup/webhook-events.js';
 import { badIngress, base64, ingress, shopObjects } from './shop.js';
 
-const PROGRAM = 'dist/bin/rendergate.js';
 const URLS = ['http://plain.example.com/', 'https://secure.example.com/', 'http://quarantined.example.com/'];
 /** Writes in this namespace bypass the webhook, so a bad revision can be stored there. */
 const EXEMPT = 'kube-system';
@@ -43,7 +37,7 @@ const INSTALLS = [
 ];
 
 for (const { title, from, namespace, hasOwnConfig, upgradeFlags } of INSTALLS) {
-  scenario(`upgrading ${title} from ${from}`, whyNoCluster() ?? whyNoRelease(from), (step) => {
+  scenario(`upgrading ${title} from ${from}`, (step) => {
     const flags = [`--namespace=${namespace}`, ...(hasOwnConfig ? ['--config=config'] : [])];
     let address: string;
     let stateBefore: object;
@@ -192,54 +186,6 @@ for (const { title, from, namespace, hasOwnConfig, upgradeFlags } of INSTALLS) {
   });
 }
 
-(RELEASES.some((from) => whyNoRelease(from)) ? describe.skip : describe).each(RELEASES)(
-  'upgrading a server outside a cluster from %s',
-  (from) => {
-    const cleanUps: (() => unknown)[] = [];
-
-    afterAll(async () => {
-      for (const cleanUp of cleanUps.reverse()) await cleanUp();
-    });
-
-    it(
-      'opens the output directory and keeps serving the revision in quarantine.json',
-      async () => {
-        const scratch = makeScratch('rg-upgrade-');
-        cleanUps.push(() => scratch.remove());
-        const [resources, output] = [join(scratch.path, 'resources'), join(scratch.path, 'output')];
-        const file = join(output, 'quarantine.json');
-        const accepted = (): unknown[] => (existsSync(file) ? acceptedRevisions(readFileSync(file, 'utf8')) : []);
-        const serve = async (checkout: string): Promise<ServeProcess> => {
-          const server = await startServe({
-            cli: join(checkout, PROGRAM),
-            config: join(checkout, 'deploy/haproxy'),
-            resources,
-            output,
-          });
-          cleanUps.push(() => server.stop());
-          await server.published();
-          return server;
-        };
-        manifests(resources, [ingress('quarantined'), ...shopObjects()]);
-        const released = await serve(buildRelease(from));
-        manifests(resources, [badIngress('quarantined')]);
-        await until(() => accepted().length > 0);
-        expect(await released.stop('SIGTERM')).toBe(0);
-        const before = accepted();
-
-        manifests(resources, [badIngress('quarantined'), ...shopObjects(), ingress('added')]);
-        const files = filesIn((await serve(PROJECT_ROOT)).current);
-
-        for (const name of ['stored', 'quarantined', 'added'])
-          expect(files['hosts.map']).toContain(`${name}.example.com`);
-        expect(files['haproxy.cfg']).not.toContain('parsecs');
-        expect(accepted()).toEqual(before);
-      },
-      TEST_MS,
-    );
-  },
-);
-
 function unzip(encoded = ''): string {
   return gunzipSync(Buffer.from(encoded, 'base64')).toString();
 }
@@ -248,11 +194,6 @@ function unzip(encoded = ''): string {
 function ownedObjects(record: string): object {
   const { format, objects } = JSON.parse(record) as { format: string; objects: object };
   return { format, objects };
-}
-
-/** The last good revision of each quarantined object, which is stored nowhere else. */
-function acceptedRevisions(record: string): unknown[] {
-  return (JSON.parse(record) as { entries: { accepted: unknown }[] }).entries.map(({ accepted }) => accepted);
 }
 
 /** Repeats the check while the action runs, and once after it. No failure is retried. */

@@ -6,12 +6,13 @@ import { PROJECT_ROOT } from '../support/project.js';
 import { gatewayCrd } from './gateway-crds.js';
 import { imageOf, WEB_IMAGE } from './setup/images.js';
 import { scenario } from './setup/scenario.js';
-import { type TestCluster, TIMEOUT, whyNoCluster } from './setup/test-cluster.js';
+import { type TestCluster, TIMEOUT } from './setup/test-cluster.js';
 import { DENIED } from './setup/webhook-events.js';
 import { ingress } from './shop.js';
 
 const VALUES = [
   'image.repository=registry.example/rendergate,image.tag=e2e,server.replicas=1,haproxy.replicas=1',
+  'server.drainSeconds=1,haproxy.drainSeconds=1',
   'watchNamespaces={shop},ingressClass.compatibility=ingress-nginx,admission.dependencyFailurePolicy=Fail',
   'commonLabels.team=edge,logLevel=debug,service.ipFamilyPolicy=PreferDualStack',
   'service.internal.enabled=true,service.internal.type=ClusterIP',
@@ -35,7 +36,7 @@ function canI(cluster: TestCluster, request: string): Promise<boolean> {
     );
 }
 
-scenario('helm install with watchNamespaces', whyNoCluster(), (step) => {
+scenario('helm install with watchNamespaces', (step) => {
   step('installs, and denies a bad Ingress in a watched namespace', async (cluster) => {
     for (const namespace of ['shop', 'other']) await cluster.kubectl(['create', 'namespace', namespace]);
     for (const kind of ['GatewayClass', 'Gateway']) await cluster.apply(gatewayCrd(kind));

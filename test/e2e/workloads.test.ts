@@ -6,7 +6,7 @@ import { PROJECT_ROOT } from '../support/project.js';
 import { imageOf, WEB_IMAGE } from './setup/images.js';
 import { NODE_IP } from './setup/node/network.js';
 import { scenario } from './setup/scenario.js';
-import { type TestCluster, TIMEOUT, whyNoCluster } from './setup/test-cluster.js';
+import { type TestCluster, TIMEOUT } from './setup/test-cluster.js';
 
 const OWN = ['-n', 'rendergate'];
 const HAPROXY = 'deployment/rendergate-haproxy';
@@ -17,7 +17,9 @@ const WEB_URL = 'http://chart-example.local/';
 
 function upgrade(cluster: TestCluster, ...values: string[]): Promise<string> {
   const image = 'image.repository=registry.example/rendergate,image.tag=e2e';
-  const all = [image, 'server.replicas=1,haproxy.drainSeconds=1', ...values].map((value) => `--set=${value}`);
+  const all = [image, 'server.replicas=1,server.drainSeconds=1,haproxy.drainSeconds=1', ...values].map(
+    (value) => `--set=${value}`,
+  );
   const chart = join(PROJECT_ROOT, 'deploy/chart');
   return cluster.helm(['upgrade', '--install', 'rendergate', chart, ...OWN, '--create-namespace', ...all]);
 }
@@ -34,7 +36,7 @@ function expectServedAt(cluster: TestCluster, ip: string): Promise<void> {
   });
 }
 
-scenario('the forms of the HAProxy workload', whyNoCluster(), (step) => {
+scenario('the forms of the HAProxy workload', (step) => {
   step('keeps its replicas when autoscaling is turned on', async (cluster) => {
     cluster.pushImage('registry.example/rendergate:e2e', imageOf(PROJECT_ROOT));
     cluster.pushImage('registry.example/web:e2e', WEB_IMAGE);

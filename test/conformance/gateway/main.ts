@@ -1,9 +1,9 @@
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import type { TestCluster } from '../../e2e/setup/test-cluster.js';
+import { assertClusterCanStart, type TestCluster } from '../../e2e/setup/test-cluster.js';
 import { PROJECT_ROOT } from '../../support/project.js';
-import { assertClusterCanStart, runCommand, type Totals, withCluster } from '../harness.js';
+import { runCommand, type Totals, withCluster } from '../harness.js';
 import { ATTACHED_RESOURCES, install } from './install.js';
 import { buildPrograms, listTests, type TestList } from './programs.js';
 import { summarize } from './results.js';

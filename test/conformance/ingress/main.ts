@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
-import { assertClusterCanStart, installChart, printResult, runCommand, withCluster } from '../harness.js';
+import { assertClusterCanStart } from '../../e2e/setup/test-cluster.js';
+import { installChart, printResult, runCommand, withCluster } from '../harness.js';
 import { ECHO_IMAGE, ECHO_REFERENCE } from './backends.js';
 import { type Feature, readFeatures } from './features.js';
 import { Fixture } from './fixture.js';

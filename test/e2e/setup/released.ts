@@ -7,6 +7,9 @@ import { PROJECT_ROOT } from '../../support/project.js';
 /** The releases that upgrades are tested from, one for each version of the stored formats. */
 export const RELEASES = ['b392e9e', 'b192184'] as const;
 
+/** The built program, in any checkout. */
+export const PROGRAM = 'dist/bin/rendergate.js';
+
 export function whyNoRelease(release: string): string | undefined {
   const { status } = spawnSync('git', ['cat-file', '-e', `${release}^{commit}`], { cwd: PROJECT_ROOT });
   return status === 0 ? undefined : `it needs commit ${release} in the Git history; run \`git fetch --unshallow\``;
@@ -17,6 +20,8 @@ export function buildRelease(release: string): string {
   const cache = join(process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache'), 'rendergate');
   const checkout = join(cache, `release-${release}`);
   if (existsSync(checkout)) return checkout;
+  const obstacle = whyNoRelease(release);
+  if (obstacle !== undefined) throw new Error(`The release cannot be built: ${obstacle}`);
   mkdirSync(cache, { recursive: true });
   const cwd = mkdtempSync(`${checkout}-`);
   try {
@@ -33,4 +38,9 @@ export function buildRelease(release: string): string {
   } finally {
     rmSync(cwd, { recursive: true, force: true });
   }
+}
+
+/** The last good revision of each quarantined object, which is stored nowhere else. */
+export function acceptedRevisions(record: string): unknown[] {
+  return (JSON.parse(record) as { entries: { accepted: unknown }[] }).entries.map(({ accepted }) => accepted);
 }

@@ -1,16 +1,16 @@
 import { afterAll, beforeAll, describe, it } from '@jest/globals';
-import { TEST_MS, TestCluster } from './test-cluster.js';
+import { assertClusterCanStart, TEST_MS, TestCluster } from './test-cluster.js';
 
 export type Step = (name: string, run: (cluster: TestCluster) => Promise<void>) => void;
 
 /** Defines tests that build on each other in one cluster. After a failure, the logs are kept and later steps fail at once. */
-export function scenario(title: string, whySkipped: string | undefined, define: (step: Step) => void): void {
-  if (whySkipped !== undefined) process.stderr.write(`Skipped "${title}": ${whySkipped}\n`);
-  (whySkipped === undefined ? describe : describe.skip)(title, () => {
+export function scenario(title: string, define: (step: Step) => void): void {
+  describe(title, () => {
     let cluster: TestCluster | undefined;
     let unfinished: string | undefined;
 
     beforeAll(async () => {
+      assertClusterCanStart();
       cluster = await TestCluster.start();
     }, TEST_MS);
 

@@ -39,6 +39,11 @@ export function whyNoCluster(): string | undefined {
   return status === 0 ? undefined : `it cannot create namespaces here: ${stderr}`;
 }
 
+export function assertClusterCanStart(): void {
+  const obstacle = whyNoCluster();
+  if (obstacle !== undefined) throw new Error(`The test cluster cannot start: ${obstacle}`);
+}
+
 /** A cluster that runs Pods, and the commands that a user runs against it. See node/README.md. */
 export class TestCluster {
   readonly #scratch = makeScratch('rg-cluster-');
