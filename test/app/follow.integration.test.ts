@@ -103,7 +103,8 @@ describe('rendergate follow says at /occurrence', () => {
 
 const OWN_PIDS = ['--pid', '--fork', '--kill-child'];
 const canUnshare = spawnSync('unshare', [...OWN_PIDS, 'true']).status === 0;
-if (!canUnshare) process.stderr.write('the test of SIGTERM in test/app/follow.integration.test.ts is left out: it needs unshare\n');
+if (!canUnshare)
+  process.stderr.write('the test of SIGTERM in test/app/follow.integration.test.ts is left out: it needs unshare\n');
 
 (canUnshare ? describe : describe.skip)('rendergate follow --once, as process 1 of a container', () => {
   it('ends at SIGTERM while it waits for the first configuration, and not with 0', async () => {

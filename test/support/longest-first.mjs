@@ -2,7 +2,9 @@ import Sequencer from '@jest/test-sequencer';
 
 /** Suites of many processes, the longest first: begun last, one would keep a single worker busy at the end. */
 const LONG = [
-  ...['upgrade', 'helm', 'apply', 'workloads', 'takeover', 'operations', 'tutorial', 'rolling'].map((name) => `e2e/${name}`),
+  ...['upgrade', 'helm', 'apply', 'workloads', 'takeover', 'operations', 'tutorial', 'rolling'].map(
+    (name) => `e2e/${name}`,
+  ),
   'cases/cases.integration',
   'fuzz/fuzz.integration',
   'deploy/released-overrides.integration',

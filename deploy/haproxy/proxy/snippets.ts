@@ -78,7 +78,9 @@ export interface Snippets {
   'frontend-headers': { port: LogFormat; scheme?: LogFormat };
   'frontend-passthrough': { terminates: boolean };
   'frontend-settings': undefined;
+  'frontend-handover': undefined;
   'frontend-target': undefined;
+  'gateway-handover': undefined;
   'gateway-binds': undefined;
   'gateway-frontend': undefined;
   'gateway-global': undefined;
