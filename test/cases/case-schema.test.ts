@@ -83,6 +83,25 @@ describe('the format of a case', () => {
   });
 });
 
+describe('common objects', () => {
+  const service = { namespace: 'shop', name: 'web', address: '192.0.2.10' };
+
+  it('are expanded in any list', () => {
+    const rules = [{ '@rule': { host: 'shop.example.com', service: 'web' } }, null];
+    const outcome = read({ given: ['@ingress-class', { '@service': service }, { spec: { rules } }], review: {} });
+    expect(outcome.ok && outcome.case.given).toMatchObject([
+      { kind: 'IngressClass' },
+      { kind: 'Service', metadata: { namespace: 'shop', name: 'web' } },
+      { kind: 'EndpointSlice', endpoints: [{ addresses: ['192.0.2.10'] }] },
+      { spec: { rules: [{ host: 'shop.example.com', http: { paths: [{ path: '/' }] } }, null] } },
+    ]);
+  });
+
+  it('are refused with an unknown field', () => {
+    expect(() => read({ given: [{ '@service': { ...service, port: 81 } }], review: {} })).toThrow('port');
+  });
+});
+
 describe('@repeat', () => {
   it('stands for so many copies of its list, each with its number', () => {
     const of = [

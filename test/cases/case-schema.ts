@@ -1,5 +1,6 @@
 import { z } from 'zod';
 
+import { expandCommonObjects } from './common-objects.js';
 import { expandRepeats } from './repeats.js';
 
 /** The format of a case file (data/README.md). Every object is strict: a field that nobody knows fails the case. */
@@ -148,7 +149,7 @@ export type CaseOutcome =
 
 /** Checks a parsed case document; every mistake is named with its place in the document. */
 export function readCase(document: unknown): CaseOutcome {
-  const result = caseFile.safeParse(expandRepeats(document));
+  const result = caseFile.safeParse(expandCommonObjects(expandRepeats(document)));
   if (!result.success) return { ok: false, problems: result.error.issues.flatMap(describeIssue) };
   const { title, kind, features, runners, during, parallel, given } = result.data;
   const duringFirstRender = during === 'first-render';

@@ -4,10 +4,7 @@ source: [ own test with haproxy 2.6 ]
 note: |
   Four Ingresses with 3,750 backends and an expression that HAProxy compiles for each of them took 1.7 s of every check.
 given:
-  - apiVersion: networking.k8s.io/v1
-    kind: IngressClass
-    metadata: { name: haproxy }
-    spec: { controller: "@controller" }
+  - "@ingress-class"
   - apiVersion: v1
     kind: Service
     metadata: { name: web, namespace: shop }

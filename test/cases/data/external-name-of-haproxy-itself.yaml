@@ -14,10 +14,7 @@ given:
       ipFamilies: [ IPv6 ]
       ports:
         - { name: https, port: 443, protocol: TCP }
-  - apiVersion: networking.k8s.io/v1
-    kind: IngressClass
-    metadata: { name: haproxy }
-    spec: { controller: "@controller" }
+  - "@ingress-class"
   - apiVersion: v1
     kind: Service
     metadata: { name: web, namespace: n0 }

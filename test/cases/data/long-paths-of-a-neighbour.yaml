@@ -5,10 +5,7 @@ note: |
   HAProxy's prefix tree stores places of bits in 16 bits. With two keys that share 4,096 bytes haproxy -c is content, and
   shop.example.com has no route any more. The second Ingress has the longest paths that are taken.
 given:
-  - apiVersion: networking.k8s.io/v1
-    kind: IngressClass
-    metadata: { name: haproxy }
-    spec: { controller: "@controller" }
+  - "@ingress-class"
   - apiVersion: v1
     kind: Service
     metadata: { name: web, namespace: shop }
