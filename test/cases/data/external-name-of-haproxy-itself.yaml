@@ -155,7 +155,7 @@ expect:
   outputContains:
     - "127.example.com:80 resolvers cluster resolve-prefer ipv6 "
     # One for both families would tell Services that 192.0.2.1 is ::ffff:192.0.2.1.
-    - "bind *:8080"
+    - ",*:8080 name http"
     - "bind :::8080 v6only"
     - "bind *:8404"
     - "bind :::8404 v6only"
