@@ -107,7 +107,7 @@ describe('with traffic', () => {
   });
 });
 
-it('idle connections survive reloads, behind the PROXY protocol, and their key reaches no application', async () => {
+it('idle connections survive reloads, behind the PROXY protocol, and none is passed through', async () => {
   const site = await LiveSite.create(['accept-proxy']);
   const preface = 'PROXY TCP4 127.0.0.8 127.0.0.9 1000 443\r\n';
   const kept = { status: 200, headers: { 'x-real-ip': '127.0.0.8', 'x-forwarded-proto': 'https' } };
@@ -129,7 +129,7 @@ it('idle connections survive reloads, behind the PROXY protocol, and their key r
 
     const last = await idle('web.test');
     await site.deploy(await site.render(BASE));
-    expect((await last()).status).toBe(307);
+    expect(await last()).toMatchObject(kept);
     await until(async () => (await site.master.state()).oldWorkers.length === 0);
     expect(site.warnings).toEqual([]);
   } finally {

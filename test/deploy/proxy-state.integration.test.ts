@@ -238,7 +238,7 @@ describe('a proxy started by start-haproxy.sh', () => {
     await proxy.serves('unknown', 'reloaded');
     const oldWorker = async () => parseProcesses(await proxy.ask('show proc'))?.oldWorkers[0];
     await until(async () => /Stopping: 1/.test(await proxy.ask(`@!${await oldWorker()} show info`)), WAIT_MS);
-    await proxy.ask(`experimental-mode on; @!${await oldWorker()} set var proc.replaced bool(1)`);
+    await proxy.ask(`experimental-mode on; @!${await oldWorker()} set var proc.grace_ends int(0)`);
     client.write(request);
     await once(client, 'close');
     expect(received).toMatch(/reloaded$/);

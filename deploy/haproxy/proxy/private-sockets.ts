@@ -14,6 +14,9 @@ const TCP_OPTIONS = ['accept-netscaler-cip', 'backlog', 'interface', 'maxconn', 
 
 const TCP_ADDRESS = /^((ipv|tcp)[46]?@)?[^@/]*$/;
 
+/** `accept-proxy` would apply to the public address too. Only a connection to a Unix socket has no source address. */
+export const EXPECT_PROXY = 'tcp-request connection expect-proxy layer4 if !{ src -m found } has_private_socket';
+
 /**
  * The private socket of a Gateway's port. A Pod port can pass to another Gateway at a reload, so the name has a digest
  * of its owner. It is short, because the path of a Unix socket is limited to about 100 characters.
@@ -28,7 +31,7 @@ export function isTcpAddress(list: string): boolean {
 
 /**
  * The bind lines of a public address, with the private socket in the first one. A line of its own would load every
- * certificate a second time. The snippet `frontend-handover` makes the private socket expect the PROXY protocol.
+ * certificate a second time. The frontend needs `EXPECT_PROXY`.
  */
 export function sharedBindLines(
   extraContext: ExtraContext,
