@@ -1578,8 +1578,6 @@ spec:
               output=$1 socket=$2 pid= loading= status=1
               shift 2
               export RENDERGATE_MASTER_SOCKET="$socket"
-              # With this random key, a new worker recognizes the requests that old workers pass on.
-              read -r RENDERGATE_HANDOVER_KEY </proc/sys/kernel/random/uuid && export RENDERGATE_HANDOVER_KEY
 
               say() { echo "start-haproxy: $*" >&2; }
 

@@ -496,6 +496,8 @@ spec:
       templateFile: external-auth/proxy.eta
     external-auth-tls:
       templateFile: external-auth/tls.eta
+    frontend-handover:
+      templateFile: proxy/frontend-handover.eta
     frontend-headers:
       templateFile: proxy/frontend-headers.eta
     frontend-settings:
@@ -524,6 +526,10 @@ spec:
       templateFile: routes/session.eta
       requires:
         - gatewayclasses
+        - gateways
+    gateway-handover:
+      templateFile: gateway/handover.eta
+      requires:
         - gateways
     gateway-binds:
       templateFile: gateway/binds.eta
