@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { connect as connectHttp2 } from 'node:http2';
 import { connect } from 'node:net';
 import { connect as connectTls } from 'node:tls';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { beforeAll, describe, expect, it } from '@jest/globals';
 import { freePorts } from '../support/free-ports.js';
 import { until } from '../support/until.js';
 import {
@@ -124,11 +124,6 @@ beforeAll(async () => {
   ];
   await site.start(await site.render(objects, { ...SETTINGS, defaultCertificate: 'shop/tls' }));
 }, 120_000);
-
-afterAll(async () => {
-  await site.stop();
-  for (const server of [origin, grpc, secure]) server.close();
-});
 
 describe('the request ID', () => {
   it.each([

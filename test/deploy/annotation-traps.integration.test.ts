@@ -1,4 +1,4 @@
-import { afterAll, describe, expect, it } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 
 import { documents, manifests, rendergate } from '../cli/run-cli.js';
 import { makeScratch } from '../support/scratch.js';
@@ -6,7 +6,6 @@ import { ingress, ingressClass, rule, service, tlsSecret } from '../support/obje
 
 /** What HAProxy takes, and otherwise than who writes it may mean. */
 const scratch = makeScratch('rg-traps-');
-afterAll(() => scratch.remove());
 
 const rules = [rule('a.example.com', ['Prefix', '/', 'web'])];
 const annotated = (annotations: Readonly<Record<string, string>>): object =>

@@ -12,7 +12,6 @@ import { ANNOTATION_ROWS, ANNOTATIONS_PAGE, annotationsPage } from '../../script
 import { ingress, ingressClass, rule, service } from '../support/objects.js';
 
 const scratch = makeScratch('rg-annotations-');
-afterAll(() => scratch.remove());
 
 const config = copyConfig(scratch.folder('config'), { features: ['config-backend'] }).path;
 const annotated = (name: string, annotations: Record<string, string>): object =>

@@ -91,19 +91,15 @@ it('closes the Services of a quarantined policy, instead of serving its last acc
     };
   });
   const cluster = await openCluster([...BASE, route, caBundle('ca', ca.cert), tlsPolicy('api')], {}, checker);
-  try {
-    await cluster.store(system);
-    expect(cluster.world.runtime.coordinator.quarantined).toMatchObject([{ alias: 'backendtlspolicies', name: 'api' }]);
-    expect((await cluster.files()).get('haproxy.cfg')?.match(/server 127.*/g)).toEqual([
-      'server 127.0.0.1:8080 127.0.0.1:8080',
-    ]);
-    expect(reasonsOf(cluster, route)).toEqual(['edge Accepted InvalidBackendTLSPolicy']);
-    expect(cluster.status(system)?.renderFailed).toMatchObject({
-      ancestors: [{ conditions: [{ type: 'Accepted', status: 'False' }, { type: 'ResolvedRefs' }] }],
-    });
-    await cluster.store(tlsPolicy('api'));
-    expect((await cluster.files()).get('haproxy.cfg')).toContain(':8443 ssl verify required');
-  } finally {
-    await cluster.close();
-  }
+  await cluster.store(system);
+  expect(cluster.world.runtime.coordinator.quarantined).toMatchObject([{ alias: 'backendtlspolicies', name: 'api' }]);
+  expect((await cluster.files()).get('haproxy.cfg')?.match(/server 127.*/g)).toEqual([
+    'server 127.0.0.1:8080 127.0.0.1:8080',
+  ]);
+  expect(reasonsOf(cluster, route)).toEqual(['edge Accepted InvalidBackendTLSPolicy']);
+  expect(cluster.status(system)?.renderFailed).toMatchObject({
+    ancestors: [{ conditions: [{ type: 'Accepted', status: 'False' }, { type: 'ResolvedRefs' }] }],
+  });
+  await cluster.store(tlsPolicy('api'));
+  expect((await cluster.files()).get('haproxy.cfg')).toContain(':8443 ssl verify required');
 });

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { beforeAll, describe, expect, it } from '@jest/globals';
 
 import { makeCa, sign } from '../support/client-pairs.js';
 import { caBundle, caRef, clientCertificate, HOSTNAME, reasonsOf, target, tlsPolicy } from './backend-tls-objects.js';
@@ -39,7 +39,6 @@ beforeAll(async () => {
     gateway: { useListenerPorts: false, service: { selector: { app: 'haproxy' } } },
   });
 });
-afterAll(() => cluster.close());
 
 /** Stores the objects for the time of a test. */
 async function given(objects: object[], test: () => Promise<void> | void): Promise<void> {

@@ -1,13 +1,14 @@
 import { once } from 'node:events';
 import { createServer as createPlainServer, type IncomingMessage, request } from 'node:http';
 import { createSecureServer } from 'node:http2';
-import type { AddressInfo, Server, Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { beforeAll, expect, it } from '@jest/globals';
 
 import { RunningProxy } from '../dataplane/runtime/running-proxy.js';
 import { makeCa, sign } from '../support/client-pairs.js';
 import { freePorts } from '../support/free-ports.js';
+import { listen } from '../support/listen.js';
 import { until } from '../support/until.js';
 import { caBundle, caRef, clientCertificate, HOSTNAME, target, tlsPolicy } from './backend-tls-objects.js';
 import {
@@ -74,11 +75,6 @@ const PLAIN = {
 const proxy = new RunningProxy();
 let cluster: GatewayCluster;
 
-async function listen(server: Server): Promise<number> {
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  return (server.address() as AddressInfo).port;
-}
-
 const gatewayOn = (name: string, port: number, spec: object, ...more: object[]): object =>
   gateway('shop', name, [{ name: 'http', port, protocol: 'HTTP' }, ...more], spec);
 
@@ -143,13 +139,6 @@ beforeAll(async () => {
   expect(cluster.world.runtime.coordinator.quarantined).toEqual([]);
   await proxy.start(Object.fromEntries(await cluster.files()));
 }, 60_000);
-
-afterAll(async () => {
-  await proxy.stop();
-  await cluster.close();
-  plain.close();
-  secure.close();
-});
 
 async function get(port: number, path: string, headers = {}): Promise<string | number> {
   const answer = await send({ host: 'shop.test', path, headers }, port);

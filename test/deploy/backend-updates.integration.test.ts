@@ -1,9 +1,8 @@
-import { once } from 'node:events';
-import { createServer, type Server } from 'node:http';
+import { createServer } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
-import type { AddressInfo } from 'node:net';
 import type { TLSSocket } from 'node:tls';
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { beforeEach, describe, expect, it } from '@jest/globals';
+import { listen } from '../support/listen.js';
 import { until } from '../support/until.js';
 import { LiveSite } from './live-site.js';
 import { ingress, ingressClass, rule, secret, service } from '../support/objects.js';
@@ -24,20 +23,9 @@ function serviceWith(name: string, ports: readonly number[]): object[] {
 }
 
 describe('a running backend', () => {
-  const pods: Server[] = [];
   let site: LiveSite;
 
   beforeEach(async () => void (site = await LiveSite.create()));
-  afterEach(async () => {
-    for (const pod of pods.splice(0)) pod.close().closeAllConnections();
-    await site.stop();
-  });
-
-  async function listen(pod: Server): Promise<number> {
-    pods.push(pod);
-    await once(pod.listen(0, '127.0.0.1'), 'listening');
-    return (pod.address() as AddressInfo).port;
-  }
 
   async function answerOf(host: string): Promise<string | number> {
     const { status, text } = await send({ host }, site.ports.http);

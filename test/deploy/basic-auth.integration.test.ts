@@ -63,10 +63,6 @@ describe('traffic', () => {
     // The limits apply to each thread.
     site = await openGatewaySite(objects, { nbthread: 1 });
   }, 60_000);
-  afterAll(async () => {
-    await site.close();
-    origin.close();
-  });
 
   async function login(name: string, credentials: string, from = '127.0.0.1'): Promise<number> {
     const headers = { authorization: `Basic ${Buffer.from(credentials).toString('base64')}` };
@@ -122,7 +118,6 @@ describe('traffic', () => {
 
 describe('userlists', () => {
   let cluster: GatewayCluster;
-  afterEach(() => cluster.close());
   const userLines = async () => (await cluster.files()).get('haproxy.cfg')?.match(/^ +user .*/gm) ?? [];
   const many = (count: number) => Object.fromEntries(Array.from({ length: count }, (_, i) => [`u${i}`, BCRYPT_10]));
 

@@ -46,10 +46,6 @@ let site: Site;
 beforeAll(async () => {
   site = await openSite(await cluster(8001), [], {}, { defaultCertificate: 'edge/default' });
 }, 60_000);
-afterAll(async () => {
-  scratch.remove();
-  await site.close();
-});
 
 test.each<{ servername: string; label: string; sigalgs?: string }>([
   { servername: 'own.wild.test', label: 'rsa' },

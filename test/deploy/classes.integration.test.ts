@@ -1,4 +1,4 @@
-import { afterAll, describe, expect, it } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 
 import { documents, manifests, rendergate } from '../cli/run-cli.js';
 import { makeScratch } from '../support/scratch.js';
@@ -6,7 +6,6 @@ import { ingress, ingressClass, rule, service } from '../support/objects.js';
 
 /** What is said when an Ingress is not served for its class. */
 const scratch = makeScratch('rg-classes-');
-afterAll(() => scratch.remove());
 
 const rules = [rule('a.example.com', ['Prefix', '/', 'web'], ['Exact', '/x', 'web'])];
 const byDefault = { ...ingressClass.metadata, annotations: { 'ingressclass.kubernetes.io/is-default-class': 'true' } };

@@ -27,7 +27,6 @@ const objects = [
 const newcomer = createdIn(2021, verifying('other'));
 
 let cluster: GatewayCluster;
-afterEach(() => cluster.close());
 const crtList = async () => (await cluster.files()).get('crt-list.txt');
 
 it("another namespace's Ingress cannot set the client CA of a host, or keep its owner from setting one", async () => {

@@ -72,10 +72,6 @@ beforeAll(async () => {
   // With both settings, the handshake refuses nobody, so the backends have to.
   site = await openSite(objects, [], {}, { deferClientCertificateErrors: true, defaultCertificate: 'shop/tls' });
 }, 60_000);
-afterAll(async () => {
-  origin.close();
-  await site.close();
-});
 
 /** Every request brings forged headers. */
 async function get(url: string, options: ConnectionOptions = {}) {
@@ -181,12 +177,8 @@ test('with default settings, an untrusted certificate fails the handshake', asyn
     tlsSecret('shop/tls', await issue('shop', ['on.test'])),
     tlsIngress('shop/on', ['on.test'], ['tls'], AUTH),
   ]);
-  try {
-    const port = strict.https;
-    expect((await get('on.test', { port, ...billing })).status).toBe(200);
-    expect((await get('on.test', { port })).status).toBe(400);
-    await expect(get('on.test', { port, ...stranger })).rejects.toThrow(/alert|ECONNRESET/);
-  } finally {
-    await strict.close();
-  }
+  const port = strict.https;
+  expect((await get('on.test', { port, ...billing })).status).toBe(200);
+  expect((await get('on.test', { port })).status).toBe(400);
+  await expect(get('on.test', { port, ...stranger })).rejects.toThrow(/alert|ECONNRESET/);
 });

@@ -13,6 +13,7 @@ import { mergePatch } from '../../src/store/merge-patch.js';
 import { type Posted, postRequest } from '../admission/posting.js';
 import { LOOPBACK_NAMESERVER } from '../cases/config-copy.js';
 import { configOf } from '../differential/workload.js';
+import { closeAtEnd } from '../support/cleanup.js';
 import { openRooted, type World } from '../support/runtime-world.js';
 import { PASSED, ScriptedChecker } from '../support/scripted-checker.js';
 import { borrowThread } from '../support/shared-threads.js';
@@ -125,7 +126,7 @@ export async function openCluster(
       if (files.length === 0) throw new Error(`no render is accepted: ${JSON.stringify(world.log)}`);
       return new Map(files.map(({ name, text }) => [name, text]));
     },
-    close: () => world.close(),
+    close: closeAtEnd(() => world.close()),
   };
 }
 

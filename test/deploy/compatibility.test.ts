@@ -36,7 +36,6 @@ const scratch = makeScratch('rg-compatibility-');
 let host: RenderHost;
 beforeAll(async () => void (host = await rootedHost(config, stored)));
 afterAll(() => host.close());
-afterAll(() => scratch.remove());
 
 const review = (object: object): Promise<ReviewRender> => renderReview(host, change('ingresses', object));
 const deniedFor = (key: string, details: object = {}): Record<string, unknown> => ({

@@ -1,10 +1,10 @@
 import { once } from 'node:events';
 import { createServer, get, type IncomingMessage } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { text } from 'node:stream/consumers';
 import { expect, it } from '@jest/globals';
 import { freePorts } from '../support/free-ports.js';
+import { listen } from '../support/listen.js';
 import { gateway, gatewayClass, openGatewaySite, renderCluster, stored } from './gateway-support.js';
 import { ingress, ingressClass, rule, service } from '../support/objects.js';
 
@@ -18,23 +18,17 @@ function edge(...ipFamilies: string[]): object {
 
 (hasIpv6 ? it : it.skip)('serves both families behind a dual-stack Service, with the client address', async () => {
   const origin = createServer(({ headers }, response) => response.end(headers['x-forwarded-for']));
-  await once(origin.listen(0, '127.0.0.1'), 'listening');
   const [port, https] = await freePorts(2);
   const objects = [
-    ...[ingressClass, edge('IPv4', 'IPv6'), ...service('shop', 'web', (origin.address() as AddressInfo).port)],
+    ...[ingressClass, edge('IPv4', 'IPv6'), ...service('shop', 'web', await listen(origin))],
     ingress('shop', 'web', { rules: [rule('web.test', ['Prefix', '/', 'web'])] }),
   ];
   const bind = { http: [`*:${port}`], https: [`127.0.0.1:${https}`] };
   const site = await openGatewaySite(objects, { ipFamiliesFrom, bind });
-  try {
-    for (const host of ['::1', '127.0.0.1']) {
-      const sent = get({ host, port, agent: false, headers: { host: 'web.test' } });
-      const [response] = (await once(sent, 'response')) as [IncomingMessage];
-      expect(await text(response)).toBe(host);
-    }
-  } finally {
-    await site.close();
-    origin.close().closeAllConnections();
+  for (const host of ['::1', '127.0.0.1']) {
+    const sent = get({ host, port, agent: false, headers: { host: 'web.test' } });
+    const [response] = (await once(sent, 'response')) as [IncomingMessage];
+    expect(await text(response)).toBe(host);
   }
 });
 

@@ -1,7 +1,7 @@
-import { once } from 'node:events';
 import { createServer } from 'node:http';
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { beforeAll, expect, it } from '@jest/globals';
 import { createHaproxyChecker } from '../../src/check/haproxy-checker.js';
+import { listen } from '../support/listen.js';
 import {
   gateway,
   gatewayClass,
@@ -37,19 +37,13 @@ const origin = createServer(({ headers }, response) =>
 let site;
 
 beforeAll(async () => {
-  await once(origin.listen(0, '127.0.0.1'), 'listening');
   const objects = [
-    ...[ingressClass, gatewayClass, ...service('shop', 'web', origin.address().port)],
+    ...[ingressClass, gatewayClass, ...service('shop', 'web', await listen(origin))],
     ingress('shop', 'web', { rules: [rule('shop.test', ['Prefix', '/', 'web'])] }),
     gateway('shop', 'edge', [HTTP_LISTENER]),
     httpRoute('shop', 'web', { rules: [prefixRule('/', 'web')] }),
   ];
   site = await openGatewaySite(objects, {}, { snippets });
-});
-
-afterAll(async () => {
-  origin.close();
-  await site.close();
 });
 
 it.each([

@@ -121,7 +121,6 @@ let origins: Origin[];
 beforeAll(async () => {
   origins = await Promise.all(SERVICES.map(startOrigin));
 });
-afterAll(() => origins.forEach((origin) => origin.close()));
 
 async function answers(site: GatewaySite, ask: Ask): Promise<{ status: number; text: string }[]> {
   const both = await Promise.all([send(ask, site.ingressPort), site.ask('shop/edge', ask)]);

@@ -2,10 +2,11 @@
 import { once } from 'node:events';
 import { createServer, type IncomingHttpHeaders, type IncomingMessage, request } from 'node:http';
 import { connect as connectHttp2 } from 'node:http2';
-import { type AddressInfo, connect } from 'node:net';
+import { connect } from 'node:net';
 import { buffer, text } from 'node:stream/consumers';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { beforeAll, describe, expect, it } from '@jest/globals';
 import { freePorts } from '../support/free-ports.js';
+import { listen } from '../support/listen.js';
 import { compatibleClass, compatibleIngress } from './compatible-class.js';
 import { type GatewaySite, openCluster, openGatewaySite, renderCluster } from './gateway-support.js';
 import { ingress, ingressClass, rule, service, tlsSecret } from '../support/objects.js';
@@ -25,9 +26,8 @@ const native = (name: string, annotations = {}): object =>
 
 let objects: object[];
 beforeAll(async () => {
-  await once(origin.listen(0, '127.0.0.1'), 'listening');
   objects = [
-    ...[ingressClass, compatibleClass, ...service('shop', 'web', (origin.address() as AddressInfo).port)],
+    ...[ingressClass, compatibleClass, ...service('shop', 'web', await listen(origin))],
     tlsSecret('shop/tls', await issue('site', ['secure.test'])),
     ingress('shop', 'any', { rules: [rule(undefined, ['Prefix', '/', 'web'])] }),
     compatibleIngress('plain', 'web'),
@@ -40,7 +40,6 @@ beforeAll(async () => {
     native('strict', { 'body-size-max': '1m', 'body-length-required': 'true' }),
   ];
 });
-afterAll(() => void origin.close().closeAllConnections());
 
 describe('with a compatible class', () => {
   let site: GatewaySite;
@@ -51,7 +50,6 @@ describe('with a compatible class', () => {
     site = await openGatewaySite(objects, { bind: { http: [`127.0.0.1:${ports[0]}`], https: [`127.0.0.1:${https}`] } });
     site = { ...site, ingressPort: ports[0] };
   });
-  afterAll(() => site.close());
 
   /** The chunks are sent without a length, unless the headers have one. */
   async function ask(host: string, { path = '/', headers = {}, chunks = [] as string[] } = {}) {
@@ -137,14 +135,10 @@ it('takes port 443 in a PROXY header for HTTPS', async () => {
     socket.write('GET / HTTP/1.1\r\nHost: forced.test\r\nConnection: close\r\n\r\n');
     return text(socket);
   };
-  try {
-    expect(await answerFor(80)).toMatch(/^HTTP\/1.1 308/);
-    expect(JSON.parse((await answerFor(443)).split('\r\n\r\n')[1])).toMatchObject({
-      headers: { 'x-forwarded-proto': 'https', 'x-forwarded-port': '443', 'x-scheme': 'https' },
-    });
-  } finally {
-    await site.close();
-  }
+  expect(await answerFor(80)).toMatch(/^HTTP\/1.1 308/);
+  expect(JSON.parse((await answerFor(443)).split('\r\n\r\n')[1])).toMatchObject({
+    headers: { 'x-forwarded-proto': 'https', 'x-forwarded-port': '443', 'x-scheme': 'https' },
+  });
 });
 
 it("keeps HAProxy's buffer size and /healthz unchanged without a compatible class of this controller", async () => {

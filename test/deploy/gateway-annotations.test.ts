@@ -1,8 +1,9 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
-import { type AddressInfo, connect } from 'node:net';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { connect } from 'node:net';
+import { beforeAll, describe, expect, it } from '@jest/globals';
 
+import { listen } from '../support/listen.js';
 import { problemsOf } from './gateway-status.js';
 import {
   gateway,
@@ -78,7 +79,6 @@ describe('annotations on Gateway API objects', () => {
   beforeAll(async () => {
     cluster = await openCluster(base);
   });
-  afterAll(() => cluster.close());
 
   it.each([
     `${OWN}auth-tls-secret`,
@@ -216,14 +216,8 @@ describe('traffic', () => {
   };
   beforeAll(async () => {
     origin = await startOrigin('web');
-    await once(sso.server.listen(0, '127.0.0.1'), 'listening');
-    sso.port = (sso.server.address() as AddressInfo).port;
+    sso.port = await listen(sso.server);
     site = await open();
-  });
-  afterAll(async () => {
-    await site.close();
-    origin.close();
-    sso.server.close();
   });
   const ask = (path: string, more: Partial<Ask> = {}, to = site) => to.ask('a/edge', { host: 'a.test', path, ...more });
   const login = (password: string) => ({ headers: { authorization: `Basic ${btoa(`ann:${password}`)}` } });

@@ -106,11 +106,6 @@ beforeAll(async () => {
   ]);
 }, 120_000);
 
-afterAll(async () => {
-  for (const origin of origins) origin.close();
-  await Promise.all([site.close(), cluster.close()]);
-});
-
 /** The Service and the URL that it got, or else the Location or the status. */
 async function outcome(path: string, host = 'a.test', name = 'shop/edge'): Promise<string | number> {
   const { status, headers, text } = await site.ask(name, { host, path });
@@ -192,11 +187,7 @@ test("a pattern of 8,192 characters does not take another Gateway's requests", a
     gateway('blog', 'edge'),
     routeOf(length),
   ]);
-  try {
-    const headers = { a: 'a'.repeat(4096), b: 'b'.repeat(length) };
-    expect((await other.ask('shop/edge', { host: 'a.test', headers })).status).toBe(302);
-    expect((await other.ask('blog/edge', { host: 'a.test' })).status).toBe(404);
-  } finally {
-    await other.close();
-  }
+  const headers = { a: 'a'.repeat(4096), b: 'b'.repeat(length) };
+  expect((await other.ask('shop/edge', { host: 'a.test', headers })).status).toBe(302);
+  expect((await other.ask('blog/edge', { host: 'a.test' })).status).toBe(404);
 }, 60_000);

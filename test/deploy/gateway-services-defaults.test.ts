@@ -25,7 +25,6 @@ const INGRESS_SERVICE = {
 };
 
 const scratch = makeScratch();
-afterAll(() => scratch.remove());
 
 const edge = (spec = {}) => gateway('shop', 'edge', undefined, spec);
 const older = (spec = {}) => gateway('shop', 'older', undefined, spec, { creationTimestamp: '2020-01-01T00:00:00Z' });
@@ -44,7 +43,6 @@ function withSettings(settings: object, service: object = {}): void {
     cluster = await openCluster([gatewayClass, INGRESS_SERVICE], extraContext, undefined, output);
   });
   afterEach(() => cluster.store(deleted(edge()), deleted(older())));
-  afterAll(() => cluster.close());
 }
 
 async function serviceOf(name: string): Promise<Service | undefined> {

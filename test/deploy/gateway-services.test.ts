@@ -13,7 +13,6 @@ interface Service {
 }
 
 const scratch = makeScratch();
-afterAll(() => scratch.remove());
 
 const ADDRESS = { addresses: [{ value: '203.0.113.17' }] };
 const edge = gateway('shop', 'edge', [HTTP_LISTENER], ADDRESS);

@@ -1,4 +1,5 @@
 import { HELPERS } from '../../src/template/helpers.js';
+import { closeAtEnd } from '../support/cleanup.js';
 import { freePorts } from '../support/free-ports.js';
 import { serveFiles } from '../support/haproxy.js';
 import { renderCluster } from './cluster.js';
@@ -53,6 +54,6 @@ export async function openGatewaySite(
     ingressPort: http,
     portOf,
     ask: (gateway, ask, port = ask.ca === undefined ? 80 : 443) => send(ask, portOf(gateway, port)),
-    close: () => haproxy.stop(),
+    close: closeAtEnd(() => haproxy.stop()),
   };
 }

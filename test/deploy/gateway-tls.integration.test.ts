@@ -1,10 +1,9 @@
-import { once } from 'node:events';
 import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { connect, type ConnectionOptions } from 'node:tls';
 import { RunningProxy } from '../dataplane/runtime/running-proxy.js';
 import { makeCa, sign } from '../support/client-pairs.js';
 import { freePorts } from '../support/free-ports.js';
+import { listen } from '../support/listen.js';
 import { PASSED, ScriptedChecker } from '../support/scripted-checker.js';
 import { problemsOf } from './gateway-status.js';
 import {
@@ -74,11 +73,10 @@ let cluster: GatewayCluster;
 let checked: string[] = [];
 
 beforeAll(async () => {
-  await once(origin.listen(0, '127.0.0.1'), 'listening');
   const objects = [
     gatewayClass,
     ingressClass,
-    ...service('shop', 'web', (origin.address() as AddressInfo).port),
+    ...service('shop', 'web', await listen(origin)),
     ...['a', 'b'].flatMap((name) => [
       tlsIngress(`shop/${name}`, [`${name}.test`], [name]),
       tlsSecret(`shop/${name}`, pair),
@@ -108,12 +106,6 @@ beforeAll(async () => {
   await cluster.review(edge);
   await cluster.store(edge, httpRoute('shop', 'web', { rules: [prefixRule('/', 'web')] }));
   await proxy.start(Object.fromEntries(await cluster.files()));
-});
-
-afterAll(async () => {
-  origin.close();
-  await proxy.stop();
-  await cluster.close();
 });
 
 interface Visit {

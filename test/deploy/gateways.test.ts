@@ -35,7 +35,6 @@ const SETTINGS = {
 };
 
 const scratch = makeScratch();
-afterAll(() => scratch.remove());
 const servicesIn = (output: string) => readFile(join(scratch.path, output, 'current/gateway-services.yaml'), 'utf8');
 
 const edge = (spec = {}, listeners: object[] = [HTTP_LISTENER]) => gateway('shop', 'edge', listeners, spec);
@@ -53,7 +52,6 @@ describe('Gateways with Services', () => {
     );
   });
   afterEach(() => cluster.store(...created.splice(0).map(deleted)));
-  afterAll(() => cluster.close());
 
   function store(...objects: object[]): Promise<void> {
     created.push(...objects);

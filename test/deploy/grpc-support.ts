@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import {
   type ClientHttp2Session,
   type ClientHttp2Stream,
@@ -7,8 +6,8 @@ import {
   type IncomingHttpHeaders,
   type ServerHttp2Stream,
 } from 'node:http2';
-import type { AddressInfo } from 'node:net';
 import type { Pair } from '../support/client-pairs.js';
+import { type Listening, startServer } from '../support/listen.js';
 import { backendRef, httpRoute } from './gateway-objects.js';
 
 export function grpcRoute(namespace: string, name: string, spec: object, metadata: object = {}): object {
@@ -19,13 +18,10 @@ export function methodRule(method: object | undefined, service: string, headers:
   return { matches: [{ method, headers }], backendRefs: [backendRef(service)] };
 }
 
-export interface GrpcServer {
-  readonly port: number;
-  close(): void;
-}
+export type GrpcServer = Listening;
 
 /** Speaks only HTTP/2. It returns each message, and names itself and the header x-added in its response. */
-export async function startGrpcServer(name: string, tls?: Pair): Promise<GrpcServer> {
+export function startGrpcServer(name: string, tls?: Pair): Promise<GrpcServer> {
   const server = tls ? createSecureServer(tls) : createServer();
   server.on('stream', (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => {
     const response = { 'content-type': 'application/grpc', 'x-server': name, 'x-added': headers['x-added'] ?? 'no' };
@@ -33,8 +29,7 @@ export async function startGrpcServer(name: string, tls?: Pair): Promise<GrpcSer
     stream.on('wantTrailers', () => stream.sendTrailers({ 'grpc-status': '0' }));
     stream.on('error', () => undefined).pipe(stream);
   });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  return { port: (server.address() as AddressInfo).port, close: () => void server.close() };
+  return startServer(server);
 }
 
 export function frame(text: string): Buffer {

@@ -85,10 +85,8 @@ beforeAll(async () => {
   h2 = connect(`https://127.0.0.1:${site.portOf('a/edge', 443)}`, { ca: pair.cert, servername: 'all.test' });
 }, 60_000);
 
-afterAll(async () => {
-  for (const server of [origin, ...servers]) server.close();
+afterAll(() => {
   for (const session of [h2c, h2]) session.destroy();
-  await site.close();
 });
 
 describe('a GRPCRoute', () => {

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { beforeAll, describe, expect, it } from '@jest/globals';
 import { planBetween } from '../../src/dataplane/runtime/plan-update.js';
 import { RenderThread } from '../../src/render/host/render-thread.js';
 import { renderedBy } from '../support/render-config.js';
@@ -42,7 +42,6 @@ const into = (namespace: string): object => ({ rules: [{ backendRefs: [backendRe
 let cluster: GatewayCluster;
 
 beforeAll(async () => void (cluster = await openCluster(BASE)), 60_000);
-afterAll(() => cluster.close());
 
 function problemsOf(object: object): string[] {
   const parents = cluster.status(object)?.deployed?.['parents'] as { conditions: Condition[] }[];

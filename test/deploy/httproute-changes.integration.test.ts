@@ -59,11 +59,6 @@ beforeAll(async () => {
   cluster = await openCluster([gatewayClass, gateway('shop', 'edge'), ...services, revision(0)], settings, checker);
 }, 60_000);
 
-afterAll(async () => {
-  origin.close();
-  await cluster.close();
-});
-
 /** Moves the Gateway to the proxy's `http.sock`, and the other frontends to sockets next to it. */
 function onUnixSockets(files: ReadonlyMap<string, string>, proxy: RunningProxy): Files {
   const config = (files.get('haproxy.cfg') ?? '').replace(

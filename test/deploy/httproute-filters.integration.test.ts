@@ -2,11 +2,12 @@ import { once } from 'node:events';
 import { createServer, type IncomingMessage, request, type ServerResponse } from 'node:http';
 import { connect, createServer as createH2Server, type Http2ServerRequest, type Http2ServerResponse } from 'node:http2';
 import { createServer as createTlsServer } from 'node:https';
-import type { AddressInfo, Server, Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import { json } from 'node:stream/consumers';
 
 import { planBetween } from '../../src/dataplane/runtime/plan-update.js';
 import { makeCa, sign } from '../support/client-pairs.js';
+import { listen } from '../support/listen.js';
 import { PASSED, ScriptedChecker } from '../support/scripted-checker.js';
 import {
   backendRef,
@@ -110,15 +111,8 @@ function echo(incoming: IncomingMessage | Http2ServerRequest, response: ServerRe
 }
 
 describe('traffic', () => {
-  const servers: Server[] = [];
   let site: GatewaySite;
   let ca: string;
-
-  async function listen(server: Server): Promise<number> {
-    servers.push(server);
-    await once(server.listen(0, '127.0.0.1'), 'listening');
-    return (server.address() as AddressInfo).port;
-  }
 
   beforeAll(async () => {
     const issuer = await makeCa('issuer');
@@ -162,11 +156,6 @@ describe('traffic', () => {
     ];
     site = await openGatewaySite(objects, { trustedProxies: [TRUSTED_PROXY] });
   }, 60_000);
-
-  afterAll(async () => {
-    for (const server of servers) server.close();
-    await site.close();
-  });
 
   const ask = (path: string, more: Partial<Ask> = {}, port?: number): Promise<Answer> =>
     site.ask('shop/edge', { host: 'a.test', path, ...more }, port);
@@ -354,7 +343,6 @@ describe('changes', () => {
       checker,
     );
   }, 60_000);
-  afterAll(() => cluster.close());
 
   test('every filter gets a scoped check', async () => {
     for (const object of routesOf(FILTER_RULES)) {

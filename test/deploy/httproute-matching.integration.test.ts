@@ -147,11 +147,6 @@ beforeAll(async () => {
   ]);
 }, 120_000);
 
-afterAll(async () => {
-  for (const origin of origins) origin.close();
-  await site.close();
-});
-
 /** The label of the rule that answered, or else the status. */
 async function outcome(ask: Partial<Ask>, name = 'edge'): Promise<string | number> {
   const { status, headers } = await site.ask(`shop/${name}`, { host: 'a.test', ...ask });
@@ -204,16 +199,12 @@ test('a request that outgrows a small buffer is refused instead of missing its m
   const small = await openGatewaySite([gatewayClass, gateway('shop', 'edge'), route], {
     global: { 'tune.bufsize': 16384 },
   });
-  try {
-    const statusOf = async (inQuery: number, inHeader: number): Promise<number> => {
-      const path = `/${'!'.repeat(2000)}?${'x'.repeat(inQuery)}&role=a`;
-      const headers = { x: 'x'.repeat(inHeader), role: 'a' };
-      return (await small.ask('shop/edge', { host: 'a.test', path, headers })).status;
-    };
-    expect([await statusOf(1, 1), await statusOf(12_000, 1), await statusOf(1, 12_000)]).toEqual([500, 431, 431]);
-  } finally {
-    await small.close();
-  }
+  const statusOf = async (inQuery: number, inHeader: number): Promise<number> => {
+    const path = `/${'!'.repeat(2000)}?${'x'.repeat(inQuery)}&role=a`;
+    const headers = { x: 'x'.repeat(inHeader), role: 'a' };
+    return (await small.ask('shop/edge', { host: 'a.test', path, headers })).status;
+  };
+  expect([await statusOf(1, 1), await statusOf(12_000, 1), await statusOf(1, 12_000)]).toEqual([500, 431, 431]);
 }, 60_000);
 
 test.each([

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { beforeAll, expect, test } from '@jest/globals';
 
 import { Random } from '../fuzz/random.js';
 import { gateway, gatewayClass, type GatewaySite, httpRoute, openGatewaySite } from './gateway-support.js';
@@ -77,8 +77,6 @@ beforeAll(async () => {
     ),
   ]);
 }, 120_000);
-
-afterAll(() => site.close());
 
 async function outcome(ask: Ask): Promise<string | number> {
   const { status, headers } = await site.ask('shop/edge', ask);

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { beforeAll, describe, expect, it } from '@jest/globals';
 
 import {
   backendRef,
@@ -34,8 +34,6 @@ beforeAll(async () => {
   // The limits have to deny an expression, not the clock of a busy machine.
   cluster = await openCluster(objects, {}, undefined, undefined, { admission: { renderTimeout: '7s' } });
 }, 60_000);
-
-afterAll(() => cluster.close());
 
 async function review(object: object): Promise<{ message: string; warnings: string; executed: number }> {
   const { executed } = await cluster.review(object);

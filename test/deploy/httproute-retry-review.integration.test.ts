@@ -17,7 +17,6 @@ beforeAll(async () => {
   const services = ['web', ...SERVICES].flatMap((name) => service('shop', name, 8001));
   cluster = await openCluster([gatewayClass, gateway('shop', 'edge'), ...services, route({})], {}, checker);
 });
-afterAll(() => cluster.close());
 
 test('a cluster without these fields has no rules for them', async () => {
   expect((await cluster.files()).get('haproxy.cfg')).not.toMatch(/req\.session|deadline/);

@@ -1,9 +1,9 @@
 import { once } from 'node:events';
 import { createServer, type ServerResponse } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 
 import { freePorts } from '../support/free-ports.js';
+import { listen } from '../support/listen.js';
 import { gateway, gatewayClass, type GatewaySite, httpRoute, openGatewaySite, prefixRule } from './gateway-support.js';
 import { service } from '../support/objects.js';
 import type { Origin } from './origin.js';
@@ -57,8 +57,7 @@ let site: GatewaySite;
 let unreachable: Origin;
 
 beforeAll(async () => {
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  const { port } = server.address() as AddressInfo;
+  const port = await listen(server);
   unreachable = await startUnreachableEndpoint();
   const [, secondSlice] = service('shop', 'mixed', unreachable.port);
   const labels = { 'kubernetes.io/service-name': 'mixed' };
@@ -75,13 +74,6 @@ beforeAll(async () => {
   site = await openGatewaySite(objects, {}, {}, (config) =>
     config.replace(/^backend \S+_single_.*\n\s*server .*/m, '$& maxconn 1'),
   );
-});
-
-afterAll(async () => {
-  unreachable.close();
-  server.closeAllConnections();
-  server.close();
-  await site.close();
 });
 
 /** The status, and how many requests the server got. */

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { beforeAll, expect, test } from '@jest/globals';
 
 import { Random } from '../fuzz/random.js';
 import { gateway, gatewayClass, type GatewaySite, httpRoute, openGatewaySite, prefixRule } from './gateway-support.js';
@@ -56,11 +56,6 @@ beforeAll(async () => {
     admin,
   ]);
 }, 60_000);
-
-afterAll(async () => {
-  origin.close();
-  await site.close();
-});
 
 /** The target that the backend gets or the client is sent to, or else the status. */
 async function outcome(host: string, path: string): Promise<string | number> {

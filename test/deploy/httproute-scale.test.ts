@@ -33,14 +33,10 @@ it('executes as many instances with 200 routes as with 6, and keeps the check sc
     for (const object of [annotated, moved]) counts.push((await cluster.review(object)).executed);
     return counts;
   };
-  try {
-    const small = await measure();
-    await cluster.store(...pairs(100));
-    expect((await cluster.files()).get('haproxy.cfg')?.match(/^backend route:/gm)).toHaveLength(200);
-    expect(await measure()).toEqual(small);
-    // An added route also updates attachedRoutes.
-    expect(small.slice(0, 4)).toEqual([4, 4, 5, 5]);
-  } finally {
-    await cluster.close();
-  }
+  const small = await measure();
+  await cluster.store(...pairs(100));
+  expect((await cluster.files()).get('haproxy.cfg')?.match(/^backend route:/gm)).toHaveLength(200);
+  expect(await measure()).toEqual(small);
+  // An added route also updates attachedRoutes.
+  expect(small.slice(0, 4)).toEqual([4, 4, 5, 5]);
 }, 60_000);

@@ -1,8 +1,8 @@
 import { once } from 'node:events';
-import { createServer, type Server } from 'node:http';
+import { createServer } from 'node:http';
 import { connect } from 'node:http2';
-import type { AddressInfo } from 'node:net';
 
+import { listen } from '../support/listen.js';
 import {
   backendRef,
   gateway,
@@ -12,14 +12,12 @@ import {
   openGatewaySite,
   prefixRule,
 } from './gateway-support.js';
-import { call, grpcRoute, type GrpcServer, startGrpcServer } from './grpc-support.js';
+import { call, grpcRoute, startGrpcServer } from './grpc-support.js';
 import { pairs, requestHeaders } from './httproute-filters.js';
 import { service } from '../support/objects.js';
 import type { Answer } from './site.js';
 
 const PODS = ['old-1', 'old-2', 'old-3', 'new-1', 'new-2'];
-const servers: Server[] = [];
-const grpcServers: GrpcServer[] = [];
 const ports = new Map<string, number>();
 /** `after` is another process, with other weights and filters, a new Pod, and no Pods for the Service `gone`. */
 let before: GatewaySite, after: GatewaySite;
@@ -72,22 +70,13 @@ beforeAll(async () => {
       if (url.endsWith('/login')) response.setHeader('set-cookie', 'app=1');
       response.setHeader('x-cookie', headers.cookie ?? '').end(pod);
     });
-    servers.push(server);
-    await once(server.listen(0, '127.0.0.1'), 'listening');
-    ports.set(pod, (server.address() as AddressInfo).port);
+    ports.set(pod, await listen(server));
   }
   for (const pod of ['grpc-1', 'grpc-2']) {
     const server = await startGrpcServer(pod);
-    grpcServers.push(server);
     ports.set(pod, server.port);
   }
   [before, after] = await Promise.all([openGatewaySite(objects(false)), openGatewaySite(objects(true))]);
-});
-
-afterAll(async () => {
-  for (const server of servers) server.close().closeAllConnections();
-  for (const server of grpcServers) server.close();
-  await Promise.all([before.close(), after.close()]);
 });
 
 const ask = (site: GatewaySite, path: string, headers: Record<string, string> = {}): Promise<Answer> =>

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { beforeAll, describe, expect, it } from '@jest/globals';
 
 import { byLine, ScriptedChecker } from '../support/scripted-checker.js';
 import {
@@ -81,7 +81,6 @@ beforeAll(async () => {
   ];
   cluster = await openCluster(objects, {}, new ScriptedChecker(byLine));
 }, 60_000);
-afterAll(() => cluster.close());
 
 const parentsOf = (object: object): Parent[] => (cluster.status(object)?.deployed?.['parents'] ?? []) as Parent[];
 const conditionsOf = (object: object): Parent['conditions'] => parentsOf(object).flatMap((one) => one.conditions);

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 
-import { afterAll, beforeAll } from '@jest/globals';
+import { beforeAll } from '@jest/globals';
 
 import { developmentCertificate } from '../../src/server/development-certificate.js';
 import type { IssuedCertificate } from '../../src/cluster/certificates/issue-certificate.js';
@@ -38,12 +38,6 @@ beforeAll(async () => {
   }
   site = await openSite([...cluster(), ...ingresses()], ['configBackend']);
 }, 60_000);
-
-afterAll(async () => {
-  await site.close();
-  for (const origin of origins.values()) origin.close();
-  scratch.remove();
-});
 
 function cluster(): object[] {
   const services = [...origins].flatMap(([name, { port }]) => service('a', name, port));

@@ -1,12 +1,11 @@
-import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { createServer as createHttpsServer } from 'node:https';
-import type { AddressInfo } from 'node:net';
 import { connect, type ConnectionOptions } from 'node:tls';
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { beforeAll, expect, it } from '@jest/globals';
 import { RunningProxy } from '../dataplane/runtime/running-proxy.js';
 import { makeCa, sign } from '../support/client-pairs.js';
 import { freePorts } from '../support/free-ports.js';
+import { listen } from '../support/listen.js';
 import { PASSED, ScriptedChecker } from '../support/scripted-checker.js';
 import { problemsOf } from './gateway-status.js';
 import { deleted, gatewayClass, type GatewayCluster, httpRoute, openCluster, prefixRule } from './gateway-support.js';
@@ -59,18 +58,18 @@ const newer = listenerSet(
   2,
 );
 
-const origins = ['infra', 'a', 'b'].map((name) => ({ name, server: createServer((_, reply) => reply.end(name)) }));
 const secure = createHttpsServer(await issue('backend', ['pass.edge.test']), (_, reply) => reply.end('secure'));
 const proxy = new RunningProxy();
 let cluster: GatewayCluster;
 let checkedFiles = new Map<string, string>();
 
 beforeAll(async () => {
-  await Promise.all(origins.map(({ server }) => once(server.listen(0, '127.0.0.1'), 'listening')));
+  const serviceIn = async (name: string) =>
+    service(name, 'web', await listen(createServer((_, reply) => reply.end(name))));
   const objects = [
     ...[gatewayClass, edge, older, newer, bundle, setRoute('a/x'), setRoute('b/x')],
     httpRoute('infra', 'web', { rules: [prefixRule('/', 'web')] }),
-    ...origins.flatMap(({ name, server }) => service(name, 'web', (server.address() as AddressInfo).port)),
+    ...(await Promise.all(['infra', 'a', 'b'].map(serviceIn))).flat(),
     await certificate('infra/wild', ['*.edge.test', 'deep.eu.edge.test', 'www.b.test']),
     await certificate('a/rsa', ['a.edge.test'], true),
     await certificate('b/greedy', ['*.b.test', '*.edge.test', 'deep.eu.edge.test', 'a.edge.test', 'www.b.test']),
@@ -87,13 +86,6 @@ beforeAll(async () => {
   };
   cluster = await openCluster(objects, settings, checker);
   await proxy.start(Object.fromEntries(await cluster.files()));
-});
-
-afterAll(async () => {
-  for (const { server } of origins) server.close();
-  secure.close();
-  await proxy.stop();
-  await cluster.close();
 });
 
 /** "CERTIFICATE BACKEND", or "refused". */
@@ -161,7 +153,6 @@ it('keeps the RSA certificates of hundreds of sets below an ECDSA wildcard', asy
 });
 
 it('serves TLSRoutes and TCPRoutes, but not on a port that verifies clients', async () => {
-  await once(secure.listen(0, '127.0.0.1'), 'listening');
   const set = listenerSet('a/streams', [
     passthroughListener('pass', OPEN, 'pass.edge.test'),
     passthroughListener('bypass', STRICT, 'pass.edge.test'),
@@ -180,7 +171,7 @@ it('serves TLSRoutes and TCPRoutes, but not on a port that verifies clients', as
   });
   await publish(
     set,
-    ...service('a', 'secure', (secure.address() as AddressInfo).port),
+    ...service('a', 'secure', await listen(secure)),
     ...['pass', 'bypass'].map((name) => route('TLSRoute', name, 'secure', ['pass.edge.test'])),
     route('TLSRoute', 'terminate', 'web', ['end.edge.test']),
     route('TCPRoute', 'tcp', 'web'),

@@ -1,4 +1,4 @@
-import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
+import { afterEach, beforeAll, describe, expect, it } from '@jest/globals';
 import { problemsOf } from './gateway-status.js';
 import {
   deleted,
@@ -56,8 +56,6 @@ afterEach(async () => {
   await cluster.store(edge);
   added = [];
 });
-
-afterAll(() => cluster.close());
 
 describe('attachment', () => {
   it.each<[object | undefined, string[]]>([

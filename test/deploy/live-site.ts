@@ -6,6 +6,7 @@ import { publicationOf } from '../../src/dataplane/publish/publication.js';
 import { createPublisher } from '../../src/dataplane/publish/publish-directory.js';
 import { askMaster } from '../../src/dataplane/reload/master-socket.js';
 import type { ProxyUpdater } from '../../src/dataplane/reload/proxy-updater.js';
+import { closeAtEnd } from '../support/cleanup.js';
 import { freePorts } from '../support/free-ports.js';
 import { type Haproxy, startHaproxy } from '../support/haproxy.js';
 import { makeScratch } from '../support/scratch.js';
@@ -79,11 +80,11 @@ export class LiveSite {
     return this.#master;
   }
 
-  async stop(): Promise<void> {
+  readonly stop = closeAtEnd(async () => {
     this.#updater?.close();
     await this.#master?.stop();
     this.#scratch.remove();
-  }
+  });
 
   #write(output: Output) {
     const files = Object.entries(output).map(([name, text]) => ({ name, text, sensitive: false }));

@@ -1,11 +1,11 @@
 import { once } from 'node:events';
 import { createServer, type IncomingHttpHeaders, request, type ServerResponse } from 'node:http';
 import { connect, createServer as createH2Server } from 'node:http2';
-import type { AddressInfo, Server } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
 
 import { planBetween } from '../../src/dataplane/runtime/plan-update.js';
+import { listen } from '../support/listen.js';
 import { serviceWithEndpoints, withCheckedCluster } from './checked-cluster.js';
 import {
   backendRef,
@@ -39,16 +39,9 @@ const route = (name: string, filters: object[], more: object = {}, metadata: obj
 const BASE = [gatewayClass, gateway('shop', 'edge')];
 
 describe('traffic', () => {
-  const servers: Server[] = [];
   const copies: Copy[] = [];
   const held: ServerResponse[] = [];
   let site: GatewaySite;
-
-  async function listen(server: Server): Promise<number> {
-    servers.push(server);
-    await once(server.listen(0, '127.0.0.1'), 'listening');
-    return (server.address() as AddressInfo).port;
-  }
 
   function record(
     name: string,
@@ -125,11 +118,6 @@ describe('traffic', () => {
       { nbthread: 1, defaults: { 'compression algo': 'gzip' } },
     );
   }, 60_000);
-
-  afterAll(async () => {
-    for (const server of servers) server.close();
-    await site.close();
-  });
 
   beforeEach(() => void copies.splice(0));
 
@@ -263,33 +251,29 @@ describe('status and admission', () => {
     ];
     const routes = cases.map(([filter], index) => route(`r${index}`, [filter]));
     const cluster = await openCluster([...BASE, ...services, ...routes]);
-    try {
-      cases.forEach(([, reason], index) => {
-        const message = expect.stringMatching(/requestMirror\.backendRef: .*\(not mirrored\)/) as string;
-        const conditions = [{ status: 'True' }, { type: 'ResolvedRefs', status: 'False', reason, message }];
-        expect(cluster.status(routes[index] ?? {})).toMatchObject({ deployed: { parents: [{ conditions }] } });
-      });
-      expect((await cluster.files()).get('haproxy.cfg')).not.toContain('mirror');
+    cases.forEach(([, reason], index) => {
+      const message = expect.stringMatching(/requestMirror\.backendRef: .*\(not mirrored\)/) as string;
+      const conditions = [{ status: 'True' }, { type: 'ResolvedRefs', status: 'False', reason, message }];
+      expect(cluster.status(routes[index] ?? {})).toMatchObject({ deployed: { parents: [{ conditions }] } });
+    });
+    expect((await cluster.files()).get('haproxy.cfg')).not.toContain('mirror');
 
-      await cluster.store(...service('shop', 'missing', 4));
-      expect((await cluster.files()).get('haproxy.cfg')).toMatch(/^backend route:shop_r0_missing_80:mirror$/m);
+    await cluster.store(...service('shop', 'missing', 4));
+    expect((await cluster.files()).get('haproxy.cfg')).toMatch(/^backend route:shop_r0_missing_80:mirror$/m);
 
-      for (const [settings, field] of [
-        [{ percent: 101 }, 'percent'],
-        [{ percent: '5' }, 'percent'],
-        [{ fraction: { numerator: 3, denominator: 2 } }, 'fraction.numerator'],
-        [{ fraction: { numerator: 0, denominator: 0 } }, 'fraction.denominator'],
-        [{ percent: 1, fraction: { numerator: 1 } }, ''],
-      ] as const) {
-        const review = JSON.stringify(await cluster.review(route('new', [mirror('a', settings)])));
-        expect(review).toContain('"allowed":false');
-        expect(review).toContain(`requestMirror${field && '.'}${field}`);
-      }
-      const redirected = route('new', [mirror('a'), redirect({})], { backendRefs: [] });
-      expect(JSON.stringify(await cluster.review(redirected))).toContain('redirected requests are not mirrored');
-    } finally {
-      await cluster.close();
+    for (const [settings, field] of [
+      [{ percent: 101 }, 'percent'],
+      [{ percent: '5' }, 'percent'],
+      [{ fraction: { numerator: 3, denominator: 2 } }, 'fraction.numerator'],
+      [{ fraction: { numerator: 0, denominator: 0 } }, 'fraction.denominator'],
+      [{ percent: 1, fraction: { numerator: 1 } }, ''],
+    ] as const) {
+      const review = JSON.stringify(await cluster.review(route('new', [mirror('a', settings)])));
+      expect(review).toContain('"allowed":false');
+      expect(review).toContain(`requestMirror${field && '.'}${field}`);
     }
+    const redirected = route('new', [mirror('a'), redirect({})], { backendRefs: [] });
+    expect(JSON.stringify(await cluster.review(redirected))).toContain('redirected requests are not mirrored');
   });
 
   test('keeps checks scoped, and changes endpoints without a reload', async () => {
@@ -327,13 +311,9 @@ describe('status and admission', () => {
 
   test('without Lua, serves the rule without its mirror', async () => {
     const cluster = await openCluster([...BASE, ...services, route('one', [mirror('a')])], { lua: false });
-    try {
-      const config = (await cluster.files()).get('haproxy.cfg');
-      expect(config).toContain('backend route:shop_one_web_80:');
-      expect(config).not.toContain('mirror');
-      expect(JSON.stringify(cluster.events)).toContain('needs Lua (not mirrored)');
-    } finally {
-      await cluster.close();
-    }
+    const config = (await cluster.files()).get('haproxy.cfg');
+    expect(config).toContain('backend route:shop_one_web_80:');
+    expect(config).not.toContain('mirror');
+    expect(JSON.stringify(cluster.events)).toContain('needs Lua (not mirrored)');
   });
 });

@@ -26,7 +26,6 @@ const panels: { targets: Query[] }[] = JSON.parse(readFileSync(join(FILES, 'dash
 const queries = [...rules, ...panels.flatMap(({ targets }) => targets)].map(({ expr }) => expr);
 const promtool = findAssets()?.promtool ?? (spawnSync('promtool', ['--version']).status === 0 ? 'promtool' : undefined);
 const scratch = makeScratch('rg-monitoring-');
-afterAll(() => scratch.remove());
 
 describe('a running server and proxy', () => {
   const config = join(scratch.folder('config'), 'rendergate.yaml');

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { beforeAll, describe, expect, it } from '@jest/globals';
 
 import { developmentCertificate } from '../../src/server/development-certificate.js';
 import { rendergate } from '../cli/run-cli.js';
@@ -43,8 +43,6 @@ beforeAll(async () => {
     );
   }
 }, 60_000);
-
-afterAll(() => scratch.remove());
 
 function ingress(
   namespace: string,

@@ -1,6 +1,5 @@
 import { createServer, type RequestListener } from 'node:http';
-import { once } from 'node:events';
-import type { AddressInfo } from 'node:net';
+import { type Listening, startServer } from '../support/listen.js';
 
 /** What an origin saw of a request, sent back as its answer. */
 export interface Seen {
@@ -10,10 +9,7 @@ export interface Seen {
   readonly headers: Readonly<Record<string, string | undefined>>;
 }
 
-export interface Origin {
-  readonly port: number;
-  close(): void;
-}
+export type Origin = Listening;
 
 /** An application behind HAProxy: answers each request with what it saw. */
 export function startOrigin(name: string): Promise<Origin> {
@@ -30,15 +26,6 @@ export function startEndingOrigin(): Promise<Origin> {
   return listening((request) => request.socket.end());
 }
 
-async function listening(answer: RequestListener): Promise<Origin> {
-  const server = createServer(answer);
-  server.listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  return {
-    port: (server.address() as AddressInfo).port,
-    close: () => {
-      server.closeAllConnections();
-      server.close();
-    },
-  };
+function listening(answer: RequestListener): Promise<Origin> {
+  return startServer(createServer(answer));
 }

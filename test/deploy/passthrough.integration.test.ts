@@ -1,10 +1,11 @@
 import { once } from 'node:events';
 import { Agent, type IncomingMessage, request } from 'node:http';
 import { createServer } from 'node:https';
-import { type AddressInfo, connect, type Socket } from 'node:net';
+import { connect, type Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { connect as connectTls, type ConnectionOptions } from 'node:tls';
-import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
+import { afterEach, beforeAll, describe, expect, it } from '@jest/globals';
+import { listen } from '../support/listen.js';
 import { until } from '../support/until.js';
 import { compatibleClass, compatibleIngress } from './compatible-class.js';
 import { type GatewayCluster, openCluster, renderCluster } from './gateway-support.js';
@@ -16,8 +17,7 @@ import { issue, tlsIngress } from './tls-objects.js';
 const CLIENT = '127.0.0.7';
 const ON = { 'ssl-passthrough': 'true' };
 const application = createServer(await issue('application', ['app.test']), (_, response) => response.end('{}'));
-await once(application.listen(0, '127.0.0.1'), 'listening');
-const applicationPort = (application.address() as AddressInfo).port;
+const applicationPort = await listen(application);
 const origin = await startOrigin('web');
 const sockets: Socket[] = [];
 const BASE = [
@@ -28,10 +28,6 @@ const BASE = [
 ];
 
 afterEach(() => sockets.splice(0).forEach((socket) => socket.destroy()));
-afterAll(() => {
-  origin.close();
-  application.close().closeAllConnections();
-});
 
 /** `title` is "namespace/name". A higher `age` is newer. */
 function hosted(title: string, host: string, path: string, annotations: Record<string, string> = {}, age = 0): object {
@@ -75,7 +71,6 @@ describe('with traffic', () => {
     ]);
     await site.start(output);
   });
-  afterAll(() => site.stop());
 
   it.each(['app.test', 'APP.test', 'fallback.test', 'allowed.test'])('the application terminates %s', async (host) => {
     const { peer, ask } = await open(site, host);
@@ -117,24 +112,20 @@ it('idle connections survive reloads, behind the PROXY protocol, and none is pas
     return ask;
   };
   const passed = [...BASE, tlsIngress('shop/app', ['app.test'], ['tls'], ON)];
-  try {
-    await site.start(await site.render([...BASE, tlsIngress('shop/app', ['app.test'], ['tls'])]));
-    const [before, nowPassed] = [await idle('web.test'), await idle('app.test')];
-    await site.deploy(await site.render(passed));
-    expect([await before(), await nowPassed()]).toMatchObject([kept, { status: 421 }]);
+  await site.start(await site.render([...BASE, tlsIngress('shop/app', ['app.test'], ['tls'])]));
+  const [before, nowPassed] = [await idle('web.test'), await idle('app.test')];
+  await site.deploy(await site.render(passed));
+  expect([await before(), await nowPassed()]).toMatchObject([kept, { status: 421 }]);
 
-    const during = await idle('web.test');
-    await site.deploy(await site.render(passed, { defaults: { retries: 2 } }));
-    expect(await during()).toMatchObject(kept);
+  const during = await idle('web.test');
+  await site.deploy(await site.render(passed, { defaults: { retries: 2 } }));
+  expect(await during()).toMatchObject(kept);
 
-    const last = await idle('web.test');
-    await site.deploy(await site.render(BASE));
-    expect(await last()).toMatchObject(kept);
-    await until(async () => (await site.master.state()).oldWorkers.length === 0);
-    expect(site.warnings).toEqual([]);
-  } finally {
-    await site.stop();
-  }
+  const last = await idle('web.test');
+  await site.deploy(await site.render(BASE));
+  expect(await last()).toMatchObject(kept);
+  await until(async () => (await site.master.state()).oldWorkers.length === 0);
+  expect(site.warnings).toEqual([]);
 });
 
 describe('on a shared host', () => {
@@ -154,7 +145,6 @@ describe('on a shared host', () => {
       owner('password', { 'auth-secret': 'staff' }),
     ]);
   });
-  afterAll(() => cluster.close());
   const map = async () => (await cluster.files()).get('passthrough.map')?.trim().split('\n');
   const denial = async (object: object) => JSON.stringify(await cluster.review(object));
 

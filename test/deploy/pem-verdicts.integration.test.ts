@@ -29,7 +29,6 @@ const modules =
 const { chainDefect } = loadModule<{ chainDefect(data: object, level: number): object | undefined }>('tls/secret');
 
 const scratch = makeScratch('rg-pem-');
-afterAll(() => scratch.remove());
 
 const [good, other, rsa2048, rsa1024, p384] = [ec(), ec(), rsa(2048), rsa(1024), ec('P-384')];
 const pair = pairOf(good);

@@ -1,11 +1,10 @@
-import { once } from 'node:events';
 import { statSync, writeFileSync } from 'node:fs';
 import { createServer, type ServerResponse } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { planBetween } from '../../src/dataplane/runtime/plan-update.js';
 import { manifests, rendergate } from '../cli/run-cli.js';
 import { filesIn } from '../support/files-in.js';
+import { listen } from '../support/listen.js';
 import { makeScratch } from '../support/scratch.js';
 import { until } from '../support/until.js';
 import { ingress, ingressClass, rule, service } from '../support/objects.js';
@@ -83,13 +82,8 @@ describe('traffic', () => {
   });
   let site: Site;
   beforeAll(async () => {
-    await once(origin.listen(0, '127.0.0.1'), 'listening');
-    site = await openSite(cluster((origin.address() as AddressInfo).port));
+    site = await openSite(cluster(await listen(origin)));
   }, 60_000);
-  afterAll(async () => {
-    origin.close();
-    await site.close();
-  });
 
   const ask = (name: string, more: Partial<Ask> = {}): Promise<Answer> => site.ask({ host: `${name}.test`, ...more });
   const status = async (name: string, more?: Partial<Ask>): Promise<number> => (await ask(name, more)).status;
@@ -202,7 +196,6 @@ describe('traffic', () => {
 
 describe('commands', () => {
   const scratch = makeScratch();
-  afterAll(() => scratch.remove());
   const unusable = [
     ['sha1', 'ann:{SHA}W6ph5Mm5Pz8GgiULbPgzG37mj9g=', /cannot verify.*line 1.*htpasswd -nB/s],
     ['plain', `ann:${PASSWORD}`, /cannot verify/],

@@ -1,8 +1,8 @@
-import { once } from 'node:events';
-import { type AddressInfo, connect, createServer } from 'node:net';
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
+import { connect, createServer } from 'node:net';
+import { beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { manifests, rendergate } from '../cli/run-cli.js';
 import { freePorts } from '../support/free-ports.js';
+import { listen } from '../support/listen.js';
 import { makeScratch } from '../support/scratch.js';
 import { until } from '../support/until.js';
 import { gateway, gatewayClass, HTTP_LISTENER } from './gateway-objects.js';
@@ -19,11 +19,6 @@ let origin: Origin;
 
 beforeAll(async () => void (origin = await startOrigin('web')));
 beforeEach(async () => void (site = await LiveSite.create()));
-afterEach(() => site.stop());
-afterAll(() => {
-  origin.close();
-  scratch.remove();
-});
 
 async function render(objects: object[], settings: object, { http, https, status } = site.ports): Promise<Output> {
   const bind = { http: [`127.0.0.1:${http}`], https: [`127.0.0.1:${https}`] };
@@ -39,10 +34,8 @@ describe('TCP services', () => {
   });
   let postgres: object[];
   beforeAll(async () => {
-    await once(database.listen(0, '127.0.0.1'), 'listening');
-    postgres = service('db', 'postgres', (database.address() as AddressInfo).port);
+    postgres = service('db', 'postgres', await listen(database));
   });
-  afterAll(() => void database.close());
 
   /** Resolves when the answer has `end`, or the connection closes. */
   function talk(port: number, sent = 'end'): Promise<string> {

@@ -1,4 +1,4 @@
-import { afterEach, describe, expect, it } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 import { ANNOTATION_ROWS } from '../../scripts/generate/annotations-page.js';
 import { createHaproxyChecker } from '../../src/check/haproxy-checker.js';
 import { type GatewayCluster, openCluster, shippedWith } from './gateway-support.js';
@@ -13,13 +13,9 @@ const examples = ANNOTATION_ROWS.filter(
   ({ name }) => !/^(canary|auth-|proxy-ssl|config-backend|server-alias)/.test(name),
 );
 
-const clusters: GatewayCluster[] = [];
-afterEach(() => Promise.all(clusters.splice(0).map((cluster) => cluster.close())));
-
 async function open(objects: object[], extraContext = {}, spec = {}) {
   const checker = createHaproxyChecker({ settings: shippedWith().check });
   const cluster = await openCluster(objects, extraContext, checker, undefined, spec);
-  clusters.push(cluster);
   return cluster;
 }
 

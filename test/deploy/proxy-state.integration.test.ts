@@ -101,7 +101,6 @@ describe('a proxy started by start-haproxy.sh', () => {
 
   afterAll(() => {
     for (const server of [dns, ...origins]) server.close();
-    scratch.remove();
   });
 
   async function startProxy({ current = unchanged, verified = unchanged, command = [haproxy ?? ''] } = {}) {

@@ -1,10 +1,9 @@
-import { once } from 'node:events';
 import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import type { CheckOutcome, CheckRequest } from '../../src/check/checker.js';
 import { createHaproxyChecker } from '../../src/check/haproxy-checker.js';
 import { RunningProxy } from '../dataplane/runtime/running-proxy.js';
 import { freePorts } from '../support/free-ports.js';
+import { listen } from '../support/listen.js';
 import { PASSED, ScriptedChecker } from '../support/scripted-checker.js';
 import {
   gateway,
@@ -28,7 +27,6 @@ const web = (annotations = {}, paths = ['/']) =>
   ingress('shop', 'web', { rules: paths.map((path) => rule('shop.test', ['Prefix', path, 'web'])) }, annotations);
 
 let cluster: GatewayCluster | undefined;
-afterEach(() => cluster?.close());
 
 const entries = () => cluster?.world.runtime.coordinator.quarantined ?? [];
 const file = async (name: string) => (await cluster?.files())?.get(name) ?? '';
@@ -120,8 +118,7 @@ describe('a quarantined Ingress', () => {
   });
 
   it('that was never accepted does not leave its restricted path to a broader route', async () => {
-    const app = createServer((_, response) => response.end()).listen(0, '127.0.0.1');
-    await once(app, 'listening');
+    const app = createServer((_, response) => response.end());
     const admin = ingress(
       'shop',
       'admin',
@@ -129,24 +126,14 @@ describe('a quarantined Ingress', () => {
       { ...OFFICE, ...BAD },
     );
     const [http = 0, https, status] = await freePorts(3);
-    const shop = await open(
-      [ingressClass, ...service('shop', 'web', (app.address() as AddressInfo).port), web(), admin],
-      {
-        bind: { http: [`127.0.0.1:${http}`], https: [`127.0.0.1:${https}`] },
-        status: { bind: `127.0.0.1:${status}` },
-      },
-    );
+    const shop = await open([ingressClass, ...service('shop', 'web', await listen(app)), web(), admin], {
+      bind: { http: [`127.0.0.1:${http}`], https: [`127.0.0.1:${https}`] },
+      status: { bind: `127.0.0.1:${status}` },
+    });
     const proxy = new RunningProxy();
-    try {
-      await proxy.start(Object.fromEntries(await shop.files()));
-      const statuses = ['/', '/admin/users'].map(
-        async (path) => (await send({ host: 'shop.test', path }, http)).status,
-      );
-      expect(await Promise.all(statuses)).toEqual([200, 403]);
-    } finally {
-      await proxy.stop();
-      app.close();
-    }
+    await proxy.start(Object.fromEntries(await shop.files()));
+    const statuses = ['/', '/admin/users'].map(async (path) => (await send({ host: 'shop.test', path }, http)).status);
+    expect(await Promise.all(statuses)).toEqual([200, 403]);
   });
 });
 

@@ -4,12 +4,12 @@ import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { freePorts } from '../support/free-ports.js';
+import { listen } from '../support/listen.js';
 import { PROJECT_ROOT } from '../support/project.js';
 import { makeScratch } from '../support/scratch.js';
 import { compatibleClass, compatibleIngress } from './compatible-class.js';
@@ -50,7 +50,6 @@ let grpcServer: ChildProcess | undefined;
 let site: GatewaySite;
 
 beforeAll(async () => {
-  await once(gitServer.listen(0, '127.0.0.1'), 'listening');
   grpcServer = python === undefined ? undefined : spawn(python, [PEERS, 'serve']);
   const grpcPort = grpcServer?.stdout ? Number(String(await once(grpcServer.stdout, 'data'))) : undefined;
   const grpc = (name: string, limit: string): object =>
@@ -63,7 +62,7 @@ beforeAll(async () => {
   site = await openGatewaySite(
     [
       ...[compatibleClass, tlsSecret('shop/tls', certificate), grpc('grpc', '8m')],
-      ...service('shop', 'git', (gitServer.address() as AddressInfo).port),
+      ...service('shop', 'git', await listen(gitServer)),
       ...service('shop', 'grpc', grpcPort),
       compatibleIngress('git', 'git', { 'proxy-body-size': '512m' }),
       grpc('grpc-small', '1k'),
@@ -72,11 +71,8 @@ beforeAll(async () => {
   );
 });
 
-afterAll(async () => {
+afterAll(() => {
   grpcServer?.kill();
-  gitServer.close().closeAllConnections();
-  await site.close();
-  scratch.remove();
 });
 
 (hasGit ? it : it.skip)('git pushes 2 MB', async () => {

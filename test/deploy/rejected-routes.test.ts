@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { beforeAll, describe, expect, it } from '@jest/globals';
 import { byLine, ScriptedChecker } from '../support/scripted-checker.js';
 import {
   backendRef,
@@ -52,7 +52,6 @@ beforeAll(async () => {
   const objects = [gatewayClass, edge, open, ...services.flatMap((name) => service('a', name, 8001))];
   cluster = await openCluster(objects, {}, new ScriptedChecker(byLine));
 }, 60_000);
-afterAll(() => cluster.close());
 
 function conditionsOf(route: object, variant: 'deployed' | 'renderFailed' = 'deployed'): Condition[] {
   const parents = cluster.status(route)?.[variant]?.['parents'] as { conditions: Condition[] }[];

@@ -1,12 +1,11 @@
-import { once } from 'node:events';
-import { createServer, type RequestListener, type Server } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import { createServer, type RequestListener } from 'node:http';
 
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 
 import { loadConfig } from '../../src/config/load-config.js';
 import type { RenderHost } from '../../src/render/host/render-host.js';
 import { documents, manifests, rendergate } from '../cli/run-cli.js';
+import { listen } from '../support/listen.js';
 import { SHIPPED_CONFIG } from '../support/project.js';
 import { renderReview, rootedHost } from '../support/rooted-host.js';
 import { makeScratch } from '../support/scratch.js';
@@ -17,7 +16,6 @@ import { REWRITE_CASES } from './response-rewrites.js';
 import { type Ask, openSite, send, type Site } from './site.js';
 
 const scratch = makeScratch('rg-responses-');
-const origins: Server[] = [];
 let site: Site;
 let ports: { application: number; pages: number };
 
@@ -45,15 +43,8 @@ const pages: RequestListener = ({ method, url, headers }, response) => {
   response.end(JSON.stringify({ from: 'pages', method, url, headers }));
 };
 
-async function listen(listener: RequestListener): Promise<number> {
-  const server = createServer(listener);
-  origins.push(server);
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  return (server.address() as AddressInfo).port;
-}
-
 beforeAll(async () => {
-  ports = { application: await listen(application), pages: await listen(pages) };
+  ports = { application: await listen(createServer(application)), pages: await listen(createServer(pages)) };
   site = await openSite(
     [
       compatibleClass,
@@ -90,12 +81,6 @@ beforeAll(async () => {
     { errorPageService: 'system/pages' },
   );
 }, 60_000);
-
-afterAll(async () => {
-  for (const origin of origins) origin.close();
-  scratch.remove();
-  await site.close();
-});
 
 const ask = (name: string, more: Partial<Ask> = {}) => site.ask({ host: `${name.slice(0, 20)}.test`, ...more });
 const sending = (headers: object, status = 200) => ({ 'x-headers': JSON.stringify(headers), 'x-status': `${status}` });
@@ -240,18 +225,14 @@ it('switches to the default backend and back without a reload, and has error pag
       headers: object;
     };
   const up = await output(ports.application);
-  try {
-    await live.start(up);
-    expect(await live.publish(await output())).toBe(false);
-    expect(await get(200)).toMatchObject({ from: 'pages', headers: { 'x-code': '503' } });
-    expect(await live.publish(up)).toBe(false);
-    expect((await get(200)).headers).not.toHaveProperty('x-code');
-    await live.deploy(await output(ports.application, { defaults: { retries: 2 } }));
-    expect(await get(404)).toMatchObject({ from: 'pages', headers: { 'x-code': '404' } });
-    await expect(output(undefined, { errorPageService: 'pages' })).rejects.toThrow('NAMESPACE/NAME');
-  } finally {
-    await live.stop();
-  }
+  await live.start(up);
+  expect(await live.publish(await output())).toBe(false);
+  expect(await get(200)).toMatchObject({ from: 'pages', headers: { 'x-code': '503' } });
+  expect(await live.publish(up)).toBe(false);
+  expect((await get(200)).headers).not.toHaveProperty('x-code');
+  await live.deploy(await output(ports.application, { defaults: { retries: 2 } }));
+  expect(await get(404)).toMatchObject({ from: 'pages', headers: { 'x-code': '404' } });
+  await expect(output(undefined, { errorPageService: 'pages' })).rejects.toThrow('NAMESPACE/NAME');
 }, 60_000);
 
 describe('a review', () => {

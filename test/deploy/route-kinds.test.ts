@@ -12,22 +12,18 @@ it('routes of two kinds with one name have their own plans, backends and attachm
     httpRoute('shop', 'web', { rules: ['/a', '/both'].map((path) => prefixRule(path, 'web')) }),
     grpcRoute('shop', 'web', { rules: ['b', 'both'].map((name) => methodRule({ service: name }, 'web')) }),
   ]);
-  try {
-    const files = await cluster.files();
-    expect(files.get('haproxy.cfg')?.match(/(?<=^backend )\w+:\S*/gm)).toEqual([
-      'grpc:shop_web_web_80',
-      'route:shop_web_web_80',
-    ]);
-    const entries = (files.get('httproutes.map') ?? '').matchAll(/^@\S+ \d+\|(\S+?)\|(\w+):/gm);
-    expect([...entries].map(([, path, prefix]) => `${path} ${prefix}`).sort()).toEqual([
-      '/a/ route',
-      '/b/ grpc',
-      '/both/ grpc',
-    ]);
-    expect(cluster.status(edge)?.deployed).toMatchObject({ listeners: [{ attachedRoutes: 2 }] });
-  } finally {
-    await cluster.close();
-  }
+  const files = await cluster.files();
+  expect(files.get('haproxy.cfg')?.match(/(?<=^backend )\w+:\S*/gm)).toEqual([
+    'grpc:shop_web_web_80',
+    'route:shop_web_web_80',
+  ]);
+  const entries = (files.get('httproutes.map') ?? '').matchAll(/^@\S+ \d+\|(\S+?)\|(\w+):/gm);
+  expect([...entries].map(([, path, prefix]) => `${path} ${prefix}`).sort()).toEqual([
+    '/a/ route',
+    '/b/ grpc',
+    '/both/ grpc',
+  ]);
+  expect(cluster.status(edge)?.deployed).toMatchObject({ listeners: [{ attachedRoutes: 2 }] });
 }, 60_000);
 
 it.each([

@@ -1,11 +1,10 @@
-import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { createServer, type ServerResponse } from 'node:http';
-import type { AddressInfo } from 'node:net';
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { beforeAll, expect, it } from '@jest/globals';
 import { Registry } from 'prom-client';
 import { unsafeLines } from '../../src/check/check-guard.js';
 import { RouteMetrics } from '../../src/dataplane/route-metrics/route-metrics.js';
+import { listen } from '../support/listen.js';
 import { until } from '../support/until.js';
 import { gateway, gatewayClass, HTTP_LISTENER, httpRoute, prefixRule } from './gateway-objects.js';
 import { renderCluster } from './gateway-support.js';
@@ -55,12 +54,11 @@ async function expectTotal(metric: string, labels: object, expected: number): Pr
 }
 
 beforeAll(async () => {
-  await once(pod.listen(0, '127.0.0.1'), 'listening');
   site = await LiveSite.create();
   objects = [
     ingressClass,
     gatewayClass,
-    ...service('shop', 'web', (pod.address() as AddressInfo).port),
+    ...service('shop', 'web', await listen(pod)),
     ...service('shop', 'down'),
     web('front'),
     web('broken', 'down'),
@@ -69,11 +67,6 @@ beforeAll(async () => {
     httpRoute('shop', 'api', { hostnames: ['api.test'], rules: [prefixRule('/', 'web')] }),
   ];
   await site.start(await render({}), { RENDERGATE_MASTER_SOCKET: site.socket });
-});
-
-afterAll(async () => {
-  await site.stop();
-  pod.close().closeAllConnections();
 });
 
 // Each test builds on the one before.

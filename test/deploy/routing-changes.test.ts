@@ -1,4 +1,4 @@
-import { afterAll, describe, expect, it } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 
 import { planBetween } from '../../src/dataplane/runtime/plan-update.js';
 import { documents, manifests, rendergate } from '../cli/run-cli.js';
@@ -9,7 +9,6 @@ import { service } from '../support/objects.js';
 import { canary, CHALLENGE, classes, native, nginx, paths, RESTRICTED } from './routing-cluster.js';
 
 const scratch = makeScratch();
-afterAll(() => scratch.remove());
 
 const cluster = (port: number): object[] => [
   ...classes,

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { beforeAll, describe, expect, it } from '@jest/globals';
 
 import { developmentCertificate } from '../../src/server/development-certificate.js';
 import { makeScratch } from '../support/scratch.js';
@@ -23,12 +23,6 @@ beforeAll(async () => {
   ]);
   site = await openSite([...classes, secret, ...services, ...ingresses]);
 }, 60_000);
-
-afterAll(async () => {
-  for (const origin of origins.values()) origin.close();
-  scratch.remove();
-  await site.close();
-});
 
 /** The Service and the path that it saw, or else the status and location. */
 async function outcome(name: string, path = '/', more: Partial<Ask> = {}): Promise<string> {

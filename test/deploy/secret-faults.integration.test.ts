@@ -70,10 +70,7 @@ async function open(...replacements: object[]): Promise<void> {
   cluster = await openCluster([...objects.values()], {}, checker);
 }
 
-afterEach(async () => {
-  await cluster.close();
-  await workshop.close();
-});
+afterEach(() => workshop.close());
 
 const quarantined = () => cluster.world.runtime.coordinator.quarantined.map(({ alias, name }) => `${alias} ${name}`);
 const file = async (name: string) => (await cluster.files()).get(name) ?? '';

@@ -1,7 +1,6 @@
-import { once } from 'node:events';
 import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { beforeAll, expect, it } from '@jest/globals';
+import { listen } from '../support/listen.js';
 import { ingress, ingressClass, rule, service } from '../support/objects.js';
 import { openSite, type Site } from './site.js';
 
@@ -11,18 +10,12 @@ const origin = createServer(({ url }, response) =>
 let site: Site;
 
 beforeAll(async () => {
-  await once(origin.listen(0, '127.0.0.1'), 'listening');
   site = await openSite([
     ingressClass,
-    ...service('shop', 'web', (origin.address() as AddressInfo).port),
+    ...service('shop', 'web', await listen(origin)),
     ...service('shop', 'down'),
     ingress('shop', 'web', { rules: [rule('shop.test', ['Prefix', '/web', 'web'], ['Prefix', '/down', 'down'])] }),
   ]);
-});
-
-afterAll(async () => {
-  origin.close();
-  await site.close();
 });
 
 it.each([

@@ -5,6 +5,7 @@ import { request as httpsRequest } from 'node:https';
 import { setTimeout as delay } from 'node:timers/promises';
 
 import { rendergate } from '../cli/run-cli.js';
+import { closeAtEnd } from '../support/cleanup.js';
 import { freePorts } from '../support/free-ports.js';
 import { serveFiles } from '../support/haproxy.js';
 import { renderChecked } from './cluster.js';
@@ -54,7 +55,11 @@ export async function openSite(
     ...extraContext,
   });
   const haproxy = await serveFiles(files);
-  return { https, ask: (ask) => send(ask, ask.ca === undefined ? http : https), close: () => haproxy.stop() };
+  return {
+    https,
+    ask: (ask) => send(ask, ask.ca === undefined ? http : https),
+    close: closeAtEnd(() => haproxy.stop()),
+  };
 }
 
 export async function render(config: string, resources: string, output: string): Promise<void> {

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { beforeAll, describe, expect, it } from '@jest/globals';
 import { manifests, rendergate } from '../cli/run-cli.js';
 import { makeScratch } from '../support/scratch.js';
 import { backendLines } from './checked-cluster.js';
@@ -15,7 +15,6 @@ const STORED = [
 
 let cluster: GatewayCluster;
 beforeAll(async () => void (cluster = await openCluster([...baseObjects(8080), ...STORED])));
-afterAll(() => cluster.close());
 
 const oneLine = (text: string): string => text.replace(/\s+/g, ' ');
 async function denialOf(object: object): Promise<string> {

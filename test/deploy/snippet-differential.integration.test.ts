@@ -116,10 +116,7 @@ beforeAll(async () => {
   await untilHealthy(nginx, nginxPort);
 });
 afterAll(async () => {
-  await proxy.close();
-  application.close();
   if (nginx.kill('SIGKILL')) await once(nginx, 'exit');
-  scratch.remove();
 });
 
 /** Leaves out error pages, and the headers that no snippet here touches. */

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { beforeAll, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import type * as Directives from '../../deploy/haproxy/annotations/snippets/directives.js';
 import type { ParseContext } from '../../deploy/haproxy/annotations/types.js';
@@ -99,10 +99,6 @@ beforeAll(async () => {
     return site(`text${at}`, { nginx: { 'configuration-snippet': snippet } });
   });
   proxy = await openGatewaySite([...baseObjects(application.port), ...random, ...literal], { nbthread: 1 });
-});
-afterAll(async () => {
-  await proxy.close();
-  application.close();
 });
 
 it('HAProxy starts with every accepted snippet', () => {

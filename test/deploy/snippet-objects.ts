@@ -1,6 +1,5 @@
-import { once } from 'node:events';
 import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import { startServer } from '../support/listen.js';
 import { compatibleClass } from './foreign-objects.js';
 import { ingress, ingressClass, nginxAnnotations, rule, service } from '../support/objects.js';
 import type { Origin } from './origin.js';
@@ -40,7 +39,7 @@ export function site(name: string, options: Options = {}): object {
 }
 
 /** Answers with the request's headers, and with the status in the query parameter `status`. */
-export async function startApplication(): Promise<Origin> {
+export function startApplication(): Promise<Origin> {
   const server = createServer({ maxHeaderSize: 65536 }, (request, response) => {
     const status = Number(/[?&]status=(\d+)/.exec(request.url ?? '')?.[1] ?? 200);
     response.writeHead(status, { 'X-App': 'app', 'X-Powered-By': 'app', 'X-Debug-Id': '7', 'X-Debug-Sql': 'select' });
@@ -51,6 +50,5 @@ export async function startApplication(): Promise<Origin> {
       'HTTP/1.1 101 OK\r\nConnection: upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Accept: s3pPLMBiTxaQ9kYGzzhZRbK+xOo=\r\n\r\n',
     ),
   );
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  return { port: (server.address() as AddressInfo).port, close: () => server.close().closeAllConnections() };
+  return startServer(server);
 }

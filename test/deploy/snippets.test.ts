@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { request } from 'node:http';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { beforeAll, describe, expect, it } from '@jest/globals';
 import { gateway, gatewayClass, type GatewaySite, httpRoute, openGatewaySite, prefixRule } from './gateway-support.js';
 import type { Origin } from './origin.js';
 import { type Answer, type Ask, send } from './site.js';
@@ -77,10 +77,6 @@ let proxy: GatewaySite;
 beforeAll(async () => {
   application = await startApplication();
   proxy = await openGatewaySite([...baseObjects(application.port), ...INGRESSES, ...ROUTE], { nbthread: 1 });
-});
-afterAll(async () => {
-  await proxy.close();
-  application.close();
 });
 
 const ask = (name: string, path = '/', more: Partial<Ask> = {}): Promise<Answer> =>

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { beforeAll, describe, expect, it } from '@jest/globals';
 
 import { ingress, ingressClass, rule, service, to } from '../support/objects.js';
 import { startOrigin, type Origin, type Seen } from './origin.js';
@@ -17,11 +17,6 @@ beforeAll(async () => {
   const own = [...service('a', 'loop', http), ...service('a', 'status', status)];
   site = await openSite([ingressClass, ...services, ...own, ...ingresses()], [], { http, status });
 }, 60_000);
-
-afterAll(async () => {
-  await site.close();
-  for (const origin of origins) origin.close();
-});
 
 /** On a long path it would be busy for a quarter of a minute, and HAProxy's watchdog ends HAProxy before. */
 const BACK_AND_FORTH = { 'path-rewrite': '^.*?.*?a*+[!;] /x' };

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { beforeAll, describe, expect, it } from '@jest/globals';
 
 import { backendRef, deleted, gateway, gatewayClass, HTTP_LISTENER } from './gateway-support.js';
 import { httpRoute, openCluster, prefixRule } from './gateway-support.js';
@@ -33,7 +33,6 @@ beforeAll(async () => {
     ...[edge(), route([cart, pay, broken])],
   ]);
 });
-afterAll(() => cluster.close());
 
 async function warningsOf(object, operation) {
   const { message, warnings } = await cluster.review(object, operation);

@@ -1,9 +1,8 @@
 import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
-import { once } from 'node:events';
 import { KNOWN_FIELDS, type KnownFields } from '../../deploy/haproxy/gateway/known-fields.js';
 import { gatewayCrds } from '../../src/input/gateway/crds.js';
 import { gatewayKindOf } from '../../src/manifests/gateway-kinds.js';
+import { listen } from '../support/listen.js';
 import { problemsOf } from './gateway-status.js';
 import {
   deleted,
@@ -47,7 +46,6 @@ describe('a field that the templates do not implement', () => {
   beforeAll(async () => {
     cluster = await openCluster([gatewayClass, EDGE, ...service('shop', 'web', 8000)]);
   });
-  afterAll(() => cluster.close());
 
   async function ignoredIn(object: object): Promise<string[]> {
     const { allowed, warnings = [] } = await cluster.review(object);
@@ -128,17 +126,11 @@ describe('a field that the templates do not implement', () => {
 });
 
 test('the hosts of a listener with a filter do not reach the routes of another listener', async () => {
-  const backend = createServer((_request, response) => response.end()).listen(0, '127.0.0.1');
-  await once(backend, 'listening');
+  const backend = createServer((_request, response) => response.end());
   const objects = [gatewayClass, gateway('shop', 'edge', [HTTP_LISTENER, GUARDED]), route({})];
-  const site = await openGatewaySite([...objects, ...service('shop', 'web', (backend.address() as AddressInfo).port)]);
-  try {
-    expect(await site.ask('shop/edge', { host: 'www.example.com', path: '/' })).toMatchObject({ status: 200 });
-    expect(await site.ask('shop/edge', { host: 'admin.example.com', path: '/' })).toMatchObject({ status: 404 });
-  } finally {
-    await site.close();
-    backend.close();
-  }
+  const site = await openGatewaySite([...objects, ...service('shop', 'web', await listen(backend))]);
+  expect(await site.ask('shop/edge', { host: 'www.example.com', path: '/' })).toMatchObject({ status: 200 });
+  expect(await site.ask('shop/edge', { host: 'admin.example.com', path: '/' })).toMatchObject({ status: 404 });
 });
 
 test('the table has every field of the pinned CRDs, except the settings of ExtensionRef', () => {

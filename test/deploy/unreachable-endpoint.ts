@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { Worker } from 'node:worker_threads';
 
+import { closeAtEnd } from '../support/cleanup.js';
 import type { Origin } from './origin.js';
 
 const LISTEN_AND_BLOCK = `
@@ -18,9 +19,9 @@ export async function startUnreachableEndpoint(): Promise<Origin> {
   await Promise.all(waiting.map((socket) => once(socket, 'connect')));
   return {
     port,
-    close: () => {
+    close: closeAtEnd(() => {
       for (const socket of waiting) socket.destroy();
       void worker.terminate();
-    },
+    }),
   };
 }

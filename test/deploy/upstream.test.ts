@@ -1,22 +1,21 @@
 import { once } from 'node:events';
 import * as http from 'node:http';
 import * as http2 from 'node:http2';
-import type { AddressInfo, Server } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { TLSSocket } from 'node:tls';
 
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { beforeAll, describe, expect, it } from '@jest/globals';
 
 import { issueCertificate } from '../../src/cluster/certificates/issue-certificate.js';
 import { planBetween } from '../../src/dataplane/runtime/plan-update.js';
 import { type DnsServer, startDnsServer } from '../support/dns-server.js';
 import { freePorts } from '../support/free-ports.js';
+import { listen } from '../support/listen.js';
 import { withCheckedCluster } from './checked-cluster.js';
 import { renderChecked } from './cluster.js';
 import { type Answer, type Ask, openSite, type Site } from './site.js';
 import { CASES, cluster, nginxIngress } from './upstream-cluster.js';
 
-const origins: Server[] = [];
 let site: Site;
 let dns: DnsServer;
 let httpPort: number;
@@ -40,12 +39,6 @@ function reportOrEcho(request: http2.Http2ServerRequest, response: http2.Http2Se
   if (request.headers['te'] !== 'trailers') return report(request, response);
   response.addTrailers({ 'grpc-status': '5' });
   request.pipe(response);
-}
-
-async function listen(server: Server): Promise<number> {
-  origins.push(server);
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  return (server.address() as AddressInfo).port;
 }
 
 beforeAll(async () => {
@@ -78,12 +71,6 @@ beforeAll(async () => {
     },
   );
 }, 60_000);
-
-afterAll(async () => {
-  for (const origin of origins) origin.close();
-  dns.close();
-  await site.close();
-});
 
 const ask = (name: string, more: Partial<Ask> = {}): Promise<Answer> => site.ask({ host: `${name}.test`, ...more });
 const seen = ({ text }: Answer): { port: number } => JSON.parse(text) as { port: number };

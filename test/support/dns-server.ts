@@ -1,5 +1,6 @@
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
+import { closeAtEnd } from './cleanup.js';
 
 const HEADER_BYTES = 12;
 const TYPE_A = 1;
@@ -18,10 +19,10 @@ export async function startDnsServer(records = 1): Promise<DnsServer> {
   const socket = createSocket('udp4').bind(0, '127.0.0.1');
   await once(socket, 'listening');
   let isOpen = true;
-  const close = (): void => {
+  const close = closeAtEnd(() => {
     isOpen = false;
     socket.close();
-  };
+  });
   const server: DnsServer = { port: socket.address().port, address: '127.0.0.1', delayMs: 0, close };
   socket.on('message', (query, from) => {
     if (server.address === undefined) return;

@@ -9,8 +9,30 @@ const BUILT_INS = 'Array, JSON, Map, Math, Number, Object, Reflect, Set, String,
  * `sandboxInjectedGlobals` does the same, but only for CommonJS.
  */
 export default class Environment extends TestEnvironment {
+  /** What cleanup.ts has registered for the file, each enclosing `describe` block and the test. */
+  #scopes = [new Set()];
+
   async setup() {
     await super.setup();
     runInContext(`const { ${BUILT_INS} } = globalThis;`, this.getVmContext());
+    this.global.cleanupScopes = this.#scopes;
+  }
+
+  async handleTestEvent({ name }) {
+    if (name === 'run_describe_start' || name === 'test_started') this.#scopes.push(new Set());
+    else if (name === 'run_describe_finish' || name === 'test_done' || name === 'run_finish') await this.#closeScope();
+  }
+
+  /** Closes the newest first, and continues after an error so that no process is left behind. */
+  async #closeScope() {
+    const errors = [];
+    for (const close of [...this.#scopes.pop()].reverse()) {
+      try {
+        await close();
+      } catch (error) {
+        errors.push(error);
+      }
+    }
+    if (errors.length > 0) throw errors[0];
   }
 }

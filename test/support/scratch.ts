@@ -1,6 +1,7 @@
 import { chmodSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { closeAfterFile } from './cleanup.js';
 
 export interface Scratch {
   readonly path: string;
@@ -11,7 +12,7 @@ export interface Scratch {
 
 /**
  * A temporary directory that other users may enter: a checker runs as somebody else where the tests run as root. The
- * name is short, because Unix socket paths below it end after 107 bytes.
+ * name is short, because Unix socket paths below it end after 107 bytes. Jest removes it after the test file.
  */
 export function makeScratch(prefix = 'rg-'): Scratch {
   const path = mkdtempSync(join(tmpdir(), prefix));
@@ -19,7 +20,7 @@ export function makeScratch(prefix = 'rg-'): Scratch {
   return {
     path,
     folder: (name, mode = 0o755) => makeFolder(join(path, name), mode),
-    remove: () => rmSync(path, { recursive: true, force: true, maxRetries: 5 }),
+    remove: closeAfterFile(() => rmSync(path, { recursive: true, force: true, maxRetries: 5 })),
   };
 }
 

@@ -1,12 +1,11 @@
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, it } from '@jest/globals';
+import { expect, it } from '@jest/globals';
 import { PROJECT_ROOT } from './project.js';
 import { makeScratch } from './scratch.js';
 
 const scratch = makeScratch('rg-skipped-');
-afterAll(() => scratch.remove());
 
 function runJest(noSkips: string) {
   writeFileSync(join(scratch.path, 'a.test.js'), `it('runs', () => {}); it.skip('needs a program', () => {});`);

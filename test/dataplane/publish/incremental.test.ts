@@ -1,7 +1,7 @@
 import { createHash, hash } from 'node:crypto';
 import { appendFileSync, existsSync, readdirSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { beforeEach, describe, expect, it } from '@jest/globals';
 import { OccurrenceDecoder } from '../../../src/dataplane/follow/occurrence-decoder.js';
 import { OccurrenceEncoder } from '../../../src/dataplane/publish/occurrence-encoder.js';
 import { type Publication, publicationOf } from '../../../src/dataplane/publish/publication.js';
@@ -33,7 +33,6 @@ beforeEach(() => {
   texts = new Map(Array.from({ length: 80 }, (_, at) => [`certs/${at}.pem`, `key ${at}`]));
   texts.set('haproxy.cfg', 'global');
 });
-afterEach(() => scratch.remove());
 
 describe('an output directory with many certificates', () => {
   it('never links or unlinks an unchanged certificate, and reports what changed', async () => {

@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { beforeEach, describe, expect, it } from '@jest/globals';
 
 import { type Publication, publicationOf } from '../../../src/dataplane/publish/publication.js';
 import { ReleaseManifest } from '../../../src/dataplane/publish/release-manifest.js';
@@ -13,7 +13,6 @@ import { makeScratch, type Scratch } from '../../support/scratch.js';
 
 let scratch: Scratch;
 beforeEach(() => void (scratch = makeScratch()));
-afterEach(() => scratch.remove());
 
 function file(name: string, text: string, sensitive = false): FlatFile {
   return { name, text, sensitive };

@@ -14,7 +14,6 @@ let world: World | undefined;
 beforeEach(() => void (scratch = makeScratch()));
 afterEach(async () => {
   await world?.close();
-  scratch.remove();
 });
 
 const path = (name: string): string => join(scratch.path, name);

@@ -21,7 +21,6 @@ beforeEach(() => {
   scratch = makeScratch();
   socket = join(scratch.path, 'master.sock');
 });
-afterEach(() => scratch.remove());
 
 const target = (): MasterTarget => ({ socket, directory: join(scratch.path, 'current') });
 

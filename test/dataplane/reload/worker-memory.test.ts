@@ -1,11 +1,10 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, it } from '@jest/globals';
+import { expect, it } from '@jest/globals';
 import { parseWorkerInfo, workerBytes } from '../../../src/dataplane/reload/worker-memory.js';
 import { makeScratch } from '../../support/scratch.js';
 
 const scratch = makeScratch();
-afterAll(() => scratch.remove());
 
 const SERVER = '  server 127.0.0.1:80 127.0.0.1:80\n';
 

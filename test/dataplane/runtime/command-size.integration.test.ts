@@ -1,11 +1,10 @@
-import { afterEach, describe, expect, it } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 import { type Files, PREAMBLE, pemOf, RunningProxy } from './running-proxy.js';
 
 const [OLD, NEW] = [await pemOf('old'), await pemOf('new')];
 
 describe('the size of a command', () => {
   let proxy: RunningProxy;
-  afterEach(() => proxy.stop());
 
   async function start(bufsize: number, maxrewrite: number, map = ''): Promise<Files> {
     proxy = new RunningProxy();

@@ -9,6 +9,7 @@ import { reloadBySocket } from '../../../src/dataplane/reload/reload-socket.js';
 import { featuresOf } from '../../../src/dataplane/runtime/features.js';
 import { RuntimeUpdater, type UpdateResult } from '../../../src/dataplane/runtime/runtime-updater.js';
 import { findHaproxy } from '../../cases/checker-shim.js';
+import { closeAtEnd } from '../../support/cleanup.js';
 import { makeCa } from '../../support/client-pairs.js';
 import { type Haproxy, startHaproxy } from '../../support/haproxy.js';
 import { makeScratch } from '../../support/scratch.js';
@@ -131,11 +132,11 @@ export class RunningProxy {
     });
   }
 
-  async stop(): Promise<void> {
+  readonly stop = closeAtEnd(async () => {
     this.updater.close();
     await this.#master?.stop();
     this.#scratch.remove();
-  }
+  });
 
   #write(files: Files): string[] {
     const changed = Object.keys({ ...this.#files, ...files }).filter((name) => this.#files[name] !== files[name]);

@@ -24,8 +24,7 @@ beforeAll(async () => {
   await Promise.all(origins.map((origin) => once(origin, 'listening')));
 });
 beforeEach(() => proxy.start(version(0)));
-afterAll(async () => {
-  await proxy.stop();
+afterAll(() => {
   for (const origin of origins) origin.close();
 });
 

@@ -14,7 +14,6 @@ const ANNOTATIONS = [
 ];
 
 const scratch = makeScratch();
-afterAll(() => scratch.remove());
 
 async function render(version: number, annotationSets: readonly object[] = ANNOTATIONS): Promise<Map<string, string>> {
   const { cert, key } = await makeCa('shop');

@@ -33,11 +33,7 @@ beforeAll(async () => {
   cluster = await openCluster(objects, { nbthread: 1, externalAuth }, checker, undefined, { admission });
 });
 
-afterAll(async () => {
-  await cluster.close();
-  await haproxy.close();
-  scratch.remove();
-});
+afterAll(() => haproxy.close());
 
 describe('a review', () => {
   it.each([
@@ -157,15 +153,11 @@ describe("the operator's settings", () => {
   it('keep a quarantined Ingress from staying without the global service', async () => {
     const optedOut = protectedIngress('app', { 'enable-global-auth': 'false' });
     const own = await openCluster([...base, optedOut], { externalAuth: { global: { url: URL } } });
-    try {
-      const backend = async () => /backend shop_app_\S+ .*/.exec((await own.files()).get('haproxy.cfg') ?? '')?.[0];
-      expect(await backend()).toContain('shop_app_web_80');
-      await own.store(protectedIngress('app', { 'load-balance': 'no such algorithm' }));
-      expect(own.world.runtime.coordinator.quarantined).toHaveLength(1);
-      expect(await backend()).toContain('quarantined.invalid');
-    } finally {
-      await own.close();
-    }
+    const backend = async () => /backend shop_app_\S+ .*/.exec((await own.files()).get('haproxy.cfg') ?? '')?.[0];
+    expect(await backend()).toContain('shop_app_web_80');
+    await own.store(protectedIngress('app', { 'load-balance': 'no such algorithm' }));
+    expect(own.world.runtime.coordinator.quarantined).toHaveLength(1);
+    expect(await backend()).toContain('quarantined.invalid');
   });
 
   it.each([

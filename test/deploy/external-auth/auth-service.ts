@@ -1,8 +1,7 @@
-import { once } from 'node:events';
 import { createServer, type IncomingMessage, type RequestListener, type ServerResponse } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
-import type { AddressInfo } from 'node:net';
 import type { Pair } from '../../support/client-pairs.js';
+import { startServer } from '../../support/listen.js';
 
 export interface AuthService {
   readonly port: number;
@@ -42,18 +41,13 @@ export async function startAuthService(address = '127.0.0.1', tls?: Pair): Promi
   };
   const options = { maxHeaderSize: 100_000, keepAliveTimeout: 120_000 };
   const server = tls ? createTlsServer({ ...options, ...tls }, answer) : createServer(options, answer);
-  server.on('connection', () => service.connections++).listen(0, address);
-  await once(server, 'listening');
+  server.on('connection', () => service.connections++);
   const service: AuthService = {
-    port: (server.address() as AddressInfo).port,
+    ...(await startServer(server, address)),
     requests: [],
     held: [],
     connections: 0,
     closeConnections: () => server.closeAllConnections(),
-    close: () => {
-      server.closeAllConnections();
-      server.close();
-    },
   };
   return service;
 }

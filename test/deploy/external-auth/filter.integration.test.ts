@@ -1,9 +1,8 @@
-import { once } from 'node:events';
-import { createServer, type IncomingHttpHeaders, type RequestListener, type Server } from 'node:http';
+import { createServer, type IncomingHttpHeaders, type RequestListener } from 'node:http';
 import { connect } from 'node:http2';
-import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 
+import { listen } from '../../support/listen.js';
 import {
   backendRef,
   gateway,
@@ -36,12 +35,11 @@ const BASE = [gatewayClass, gateway('shop', 'edge')];
 const PREFIX = "/check/$a'(b)%20;x";
 
 describe('traffic', () => {
-  const servers: Server[] = [];
   const checks: Received[] = [];
   const forwarded: Received[] = [];
   let site: GatewaySite;
 
-  async function listen(log: Received[], answer: RequestListener): Promise<number> {
+  function recording(log: Received[], answer: RequestListener): Promise<number> {
     const server = createServer((incoming, response) => {
       const { method, url: path, headers } = incoming;
       void text(incoming).then((body) => {
@@ -49,9 +47,7 @@ describe('traffic', () => {
         answer(incoming, response);
       });
     });
-    servers.push(server);
-    await once(server.listen(0, '127.0.0.1'), 'listening');
-    return (server.address() as AddressInfo).port;
+    return listen(server);
   }
 
   /** The header Authorization chooses the answer. */
@@ -67,17 +63,17 @@ describe('traffic', () => {
   };
 
   beforeAll(async () => {
-    const port = await listen(checks, decide);
-    const global = await listen([], ({ headers }, response) =>
+    const port = await recording(checks, decide);
+    const global = await recording([], ({ headers }, response) =>
       response.writeHead(headers['x-global'] === 'no' ? 403 : 200, { 'X-Realm': 'all' }).end(),
     );
-    const own = await listen([], ({ headers }, response) => response.writeHead(headers['x-own'] ? 401 : 200).end());
+    const own = await recording([], ({ headers }, response) => response.writeHead(headers['x-own'] ? 401 : 200).end());
     const copied = { allowedResponseHeaders: ['X-Role', 'X-User'] };
     const to = (name: string, ref: object = {}): object => auth({}, { backendRef: backendRef(name, ref) });
     site = await openGatewaySite(
       [
         ...BASE,
-        ...service('shop', 'web', await listen(forwarded, (_, response) => response.end('app'))),
+        ...service('shop', 'web', await recording(forwarded, (_, response) => response.end('app'))),
         ...['shop', 'other', 'closed'].flatMap((namespace) => service(namespace, 'auth', port)),
         ...service('shop', 'empty'),
         referenceGrant('other', 'shop', { kind: 'HTTPRoute', namespace: 'shop' }, { kind: 'Service' }),
@@ -114,11 +110,6 @@ describe('traffic', () => {
       },
     );
   }, 60_000);
-
-  afterAll(async () => {
-    for (const server of servers) server.close();
-    await site.close();
-  });
 
   beforeEach(() => {
     checks.length = 0;
@@ -246,32 +237,24 @@ describe('messages', () => {
   test('name the field that cannot be applied', async () => {
     const ungranted = route('ungranted', [auth({}, { backendRef: backendRef('auth', { namespace: 'other' }) })]);
     const cluster = await openCluster([...BASE, ...services, ungranted]);
-    try {
-      const conditions = [{ status: 'True' }, { type: 'ResolvedRefs', status: 'False', reason: 'RefNotPermitted' }];
-      expect(cluster.status(ungranted)).toMatchObject({ deployed: { parents: [{ conditions }] } });
-      const cases: [object, string][] = [
-        [auth({}, { protocol: 'GRPC' }), 'protocol'],
-        [auth({ path: '/a\r\nx: %[src]' }), 'http.path'],
-        [auth({ allowedHeaders: ['a;trusted=1'] }), 'http.allowedHeaders[0]'],
-        [auth({ allowedResponseHeaders: ['Content-Length'] }), 'http.allowedResponseHeaders'],
-        [auth({}, { forwardBody: { maxSize: -1 } }), 'forwardBody.maxSize'],
-        [auth({}, { forwardBody: { maxSize: 65_535 } }), 'forwardBody.maxSize'],
-      ];
-      for (const [filter, field] of cases) {
-        expect(JSON.stringify(await cluster.review(route('new', [filter])))).toContain(`externalAuth.${field}`);
-      }
-    } finally {
-      await cluster.close();
+    const conditions = [{ status: 'True' }, { type: 'ResolvedRefs', status: 'False', reason: 'RefNotPermitted' }];
+    expect(cluster.status(ungranted)).toMatchObject({ deployed: { parents: [{ conditions }] } });
+    const cases: [object, string][] = [
+      [auth({}, { protocol: 'GRPC' }), 'protocol'],
+      [auth({ path: '/a\r\nx: %[src]' }), 'http.path'],
+      [auth({ allowedHeaders: ['a;trusted=1'] }), 'http.allowedHeaders[0]'],
+      [auth({ allowedResponseHeaders: ['Content-Length'] }), 'http.allowedResponseHeaders'],
+      [auth({}, { forwardBody: { maxSize: -1 } }), 'forwardBody.maxSize'],
+      [auth({}, { forwardBody: { maxSize: 65_535 } }), 'forwardBody.maxSize'],
+    ];
+    for (const [filter, field] of cases) {
+      expect(JSON.stringify(await cluster.review(route('new', [filter])))).toContain(`externalAuth.${field}`);
     }
   });
 
   test('without Lua, the rule does not reach its Service', async () => {
     const cluster = await openCluster([...BASE, ...services, route('plain', [auth()])], { lua: false });
-    try {
-      expect((await cluster.files()).get('haproxy.cfg')).not.toMatch(/127\.0\.0\.1:1\b|lua/);
-      expect(JSON.stringify(cluster.events)).toContain('needs Lua');
-    } finally {
-      await cluster.close();
-    }
+    expect((await cluster.files()).get('haproxy.cfg')).not.toMatch(/127\.0\.0\.1:1\b|lua/);
+    expect(JSON.stringify(cluster.events)).toContain('needs Lua');
   });
 });

@@ -85,12 +85,6 @@ beforeAll(async () => {
   await site.start(output);
 });
 
-afterAll(async () => {
-  for (const server of [origin, dns, auth, secure, untrusted, reserved]) server.close();
-  await site.stop();
-  scratch.remove();
-});
-
 const ask = (name: string, headers: Ask['headers'] = {}, more: Partial<Ask> = {}) =>
   send({ host: `${name}.test`, headers, ...more }, site.ports.http);
 const lastCheck = () => auth.requests.at(-1) as IncomingMessage;

@@ -1,9 +1,10 @@
 import { once } from 'node:events';
-import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
+import { connect, createServer, type Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { connect as connectTls, createServer as createTlsServer } from 'node:tls';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { beforeAll, describe, expect, it } from '@jest/globals';
 import { freePorts } from '../../support/free-ports.js';
+import { listen } from '../../support/listen.js';
 import { until } from '../../support/until.js';
 import { caBundle, tlsPolicy } from '../backend-tls-objects.js';
 import { backendRef, gateway, GATEWAY_GROUP, gatewayClass, httpRoute, prefixRule } from '../gateway-support.js';
@@ -18,7 +19,6 @@ const REJECTED = 'rejected';
 const [tcp, weighted, vacant, passthrough, terminate, mixed, circular] = await freePorts(7);
 const application = await issue('application', ['app.test']);
 const origin = await startOrigin('web');
-const servers: Server[] = [];
 
 /** A Service whose server speaks first: it sends its name and closes the connection. */
 async function greeter(name: string, usesTls = false): Promise<object[]> {
@@ -28,9 +28,7 @@ async function greeter(name: string, usesTls = false): Promise<object[]> {
       .resume()
       .end(name);
   const server = usesTls ? createTlsServer(application, greet) : createServer(greet);
-  servers.push(server);
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  return service('shop', name, (server.address() as AddressInfo).port);
+  return service('shop', name, await listen(server));
 }
 
 const OBJECTS = [
@@ -104,11 +102,6 @@ const OBJECTS = [
 
 const SETTINGS = { global: { maxconn: 400 } };
 
-afterAll(() => {
-  origin.close();
-  for (const server of servers) server.close();
-});
-
 describe.each([
   ['directly', [], '', CLIENT],
   ['behind the PROXY protocol', ['accept-proxy'], `PROXY TCP4 ${CLIENT} 192.0.2.1 40000 443\r\n`, '127.0.0.8'],
@@ -120,7 +113,6 @@ describe.each([
     output = await site.render(OBJECTS, SETTINGS);
     await site.start(output);
   }, 60_000);
-  afterAll(() => site.stop());
 
   async function open(port: number): Promise<Socket> {
     const socket = connect({ host: '127.0.0.1', port, localAddress });

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { beforeAll, describe, expect, it } from '@jest/globals';
 import { problemsOf } from '../gateway-status.js';
 import { backendRef, deleted, gateway, type GatewayCluster, gatewayClass } from '../gateway-support.js';
 import { HTTP_LISTENER, httpRoute, openCluster, prefixRule, referenceGrant } from '../gateway-support.js';
@@ -37,7 +37,6 @@ let cluster: GatewayCluster;
 beforeAll(async () => {
   cluster = await openCluster(BASE);
 }, 60_000);
-afterAll(() => cluster.close());
 
 async function withStored(objects: object[], test: () => Promise<void> | void): Promise<void> {
   await cluster.store(...objects);
@@ -275,25 +274,17 @@ describe('traffic', () => {
 
 it("a route has to opt out of the operator's global authentication", async () => {
   const guarded = await openCluster(BASE, { externalAuth: { global: { url: 'http://auth.test/check' } } });
-  try {
-    expect((await guarded.review(tcpRoute('db'))).message).toContain('enable-global-auth');
-    const annotations = { 'rendergate.dev/enable-global-auth': 'false' };
-    expect(await guarded.review(tcpRoute('db', { annotations }))).toMatchObject({ allowed: true, warnings: [] });
-  } finally {
-    await guarded.close();
-  }
+  expect((await guarded.review(tcpRoute('db'))).message).toContain('enable-global-auth');
+  const annotations = { 'rendergate.dev/enable-global-auth': 'false' };
+  expect(await guarded.review(tcpRoute('db', { annotations }))).toMatchObject({ allowed: true, warnings: [] });
 }, 60_000);
 
 it('a quarantined route with source ranges keeps its listener and rejects its connections', async () => {
   const objects = [...BASE, tcpRoute('r'), tcpRoute('open', { age: 1 })];
   const small = await openCluster(objects, {}, undefined, undefined, { render: { maxInstanceBytes: 50_000 } });
-  try {
-    await small.store(tcpRoute('r', { annotations: allowing(4000) }));
-    expect(small.world.runtime.coordinator.quarantined).toHaveLength(1);
-    expect((await small.files()).get('streams.map')).toContain('tcproute:shop_r 1|1\n@shop_edge_db tcproute:shop_r\n');
-  } finally {
-    await small.close();
-  }
+  await small.store(tcpRoute('r', { annotations: allowing(4000) }));
+  expect(small.world.runtime.coordinator.quarantined).toHaveLength(1);
+  expect((await small.files()).get('streams.map')).toContain('tcproute:shop_r 1|1\n@shop_edge_db tcproute:shop_r\n');
 }, 60_000);
 
 it('a change executes as many instances with 200 routes as with 6, and keeps the check scoped', async () => {
