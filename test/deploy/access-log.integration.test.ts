@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { connect as connectHttp2 } from 'node:http2';
 import { connect } from 'node:net';
 import { connect as connectTls } from 'node:tls';
-import { beforeAll, describe, expect, it } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 import { freePorts } from '../support/free-ports.js';
 import { until } from '../support/until.js';
 import {
@@ -37,8 +37,6 @@ let site: LiveSite;
 let origin: Origin;
 let grpc: GrpcServer;
 let secure: GrpcServer;
-let objects: object[];
-let ca: string;
 let tcpPort = 0;
 let tlsPort = 0;
 
@@ -83,47 +81,45 @@ function handshake(port: number, servername: string): Promise<Line> {
 const get = (target: string, host = 'shop.test'): string =>
   `GET ${target} HTTP/1.1\r\nHost: ${host}\r\nConnection: close\r\n\r\n`;
 
-beforeAll(async () => {
-  const pair = await issue('shop', ['shop.test', 'pass.test']);
-  ca = pair.cert;
-  [site, origin, grpc, secure] = await Promise.all([
-    LiveSite.create(),
-    startOrigin('web'),
-    startGrpcServer('rpc'),
-    startGrpcServer('secure', pair),
-  ]);
-  [tcpPort = 0, tlsPort = 0] = await freePorts(2);
-  const compatible = { name: 'nginx', annotations: { 'rendergate.dev/compatibility': 'ingress-nginx' } };
-  const rules = [rule('shop.test', ['Prefix', '/', 'web'], ['Prefix', '/down', 'down'])];
-  const foreign = prefixRule('/', '', { backendRefs: [backendRef('api', { namespace: 'other' })] });
-  objects = [
-    ingressClass,
-    { ...ingressClass, metadata: compatible },
-    ...service('shop', 'web', origin.port),
-    ...service('shop', 'down'),
-    ...service('shop', 'rpc', grpc.port),
-    ...service('shop', 'secure', secure.port),
-    ...service('other', 'api', origin.port),
-    tlsSecret('shop/tls', pair),
-    ingress('shop', 'front', { rules }),
-    ingress('shop', 'tls', { rules: [rule('tls.test', ['Prefix', '/', 'web'])], tls: [{ secretName: 'tls' }] }),
-    ingress('shop', LONG, { rules: [rule('long.test', ['Prefix', '/', 'web'])] }),
-    ingress('shop', 'old', { ingressClassName: 'nginx', rules: [rule('old.test', ['Prefix', '/', 'web'])] }),
-    ingress('shop', 'pass', { rules: [rule('pass.test', ['Prefix', '/', 'secure'])] }, { 'ssl-passthrough': 'true' }),
-    gatewayClass,
-    gateway('shop', 'edge', [
-      { ...HTTP_LISTENER, port: site.ports.gateway },
-      tcpListener('tcp', tcpPort),
-      passthroughListener('tls', tlsPort),
-    ]),
-    referenceGrant('other', 'shop', { kind: 'HTTPRoute', namespace: 'shop' }, { kind: 'Service' }),
-    httpRoute('shop', LONG, { hostnames: ['route.test'], rules: [foreign] }),
-    grpcRoute('shop', 'calls', { hostnames: ['rpc.test'], rules: [{ backendRefs: [backendRef('rpc')] }] }),
-    tcpRoute('plain', { on: ['tcp'], to: ['web'] }),
-    tlsRoute('sni', ['pass.test'], { on: ['tls'], to: ['secure'] }),
-  ];
-  await site.start(await site.render(objects, { ...SETTINGS, defaultCertificate: 'shop/tls' }));
-}, 120_000);
+const pair = await issue('shop', ['shop.test', 'pass.test']);
+const ca = pair.cert;
+[site, origin, grpc, secure] = await Promise.all([
+  LiveSite.create(),
+  startOrigin('web'),
+  startGrpcServer('rpc'),
+  startGrpcServer('secure', pair),
+]);
+[tcpPort = 0, tlsPort = 0] = await freePorts(2);
+const compatible = { name: 'nginx', annotations: { 'rendergate.dev/compatibility': 'ingress-nginx' } };
+const rules = [rule('shop.test', ['Prefix', '/', 'web'], ['Prefix', '/down', 'down'])];
+const foreign = prefixRule('/', '', { backendRefs: [backendRef('api', { namespace: 'other' })] });
+const objects = [
+  ingressClass,
+  { ...ingressClass, metadata: compatible },
+  ...service('shop', 'web', origin.port),
+  ...service('shop', 'down'),
+  ...service('shop', 'rpc', grpc.port),
+  ...service('shop', 'secure', secure.port),
+  ...service('other', 'api', origin.port),
+  tlsSecret('shop/tls', pair),
+  ingress('shop', 'front', { rules }),
+  ingress('shop', 'tls', { rules: [rule('tls.test', ['Prefix', '/', 'web'])], tls: [{ secretName: 'tls' }] }),
+  ingress('shop', LONG, { rules: [rule('long.test', ['Prefix', '/', 'web'])] }),
+  ingress('shop', 'old', { ingressClassName: 'nginx', rules: [rule('old.test', ['Prefix', '/', 'web'])] }),
+  ingress('shop', 'pass', { rules: [rule('pass.test', ['Prefix', '/', 'secure'])] }, { 'ssl-passthrough': 'true' }),
+  gatewayClass,
+  gateway('shop', 'edge', [
+    { ...HTTP_LISTENER, port: site.ports.gateway },
+    tcpListener('tcp', tcpPort),
+    passthroughListener('tls', tlsPort),
+  ]),
+  referenceGrant('other', 'shop', { kind: 'HTTPRoute', namespace: 'shop' }, { kind: 'Service' }),
+  httpRoute('shop', LONG, { hostnames: ['route.test'], rules: [foreign] }),
+  grpcRoute('shop', 'calls', { hostnames: ['rpc.test'], rules: [{ backendRefs: [backendRef('rpc')] }] }),
+  tcpRoute('plain', { on: ['tcp'], to: ['web'] }),
+  tlsRoute('sni', ['pass.test'], { on: ['tls'], to: ['secure'] }),
+];
+await site.start(await site.render(objects, { ...SETTINGS, defaultCertificate: 'shop/tls' }));
 
 describe('the request ID', () => {
   it.each([

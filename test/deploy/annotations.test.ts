@@ -10,6 +10,7 @@ import type { ReviewRender } from '../../src/render/protocol/messages.js';
 import { renderReview, rootedHost } from '../support/rooted-host.js';
 import { ANNOTATION_ROWS, ANNOTATIONS_PAGE, annotationsPage } from '../../scripts/generate/annotations-page.js';
 import { ingress, ingressClass, rule, service } from '../support/objects.js';
+import { stored as changeOf } from './cluster.js';
 
 const scratch = makeScratch('rg-annotations-');
 
@@ -54,8 +55,7 @@ it('every example changes its backend or gets a warning, and passes haproxy -c a
 describe('an invalid value', () => {
   let host: RenderHost;
   beforeAll(async () => {
-    const text = JSON.stringify(ingressClass);
-    host = await rootedHost(loadConfig(config), [{ alias: 'ingressclasses', namespace: '', name: 'haproxy', text }]);
+    host = await rootedHost(loadConfig(config), [changeOf(ingressClass)]);
   });
   afterAll(() => host.close());
 

@@ -2,6 +2,7 @@ import { expect, it } from '@jest/globals';
 
 import { createHaproxyChecker } from '../../src/check/haproxy-checker.js';
 import { findHaproxy } from '../cases/checker-shim.js';
+import { closeAtEnd } from '../support/cleanup.js';
 import { makeCa, sign } from '../support/client-pairs.js';
 import { PASSED, ScriptedChecker } from '../support/scripted-checker.js';
 import { caBundle, clientCertificate, reasonsOf, tlsPolicy } from './backend-tls-objects.js';
@@ -31,19 +32,15 @@ it.each<[string, object[], object[], boolean]>([
     const { check } = shippedWith();
     const command = ['env', 'SSL_CERT_DIR=/nonexistent', findHaproxy() ?? 'haproxy', ...check.command.slice(1)];
     const checker = createHaproxyChecker({ settings: { ...check, command, timeoutMs: 60_000 } });
+    closeAtEnd(() => checker.close());
     const cluster = await openCluster([...BASE, ...first], { nbthread: 1, backendProfiles }, checker);
-    try {
-      if (later.length > 0) await cluster.store(...later);
-      // Versions before 3.4 may accept the configuration, and then trust nobody.
-      const { quarantined } = cluster.world.runtime.coordinator;
-      expect(quarantined.filter(({ alias }) => alias !== 'backendtlspolicies')).toEqual([]);
-      const config = (await cluster.files()).get('haproxy.cfg');
-      expect(config).toMatch(/ 127.0.0.1:8080$/m);
-      expect(config).not.toMatch(/ 127.0.0.1:8443$/m);
-    } finally {
-      await cluster.close();
-      await checker.close();
-    }
+    if (later.length > 0) await cluster.store(...later);
+    // Versions before 3.4 may accept the configuration, and then trust nobody.
+    const { quarantined } = cluster.world.runtime.coordinator;
+    expect(quarantined.filter(({ alias }) => alias !== 'backendtlspolicies')).toEqual([]);
+    const config = (await cluster.files()).get('haproxy.cfg');
+    expect(config).toMatch(/ 127.0.0.1:8080$/m);
+    expect(config).not.toMatch(/ 127.0.0.1:8443$/m);
   },
   60_000,
 );

@@ -1,3 +1,4 @@
+import { configMap } from '../support/objects.js';
 import { GATEWAY_GROUP } from './gateway-objects.js';
 import type { GatewayCluster } from './gateway-support.js';
 
@@ -6,7 +7,7 @@ export const HOSTNAME = 'api.internal.test';
 export const caRef = (name: string, kind = 'ConfigMap'): object => ({ group: '', kind, name });
 
 export function caBundle(name: string, pem: string): object {
-  return { apiVersion: 'v1', kind: 'ConfigMap', metadata: { namespace: 'shop', name }, data: { 'ca.crt': pem } };
+  return configMap(`shop/${name}`, { 'ca.crt': pem });
 }
 
 /** A policy in `shop` for the Service of the same name. By default it verifies HOSTNAME with the ConfigMap `ca`. */

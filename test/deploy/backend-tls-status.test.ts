@@ -1,4 +1,4 @@
-import { beforeAll, describe, expect, it } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 
 import { makeCa, sign } from '../support/client-pairs.js';
 import { caBundle, caRef, clientCertificate, HOSTNAME, reasonsOf, target, tlsPolicy } from './backend-tls-objects.js';
@@ -8,7 +8,6 @@ import {
   deleted,
   gateway,
   gatewayClass,
-  type GatewayCluster,
   HTTP_LISTENER,
   httpRoute,
   openCluster,
@@ -25,19 +24,15 @@ const created = (year: number): object => ({ creationTimestamp: `${year}-01-01T0
 const dns = (hostname: string): object => ({ type: 'Hostname', hostname });
 const spiffe = { type: 'URI', uri: 'spiffe://cluster.local/ns/shop/sa/api' };
 
-let cluster: GatewayCluster;
-
-beforeAll(async () => {
-  const objects = [
-    ...[gatewayClass, gateway('shop', 'edge', [OPEN_LISTENER]), route],
-    ...[...service('shop', 'api', 8443), ...service('shop', 'web', 8080)],
-    ...[caBundle('ca', ca.cert), caBundle('empty', '')],
-    ...[tlsSecret('shop/client', client), tlsSecret('pki/client', client)],
-    tlsSecret('shop/mismatched', { ...client, key: ca.key }),
-  ];
-  cluster = await openCluster(objects, {
-    gateway: { useListenerPorts: false, service: { selector: { app: 'haproxy' } } },
-  });
+const objects = [
+  ...[gatewayClass, gateway('shop', 'edge', [OPEN_LISTENER]), route],
+  ...[...service('shop', 'api', 8443), ...service('shop', 'web', 8080)],
+  ...[caBundle('ca', ca.cert), caBundle('empty', '')],
+  ...[tlsSecret('shop/client', client), tlsSecret('pki/client', client)],
+  tlsSecret('shop/mismatched', { ...client, key: ca.key }),
+];
+const cluster = await openCluster(objects, {
+  gateway: { useListenerPorts: false, service: { selector: { app: 'haproxy' } } },
 });
 
 /** Stores the objects for the time of a test. */

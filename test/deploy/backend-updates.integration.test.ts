@@ -5,7 +5,7 @@ import { beforeEach, describe, expect, it } from '@jest/globals';
 import { listen } from '../support/listen.js';
 import { until } from '../support/until.js';
 import { LiveSite } from './live-site.js';
-import { ingress, ingressClass, rule, secret, service } from '../support/objects.js';
+import { ingress, ingressClass, rule, secret, serviceWithPods } from '../support/objects.js';
 import { send } from './site.js';
 import { issue } from './tls-objects.js';
 
@@ -13,14 +13,6 @@ const CANARY = { canary: 'true', 'canary-weight': '100' };
 
 const hosted = (name: string, host: string, target: string, annotations = {}): object =>
   ingress('shop', name, { rules: [rule(host, ['Prefix', '/', target])] }, annotations);
-
-function serviceWith(name: string, ports: readonly number[]): object[] {
-  const slices = ports.map((port) => {
-    const metadata = { namespace: 'shop', name: `${name}-${port}`, labels: { 'kubernetes.io/service-name': name } };
-    return { ...service('shop', name, port)[1], metadata };
-  });
-  return [...service('shop', name), ...slices];
-}
 
 describe('a running backend', () => {
   let site: LiveSite;
@@ -39,8 +31,8 @@ describe('a running backend', () => {
     const version = (ports: readonly number[], more: readonly object[] = [], annotations = {}) =>
       site.render([
         ingressClass,
-        ...serviceWith('main', []),
-        ...serviceWith('next', ports),
+        ...serviceWithPods('shop', 'main', []),
+        ...serviceWithPods('shop', 'next', ports),
         hosted('main', 'web.test', 'main', annotations),
         hosted('canary', 'web.test', 'next', CANARY),
         ...more,
@@ -88,8 +80,8 @@ describe('a running backend', () => {
         [
           ingressClass,
           secret('shop/ca', { 'ca.crt': right.cert + wrong.cert }),
-          ...serviceWith('empty', []),
-          ...Object.entries(ports).flatMap(([name, both]) => serviceWith(name, both.slice(at, at + 1))),
+          ...serviceWithPods('shop', 'empty', []),
+          ...Object.entries(ports).flatMap(([name, both]) => serviceWithPods('shop', name, both.slice(at, at + 1))),
           ...ingresses,
         ],
         { defaults },

@@ -7,7 +7,7 @@ import { makeCa, sign } from '../support/client-pairs.js';
 import { makeScratch } from '../support/scratch.js';
 import { renderChecked } from './cluster.js';
 import { ingressClass, secret, service, tlsSecret } from '../support/objects.js';
-import { openSite, type Site } from './site.js';
+import { openSite } from './site.js';
 import { issue, tlsIngress } from './tls-objects.js';
 
 const RSA_ONLY = 'rsa_pss_rsae_sha256:rsa_pkcs1_sha256';
@@ -42,10 +42,7 @@ const cluster = async (port: number): Promise<object[]> => [
   ...service('shop', 'web', port),
 ];
 
-let site: Site;
-beforeAll(async () => {
-  site = await openSite(await cluster(8001), [], {}, { defaultCertificate: 'edge/default' });
-}, 60_000);
+const site = await openSite(await cluster(8001), [], {}, { defaultCertificate: 'edge/default' });
 
 test.each<{ servername: string; label: string; sigalgs?: string }>([
   { servername: 'own.wild.test', label: 'rsa' },

@@ -6,9 +6,18 @@ import { text } from 'node:stream/consumers';
 import { connect, type ConnectionOptions } from 'node:tls';
 import { makeCa, type Pair, sign } from '../support/client-pairs.js';
 import { makeScratch } from '../support/scratch.js';
-import { ingress, ingressClass, nginxAnnotations, rule, secret, service, tlsSecret } from '../support/objects.js';
+import {
+  compatibleClassNamed,
+  ingress,
+  ingressClass,
+  nginxAnnotations,
+  rule,
+  secret,
+  service,
+  tlsSecret,
+} from '../support/objects.js';
 import { type Seen, startOrigin } from './origin.js';
-import { openSite, type Site } from './site.js';
+import { openSite } from './site.js';
 import { issue, tlsIngress } from './tls-objects.js';
 
 const [ca, otherCa] = [await makeCa('ca'), await makeCa('ca')];
@@ -41,37 +50,34 @@ function nginx(name: string, values: Record<string, string>, spec: object = {}):
   return ingress('shop', name, own, nginxAnnotations(values));
 }
 
-let site: Site;
-beforeAll(async () => {
-  const objects = [
-    ingressClass,
-    { ...ingressClass, metadata: { name: 'nginx', annotations: { 'rendergate.dev/compatibility': 'ingress-nginx' } } },
-    ...service('shop', 'web', origin.port),
-    ...service('other', 'web', origin.port),
-    secret('shop/ca', { 'ca.crt': ca.cert }),
-    secret('shop/crl', { 'ca.crt': ca.cert, 'ca.crl': revoke(orders) }),
-    secret('other/ca', { 'ca.crt': otherCa.cert }),
-    tlsSecret('shop/tls', await issue('shop', ['*.test', 'own.wild.test'])),
-    tlsSecret('other/tls', await issue('other', ['*.wild.test'], { rsa: true })),
-    tlsIngress('other/wild', ['*.wild.test', 'taken.test'], ['tls'], { 'auth-tls-secret': 'ca' }),
-    tlsIngress('shop/own', ['own.wild.test'], ['tls'], AUTH),
-    tlsIngress('shop/below', ['below.wild.test'], [], AUTH),
-    tlsIngress('shop/bare', ['bare.test'], [{}], AUTH),
-    nginx('on', { ...AUTH, 'auth-tls-verify-depth': '1', 'server-alias': 'alias.test' }),
-    nginx('sibling', {}, { rules: [rule('on.test', ['Prefix', '/sibling', 'web'])] }),
-    nginx('taken', AUTH, { rules: [rule('taken.test', ['Prefix', '/shop', 'web'])] }),
-    nginx('missing', { 'auth-tls-secret': 'shop/missing' }),
-    nginx('crl', { 'auth-tls-secret': 'shop/crl' }),
-    nginx('off', { ...AUTH, 'auth-tls-verify-client': 'off' }),
-    nginx('optional', { ...AUTH, 'auth-tls-verify-client': 'optional' }),
-    nginx('any', { ...AUTH, 'auth-tls-verify-client': 'optional_no_ca' }),
-    nginx('cn', { ...AUTH, 'auth-tls-match-cn': 'CN=(billing|audit)$' }),
-    nginx('page', { ...AUTH, 'auth-tls-error-page': 'https://help.test/a%20b' }),
-    nginx('pass', { ...AUTH, 'auth-tls-pass-certificate-to-upstream': 'true' }),
-  ];
-  // With both settings, the handshake refuses nobody, so the backends have to.
-  site = await openSite(objects, [], {}, { deferClientCertificateErrors: true, defaultCertificate: 'shop/tls' });
-}, 60_000);
+const objects = [
+  ingressClass,
+  compatibleClassNamed('nginx'),
+  ...service('shop', 'web', origin.port),
+  ...service('other', 'web', origin.port),
+  secret('shop/ca', { 'ca.crt': ca.cert }),
+  secret('shop/crl', { 'ca.crt': ca.cert, 'ca.crl': revoke(orders) }),
+  secret('other/ca', { 'ca.crt': otherCa.cert }),
+  tlsSecret('shop/tls', await issue('shop', ['*.test', 'own.wild.test'])),
+  tlsSecret('other/tls', await issue('other', ['*.wild.test'], { rsa: true })),
+  tlsIngress('other/wild', ['*.wild.test', 'taken.test'], ['tls'], { 'auth-tls-secret': 'ca' }),
+  tlsIngress('shop/own', ['own.wild.test'], ['tls'], AUTH),
+  tlsIngress('shop/below', ['below.wild.test'], [], AUTH),
+  tlsIngress('shop/bare', ['bare.test'], [{}], AUTH),
+  nginx('on', { ...AUTH, 'auth-tls-verify-depth': '1', 'server-alias': 'alias.test' }),
+  nginx('sibling', {}, { rules: [rule('on.test', ['Prefix', '/sibling', 'web'])] }),
+  nginx('taken', AUTH, { rules: [rule('taken.test', ['Prefix', '/shop', 'web'])] }),
+  nginx('missing', { 'auth-tls-secret': 'shop/missing' }),
+  nginx('crl', { 'auth-tls-secret': 'shop/crl' }),
+  nginx('off', { ...AUTH, 'auth-tls-verify-client': 'off' }),
+  nginx('optional', { ...AUTH, 'auth-tls-verify-client': 'optional' }),
+  nginx('any', { ...AUTH, 'auth-tls-verify-client': 'optional_no_ca' }),
+  nginx('cn', { ...AUTH, 'auth-tls-match-cn': 'CN=(billing|audit)$' }),
+  nginx('page', { ...AUTH, 'auth-tls-error-page': 'https://help.test/a%20b' }),
+  nginx('pass', { ...AUTH, 'auth-tls-pass-certificate-to-upstream': 'true' }),
+];
+// With both settings, the handshake refuses nobody, so the backends have to.
+const site = await openSite(objects, [], {}, { deferClientCertificateErrors: true, defaultCertificate: 'shop/tls' });
 
 /** Every request brings forged headers. */
 async function get(url: string, options: ConnectionOptions = {}) {

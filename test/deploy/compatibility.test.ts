@@ -1,10 +1,8 @@
 import { readFileSync } from 'node:fs';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { afterAll, describe, expect, it } from '@jest/globals';
 
 import { loadConfig } from '../../src/config/load-config.js';
-import type { RenderHost } from '../../src/render/host/render-host.js';
 import type { ReviewRender } from '../../src/render/protocol/messages.js';
-import type { ObjectChange } from '../../src/render/protocol/objects.js';
 import { rendergate, documents, manifests } from '../cli/run-cli.js';
 import { SHIPPED_CONFIG } from '../support/project.js';
 import { renderReview, rootedHost } from '../support/rooted-host.js';
@@ -12,6 +10,7 @@ import { makeScratch } from '../support/scratch.js';
 import { ANNOTATION_ROWS } from '../../scripts/generate/annotations-page.js';
 import { COMPATIBILITY_PAGE, compatibilityPage } from '../../scripts/generate/compatibility-page.js';
 import { loadModule } from '../../scripts/generate/load-module.js';
+import { stored as change } from './cluster.js';
 import { annotated, compatibleClass, NGINX } from './foreign-objects.js';
 import { ingressClass, rule, service } from '../support/objects.js';
 import { openSite } from './site.js';
@@ -20,24 +19,18 @@ const AUTH_URL = { [`${NGINX}auth-url`]: 'https://login.example.com' };
 const RANGE = { [`${NGINX}whitelist-source-range`]: '192.0.2.0/24' };
 const SOLVER = { [`${NGINX}whitelist-source-range`]: '0.0.0.0/0,::/0' };
 
-function change(alias: string, object: object): ObjectChange {
-  const { namespace = '', name } = (object as { metadata: { namespace?: string; name: string } }).metadata;
-  return { alias, namespace, name, text: JSON.stringify(object) };
-}
-
 const config = loadConfig(SHIPPED_CONFIG);
 const stored = [
-  ...[ingressClass, compatibleClass].map((one) => change('ingressclasses', one)),
-  ...service('shop', 'web').map((one) => change('services', one)),
-  change('ingresses', annotated('stored', AUTH_URL)),
-  change('ingresses', annotated('internal', RANGE, 'compatible')),
+  ...[ingressClass, compatibleClass].map(change),
+  ...service('shop', 'web').map(change),
+  change(annotated('stored', AUTH_URL)),
+  change(annotated('internal', RANGE, 'compatible')),
 ];
 const scratch = makeScratch('rg-compatibility-');
-let host: RenderHost;
-beforeAll(async () => void (host = await rootedHost(config, stored)));
+const host = await rootedHost(config, stored);
 afterAll(() => host.close());
 
-const review = (object: object): Promise<ReviewRender> => renderReview(host, change('ingresses', object));
+const review = (object: object): Promise<ReviewRender> => renderReview(host, change(object));
 const deniedFor = (key: string, details: object = {}): Record<string, unknown> => ({
   kind: 'fault',
   faults: [{ field: `metadata.annotations["${key}"]`, ...details }],
@@ -98,7 +91,7 @@ describe('an access rule that is not enforced', () => {
   });
 
   it('keeps a class from opting out while an Ingress relies on it', async () => {
-    const plain = change('ingressclasses', { ...ingressClass, metadata: { name: 'compatible' } });
+    const plain = change({ ...ingressClass, metadata: { name: 'compatible' } });
     expect(await renderReview(host, plain)).toMatchObject({ faults: [{ object: { name: 'internal' } }] });
   });
 
@@ -112,7 +105,7 @@ describe('an access rule that is not enforced', () => {
   it('is a warning if the operator says so', async () => {
     const extraContext = { ...config.extraContext, unsupportedAccessRules: 'warn' };
     const lenient = await rootedHost({ ...config, extraContext }, stored);
-    const reply = renderReview(lenient, change('ingresses', annotated('web', AUTH_URL))).finally(() => lenient.close());
+    const reply = renderReview(lenient, change(annotated('web', AUTH_URL))).finally(() => lenient.close());
     expect(await reply).toMatchObject({ warnings: [expect.stringContaining('auth-url is not enforced')] });
   });
 
@@ -128,7 +121,7 @@ describe('an access rule that is not enforced', () => {
     );
     const site = await openSite([ingressClass, ...service('shop', 'web'), ...ingresses]);
     const requests = Object.keys(paths).map((path) => site.ask({ host: 'example.com', path: `/${path}` }));
-    const answers = await Promise.all(requests).finally(() => site.close());
+    const answers = await Promise.all(requests);
     // The Service has no endpoints, so a request that is let through gets a 503.
     expect(answers.map(({ status }) => status)).toEqual([503, 403, 403, 403]);
   });

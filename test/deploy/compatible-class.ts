@@ -1,9 +1,6 @@
-import { ingress, ingressClass, rule } from '../support/objects.js';
+import { compatibleClassNamed, ingress, nginxAnnotations, rule } from '../support/objects.js';
 
-export const compatibleClass = {
-  ...ingressClass,
-  metadata: { name: 'nginx', annotations: { 'rendergate.dev/compatibility': 'ingress-nginx' } },
-};
+export const compatibleClass = compatibleClassNamed('nginx');
 
 /** An Ingress of that class in the namespace shop, which sends the host NAME.test to a Service. */
 export function compatibleIngress(
@@ -12,10 +9,6 @@ export function compatibleIngress(
   values: Readonly<Record<string, string>> = {},
   spec: object = {},
 ): object {
-  const entries = Object.entries(values).map(([key, value]) => [`nginx.ingress.kubernetes.io/${key}`, value]);
   const rules = [rule(`${name}.test`, ['Prefix', '/', service])];
-  return {
-    ...ingress('shop', name, { ingressClassName: 'nginx', rules, ...spec }),
-    metadata: { namespace: 'shop', name, annotations: Object.fromEntries(entries) },
-  };
+  return ingress('shop', name, { ingressClassName: 'nginx', rules, ...spec }, nginxAnnotations(values));
 }

@@ -1,6 +1,7 @@
 import { createServer } from 'node:http';
-import { beforeAll, expect, it } from '@jest/globals';
+import { expect, it } from '@jest/globals';
 import { createHaproxyChecker } from '../../src/check/haproxy-checker.js';
+import { closeAtEnd } from '../support/cleanup.js';
 import { listen } from '../support/listen.js';
 import {
   gateway,
@@ -34,17 +35,14 @@ const snippets = {
 const origin = createServer(({ headers }, response) =>
   response.writeHead(200, { seen: `${headers['x-frontend']}, ${headers['x-backend']}` }).end(),
 );
-let site;
 
-beforeAll(async () => {
-  const objects = [
-    ...[ingressClass, gatewayClass, ...service('shop', 'web', await listen(origin))],
-    ingress('shop', 'web', { rules: [rule('shop.test', ['Prefix', '/', 'web'])] }),
-    gateway('shop', 'edge', [HTTP_LISTENER]),
-    httpRoute('shop', 'web', { rules: [prefixRule('/', 'web')] }),
-  ];
-  site = await openGatewaySite(objects, {}, { snippets });
-});
+const objects = [
+  ...[ingressClass, gatewayClass, ...service('shop', 'web', await listen(origin))],
+  ingress('shop', 'web', { rules: [rule('shop.test', ['Prefix', '/', 'web'])] }),
+  gateway('shop', 'edge', [HTTP_LISTENER]),
+  httpRoute('shop', 'web', { rules: [prefixRule('/', 'web')] }),
+];
+const site = await openGatewaySite(objects, {}, { snippets });
 
 it.each([
   ['an Ingress', () => site.ingressPort, 'http/north, shop_web_web_80 Ingress web 80'],
@@ -56,6 +54,7 @@ it.each([
 
 it('denies the object for which HAProxy refuses a backend line, and admits others', async () => {
   const checker = createHaproxyChecker({ settings: shippedWith().check });
+  closeAtEnd(() => checker.close());
   const cluster = await openCluster([ingressClass, ...service('shop', 'web', 8001)], {}, checker, undefined, {
     snippets: { 'extra-backend': { template: 'timeout queue <%= args.object.metadata.labels.queue %>' } },
   });
@@ -63,12 +62,7 @@ it('denies the object for which HAProxy refuses a backend line, and admits other
     const object = ingress('shop', 'web', { rules: [rule('shop.test', ['Prefix', '/', 'web'])] });
     return { ...object, metadata: { ...object.metadata, labels: { queue } } };
   };
-  try {
-    const denied = await cluster.review(labelled('soon'));
-    expect(denied).toMatchObject({ allowed: false, message: expect.stringContaining('metadata.labels.queue') });
-    expect(await cluster.review(labelled('5s'))).toMatchObject({ allowed: true });
-  } finally {
-    await cluster.close();
-    await checker.close();
-  }
+  const denied = await cluster.review(labelled('soon'));
+  expect(denied).toMatchObject({ allowed: false, message: expect.stringContaining('metadata.labels.queue') });
+  expect(await cluster.review(labelled('5s'))).toMatchObject({ allowed: true });
 });

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 
 import { backendRef, gateway, gatewayClass, type GatewaySite, httpRoute, openGatewaySite } from './gateway-support.js';
 import { ingress, rule, service } from '../support/objects.js';
-import { type Origin, startOrigin } from './origin.js';
+import { startOrigin } from './origin.js';
 import { type Ask, send, TRUSTED_PROXY } from './site.js';
 
 const SEED = Number(process.env['FAST_PATH_SEED'] ?? 1);
@@ -117,10 +117,7 @@ const SPEC = {
   },
 };
 
-let origins: Origin[];
-beforeAll(async () => {
-  origins = await Promise.all(SERVICES.map(startOrigin));
-});
+const origins = await Promise.all(SERVICES.map(startOrigin));
 
 async function answers(site: GatewaySite, ask: Ask): Promise<{ status: number; text: string }[]> {
   const both = await Promise.all([send(ask, site.ingressPort), site.ask('shop/edge', ask)]);
@@ -135,20 +132,16 @@ test.each([
   async (_, trustedProxies) => {
     const objects = [...OBJECTS, ...origins.flatMap(({ port }, at) => service('shop', SERVICES[at] ?? '', port))];
     const sites: GatewaySite[] = [];
-    try {
-      for (const edit of [undefined, withoutShortcuts])
-        sites.push(await openGatewaySite(objects, { trustedProxies }, SPEC, edit));
-      expect(sites[0]?.files.get('httproutes.map')).toMatch(/^~a\.test@\S+\/a\/ \d+\|\/a\|:DELETE%0D/m);
-      const outcomes = new Set<unknown>();
-      for (const ask of requests) {
-        const [fast, slow = []] = await Promise.all(sites.map((site) => answers(site, ask)));
-        expect({ ask, answers: fast }).toEqual({ ask, answers: slow });
-        for (const { status, text } of slow) outcomes.add(/^\{"origin":"(\w+)"/.exec(text)?.[1] ?? status);
-      }
-      expect([...outcomes]).toEqual(expect.arrayContaining([400, 404, ...SERVICES]));
-    } finally {
-      await Promise.all(sites.map((site) => site.close()));
+    for (const edit of [undefined, withoutShortcuts])
+      sites.push(await openGatewaySite(objects, { trustedProxies }, SPEC, edit));
+    expect(sites[0]?.files.get('httproutes.map')).toMatch(/^~a\.test@\S+\/a\/ \d+\|\/a\|:DELETE%0D/m);
+    const outcomes = new Set<unknown>();
+    for (const ask of requests) {
+      const [fast, slow = []] = await Promise.all(sites.map((site) => answers(site, ask)));
+      expect({ ask, answers: fast }).toEqual({ ask, answers: slow });
+      for (const { status, text } of slow) outcomes.add(/^\{"origin":"(\w+)"/.exec(text)?.[1] ?? status);
     }
+    expect([...outcomes]).toEqual(expect.arrayContaining([400, 404, ...SERVICES]));
   },
   120_000,
 );

@@ -5,6 +5,7 @@ import { connect as connectHttp2 } from 'node:http2';
 import { connect } from 'node:net';
 import { buffer, text } from 'node:stream/consumers';
 import { beforeAll, describe, expect, it } from '@jest/globals';
+import { closeAtEnd } from '../support/cleanup.js';
 import { freePorts } from '../support/free-ports.js';
 import { listen } from '../support/listen.js';
 import { compatibleClass, compatibleIngress } from './compatible-class.js';
@@ -24,22 +25,19 @@ const origin = createServer({ maxHeaderSize }, (incoming, response) => {
 const native = (name: string, annotations = {}): object =>
   ingress('shop', name, { rules: [rule(`${name}.test`, ['Prefix', '/', 'web'])] }, annotations);
 
-let objects: object[];
-beforeAll(async () => {
-  objects = [
-    ...[ingressClass, compatibleClass, ...service('shop', 'web', await listen(origin))],
-    tlsSecret('shop/tls', await issue('site', ['secure.test'])),
-    ingress('shop', 'any', { rules: [rule(undefined, ['Prefix', '/', 'web'])] }),
-    compatibleIngress('plain', 'web'),
-    compatibleIngress('secure', 'web', { 'proxy-buffer-size': '32k' }, { tls: [{ secretName: 'tls' }] }),
-    compatibleIngress('forced', 'web', { 'force-ssl-redirect': 'true' }),
-    compatibleIngress('limited', 'web', { 'proxy-body-size': '20k' }),
-    native('native'),
-    native('headers', { 'proxy-headers': 'true' }),
-    native('large', { 'body-size-max': '1m' }),
-    native('strict', { 'body-size-max': '1m', 'body-length-required': 'true' }),
-  ];
-});
+const objects = [
+  ...[ingressClass, compatibleClass, ...service('shop', 'web', await listen(origin))],
+  tlsSecret('shop/tls', await issue('site', ['secure.test'])),
+  ingress('shop', 'any', { rules: [rule(undefined, ['Prefix', '/', 'web'])] }),
+  compatibleIngress('plain', 'web'),
+  compatibleIngress('secure', 'web', { 'proxy-buffer-size': '32k' }, { tls: [{ secretName: 'tls' }] }),
+  compatibleIngress('forced', 'web', { 'force-ssl-redirect': 'true' }),
+  compatibleIngress('limited', 'web', { 'proxy-body-size': '20k' }),
+  native('native'),
+  native('headers', { 'proxy-headers': 'true' }),
+  native('large', { 'body-size-max': '1m' }),
+  native('strict', { 'body-size-max': '1m', 'body-length-required': 'true' }),
+];
 
 describe('with a compatible class', () => {
   let site: GatewaySite;
@@ -97,17 +95,14 @@ describe('with a compatible class', () => {
   it('takes them over HTTP/2, with a header for each cookie', async () => {
     const options = { servername: 'secure.test', rejectUnauthorized: false, maxSendHeaderBlockLength: maxHeaderSize };
     const client = connectHttp2(`https://127.0.0.1:${https}`, options);
-    try {
-      const cookie = Array.from({ length: 160 }, (_, i) => `c${i}=`.padEnd(200, 'v'));
-      const stream = client.request({ ':authority': 'secure.test', cookie, 'x-cookies': 32 });
-      const [headers] = (await once(stream, 'response')) as [IncomingHttpHeaders];
-      expect([headers[':status'], headers['set-cookie']?.length]).toEqual([200, 32]);
-      expect(JSON.parse(await text(stream))).toMatchObject({
-        headers: { cookie: cookie.join('; '), 'x-scheme': 'https' },
-      });
-    } finally {
-      client.destroy();
-    }
+    closeAtEnd(() => client.destroy());
+    const cookie = Array.from({ length: 160 }, (_, i) => `c${i}=`.padEnd(200, 'v'));
+    const stream = client.request({ ':authority': 'secure.test', cookie, 'x-cookies': 32 });
+    const [headers] = (await once(stream, 'response')) as [IncomingHttpHeaders];
+    expect([headers[':status'], headers['set-cookie']?.length]).toEqual([200, 32]);
+    expect(JSON.parse(await text(stream))).toMatchObject({
+      headers: { cookie: cookie.join('; '), 'x-scheme': 'https' },
+    });
   });
 
   it.each([

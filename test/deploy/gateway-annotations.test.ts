@@ -267,11 +267,7 @@ describe('traffic', () => {
 
   it("unsupportedAccessRules: warn ignores only other controllers' annotations", async () => {
     const lenient = await open({ unsupportedAccessRules: 'warn' });
-    try {
-      const answers = await Promise.all(['/foreign', '/unsupported', '/ranges'].map((path) => ask(path, {}, lenient)));
-      expect(answers.map(({ status }) => status)).toEqual([200, 403, 403]);
-    } finally {
-      await lenient.close();
-    }
+    const answers = await Promise.all(['/foreign', '/unsupported', '/ranges'].map((path) => ask(path, {}, lenient)));
+    expect(answers.map(({ status }) => status)).toEqual([200, 403, 403]);
   });
 });

@@ -2,12 +2,11 @@ import { once } from 'node:events';
 import { connect } from 'node:http2';
 import { json } from 'node:stream/consumers';
 
+import { closeAtEnd } from '../support/cleanup.js';
 import {
   backendRef,
   gateway,
   gatewayClass,
-  type GatewayCluster,
-  type GatewaySite,
   HTTP_LISTENER,
   httpRoute,
   openCluster,
@@ -15,7 +14,7 @@ import {
   prefixRule,
 } from './gateway-support.js';
 import { service, tlsSecret } from '../support/objects.js';
-import { type Origin, type Seen, startOrigin } from './origin.js';
+import { type Seen, startOrigin } from './origin.js';
 import { issue } from './tls-objects.js';
 
 const CHALLENGE = '/.well-known/acme-challenge/a_B-1';
@@ -55,56 +54,50 @@ const rewrite = (replacePrefixMatch: string): object => ({
   ],
 });
 
-let site: GatewaySite;
-let cluster: GatewayCluster;
-let origins: Origin[];
-
-beforeAll(async () => {
-  origins = await Promise.all(['web', 'other'].map(startOrigin));
-  const services = [...service('shop', 'web', origins[0]?.port), ...service('shop', 'other', origins[1]?.port)];
-  const pending = { parentRefs: [{ name: 'pending', sectionName: 'http' }], hostnames: ['a.test'] };
-  cluster = await openCluster([gatewayClass, gateway('shop', 'edge'), ...services]);
-  site = await openGatewaySite([
-    gatewayClass,
-    ...services,
-    tlsSecret('shop/tls', await issue('edge', ['a.test'])),
-    gateway('shop', 'edge', [HTTP_LISTENER, https({ name: 'tls' })]),
-    httpRoute('shop', 'exact', { rules: [...PATHS, '/v', '/dir/'].map(exact) }),
-    httpRoute('shop', 'prefix', { rules: PATHS.map((path) => prefixRule(path, 'web', rewrite('/new'))) }),
-    httpRoute('shop', 'more', {
-      rules: [
-        { matches: [{ path: { value: '/go' } }], ...redirect({ scheme: 'https' }) },
-        prefixRule('/strip/', 'web', rewrite('/')),
-        {
-          matches: [
-            {
-              path: { value: '/h2' },
-              headers: [{ name: 'X-Env', value: ' a, b ' }],
-              queryParams: [{ name: 'q', value: '1' }],
-            },
-          ],
-          backendRefs: [backendRef('web')],
-          ...rewrite('/new'),
-        },
-      ],
+const origins = await Promise.all(['web', 'other'].map(startOrigin));
+const services = [...service('shop', 'web', origins[0]?.port), ...service('shop', 'other', origins[1]?.port)];
+const pending = { parentRefs: [{ name: 'pending', sectionName: 'http' }], hostnames: ['a.test'] };
+const cluster = await openCluster([gatewayClass, gateway('shop', 'edge'), ...services]);
+const site = await openGatewaySite([
+  gatewayClass,
+  ...services,
+  tlsSecret('shop/tls', await issue('edge', ['a.test'])),
+  gateway('shop', 'edge', [HTTP_LISTENER, https({ name: 'tls' })]),
+  httpRoute('shop', 'exact', { rules: [...PATHS, '/v', '/dir/'].map(exact) }),
+  httpRoute('shop', 'prefix', { rules: PATHS.map((path) => prefixRule(path, 'web', rewrite('/new'))) }),
+  httpRoute('shop', 'more', {
+    rules: [
+      { matches: [{ path: { value: '/go' } }], ...redirect({ scheme: 'https' }) },
+      prefixRule('/strip/', 'web', rewrite('/')),
+      {
+        matches: [
+          {
+            path: { value: '/h2' },
+            headers: [{ name: 'X-Env', value: ' a, b ' }],
+            queryParams: [{ name: 'q', value: '1' }],
+          },
+        ],
+        backendRefs: [backendRef('web')],
+        ...rewrite('/new'),
+      },
+    ],
+  }),
+  gateway('shop', 'pending', [HTTP_LISTENER, https({ name: 'not-issued' })]),
+  httpRoute('shop', 'to-https', { ...pending, rules: [redirect({ scheme: 'https' })] }),
+  httpRoute('shop', 'cm-acme-http-solver-x', { ...pending, rules: [exact(CHALLENGE)] }),
+  gateway(
+    LONG_NAMESPACE,
+    'edge',
+    ['x', 'y'].map((last) => ({ ...HTTP_LISTENER, name: longName(last), hostname: longName(last) })),
+  ),
+  gateway(LONG_NAMESPACE, longName('x')),
+  ...['x', 'y'].map((last) =>
+    httpRoute(LONG_NAMESPACE, longName(last), {
+      parentRefs: [{ name: 'edge', sectionName: longName(last) }],
+      rules: [redirect({ hostname: last })],
     }),
-    gateway('shop', 'pending', [HTTP_LISTENER, https({ name: 'not-issued' })]),
-    httpRoute('shop', 'to-https', { ...pending, rules: [redirect({ scheme: 'https' })] }),
-    httpRoute('shop', 'cm-acme-http-solver-x', { ...pending, rules: [exact(CHALLENGE)] }),
-    gateway(
-      LONG_NAMESPACE,
-      'edge',
-      ['x', 'y'].map((last) => ({ ...HTTP_LISTENER, name: longName(last), hostname: longName(last) })),
-    ),
-    gateway(LONG_NAMESPACE, longName('x')),
-    ...['x', 'y'].map((last) =>
-      httpRoute(LONG_NAMESPACE, longName(last), {
-        parentRefs: [{ name: 'edge', sectionName: longName(last) }],
-        rules: [redirect({ hostname: last })],
-      }),
-    ),
-  ]);
-}, 120_000);
+  ),
+]);
 
 /** The Service and the URL that it got, or else the Location or the status. */
 async function outcome(path: string, host = 'a.test', name = 'shop/edge'): Promise<string | number> {
@@ -138,16 +131,13 @@ test('an HTTP/2 request is matched and rewritten', async () => {
     servername: 'a.test',
     rejectUnauthorized: false,
   });
-  try {
-    const stream = session.request({ ':authority': 'a.test:443', ':path': '/h2/x?q=1', 'x-env': 'a, b' });
-    await once(stream, 'response');
-    expect(await json(stream)).toMatchObject({
-      path: '/new/x?q=1',
-      headers: { host: 'inner.test', 'x-forwarded-for': '127.0.0.1' },
-    });
-  } finally {
-    session.destroy();
-  }
+  closeAtEnd(() => session.destroy());
+  const stream = session.request({ ':authority': 'a.test:443', ':path': '/h2/x?q=1', 'x-env': 'a, b' });
+  await once(stream, 'response');
+  expect(await json(stream)).toMatchObject({
+    path: '/new/x?q=1',
+    headers: { host: 'inner.test', 'x-forwarded-for': '127.0.0.1' },
+  });
 });
 
 test('an ACME challenge bypasses the HTTPS redirect before the certificate is issued', async () => {

@@ -1,5 +1,4 @@
 import { createServer } from 'node:http';
-import { connect, type ConnectionOptions } from 'node:tls';
 import { RunningProxy } from '../dataplane/runtime/running-proxy.js';
 import { makeCa, sign } from '../support/client-pairs.js';
 import { freePorts } from '../support/free-ports.js';
@@ -10,14 +9,14 @@ import {
   deleted,
   gateway,
   gatewayClass,
-  type GatewayCluster,
   httpRoute,
   openCluster,
   prefixRule,
   referenceGrant,
 } from './gateway-support.js';
-import { ingressClass, service, tlsSecret } from '../support/objects.js';
+import { configMap, ingressClass, service, tlsSecret } from '../support/objects.js';
 import { issue, tlsIngress } from './tls-objects.js';
+import { visit } from './tls-visit.js';
 
 const [http, https, status, OPEN = 0, STRICT = 0, OTHER_CA = 0, FALLBACK = 0, SPARE = 0] = await freePorts(8);
 const [ca, otherCa] = [await makeCa('ca'), await makeCa('other')];
@@ -34,12 +33,7 @@ const listener = (name: string, port: number, refs: (string | object)[], hostnam
 const validation = (ref: object, mode?: string) => ({
   validation: { mode, caCertificateRefs: [{ group: '', kind: 'ConfigMap', ...ref }] },
 });
-const caBundle = (name: string, pem: string) => ({
-  apiVersion: 'v1',
-  kind: 'ConfigMap',
-  metadata: { namespace: 'shop', name },
-  data: { 'ca.crt': pem },
-});
+const caBundle = (name: string, pem: string) => configMap(`shop/${name}`, { 'ca.crt': pem });
 const certificate = async (name: string, names: string[], rsa = false) =>
   tlsSecret(`shop/${name}`, await issue(name, names, { rsa }));
 const spare = (ref: string | object, spec = {}) => gateway('shop', 'spare', [listener('https', SPARE, [ref])], spec);
@@ -69,68 +63,41 @@ const edge = gateway(
 
 const origin = createServer((request, response) => response.end(request.headers['ssl-client-verify'] ?? 'unverified'));
 const proxy = new RunningProxy();
-let cluster: GatewayCluster;
 let checked: string[] = [];
 
-beforeAll(async () => {
-  const objects = [
-    gatewayClass,
-    ingressClass,
-    ...service('shop', 'web', await listen(origin)),
-    ...['a', 'b'].flatMap((name) => [
-      tlsIngress(`shop/${name}`, [`${name}.test`], [name]),
-      tlsSecret(`shop/${name}`, pair),
-    ]),
-    tlsSecret('shop/any', pair),
-    tlsSecret('blog/any', pair),
-    tlsSecret('shop/junk', { cert: 'junk', key: 'junk' }),
-    tlsSecret('shop/mismatched', { ...pair, key: ca.key }),
-    await certificate('second', ['second.test', 'api.shop.test']),
-    await certificate('wild', ['*.shop.test', '*.eu.shop.test']),
-    await certificate('exact', ['www.shop.test'], true),
-    caBundle('ca', ca.cert),
-    caBundle('other', otherCa.cert),
-    caBundle('junk', '-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----'),
-  ];
-  const settings = {
-    nbthread: 1,
-    bind: { http: [`127.0.0.1:${http}`], https: [`127.0.0.1:${https}`] },
-    status: { bind: `127.0.0.1:${status}` },
-    gateway: { useListenerPorts: true, bindAddresses: ['127.0.0.1'] },
-  };
-  const checker = new ScriptedChecker(async (request) => {
-    checked = (await request.files()).flatMap(({ name }) => /^certs\/shop_(.*)\.pem/.exec(name)?.[1] ?? []);
-    return PASSED;
-  });
-  cluster = await openCluster(objects, settings, checker);
-  await cluster.review(edge);
-  await cluster.store(edge, httpRoute('shop', 'web', { rules: [prefixRule('/', 'web')] }));
-  await proxy.start(Object.fromEntries(await cluster.files()));
+const objects = [
+  gatewayClass,
+  ingressClass,
+  ...service('shop', 'web', await listen(origin)),
+  ...['a', 'b'].flatMap((name) => [
+    tlsIngress(`shop/${name}`, [`${name}.test`], [name]),
+    tlsSecret(`shop/${name}`, pair),
+  ]),
+  tlsSecret('shop/any', pair),
+  tlsSecret('blog/any', pair),
+  tlsSecret('shop/junk', { cert: 'junk', key: 'junk' }),
+  tlsSecret('shop/mismatched', { ...pair, key: ca.key }),
+  await certificate('second', ['second.test', 'api.shop.test']),
+  await certificate('wild', ['*.shop.test', '*.eu.shop.test']),
+  await certificate('exact', ['www.shop.test'], true),
+  caBundle('ca', ca.cert),
+  caBundle('other', otherCa.cert),
+  caBundle('junk', '-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----'),
+];
+const settings = {
+  nbthread: 1,
+  bind: { http: [`127.0.0.1:${http}`], https: [`127.0.0.1:${https}`] },
+  status: { bind: `127.0.0.1:${status}` },
+  gateway: { useListenerPorts: true, bindAddresses: ['127.0.0.1'] },
+};
+const checker = new ScriptedChecker(async (request) => {
+  checked = (await request.files()).flatMap(({ name }) => /^certs\/shop_(.*)\.pem/.exec(name)?.[1] ?? []);
+  return PASSED;
 });
-
-interface Visit {
-  /** Empty if the connection was refused. */
-  body: string;
-  commonName?: unknown;
-  isResumed?: boolean;
-  session?: Buffer;
-}
-
-function visit(port: number, options: ConnectionOptions = {}): Promise<Visit> {
-  const { servername = 'any.test' } = options;
-  const result: Visit = { body: '' };
-  const socket = connect({ host: '127.0.0.1', port, servername, ca: [], rejectUnauthorized: false, ...options }, () => {
-    result.isResumed = socket.isSessionReused();
-    if (!result.isResumed) result.commonName = socket.getPeerCertificate().subject.CN;
-    socket.write(`GET / HTTP/1.1\r\nHost: ${servername}\r\nssl-client-verify: forged\r\nConnection: close\r\n\r\n`);
-  });
-  socket.on('session', (session: Buffer) => (result.session = session));
-  socket.on('data', (data: Buffer) => (result.body += data.toString()));
-  socket.on('error', () => socket.destroy());
-  return new Promise((resolve) => {
-    socket.on('close', () => resolve({ ...result, body: result.body.split('\r\n\r\n')[1] ?? '' }));
-  });
-}
+const cluster = await openCluster(objects, settings, checker);
+await cluster.review(edge);
+await cluster.store(edge, httpRoute('shop', 'web', { rules: [prefixRule('/', 'web')] }));
+await proxy.start(Object.fromEntries(await cluster.files()));
 
 test.each([
   ['unknown.test', 'any'],

@@ -218,7 +218,7 @@ test('with useListenerPorts, the oldest Gateway gets a port that Ingresses do no
     gateway: { useListenerPorts: true, bindAddresses: ['127.0.0.1', '::'] },
   };
   const cluster = await openCluster([gatewayClass, older, newer], settings, undefined, scratch.folder('standalone'));
-  const files = await cluster.files().finally(() => cluster.close());
+  const files = await cluster.files();
   expect(files.get('haproxy.cfg')?.match(/[\d.:]*:80 name .*/g)).toEqual([
     '127.0.0.1:80 name shop_older_80 accept-proxy mode 600',
     '127.0.0.1:80 name shop_older_80 accept-proxy',

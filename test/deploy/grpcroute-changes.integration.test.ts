@@ -1,6 +1,7 @@
 import { connect } from 'node:http2';
 import { expect, it } from '@jest/globals';
 import { hasDynamicBackends } from '../dataplane/runtime/running-proxy.js';
+import { closeAtEnd } from '../support/cleanup.js';
 import { gateway, gatewayClass, HTTP_LISTENER } from './gateway-objects.js';
 import { call, grpcRoute, methodRule, startGrpcServer } from './grpc-support.js';
 import { LiveSite } from './live-site.js';
@@ -21,17 +22,12 @@ import { service } from '../support/objects.js';
     const session = connect(`http://127.0.0.1:${site.ports.gateway}`);
     const statuses = async (): Promise<unknown[]> =>
       Promise.all(['Cart', 'Gone'].map(async (name) => (await call(session, `a.test/${name}/Get`))['grpc-status']));
-    try {
-      expect(await statuses()).toEqual(['12', '12']);
-      expect(await site.publish(after)).toBe(false);
-      expect(await statuses()).toEqual(['0', '14']);
-      expect(await site.publish(before)).toBe(false);
-      expect(await statuses()).toEqual(['12', '12']);
-    } finally {
-      session.destroy();
-      await site.stop();
-      server.close();
-    }
+    closeAtEnd(() => session.destroy());
+    expect(await statuses()).toEqual(['12', '12']);
+    expect(await site.publish(after)).toBe(false);
+    expect(await statuses()).toEqual(['0', '14']);
+    expect(await site.publish(before)).toBe(false);
+    expect(await statuses()).toEqual(['12', '12']);
   },
   60_000,
 );

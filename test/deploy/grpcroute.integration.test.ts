@@ -1,19 +1,18 @@
 import { once } from 'node:events';
-import { type ClientHttp2Session, connect } from 'node:http2';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { connect } from 'node:http2';
+import { afterAll, describe, expect, it } from '@jest/globals';
 import {
   backendRef,
   gateway,
   gatewayClass,
-  type GatewaySite,
   HTTP_LISTENER,
   httpRoute,
   openGatewaySite,
   prefixRule,
 } from './gateway-support.js';
-import { call, frame, grpcRoute, type GrpcServer, methodRule, startCall, startGrpcServer } from './grpc-support.js';
+import { call, frame, grpcRoute, methodRule, startCall, startGrpcServer } from './grpc-support.js';
 import { service, tlsSecret } from '../support/objects.js';
-import { type Origin, startOrigin } from './origin.js';
+import { startOrigin } from './origin.js';
 import { issue } from './tls-objects.js';
 
 const NAMES = ['exact', 'service', 'services', 'method', 'regex', 'header', 'any'];
@@ -59,31 +58,23 @@ const ROUTES = [
   on('private', [methodRule(undefined, 'any')], { annotations: { 'rendergate.dev/allow-source-range': '192.0.2.1' } }),
 ];
 
-let servers: GrpcServer[];
-let origin: Origin;
-let site: GatewaySite;
-let h2c: ClientHttp2Session;
-let h2: ClientHttp2Session;
-
-beforeAll(async () => {
-  const pair = await issue('gateway', ['all.test']);
-  origin = await startOrigin('web');
-  servers = await Promise.all([...NAMES.map((name) => startGrpcServer(name)), startGrpcServer('tls', pair)]);
-  const [tls, tlsSlice = {}] = service('a', 'tls', servers.at(-1)?.port);
-  const https = { name: 'https', port: 443, protocol: 'HTTPS', tls: { certificateRefs: [{ name: 'tls' }] } };
-  site = await openGatewaySite([
-    gatewayClass,
-    gateway('a', 'edge', [HTTP_LISTENER, https]),
-    tlsSecret('a/tls', pair),
-    ...NAMES.flatMap((name, index) => service('a', name, servers[index]?.port)),
-    ...service('a', 'web', origin.port),
-    { ...tls, spec: { ports: [{ name: 'http', port: 80, appProtocol: 'https' }] } },
-    tlsSlice,
-    ...ROUTES,
-  ]);
-  h2c = connect(`http://127.0.0.1:${site.portOf('a/edge')}`);
-  h2 = connect(`https://127.0.0.1:${site.portOf('a/edge', 443)}`, { ca: pair.cert, servername: 'all.test' });
-}, 60_000);
+const pair = await issue('gateway', ['all.test']);
+const origin = await startOrigin('web');
+const servers = await Promise.all([...NAMES.map((name) => startGrpcServer(name)), startGrpcServer('tls', pair)]);
+const [tls, tlsSlice = {}] = service('a', 'tls', servers.at(-1)?.port);
+const https = { name: 'https', port: 443, protocol: 'HTTPS', tls: { certificateRefs: [{ name: 'tls' }] } };
+const site = await openGatewaySite([
+  gatewayClass,
+  gateway('a', 'edge', [HTTP_LISTENER, https]),
+  tlsSecret('a/tls', pair),
+  ...NAMES.flatMap((name, index) => service('a', name, servers[index]?.port)),
+  ...service('a', 'web', origin.port),
+  { ...tls, spec: { ports: [{ name: 'http', port: 80, appProtocol: 'https' }] } },
+  tlsSlice,
+  ...ROUTES,
+]);
+const h2c = connect(`http://127.0.0.1:${site.portOf('a/edge')}`);
+const h2 = connect(`https://127.0.0.1:${site.portOf('a/edge', 443)}`, { ca: pair.cert, servername: 'all.test' });
 
 afterAll(() => {
   for (const session of [h2c, h2]) session.destroy();

@@ -1,6 +1,7 @@
 import { beforeAll, describe, expect, it } from '@jest/globals';
 import { planBetween } from '../../src/dataplane/runtime/plan-update.js';
 import { RenderThread } from '../../src/render/host/render-thread.js';
+import { closeAtEnd } from '../support/cleanup.js';
 import { renderedBy } from '../support/render-config.js';
 import {
   backendRef,
@@ -138,10 +139,7 @@ it.each([
   const routes = [route({}), httpRoute('a', 'r', { rules: [prefixRule('/', 'web')] })];
   const objects = [...BASE, ...routes].map(stored).filter((object) => object.alias !== alias);
   const thread = new RenderThread(shippedWith());
-  try {
-    await thread.request('store', { changes: [], relist: { alias, isAbsent: true } });
-    expect(JSON.stringify(await renderedBy(thread, objects))).toContain(`backend ${backend}`);
-  } finally {
-    await thread.terminate();
-  }
+  closeAtEnd(() => thread.terminate());
+  await thread.request('store', { changes: [], relist: { alias, isAbsent: true } });
+  expect(JSON.stringify(await renderedBy(thread, objects))).toContain(`backend ${backend}`);
 });

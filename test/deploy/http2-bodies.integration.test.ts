@@ -17,18 +17,13 @@ it.each([
   const rules = [rule('web.test', ['Prefix', '/', 'web'])];
   const web = ingress('shop', 'web', { ingressClassName: 'nginx', rules }, annotations);
   const objects = [compatibleClass, web, ...service('shop', 'web', origin.port)];
-  try {
-    await site.start(await site.render(objects, {}, { extends: templates }));
-    const client = connect(`http://127.0.0.1:${site.ports.http}`);
-    const post = async (body?: string) => {
-      const stream = client.request({ ':method': 'POST', ':authority': 'web.test' }).end(body);
-      return (await once(stream, 'response'))[0][':status'];
-    };
-    const statuses = [await post(), await post('x'.repeat(10_000))];
-    client.destroy();
-    expect(statuses).toEqual([200, status]);
-  } finally {
-    origin.close();
-    await site.stop();
-  }
+  await site.start(await site.render(objects, {}, { extends: templates }));
+  const client = connect(`http://127.0.0.1:${site.ports.http}`);
+  const post = async (body?: string) => {
+    const stream = client.request({ ':method': 'POST', ':authority': 'web.test' }).end(body);
+    return (await once(stream, 'response'))[0][':status'];
+  };
+  const statuses = [await post(), await post('x'.repeat(10_000))];
+  client.destroy();
+  expect(statuses).toEqual([200, status]);
 });

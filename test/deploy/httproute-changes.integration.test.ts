@@ -4,18 +4,9 @@ import { planBetween } from '../../src/dataplane/runtime/plan-update.js';
 import { type Files, RunningProxy } from '../dataplane/runtime/running-proxy.js';
 import { withoutPrivateSockets } from '../support/haproxy.js';
 import { PASSED, ScriptedChecker } from '../support/scripted-checker.js';
-import {
-  backendRef,
-  deleted,
-  gateway,
-  gatewayClass,
-  type GatewayCluster,
-  httpRoute,
-  openCluster,
-  prefixRule,
-} from './gateway-support.js';
+import { backendRef, deleted, gateway, gatewayClass, httpRoute, openCluster, prefixRule } from './gateway-support.js';
 import { service } from '../support/objects.js';
-import { type Origin, startOrigin } from './origin.js';
+import { startOrigin } from './origin.js';
 
 const CHANGES = Number(process.env['RUNTIME_CHANGES'] ?? 100);
 const THREADS = Number(process.env['RUNTIME_THREADS'] ?? 2);
@@ -49,15 +40,11 @@ const checker = new ScriptedChecker(async ({ lane, plan, files }) => {
   if (lane === 'admission') lastCheck = { scope: plan?.scope, lines };
   return PASSED;
 });
-let origin: Origin;
-let cluster: GatewayCluster;
 
-beforeAll(async () => {
-  origin = await startOrigin('web');
-  const services = ['blue', 'green'].flatMap((name) => service('shop', name, origin.port));
-  const settings = { nbthread: THREADS, global: { maxconn: 200, log: false } };
-  cluster = await openCluster([gatewayClass, gateway('shop', 'edge'), ...services, revision(0)], settings, checker);
-}, 60_000);
+const origin = await startOrigin('web');
+const services = ['blue', 'green'].flatMap((name) => service('shop', name, origin.port));
+const settings = { nbthread: THREADS, global: { maxconn: 200, log: false } };
+const cluster = await openCluster([gatewayClass, gateway('shop', 'edge'), ...services, revision(0)], settings, checker);
 
 /** Moves the Gateway to the proxy's `http.sock`, and the other frontends to sockets next to it. */
 function onUnixSockets(files: ReadonlyMap<string, string>, proxy: RunningProxy): Files {

@@ -7,14 +7,13 @@ import {
   backendRef,
   gateway,
   gatewayClass,
-  type GatewaySite,
   HTTP_LISTENER,
   httpRoute,
   openGatewaySite,
   prefixRule,
 } from './gateway-support.js';
 import { service, tlsSecret } from '../support/objects.js';
-import { type Origin, type Seen, startOrigin } from './origin.js';
+import { type Seen, startOrigin } from './origin.js';
 import { chooseRule, type Match, type Request, type Route } from './reference-matcher.js';
 import type { Ask } from './site.js';
 import { issue } from './tls-objects.js';
@@ -100,52 +99,47 @@ const LONG_QUERY = 'z'.repeat(1024);
 const LONG_HEADER = 'h'.repeat(4096);
 const WEIGHTED = Array.from({ length: 16 }, (_, at) => `w${at}`);
 
-let site: GatewaySite;
-let origins: Origin[];
-
-beforeAll(async () => {
-  origins = await Promise.all(WEIGHTED.map(startOrigin));
-  const https = { port: 443, protocol: 'HTTPS', tls: { certificateRefs: [{ name: 'tls' }] } };
-  const weighted = (path: string, weights: number[]): object =>
-    prefixRule(path, 'w0', { backendRefs: weights.map((weight, at) => backendRef(`w${at}`, { weight })) });
-  site = await openGatewaySite([
-    gatewayClass,
-    ...samples.flatMap(objectsOf),
-    ...origins.flatMap(({ port }, at) => service('shop', `w${at}`, port)),
-    tlsSecret('shop/tls', await issue('edge', ['a.test', '*.a.test'])),
-    gateway('shop', 'edge', [
-      HTTP_LISTENER,
-      { ...HTTP_LISTENER, name: 'other', port: 8000 },
-      { ...https, name: 'exact', hostname: 'b.a.test' },
-      { ...https, name: 'wildcard', hostname: '*.a.test' },
-      { ...https, name: 'broken', hostname: 'broken.a.test', tls: { certificateRefs: [{ name: 'missing' }] } },
-    ]),
-    httpRoute('shop', 'web', {
-      rules: [
-        labelled('default', {}),
-        labelled('admin', { path: { value: '/admin' } }),
-        labelled('header', { headers: [{ name: 'role', value: 'a' }] }),
-        labelled('query', { queryParams: [{ name: 'role', value: 'a' }] }),
-        labelled('method', { method: 'DELETE' }),
-        labelled('proto', { headers: [{ name: 'x-forwarded-proto', value: 'ftp' }] }),
-        labelled('text', {
-          headers: [{ name: 'p', value: PUNCTUATION }],
-          queryParams: [{ name: 'p', value: `é${PUNCTUATION}` }],
-        }),
-        labelled(
-          'long',
-          { headers: [{ name: 'l', value: LONG_HEADER }] },
-          { queryParams: [{ name: 'l', value: LONG_QUERY }] },
-        ),
-        weighted('/split', [750_000, 0, 250_000]),
-        weighted(
-          '/even',
-          WEIGHTED.map(() => 1),
-        ),
-      ],
-    }),
-  ]);
-}, 120_000);
+const origins = await Promise.all(WEIGHTED.map(startOrigin));
+const https = { port: 443, protocol: 'HTTPS', tls: { certificateRefs: [{ name: 'tls' }] } };
+const weighted = (path: string, weights: number[]): object =>
+  prefixRule(path, 'w0', { backendRefs: weights.map((weight, at) => backendRef(`w${at}`, { weight })) });
+const site = await openGatewaySite([
+  gatewayClass,
+  ...samples.flatMap(objectsOf),
+  ...origins.flatMap(({ port }, at) => service('shop', `w${at}`, port)),
+  tlsSecret('shop/tls', await issue('edge', ['a.test', '*.a.test'])),
+  gateway('shop', 'edge', [
+    HTTP_LISTENER,
+    { ...HTTP_LISTENER, name: 'other', port: 8000 },
+    { ...https, name: 'exact', hostname: 'b.a.test' },
+    { ...https, name: 'wildcard', hostname: '*.a.test' },
+    { ...https, name: 'broken', hostname: 'broken.a.test', tls: { certificateRefs: [{ name: 'missing' }] } },
+  ]),
+  httpRoute('shop', 'web', {
+    rules: [
+      labelled('default', {}),
+      labelled('admin', { path: { value: '/admin' } }),
+      labelled('header', { headers: [{ name: 'role', value: 'a' }] }),
+      labelled('query', { queryParams: [{ name: 'role', value: 'a' }] }),
+      labelled('method', { method: 'DELETE' }),
+      labelled('proto', { headers: [{ name: 'x-forwarded-proto', value: 'ftp' }] }),
+      labelled('text', {
+        headers: [{ name: 'p', value: PUNCTUATION }],
+        queryParams: [{ name: 'p', value: `é${PUNCTUATION}` }],
+      }),
+      labelled(
+        'long',
+        { headers: [{ name: 'l', value: LONG_HEADER }] },
+        { queryParams: [{ name: 'l', value: LONG_QUERY }] },
+      ),
+      weighted('/split', [750_000, 0, 250_000]),
+      weighted(
+        '/even',
+        WEIGHTED.map(() => 1),
+      ),
+    ],
+  }),
+]);
 
 /** The label of the rule that answered, or else the status. */
 async function outcome(ask: Partial<Ask>, name = 'edge'): Promise<string | number> {

@@ -1,7 +1,7 @@
-import { beforeAll, expect, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 
 import { Random } from '../fuzz/random.js';
-import { gateway, gatewayClass, type GatewaySite, httpRoute, openGatewaySite } from './gateway-support.js';
+import { gateway, gatewayClass, httpRoute, openGatewaySite } from './gateway-support.js';
 import { hasValue } from './reference-matcher.js';
 import type { Ask } from './site.js';
 
@@ -44,39 +44,35 @@ const LONG = 'a'.repeat(9000);
 /** Two of them nearly fill a map entry. */
 const LARGE = ['v', 'w'].map((name) => ({ name, ...regex('[a-z0-9-]{1,60}') }));
 
-let site: GatewaySite;
-
-beforeAll(async () => {
-  site = await openGatewaySite([
-    gatewayClass,
-    gateway('shop', 'edge'),
-    route('order.test', {
-      exact: { path: { type: 'Exact', value: '/api/v1/x' } },
-      prefix: { path: { value: '/api/v1/long/prefix' } },
-      listed: { path: { value: '/api/v2' }, method: 'GET' },
-      short: path('/api/v.*x'),
-      long: path('/api/v[0-9]+/y.*'),
-      spaces: path('/a b/é'),
-      flag: path('/X(?i)y'),
-    }),
-    route('order.test', { other: path('/.*\\.js') }, 'other'),
-    route('fields.test', {
-      path: path('/p[^x]*x|/q$.*|/r'),
-      header: header('a[^x]*x|b\\s*\\S*w: 1|^c$'),
-      query: query('a[^x]*x|é|'),
-    }),
-    route('long.test', {
-      nested: path('/(a+)+b|/(a|aa)*c'),
-      suffix: path('.*\\.(php|asp)'),
-      header: header('(.*a)*(bc)+'),
-      query: query('(a|ab)*c'),
-    }),
-    route('large.test', { large: { queryParams: LARGE }, deep: header('.{1,255}') }),
-    ...samples.map(({ host, flag, source }) =>
-      route(host, { header: header(flag + source), query: query(flag + source) }),
-    ),
-  ]);
-}, 120_000);
+const site = await openGatewaySite([
+  gatewayClass,
+  gateway('shop', 'edge'),
+  route('order.test', {
+    exact: { path: { type: 'Exact', value: '/api/v1/x' } },
+    prefix: { path: { value: '/api/v1/long/prefix' } },
+    listed: { path: { value: '/api/v2' }, method: 'GET' },
+    short: path('/api/v.*x'),
+    long: path('/api/v[0-9]+/y.*'),
+    spaces: path('/a b/é'),
+    flag: path('/X(?i)y'),
+  }),
+  route('order.test', { other: path('/.*\\.js') }, 'other'),
+  route('fields.test', {
+    path: path('/p[^x]*x|/q$.*|/r'),
+    header: header('a[^x]*x|b\\s*\\S*w: 1|^c$'),
+    query: query('a[^x]*x|é|'),
+  }),
+  route('long.test', {
+    nested: path('/(a+)+b|/(a|aa)*c'),
+    suffix: path('.*\\.(php|asp)'),
+    header: header('(.*a)*(bc)+'),
+    query: query('(a|ab)*c'),
+  }),
+  route('large.test', { large: { queryParams: LARGE }, deep: header('.{1,255}') }),
+  ...samples.map(({ host, flag, source }) =>
+    route(host, { header: header(flag + source), query: query(flag + source) }),
+  ),
+]);
 
 async function outcome(ask: Ask): Promise<string | number> {
   const { status, headers } = await site.ask('shop/edge', ask);

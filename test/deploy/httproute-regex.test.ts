@@ -1,11 +1,10 @@
-import { beforeAll, describe, expect, it } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 
 import {
   backendRef,
   deleted,
   gateway,
   gatewayClass,
-  type GatewayCluster,
   HTTP_LISTENER,
   httpRoute,
   openCluster,
@@ -19,21 +18,17 @@ const route = (...rules: object[]): object => httpRoute('shop', 'new', { hostnam
 const onPath = (value: unknown): object => route(matching({ path: regex(value) }));
 const NAMED = { parentRefs: [{ name: 'named' }] };
 
-let cluster: GatewayCluster;
-
-beforeAll(async () => {
-  const restricted = { annotations: { 'rendergate.dev/allow-source-range': '192.0.2.0/24' } };
-  const objects = [
-    gatewayClass,
-    gateway('shop', 'edge'),
-    gateway('shop', 'named', [{ ...HTTP_LISTENER, hostname: 'b.test' }]),
-    ...service('shop', 'web', 8001),
-    httpRoute('shop', 'admin', { hostnames: ['a.test'], rules: [prefixRule('/app/admin', 'web')] }, restricted),
-    httpRoute('shop', 'any-host', { ...NAMED, rules: [prefixRule('/docs', 'web')] }),
-  ];
-  // The limits have to deny an expression, not the clock of a busy machine.
-  cluster = await openCluster(objects, {}, undefined, undefined, { admission: { renderTimeout: '7s' } });
-}, 60_000);
+const restricted = { annotations: { 'rendergate.dev/allow-source-range': '192.0.2.0/24' } };
+const objects = [
+  gatewayClass,
+  gateway('shop', 'edge'),
+  gateway('shop', 'named', [{ ...HTTP_LISTENER, hostname: 'b.test' }]),
+  ...service('shop', 'web', 8001),
+  httpRoute('shop', 'admin', { hostnames: ['a.test'], rules: [prefixRule('/app/admin', 'web')] }, restricted),
+  httpRoute('shop', 'any-host', { ...NAMED, rules: [prefixRule('/docs', 'web')] }),
+];
+// The limits have to deny an expression, not the clock of a busy machine.
+const cluster = await openCluster(objects, {}, undefined, undefined, { admission: { renderTimeout: '7s' } });
 
 async function review(object: object): Promise<{ message: string; warnings: string; executed: number }> {
   const { executed } = await cluster.review(object);

@@ -1,6 +1,6 @@
 import { planBetween } from '../../src/dataplane/runtime/plan-update.js';
 import { PASSED, ScriptedChecker } from '../support/scripted-checker.js';
-import { backendRef, gateway, type GatewayCluster, gatewayClass, httpRoute, openCluster } from './gateway-support.js';
+import { backendRef, gateway, gatewayClass, httpRoute, openCluster } from './gateway-support.js';
 import { pairs, responseHeaders } from './httproute-filters.js';
 import { service } from '../support/objects.js';
 
@@ -12,11 +12,8 @@ const split = (weight: number): object =>
 const SERVICES = Array.from({ length: 16 }, (_, at) => `s${at}`);
 
 const checker = new ScriptedChecker(() => PASSED);
-let cluster: GatewayCluster;
-beforeAll(async () => {
-  const services = ['web', ...SERVICES].flatMap((name) => service('shop', name, 8001));
-  cluster = await openCluster([gatewayClass, gateway('shop', 'edge'), ...services, route({})], {}, checker);
-});
+const services = ['web', ...SERVICES].flatMap((name) => service('shop', name, 8001));
+const cluster = await openCluster([gatewayClass, gateway('shop', 'edge'), ...services, route({})], {}, checker);
 
 test('a cluster without these fields has no rules for them', async () => {
   expect((await cluster.files()).get('haproxy.cfg')).not.toMatch(/req\.session|deadline/);

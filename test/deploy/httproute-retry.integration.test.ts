@@ -4,9 +4,8 @@ import { setTimeout as delay } from 'node:timers/promises';
 
 import { freePorts } from '../support/free-ports.js';
 import { listen } from '../support/listen.js';
-import { gateway, gatewayClass, type GatewaySite, httpRoute, openGatewaySite, prefixRule } from './gateway-support.js';
+import { gateway, gatewayClass, httpRoute, openGatewaySite, prefixRule } from './gateway-support.js';
 import { service } from '../support/objects.js';
-import type { Origin } from './origin.js';
 import type { Ask } from './site.js';
 import { startUnreachableEndpoint } from './unreachable-endpoint.js';
 
@@ -53,28 +52,23 @@ function stream(response: ServerResponse, end: Promise<unknown>): void {
   });
 }
 
-let site: GatewaySite;
-let unreachable: Origin;
-
-beforeAll(async () => {
-  const port = await listen(server);
-  unreachable = await startUnreachableEndpoint();
-  const [, secondSlice] = service('shop', 'mixed', unreachable.port);
-  const labels = { 'kubernetes.io/service-name': 'mixed' };
-  const objects = [
-    gatewayClass,
-    gateway('shop', 'edge'),
-    httpRoute('shop', 'web', { rules: RULES }),
-    ...['web', 'mixed', 'single'].flatMap((name) => service('shop', name, port)),
-    { ...secondSlice, metadata: { namespace: 'shop', name: 'mixed-2', labels } },
-    ...service('shop', 'unreachable', unreachable.port),
-    ...service('shop', 'refused', (await freePorts(1))[0]),
-    ...service('shop', 'empty'),
-  ];
-  site = await openGatewaySite(objects, {}, {}, (config) =>
-    config.replace(/^backend \S+_single_.*\n\s*server .*/m, '$& maxconn 1'),
-  );
-});
+const port = await listen(server);
+const unreachable = await startUnreachableEndpoint();
+const [, secondSlice] = service('shop', 'mixed', unreachable.port);
+const labels = { 'kubernetes.io/service-name': 'mixed' };
+const objects = [
+  gatewayClass,
+  gateway('shop', 'edge'),
+  httpRoute('shop', 'web', { rules: RULES }),
+  ...['web', 'mixed', 'single'].flatMap((name) => service('shop', name, port)),
+  { ...secondSlice, metadata: { namespace: 'shop', name: 'mixed-2', labels } },
+  ...service('shop', 'unreachable', unreachable.port),
+  ...service('shop', 'refused', (await freePorts(1))[0]),
+  ...service('shop', 'empty'),
+];
+const site = await openGatewaySite(objects, {}, {}, (config) =>
+  config.replace(/^backend \S+_single_.*\n\s*server .*/m, '$& maxconn 1'),
+);
 
 /** The status, and how many requests the server got. */
 async function outcome(path: string, more: Partial<Ask> = {}): Promise<[number, number]> {

@@ -1,9 +1,9 @@
-import { beforeAll, expect, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 
 import { Random } from '../fuzz/random.js';
-import { gateway, gatewayClass, type GatewaySite, httpRoute, openGatewaySite, prefixRule } from './gateway-support.js';
+import { gateway, gatewayClass, httpRoute, openGatewaySite, prefixRule } from './gateway-support.js';
 import { service } from '../support/objects.js';
-import { type Origin, type Seen, startOrigin } from './origin.js';
+import { type Seen, startOrigin } from './origin.js';
 
 const SEED = Number(process.env['REWRITE_SEED'] ?? 1);
 const REQUESTS = Number(process.env['REWRITE_REQUESTS'] ?? 300);
@@ -29,33 +29,28 @@ const ELEMENTS = [
 ];
 const UNSAFE_ELEMENTS = ['.', '..', '%2e%2E', '.%2e', '/..%00', '%'];
 
-let site: GatewaySite;
-let origin: Origin;
-
-beforeAll(async () => {
-  origin = await startOrigin('web');
-  const routes = Object.entries(REPLACEMENTS).map(([host, replacePrefixMatch]) => {
-    const path = { type: 'ReplacePrefixMatch', replacePrefixMatch };
-    const more =
-      host === 'redirect.test'
-        ? { filters: [{ type: 'RequestRedirect', requestRedirect: { path } }], backendRefs: [] }
-        : { filters: [{ type: 'URLRewrite', urlRewrite: { path } }] };
-    return httpRoute('shop', host, { hostnames: [host], rules: [prefixRule('/q/r', 'web', more)] });
-  });
-  const admin = httpRoute(
-    'shop',
-    'admin',
-    { hostnames: Object.keys(REPLACEMENTS), rules: [prefixRule('/q/r/admin', 'web')] },
-    { annotations: { 'rendergate.dev/allow-source-range': '192.0.2.0/24' } },
-  );
-  site = await openGatewaySite([
-    gatewayClass,
-    gateway('shop', 'edge'),
-    ...service('shop', 'web', origin.port),
-    ...routes,
-    admin,
-  ]);
-}, 60_000);
+const origin = await startOrigin('web');
+const routes = Object.entries(REPLACEMENTS).map(([host, replacePrefixMatch]) => {
+  const path = { type: 'ReplacePrefixMatch', replacePrefixMatch };
+  const more =
+    host === 'redirect.test'
+      ? { filters: [{ type: 'RequestRedirect', requestRedirect: { path } }], backendRefs: [] }
+      : { filters: [{ type: 'URLRewrite', urlRewrite: { path } }] };
+  return httpRoute('shop', host, { hostnames: [host], rules: [prefixRule('/q/r', 'web', more)] });
+});
+const admin = httpRoute(
+  'shop',
+  'admin',
+  { hostnames: Object.keys(REPLACEMENTS), rules: [prefixRule('/q/r/admin', 'web')] },
+  { annotations: { 'rendergate.dev/allow-source-range': '192.0.2.0/24' } },
+);
+const site = await openGatewaySite([
+  gatewayClass,
+  gateway('shop', 'edge'),
+  ...service('shop', 'web', origin.port),
+  ...routes,
+  admin,
+]);
 
 /** The target that the backend gets or the client is sent to, or else the status. */
 async function outcome(host: string, path: string): Promise<string | number> {

@@ -14,7 +14,7 @@ import {
 } from './gateway-support.js';
 import { call, grpcRoute, startGrpcServer } from './grpc-support.js';
 import { pairs, requestHeaders } from './httproute-filters.js';
-import { service } from '../support/objects.js';
+import { serviceWithPods } from '../support/objects.js';
 import type { Answer } from './site.js';
 
 const PODS = ['old-1', 'old-2', 'old-3', 'new-1', 'new-2'];
@@ -23,12 +23,11 @@ const ports = new Map<string, number>();
 let before: GatewaySite, after: GatewaySite;
 
 function serviceOf(name: string, pods: string[]): object[] {
-  const labels = { 'kubernetes.io/service-name': name };
-  const slices = pods.map((pod) => ({
-    ...service('shop', name, ports.get(pod))[1],
-    metadata: { namespace: 'shop', name: `${name}-${pod}`, labels },
-  }));
-  return [...service('shop', name), ...slices];
+  return serviceWithPods(
+    'shop',
+    name,
+    pods.map((pod) => ports.get(pod)),
+  );
 }
 
 function objects(isAfter: boolean): object[] {

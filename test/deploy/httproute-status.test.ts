@@ -1,4 +1,4 @@
-import { beforeAll, describe, expect, it } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 
 import { byLine, ScriptedChecker } from '../support/scripted-checker.js';
 import {
@@ -8,7 +8,6 @@ import {
   gateway,
   GATEWAY_GROUP,
   gatewayClass,
-  type GatewayCluster,
   HTTP_LISTENER,
   httpRoute,
   namespaceObject,
@@ -62,25 +61,21 @@ const on = (ref: object, ...hostnames: string[]): object => ({
 const to = (name: string, more: object = {}): object => ({ rules: [{ backendRefs: [backendRef(name, more)] }] });
 const matching = (match: object): object => ({ rules: [{ ...GOOD, matches: [match] }] });
 
-let cluster: GatewayCluster;
-
-beforeAll(async () => {
-  const objects = [
-    gatewayClass,
-    { ...gatewayClass, metadata: { name: 'other' }, spec: { controllerName: 'example.com/other' } },
-    gateway('a', 'foreign', undefined, { gatewayClassName: 'other' }),
-    edge,
-    shared,
-    labelled,
-    grantFor('api'),
-    ...service('a', 'web', 8001),
-    ...service('b', 'api', 8002),
-    ...service('b', 'private', 8003),
-    { ...service('a', 'alias')[0], spec: { type: 'ExternalName', externalName: 'private.b.svc' } },
-    { ...service('a', 'db')[0], spec: { ports: [{ port: 80, appProtocol: 'mysql' }] } },
-  ];
-  cluster = await openCluster(objects, {}, new ScriptedChecker(byLine));
-}, 60_000);
+const objects = [
+  gatewayClass,
+  { ...gatewayClass, metadata: { name: 'other' }, spec: { controllerName: 'example.com/other' } },
+  gateway('a', 'foreign', undefined, { gatewayClassName: 'other' }),
+  edge,
+  shared,
+  labelled,
+  grantFor('api'),
+  ...service('a', 'web', 8001),
+  ...service('b', 'api', 8002),
+  ...service('b', 'private', 8003),
+  { ...service('a', 'alias')[0], spec: { type: 'ExternalName', externalName: 'private.b.svc' } },
+  { ...service('a', 'db')[0], spec: { ports: [{ port: 80, appProtocol: 'mysql' }] } },
+];
+const cluster = await openCluster(objects, {}, new ScriptedChecker(byLine));
 
 const parentsOf = (object: object): Parent[] => (cluster.status(object)?.deployed?.['parents'] ?? []) as Parent[];
 const conditionsOf = (object: object): Parent['conditions'] => parentsOf(object).flatMap((one) => one.conditions);

@@ -1,31 +1,23 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { loadConfig } from '../../src/config/load-config.js';
 import type { ObjectChange } from '../../src/render/protocol/objects.js';
-import { RenderHost } from '../../src/render/host/render-host.js';
+import type { RenderHost } from '../../src/render/host/render-host.js';
+import { ingress as ingressOf, ingressClass } from '../support/objects.js';
 import { SHIPPED_CONFIG } from '../support/project.js';
+import { rootedHost } from '../support/rooted-host.js';
+import { stored } from './cluster.js';
 
 const MANY = 15_000;
 
-const ingressClass: ObjectChange = {
-  alias: 'ingressclasses',
-  namespace: '',
-  name: 'haproxy',
-  text: JSON.stringify({ metadata: { name: 'haproxy' }, spec: { controller: 'rendergate.dev/haproxy' } }),
-};
-
 function ingress(spec: object): ObjectChange {
-  const object = { metadata: { name: 'web', namespace: 'shop' }, spec: { ingressClassName: 'haproxy', ...spec } };
-  return { alias: 'ingresses', namespace: 'shop', name: 'web', text: JSON.stringify(object) };
+  return stored(ingressOf('shop', 'web', spec));
 }
 
 describe('An Ingress of half a megabyte', () => {
   let host: RenderHost;
 
   beforeAll(async () => {
-    host = new RenderHost({ config: loadConfig(SHIPPED_CONFIG), objects: () => [ingressClass] });
-    const reply = await host.request('reconcile', { timeoutMs: undefined });
-    if (reply.kind !== 'rendered') throw new Error(JSON.stringify(reply));
-    await host.accept(reply.render);
+    host = await rootedHost(loadConfig(SHIPPED_CONFIG), [stored(ingressClass)]);
   });
 
   afterAll(() => host.close());

@@ -1,29 +1,25 @@
 import { createServer } from 'node:http';
 import { createServer as createHttpsServer } from 'node:https';
-import { connect, type ConnectionOptions } from 'node:tls';
-import { beforeAll, expect, it } from '@jest/globals';
+import type { ConnectionOptions } from 'node:tls';
+import { expect, it } from '@jest/globals';
 import { RunningProxy } from '../dataplane/runtime/running-proxy.js';
 import { makeCa, sign } from '../support/client-pairs.js';
 import { freePorts } from '../support/free-ports.js';
 import { listen } from '../support/listen.js';
 import { PASSED, ScriptedChecker } from '../support/scripted-checker.js';
 import { problemsOf } from './gateway-status.js';
-import { deleted, gatewayClass, type GatewayCluster, httpRoute, openCluster, prefixRule } from './gateway-support.js';
+import { deleted, gatewayClass, httpRoute, openCluster, prefixRule } from './gateway-support.js';
 import { http, https, listenerSet, setRoute, sharedGateway } from './listener-set-objects.js';
-import { service, tlsSecret } from '../support/objects.js';
+import { configMap, service, tlsSecret } from '../support/objects.js';
 import { send } from './site.js';
 import { passthroughListener, tcpListener } from './streams/objects.js';
 import { issue } from './tls-objects.js';
+import { visit as visitTls } from './tls-visit.js';
 
 const [ingressHttp, ingressHttps, status, OPEN = 0, STRICT = 0, ADDED = 0, PLAIN = 0, TCP = 0] = await freePorts(8);
 const ca = await makeCa('ca');
 const client = await sign(ca);
-const bundle = {
-  apiVersion: 'v1',
-  kind: 'ConfigMap',
-  metadata: { namespace: 'infra', name: 'ca' },
-  data: { 'ca.crt': ca.cert },
-};
+const bundle = configMap('infra/ca', { 'ca.crt': ca.cert });
 const certificate = async (title: string, names: string[], rsa = false): Promise<object> =>
   tlsSecret(title, await issue(title, names, { rsa }));
 
@@ -60,46 +56,35 @@ const newer = listenerSet(
 
 const secure = createHttpsServer(await issue('backend', ['pass.edge.test']), (_, reply) => reply.end('secure'));
 const proxy = new RunningProxy();
-let cluster: GatewayCluster;
 let checkedFiles = new Map<string, string>();
 
-beforeAll(async () => {
-  const serviceIn = async (name: string) =>
-    service(name, 'web', await listen(createServer((_, reply) => reply.end(name))));
-  const objects = [
-    ...[gatewayClass, edge, older, newer, bundle, setRoute('a/x'), setRoute('b/x')],
-    httpRoute('infra', 'web', { rules: [prefixRule('/', 'web')] }),
-    ...(await Promise.all(['infra', 'a', 'b'].map(serviceIn))).flat(),
-    await certificate('infra/wild', ['*.edge.test', 'deep.eu.edge.test', 'www.b.test']),
-    await certificate('a/rsa', ['a.edge.test'], true),
-    await certificate('b/greedy', ['*.b.test', '*.edge.test', 'deep.eu.edge.test', 'a.edge.test', 'www.b.test']),
-  ];
-  const checker = new ScriptedChecker(async (request) => {
-    checkedFiles = new Map((await request.files()).map(({ name, text }) => [name, text]));
-    return PASSED;
-  });
-  const settings = {
-    nbthread: 1,
-    bind: { http: [`127.0.0.1:${ingressHttp}`], https: [`127.0.0.1:${ingressHttps}`] },
-    status: { bind: `127.0.0.1:${status}` },
-    gateway: { useListenerPorts: true, bindAddresses: ['127.0.0.1'] },
-  };
-  cluster = await openCluster(objects, settings, checker);
-  await proxy.start(Object.fromEntries(await cluster.files()));
+const serviceIn = async (name: string) =>
+  service(name, 'web', await listen(createServer((_, reply) => reply.end(name))));
+const objects = [
+  ...[gatewayClass, edge, older, newer, bundle, setRoute('a/x'), setRoute('b/x')],
+  httpRoute('infra', 'web', { rules: [prefixRule('/', 'web')] }),
+  ...(await Promise.all(['infra', 'a', 'b'].map(serviceIn))).flat(),
+  await certificate('infra/wild', ['*.edge.test', 'deep.eu.edge.test', 'www.b.test']),
+  await certificate('a/rsa', ['a.edge.test'], true),
+  await certificate('b/greedy', ['*.b.test', '*.edge.test', 'deep.eu.edge.test', 'a.edge.test', 'www.b.test']),
+];
+const checker = new ScriptedChecker(async (request) => {
+  checkedFiles = new Map((await request.files()).map(({ name, text }) => [name, text]));
+  return PASSED;
 });
+const settings = {
+  nbthread: 1,
+  bind: { http: [`127.0.0.1:${ingressHttp}`], https: [`127.0.0.1:${ingressHttps}`] },
+  status: { bind: `127.0.0.1:${status}` },
+  gateway: { useListenerPorts: true, bindAddresses: ['127.0.0.1'] },
+};
+const cluster = await openCluster(objects, settings, checker);
+await proxy.start(Object.fromEntries(await cluster.files()));
 
 /** "CERTIFICATE BACKEND", or "refused". */
-function visit(port: number, servername: string, options: ConnectionOptions = {}): Promise<string> {
-  let [commonName, response] = ['', ''];
-  const socket = connect({ host: '127.0.0.1', port, servername, rejectUnauthorized: false, ...options }, () => {
-    commonName = String(socket.getPeerCertificate().subject.CN);
-    socket.write(`GET / HTTP/1.1\r\nHost: ${servername}\r\nConnection: close\r\n\r\n`);
-  });
-  socket.on('data', (data: Buffer) => (response += data.toString()));
-  socket.on('error', () => socket.destroy());
-  return new Promise((resolve) => {
-    socket.on('close', () => resolve(response ? `${commonName} ${response.split('\r\n\r\n')[1]}` : 'refused'));
-  });
+async function visit(port: number, servername: string, options: ConnectionOptions = {}): Promise<string> {
+  const { commonName, body } = await visitTls(port, { servername, ...options });
+  return body ? `${commonName} ${body}` : 'refused';
 }
 
 async function publish(...objects: object[]): Promise<unknown> {

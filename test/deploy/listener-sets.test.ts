@@ -1,10 +1,9 @@
-import { afterEach, beforeAll, describe, expect, it } from '@jest/globals';
+import { afterEach, describe, expect, it } from '@jest/globals';
 import { problemsOf } from './gateway-status.js';
 import {
   deleted,
   gateway,
   gatewayClass,
-  type GatewayCluster,
   httpRoute,
   namespaceObject,
   openCluster,
@@ -29,7 +28,6 @@ const NOT_VALID = ['Accepted=False ListenersNotValid', 'Programmed=False Listene
 const conflicted = (name: string, reason: string): string[] =>
   ['Accepted=False', 'Programmed=False', 'Conflicted=True'].map((condition) => `${name} ${condition} ${reason}`);
 
-let cluster: GatewayCluster;
 let added: object[] = [];
 
 async function store(...objects: object[]): Promise<void> {
@@ -42,14 +40,9 @@ const reasonsOf = (route: object): unknown[] => deployed(route).parents.map(({ c
 const file = async (name: string): Promise<string> => (await cluster.files()).get(name) ?? '';
 const quarantined = (): unknown => cluster.world.runtime.coordinator.quarantined;
 
-beforeAll(async () => {
-  const tenants = ['a', 'b', 'infra'].flatMap((name) => [
-    ...service(name, 'web', 8001),
-    tlsSecret(`${name}/tls`, pair),
-  ]);
-  const settings = { gateway: { useListenerPorts: true }, publishedAddresses: [{ ip: '192.0.2.1' }] };
-  cluster = await openCluster([gatewayClass, edge, ...tenants], settings);
-});
+const tenants = ['a', 'b', 'infra'].flatMap((name) => [...service(name, 'web', 8001), tlsSecret(`${name}/tls`, pair)]);
+const settings = { gateway: { useListenerPorts: true }, publishedAddresses: [{ ip: '192.0.2.1' }] };
+const cluster = await openCluster([gatewayClass, edge, ...tenants], settings);
 
 afterEach(async () => {
   await cluster.store(...added.map(deleted));

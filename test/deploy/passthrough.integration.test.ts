@@ -32,10 +32,8 @@ afterEach(() => sockets.splice(0).forEach((socket) => socket.destroy()));
 /** `title` is "namespace/name". A higher `age` is newer. */
 function hosted(title: string, host: string, path: string, annotations: Record<string, string> = {}, age = 0): object {
   const [namespace, name] = title.split('/');
-  const made = ingress(namespace, name, { rules: [rule(host, ['Prefix', path, 'app'])] }, annotations) as {
-    metadata: object;
-  };
-  return { ...made, metadata: { ...made.metadata, creationTimestamp: `202${age}-01-01T00:00:00Z` } };
+  const metadata = { creationTimestamp: `202${age}-01-01T00:00:00Z` };
+  return ingress(namespace, name, { rules: [rule(host, ['Prefix', path, 'app'])] }, annotations, metadata);
 }
 
 /** Opens a connection on which the result makes requests. */

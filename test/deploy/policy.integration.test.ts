@@ -7,7 +7,7 @@ import { filesIn } from '../support/files-in.js';
 import { listen } from '../support/listen.js';
 import { makeScratch } from '../support/scratch.js';
 import { until } from '../support/until.js';
-import { ingress, ingressClass, rule, service } from '../support/objects.js';
+import { compatibleClassNamed, ingress, nginxAnnotations, rule, service } from '../support/objects.js';
 import { type Answer, type Ask, openSite, type Site } from './site.js';
 
 type Strings = Record<string, string>;
@@ -49,9 +49,7 @@ const CASES = {
 const rules = (name: string): object => ({ rules: [rule(`${name}.test`, ['Prefix', '/', 'web'])] });
 
 function nginx(name: string, given: Strings): object {
-  const entries = Object.entries(given).map(([key, value]) => [`nginx.ingress.kubernetes.io/${key}`, value] as const);
-  const metadata = { namespace: 'shop', name, annotations: Object.fromEntries(entries) };
-  return { ...ingress('shop', name, rules(name)), metadata };
+  return ingress('shop', name, rules(name), nginxAnnotations(given));
 }
 
 function secret(name: string, stringData: Strings, labels: Strings = {}): object {
@@ -61,10 +59,7 @@ function secret(name: string, stringData: Strings, labels: Strings = {}): object
 function cluster(port: number): object[] {
   const auth = ['# staff', ...Object.entries(HASHES).map((entry) => entry.join(':')), ''].join('\r\n');
   return [
-    {
-      ...ingressClass,
-      metadata: { name: 'haproxy', annotations: { 'rendergate.dev/compatibility': 'ingress-nginx' } },
-    },
+    compatibleClassNamed('haproxy'),
     ...service('shop', 'web', port),
     secret('file', { auth }),
     secret('map', HASHES),

@@ -9,15 +9,14 @@ import { gateway, gatewayClass, HTTP_LISTENER } from './gateway-objects.js';
 import { renderCluster } from './gateway-support.js';
 import { LiveSite, type Output } from './live-site.js';
 import { ingress, ingressClass, rule, service, tlsSecret } from '../support/objects.js';
-import { type Origin, startOrigin } from './origin.js';
+import { startOrigin } from './origin.js';
 import { send } from './site.js';
 import { issue } from './tls-objects.js';
 
 const scratch = makeScratch();
 let site: LiveSite;
-let origin: Origin;
 
-beforeAll(async () => void (origin = await startOrigin('web')));
+const origin = await startOrigin('web');
 beforeEach(async () => void (site = await LiveSite.create()));
 
 async function render(objects: object[], settings: object, { http, https, status } = site.ports): Promise<Output> {

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { afterAll, expect, it } from '@jest/globals';
 import { loadConfig } from '../../src/config/load-config.js';
 import type { RenderConfig } from '../../src/config/render-config.js';
 import type { ObjectChange } from '../../src/render/protocol/objects.js';
@@ -23,7 +23,6 @@ function edge(spec: object, assigned: object[] = [], metadata: object = {}): Obj
   });
 }
 
-let world: World;
 let status: unknown;
 
 function open(settings: RenderConfig['extraContext']): Promise<World> {
@@ -44,7 +43,7 @@ function open(settings: RenderConfig['extraContext']): Promise<World> {
   });
 }
 
-beforeAll(async () => void (world = await open({})));
+const world = await open({});
 afterAll(() => world.close());
 
 it.each<[string, ObjectChange, object[] | undefined]>([

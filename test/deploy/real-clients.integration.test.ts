@@ -1,5 +1,5 @@
 // Real clients that send bodies without a length, through Ingresses that have proxy-body-size.
-import { type ChildProcess, execFile, spawn, spawnSync } from 'node:child_process';
+import { execFile, spawn, spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
@@ -7,13 +7,13 @@ import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { promisify } from 'node:util';
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { afterAll, expect, it } from '@jest/globals';
 import { freePorts } from '../support/free-ports.js';
 import { listen } from '../support/listen.js';
 import { PROJECT_ROOT } from '../support/project.js';
 import { makeScratch } from '../support/scratch.js';
 import { compatibleClass, compatibleIngress } from './compatible-class.js';
-import { type GatewaySite, openGatewaySite } from './gateway-support.js';
+import { openGatewaySite } from './gateway-support.js';
 import { service, tlsSecret } from '../support/objects.js';
 import { issue } from './tls-objects.js';
 
@@ -46,30 +46,26 @@ const gitServer = createServer((request, response) => {
 
 const certificate = await issue('site', ['grpc.test', 'grpc-small.test']);
 const [http, https] = await freePorts(2);
-let grpcServer: ChildProcess | undefined;
-let site: GatewaySite;
 
-beforeAll(async () => {
-  grpcServer = python === undefined ? undefined : spawn(python, [PEERS, 'serve']);
-  const grpcPort = grpcServer?.stdout ? Number(String(await once(grpcServer.stdout, 'data'))) : undefined;
-  const grpc = (name: string, limit: string): object =>
-    compatibleIngress(
-      name,
-      'grpc',
-      { 'backend-protocol': 'GRPC', 'proxy-body-size': limit },
-      { tls: [{ secretName: 'tls' }] },
-    );
-  site = await openGatewaySite(
-    [
-      ...[compatibleClass, tlsSecret('shop/tls', certificate), grpc('grpc', '8m')],
-      ...service('shop', 'git', await listen(gitServer)),
-      ...service('shop', 'grpc', grpcPort),
-      compatibleIngress('git', 'git', { 'proxy-body-size': '512m' }),
-      grpc('grpc-small', '1k'),
-    ],
-    { bind: { http: [`127.0.0.1:${http}`], https: [`127.0.0.1:${https}`] } },
+const grpcServer = python === undefined ? undefined : spawn(python, [PEERS, 'serve']);
+const grpcPort = grpcServer?.stdout ? Number(String(await once(grpcServer.stdout, 'data'))) : undefined;
+const grpc = (name: string, limit: string): object =>
+  compatibleIngress(
+    name,
+    'grpc',
+    { 'backend-protocol': 'GRPC', 'proxy-body-size': limit },
+    { tls: [{ secretName: 'tls' }] },
   );
-});
+const site = await openGatewaySite(
+  [
+    ...[compatibleClass, tlsSecret('shop/tls', certificate), grpc('grpc', '8m')],
+    ...service('shop', 'git', await listen(gitServer)),
+    ...service('shop', 'grpc', grpcPort),
+    compatibleIngress('git', 'git', { 'proxy-body-size': '512m' }),
+    grpc('grpc-small', '1k'),
+  ],
+  { bind: { http: [`127.0.0.1:${http}`], https: [`127.0.0.1:${https}`] } },
+);
 
 afterAll(() => {
   grpcServer?.kill();

@@ -1,15 +1,6 @@
-import { beforeAll, describe, expect, it } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 import { byLine, ScriptedChecker } from '../support/scripted-checker.js';
-import {
-  backendRef,
-  deleted,
-  gateway,
-  gatewayClass,
-  type GatewayCluster,
-  httpRoute,
-  openCluster,
-  prefixRule,
-} from './gateway-support.js';
+import { backendRef, deleted, gateway, gatewayClass, httpRoute, openCluster, prefixRule } from './gateway-support.js';
 import { service } from '../support/objects.js';
 
 type Condition = Readonly<Record<'type' | 'status' | 'reason' | 'message', string>>;
@@ -44,14 +35,10 @@ const tooLarge = (): object => {
   return { rules: [admin({ filters, backendRefs })] };
 };
 
-let cluster: GatewayCluster;
-
-beforeAll(async () => {
-  const open = httpRoute('a', 'open', { hostnames: ['a.test'], rules: [prefixRule('/admin', 'web')] });
-  const services = ['web', 'old', ...Array.from({ length: 16 }, (_, index) => `s${index}`)];
-  const objects = [gatewayClass, edge, open, ...services.flatMap((name) => service('a', name, 8001))];
-  cluster = await openCluster(objects, {}, new ScriptedChecker(byLine));
-}, 60_000);
+const open = httpRoute('a', 'open', { hostnames: ['a.test'], rules: [prefixRule('/admin', 'web')] });
+const services = ['web', 'old', ...Array.from({ length: 16 }, (_, index) => `s${index}`)];
+const objects = [gatewayClass, edge, open, ...services.flatMap((name) => service('a', name, 8001))];
+const cluster = await openCluster(objects, {}, new ScriptedChecker(byLine));
 
 function conditionsOf(route: object, variant: 'deployed' | 'renderFailed' = 'deployed'): Condition[] {
   const parents = cluster.status(route)?.[variant]?.['parents'] as { conditions: Condition[] }[];

@@ -9,14 +9,14 @@ import { listen } from '../support/listen.js';
 import { SHIPPED_CONFIG } from '../support/project.js';
 import { renderReview, rootedHost } from '../support/rooted-host.js';
 import { makeScratch } from '../support/scratch.js';
+import { stored as changeOf } from './cluster.js';
 import { annotated, compatibleClass, NGINX } from './foreign-objects.js';
 import { LiveSite } from './live-site.js';
 import { rule, service } from '../support/objects.js';
 import { REWRITE_CASES } from './response-rewrites.js';
-import { type Ask, openSite, send, type Site } from './site.js';
+import { type Ask, openSite, send } from './site.js';
 
 const scratch = makeScratch('rg-responses-');
-let site: Site;
 let ports: { application: number; pages: number };
 
 const FALLBACK = { 'default-backend': 'pages' };
@@ -43,44 +43,42 @@ const pages: RequestListener = ({ method, url, headers }, response) => {
   response.end(JSON.stringify({ from: 'pages', method, url, headers }));
 };
 
-beforeAll(async () => {
-  ports = { application: await listen(createServer(application)), pages: await listen(createServer(pages)) };
-  site = await openSite(
-    [
-      compatibleClass,
-      ...service('shop', 'web', ports.application),
-      ...service('shop', 'pages', ports.pages),
-      ...service('system', 'pages', ports.pages),
-      ...service('shop', 'empty'),
-      ...REWRITE_CASES.map(([annotations], i) => nginxIngress(`rewrite-${i}`, annotations)),
-      nginxIngress('echo', { 'proxy-redirect-from': '/', 'proxy-redirect-to': '/$args' }),
-      nginxIngress('sticky', { affinity: 'cookie', 'proxy-cookie-path': '/ /shop/' }),
-      nginxIngress('errors', {
-        ...ERRORS,
-        'rewrite-target': '/new',
-        'upstream-vhost': 'internal',
-        'enable-cors': 'true',
-      }),
-      nginxIngress(`e${LONG_NAME}`, ERRORS),
-      nginxIngress('shared', { 'custom-http-errors': '404' }),
-      nginxIngress('shared-down', { 'custom-http-errors': '503' }, 'empty'),
-      nginxIngress(
-        'shared-restricted',
-        { 'custom-http-errors': '503', 'whitelist-source-range': '192.0.2.0/24' },
-        'empty',
-      ),
-      nginxIngress('no-pages', { ...ERRORS, 'default-backend': 'empty' }),
-      nginxIngress('up', FALLBACK),
-      nginxIngress('down', FALLBACK, 'empty'),
-      nginxIngress(LONG_NAME, FALLBACK, 'missing'),
-      nginxIngress('both-down', { 'default-backend': 'empty' }, 'empty'),
-      nginxIngress('restricted', { ...FALLBACK, 'whitelist-source-range': '192.0.2.0/24' }, 'empty'),
-    ],
-    [],
-    {},
-    { errorPageService: 'system/pages' },
-  );
-}, 60_000);
+ports = { application: await listen(createServer(application)), pages: await listen(createServer(pages)) };
+const site = await openSite(
+  [
+    compatibleClass,
+    ...service('shop', 'web', ports.application),
+    ...service('shop', 'pages', ports.pages),
+    ...service('system', 'pages', ports.pages),
+    ...service('shop', 'empty'),
+    ...REWRITE_CASES.map(([annotations], i) => nginxIngress(`rewrite-${i}`, annotations)),
+    nginxIngress('echo', { 'proxy-redirect-from': '/', 'proxy-redirect-to': '/$args' }),
+    nginxIngress('sticky', { affinity: 'cookie', 'proxy-cookie-path': '/ /shop/' }),
+    nginxIngress('errors', {
+      ...ERRORS,
+      'rewrite-target': '/new',
+      'upstream-vhost': 'internal',
+      'enable-cors': 'true',
+    }),
+    nginxIngress(`e${LONG_NAME}`, ERRORS),
+    nginxIngress('shared', { 'custom-http-errors': '404' }),
+    nginxIngress('shared-down', { 'custom-http-errors': '503' }, 'empty'),
+    nginxIngress(
+      'shared-restricted',
+      { 'custom-http-errors': '503', 'whitelist-source-range': '192.0.2.0/24' },
+      'empty',
+    ),
+    nginxIngress('no-pages', { ...ERRORS, 'default-backend': 'empty' }),
+    nginxIngress('up', FALLBACK),
+    nginxIngress('down', FALLBACK, 'empty'),
+    nginxIngress(LONG_NAME, FALLBACK, 'missing'),
+    nginxIngress('both-down', { 'default-backend': 'empty' }, 'empty'),
+    nginxIngress('restricted', { ...FALLBACK, 'whitelist-source-range': '192.0.2.0/24' }, 'empty'),
+  ],
+  [],
+  {},
+  { errorPageService: 'system/pages' },
+);
 
 const ask = (name: string, more: Partial<Ask> = {}) => site.ask({ host: `${name.slice(0, 20)}.test`, ...more });
 const sending = (headers: object, status = 200) => ({ 'x-headers': JSON.stringify(headers), 'x-status': `${status}` });
@@ -239,9 +237,7 @@ describe('a review', () => {
   const stored = [compatibleClass, ...service('shop', 'web', 80), ...service('shop', 'pages', 81)];
   let host: RenderHost;
   beforeAll(async () => {
-    host = await rootedHost(loadConfig(SHIPPED_CONFIG), [
-      { alias: 'ingressclasses', namespace: '', name: 'compatible', text: JSON.stringify(compatibleClass) },
-    ]);
+    host = await rootedHost(loadConfig(SHIPPED_CONFIG), [changeOf(compatibleClass)]);
   });
   afterAll(() => host.close());
 

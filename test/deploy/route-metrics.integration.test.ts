@@ -1,9 +1,10 @@
 import { existsSync } from 'node:fs';
 import { createServer, type ServerResponse } from 'node:http';
-import { beforeAll, expect, it } from '@jest/globals';
+import { expect, it } from '@jest/globals';
 import { Registry } from 'prom-client';
 import { unsafeLines } from '../../src/check/check-guard.js';
 import { RouteMetrics } from '../../src/dataplane/route-metrics/route-metrics.js';
+import { closeAtEnd } from '../support/cleanup.js';
 import { listen } from '../support/listen.js';
 import { until } from '../support/until.js';
 import { gateway, gatewayClass, HTTP_LISTENER, httpRoute, prefixRule } from './gateway-objects.js';
@@ -18,8 +19,6 @@ const pod = createServer(({ url }, response) => {
   if (url === '/hold') held.push(response);
   else setTimeout(() => response.end(), url === '/slow' ? 300 : 0);
 });
-let site: LiveSite;
-let objects: object[];
 
 const web = (name: string, to = 'web'): object =>
   ingress('shop', name, { rules: [rule(`${name}.test`, ['Prefix', '/', to])] });
@@ -53,21 +52,19 @@ async function expectTotal(metric: string, labels: object, expected: number): Pr
   expect(await total(metric, labels)).toBe(expected);
 }
 
-beforeAll(async () => {
-  site = await LiveSite.create();
-  objects = [
-    ingressClass,
-    gatewayClass,
-    ...service('shop', 'web', await listen(pod)),
-    ...service('shop', 'down'),
-    web('front'),
-    web('broken', 'down'),
-    web('busy'),
-    gateway('shop', 'edge', [{ ...HTTP_LISTENER, port: site.ports.gateway }]),
-    httpRoute('shop', 'api', { hostnames: ['api.test'], rules: [prefixRule('/', 'web')] }),
-  ];
-  await site.start(await render({}), { RENDERGATE_MASTER_SOCKET: site.socket });
-});
+const site = await LiveSite.create();
+const objects = [
+  ingressClass,
+  gatewayClass,
+  ...service('shop', 'web', await listen(pod)),
+  ...service('shop', 'down'),
+  web('front'),
+  web('broken', 'down'),
+  web('busy'),
+  gateway('shop', 'edge', [{ ...HTTP_LISTENER, port: site.ports.gateway }]),
+  httpRoute('shop', 'api', { hostnames: ['api.test'], rules: [prefixRule('/', 'web')] }),
+];
+await site.start(await render({}), { RENDERGATE_MASTER_SOCKET: site.socket });
 
 // Each test builds on the one before.
 it('has no series and no sockets while the setting is off', async () => {
@@ -129,13 +126,10 @@ it('starts from zero in a new process, so that no request is exported twice', as
   const second = new RouteMetrics({ socket: site.socket, directory: site.current }, registry, {
     warn: () => undefined,
   });
-  try {
-    expect(await total('requests_total', {}, registry)).toBe(0);
-    await requests(1, 'front');
-    await until(async () => (await total('requests_total', {}, registry)) === 1, 20_000);
-  } finally {
-    second.close();
-  }
+  closeAtEnd(() => second.close());
+  expect(await total('requests_total', {}, registry)).toBe(0);
+  await requests(1, 'front');
+  await until(async () => (await total('requests_total', {}, registry)) === 1, 20_000);
 });
 
 it('needs no reload to name a new object, and removes the series with the object', async () => {

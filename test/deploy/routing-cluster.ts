@@ -1,4 +1,4 @@
-import { ingress, ingressClass, rule, to } from '../support/objects.js';
+import { compatibleClassNamed, ingress, ingressClass, nginxAnnotations, rule, to } from '../support/objects.js';
 
 type Annotations = Readonly<Record<string, string>>;
 
@@ -17,11 +17,7 @@ export const stringPrefixClass = {
   },
 };
 
-export const classes = [
-  ingressClass,
-  { ...ingressClass, metadata: { name: 'nginx', annotations: { 'rendergate.dev/compatibility': 'ingress-nginx' } } },
-  stringPrefixClass,
-];
+export const classes = [ingressClass, compatibleClassNamed('nginx'), stringPrefixClass];
 
 /** A rule with the Service for each path. */
 export function paths(host: string, services: Annotations = { '/': 'web' }): object {
@@ -33,13 +29,7 @@ export function paths(host: string, services: Annotations = { '/': 'web' }): obj
 
 /** An Ingress of the class with ingress-nginx compatibility. `given` has no prefix. */
 export function nginx(name: string, first: object, given: Annotations = {}, spec: object = {}): object {
-  const annotations = Object.fromEntries(
-    Object.entries(given).map(([key, value]) => [`nginx.ingress.kubernetes.io/${key}`, value]),
-  );
-  return {
-    ...ingress('a', name, { ingressClassName: 'nginx', rules: [first], ...spec }),
-    metadata: { name, namespace: 'a', annotations },
-  };
+  return ingress('a', name, { ingressClassName: 'nginx', rules: [first], ...spec }, nginxAnnotations(given));
 }
 
 export function native(name: string, first: object, given: Annotations = {}, spec: object = {}): object {

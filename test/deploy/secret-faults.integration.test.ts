@@ -4,7 +4,7 @@ import { HAPROXY_CHECK, Workshop } from '../check/stand-in.js';
 import { certificate, ec, pairOf, pem, revocationListDer, rsa } from '../support/x509-builder.js';
 import { problemsOf } from './gateway-status.js';
 import { gateway, gatewayClass, type GatewayCluster, openCluster, stored } from './gateway-support.js';
-import { ingressClass, secret, service, tlsSecret } from '../support/objects.js';
+import { configMap, ingressClass, secret, service, tlsSecret } from '../support/objects.js';
 import { tlsIngress } from './tls-objects.js';
 
 const good = pairOf(ec());
@@ -27,12 +27,7 @@ const validation = { caCertificateRefs: [{ group: '', kind: 'ConfigMap', name: '
 const edge = gateway('shop', 'edge', [listener('a'), listener('b'), listener('verified', 8443)], {
   tls: { frontend: { default: {}, perPort: [{ port: 8443, tls: { validation } }] } },
 });
-const configMap = (text: string) => ({
-  apiVersion: 'v1',
-  kind: 'ConfigMap',
-  metadata: { namespace: 'shop', name: 'ca' },
-  data: { 'ca.crt': text },
-});
+const configMap = (text: string) => configMap('shop/ca', { 'ca.crt': text });
 const opaque = (name: string, texts: Record<string, string>) => ({
   ...stored(secret(`shop/${name}`, texts)),
   alias: 'referencedSecrets',

@@ -1,22 +1,19 @@
 import { createServer } from 'node:http';
-import { beforeAll, expect, it } from '@jest/globals';
+import { expect, it } from '@jest/globals';
 import { listen } from '../support/listen.js';
 import { ingress, ingressClass, rule, service } from '../support/objects.js';
-import { openSite, type Site } from './site.js';
+import { openSite } from './site.js';
 
 const origin = createServer(({ url }, response) =>
   response.writeHead(200, url === '/web/own' ? { server: 'shop/1.0' } : {}).end(),
 );
-let site: Site;
 
-beforeAll(async () => {
-  site = await openSite([
-    ingressClass,
-    ...service('shop', 'web', await listen(origin)),
-    ...service('shop', 'down'),
-    ingress('shop', 'web', { rules: [rule('shop.test', ['Prefix', '/web', 'web'], ['Prefix', '/down', 'down'])] }),
-  ]);
-});
+const site = await openSite([
+  ingressClass,
+  ...service('shop', 'web', await listen(origin)),
+  ...service('shop', 'down'),
+  ingress('shop', 'web', { rules: [rule('shop.test', ['Prefix', '/web', 'web'], ['Prefix', '/down', 'down'])] }),
+]);
 
 it.each([
   ['/web', 200, 'rendergate'],

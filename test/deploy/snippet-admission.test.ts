@@ -1,8 +1,8 @@
-import { beforeAll, describe, expect, it } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 import { manifests, rendergate } from '../cli/run-cli.js';
 import { makeScratch } from '../support/scratch.js';
 import { backendLines } from './checked-cluster.js';
-import { type GatewayCluster, openCluster, renderCluster } from './gateway-support.js';
+import { openCluster, renderCluster } from './gateway-support.js';
 import { rule } from '../support/objects.js';
 import { baseObjects, type Options, site } from './snippet-objects.js';
 
@@ -13,8 +13,7 @@ const STORED = [
   site('foreign', { namespace: 'blog' }),
 ];
 
-let cluster: GatewayCluster;
-beforeAll(async () => void (cluster = await openCluster([...baseObjects(8080), ...STORED])));
+const cluster = await openCluster([...baseObjects(8080), ...STORED]);
 
 const oneLine = (text: string): string => text.replace(/\s+/g, ' ');
 async function denialOf(object: object): Promise<string> {

@@ -1,14 +1,13 @@
 // Gives the same snippets to rendergate and to NGINX with the headers-more module, placed as ingress-nginx places them.
-import { type ChildProcess, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { afterAll, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { freePorts } from '../support/free-ports.js';
 import { makeScratch } from '../support/scratch.js';
-import { type GatewaySite, openGatewaySite } from './gateway-support.js';
-import type { Origin } from './origin.js';
+import { openGatewaySite } from './gateway-support.js';
 import { type Answer, send, untilHealthy } from './site.js';
 import { baseObjects, site, startApplication } from './snippet-objects.js';
 
@@ -99,22 +98,19 @@ function nginxConfig(port: number, upstream: number): string {
 }
 
 const scratch = makeScratch('rg-snippets-');
-let application: Origin;
-let proxy: GatewaySite;
-let nginx: ChildProcess;
 let nginxPort = 0;
-beforeAll(async () => {
-  application = await startApplication();
-  const ingresses = cases.map((one, at) => {
-    const annotations = { 'server-snippet': one.server, 'configuration-snippet': configurationOf(one) };
-    return site(`case${at}`, { nginx: annotations, paths: ['/', ...one.paths] });
-  });
-  proxy = await openGatewaySite([...baseObjects(application.port), ...ingresses], { nbthread: 1 });
-  [nginxPort = 0] = await freePorts(1);
-  writeFileSync(join(scratch.path, 'nginx.conf'), nginxConfig(nginxPort, application.port));
-  nginx = spawn('/usr/sbin/nginx', ['-p', scratch.path, '-c', 'nginx.conf'], { stdio: ['ignore', 'ignore', 'pipe'] });
-  await untilHealthy(nginx, nginxPort);
+const application = await startApplication();
+const ingresses = cases.map((one, at) => {
+  const annotations = { 'server-snippet': one.server, 'configuration-snippet': configurationOf(one) };
+  return site(`case${at}`, { nginx: annotations, paths: ['/', ...one.paths] });
 });
+const proxy = await openGatewaySite([...baseObjects(application.port), ...ingresses], { nbthread: 1 });
+[nginxPort = 0] = await freePorts(1);
+writeFileSync(join(scratch.path, 'nginx.conf'), nginxConfig(nginxPort, application.port));
+const nginx = spawn('/usr/sbin/nginx', ['-p', scratch.path, '-c', 'nginx.conf'], {
+  stdio: ['ignore', 'ignore', 'pipe'],
+});
+await untilHealthy(nginx, nginxPort);
 afterAll(async () => {
   if (nginx.kill('SIGKILL')) await once(nginx, 'exit');
 });

@@ -1,10 +1,9 @@
-import { beforeAll, expect, it } from '@jest/globals';
+import { expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import type * as Directives from '../../deploy/haproxy/annotations/snippets/directives.js';
 import type { ParseContext } from '../../deploy/haproxy/annotations/types.js';
 import { loadModule } from '../../scripts/generate/load-module.js';
-import { type GatewaySite, openGatewaySite } from './gateway-support.js';
-import type { Origin } from './origin.js';
+import { openGatewaySite } from './gateway-support.js';
 import { send } from './site.js';
 import { baseObjects, site, startApplication } from './snippet-objects.js';
 
@@ -83,23 +82,19 @@ const snippets = Array.from({ length: statements.length >> 3 }, (_, at) =>
 );
 const texts = fc.sample(piecesOf(PIECES), { seed, numRuns: 60 }).map((text) => `<${text}>`);
 
-let application: Origin;
-let proxy: GatewaySite;
-beforeAll(async () => {
-  application = await startApplication();
-  const random = snippets.map((text, at) =>
-    site(`random${at}`, { nginx: { [at % 2 ? 'server-snippet' : 'configuration-snippet']: text } }),
-  );
-  const literal = texts.map((text, at) => {
-    const snippet = `
+const application = await startApplication();
+const random = snippets.map((text, at) =>
+  site(`random${at}`, { nginx: { [at % 2 ? 'server-snippet' : 'configuration-snippet']: text } }),
+);
+const literal = texts.map((text, at) => {
+  const snippet = `
       proxy_set_header X-Text ${quoted(text)};
       add_header X-Added ${quoted(`${text}$request_method`)};
       more_set_headers ${quoted(`X-Set: ${text}`)};
       location = /body { return 200 ${quoted(`${text}\n  backend injected\n`)}; }`;
-    return site(`text${at}`, { nginx: { 'configuration-snippet': snippet } });
-  });
-  proxy = await openGatewaySite([...baseObjects(application.port), ...random, ...literal], { nbthread: 1 });
+  return site(`text${at}`, { nginx: { 'configuration-snippet': snippet } });
 });
+const proxy = await openGatewaySite([...baseObjects(application.port), ...random, ...literal], { nbthread: 1 });
 
 it('HAProxy starts with every accepted snippet', () => {
   expect(snippets.length).toBeGreaterThan(40);

@@ -1,8 +1,7 @@
 import { once } from 'node:events';
 import { request } from 'node:http';
-import { beforeAll, describe, expect, it } from '@jest/globals';
-import { gateway, gatewayClass, type GatewaySite, httpRoute, openGatewaySite, prefixRule } from './gateway-support.js';
-import type { Origin } from './origin.js';
+import { describe, expect, it } from '@jest/globals';
+import { gateway, gatewayClass, httpRoute, openGatewaySite, prefixRule } from './gateway-support.js';
 import { type Answer, type Ask, send } from './site.js';
 import { baseObjects, site, startApplication } from './snippet-objects.js';
 
@@ -72,12 +71,8 @@ const ROUTE = [
   httpRoute('shop', 'web', { rules: [prefixRule('/', 'web')] }, { annotations: ANNOTATIONS }),
 ];
 
-let application: Origin;
-let proxy: GatewaySite;
-beforeAll(async () => {
-  application = await startApplication();
-  proxy = await openGatewaySite([...baseObjects(application.port), ...INGRESSES, ...ROUTE], { nbthread: 1 });
-});
+const application = await startApplication();
+const proxy = await openGatewaySite([...baseObjects(application.port), ...INGRESSES, ...ROUTE], { nbthread: 1 });
 
 const ask = (name: string, path = '/', more: Partial<Ask> = {}): Promise<Answer> =>
   send({ host: `${name}.test`, path, ...more }, proxy.ingressPort);

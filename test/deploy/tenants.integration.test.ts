@@ -1,22 +1,17 @@
-import { beforeAll, describe, expect, it } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 
 import { ingress, ingressClass, rule, service, to } from '../support/objects.js';
-import { startOrigin, type Origin, type Seen } from './origin.js';
-import { openSite, type Site } from './site.js';
+import { startOrigin, type Seen } from './origin.js';
+import { openSite } from './site.js';
 import { freePorts } from '../support/free-ports.js';
 
+const names = ['shop', 'rest', 'wild', 'catch-all'];
 /** Real requests through a real HAProxy: what a tenant may not get, or do, by an Ingress that is admitted. */
-let origins: Origin[];
-let site: Site;
-
-beforeAll(async () => {
-  const names = ['shop', 'rest', 'wild', 'catch-all'];
-  origins = await Promise.all(names.map((name) => startOrigin(name)));
-  const services = names.flatMap((name, at) => service('a', name, origins[at]?.port));
-  const [http = 0, status = 0] = await freePorts(2);
-  const own = [...service('a', 'loop', http), ...service('a', 'status', status)];
-  site = await openSite([ingressClass, ...services, ...own, ...ingresses()], [], { http, status });
-}, 60_000);
+const origins = await Promise.all(names.map((name) => startOrigin(name)));
+const services = names.flatMap((name, at) => service('a', name, origins[at]?.port));
+const [http = 0, status = 0] = await freePorts(2);
+const own = [...service('a', 'loop', http), ...service('a', 'status', status)];
+const site = await openSite([ingressClass, ...services, ...own, ...ingresses()], [], { http, status });
 
 /** On a long path it would be busy for a quarter of a minute, and HAProxy's watchdog ends HAProxy before. */
 const BACK_AND_FORTH = { 'path-rewrite': '^.*?.*?a*+[!;] /x' };

@@ -1,4 +1,4 @@
-import { beforeAll, describe, expect, it } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 
 import { backendRef, deleted, gateway, gatewayClass, HTTP_LISTENER } from './gateway-support.js';
 import { httpRoute, openCluster, prefixRule } from './gateway-support.js';
@@ -24,15 +24,12 @@ const [cart, pay, broken] = [
 ];
 const route = (rules, spec = {}) => httpRoute('shop', 'api', { hostnames: ['api.test'], rules, ...spec });
 
-let cluster;
-beforeAll(async () => {
-  cluster = await openCluster([
-    ...[ingressClass, gatewayClass, ...service('shop', 'web'), ...service('shop', 'next'), ...service('other', 'web')],
-    tlsSecret('shop/shop', await issue('shop', ['shop.test', 'api.test'])),
-    ...[web, admin, office, narrow, wide, ingress('shop', 'wildcard', paths('*.wild.test', '/'))],
-    ...[edge(), route([cart, pay, broken])],
-  ]);
-});
+const cluster = await openCluster([
+  ...[ingressClass, gatewayClass, ...service('shop', 'web'), ...service('shop', 'next'), ...service('other', 'web')],
+  tlsSecret('shop/shop', await issue('shop', ['shop.test', 'api.test'])),
+  ...[web, admin, office, narrow, wide, ingress('shop', 'wildcard', paths('*.wild.test', '/'))],
+  ...[edge(), route([cart, pay, broken])],
+]);
 
 async function warningsOf(object, operation) {
   const { message, warnings } = await cluster.review(object, operation);

@@ -1,5 +1,5 @@
 import type { IssuedCertificate } from '../../src/cluster/certificates/issue-certificate.js';
-import { ingress, ingressClass, rule, secret } from '../support/objects.js';
+import { compatibleClassNamed, ingress, ingressClass, nginxAnnotations, rule, secret } from '../support/objects.js';
 
 export type Ports = Readonly<Record<'a' | 'b' | 'c' | 'dead' | 'h2' | 'tls', number>>;
 type Case = readonly [service: string, nginxAnnotations?: Readonly<Record<string, string>>];
@@ -53,20 +53,14 @@ export const CASES = {
 } satisfies Record<string, Case>;
 
 export function nginxIngress(name: string, [service, values = {}]: Case): object {
-  const annotations = Object.fromEntries(
-    Object.entries(values).map(([key, value]) => [`nginx.ingress.kubernetes.io/${key}`, value]),
-  );
   const rules = [rule(`${name}.test`, ['Prefix', '/', service], ['Prefix', '/cart', service])];
-  return { ...ingress('shop', name, { rules }), metadata: { namespace: 'shop', name, annotations } };
+  return ingress('shop', name, { rules }, nginxAnnotations(values));
 }
 
 export function cluster(ports: Ports, server: IssuedCertificate, client: IssuedCertificate): object[] {
   const own = { rules: [rule('own.test', ['Prefix', '/', 'tls'])], tls: [{ secretName: 'site' }] };
   return [
-    {
-      ...ingressClass,
-      metadata: { name: 'haproxy', annotations: { 'rendergate.dev/compatibility': 'ingress-nginx' } },
-    },
+    compatibleClassNamed('haproxy'),
     ...service('web', [ports.a, ports.b, ports.c]),
     ...service('half-dead', [ports.a, ports.dead]),
     object('Service', 'meshed', { spec: { clusterIP: '127.0.0.1', ports: [{ port: ports.b, name: 'http' }] } }),

@@ -8,6 +8,7 @@ import { beforeAll, describe, expect, it } from '@jest/globals';
 
 import { issueCertificate } from '../../src/cluster/certificates/issue-certificate.js';
 import { planBetween } from '../../src/dataplane/runtime/plan-update.js';
+import { closeAtEnd } from '../support/cleanup.js';
 import { type DnsServer, startDnsServer } from '../support/dns-server.js';
 import { freePorts } from '../support/free-ports.js';
 import { listen } from '../support/listen.js';
@@ -115,20 +116,17 @@ describe('connections to a Service', () => {
 
   it.each(['grpc', 'grpcs'])('%s streams both ways and keeps trailers', async (name) => {
     const session = http2.connect(`http://127.0.0.1:${httpPort}`);
-    try {
-      const call = session.request({
-        ':method': 'POST',
-        ':authority': `${name}.test`,
-        'content-type': 'application/grpc',
-        te: 'trailers',
-      });
-      const message = Buffer.from([0, 0, 0, 0, 2, 8, 1]);
-      call.write(message);
-      expect(await once(call, 'data')).toEqual([message]);
-      expect((await once(call.end(), 'trailers'))[0]).toMatchObject({ 'grpc-status': '5' });
-    } finally {
-      session.destroy();
-    }
+    closeAtEnd(() => session.destroy());
+    const call = session.request({
+      ':method': 'POST',
+      ':authority': `${name}.test`,
+      'content-type': 'application/grpc',
+      te: 'trailers',
+    });
+    const message = Buffer.from([0, 0, 0, 0, 2, 8, 1]);
+    call.write(message);
+    expect(await once(call, 'data')).toEqual([message]);
+    expect((await once(call.end(), 'trailers'))[0]).toMatchObject({ 'grpc-status': '5' });
   });
 
   it('end after the longer of the read and send timeouts', async () => {

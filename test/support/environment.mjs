@@ -23,6 +23,12 @@ export default class Environment extends TestEnvironment {
     else if (name === 'run_describe_finish' || name === 'test_done' || name === 'run_finish') await this.#closeScope();
   }
 
+  /** A file that fails while it loads has no events. */
+  async teardown() {
+    while (this.#scopes.length > 0) await this.#closeScope();
+    await super.teardown();
+  }
+
   /** Closes the newest first, and continues after an error so that no process is left behind. */
   async #closeScope() {
     const errors = [];

@@ -8,6 +8,11 @@ export const ingressClass = {
   spec: { controller: 'rendergate.dev/haproxy' },
 };
 
+/** The same class under any name, with ingress-nginx compatibility. */
+export function compatibleClassNamed(name: string) {
+  return { ...ingressClass, metadata: { name, annotations: { 'rendergate.dev/compatibility': 'ingress-nginx' } } };
+}
+
 /** A Service with port 80 and, unless it is to have none, its endpoint on this machine. */
 export function service(namespace: string, name: string, port?: number): object[] {
   const own = {
@@ -26,6 +31,16 @@ export function service(namespace: string, name: string, port?: number): object[
     endpoints: [{ addresses: ['127.0.0.1'], conditions: { ready: true } }],
   };
   return [own, slice];
+}
+
+/** A Service with one EndpointSlice for each of these ports on this machine. */
+export function serviceWithPods(namespace: string, name: string, ports: readonly number[]): object[] {
+  const labels = { 'kubernetes.io/service-name': name };
+  const slices = ports.map((port) => ({
+    ...service(namespace, name, port)[1],
+    metadata: { namespace, name: `${name}-${port}`, labels },
+  }));
+  return [...service(namespace, name), ...slices];
 }
 
 export const to = (name: string): object => ({ service: { name, port: { number: 80 } } });
@@ -68,6 +83,11 @@ export function secret(title: string, texts: Record<string, string>, type = 'Opa
   const [namespace, name] = title.split('/');
   const data = Object.entries(texts).map(([key, text]) => [key, Buffer.from(text).toString('base64')] as const);
   return { apiVersion: 'v1', kind: 'Secret', type, metadata: { namespace, name }, data: Object.fromEntries(data) };
+}
+
+export function configMap(title: string, data: Record<string, string>): object {
+  const [namespace, name] = title.split('/');
+  return { apiVersion: 'v1', kind: 'ConfigMap', metadata: { namespace, name }, data };
 }
 
 export function tlsSecret(title: string, { cert, key }: Pair): object {

@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { beforeEach, describe, expect, it } from '@jest/globals';
 import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
@@ -7,7 +7,6 @@ import {
   existsSync,
   lstatSync,
   mkdirSync,
-  mkdtempSync,
   readdirSync,
   readFileSync,
   readlinkSync,
@@ -16,7 +15,6 @@ import {
   utimesSync,
   writeFileSync,
 } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { publicationOf } from '../../../src/dataplane/publish/publication.js';
@@ -27,15 +25,12 @@ import {
   type PublisherOptions,
 } from '../../../src/dataplane/publish/publish-directory.js';
 import type { FlatFile } from '../../../src/render/protocol/outputs.js';
+import { makeScratch } from '../../support/scratch.js';
 
 let directory: string;
 
 beforeEach(() => {
-  directory = join(mkdtempSync(join(tmpdir(), 'publish-')), 'output');
-});
-
-afterEach(() => {
-  rmSync(join(directory, '..'), { recursive: true, force: true });
+  directory = join(makeScratch('publish-').path, 'output');
 });
 
 function file(name: string, text: string, sensitive = false): FlatFile {

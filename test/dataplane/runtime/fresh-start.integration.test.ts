@@ -60,7 +60,6 @@ ${ports.map((port, at) => `  bind 127.0.0.1:${port} ${at < 4 ? '' : tls}`).join(
 `,
   });
 });
-afterAll(() => Promise.all([origin, live, fresh].map((proxy) => proxy.stop())));
 
 function render(model: Model, structural = false, hasAllProfiles = false): Files {
   const lines = (at: number, options: (id: number) => string, offset = 0, list = model.servers[at]): string =>

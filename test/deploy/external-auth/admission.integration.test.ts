@@ -5,7 +5,7 @@ import { createHaproxyChecker } from '../../../src/check/haproxy-checker.js';
 import { rendergate } from '../../cli/run-cli.js';
 import { makeScratch } from '../../support/scratch.js';
 import { backendLines } from '../checked-cluster.js';
-import { type GatewayCluster, openCluster, renderCluster, shippedWith } from '../gateway-support.js';
+import { openCluster, renderCluster, shippedWith } from '../gateway-support.js';
 import { rule, service } from '../../support/objects.js';
 import { nginxClass, protectedIngress } from './objects.js';
 
@@ -16,22 +16,19 @@ const haproxy = createHaproxyChecker({ settings: { ...shippedWith().check, timeo
 /** The files of each check. */
 const checks: Map<string, string>[] = [];
 const scratch = makeScratch();
-let cluster: GatewayCluster;
 
-beforeAll(async () => {
-  const checker = {
-    get identity() {
-      return haproxy.identity;
-    },
-    async check(request) {
-      checks.push(new Map((await request.files()).map(({ name, text }) => [name, text])));
-      return haproxy.check(request);
-    },
-  };
-  const objects = [...base, protectedIngress('first', { 'auth-url': URL })];
-  const admission = { budget: '29s', renderTimeout: '25s' };
-  cluster = await openCluster(objects, { nbthread: 1, externalAuth }, checker, undefined, { admission });
-});
+const checker = {
+  get identity() {
+    return haproxy.identity;
+  },
+  async check(request) {
+    checks.push(new Map((await request.files()).map(({ name, text }) => [name, text])));
+    return haproxy.check(request);
+  },
+};
+const objects = [...base, protectedIngress('first', { 'auth-url': URL })];
+const admission = { budget: '29s', renderTimeout: '25s' };
+const cluster = await openCluster(objects, { nbthread: 1, externalAuth }, checker, undefined, { admission });
 
 afterAll(() => haproxy.close());
 

@@ -1,6 +1,6 @@
-import { beforeAll, describe, expect, it } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 import { problemsOf } from '../gateway-status.js';
-import { backendRef, deleted, gateway, type GatewayCluster, gatewayClass } from '../gateway-support.js';
+import { backendRef, deleted, gateway, gatewayClass } from '../gateway-support.js';
 import { HTTP_LISTENER, httpRoute, openCluster, prefixRule, referenceGrant } from '../gateway-support.js';
 import { service, tlsSecret } from '../../support/objects.js';
 import { issue } from '../tls-objects.js';
@@ -33,10 +33,7 @@ const allowing = (count: number): Record<string, string> => ({
   'rendergate.dev/allow-source-range': Array.from({ length: count }, (_, index) => `::${index.toString(16)}`).join(),
 });
 
-let cluster: GatewayCluster;
-beforeAll(async () => {
-  cluster = await openCluster(BASE);
-}, 60_000);
+const cluster = await openCluster(BASE);
 
 async function withStored(objects: object[], test: () => Promise<void> | void): Promise<void> {
   await cluster.store(...objects);
