@@ -14,10 +14,10 @@ import {
   prefixRule,
   referenceGrant,
 } from './gateway-objects.js';
-import { call, grpcRoute, type GrpcServer, startGrpcServer } from './grpc-support.js';
+import { call, grpcRoute, startGrpcServer } from './grpc-support.js';
 import { LiveSite } from './live-site.js';
 import { ingress, ingressClass, rule, service, tlsSecret } from '../support/objects.js';
-import { type Origin, type Seen, startOrigin } from './origin.js';
+import { type Seen, startOrigin } from './origin.js';
 import { type Ask, send, TRUSTED_PROXY } from './site.js';
 import { passthroughListener, tcpListener, tcpRoute, tlsRoute } from './streams/objects.js';
 import { issue } from './tls-objects.js';
@@ -32,13 +32,6 @@ const SETTINGS = {
   requestId: { enabled: true, header: 'X-Correlation-ID', inResponse: true },
   trustedProxies: [TRUSTED_PROXY],
 };
-
-let site: LiveSite;
-let origin: Origin;
-let grpc: GrpcServer;
-let secure: GrpcServer;
-let tcpPort = 0;
-let tlsPort = 0;
 
 /** Throws unless everything on stdout is JSON. */
 const lines = (): Line[] =>
@@ -83,13 +76,13 @@ const get = (target: string, host = 'shop.test'): string =>
 
 const pair = await issue('shop', ['shop.test', 'pass.test']);
 const ca = pair.cert;
-[site, origin, grpc, secure] = await Promise.all([
+const [site, origin, grpc, secure] = await Promise.all([
   LiveSite.create(),
   startOrigin('web'),
   startGrpcServer('rpc'),
   startGrpcServer('secure', pair),
 ]);
-[tcpPort = 0, tlsPort = 0] = await freePorts(2);
+const [tcpPort = 0, tlsPort = 0] = await freePorts(2);
 const compatible = { name: 'nginx', annotations: { 'rendergate.dev/compatibility': 'ingress-nginx' } };
 const rules = [rule('shop.test', ['Prefix', '/', 'web'], ['Prefix', '/down', 'down'])];
 const foreign = prefixRule('/', '', { backendRefs: [backendRef('api', { namespace: 'other' })] });

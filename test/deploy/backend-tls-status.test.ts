@@ -5,7 +5,6 @@ import { caBundle, caRef, clientCertificate, HOSTNAME, reasonsOf, target, tlsPol
 import { problemsOf } from './gateway-status.js';
 import {
   backendRef,
-  deleted,
   gateway,
   gatewayClass,
   HTTP_LISTENER,
@@ -13,6 +12,7 @@ import {
   openCluster,
   prefixRule,
   referenceGrant,
+  whileStored,
 } from './gateway-support.js';
 import { service, tlsSecret } from '../support/objects.js';
 
@@ -36,15 +36,7 @@ const cluster = await openCluster(objects, {
 });
 
 /** Stores the objects for the time of a test. */
-async function given(objects: object[], test: () => Promise<void> | void): Promise<void> {
-  await cluster.store(...objects);
-  try {
-    expect(cluster.world.runtime.coordinator.quarantined).toEqual([]);
-    await test();
-  } finally {
-    await cluster.store(...objects.map(deleted));
-  }
-}
+const given = whileStored.bind(undefined, cluster);
 
 async function servers(): Promise<string> {
   return ((await cluster.files()).get('haproxy.cfg')?.match(/^ {2}server 127.*/gm) ?? []).join('\n');

@@ -1,5 +1,5 @@
 import { createHaproxyChecker } from '../../src/check/haproxy-checker.js';
-import { type GatewayCluster, openCluster, shippedWith } from './gateway-support.js';
+import { assertNoneQuarantined, type GatewayCluster, openCluster, shippedWith } from './gateway-support.js';
 
 export interface CheckedCluster extends GatewayCluster {
   /** Reviews the object, then stores it. Throws if it is denied. Returns the warnings as one text. */
@@ -28,8 +28,7 @@ export async function withCheckedCluster<T>(
     return answer.warnings.join(' ').replace(/\s+/g, ' ');
   };
   const file = async (name: string): Promise<string> => {
-    const { quarantined } = cluster.world.runtime.coordinator;
-    if (quarantined.length > 0) throw new Error(`quarantined: ${JSON.stringify(quarantined)}`);
+    assertNoneQuarantined(cluster);
     return (await cluster.files()).get(name) ?? '';
   };
   try {

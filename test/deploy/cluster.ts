@@ -130,6 +130,22 @@ export async function openCluster(
   };
 }
 
+export function assertNoneQuarantined({ world }: GatewayCluster): void {
+  const { quarantined } = world.runtime.coordinator;
+  if (quarantined.length > 0) throw new Error(`quarantined: ${JSON.stringify(quarantined)}`);
+}
+
+/** Runs a test while these objects are stored. Throws if one of them is quarantined. */
+export async function whileStored(cluster: GatewayCluster, objects: object[], test: () => unknown): Promise<void> {
+  await cluster.store(...objects);
+  try {
+    assertNoneQuarantined(cluster);
+    await test();
+  } finally {
+    await cluster.store(...objects.map(deleted));
+  }
+}
+
 /** The output files for these objects. Throws if one of them is quarantined. */
 export async function renderCluster(
   objects: readonly object[],
@@ -157,8 +173,7 @@ export async function renderChecked(
 
 async function filesOf(cluster: GatewayCluster): Promise<Map<string, string>> {
   try {
-    const { quarantined } = cluster.world.runtime.coordinator;
-    if (quarantined.length > 0) throw new Error(`quarantined: ${JSON.stringify(quarantined)}`);
+    assertNoneQuarantined(cluster);
     return await cluster.files();
   } finally {
     await cluster.close();

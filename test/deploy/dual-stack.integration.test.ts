@@ -24,7 +24,7 @@ function edge(...ipFamilies: string[]): object {
     ingress('shop', 'web', { rules: [rule('web.test', ['Prefix', '/', 'web'])] }),
   ];
   const bind = { http: [`*:${port}`], https: [`127.0.0.1:${https}`] };
-  const site = await openGatewaySite(objects, { ipFamiliesFrom, bind });
+  await openGatewaySite(objects, { ipFamiliesFrom, bind });
   for (const host of ['::1', '127.0.0.1']) {
     const sent = get({ host, port, agent: false, headers: { host: 'web.test' } });
     const [response] = (await once(sent, 'response')) as [IncomingMessage];

@@ -123,7 +123,7 @@ describe('with a compatible class', () => {
 it('takes port 443 in a PROXY header for HTTPS', async () => {
   const [http, https] = await freePorts(2);
   const bind = { http: [`127.0.0.1:${http}`], https: [`127.0.0.1:${https}`], options: ['accept-proxy'] };
-  const site = await openGatewaySite(objects, { bind });
+  await openGatewaySite(objects, { bind });
   const answerFor = (port: number): Promise<string> => {
     const socket = connect(http, '127.0.0.1');
     socket.write(`PROXY TCP4 127.0.0.8 127.0.0.9 1000 ${port}\r\n`);

@@ -1,4 +1,4 @@
-import { beforeAll, describe, expect, it } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 import { planBetween } from '../../src/dataplane/runtime/plan-update.js';
 import { RenderThread } from '../../src/render/host/render-thread.js';
 import { closeAtEnd } from '../support/cleanup.js';
@@ -8,7 +8,6 @@ import {
   deleted,
   gateway,
   gatewayClass,
-  type GatewayCluster,
   HTTP_LISTENER,
   httpRoute,
   openCluster,
@@ -40,9 +39,7 @@ const matching = (method: unknown, headers?: object[]): object => ({
 const expressions = [...'abcdefghijklmnop'].map((name) => ({ type: 'RegularExpression', name, value: 'a' }));
 const into = (namespace: string): object => ({ rules: [{ backendRefs: [backendRef('api', { namespace })] }] });
 
-let cluster: GatewayCluster;
-
-beforeAll(async () => void (cluster = await openCluster(BASE)), 60_000);
+const cluster = await openCluster(BASE);
 
 function problemsOf(object: object): string[] {
   const parents = cluster.status(object)?.deployed?.['parents'] as { conditions: Condition[] }[];

@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { connect } from 'node:http2';
 
@@ -19,8 +18,6 @@ import type { Answer } from './site.js';
 
 const PODS = ['old-1', 'old-2', 'old-3', 'new-1', 'new-2'];
 const ports = new Map<string, number>();
-/** `after` is another process, with other weights and filters, a new Pod, and no Pods for the Service `gone`. */
-let before: GatewaySite, after: GatewaySite;
 
 function serviceOf(name: string, pods: string[]): object[] {
   return serviceWithPods(
@@ -63,20 +60,19 @@ function objects(isAfter: boolean): object[] {
   ];
 }
 
-beforeAll(async () => {
-  for (const pod of PODS) {
-    const server = createServer(({ url = '', headers }, response) => {
-      if (url.endsWith('/login')) response.setHeader('set-cookie', 'app=1');
-      response.setHeader('x-cookie', headers.cookie ?? '').end(pod);
-    });
-    ports.set(pod, await listen(server));
-  }
-  for (const pod of ['grpc-1', 'grpc-2']) {
-    const server = await startGrpcServer(pod);
-    ports.set(pod, server.port);
-  }
-  [before, after] = await Promise.all([openGatewaySite(objects(false)), openGatewaySite(objects(true))]);
-});
+for (const pod of PODS) {
+  const server = createServer(({ url = '', headers }, response) => {
+    if (url.endsWith('/login')) response.setHeader('set-cookie', 'app=1');
+    response.setHeader('x-cookie', headers.cookie ?? '').end(pod);
+  });
+  ports.set(pod, await listen(server));
+}
+for (const pod of ['grpc-1', 'grpc-2']) {
+  const server = await startGrpcServer(pod);
+  ports.set(pod, server.port);
+}
+/** `after` is another process, with other weights and filters, a new Pod, and no Pods for the Service `gone`. */
+const [before, after] = await Promise.all([openGatewaySite(objects(false)), openGatewaySite(objects(true))]);
 
 const ask = (site: GatewaySite, path: string, headers: Record<string, string> = {}): Promise<Answer> =>
   site.ask('shop/edge', { host: 'a.test', path, headers });

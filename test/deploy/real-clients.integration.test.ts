@@ -56,7 +56,7 @@ const grpc = (name: string, limit: string): object =>
     { 'backend-protocol': 'GRPC', 'proxy-body-size': limit },
     { tls: [{ secretName: 'tls' }] },
   );
-const site = await openGatewaySite(
+await openGatewaySite(
   [
     ...[compatibleClass, tlsSecret('shop/tls', certificate), grpc('grpc', '8m')],
     ...service('shop', 'git', await listen(gitServer)),

@@ -17,7 +17,6 @@ import { REWRITE_CASES } from './response-rewrites.js';
 import { type Ask, openSite, send } from './site.js';
 
 const scratch = makeScratch('rg-responses-');
-let ports: { application: number; pages: number };
 
 const FALLBACK = { 'default-backend': 'pages' };
 const ERRORS = { ...FALLBACK, 'custom-http-errors': '401, 404,500,503' };
@@ -43,7 +42,7 @@ const pages: RequestListener = ({ method, url, headers }, response) => {
   response.end(JSON.stringify({ from: 'pages', method, url, headers }));
 };
 
-ports = { application: await listen(createServer(application)), pages: await listen(createServer(pages)) };
+const ports = { application: await listen(createServer(application)), pages: await listen(createServer(pages)) };
 const site = await openSite(
   [
     compatibleClass,

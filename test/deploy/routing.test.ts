@@ -1,28 +1,20 @@
-import { beforeAll, describe, expect, it } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 
 import { developmentCertificate } from '../../src/server/development-certificate.js';
 import { makeScratch } from '../support/scratch.js';
 import { service, tlsSecret } from '../support/objects.js';
 import { type Origin, type Seen, startOrigin } from './origin.js';
 import { CHALLENGE, classes, ingresses, TLS_HOSTS } from './routing-cluster.js';
-import { type Ask, openSite, type Site, TRUSTED_PROXY } from './site.js';
+import { type Ask, openSite, TRUSTED_PROXY } from './site.js';
 
 const scratch = makeScratch();
 const origins = new Map<string, Origin>();
-let site: Site;
-let ca: string;
 
-beforeAll(async () => {
-  for (const name of ['web', 'next', 'other']) origins.set(name, await startOrigin(name));
-  const { cert, key, ca: issuer } = await developmentCertificate(scratch.folder('tls'), TLS_HOSTS);
-  ca = issuer;
-  const secret = tlsSecret('a/tls', { cert, key });
-  const services = [...origins].flatMap(([name, { port }]) => [
-    ...service('a', name, port),
-    ...service('b', name, port),
-  ]);
-  site = await openSite([...classes, secret, ...services, ...ingresses]);
-}, 60_000);
+for (const name of ['web', 'next', 'other']) origins.set(name, await startOrigin(name));
+const { cert, key, ca } = await developmentCertificate(scratch.folder('tls'), TLS_HOSTS);
+const secret = tlsSecret('a/tls', { cert, key });
+const services = [...origins].flatMap(([name, { port }]) => [...service('a', name, port), ...service('b', name, port)]);
+const site = await openSite([...classes, secret, ...services, ...ingresses]);
 
 /** The Service and the path that it saw, or else the status and location. */
 async function outcome(name: string, path = '/', more: Partial<Ask> = {}): Promise<string> {

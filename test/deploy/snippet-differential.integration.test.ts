@@ -98,14 +98,13 @@ function nginxConfig(port: number, upstream: number): string {
 }
 
 const scratch = makeScratch('rg-snippets-');
-let nginxPort = 0;
 const application = await startApplication();
 const ingresses = cases.map((one, at) => {
   const annotations = { 'server-snippet': one.server, 'configuration-snippet': configurationOf(one) };
   return site(`case${at}`, { nginx: annotations, paths: ['/', ...one.paths] });
 });
 const proxy = await openGatewaySite([...baseObjects(application.port), ...ingresses], { nbthread: 1 });
-[nginxPort = 0] = await freePorts(1);
+const [nginxPort = 0] = await freePorts(1);
 writeFileSync(join(scratch.path, 'nginx.conf'), nginxConfig(nginxPort, application.port));
 const nginx = spawn('/usr/sbin/nginx', ['-p', scratch.path, '-c', 'nginx.conf'], {
   stdio: ['ignore', 'ignore', 'pipe'],

@@ -4,25 +4,18 @@ import * as http2 from 'node:http2';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { TLSSocket } from 'node:tls';
 
-import { beforeAll, describe, expect, it } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 
 import { issueCertificate } from '../../src/cluster/certificates/issue-certificate.js';
 import { planBetween } from '../../src/dataplane/runtime/plan-update.js';
 import { closeAtEnd } from '../support/cleanup.js';
-import { type DnsServer, startDnsServer } from '../support/dns-server.js';
+import { startDnsServer } from '../support/dns-server.js';
 import { freePorts } from '../support/free-ports.js';
 import { listen } from '../support/listen.js';
 import { withCheckedCluster } from './checked-cluster.js';
 import { renderChecked } from './cluster.js';
-import { type Answer, type Ask, openSite, type Site } from './site.js';
+import { type Answer, type Ask, openSite } from './site.js';
 import { CASES, cluster, nginxIngress } from './upstream-cluster.js';
-
-let site: Site;
-let dns: DnsServer;
-let httpPort: number;
-let clusterIpPort: number;
-let ca: string;
-let objects: object[];
 
 function report(request: http.IncomingMessage | http2.Http2ServerRequest, response: { end(text: string): void }): void {
   const socket = request.socket as Partial<TLSSocket>;
@@ -42,36 +35,33 @@ function reportOrEcho(request: http2.Http2ServerRequest, response: http2.Http2Se
   request.pipe(response);
 }
 
-beforeAll(async () => {
-  const issue = (...names: string[]) => issueCertificate({ names, authority: 'test', lifetimeMs: 3_600_000 });
-  const server = await issue('tls.shop.svc', 'origin.test', 'own.test');
-  const plain = () => listen(http.createServer({ maxHeaderSize: 65_536 }, report));
-  const tls = { ...server, allowHTTP1: true, requestCert: true, rejectUnauthorized: false };
-  const [dead = 0, port = 0] = await freePorts(2);
-  const ports = {
-    a: await plain(),
-    b: await plain(),
-    c: await plain(),
-    dead,
-    h2: await listen(http2.createServer(reportOrEcho)),
-    tls: await listen(http2.createSecureServer(tls, reportOrEcho)),
-  };
-  httpPort = port;
-  clusterIpPort = ports.b;
-  ca = server.ca;
-  dns = await startDnsServer(60);
-  objects = cluster(ports, server, await issue('client.test'));
-  site = await openSite(
-    objects,
-    [],
-    { http: port },
-    {
-      nameservers: [`127.0.0.1:${dns.port}`],
-      global: { 'tune.bufsize': 40960 },
-      defaults: { retries: 1 },
-    },
-  );
-}, 60_000);
+const issue = (...names: string[]) => issueCertificate({ names, authority: 'test', lifetimeMs: 3_600_000 });
+const server = await issue('tls.shop.svc', 'origin.test', 'own.test');
+const plain = () => listen(http.createServer({ maxHeaderSize: 65_536 }, report));
+const tls = { ...server, allowHTTP1: true, requestCert: true, rejectUnauthorized: false };
+const [dead = 0, httpPort = 0] = await freePorts(2);
+const ports = {
+  a: await plain(),
+  b: await plain(),
+  c: await plain(),
+  dead,
+  h2: await listen(http2.createServer(reportOrEcho)),
+  tls: await listen(http2.createSecureServer(tls, reportOrEcho)),
+};
+const clusterIpPort = ports.b;
+const ca = server.ca;
+const dns = await startDnsServer(60);
+const objects = cluster(ports, server, await issue('client.test'));
+const site = await openSite(
+  objects,
+  [],
+  { http: httpPort },
+  {
+    nameservers: [`127.0.0.1:${dns.port}`],
+    global: { 'tune.bufsize': 40960 },
+    defaults: { retries: 1 },
+  },
+);
 
 const ask = (name: string, more: Partial<Ask> = {}): Promise<Answer> => site.ask({ host: `${name}.test`, ...more });
 const seen = ({ text }: Answer): { port: number } => JSON.parse(text) as { port: number };

@@ -4,86 +4,79 @@ import { type IncomingMessage, request } from 'node:http';
 import { connect } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { join } from 'node:path';
-import { type DnsServer, startDnsServer } from '../../support/dns-server.js';
+import { startDnsServer } from '../../support/dns-server.js';
 import { freePorts } from '../../support/free-ports.js';
 import { makeScratch } from '../../support/scratch.js';
 import { until } from '../../support/until.js';
-import { LiveSite, type Output } from '../live-site.js';
+import { LiveSite } from '../live-site.js';
 import { rule, service } from '../../support/objects.js';
-import { type Origin, type Seen, startOrigin } from '../origin.js';
+import { type Seen, startOrigin } from '../origin.js';
 import { type Ask, send } from '../site.js';
 import { issue } from '../tls-objects.js';
-import { type AuthService, reply, startAuthService } from './auth-service.js';
+import { reply, startAuthService } from './auth-service.js';
 import { nginxClass, protectedIngress } from './objects.js';
 
 const MAX_PENDING = 20;
 const ALLOW = reply({});
 const CHALLENGE = '/.well-known/acme-challenge/token';
 const scratch = makeScratch();
-let site: LiveSite;
-let output: Output;
-let origin: Origin;
-let dns: DnsServer;
-let auth: AuthService, secure: AuthService, untrusted: AuthService, reserved: AuthService;
 
-beforeAll(async () => {
-  const [pair, other] = await Promise.all([issue('auth', ['auth.test', 'own.test']), issue('other', ['auth.test'])]);
-  [site, origin, dns] = await Promise.all([LiveSite.create(), startOrigin('web'), startDnsServer()]);
-  [auth, secure, untrusted, reserved] = await Promise.all([
-    startAuthService(),
-    startAuthService('127.0.0.1', pair),
-    startAuthService('127.0.0.1', other),
-    startAuthService('127.0.0.9'),
-  ]);
-  const [closed] = await freePorts(1);
-  const url = `http://auth.shop.svc:${auth.port}/check`;
-  const cases = {
-    plain: { 'auth-url': url, 'auth-response-headers': 'X-User, X-Groups,\nAuthorization' },
-    signin: { 'auth-url': url, 'auth-signin': 'https://login.test/start' },
-    variables: {
-      'auth-url': `${url}?group=a%2Fb&for=$host`,
-      'auth-method': 'POST',
-      'auth-signin': '$scheme://$best_http_host/in?m=$request_method&next=$request_uri',
-      'auth-signin-redirect-param': 'next',
-      'auth-request-redirect': 'https://$host/back',
-      'auth-always-set-cookie': 'true',
-      'rendergate.dev/auth-request-headers': 'X-Reply, Cookie',
-    },
-    snippet: { 'auth-url': url, 'auth-snippet': 'proxy_set_header X-Original-URL $uri;\nproxy_set_header Cookie "";' },
-    head: { 'auth-url': url, 'auth-method': 'HEAD' },
-    timeout: { 'auth-url': url, 'rendergate.dev/auth-timeout': '1s' },
-    'slow/slow': { 'auth-url': url, 'rendergate.dev/auth-timeout': '60s' },
-    dead: { 'auth-url': `http://127.0.0.1:${closed}` },
-    tls: { 'auth-url': `https://auth.test:${secure.port}` },
-    // Such a burst needs a backend without a profile.
-    own: { 'auth-url': `https://$host:${secure.port}/oauth2/auth`, 'limit-rpm': '9', 'limit-burst-multiplier': '20' },
-    misnamed: { 'auth-url': `https://misnamed.test:${secure.port}` },
-    untrusted: { 'auth-url': `https://auth.test:${untrusted.port}` },
-    rebound: { 'auth-url': `http://rebound.test:${reserved.port}` },
-    unresolved: { 'auth-url': `http://unresolved.test:${auth.port}`, 'rendergate.dev/auth-timeout': '1s' },
-    status: { 'auth-url': `http://127.0.0.1:${site.ports.status}/metrics`, 'rendergate.dev/auth-request-headers': 'A' },
-    loop: { 'auth-url': `http://$host:${site.ports.http}/` },
-    global: {},
-    open: { 'enable-global-auth': 'false' },
-  };
-  const caFile = join(scratch.path, 'ca.pem');
-  writeFileSync(caFile, pair.cert);
-  const objects = [
-    nginxClass,
-    ...['shop', 'slow'].flatMap((namespace) => service(namespace, 'web', origin.port)),
-    ...Object.entries(cases).map(([name, annotations]) => protectedIngress(name, annotations)),
-    protectedIngress('solver', {}, { rules: [rule('global.test', ['Exact', CHALLENGE, 'web'])] }),
-  ];
-  const externalAuth = {
-    global: { url: `http://127.0.0.9:${reserved.port}/global`, signin: '/login', responseHeaders: ['X-User'] },
-    exemptNetworks: ['127.0.0.0/30'],
-    deniedNetworks: ['127.0.0.3', '198.51.100.0/24'],
-    caFile,
-    maxPending: MAX_PENDING,
-  };
-  output = await site.render(objects, { externalAuth, nameservers: [`127.0.0.1:${dns.port}`] });
-  await site.start(output);
-});
+const [pair, other] = await Promise.all([issue('auth', ['auth.test', 'own.test']), issue('other', ['auth.test'])]);
+const [site, origin, dns] = await Promise.all([LiveSite.create(), startOrigin('web'), startDnsServer()]);
+const [auth, secure, untrusted, reserved] = await Promise.all([
+  startAuthService(),
+  startAuthService('127.0.0.1', pair),
+  startAuthService('127.0.0.1', other),
+  startAuthService('127.0.0.9'),
+]);
+const [closed] = await freePorts(1);
+const url = `http://auth.shop.svc:${auth.port}/check`;
+const cases = {
+  plain: { 'auth-url': url, 'auth-response-headers': 'X-User, X-Groups,\nAuthorization' },
+  signin: { 'auth-url': url, 'auth-signin': 'https://login.test/start' },
+  variables: {
+    'auth-url': `${url}?group=a%2Fb&for=$host`,
+    'auth-method': 'POST',
+    'auth-signin': '$scheme://$best_http_host/in?m=$request_method&next=$request_uri',
+    'auth-signin-redirect-param': 'next',
+    'auth-request-redirect': 'https://$host/back',
+    'auth-always-set-cookie': 'true',
+    'rendergate.dev/auth-request-headers': 'X-Reply, Cookie',
+  },
+  snippet: { 'auth-url': url, 'auth-snippet': 'proxy_set_header X-Original-URL $uri;\nproxy_set_header Cookie "";' },
+  head: { 'auth-url': url, 'auth-method': 'HEAD' },
+  timeout: { 'auth-url': url, 'rendergate.dev/auth-timeout': '1s' },
+  'slow/slow': { 'auth-url': url, 'rendergate.dev/auth-timeout': '60s' },
+  dead: { 'auth-url': `http://127.0.0.1:${closed}` },
+  tls: { 'auth-url': `https://auth.test:${secure.port}` },
+  // Such a burst needs a backend without a profile.
+  own: { 'auth-url': `https://$host:${secure.port}/oauth2/auth`, 'limit-rpm': '9', 'limit-burst-multiplier': '20' },
+  misnamed: { 'auth-url': `https://misnamed.test:${secure.port}` },
+  untrusted: { 'auth-url': `https://auth.test:${untrusted.port}` },
+  rebound: { 'auth-url': `http://rebound.test:${reserved.port}` },
+  unresolved: { 'auth-url': `http://unresolved.test:${auth.port}`, 'rendergate.dev/auth-timeout': '1s' },
+  status: { 'auth-url': `http://127.0.0.1:${site.ports.status}/metrics`, 'rendergate.dev/auth-request-headers': 'A' },
+  loop: { 'auth-url': `http://$host:${site.ports.http}/` },
+  global: {},
+  open: { 'enable-global-auth': 'false' },
+};
+const caFile = join(scratch.path, 'ca.pem');
+writeFileSync(caFile, pair.cert);
+const objects = [
+  nginxClass,
+  ...['shop', 'slow'].flatMap((namespace) => service(namespace, 'web', origin.port)),
+  ...Object.entries(cases).map(([name, annotations]) => protectedIngress(name, annotations)),
+  protectedIngress('solver', {}, { rules: [rule('global.test', ['Exact', CHALLENGE, 'web'])] }),
+];
+const externalAuth = {
+  global: { url: `http://127.0.0.9:${reserved.port}/global`, signin: '/login', responseHeaders: ['X-User'] },
+  exemptNetworks: ['127.0.0.0/30'],
+  deniedNetworks: ['127.0.0.3', '198.51.100.0/24'],
+  caFile,
+  maxPending: MAX_PENDING,
+};
+const output = await site.render(objects, { externalAuth, nameservers: [`127.0.0.1:${dns.port}`] });
+await site.start(output);
 
 const ask = (name: string, headers: Ask['headers'] = {}, more: Partial<Ask> = {}) =>
   send({ host: `${name}.test`, headers, ...more }, site.ports.http);

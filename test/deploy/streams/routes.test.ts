@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { problemsOf } from '../gateway-status.js';
-import { backendRef, deleted, gateway, gatewayClass } from '../gateway-support.js';
+import { backendRef, deleted, gateway, gatewayClass, whileStored } from '../gateway-support.js';
 import { HTTP_LISTENER, httpRoute, openCluster, prefixRule, referenceGrant } from '../gateway-support.js';
 import { service, tlsSecret } from '../../support/objects.js';
 import { issue } from '../tls-objects.js';
@@ -35,15 +35,7 @@ const allowing = (count: number): Record<string, string> => ({
 
 const cluster = await openCluster(BASE);
 
-async function withStored(objects: object[], test: () => Promise<void> | void): Promise<void> {
-  await cluster.store(...objects);
-  try {
-    expect(cluster.world.runtime.coordinator.quarantined).toEqual([]);
-    await test();
-  } finally {
-    await cluster.store(...objects.map(deleted));
-  }
-}
+const withStored = whileStored.bind(undefined, cluster);
 
 const conditionsOf = (route: object): Conditions['conditions'] =>
   (cluster.status(route)?.deployed as unknown as { parents: Conditions[] }).parents[0]?.conditions ?? [];
