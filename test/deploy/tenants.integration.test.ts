@@ -5,8 +5,8 @@ import { startOrigin, type Seen } from './origin.js';
 import { openSite } from './site.js';
 import { freePorts } from '../support/free-ports.js';
 
-const names = ['shop', 'rest', 'wild', 'catch-all'];
 /** Real requests through a real HAProxy: what a tenant may not get, or do, by an Ingress that is admitted. */
+const names = ['shop', 'rest', 'wild', 'catch-all'];
 const origins = await Promise.all(names.map((name) => startOrigin(name)));
 const services = names.flatMap((name, at) => service('a', name, origins[at]?.port));
 const [http = 0, status = 0] = await freePorts(2);

@@ -1,4 +1,5 @@
-import { Command, InvalidArgumentError, Option } from 'commander';
+import { Command, Option } from 'commander';
+import { positive } from '../support/whole-number.js';
 import { type CampaignOptions, runCampaign, SCENARIO_NAMES } from './campaign.js';
 import type { Tally } from './tally.js';
 
@@ -6,9 +7,9 @@ const PROGRESS_INTERVAL_MS = 30_000;
 
 const options = new Command('npm run differential --')
   .description('Compares scoped and full checks of random changes, using the haproxy on PATH.')
-  .option('--changes <n>', 'changes to compare', positiveInteger, 1_500)
-  .option('--seed <n>', 'seed of the first history', positiveInteger, 1)
-  .option('--steps <n>', 'steps in each history', positiveInteger, 40)
+  .option('--changes <n>', 'changes to compare', positive, 1_500)
+  .option('--seed <n>', 'seed of the first history', positive, 1)
+  .option('--steps <n>', 'steps in each history', positive, 40)
   .addOption(new Option('--scenario <name>', 'run only this scenario').choices(SCENARIO_NAMES))
   .option('--replay', 'run only the first history')
   .option('--keep-going', 'continue with the next history after a difference')
@@ -34,9 +35,4 @@ function onProgress({ compared }: Tally): void {
   if (performance.now() - printedAt < PROGRESS_INTERVAL_MS) return;
   printedAt = performance.now();
   console.log(`${compared} of ${options.changes} changes`);
-}
-
-function positiveInteger(text: string): number {
-  if (!/^[1-9]\d{0,8}$/.test(text)) throw new InvalidArgumentError('Expected a whole number from 1 to 999999999.');
-  return Number(text);
 }

@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
-import { Command, InvalidArgumentError, Option } from 'commander';
+import { Command, Option } from 'commander';
 import { PROJECT_ROOT } from '../support/project.js';
+import { between } from '../support/whole-number.js';
 import { type CampaignOptions, runCampaign } from './campaign.js';
 import { STEP_NAMES } from './steps.js';
 import type { Tally } from './tally.js';
@@ -39,11 +40,4 @@ function onHistory(tally: Tally): void {
   if (performance.now() - printedAt < PROGRESS_INTERVAL_MS) return;
   printedAt = performance.now();
   console.log(`${tally.count('histories')} of ${options.histories} histories`);
-}
-
-function between(least: number, most: number): (text: string) => number {
-  return (text) => {
-    if (/^\d+$/.test(text) && Number(text) >= least && Number(text) <= most) return Number(text);
-    throw new InvalidArgumentError(`Expected a whole number from ${least} to ${most}.`);
-  };
 }

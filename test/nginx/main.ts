@@ -1,5 +1,6 @@
 import { randomInt } from 'node:crypto';
-import { Command, InvalidArgumentError } from 'commander';
+import { Command } from 'commander';
+import { positive } from '../support/whole-number.js';
 import { type CampaignOptions, REQUESTS_PER_HOST, runCampaign } from './campaign.js';
 import { findNginx } from './nginx.js';
 
@@ -15,8 +16,3 @@ const counts = await runCampaign({ ...options, onViolation: console.log });
 for (const [result, count] of [...counts].sort()) console.log(`${String(count).padStart(7)} ${result}`);
 console.log(`${counts.get('violation') ?? 0} violations in ${Math.round(process.uptime())} s`);
 process.exitCode = Number(counts.has('violation'));
-
-function positive(text: string): number {
-  if (/^[1-9]\d{0,8}$/.test(text)) return Number(text);
-  throw new InvalidArgumentError('Expected a whole number from 1 to 999999999.');
-}

@@ -13,7 +13,10 @@ export async function startServer(
   address = '127.0.0.1',
 ): Promise<Listening> {
   await once(server.listen(0, address), 'listening');
-  const close = closeAtEnd(() => server.close().closeAllConnections?.());
+  const close = closeAtEnd(() => {
+    server.close();
+    server.closeAllConnections?.();
+  });
   return { port: (server.address() as AddressInfo).port, close };
 }
 

@@ -1,5 +1,6 @@
 import { randomInt } from 'node:crypto';
-import { Command, InvalidArgumentError } from 'commander';
+import { Command } from 'commander';
+import { positive } from '../support/whole-number.js';
 import { type CampaignOptions, runCampaign } from './campaign.js';
 
 const options = new Command('npm run traffic --')
@@ -13,8 +14,3 @@ console.log(`traffic: seed ${options.seed}`);
 const tally = await runCampaign({ ...options, onViolation: console.log });
 console.log(`${tally}\n${tally.count('violations')} violations in ${Math.round(process.uptime())} s`);
 process.exitCode = Number(tally.count('violations') > 0);
-
-function positive(text: string): number {
-  if (/^[1-9]\d{0,8}$/.test(text)) return Number(text);
-  throw new InvalidArgumentError('Expected a whole number from 1 to 999999999.');
-}
