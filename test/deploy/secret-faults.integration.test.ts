@@ -27,7 +27,7 @@ const validation = { caCertificateRefs: [{ group: '', kind: 'ConfigMap', name: '
 const edge = gateway('shop', 'edge', [listener('a'), listener('b'), listener('verified', 8443)], {
   tls: { frontend: { default: {}, perPort: [{ port: 8443, tls: { validation } }] } },
 });
-const configMap = (text: string) => configMap('shop/ca', { 'ca.crt': text });
+const caConfigMap = (text: string) => configMap('shop/ca', { 'ca.crt': text });
 const opaque = (name: string, texts: Record<string, string>) => ({
   ...stored(secret(`shop/${name}`, texts)),
   alias: 'referencedSecrets',
@@ -37,7 +37,7 @@ const upstream = (pair = good, ca = good.cert) =>
   secret('shop/upstream', { 'tls.crt': pair.cert, 'tls.key': pair.key, 'ca.crt': ca }, 'kubernetes.io/tls');
 
 const OBJECTS = [
-  ...[gatewayClass, ingressClass, ...service('shop', 'web', 8000), edge, configMap(good.cert), upstream()],
+  ...[gatewayClass, ingressClass, ...service('shop', 'web', 8000), edge, caConfigMap(good.cert), upstream()],
   ...['a', 'b', 'verified', 'c', 'd'].map((name) => tlsSecret(`shop/${name}`, good)),
   opaque('client-ca', { 'ca.crt': good.cert }),
   tlsIngress(
@@ -148,7 +148,7 @@ test.each([
   [DAMAGED, []],
   [pem('CERTIFICATE', UNTERMINATED), ['referencedConfigMaps ca']],
 ])("a Gateway's bad CA closes only its port (%#)", async (text, held) => {
-  await open(configMap(text));
+  await open(caConfigMap(text));
   expect(quarantined()).toEqual(held);
   expect(await file('haproxy.cfg')).toContain('name shop_edge_443');
   expect(await file('haproxy.cfg')).not.toContain('shop_edge_8443');
@@ -181,7 +181,7 @@ test('fifty bad Secrets need one check', async () => {
 it('serves a Gateway and an Ingress whose CA grows to the size limit of a Secret', async () => {
   await open();
   const bundle = good.cert.repeat(Math.floor(1_048_576 / good.cert.length));
-  await cluster.store(configMap(bundle), opaque('client-ca', { 'ca.crt': bundle }));
+  await cluster.store(caConfigMap(bundle), opaque('client-ca', { 'ca.crt': bundle }));
   expect(cluster.world.runtime.coordinator.quarantined).toEqual([]);
   const files = [...(await cluster.files())].filter(([name]) => name.endsWith('.ca.pem'));
   expect(files.filter(([, text]) => text.length > 1_040_000)).toHaveLength(2);

@@ -5,6 +5,9 @@ import { startOrigin, type Seen } from './origin.js';
 import { openSite } from './site.js';
 import { freePorts } from '../support/free-ports.js';
 
+/** On a long path it would be busy for a quarter of a minute, and HAProxy's watchdog ends HAProxy before. */
+const BACK_AND_FORTH = { 'path-rewrite': '^.*?.*?a*+[!;] /x' };
+
 /** Real requests through a real HAProxy: what a tenant may not get, or do, by an Ingress that is admitted. */
 const names = ['shop', 'rest', 'wild', 'catch-all'];
 const origins = await Promise.all(names.map((name) => startOrigin(name)));
@@ -12,9 +15,6 @@ const services = names.flatMap((name, at) => service('a', name, origins[at]?.por
 const [http = 0, status = 0] = await freePorts(2);
 const own = [...service('a', 'loop', http), ...service('a', 'status', status)];
 const site = await openSite([ingressClass, ...services, ...own, ...ingresses()], [], { http, status });
-
-/** On a long path it would be busy for a quarter of a minute, and HAProxy's watchdog ends HAProxy before. */
-const BACK_AND_FORTH = { 'path-rewrite': '^.*?.*?a*+[!;] /x' };
 
 /** Of one age: the first by name owns a host. */
 function ingresses(): object[] {
