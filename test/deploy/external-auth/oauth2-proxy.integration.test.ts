@@ -65,8 +65,11 @@ const groups = Array.from({ length: 60 }, () => randomBytes(16).toString('hex'))
     });
   });
 
-  afterAll(() => {
+  afterAll(async () => {
     proxy.kill();
+    for (const server of [origin, dns, provider]) server.close();
+    await site.stop();
+    scratch.remove();
   });
 
   /** Keeps cookies and follows redirects, to the application's host and the provider only. */

@@ -1,9 +1,11 @@
 import { generateKeyPairSync, sign } from 'node:crypto';
+import { once } from 'node:events';
 import { createServer } from 'node:http';
-import { listen } from '../../support/listen.js';
+import type { AddressInfo } from 'node:net';
 
 export interface OidcProvider {
   readonly issuer: string;
+  close(): void;
 }
 
 /** An OpenID Connect provider on loopback that signs everybody in as the user with these claims. */
@@ -40,6 +42,7 @@ export async function startOidcProvider(claims: object): Promise<OidcProvider> {
       response.writeHead(document ? 200 : 404, { 'content-type': 'application/json' }).end(JSON.stringify(document));
     }
   });
-  const issuer = `http://127.0.0.1:${await listen(server)}`;
-  return { issuer };
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const issuer = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  return { issuer, close: () => void server.close().closeAllConnections() };
 }
