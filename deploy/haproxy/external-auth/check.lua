@@ -138,6 +138,20 @@ local function take_idle(time)
   end
 end
 
+-- On HAProxy 3.4, a stopping worker does not exit until Lua has closed its sockets, even if they have timed out.
+local function close_expired()
+  while true do
+    local oldest = idle[1]
+    if oldest and oldest.usable_until <= now() then
+      -- A request can have taken it meanwhile.
+      local connection = table.remove(idle, 1)
+      if connection then connection.socket:close() end
+    else
+      core.sleep(1)
+    end
+  end
+end
+
 -- Sends a request to the internal frontend. Returns nil if there is no answer in time.
 local function exchange(frontend, request, method, wanted, timeout, started, relays)
   local connection = take_idle(started)
@@ -265,3 +279,4 @@ core.register_action('external-auth', { 'http-req' }, function(txn, frontend, te
   if response.status == 401 and response.challenge then txn:set_var('txn.auth_challenge', response.challenge) end
   txn:set_var('txn.auth_status', response.status)
 end, 2)
+core.register_task(close_expired)
