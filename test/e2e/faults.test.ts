@@ -18,8 +18,9 @@ const SHOPS = 40;
 /** Faults. */
 const STORM = 24;
 
+/** Without 410, which only lists and watches get. A write that gets it is repeated only at the next resync. */
 const CALL_FAULTS: readonly FaultName[] = [
-  ...(['reset before', 'reset after', '410', '429', '500', '503 of a balancer'] as const),
+  ...(['reset before', 'reset after', '429', '500', '503 of a balancer'] as const),
   ...(['slow', 'truncated', 'cut off', 'silence'] as const),
 ];
 const WATCH_FAULTS: readonly FaultName[] = [
@@ -109,8 +110,7 @@ describe('a network that fails between us and a real kube-apiserver', () => {
     const faults = CALL_FAULTS.flatMap((name) => [name, undefined]);
     let at = 0;
     proxy.fail(({ kind }) => (kind === 'watch' || kind === 'list' ? undefined : faults[at++ % faults.length]));
-    await change();
-    await until(() => at >= 2 * faults.length);
+    while (at < 2 * faults.length) await change();
     proxy.heal();
     await expectWhole();
   });
@@ -131,7 +131,8 @@ describe('a network that fails between us and a real kube-apiserver', () => {
   it('in every way at once, while objects change', async () => {
     proxy.fail(({ kind }) => {
       if (!random.chance(15)) return undefined;
-      return random.pick<FaultName>(kind === 'watch' ? [...WATCH_FAULTS, '410', '429', 'reset before'] : CALL_FAULTS);
+      if (kind === 'watch') return random.pick<FaultName>([...WATCH_FAULTS, '410', '429', 'reset before']);
+      return random.pick<FaultName>(kind === 'list' ? [...CALL_FAULTS, '410'] : CALL_FAULTS);
     });
     const faults = (): number => [...proxy.counts.values()].reduce((sum, count) => sum + count, 0);
     for (const before = faults(); faults() < before + STORM;) await change();

@@ -86,7 +86,8 @@ describe('a leader that publishes to HAProxies in other Pods', () => {
     children.push(spawn(process.execPath, [CLI, 'follow', ...args], { stdio: ['ignore', 'ignore', 'inherit'] }));
     await until(() => existsSync(join(output, 'current')));
     writeFileSync(localFile(pod), '# nothing\n');
-    masters.push(await startHaproxy(join(output, 'current'), { socket, moreFiles: [localFile(pod)] }));
+    const variables = { RENDERGATE_MASTER_SOCKET: socket };
+    masters.push(await startHaproxy(join(output, 'current'), { socket, variables, moreFiles: [localFile(pod)] }));
   }
 
   function sliceOf(port: number): object {

@@ -70,7 +70,7 @@ scenario('taking over the class nginx', (step) => {
     });
   });
 
-  // Only this test waits for the default drain. HAProxy needs that time for its idle authentication connections.
+  // Only this test waits for the default drain.
   step('leaves the class and no Secret after an uninstall', async (cluster) => {
     await cluster.helm(['uninstall', 'rendergate', '-n', 'rendergate', TIMEOUT]);
     await cluster.kubectl(['wait', '--for=delete', 'pods', '--all', '-n', 'rendergate', TIMEOUT]);

@@ -5,6 +5,7 @@ const LONG = [
   ...['upgrade', 'helm', 'apply', 'workloads', 'takeover', 'operations', 'tutorial', 'rolling'].map(
     (name) => `e2e/${name}`,
   ),
+  'e2e/faults',
   'cases/cases.integration',
   'app/iterations/fallback.integration',
   'differential/differential.integration',
