@@ -36,7 +36,7 @@ function readOptions(): { readonly times: number; readonly seed: number } | unde
   try {
     const { values } = parseArgs({ options: { times: { type: 'string' }, seed: { type: 'string' } } });
     const times = Number(values.times ?? 200);
-    const seed = Number(values.seed ?? Math.floor(Math.random() * 1_000_000_000));
+    const seed = Number(values.seed ?? 1);
     return Number.isInteger(times) && times > 0 && Number.isInteger(seed) ? { times, seed } : undefined;
   } catch {
     return undefined;
