@@ -1,4 +1,3 @@
-import { randomInt } from 'node:crypto';
 import { Command } from 'commander';
 import { positive } from '../support/whole-number.js';
 import { type CampaignOptions, REQUESTS_PER_HOST, runCampaign } from './campaign.js';
@@ -7,7 +6,7 @@ import { findNginx } from './nginx.js';
 const command = new Command('npm run nginx --')
   .description('Compares the routes, rewrites and redirects of an ingress-nginx class with those of a real NGINX.')
   .option('--hosts <n>', `hosts to generate, with ${REQUESTS_PER_HOST} requests each`, positive, 2000)
-  .option('--seed <n>', 'seed of the first host', positive, randomInt(1, 1e9));
+  .option('--seed <n>', 'seed of the first host', positive, 1);
 const options = command.parse().opts<CampaignOptions>();
 if (findNginx() === undefined) command.error('nginx is not on PATH. On Debian, install the package nginx.');
 

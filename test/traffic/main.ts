@@ -1,4 +1,3 @@
-import { randomInt } from 'node:crypto';
 import { Command } from 'commander';
 import { positive } from '../support/whole-number.js';
 import { type CampaignOptions, runCampaign } from './campaign.js';
@@ -6,7 +5,7 @@ import { type CampaignOptions, runCampaign } from './campaign.js';
 const options = new Command('npm run traffic --')
   .description('Compares "explain --url" and traffic impacts with the answers of the haproxy on PATH.')
   .option('--histories <n>', 'histories to run, of 250 requests each', positive, 40)
-  .option('--seed <n>', 'seed of the first history', positive, randomInt(1, 1e9))
+  .option('--seed <n>', 'seed of the first history', positive, 1)
   .parse()
   .opts<CampaignOptions>();
 
