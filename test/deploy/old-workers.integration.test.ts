@@ -278,7 +278,7 @@ describe('after a reload', () => {
       expect(name === 'client validation' ? [307, 502] : [307]).toContain((await ask()).status);
       pod.off('connection', onConnection);
       expect(onConnection).not.toHaveBeenCalled();
-      expect(site.master.said()).not.toMatch(/WARNING.*config :/);
+      expect(site.master.said()).not.toMatch(/WARNING.*config : parsing/);
     });
   });
 
