@@ -5,15 +5,15 @@ import { atLeast, atMost, type Row } from './table.js';
  * for that variation. docs/reference/performance.md gives the figures and their causes.
  */
 export const GUARDS: Readonly<Record<string, number>> = {
-  'throughput-3000-to-30': 0.7,
-  'throughput-header-3000-to-30': 0.8,
-  'throughput-to-minimal': 0.6,
-  'throughput-route-to-minimal': 0.65,
-  'traefik-start-3000': 6.5,
-  'external-auth-to-nginx': 0.5,
-  'burst-time': 28,
-  'start-3000': 3,
-  'object-to-output-3000-unchecked': 25,
+  'throughput-3000-to-30': 0.75,
+  'throughput-header-3000-to-30': 0.85,
+  'throughput-to-minimal': 0.65,
+  'throughput-route-to-minimal': 0.7,
+  'traefik-start-3000': 6,
+  'external-auth-to-nginx': 0.55,
+  'burst-time': 25,
+  'start-3000': 2.3,
+  'object-to-output-3000-unchecked': 35,
 };
 
 /** The guard becomes the row's bound, and its own bound becomes the target. */
