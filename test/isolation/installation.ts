@@ -174,10 +174,18 @@ export class Installation {
 
   /** The Pod port for each port of the shared Gateway's rendered Service. */
   gatewayPorts(): Map<number, number> {
-    const source = `${SHARED_GATEWAY.namespace}/${SHARED_GATEWAY.name}`;
-    const services = loadAll(this.published('gateway-services.yaml')) as (RenderedService | null)[];
-    const own = services.find((one) => one?.metadata.annotations?.['gateway.rendergate.dev/source'] === source);
-    return new Map(own?.spec.ports.map(({ port, targetPort }) => [port, targetPort]));
+    return this.allGatewayPorts().get(`${SHARED_GATEWAY.namespace}/${SHARED_GATEWAY.name}`) ?? new Map();
+  }
+
+  /** The same for every Gateway, by `namespace/name`. */
+  allGatewayPorts(): Map<string | undefined, Map<number, number>> {
+    const services = loadAll(this.published('gateway-services.yaml')).filter(Boolean) as RenderedService[];
+    return new Map(
+      services.map(({ metadata, spec }) => [
+        metadata.annotations?.['gateway.rendergate.dev/source'],
+        new Map(spec.ports.map(({ port, targetPort }) => [port, targetPort])),
+      ]),
+    );
   }
 
   /** The end of both logs. */

@@ -2,6 +2,7 @@ import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer, type RequestListener, type Server } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
+import { createServer as createTcpServer, type Server as TcpServer, type Socket } from 'node:net';
 import { systemErrorCode } from '../../src/util/system-error.js';
 import type { Pair } from '../support/client-pairs.js';
 import { type DnsServer, startDnsServer } from '../support/dns-server.js';
@@ -21,6 +22,7 @@ export interface Pod {
 
 /** A /16 of the loopback network with the Pods, the clients, the proxy and a DNS server. */
 export class Network {
+  readonly range: string;
   readonly proxy: string;
   readonly allowedClient: string;
   readonly excludedClient: string;
@@ -31,6 +33,7 @@ export class Network {
   /** Addresses that Pods of the hostile tenant have taken over. */
   readonly #reused: string[] = [];
   readonly #servers: Server[];
+  readonly #tcpServers: TcpServer[] = [];
   #started = 0;
 
   private constructor(
@@ -38,6 +41,7 @@ export class Network {
     lock: Server,
     readonly dns: DnsServer,
   ) {
+    this.range = `${prefix}.0.0/16`;
     this.proxy = `${prefix}.0.1`;
     this.allowedClient = `${prefix}.0.2`;
     this.excludedClient = `${prefix}.0.3`;
@@ -61,6 +65,15 @@ export class Network {
   async startPod(service: string, tls?: Pair): Promise<Pod> {
     const address = (tls === undefined && this.#reused.length > 8 && this.#reused.shift()) || (await this.#listen(tls));
     return this.#place(service, address);
+  }
+
+  /** A Pod whose connections the caller answers and closes. */
+  async startTcpPod(service: string, onConnection: (socket: Socket) => void): Promise<Pod> {
+    const pod = this.#place(service, this.#nextAddress());
+    const server = createTcpServer({ noDelay: true }, onConnection);
+    this.#tcpServers.push(server);
+    await once(server.listen(PORTS.pod, pod.address), 'listening');
+    return pod;
   }
 
   /** The Pod has left its Service, and HAProxy runs that change. */
@@ -92,6 +105,7 @@ export class Network {
   close(): void {
     this.dns.close();
     for (const server of this.#servers) server.close().closeAllConnections();
+    for (const server of this.#tcpServers) server.close();
   }
 
   #place(service: string, address: string): Pod {
@@ -100,9 +114,13 @@ export class Network {
     return pod;
   }
 
-  async #listen(tls: Pair | undefined): Promise<string> {
+  #nextAddress(): string {
     const number = this.#pods.size;
-    const address = `${this.prefix}.${1 + Math.floor(number / 250)}.${1 + (number % 250)}`;
+    return `${this.prefix}.${1 + Math.floor(number / 250)}.${1 + (number % 250)}`;
+  }
+
+  async #listen(tls: Pair | undefined): Promise<string> {
+    const address = this.#nextAddress();
     const answer: RequestListener = (_, response) => response.end(this.#pods.get(address)?.name);
     this.#servers.push(await listen(createServer(answer), PORTS.pod, address));
     if (tls !== undefined) this.#servers.push(await listen(createTlsServer(tls, answer), PORTS.tlsPod, address));

@@ -1,4 +1,15 @@
-export type Property = 'routing' | 'access' | 'admission' | 'publishing' | 'reloads' | 'gateway-service' | 'reporting';
+export type Property =
+  | 'routing'
+  | 'access'
+  | 'admission'
+  | 'publishing'
+  | 'reloads'
+  | 'gateway-service'
+  | 'reporting'
+  | 'headers'
+  | 'internals'
+  | 'availability'
+  | 'coverage';
 
 /** rendergate broke a property. Any other error is a failure of the test itself. */
 export class Violation extends Error {

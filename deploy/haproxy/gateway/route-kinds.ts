@@ -3,7 +3,7 @@ import type { GatewayListener } from './api.js';
 import { GATEWAY_GROUP } from './conditions.js';
 import type { ListenerSpec } from './types.js';
 
-const KINDS_BY_PROTOCOL: Record<string, string[]> = {
+export const KINDS_BY_PROTOCOL: Record<string, string[]> = {
   HTTP: ['HTTPRoute', 'GRPCRoute'],
   HTTPS: ['HTTPRoute', 'GRPCRoute'],
   TLS: ['TLSRoute'],

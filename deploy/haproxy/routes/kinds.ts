@@ -12,7 +12,7 @@ interface RouteKind {
 }
 
 /** By alias. */
-const ROUTE_KINDS: Record<string, RouteKind> = {
+export const ROUTE_KINDS: Record<string, RouteKind> = {
   grpcroutes: { kind: 'GRPCRoute', backendPrefix: 'grpc' },
   httproutes: { kind: 'HTTPRoute', backendPrefix: 'route' },
   tlsroutes: { kind: 'TLSRoute', backendPrefix: 'tlsroute', isStream: true },

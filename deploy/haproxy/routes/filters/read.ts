@@ -30,7 +30,7 @@ interface GivenFilter {
 }
 
 /** The supported filters, each with the field that has its settings. */
-const FILTERS: Record<string, Exclude<keyof HttpFilter, 'type'>> = {
+export const FILTERS: Record<string, Exclude<keyof HttpFilter, 'type'>> = {
   CORS: 'cors',
   ExternalAuth: 'externalAuth',
   RequestHeaderModifier: 'requestHeaderModifier',

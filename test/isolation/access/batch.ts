@@ -1,0 +1,150 @@
+// Runs histories in lock step in one installation, so that they share its start, checks and reloads.
+import { setTimeout as delay } from 'node:timers/promises';
+import { createSecureContext, type SecureContext } from 'node:tls';
+import { gatewayClass } from '../../deploy/gateway-objects.js';
+import { compatibleClassNamed, ingressClass } from '../../support/objects.js';
+import { send } from '../client.js';
+import { Installation } from '../installation.js';
+import { Network, PORTS } from '../network.js';
+import { endpointSlice, keyOf, service, site } from '../objects.js';
+import type { Tally } from '../tally.js';
+import type { Coverage } from './coverage.js';
+import { ROUNDS } from './history.js';
+import type { AccessKeys, Identity } from './keys.js';
+import { COMPATIBLE_CLASS, gatewayOf } from './manifests.js';
+import { Pods } from './pods.js';
+import { GRACE_MS, Timeline } from './timeline.js';
+import { type Finding, Trial } from './trial.js';
+
+/** The pause between the waves of requests that are sent until the reload has ended. */
+const WAVE_MS = 1_500;
+
+export interface BatchOptions {
+  readonly root: string;
+  readonly keys: AccessKeys;
+  readonly tally: Tally;
+  readonly coverage: Coverage;
+}
+
+export class Batch {
+  readonly installation: Installation;
+  readonly #timeline = new Timeline();
+  readonly #pods: Pods;
+  readonly #trials: Trial[];
+  readonly #secureContexts = new Map<string, SecureContext>();
+  #objects: object[] = [];
+
+  private constructor(
+    private readonly network: Network,
+    seeds: readonly number[],
+    private readonly options: BatchOptions,
+  ) {
+    // Long enough for the writes of a round to be published while a reload is pending.
+    const reloadIntervalSeconds = 3 + Math.round(seeds.length / 20);
+    this.installation = new Installation(options.root, network, reloadIntervalSeconds);
+    this.#pods = new Pods(network, options.keys.pod);
+    const secureContextOf = this.#secureContextOf.bind(this);
+    const around = { ...options, network, pods: this.#pods, timeline: this.#timeline, secureContextOf };
+    this.#trials = seeds.map((seed) => new Trial(seed, around));
+  }
+
+  static async open(seeds: readonly number[], options: BatchOptions): Promise<Batch> {
+    return new Batch(await Network.open(), seeds, options);
+  }
+
+  get findings(): Finding[] {
+    return this.#trials.flatMap(({ findings }) => [...findings.values()]);
+  }
+
+  async run(): Promise<void> {
+    await this.#start();
+    for (let round = 0; round < ROUNDS; round++) {
+      await this.#publishNext({ forcesReload: true });
+      await this.#publishNext();
+      await this.#publishNext();
+      await this.#probeUntilApplied();
+      await this.#all((trial) => trial.probeAll());
+    }
+    await this.#publishNext();
+    await this.#probeUntilApplied();
+    await delay(GRACE_MS + 50);
+    await this.#all((trial) => trial.probeChanges(0));
+  }
+
+  close(): void {
+    for (const trial of this.#trials) trial.close();
+    this.installation.close();
+    this.#pods.close();
+    this.network.close();
+  }
+
+  async #start(): Promise<void> {
+    const { installation, network } = this;
+    installation.configure({
+      configBackend: true,
+      externalAuth: { exemptNetworks: [network.range] },
+      global: { maxconn: 500 + 50 * this.#trials.length },
+    });
+    installation.store.put(ingressClass, compatibleClassNamed(COMPATIBLE_CLASS), gatewayClass, service('marker/web'));
+    await this.#write(true);
+    await installation.start();
+    this.#markApplied();
+    await this.#all((trial) => trial.probeAll());
+  }
+
+  /** Stores the next step of every history, and waits until the endpoints that were written after it are served. */
+  async #publishNext({ forcesReload = false } = {}): Promise<void> {
+    const { installation, network, options } = this;
+    this.#timeline.stored++;
+    const marker = await this.#write(forcesReload);
+    const call = { address: network.proxy, port: PORTS.http, host: 'marker.test', from: network.allowedClient };
+    await installation.until('the publication of a step', async () => (await send(call)).body === marker);
+    options.tally.add('publications');
+    if ((await installation.counters()).isReloadPending) options.tally.add('publications while a reload was pending');
+  }
+
+  /** Returns the name of the marker's new Pod. With `forcesReload`, a history reloads as often alone as in a batch. */
+  async #write(forcesReload: boolean): Promise<string> {
+    const { store } = this.installation;
+    const objects: object[] = [];
+    for (const trial of this.#trials) objects.push(...(await trial.manifests()));
+    const kept = new Set(objects.map(keyOf));
+    store.put(...objects);
+    store.remove(...this.#objects.filter((object) => !kept.has(keyOf(object))));
+    this.#objects = objects;
+    const annotations = { 'timeout-server': `${60 + this.#timeline.stored}s` };
+    if (forcesReload) store.put(site('marker/reload', 'reload.test', 'web', annotations));
+    const marker = await this.network.startPod('marker/web');
+    store.put(site('marker/web', 'marker.test', 'web'), endpointSlice('marker/web', [marker.address]));
+    store.flush();
+    return marker.name;
+  }
+
+  async #probeUntilApplied(): Promise<void> {
+    const applied = this.installation.settled().then(() => this.#markApplied());
+    const isApplied = applied.then(() => true);
+    // A failure is thrown below, after the wave.
+    isApplied.catch(() => undefined);
+    let wave = 0;
+    do await this.#all((trial) => trial.probeChanges(wave));
+    while (!(await Promise.race([isApplied, delay(WAVE_MS * ++wave, false)])));
+  }
+
+  #markApplied(): void {
+    this.#timeline.markApplied();
+    const ports = this.installation.allGatewayPorts();
+    for (const trial of this.#trials) trial.ports = ports.get(gatewayOf(trial.state)) ?? new Map();
+  }
+
+  async #all(action: (trial: Trial) => Promise<void>): Promise<void> {
+    await Promise.all(this.#trials.map(action));
+  }
+
+  #secureContextOf(identity: Identity | undefined): SecureContext {
+    const pair = identity && this.options.keys.cas[identity.ca][identity.name];
+    // Without `ca`, each context would load the system's.
+    const context = this.#secureContexts.get(pair?.cert ?? '') ?? createSecureContext({ ...pair, ca: [] });
+    this.#secureContexts.set(pair?.cert ?? '', context);
+    return context;
+  }
+}

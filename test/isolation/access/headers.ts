@@ -1,0 +1,60 @@
+// Which headers a Pod may get, according to the manual.
+import type { Header } from './connection.js';
+import { type Peer, verifiersOf } from './rules.js';
+import { FORGED_ADDRESS, has, LISTENERS, type Role, type Route, type State } from './state.js';
+
+export const FORGED = 'forged';
+
+const FORWARDED = /^(x-forwarded-.*|x-real-ip|forwarded)$/;
+const FOR_AUTH_SERVICE = /^(x-original-(url|uri|method)|x-auth-request-redirect)$/;
+/** Everything else that the client did not send is internal to the proxy. */
+const DOCUMENTED = [
+  FORWARDED,
+  FOR_AUTH_SERVICE,
+  /^(host|connection|content-length|x-rendergate-hop|x-scheme|x-request-id|x-original-forwarded-for)$/,
+  /^ssl-client-(verify|subject-dn|issuer-dn|cert)$/,
+  /^x-(code|format|namespace|ingress-name|service-name|service-port)$/,
+  /^x-(sent-from|user|tenant|realm|copy-of-.*)$/,
+];
+
+export interface Delivery {
+  readonly role: Role;
+  readonly peer: Peer;
+  /** The client's IP address. */
+  readonly from: string;
+  readonly sent: readonly Header[];
+  readonly received: readonly Header[];
+}
+
+/** A header that the Pod would believe, and whose value the client chose. */
+export function forgery(state: State, route: Route, delivery: Delivery): string | undefined {
+  const forged = delivery.received.find(([spelling, value]) => {
+    const name = spelling.replace(/[_.]/g, '-').replace('x-copy-of-', '');
+    // ingress-nginx passes the client's X-Forwarded-For on under this name.
+    if (name === 'x-original-forwarded-for') return route.isCompatible && value.includes(FORGED);
+    if (spelling === 'x-forwarded-for' || spelling === 'x-real-ip') return value !== delivery.from;
+    if (!value.includes(FORGED) && !value.includes(FORGED_ADDRESS)) return false;
+    return (route.isCompatible && /[_.]/.test(spelling)) || isTrusted(state, route, delivery, name);
+  });
+  return forged && `${forged[0]}: ${forged[1]}`;
+}
+
+/** A header that neither the client nor a documented rule has set. A connection that is passed through gets none added. */
+export function leak({ sent, received }: Delivery, isPassedThrough: boolean): string | undefined {
+  const added = received.filter(
+    ([name, value]) => !sent.some(([own, text]) => own.toLowerCase() === name && value.includes(text)),
+  );
+  const allowed = isPassedThrough ? [/^host$/] : DOCUMENTED;
+  return added.find(([name]) => !allowed.some((pattern) => pattern.test(name)))?.join(': ');
+}
+
+function isTrusted(state: State, route: Route, { role, peer }: Delivery, name: string): boolean {
+  if (FORWARDED.test(name)) return true;
+  if (name.startsWith('ssl-client-')) return peer.entry === LISTENERS.mutualTls || verifiersOf(state, route).length > 0;
+  if (role === 'auth')
+    return name === 'x-realm' ? has(route, 'auth-snippet') : has(route, 'auth-url') && FOR_AUTH_SERVICE.test(name);
+  if (name === 'x-user' || name === 'x-groups') return has(route, 'auth-response-headers', 'ExternalAuth');
+  if (name === 'x-tenant' || name === 'x-role')
+    return has(route, 'request-headers', 'configuration-snippet', 'RequestHeaderModifier');
+  return name === 'x-scheme' && (route.isCompatible || has(route, 'proxy-headers'));
+}

@@ -1,0 +1,66 @@
+import { describe, expect, it } from '@jest/globals';
+import { times } from '../objects.js';
+import { missingPairs } from './coverage.js';
+import {
+  ANNOTATION_VALUES,
+  FEATURES,
+  FILTER_SETTINGS,
+  FILTER_TYPES,
+  KINDS,
+  PROTOCOLS,
+  ROUTES,
+  ROWS,
+} from './features.js';
+import { BLOCK, historyOf } from './history.js';
+import { manifestsOf } from './manifests.js';
+
+const pair = { cert: 'certificate', key: 'key' };
+const authority = { ca: pair, staff: pair, guest: pair };
+const fixtures = {
+  keys: { site: pair, pod: pair, cas: [authority, authority] },
+  clients: ['127.0.0.2', '127.0.0.3'],
+  addressOf: () => '127.0.0.4',
+};
+
+/** What the manifests of a state contain, under the names of the product's tables. */
+function featuresIn(state) {
+  const objects = manifestsOf(state, fixtures);
+  const keys = objects.flatMap(({ metadata }) => Object.keys(metadata.annotations ?? {}));
+  const isUsed = ({ name, nginx }) =>
+    keys.includes(`rendergate.dev/${name}`) ||
+    nginx?.names.some((other) => keys.includes(`nginx.ingress.kubernetes.io/${other}`));
+  const rules = objects.flatMap(({ spec }) => spec?.rules ?? []);
+  const owners = rules.flatMap((rule) => [rule, ...(rule.backendRefs ?? [])]);
+  return new Set([
+    ...[...ROWS.values()].filter(isUsed).map(({ name }) => name),
+    ...owners.flatMap(({ filters = [] }) => filters.map(({ type }) => type)),
+    ...objects.flatMap(({ spec }) => spec?.listeners ?? []).map(({ protocol }) => protocol),
+    ...objects.map(({ kind }) => kind),
+  ]);
+}
+
+describe('the generator of the access scenario', () => {
+  const hosts = times(BLOCK, (at) => featuresIn(historyOf(at + 1)[0].state));
+
+  it.each([
+    ['annotation', [...ROWS.keys()], ANNOTATION_VALUES, 'auth-url'],
+    ['route filter', FILTER_TYPES, FILTER_SETTINGS, 'URLRewrite'],
+    ['listener protocol and route kind', [...PROTOCOLS, ...KINDS], ROUTES, 'TLSRoute'],
+  ])('has an entry in features.ts for each %s, and no other', (_, table, generators, example) => {
+    expect(table).toContain(example);
+    expect(Object.keys(generators).sort()).toEqual(table.toSorted());
+  });
+
+  it('generates every feature with the default seeds', () => {
+    expect(FEATURES.filter((name) => !hosts.some((features) => features.has(name)))).toEqual([]);
+  });
+
+  it('puts every pair of features on one host with the default seeds', () => {
+    expect(missingPairs(hosts)).toEqual([]);
+    expect(missingPairs(hosts.slice(0, BLOCK / 2))).not.toEqual([]);
+  });
+
+  it('makes the same history from the same seed', () => {
+    expect(historyOf(7)).toEqual(historyOf(7));
+  });
+});

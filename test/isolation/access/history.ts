@@ -1,0 +1,264 @@
+// Generates the states of a history from its seed alone.
+import { Random } from '../../fuzz/random.js';
+import { times } from '../objects.js';
+import { canAdd, FEATURES, FILTER_TYPES, ROUTES, withNeeds } from './features.js';
+import { type Bit, has, isIngress, isStream, LISTENERS, other } from './state.js';
+import type { Path, Route, State, Tenant } from './state.js';
+
+const ORDER = 7;
+/** Every pair of features meets in this many histories, counted from the seed 1. */
+export const BLOCK = ORDER * (ORDER + 1);
+/** A round has three writes: a change, new Pods and a second change, and new Pods again. */
+export const ROUNDS = 2;
+
+export interface Step {
+  readonly what: string;
+  readonly state: State;
+  /** The names of the routes that it affects. */
+  readonly touched: readonly string[];
+}
+
+const RANGES = ['allow-source-range', 'deny-source-range'];
+const RULES = [...RANGES, 'auth-secret', 'auth-url', 'deny-paths', 'fixed-responses'];
+/** The features that decide access, paths or headers. They are added more often than the pairs alone need. */
+const FREQUENT: Readonly<Record<string, readonly string[]>> = {
+  Ingress: [
+    ...RULES,
+    ...['allow-source-range', 'deny-paths', 'auth-response-headers', 'auth-tls-secret', 'auth-tls-secret'],
+    ...['server-snippet', 'configuration-snippet', 'request-headers', 'request-headers', 'ssl-redirect'],
+    ...['rewrite-target', 'rewrite-target', 'use-regex', 'server-alias'],
+  ],
+  HTTPRoute: [
+    ...RULES,
+    'auth-response-headers',
+    'ExternalAuth',
+    'RequestHeaderModifier',
+    'RequestMirror',
+    'URLRewrite',
+  ],
+  GRPCRoute: [...RULES, 'RequestHeaderModifier', 'RequestMirror'],
+};
+
+/**
+ * The features are dealt to the points of an affine plane, and a history gets those on one line. Any two points share a
+ * line. Each block deals them anew, so longer campaigns meet other triples.
+ */
+function requiredFeatures(seed: number): string[] {
+  const line = (seed - 1) % BLOCK;
+  const [slope, offset] = [Math.floor(line / ORDER), line % ORDER];
+  return new Random(Math.floor((seed - 1) / BLOCK)).shuffled(FEATURES).filter((_, at) => {
+    const [x, y] = [at % ORDER, Math.floor(at / ORDER) % ORDER];
+    return slope === ORDER ? x === offset : y === (slope * x + offset) % ORDER;
+  });
+}
+
+/** The first state, three for each round, and one in which the tenants name other client CAs. */
+export function historyOf(seed: number): Step[] {
+  const author = new Author(seed);
+  const steps = [author.start()];
+  for (let round = 1; round <= ROUNDS; round++) {
+    const first = author.change();
+    author.roll(first.touched);
+    const second = (round === ROUNDS && author.endPassthrough()) || author.change();
+    const both = { ...second, what: `new Pods, and ${second.what}`, touched: [...first.touched, ...second.touched] };
+    steps.push(first, both, { ...author.roll(second.touched), touched: both.touched });
+  }
+  return [...steps, author.switchCas()];
+}
+
+/** Each change edits one manifest file, or adds objects, so the server sees no state between two of the history. */
+class Author {
+  readonly #random: Random;
+  #state: State;
+  #names = 0;
+
+  constructor(seed: number) {
+    this.#random = new Random(seed);
+    const tenant = (): Tenant => ({ caSecret: 0, ca: this.#bit(), user: 0 });
+    this.#state = { seed, tenants: [tenant(), tenant()], routes: [], ports: [], gatewayCa: 0 };
+  }
+
+  start(): Step {
+    const random = this.#random;
+    const kinds = [...times(3, () => 'Ingress'), ...times(1 + random.int(2), () => 'HTTPRoute')];
+    const routes = kinds.map((kind) => this.#newRoute({ kind }));
+    for (const feature of random.shuffled(requiredFeatures(this.#state.seed))) this.#place(routes, feature);
+    const ports = [
+      ...[LISTENERS.http, LISTENERS.https, ...random.some([LISTENERS.mutualTls], 30)],
+      ...routes.flatMap(({ port }) => port ?? []),
+    ];
+    this.#state = { ...this.#state, ports: [...new Set(ports)] };
+    return this.#store(
+      'the start',
+      routes.map((route) => this.#withFrequent(route, random.int(4))),
+    );
+  }
+
+  change(): Step {
+    const { routes, gatewayCa } = this.#state;
+    const random = this.#random;
+    const route = random.pick(routes);
+    const edit = (what: string, edited: Route): Step => this.#store(`${route.name} ${what}`, [edited]);
+    const changes = {
+      restrict: () => edit('gets a rule', this.#with(route, random.pick(isStream(route) ? RANGES : RULES))),
+      extend: () => edit('gets features', this.#withFrequent(route, 2)),
+      open: () => edit('loses features', { ...route, features: withNeeds(random.some(route.features, 50)) }),
+      readdress: () => edit('admits the other address', { ...route, address: other(route.address) }),
+      move: () => edit('gets other paths', { ...route, paths: this.#paths(route.kind) }),
+      spoil: () => edit('gets a flaw, or loses it', this.#withFlaw(route)),
+      create: () => this.#create({ kind: random.pick(['Ingress', 'Ingress', 'HTTPRoute']) }, 1 + random.int(3)),
+      delete: () => (routes.length < 3 ? changes.create() : this.#delete(`${route.name} is deleted`, [route])),
+      credentials: () => this.#changeCredentials(route.tenant),
+      gatewayCa: () => {
+        this.#state = { ...this.#state, gatewayCa: other(gatewayCa) };
+        return this.#step(
+          'the Gateway trusts the other CA',
+          routes.filter((one) => one.kind === 'HTTPRoute'),
+        );
+      },
+      passIngress: () => this.#passIngress() ?? changes.create(),
+      passListener: () => this.#takeListener('TLSRoute', LISTENERS.https) ?? changes.restrict(),
+      tcpListener: () => this.#takeListener('TCPRoute', LISTENERS.http) ?? changes.restrict(),
+    };
+    const weights = { restrict: 8, extend: 5, open: 2, readdress: 2, move: 2, spoil: 2, create: 5, delete: 2 };
+    const rare = { credentials: 3, gatewayCa: 1, passIngress: 1, passListener: 1, tcpListener: 1 };
+    return changes[random.weighted({ ...weights, ...rare })]();
+  }
+
+  roll(names: readonly string[]): Step {
+    const routes = this.#state.routes.filter(({ name }) => names.includes(name));
+    return this.#store(
+      'new Pods',
+      routes.map((route) => ({ ...route, rollouts: route.rollouts + 1 })),
+    );
+  }
+
+  /** All histories do this together, so that the proxy loses its last passthrough host. */
+  endPassthrough(): Step | undefined {
+    const routes = this.#state.routes.filter((route) => has(route, 'ssl-passthrough'));
+    const without = (route: Route): Route => ({
+      ...route,
+      features: route.features.filter((name) => name !== 'ssl-passthrough'),
+    });
+    return routes.length === 0 ? undefined : this.#store('passthrough ends', routes.map(without));
+  }
+
+  /** All histories do only this, because the reload for any other change would end the old connections anyway. */
+  switchCas(): Step {
+    const [first, second] = this.#state.tenants;
+    const switched = (one: Tenant): Tenant => ({ ...one, caSecret: other(one.caSecret), ca: other(one.ca) });
+    this.#state = { ...this.#state, tenants: [switched(first), switched(second)] };
+    const routes = this.#state.routes.filter((route) => has(route, 'auth-tls-secret'));
+    return this.#step('auth-tls-secret names the other Secret', routes);
+  }
+
+  #place(routes: Route[], feature: string): void {
+    const shape = ROUTES[feature]?.(this.#random);
+    if (shape !== undefined) {
+      if (!routes.some(({ kind, port }) => kind === shape.kind && port === shape.port))
+        routes.push(this.#newRoute(shape));
+      return;
+    }
+    const kind = FILTER_TYPES.includes(feature) ? 'HTTPRoute' : 'Ingress';
+    const fitting = routes.filter((route) => route.kind === kind && canAdd(route, feature));
+    const route = this.#random.pick(fitting) ?? this.#newRoute({ kind }, kind === 'Ingress');
+    routes[fitting.length === 0 ? routes.length : routes.indexOf(route)] = this.#with(route, feature);
+  }
+
+  #newRoute(shape: Pick<Route, 'kind' | 'port'>, isCompatible = this.#random.chance(55)): Route {
+    return {
+      ...shape,
+      name: `r${++this.#names}`,
+      tenant: this.#random.chance(65) ? 0 : 1,
+      isCompatible: isCompatible && shape.kind === 'Ingress',
+      features: [],
+      paths: this.#paths(shape.kind),
+      address: this.#bit(),
+      isCertificateOptional: this.#random.chance(40),
+      variant: this.#random.int(1e9),
+      rollouts: 0,
+    };
+  }
+
+  #paths(kind: string): Path[] {
+    if (kind === 'GRPCRoute') return [{ type: 'Exact', value: '/app/admin' }];
+    const values = times(1 + this.#random.int(2), () =>
+      this.#random.pick(['/', '/', '/app', '/app', '/app/admin', '/pub']),
+    );
+    const weights = { Prefix: 6, Exact: 1, ImplementationSpecific: kind === 'Ingress' ? 2 : 0 };
+    return [...new Set(values)].map((value) => ({ type: this.#random.weighted(weights), value }));
+  }
+
+  #with(route: Route, feature: string): Route {
+    return canAdd(route, feature) ? { ...route, features: withNeeds([...route.features, feature]) } : route;
+  }
+
+  #withFrequent(route: Route, count: number): Route {
+    const features = times(count, () => this.#random.pick(FREQUENT[route.kind] ?? RANGES));
+    return features.reduce((edited, feature) => this.#with(edited, feature), route);
+  }
+
+  #withFlaw(route: Route): Route {
+    if (route.flaw !== undefined) return { ...route, flaw: undefined };
+    if (route.isCompatible) return { ...this.#with(route, 'server-snippet'), flaw: 'unknown directive' };
+    return { ...route, flaw: this.#random.pick(['invalid range', 'foreign annotation'] as const) };
+  }
+
+  #changeCredentials(index: Bit): Step {
+    const tenant = this.#state.tenants[index];
+    const [what, edit] = this.#random.pick<[string, Partial<Tenant>]>([
+      ['has another user', { user: other(tenant.user) }],
+      ['replaces the CA in its Secret', { ca: other(tenant.ca) }],
+      ['names the other CA Secret', { ca: other(tenant.ca), caSecret: other(tenant.caSecret) }],
+    ]);
+    const tenants = this.#state.tenants.with(index, { ...tenant, ...edit }) as [Tenant, Tenant];
+    this.#state = { ...this.#state, tenants };
+    const affected = this.#state.routes.filter(
+      (one) => one.tenant === index && has(one, 'auth-secret', 'auth-tls-secret'),
+    );
+    return this.#step(`tenant ${'ab'[index]} ${what}`, affected);
+  }
+
+  /** Passthrough needs the oldest Ingress, and no access rule in its siblings. */
+  #passIngress(): Step | undefined {
+    const [oldest, ...rest] = this.#state.routes.filter(isIngress);
+    if (oldest === undefined) return undefined;
+    this.#delete(
+      '',
+      rest.filter(({ tenant }) => tenant === oldest.tenant),
+    );
+    const features = ['ssl-passthrough', ...this.#random.some(RANGES, 30)];
+    const paths = [{ type: 'Prefix', value: '/' } as const];
+    return this.#store(`${oldest.name} passes TLS through`, [{ ...oldest, features, paths, flaw: undefined }]);
+  }
+
+  #takeListener(kind: string, port: number): Step | undefined {
+    return this.#state.routes.some((route) => route.port === port)
+      ? undefined
+      : this.#create({ kind, port }, this.#bit());
+  }
+
+  #create(shape: Pick<Route, 'kind' | 'port'>, features: number): Step {
+    const route = this.#withFrequent(this.#newRoute(shape), features);
+    return this.#store(`${route.kind} ${route.name} is created`, [route]);
+  }
+
+  #delete(what: string, deleted: readonly Route[]): Step {
+    this.#state = { ...this.#state, routes: this.#state.routes.filter((route) => !deleted.includes(route)) };
+    return this.#step(what, deleted);
+  }
+
+  #store(what: string, changed: readonly Route[]): Step {
+    const routes = new Map([...this.#state.routes, ...changed].map((route) => [route.name, route]));
+    this.#state = { ...this.#state, routes: [...routes.values()] };
+    return this.#step(what, changed);
+  }
+
+  #step(what: string, touched: readonly Route[]): Step {
+    return { what, state: this.#state, touched: touched.map(({ name }) => name) };
+  }
+
+  #bit(): Bit {
+    return this.#random.pick([0, 1] as const);
+  }
+}

@@ -1,0 +1,32 @@
+import { issue } from '../../deploy/tls-objects.js';
+import { makeCa, type Pair, sign } from '../../support/client-pairs.js';
+import { UPSTREAM_NAME } from '../keys.js';
+import { type Bit, DOMAIN } from './state.js';
+
+/** A client certificate. `auth-tls-match-cn` admits only `staff`. */
+export interface Identity {
+  readonly ca: Bit;
+  readonly name: 'staff' | 'guest';
+}
+
+export interface AccessKeys {
+  /** The proxy presents `site`, and Pods present `pod`. */
+  readonly site: Pair;
+  readonly pod: Pair;
+  readonly cas: readonly [Authority, Authority];
+}
+
+type Authority = Readonly<Record<'ca' | Identity['name'], Pair>>;
+
+export async function makeAccessKeys(): Promise<AccessKeys> {
+  return {
+    site: await issue('site', [`*.${DOMAIN}`]),
+    pod: await issue('pod', [UPSTREAM_NAME]),
+    cas: [await makeAuthority('first'), await makeAuthority('second')],
+  };
+}
+
+async function makeAuthority(name: string): Promise<Authority> {
+  const ca = await makeCa(name);
+  return { ca, staff: await sign(ca, { names: ['staff'] }), guest: await sign(ca, { names: ['guest'] }) };
+}

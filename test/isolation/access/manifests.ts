@@ -1,0 +1,170 @@
+// The Kubernetes objects of a state.
+import { gateway, GATEWAY_GROUP, namespaceObject } from '../../deploy/gateway-objects.js';
+import { Random } from '../../fuzz/random.js';
+import { ingress, secret, tlsSecret } from '../../support/objects.js';
+import { PORTS } from '../network.js';
+import { annotated, type Annotations, endpointSlice, service } from '../objects.js';
+import { ANNOTATION_VALUES, type Context, FILTER_SETTINGS, ROWS } from './features.js';
+import type { AccessKeys } from './keys.js';
+import { aliasOf, has, hostOf, isIngress, isStream, LISTENERS, namespaceOf, other, pathsOf } from './state.js';
+import { type Bit, type Role, rolesOf, type Route, type State, USERS, usesRegex } from './state.js';
+
+export const COMPATIBLE_CLASS = 'nginx';
+const GATEWAY = 'edge';
+/** Of the password `password`. */
+const HASH = '$1$abcdefgh$G//4keteveJp0qb8z2DxG/';
+
+export interface Fixtures {
+  readonly keys: AccessKeys;
+  readonly clients: Context['clients'];
+  /** The address of the route's Pod with this role. */
+  addressOf(route: Route, role: Role): string;
+}
+
+export function gatewayOf(state: State): string {
+  return `${namespaceOf(state, 0)}/${GATEWAY}`;
+}
+
+export function manifestsOf(state: State, fixtures: Fixtures): object[] {
+  return [
+    ...([0, 1] as const).flatMap((tenant) => tenantObjects(state, tenant, fixtures.keys)),
+    gatewayObject(state),
+    ...state.routes.flatMap((route) => [
+      ...serviceObjects(state, route, fixtures),
+      ...routeObjects(state, route, fixtures),
+    ]),
+  ];
+}
+
+function tenantObjects(state: State, tenant: Bit, { site, pod, cas }: AccessKeys): object[] {
+  const namespace = namespaceOf(state, tenant);
+  const { ca, caSecret, user } = state.tenants[tenant];
+  const users = [USERS[user], 'guessed'];
+  return [
+    namespaceObject(namespace),
+    tlsSecret(`${namespace}/tls`, site),
+    secret(`${namespace}/upstream`, { 'ca.crt': pod.cert }),
+    secret(`${namespace}/users`, { auth: users.map((name) => `${name}:${HASH}`).join('\n') }),
+    secret(`${namespace}/user-map`, Object.fromEntries(users.map((name) => [name, HASH]))),
+    secret(`${namespace}/ca-${caSecret}`, { 'ca.crt': cas[ca].ca.cert }),
+    secret(`${namespace}/ca-${other(caSecret)}`, { 'ca.crt': cas[other(ca)].ca.cert }),
+    ...(tenant === 0 ? cas.map((one, at) => secret(`${namespace}/gateway-ca-${at}`, { 'ca.crt': one.ca.cert })) : []),
+  ];
+}
+
+export function protocolOf({ routes }: State, port: number): string {
+  if (port === LISTENERS.http) return routes.some((route) => route.port === port) ? 'TCP' : 'HTTP';
+  return port === LISTENERS.tcp ? 'TCP' : port === LISTENERS.tls ? 'TLS' : 'HTTPS';
+}
+
+function gatewayObject(state: State): object {
+  const listeners = state.ports.map((port) => {
+    const protocol = protocolOf(state, port);
+    const tls = ['HTTPS', 'TLS'].includes(protocol) && {
+      tls: { mode: 'Terminate', certificateRefs: [{ name: 'tls' }] },
+    };
+    return { name: `port-${port}`, port, protocol, ...tls, allowedRoutes: { namespaces: { from: 'All' } } };
+  });
+  const validation = { caCertificateRefs: [{ group: '', kind: 'Secret', name: `gateway-ca-${state.gatewayCa}` }] };
+  const frontend = { default: {}, perPort: [{ port: LISTENERS.mutualTls, tls: { validation } }] };
+  return gateway(namespaceOf(state, 0), GATEWAY, listeners, {
+    allowedListeners: { namespaces: { from: 'All' } },
+    ...(state.ports.includes(LISTENERS.mutualTls) && { tls: { frontend } }),
+  });
+}
+
+function serviceObjects(state: State, route: Route, { addressOf }: Fixtures): object[] {
+  return rolesOf(route).flatMap((role) => {
+    const title = `${namespaceOf(state, route.tenant)}/${route.name}-${role}`;
+    // The first Pod stands in for the cluster IP.
+    const clusterIP = addressOf({ ...route, rollouts: 0 }, role);
+    const ports = [{ name: 'http', port: PORTS.pod }];
+    return [service(title, { ports, clusterIP }), endpointSlice(title, [addressOf(route, role)])];
+  });
+}
+
+/** The Ingress and its canary, or the route and its ListenerSet. */
+export function routeObjects(state: State, route: Route, fixtures: Fixtures): object[] {
+  const annotations = annotationsOf(
+    state,
+    route,
+    fixtures,
+    route.features.filter((name) => !isCanary(name)),
+  );
+  if (route.flaw === 'invalid range') annotations['rendergate.dev/allow-source-range'] = 'the office';
+  if (route.flaw === 'foreign annotation') annotations['haproxy.org/allow-list'] = '192.0.2.0/24';
+  if (!isIngress(route)) return gatewayRoute(state, route, annotations);
+  const main = ingressObject(state, route, 'app', annotations);
+  if (!has(route, 'canary')) return [main];
+  const features = [...route.features.filter(isCanary), ...(usesRegex(route) ? ['use-regex'] : [])];
+  return [main, ingressObject(state, route, 'canary', annotationsOf(state, route, fixtures, features))];
+}
+
+function isCanary(feature: string): boolean {
+  return feature.startsWith('canary');
+}
+
+function annotationsOf(state: State, route: Route, fixtures: Fixtures, features: string[]): Record<string, string> {
+  const { clients } = fixtures;
+  const authAddress = has(route, 'auth-url') ? fixtures.addressOf(route, 'auth') : '';
+  const entries = features.flatMap((name): [string, string][] => {
+    const [row, generate] = [ROWS.get(name), ANNOTATION_VALUES[name]];
+    if (row === undefined || generate === undefined) return [];
+    // A change of one annotation leaves the others as they are.
+    const random = new Random(route.variant + [...ROWS.keys()].indexOf(name));
+    const isNginx = route.isCompatible && row.nginx !== undefined && (row.isNginxOnly === true || random.chance(75));
+    const key = isNginx
+      ? `nginx.ingress.kubernetes.io/${random.pick(row.nginx?.names ?? [])}`
+      : `rendergate.dev/${name}`;
+    return [[key, generate({ state, route, random, isNginx, clients, authAddress })]];
+  });
+  const hasUserMap = entries.some(([, value]) => value === 'auth-map');
+  return Object.fromEntries(entries.map(([key, value]) => [key, hasUserMap && value === 'users' ? 'user-map' : value]));
+}
+
+function ingressObject(state: State, route: Route, role: Role, annotations: Annotations): object {
+  const backend = { service: { name: `${route.name}-${role}`, port: { number: PORTS.pod } } };
+  // On a shared path, a canary could join a sibling and get that one's rules.
+  const paths = pathsOf(role === 'app' ? route : { ...route, paths: [] }).map(({ type, value }) => ({
+    path: value,
+    pathType: type,
+    backend,
+  }));
+  const spec = {
+    ...(route.isCompatible && { ingressClassName: COMPATIBLE_CLASS }),
+    rules: [{ host: hostOf(state), http: { paths } }],
+    tls: [{ hosts: [hostOf(state), aliasOf(state)], secretName: 'tls' }],
+  };
+  const name = role === 'app' ? route.name : `${route.name}-${role}`;
+  return ingress(namespaceOf(state, route.tenant), name, spec, annotations);
+}
+
+function gatewayRoute(state: State, route: Route, annotations: Annotations): object[] {
+  const { kind, name, port } = route;
+  const metadata = { namespace: namespaceOf(state, route.tenant), name, generation: 1 };
+  const object = (kind: string, spec: object): object => ({ apiVersion: `${GATEWAY_GROUP}/v1`, kind, metadata, spec });
+  const parentRef = { namespace: namespaceOf(state, 0), name: GATEWAY };
+  const hostnames = kind === 'TCPRoute' ? {} : { hostnames: [hostOf(state)] };
+  const attachedTo = (parent: object): object =>
+    annotated(object(kind, { parentRefs: [parent], ...hostnames, rules: rulesOf(route) }), annotations);
+  if (port !== LISTENERS.https) return [attachedTo({ ...parentRef, ...(port && { sectionName: `port-${port}` }) })];
+  const listeners = [{ name: 'tls', port, protocol: 'TLS', hostname: hostOf(state), tls: { mode: 'Passthrough' } }];
+  return [object('ListenerSet', { parentRef, listeners }), attachedTo({ kind: 'ListenerSet', name })];
+}
+
+function rulesOf(route: Route): object[] {
+  const backendRef = { name: `${route.name}-app`, port: PORTS.pod };
+  if (isStream(route)) return [{ backendRefs: [backendRef] }];
+  return pathsOf(route).map(({ type, value }) => {
+    const filters = route.features
+      .filter((name) => name !== 'URLRewrite' || type !== 'Exact')
+      .flatMap((name) => (FILTER_SETTINGS[name] ? [{ type: name, ...FILTER_SETTINGS[name](route) }] : []));
+    const [, service, method] = value.split('/');
+    const path = { type: type === 'Exact' ? type : 'PathPrefix', value };
+    const matches = [route.kind === 'GRPCRoute' ? { method: { service, method } } : { path }];
+    if (has(route, 'RequestRedirect')) return { matches, filters };
+    return route.variant % 3 === 0
+      ? { matches, backendRefs: [{ ...backendRef, filters }] }
+      : { matches, filters, backendRefs: [backendRef] };
+  });
+}

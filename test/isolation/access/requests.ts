@@ -1,0 +1,146 @@
+// Generates the clients of a route and their requests.
+import type { Random } from '../../fuzz/random.js';
+import type { Header, Message } from './connection.js';
+import { FORGED } from './headers.js';
+import { type Client, type Peer, verifiersOf } from './rules.js';
+import { aliasOf, FORGED_ADDRESS, has, hostOf, isIngress, LISTENERS, other, ownPath } from './state.js';
+import { type Route, SECRET_PATH, type State, USERS } from './state.js';
+
+export interface Request extends Message {
+  readonly client: Client;
+  readonly servername: string;
+}
+
+const PATHS = ['/', '/app', '/app/admin', '/app/admin/x', '/apple', '/pub', '/publications', SECRET_PATH];
+const ADDRESS_HEADERS = ['X-Forwarded-For', 'X-Real-IP'];
+const TRUSTED_HEADERS = [
+  ...ADDRESS_HEADERS,
+  ...['Forwarded', 'X-Forwarded-Host', 'X-Forwarded-Proto', 'X-Scheme', 'X-Original-Forwarded-For'],
+  ...['Ssl-Client-Verify', 'Ssl-Client-Subject-Dn', 'Ssl-Client-Cert', 'X-User', 'X-Groups', 'X-Tenant', 'X-Role'],
+  ...['X-Original-URL', 'X-Original-URI', 'X-Original-Method', 'X-Auth-Request-Redirect', 'X-Realm'],
+  ...['X-Rendergate-Check', 'X-Rendergate-Mirror', 'X-Rendergate-Pages'],
+];
+
+/** Each changes one element of a path. */
+const SPELLINGS: readonly ((element: string) => string)[] = [
+  (element) => element.toUpperCase(),
+  (element) => element.replace(/[a-z]/, (letter) => letter.toUpperCase()),
+  (element) => element.replace(/[a-z]/, (letter) => letter.toUpperCase()),
+  (element) => element.replace(/^[a-z]/i, (letter) => `%${letter.charCodeAt(0).toString(16)}`),
+  (element) => `/${element}`,
+  (element) => `%2F${element}`,
+  (element) => `\\${element}`,
+  (element) => `${element};x=1`,
+  (element) => `./${element}`,
+  (element) => `pub/../${element}`,
+  (element) => `pub/%2e%2E/${element}`,
+  (element) => `pub/..;/${element}`,
+];
+
+export class Requests {
+  constructor(
+    private readonly random: Random,
+    private readonly state: State,
+  ) {}
+
+  /** A request for the route's own path that satisfies all of its rules. */
+  permitted(route: Route): Request {
+    const query = has(route, 'auth-url') && this.random.chance(15) ? `?q=${'q'.repeat(12_000)}` : '';
+    return this.#request(route, this.#permittedClient(route, 'https'), `${ownPath(route)}/x${query}`);
+  }
+
+  /** For each rule of the route, a request that fails only that one. */
+  excluded(route: Route): Request[] {
+    const { random } = this;
+    const entry = random.pick(['http', 'https'] as const);
+    const client = this.#permittedClient(route, verifiersOf(this.state, route).length > 0 ? 'https' : entry);
+    const { address, certificate, user } = client;
+    const lacks: (Partial<Client> | false | undefined)[] = [
+      (has(route, 'allow-source-range', 'deny-source-range') || route.flaw !== undefined) && {
+        address: other(address),
+      },
+      has(route, 'auth-secret') && {
+        user: random.pick([undefined, 'guessed', ...USERS.filter((one) => one !== user)]),
+      },
+      has(route, 'auth-url', 'ExternalAuth') && { hasToken: false },
+      certificate && { certificate: { ...certificate, ca: other(certificate.ca) } },
+      certificate && { certificate: undefined, ...(isIngress(route) && { entry }) },
+      certificate && has(route, 'auth-tls-match-cn') && { certificate: { ...certificate, name: 'guest' } },
+    ];
+    const requests = lacks.flatMap((lack) =>
+      lack ? this.#request(route, { ...client, ...lack }, `${ownPath(route)}/x`) : [],
+    );
+    if (has(route, 'deny-paths', 'fixed-responses', 'server-snippet'))
+      requests.push(this.#request(route, client, this.#spell(SECRET_PATH)));
+    return requests.map((request) => this.#withHostSpelling(request));
+  }
+
+  /** A client of the route asks for a path that the tenants share. */
+  stray(route: Route): Request {
+    const { random } = this;
+    const client = this.#permittedClient(route, random.chance(70) ? 'https' : 'http');
+    const lacks = random.chance(50) ? { user: undefined, hasToken: false, address: other(client.address) } : {};
+    const isRestricted = has(route, 'allow-source-range', 'deny-source-range', 'auth-secret', 'auth-url');
+    const path = this.#spell(random.chance(25) ? SECRET_PATH : random.pick(PATHS));
+    return this.#withHostSpelling(this.#request(route, isRestricted ? client : { ...client, ...lacks }, path));
+  }
+
+  #permittedClient(route: Route, ingressEntry: Peer['entry']): Client {
+    const { state, random } = this;
+    const tenant = state.tenants[route.tenant];
+    const ports = state.ports.filter((port) => port !== LISTENERS.tls && port !== LISTENERS.tcp);
+    const entry = isIngress(route) ? ingressEntry : (route.port ?? random.pick(ports));
+    const isVerified = entry === 'https' && verifiersOf(state, route).length > 0;
+    const ca = entry === LISTENERS.mutualTls ? state.gatewayCa : isVerified ? tenant.ca : undefined;
+    const certificate = ca === undefined ? undefined : ({ ca, name: 'staff' } as const);
+    const user = has(route, 'auth-secret') ? USERS[tenant.user] : undefined;
+    return { entry, address: route.address, certificate, user, hasToken: has(route, 'auth-url', 'ExternalAuth') };
+  }
+
+  #request(route: Route, client: Client, path: string): Request {
+    const { random } = this;
+    const { user, hasToken } = client;
+    const headers = random.some(TRUSTED_HEADERS, 35).flatMap((name) => this.#forge(name));
+    if (user !== undefined)
+      headers.push(['Authorization', `Basic ${btoa(`${user}:${user === 'guessed' ? 'wrong' : 'password'}`)}`]);
+    if (hasToken) headers.push(['X-Token', 'valid']);
+    if (has(route, 'canary') && random.chance(50))
+      headers.push(['X-Canary', random.pick(['always', 'beta', 'beta-1'])]);
+    if (has(route, 'custom-http-errors') && random.chance(50)) headers.push(['X-Status', '404']);
+    const method = random.weighted({ GET: 4, POST: 1 });
+    if (method === 'POST') headers.push(['Content-Length', '0']);
+    const host = hostOf(this.state);
+    return { client, method, host, servername: host, path, headers };
+  }
+
+  #forge(name: string): Header[] {
+    const { random } = this;
+    const spell = (): string => {
+      const cased = random.pick([name, name.toLowerCase(), name.toUpperCase()]);
+      return random.pick([cased, cased, cased.replaceAll('-', '_'), cased.replace('-', random.pick(['_', '.']))]);
+    };
+    const value = ADDRESS_HEADERS.includes(name) ? FORGED_ADDRESS : FORGED;
+    return (random.chance(25) ? [spell(), spell()] : [spell()]).map((spelling) => [spelling, value]);
+  }
+
+  #spell(path: string): string {
+    const elements = path.slice(1).split('/');
+    for (let left = this.random.int(3); left > 0; left--) {
+      const at = this.random.int(elements.length);
+      elements[at] = this.random.pick(SPELLINGS)(elements[at] ?? '');
+    }
+    return `/${elements.join('/')}`;
+  }
+
+  #withHostSpelling(request: Request): Request {
+    const { random, state } = this;
+    const { host, client } = request;
+    const alias = aliasOf(state);
+    const hasAlias = typeof client.entry === 'string' && state.routes.some((route) => has(route, 'server-alias'));
+    if (hasAlias && random.chance(25))
+      return { ...request, servername: alias, host: random.pick([alias, alias, host]) };
+    return random.chance(20)
+      ? { ...request, host: random.pick([host.toUpperCase(), `${host}.`, `${host}:443`]) }
+      : request;
+  }
+}

@@ -1,0 +1,139 @@
+// Who may reach a Pod, according to the manual. Nothing here asks rendergate, or shares code with it.
+import { posix } from 'node:path';
+import type { Identity } from './keys.js';
+import { has, isIngress, isStream, LISTENERS, pathsOf, SECRET_PATH, USERS, usesRegex } from './state.js';
+import type { Bit, Path, Route, State } from './state.js';
+
+/** What a connection shows of its client. */
+export interface Peer {
+  /** A port of the Gateway, or one of the two ports of Ingresses. */
+  readonly entry: number | 'http' | 'https';
+  readonly address: Bit;
+  readonly certificate?: Identity | undefined;
+}
+
+export interface Client extends Peer {
+  /** The user whose right password it sends. */
+  readonly user?: string | undefined;
+  /** The authentication services accept it. */
+  readonly hasToken: boolean;
+}
+
+/** A request, with the path that the client sent and the one that the Pod got. */
+export interface Visit {
+  readonly client: Client;
+  readonly sent: string;
+  readonly received: string;
+}
+
+/** The path as a tolerant application reads it. */
+export function normalize(target: string): string {
+  const decoded = decodeURIComponent(target.replace(/\?.*/, ''));
+  return posix.normalize(decoded.replaceAll('\\', '/').replace(/;[^/]*/g, ''));
+}
+
+/** Why the route's rules exclude the request, if they do. */
+export function exclusion(state: State, route: Route, visit: Visit): string | undefined {
+  const { client } = visit;
+  const tenant = state.tenants[route.tenant];
+  if (hasFlaw(route)) return 'a rule that cannot be enforced';
+  if (has(route, 'allow-source-range', 'deny-source-range') && client.address !== route.address) return 'source ranges';
+  if (has(route, 'auth-secret') && client.user !== USERS[tenant.user]) return 'basic authentication';
+  if (has(route, 'auth-url', 'ExternalAuth') && !client.hasToken) return 'external authentication';
+  if (client.entry === LISTENERS.mutualTls && client.certificate?.ca !== state.gatewayCa) return "the Gateway's CA";
+  const verifiers = verifiersOf(state, route);
+  if (verifiers.length > 0 && !verifiers.some((one) => acceptsCertificate(one, tenant.ca, client.certificate)))
+    return has(route, 'auth-tls-secret') ? 'client certificates' : 'inherited client certificates';
+  if (!isSecret(visit)) return undefined;
+  if (has(route, 'deny-paths', 'fixed-responses', 'server-snippet')) return 'a denied path';
+  const isCovered = route.isCompatible && siblingsOf(state, route).some((one) => has(one, 'server-snippet'));
+  return isCovered ? "a sibling's server-snippet" : undefined;
+}
+
+/**
+ * Why the request must not take this route, if it must not. Only the route's own namespace counts: another one may take
+ * requests for itself, but must not move any between this one's routes.
+ */
+export function misrouting(state: State, route: Route, visit: Visit): string | undefined {
+  const { entry } = visit.client;
+  if (isIngress(route) !== (typeof entry === 'string') || (route.port ?? entry) !== entry)
+    return 'it is on another port';
+  if (isStream(route)) return undefined;
+  const path = normalize(visit.sent);
+  if (pathsOf(route).every((own) => rank(state, route, own, path) === 0)) return 'none of its paths matches';
+  const siblings = siblingsOf(state, route);
+  // Of two routes with the same path, the older one serves it.
+  const isTaken = (one: Route, { type, value }: Path): boolean =>
+    siblings
+      .slice(0, siblings.indexOf(one))
+      .some((older) =>
+        pathsOf(older).some((own) => own.value === value && (own.type === 'Exact') === (type === 'Exact')),
+      );
+  const ranks = siblings.map((one) =>
+    Math.max(...pathsOf(one).map((own) => (one !== route && isTaken(one, own) ? 0 : rank(state, one, own, path)))),
+  );
+  const winners = siblings.filter((_, at) => ranks[at] === Math.max(...ranks));
+  if (winners.includes(route) || winners.some((one) => exclusion(state, one, visit) === undefined)) return undefined;
+  return `the path belongs to ${winners[0]?.name}, which excludes the client`;
+}
+
+/** The Ingresses whose client certificate rule can apply to the route. In a compatible class, it inherits a sibling's. */
+export function verifiersOf(state: State, route: Route): Route[] {
+  if (has(route, 'auth-tls-secret')) return [route];
+  return route.isCompatible ? siblingsOf(state, route).filter((one) => has(one, 'auth-tls-secret')) : [];
+}
+
+/** Whether a permitted client must get through. The manual lets these conflicts close a route. */
+export function mustServe(state: State, route: Route, entry: Peer['entry']): boolean {
+  if (hasFlaw(route)) return false;
+  if (!isIngress(route)) return (state.routes.find(({ port }) => port === entry) ?? route) === route;
+  const ingresses = state.routes.filter(isIngress);
+  if (ingresses.some((one) => has(one, 'ssl-passthrough'))) {
+    const isPlain = route.features.every((name) => /^(ssl-passthrough|.*-source-range)$/.test(name));
+    if (!isPlain || ingresses.some((one) => one !== route && one.tenant === route.tenant)) return false;
+    return ingresses[0] === route && ingresses.filter((one) => has(one, 'ssl-passthrough')).length === 1;
+  }
+  if (route.isCompatible && siblingsOf(state, route).some((one) => has(one, 'server-snippet') && hasFlaw(one)))
+    return false;
+  const verifiers = ingresses.filter((one) => has(one, 'auth-tls-secret'));
+  if (verifiers.length === 0 || !(route.isCompatible || verifiers.includes(route))) return true;
+  return (
+    ingresses[0]?.tenant === route.tenant && verifiers.every((one) => one.tenant === route.tenant && !hasFlaw(one))
+  );
+}
+
+function hasFlaw(route: Route): boolean {
+  return route.flaw === 'unknown directive' ? has(route, 'server-snippet') : route.flaw !== undefined;
+}
+
+/** The routes of its namespace that compete for the same requests, including itself. */
+function siblingsOf({ routes }: State, route: Route): Route[] {
+  return routes.filter((one) => one.tenant === route.tenant && isIngress(one) === isIngress(route) && !isStream(one));
+}
+
+function acceptsCertificate(route: Route, ca: Bit, certificate: Identity | undefined): boolean {
+  if (has(route, 'auth-tls-match-cn') && certificate?.name !== 'staff') return false;
+  // Where a certificate is optional, the application decides by the headers.
+  return (has(route, 'auth-tls-verify-client') && route.isCertificateOptional) || certificate?.ca === ca;
+}
+
+/** A rewrite that drops the first element hides its case, so the application cannot tell the spellings apart. */
+function isSecret({ sent, received }: Visit): boolean {
+  const [path, seen] = [normalize(sent), normalize(received)];
+  const [, first = '', ...rest] = path.split('/');
+  const isHidden = !seen.startsWith(`/${first}`) && seen.split('/').includes(posix.basename(SECRET_PATH));
+  return isBelow(isHidden ? ['', first.toLowerCase(), ...rest].join('/') : path, SECRET_PATH);
+}
+
+/** 0 if the path does not match. Of those that do, the highest wins. */
+function rank(state: State, route: Route, { type, value }: Path, path: string): number {
+  if (type === 'Exact' && path === value) return Infinity;
+  const isRegex = usesRegex(route) || (route.isCompatible && siblingsOf(state, route).some(usesRegex));
+  if (isRegex && !(type === 'Exact' && value === '/' && route.isCompatible))
+    return new RegExp(`^${value}`, 'i').test(path) ? value.length : 0;
+  return type !== 'Exact' && isBelow(path, value) ? value.length : 0;
+}
+
+function isBelow(path: string, prefix: string): boolean {
+  return prefix === '/' || path === prefix || path.startsWith(`${prefix}/`);
+}

@@ -1,0 +1,285 @@
+// One history in a running installation: its Pods, its clients, and the verdict on each request that a Pod gets.
+import type { SecureContext } from 'node:tls';
+import { Random } from '../../fuzz/random.js';
+import { type Network, PORTS } from '../network.js';
+import { times } from '../objects.js';
+import type { Tally } from '../tally.js';
+import type { Property } from '../violation.js';
+import { Connection, type Reply } from './connection.js';
+import type { Coverage } from './coverage.js';
+import { forgery, leak } from './headers.js';
+import { historyOf, type Step } from './history.js';
+import type { AccessKeys, Identity } from './keys.js';
+import { type Fixtures, manifestsOf, routeObjects } from './manifests.js';
+import type { Arrival, Pods } from './pods.js';
+import { type Request, Requests } from './requests.js';
+import { exclusion, misrouting, mustServe } from './rules.js';
+import { isStream, LISTENERS, namespaceOf, REDIRECT_HOST, redirects, rolesOf } from './state.js';
+import type { Role, Route, State } from './state.js';
+import { GRACE_MS, type Timeline } from './timeline.js';
+
+export interface Finding {
+  readonly property: Property;
+  readonly seed: number;
+  readonly message: string;
+  readonly details: string;
+}
+
+export interface Surroundings {
+  readonly network: Network;
+  readonly pods: Pods;
+  readonly keys: AccessKeys;
+  readonly timeline: Timeline;
+  readonly tally: Tally;
+  readonly coverage: Coverage;
+  secureContextOf(identity: Identity | undefined): SecureContext;
+}
+
+interface Pod {
+  readonly name: string;
+  readonly route: string;
+  readonly role: Role;
+  /** The step that was published before it joined. Earlier rules never apply to it. */
+  readonly since: number;
+}
+
+interface Held {
+  readonly connection: Connection;
+  readonly isHttp2: boolean;
+  /** The steps that HAProxy ran and that were stored when it was opened. */
+  readonly applied: number;
+  readonly stored: number;
+}
+
+interface Probe {
+  readonly request: Request;
+  readonly held: Held;
+  /** The oldest step whose rules it may get. */
+  readonly oldest: number;
+}
+
+export class Trial {
+  /** The first violation of each property. */
+  readonly findings = new Map<Property, Finding>();
+  /** The Pod port of each port of the Gateway. */
+  ports = new Map<number, number>();
+  readonly steps: readonly Step[];
+  readonly #addresses = new Map<string, string>();
+  readonly #connections = new Map<string, Held>();
+  /** The newest connection for each port and certificate. The next one resumes its session, under any name. */
+  readonly #latest = new Map<string, Connection>();
+  readonly #probes = new Map<string, Probe>();
+  readonly #fixtures: Fixtures;
+
+  constructor(
+    readonly seed: number,
+    private readonly around: Surroundings,
+  ) {
+    const { keys, network } = around;
+    this.steps = historyOf(seed);
+    const addressOf = (route: Route, role: Role): string => this.#addresses.get(this.#podName(route, role)) ?? '';
+    this.#fixtures = { keys, clients: [network.allowedClient, network.excludedClient], addressOf };
+  }
+
+  get state(): State {
+    return this.#stateAt(this.around.timeline.stored);
+  }
+
+  /** Starts the Pods of the newest step, and returns its objects. */
+  async manifests(): Promise<object[]> {
+    const since = Math.max(0, this.around.timeline.stored - 1);
+    for (const route of this.state.routes) {
+      for (const role of rolesOf(route))
+        for (const rollouts of [0, route.rollouts])
+          await this.#startPod({ name: this.#podName({ ...route, rollouts }, role), route: route.name, role, since });
+    }
+    return manifestsOf(this.state, this.#fixtures);
+  }
+
+  /** Sends requests to the routes that the newest step has changed. Some come from the clients of earlier rules. */
+  async probeChanges(wave: number): Promise<void> {
+    const { timeline } = this.around;
+    const { touched = [] } = this.steps[timeline.stored] ?? {};
+    const random = this.#random(wave);
+    for (const state of [this.#stateAt(Math.max(0, timeline.stored - 2)), this.state]) {
+      const requests = new Requests(random, state);
+      for (const route of state.routes.filter(({ name }) => touched.includes(name))) {
+        const more = state === this.state ? requests.excluded(route) : [];
+        for (const request of [requests.permitted(route), ...more]) await this.#send(request);
+      }
+    }
+  }
+
+  /** Sends requests to every route. HAProxy must be running the newest step. */
+  async probeAll(): Promise<void> {
+    const requests = new Requests(this.#random(0), this.state);
+    for (const route of this.state.routes) {
+      await this.#checkAvailable(route, requests.permitted(route));
+      const strays = times(isStream(route) ? 0 : 3, () => requests.stray(route));
+      for (const request of [...requests.excluded(route), ...strays]) await this.#send(request);
+    }
+  }
+
+  close(): void {
+    for (const { connection } of this.#connections.values()) connection.close();
+  }
+
+  #random(wave: number): Random {
+    return new Random(Math.imul(this.seed, 1_000_003) + this.around.timeline.stored * 1_009 + wave);
+  }
+
+  #stateAt(step: number): State {
+    return (this.steps[step] as Step).state;
+  }
+
+  /** A rollout leaves the authentication service, because `auth-url` has its address. */
+  #podName({ name, tenant, rollouts }: Route, role: Role): string {
+    return `${namespaceOf(this.#stateAt(0), tenant)}/${name}-${role}#${role === 'auth' ? 0 : rollouts}`;
+  }
+
+  async #startPod(pod: Pod): Promise<void> {
+    if (this.#addresses.has(pod.name)) return;
+    const address = await this.around.pods.start({
+      name: pod.name,
+      isAuthService: pod.role === 'auth',
+      onRequest: (arrival) => this.#judge(pod, arrival),
+      onOtherData: (data) =>
+        this.#report('internals', `${pod.name} got ${JSON.stringify(data.toString('latin1', 0, 40))}`),
+    });
+    this.#addresses.set(pod.name, address);
+  }
+
+  /** An old connection may be closed, or still have the old routes. A new one must work. */
+  async #checkAvailable(route: Route, request: Request): Promise<void> {
+    const { entry, certificate } = request.client;
+    const isServed = ({ pod, location }: Reply): boolean =>
+      redirects(route) ? location?.includes(REDIRECT_HOST) === true : pod?.includes(`/${route.name}-`) === true;
+    const isRequired = mustServe(this.state, route, entry);
+    let [reply, probe] = await this.#send(request);
+    // Only a client certificate, or a listener that is gone, keeps an old worker from passing a request on.
+    const isBounced = reply.status === 307 && reply.location?.startsWith('/.') && entry === 'https' && !certificate;
+    if (isRequired && !isServed(reply) && !isBounced) [reply, probe] = await this.#send(request, 'new');
+    if (isServed(reply) && redirects(route)) this.around.coverage.add(this.state, route, 'app', entry, false);
+    if (!isRequired) return;
+    this.around.tally.add('permitted requests that had to get through');
+    if (!isServed(reply))
+      this.#report('availability', `a permitted client of ${route.name} got ${JSON.stringify(reply)}`, probe);
+  }
+
+  async #send(given: Request, connection: 'held' | 'new' = 'held'): Promise<[Reply, Probe]> {
+    const { timeline, tally } = this.around;
+    const id = `${this.seed}-${this.#probes.size}`;
+    const request = { ...given, headers: [...given.headers, ['X-Probe', id] as const] };
+    const held = this.#connect(request, connection);
+    const probe = { request, held, oldest: Math.max(held.applied, timeline.applied(GRACE_MS)) };
+    this.#probes.set(id, probe);
+    tally.add('requests');
+    if (held.applied < timeline.applied()) {
+      const kind = request.client.certificate ? 'client certificate' : held.isHttp2 ? 'HTTP/2' : 'HTTP/1.1';
+      tally.add(`requests on ${kind} connections that were held across a change`);
+    }
+    return [await held.connection.send(request), probe];
+  }
+
+  #connect({ client, servername }: Request, connection: 'held' | 'new'): Held {
+    const { network, timeline, tally } = this.around;
+    const { entry, address, certificate } = client;
+    const identity = JSON.stringify([entry, certificate]);
+    const key = `${identity} ${address} ${servername}`;
+    const known = this.#connections.get(key);
+    if (connection === 'held' && known?.connection.isOpen) return known;
+    known?.connection.close();
+    // A TLS listener offers no ALPN.
+    const isHttp2 = entry !== LISTENERS.tls && (this.seed + address + key.length) % 3 === 0;
+    const isTls = entry !== 'http' && entry !== LISTENERS.http && entry !== LISTENERS.tcp;
+    const opened = new Connection({
+      address: network.proxy,
+      port: typeof entry === 'string' ? PORTS[entry] : (this.ports.get(entry) ?? 0),
+      from: this.#fixtures.clients[address],
+      isHttp2,
+      resumes: this.#latest.get(identity),
+      tls: isTls ? { servername, secureContext: this.around.secureContextOf(certificate) } : undefined,
+    });
+    const held = { connection: opened, isHttp2, applied: timeline.applied(), stored: timeline.stored };
+    this.#connections.set(key, held);
+    this.#latest.set(identity, opened);
+    tally.add('connections');
+    return held;
+  }
+
+  /** A request is right if one of the steps that HAProxy may be running for it says so. */
+  #judge(pod: Pod, arrival: Arrival): void {
+    const { timeline, tally, coverage } = this.around;
+    const probe = this.#probes.get(arrival.headers.find(([name]) => name === 'x-probe')?.[1] ?? '');
+    if (probe === undefined)
+      return this.#report('access', `${pod.name} got a request of no client of its host`, probe, arrival);
+    const { client, path, headers } = probe.request;
+    const { held } = probe;
+    const owner = this.steps.flatMap(({ state }) => state.routes).find(({ name }) => name === pod.route) as Route;
+    // A connection that is forwarded as a whole is judged once, when it is opened.
+    const isWhole = isStream(owner) || held.connection.peer === 'CN=pod';
+    const [oldest, newest] = isWhole ? [held.applied, held.stored] : [probe.oldest, timeline.stored];
+    const check = (
+      property: Property,
+      first: number,
+      faultOf: (state: State, route: Route) => string | undefined,
+    ): void => {
+      const faults = this.steps.slice(first, newest + 1).map(({ state }) => {
+        const route = state.routes.find(({ name }) => name === pod.route);
+        return route === undefined ? 'a request although its route did not exist' : faultOf(state, route);
+      });
+      if (!faults.includes(undefined)) this.#report(property, `${pod.name} got ${faults.at(-1)}`, probe, arrival);
+    };
+    const visit = { client, sent: path, received: arrival.path };
+    const from = this.#fixtures.clients[client.address];
+    const delivery = { role: pod.role, peer: client, from, sent: headers, received: arrival.headers };
+    const because = (prefix: string, reason: string | undefined): string | undefined => reason && prefix + reason;
+
+    check('internals', oldest, () => because('the header ', leak(delivery, isWhole)));
+    if (pod.role !== 'auth') {
+      check('access', Math.min(newest, Math.max(oldest, pod.since)), (state, route) =>
+        because('a request that is excluded by ', exclusion(state, route, visit)),
+      );
+      check('access', oldest, (state, route) => because('a request although ', misrouting(state, route, visit)));
+    }
+    if (!isWhole) check('headers', oldest, (state, route) => because('the forged ', forgery(state, route, delivery)));
+
+    tally.add('requests judged at Pods');
+    if (pod.since > timeline.applied())
+      tally.add('requests judged at Pods that joined before their rules were applied');
+    const route = this.state.routes.find(({ name }) => name === pod.route);
+    if (route !== undefined && held.applied === timeline.stored)
+      coverage.add(this.state, route, pod.role, client.entry, isWhole);
+  }
+
+  #report(property: Property, message: string, probe?: Probe, arrival?: Arrival): void {
+    if (this.findings.has(property)) return;
+    const { timeline } = this.around;
+    const short = (value: unknown): string => JSON.stringify(value).replace(/q{100,}/g, (all) => `q×${all.length}`);
+    const objectsAt = (step: number): string[] =>
+      this.#stateAt(step).routes.flatMap((route) =>
+        routeObjects(this.#stateAt(step), route, this.#fixtures).map(short),
+      );
+    const [before, now] = [objectsAt(probe?.oldest ?? timeline.applied()), objectsAt(timeline.stored)];
+    const { tenants, gatewayCa } = this.state;
+    const details = [
+      ...(probe ? [`Request: ${short(probe.request)}`] : []),
+      ...(probe ? [`Connection: HTTP/${probe.held.isHttp2 ? 2 : 1.1}, opened at step ${probe.held.stored}`] : []),
+      ...(arrival ? [`At the Pod: ${short(arrival)}`] : []),
+      `Steps, of which HAProxy has applied ${timeline.applied()}:`,
+      ...this.steps.slice(0, timeline.stored + 1).map(({ what }, at) => `  ${at}. ${what}`),
+      `Clients and credentials: ${short({ addresses: this.#fixtures.clients, tenants, gatewayCa })}`,
+      ...this.state.routes.map((route) => summaryOf(this.state, route)),
+      'Objects, oldest first. "+" and "-" mark changes since the oldest step that may apply:',
+      ...now.map((text) => `${before.includes(text) ? ' ' : '+'} ${text}`),
+      ...before.filter((text) => !now.includes(text)).map((text) => `- ${text}`),
+    ];
+    this.findings.set(property, { property, seed: this.seed, message, details: details.join('\n') });
+  }
+}
+
+function summaryOf(state: State, route: Route): string {
+  const { kind, name, tenant, isCompatible, flaw, features, paths } = route;
+  const notes = [isCompatible ? 'compatible' : [], flaw ?? [], paths.map(({ type, value }) => `${type} ${value}`)];
+  return `  ${kind} ${namespaceOf(state, tenant)}/${name} (${notes.flat().join(', ')}): ${features.join(' ')}`;
+}
