@@ -143,6 +143,12 @@ declare module 'rendergate' {
     readonly updatesOnly?: boolean;
     /** An update that is stored anyway is quarantined, so the object's previous revision stays in service. */
     readonly keepPrevious?: boolean;
+    /** Applies only if the change ends this instance's publication of `key` in `cell`. It is then a fault of the instance `by`. */
+    readonly takeover?: {
+      readonly cell: string;
+      readonly key: string;
+      readonly by: Readonly<Record<'component' | 'source' | 'namespace' | 'name', string>>;
+    };
   }
 
   /** What `fail` and the validating helpers throw. */

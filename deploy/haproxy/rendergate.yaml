@@ -248,6 +248,7 @@ spec:
     common: { directory: common }
     external-auth: { directory: external-auth }
     gateway: { directory: gateway }
+    host-ownership: { directory: host-ownership }
     ingress: { directory: ingress }
     logs: { directory: logs }
     mirror: { directory: mirror }
@@ -323,12 +324,35 @@ spec:
     stream-frontend: { templateFile: streams/frontend.eta, requires: [gateways] }
 
   components:
+    host-claims:
+      sources: [ingresses, gateways, listenersets, httproutes, grpcroutes, tlsroutes, tcproutes]
+      whenAnySetting: [hostOwnership]
+      group: host-claims
+      kind: text
+      templateFile: host-ownership/claims.eta
+      effects: [publishValue]
+    host-wildcards:
+      sources: [ingresses, listenersets, httproutes, grpcroutes, tlsroutes]
+      whenAnySetting: [hostOwnership]
+      group: host-wildcards
+      kind: text
+      templateFile: host-ownership/wildcards.eta
+      consumes: [host-claims]
+      effects: [publishValue]
+    host-owners:
+      sources: [ingresses, gateways, listenersets, httproutes, grpcroutes, tlsroutes, tcproutes]
+      whenAnySetting: [hostOwnership]
+      group: host-owners
+      kind: text
+      templateFile: host-ownership/report.eta
+      consumes: [host-claims, host-wildcards]
+      effects: [publishValue, recordEvent]
     ingress:
       sources: [ingresses]
       group: routing
       kind: text
       templateFile: ingress/ingress.eta
-      optionalConsumes: [node-addresses]
+      optionalConsumes: [host-claims, host-wildcards, node-addresses]
       effects: [publishValue, recordEvent, statusPatch, declareTraffic]
     hosts:
       sources: [ingresses]
@@ -443,6 +467,7 @@ spec:
       group: routing
       kind: text
       templateFile: gateway/listener-set.eta
+      optionalConsumes: [host-claims, host-wildcards]
       effects: [publishValue, recordEvent]
     gateway-listeners:
       sources: [gateways]
@@ -499,7 +524,7 @@ spec:
       kind: text
       templateFile: routes/route.eta
       consumes: [gateways]
-      optionalConsumes: [listener-sets]
+      optionalConsumes: [host-claims, host-wildcards, listener-sets]
       effects: [publishValue, recordEvent, statusPatch, declareTraffic]
     httproute-backends:
       sources: [httproutes, grpcroutes]
@@ -581,7 +606,7 @@ spec:
       kind: text
       templateFile: streams/route.eta
       consumes: [gateways]
-      optionalConsumes: [listener-sets]
+      optionalConsumes: [host-claims, host-wildcards, listener-sets]
       effects: [publishValue, recordEvent, declareTraffic]
     stream-map:
       sources: [tlsroutes, tcproutes]
@@ -684,6 +709,9 @@ spec:
     deferClientCertificateErrors: false
     # The Secrets that auth-tls-secret can name from any namespace: NAMESPACE/NAME, NAMESPACE/* or "*".
     sharedClientCas: [] # [pki/client-ca]
+    # Keeps namespaces off each other's hosts. first: the first namespace to serve a host owns it, unless it is granted.
+    # grants: only granted hosts are served. See docs/guides/host-ownership.md.
+    hostOwnership: {} # { mode: first, grants: { "*.shop.example.com": [shop] }, solverNamespaces: [certificates] }
     # Enables the annotation ssl-passthrough. While an Ingress uses it, all other HTTPS connections take one more hop.
     allowSslPassthrough: true
     # Listening addresses. `*` is every IPv4 address and, in an IPv6 cluster, every IPv6 address.

@@ -7,6 +7,7 @@ import { addDiffCommand } from './commands/diff.js';
 import { addExplainCommand } from './commands/explain.js';
 import { addFollowCommand } from './commands/follow.js';
 import { addManifestsCommand } from './commands/manifests.js';
+import { addHostOwnershipCommand } from './commands/host-ownership.js';
 import { addMigrateCommand } from './commands/migrate.js';
 import { addPlaygroundCommand } from './commands/playground.js';
 import { addRenderCommand } from './commands/render.js';
@@ -36,6 +37,7 @@ export function program(): Command {
   addPlaygroundCommand(root);
   addBenchCommand(root);
   addMigrateCommand(root);
+  addHostOwnershipCommand(root);
   addConfigCommand(root);
   addManifestsCommand(root);
   addDemoCommand(root);

@@ -8,6 +8,7 @@ import { withoutUnset } from './conditional-entries.js';
 import { withoutDisabled } from './disabled-resources.js';
 import { checkContextNames, extendDocument, withoutRemovals } from './extend.js';
 import { gatewayWarning } from './inherited-spec.js';
+import { merge } from './merge.js';
 import { expandDirectories } from './module-directories.js';
 import { withOwnership } from './ownership.js';
 import { parseRepairing } from './parse-repairing.js';
@@ -36,14 +37,18 @@ export type { CheckTemplate, ReadTemplate, TemplateMistake } from './templates.j
 /**
  * Checks a RenderConfig document and completes it with defaults. `file` is its path, for messages. Throws ConfigError with
  * every mistake, sorted by place: of the document's shape, of names and combinations, and of templates.
+ * @param extraContext Settings to try, which are merged into those of the document.
  */
 export function parseConfig(
   text: string,
   file: string,
   readTemplate: ReadTemplate,
   checkTemplate: CheckTemplate = () => [],
+  extraContext?: object,
 ): RenderConfig {
-  return parseSource(readSource(normalizeLineEnds(text), file, readTemplate, checkTemplate), checkTemplate);
+  const source = readSource(normalizeLineEnds(text), file, readTemplate, checkTemplate);
+  const root = extraContext ? merge(source.root, { spec: { extraContext } }) : source.root;
+  return parseSource({ ...source, root }, checkTemplate);
 }
 
 /**

@@ -14,6 +14,14 @@ export interface Denial {
   readonly updatesOnly?: true;
   /** An update that is stored anyway is quarantined, so the object's previous revision stays in service. */
   readonly keepPrevious?: true;
+  readonly takeover?: Takeover;
+}
+
+/** Limits a denial to a change that ends the instance's publication of `key` in `cell`, and blames the instance `by`. */
+export interface Takeover {
+  readonly cell: string;
+  readonly key: string;
+  readonly by: Readonly<Record<'component' | 'source' | 'namespace' | 'name', string>>;
 }
 
 /** A denial is kept with its instance's result, and no message shows more than this. */
@@ -21,7 +29,7 @@ const MAX_LENGTH = 400;
 
 /** Copies a template's argument into plain data. */
 export function parseDenial(argument: unknown): Denial {
-  const { field, reason, ownChangesOnly, updatesOnly, keepPrevious, ...details } = Object(argument) as Record<
+  const { field, reason, ownChangesOnly, updatesOnly, keepPrevious, takeover, ...details } = Object(argument) as Record<
     string,
     unknown
   >;
@@ -37,6 +45,26 @@ export function parseDenial(argument: unknown): Denial {
     ...(ownChangesOnly === true && { ownChangesOnly }),
     ...(updatesOnly === true && { updatesOnly }),
     ...(keepPrevious === true && { keepPrevious }),
+    ...(takeover !== undefined && { takeover: parseTakeover(takeover) }),
+  };
+}
+
+function parseTakeover(argument: unknown): Takeover {
+  const textAt = (object: unknown, field: string): string => {
+    const value = (Object(object) as Record<string, unknown>)[field];
+    if (typeof value !== 'string') throw new TemplateFault(`deny.takeover of event() lacks the string "${field}"`);
+    return value;
+  };
+  const { by } = Object(argument) as Record<string, unknown>;
+  return {
+    cell: textAt(argument, 'cell'),
+    key: textAt(argument, 'key'),
+    by: {
+      component: textAt(by, 'component'),
+      source: textAt(by, 'source'),
+      namespace: textAt(by, 'namespace'),
+      name: textAt(by, 'name'),
+    },
   };
 }
 

@@ -25,7 +25,17 @@ const PROGRESS = /^rendering: \d+ of \d+ instances\n/gm;
 const SUMMARY = /^(?:(?:Resources|Review): .*\n(?: {2}.*\n)*)+$(?!\n)/m;
 
 /** These end by themselves and leave nothing behind in the process. */
-const OFFLINE_COMMANDS = new Set(['config', 'diff', 'explain', 'manifests', 'migrate', 'render', 'review', 'validate']);
+const OFFLINE_COMMANDS = new Set([
+  'config',
+  'diff',
+  'explain',
+  'host-ownership',
+  'manifests',
+  'migrate',
+  'render',
+  'review',
+  'validate',
+]);
 
 /**
  * Runs a command to its end. The offline commands of a test file share one process, unless they set `env` or `nodeFlags`.

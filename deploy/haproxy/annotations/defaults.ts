@@ -8,7 +8,8 @@ import { ANNOTATIONS, isOwn, NGINX_PREFIX, PREFIX } from './table.js';
 import type { Annotation } from './types.js';
 
 /** These decide which requests an Ingress takes. Quarantine reads them from the object alone. */
-const MATCHING = /\/(canary.*|use-regex|rewrite-target|server-alias|from-to-www-redirect|app-root|ssl-passthrough)$/;
+const MATCHING =
+  /\/(canary.*|delegate-hosts|use-regex|rewrite-target|server-alias|from-to-www-redirect|app-root|ssl-passthrough)$/;
 
 /**
  * The instance, with the default annotations added to its Ingress. A default applies unless the Ingress sets the same

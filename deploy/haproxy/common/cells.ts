@@ -21,6 +21,7 @@ import type {
   PortState,
   Problem,
 } from '../gateway/types.js';
+import type { Owners } from '../host-ownership/owners.js';
 import type { CanaryPlan } from '../ingress/canary.js';
 import type { ClientAuthClaim } from '../ingress/client-auth.js';
 import type { ServerSnippetClaim } from '../ingress/server-snippets.js';
@@ -35,6 +36,26 @@ import type { Address } from './kubernetes.js';
 interface Cells {
   /** By IP address. Published by the component in deploy/chart/files/node-addresses.yaml, if the install adds it. */
   'node-addresses': { address: Address };
+  'host-claims': {
+    /** The hosts that an object asks for, by its `claimRank`. */
+    hosts: string[];
+    /** By host. */
+    oldest: Rank;
+    /** The oldest claim of each namespace. */
+    [hostsBelowWildcard: `below ${string}`]: { host: string; rank: Rank };
+    /** The cell is "delegated FROM TO HOST". */
+    [delegatedPaths: `delegated ${string}`]: string;
+    /** The wildcards whose hosts any namespace may claim, by "NAMESPACE WILDCARD". */
+    open: true;
+  };
+  'host-wildcards': {
+    /** Among the claims that overlap no other namespace, by wildcard. */
+    oldest: Rank;
+    /** By "NAMESPACE WILDCARD". */
+    overlap: Owners;
+  };
+  /** By host. Only the engine reads it, to see that an object has lost a host. */
+  'host-owners': { owned: true };
   /** Published by the components `ingress`, `gateway` and `listenerset`. */
   routing: UserlistCells & {
     /** By "namespace/name". */

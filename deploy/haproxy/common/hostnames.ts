@@ -1,4 +1,4 @@
-import { fail } from 'rendergate';
+import { fail, unique } from 'rendergate';
 
 const HOST = /^(\*\.)?[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$/;
 
@@ -27,4 +27,10 @@ export function wildcardOf(host: string): string {
 /** Whether a Gateway API hostname includes a name or another wildcard. Unlike in an Ingress, "*" is any number of labels. */
 export function includesHost(pattern: string, hostname: string): boolean {
   return pattern.startsWith('*') ? hostname.endsWith(pattern.slice(1)) : pattern === hostname;
+}
+
+/** Of each hostname that overlaps a listener's, the more specific of the two. */
+export function intersectHostnames(listener: string, hostnames: string[]): string[] {
+  const overlapping = hostnames.filter((one) => includesHost(listener, one) || includesHost(one, listener));
+  return unique(overlapping.map((one) => (includesHost(listener, one) ? one : listener)));
 }

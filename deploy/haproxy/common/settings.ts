@@ -18,6 +18,7 @@ export interface ExtraContext extends TrafficSettings {
   deferClientCertificateErrors?: boolean;
   sharedClientCas?: string[];
   defaultAnnotations?: Record<string, string>;
+  hostOwnership?: { mode?: string; grants?: Record<string, string[] | null>; solverNamespaces?: string[] };
   allowSslPassthrough?: boolean;
   configBackend?: boolean;
   unsupportedAccessRules?: string;

@@ -3,6 +3,8 @@ import { accessAnnotationKeys } from '../annotations/access.js';
 import { featureOfName, isForeign, isNeutral } from '../annotations/foreign.js';
 import { isOwn, PREFIX } from '../annotations/table.js';
 import { annotationPath, type Instance, rejectAccessRule, warn } from '../common/instance.js';
+import { DELEGATE_HOSTS } from '../host-ownership/delegations.js';
+import { enforcesOwnership } from '../host-ownership/settings.js';
 import { unknownFields } from './unknown-fields.js';
 
 type Restriction = { field: string; message: string };
@@ -44,7 +46,7 @@ function checkAnnotationKeys(
   const annotations = instance.item.metadata.annotations ?? {};
   const keys = Object.keys(annotations)
     .filter((key) => (isOwn(key) ? annotations[key] !== null : isForeign(key) && !isNeutral(key, annotations[key])))
-    .filter((key) => !isEnforced(key))
+    .filter((key) => !isEnforced(key) && !(key === DELEGATE_HOSTS && enforcesOwnership(instance.extraContext)))
     .sort();
   if (keys.length === 0) return undefined;
 

@@ -30,6 +30,11 @@ const REFUSALS = {
     field: 'protocol',
     message: 'the Gateway verifies client certificates on this port; use HTTPS or another port',
   },
+  HostNotOwned: {
+    reason: 'HostnameConflict',
+    field: 'hostname',
+    message: 'this namespace does not own the hostname; the Event HostNotOwned names its owner',
+  },
   TooManyPorts: {
     reason: 'PortUnavailable',
     field: 'port',

@@ -1,6 +1,7 @@
 import type { Fault } from 'rendergate';
 import { rankOf } from '../common/claims.js';
 import { objectKey } from '../common/instance.js';
+import { markForeignListeners } from '../host-ownership/gateway-api.js';
 import { checkAnnotations } from './annotations.js';
 import type { Gateway } from './api.js';
 import { servedGatewayClass } from './class.js';
@@ -31,6 +32,7 @@ export function publishListenerSetSpec(instance: ListenerSetInstance): void {
     return shared.publish('listener-set', key, { parent, rejected: { reason: 'NotAllowed', message } });
   }
   if ('reason' in listeners) return shared.publish('listener-set', key, { parent, rejected: listeners });
+  markForeignListeners(instance, parent.namespace, listeners);
 
   const rejected = restriction && { reason: 'Invalid', message: `${restriction.field}: ${restriction.message}` };
   // Its listeners keep their hostnames, whose requests must not reach the routes of a less specific listener.

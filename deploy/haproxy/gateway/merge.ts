@@ -72,7 +72,9 @@ function hold(ports: Ports, holder: Holder): void {
 /** A listener that loses to an earlier object is in no conflict with the other listeners of its own set. */
 function addSet(ports: Ports, own: Holder[], spec: GatewaySpec, set: ListenerSetSpec, order: number): Holder[] {
   const all = set.listeners.map((listener): Holder => {
-    const refusal = isSupported(listener) && (conflictWithEarlier(ports, own, listener) ?? bypassOf(spec, listener));
+    const refusal = listener.isForeign
+      ? 'HostNotOwned'
+      : isSupported(listener) && (conflictWithEarlier(ports, own, listener) ?? bypassOf(spec, listener));
     return { listener, order, key: set.key, outcome: refusal ? { refusal } : {} };
   });
   const rest = all.filter(isHolding).map(({ listener }) => listener);

@@ -59,6 +59,8 @@ export type ListenerSpec = Omit<Listener, 'programmed'> & {
   /** Sets ResolvedRefs to False. */
   unresolved: Problem[];
   lacksCertificate?: true;
+  /** Of a ListenerSet: its hostname belongs to another namespace. */
+  isForeign?: true;
 };
 
 /** `secret` is "namespace/name". */
@@ -80,7 +82,7 @@ export type ListenerSetSpec = { key: string; rank: string; listeners: ListenerSp
 /** What the other objects on a Gateway mean for a listener. */
 export type ListenerOutcome = {
   /** Why a listener of a ListenerSet does not get its hostname. */
-  refusal?: 'ProtocolConflict' | 'HostnameConflict' | 'OwnConflict' | 'VerifiedPort' | 'TooManyPorts';
+  refusal?: 'ProtocolConflict' | 'HostnameConflict' | 'OwnConflict' | 'VerifiedPort' | 'TooManyPorts' | 'HostNotOwned';
   lacksCa?: true;
   /** Its hostname overlaps that of another object's HTTPS listener. */
   overlaps?: true;

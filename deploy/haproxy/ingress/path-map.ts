@@ -2,12 +2,15 @@
 import { winnerOf } from '../common/cells.js';
 import { isOtherNamespace, lossReason, ownerOf } from '../common/claims.js';
 import { wildcardOf } from '../common/hostnames.js';
-import { type PlanReader, warn } from '../common/instance.js';
+import { type Instance, type PlanReader, warn } from '../common/instance.js';
+import { enforcesOwnership } from '../host-ownership/settings.js';
 import { backendNameAt, routeKey } from './claims.js';
 import { aliasLostTo, hostRedirects } from './host-aliases.js';
 import { defaultHosts, regexOwner } from './route-patterns.js';
 import { looksLikePattern, warnAboutLiteralPath } from './rules.js';
 import type { IngressPlan } from './types.js';
+
+type Reader = PlanReader & Pick<Instance, 'extraContext'>;
 
 interface PathEntry {
   key: string;
@@ -16,7 +19,7 @@ interface PathEntry {
   lostTo: string | undefined;
 }
 
-export function pathEntries(instance: PlanReader, plan: IngressPlan | undefined): PathEntry[] {
+export function pathEntries(instance: Reader, plan: IngressPlan | undefined): PathEntry[] {
   if (!plan) return [];
   const entries = [];
   for (const { host, routes } of [...plan.hosts, ...(plan.challenges ?? [])]) {
@@ -51,7 +54,7 @@ export function defaultEntries(
 }
 
 /** The entries for redirected hosts. Warns about aliases that clash with other Ingresses. */
-export function aliasEntries(instance: PlanReader, plan: IngressPlan | undefined): { key: string; backend: string }[] {
+export function aliasEntries(instance: Reader, plan: IngressPlan | undefined): { key: string; backend: string }[] {
   for (const alias of plan?.aliases ?? []) {
     const lostTo = aliasLostTo(instance, alias);
     const annotation = alias.redirect ? 'from-to-www-redirect' : 'server-alias';
@@ -68,8 +71,9 @@ function reportLoss(instance: PlanReader, { rank }: IngressPlan, title: string, 
   return ownerOf(winner);
 }
 
-/** Namespaces do not own hosts, so sharing one is allowed. */
-function warnAboutOtherNamespaces(instance: PlanReader, host: string): void {
+/** With host ownership, the owner has agreed to share the host. */
+function warnAboutOtherNamespaces(instance: Reader, host: string): void {
+  if (enforcesOwnership(instance.extraContext)) return;
   const oldest = instance.shared.select('routing', 'host', host);
   if (isOtherNamespace(instance, oldest)) {
     warn(instance, 'HostShared', `${host} is also served by ${ownerOf(oldest)} in another namespace`);

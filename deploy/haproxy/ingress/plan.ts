@@ -2,10 +2,11 @@ import { accessSettings } from '../annotations/access.js';
 import { publishExternalAuth } from '../annotations/external-auth.js';
 import { withDefaultAnnotations } from '../annotations/defaults.js';
 import { checkUsers, claimUserlist } from '../annotations/basic-auth.js';
-import { readAnnotations } from '../annotations/read.js';
+import { annotationField, readAnnotations } from '../annotations/read.js';
 import { warnAboutUnusedRouting } from '../annotations/rows/routing.js';
 import { rankOf } from '../common/claims.js';
 import { objectKey } from '../common/instance.js';
+import { hasWholeHost, mayServe, permittedRules } from '../host-ownership/ingress.js';
 import { publishCanary } from './canary.js';
 import { hostCell, routeKey } from './claims.js';
 import { usesNginx } from './class.js';
@@ -29,11 +30,15 @@ export function publishIngress(instance: IngressInstance): void {
   const settings = readAnnotations(withDefaultAnnotations(instance, nginx), nginx);
   warnAboutUnusedRouting(instance, settings);
   warnAboutHeaderSize(instance, settings);
-  const rules = readRules(instance, settings);
-  if (settings.canary) return publishCanary(instance, settings, rules, rank);
+  const requested = readRules(instance, settings);
+  if (settings.canary) return publishCanary(instance, settings, requested, rank);
+  const rules = permittedRules(instance, settings, requested);
   const { challenges = [], hosts } = rules;
   const namedHosts = hosts.map(({ host }) => host).filter((host) => host !== '*');
-  const aliases = readAliases(instance, settings, namedHosts);
+  const aliases = readAliases(instance, settings, namedHosts).filter(({ name, redirect }) => {
+    const field = annotationField(instance, redirect ? 'wwwRedirect' : 'serverAlias');
+    return mayServe(instance, { host: name, field, uses: 'an alias' });
+  });
   publishUpstreamTls(instance, settings);
   denyDamagedUpstreamSecret(instance, settings);
   requireErrorPages(instance, settings);
@@ -47,7 +52,9 @@ export function publishIngress(instance: IngressInstance): void {
     for (const route of routes) shared.publish('route', routeKey(host, route), rank, byAge);
   }
   if (defaultHosts(rules).includes('*')) shared.publish('route', '=*', rank, byAge);
-  for (const host of namedHosts) shared.publish('host', host, rank, byAge);
+  // An Ingress with only a delegated path never comes before the owner's, which decide for the whole host.
+  for (const host of namedHosts)
+    shared.publish('host', host, rank, hasWholeHost(instance, host) ? byAge : { rank: `~~${rank}` });
   for (const { name, host, redirect } of aliases) shared.publish('alias', name, { host, rank, redirect }, byAge);
 
   const plan: IngressPlan = { ...rules, certificates, rank };

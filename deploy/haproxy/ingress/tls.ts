@@ -3,6 +3,7 @@ import { isName, listOf } from '../common/fields.js';
 import { parseHost, wildcardOf } from '../common/hostnames.js';
 import { warn } from '../common/instance.js';
 import { INGRESS_ENTRY_POINT } from '../common/traffic.js';
+import { permittedTlsHosts } from '../host-ownership/ingress.js';
 import { aliasRank, type Candidate, chooseCertificates, covers } from '../tls/certificate-choice.js';
 import { certificateFile, warnOutsideValidity } from '../tls/certificates.js';
 import { isPlaceholder, leafOf } from '../tls/secret.js';
@@ -117,9 +118,11 @@ export function readTls(instance: IngressInstance, ruleHosts: string[]): TlsEntr
     const [namespace = '', name = ''] = secret.split('/');
     const listed = listOf(entry?.hosts).map((host, j) => parseHost(host, `${field}.hosts[${j}]`));
     const isExplicit = listed.length > 0;
-    const hosts = isExplicit ? unique(listed) : ruleHosts;
-    if (hosts.length === 0)
+    const requested = isExplicit ? unique(listed) : ruleHosts;
+    if (requested.length === 0)
       return isDefault ? [] : skip('NoTlsHost', `${field} has no hosts; Secret ${name} is not used`);
+    const hosts = permittedTlsHosts(instance, field, requested, ruleHosts);
+    if (hosts.length === 0) return [];
     const found = instance.resources.secrets.find(namespace, name);
     if (!found || isPlaceholder(found.data)) {
       const problem = found ? 'has no certificate yet' : 'of type kubernetes.io/tls is missing';

@@ -1,5 +1,6 @@
 import { checkDefaultAnnotations } from '../annotations/defaults.js';
 import { type ExtraContext, invalidSetting } from '../common/settings.js';
+import { checkHostOwnership } from '../host-ownership/settings.js';
 import { proxyProtocol } from '../settings/proxy-protocol.js';
 
 interface ProxySettings {
@@ -48,6 +49,7 @@ export function proxySettings(extraContext: ExtraContext): ProxySettings {
     throw invalidSetting('sharedClientCas', sharedClientCas, 'list Secrets as NAMESPACE/NAME, NAMESPACE/* or "*"');
   }
   checkDefaultAnnotations(extraContext);
+  checkHostOwnership(extraContext);
   const { allowSslPassthrough = true } = extraContext;
   if (typeof allowSslPassthrough !== 'boolean') {
     throw invalidSetting('allowSslPassthrough', allowSslPassthrough, 'set true or false');

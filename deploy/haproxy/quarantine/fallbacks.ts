@@ -6,6 +6,7 @@ import { parseHost } from '../common/hostnames.js';
 import type { Ingress, IngressPath, IngressRule, KubernetesObject, Optional, Secret } from '../common/kubernetes.js';
 import { MAX_KEY_LENGTH, parsePath } from '../common/url-paths.js';
 import type { Gateway, HttpRoute, ListenerSet } from '../gateway/api.js';
+import { DELEGATE_HOSTS } from '../host-ownership/delegations.js';
 import { isAsRestricted, type Restrictable, restrictionsOf } from './restrictions.js';
 
 interface Revisions<T> {
@@ -154,11 +155,19 @@ function refusingRoute(route: HttpRoute): object {
 }
 
 function refusing(
-  { apiVersion, kind, metadata: { namespace, name, uid, creationTimestamp } }: KubernetesObject,
+  { apiVersion, kind, metadata: { namespace, name, uid, creationTimestamp, annotations: own } }: KubernetesObject,
   annotations: object,
   spec: object,
 ): object {
-  const metadata = { namespace, name, uid, creationTimestamp, annotations: { ...annotations, ...DENY_ALL } };
+  // Other namespaces keep the hosts that the object delegates to them.
+  const delegation = { [DELEGATE_HOSTS]: own?.[DELEGATE_HOSTS] };
+  const metadata = {
+    namespace,
+    name,
+    uid,
+    creationTimestamp,
+    annotations: { ...annotations, ...delegation, ...DENY_ALL },
+  };
   return { apiVersion, kind, metadata, spec };
 }
 

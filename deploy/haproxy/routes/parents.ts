@@ -1,6 +1,6 @@
-import { toJson, unique } from 'rendergate';
+import { toJson } from 'rendergate';
 import { listOf, quote } from '../common/fields.js';
-import { includesHost } from '../common/hostnames.js';
+import { intersectHostnames } from '../common/hostnames.js';
 import { warn } from '../common/instance.js';
 import { GATEWAY_GROUP } from '../gateway/conditions.js';
 import {
@@ -11,7 +11,9 @@ import {
   warnIfSetMissing,
 } from '../gateway/parent-gateway.js';
 import type { ListenerSetPlan, ObjectName } from '../gateway/types.js';
+import { routeHostProblems } from '../host-ownership/gateway-api.js';
 import { routeKindOf } from './kinds.js';
+import { describeProblem, reportProblem } from './problems.js';
 import type { Attachment, RouteInstance, RouteParent } from './types.js';
 
 /** The parentRefs that name a Gateway of this controller, or a ListenerSet of one. */
@@ -75,7 +77,11 @@ export function attach(
     return refuse('NotAllowedByListeners', `${parent} does not allow this namespace; check its allowedRoutes`);
   }
   const attached = allowing
-    .map(({ id, programmed, hostname = '*' }) => ({ id, programmed, hostnames: intersect(hostname, hostnames) }))
+    .map(({ id, programmed, hostname = '*' }) => ({
+      id,
+      programmed,
+      hostnames: intersectHostnames(hostname, hostnames),
+    }))
     .filter((one) => one.hostnames.length > 0);
   if (attached.length === 0) {
     return refuse('NoMatchingListenerHostname', `no listener hostname of ${parent} matches; check spec.hostnames`);
@@ -83,11 +89,23 @@ export function attach(
   if (!attached.some((one) => one.programmed)) {
     warn(instance, 'ListenerNotProgrammed', `${field}: the listener is not served; see the status of ${parent}`);
   }
-  return { parentRef, listeners: attached };
+  return withOwnHostnames(instance, namespace, { parentRef, listeners: attached });
 }
 
-/** The more specific name of each pair that overlaps. */
-function intersect(listener: string, hostnames: string[]): string[] {
-  const overlapping = hostnames.filter((one) => includesHost(listener, one) || includesHost(one, listener));
-  return unique(overlapping.map((one) => (includesHost(listener, one) ? one : listener)));
+/** Leaves out the hostnames that belong to other namespaces. */
+function withOwnHostnames(instance: RouteInstance, parentNamespace: string, attachment: Attachment): Attachment {
+  const requested = attachment.listeners.flatMap(({ hostnames }) => hostnames);
+  const problems = routeHostProblems(instance, parentNamespace, requested);
+  const [first, ...others] = problems.values();
+  if (!first) return attachment;
+  const listeners = attachment.listeners
+    .map((one) => ({ ...one, hostnames: one.hostnames.filter((hostname) => !problems.has(hostname)) }))
+    .filter(({ hostnames }) => hostnames.length > 0);
+  // The caller reports a refusal.
+  for (const problem of listeners.length > 0 ? [first, ...others] : others) reportProblem(instance, problem);
+  return {
+    ...attachment,
+    listeners,
+    ...(listeners.length > 0 ? { omission: describeProblem(first) } : { refusal: first }),
+  };
 }

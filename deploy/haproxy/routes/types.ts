@@ -101,6 +101,6 @@ export type Attachment = {
   parentRef: ParentReference;
   listeners: { id: string; programmed: boolean; hostnames: string[]; identity?: ClientIdentity }[];
   refusal?: RouteProblem;
-  /** Names the listeners that accept the route but do not serve it. */
+  /** Names the listeners or hostnames on which the route is accepted but not served. */
   omission?: string | undefined;
 };

@@ -2,7 +2,7 @@
 import { fail, sortBy, unique } from 'rendergate';
 import { attachPolicies } from '../backend-tls/routes.js';
 import { parseList } from '../common/fields.js';
-import { includesHost, parseHost } from '../common/hostnames.js';
+import { intersectHostnames, parseHost } from '../common/hostnames.js';
 import { warn } from '../common/instance.js';
 import type { Listener } from '../gateway/types.js';
 import { routeKindOf } from '../routes/kinds.js';
@@ -64,7 +64,7 @@ export function attachStreamRoute(
   const transports = new Map<string, Transport>();
   const namedFirst = sortBy([...attachments.entries()], ([, { parentRef }]) => (parentRef.sectionName ? 0 : 1));
   for (const [index, attachment] of namedFirst) {
-    for (const { id, programmed, identity } of attachment.listeners) {
+    for (const { id, programmed, identity, hostnames: served } of attachment.listeners) {
       const known = found.get(id);
       known?.parents.push(index);
       if (known) continue;
@@ -73,7 +73,7 @@ export function attachStreamRoute(
       const split = splitName(instance, transport);
       transports.set(split, transport);
       if (!programmed) continue;
-      const overlapping = hostnames.filter((one) => includesHost(hostname, one) || includesHost(one, hostname));
+      const overlapping = hostnames.filter((one) => served.includes(intersectHostnames(hostname, [one])[0] ?? ''));
       found.set(id, { id, name, parents: [index], hostnames: overlapping, split });
     }
   }

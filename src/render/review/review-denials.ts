@@ -22,6 +22,8 @@ export function denialsOf(
   for (const { instance, before, after } of session.changed.values()) {
     for (const { denial } of after?.events ?? []) {
       if (denial === undefined || before?.events.some((event) => sameDenial(event.denial, denial))) continue;
+      // The render itself fails for a takeover.
+      if (denial.takeover) continue;
       if (denial.ownChangesOnly && refKey(instance.subject.ref) !== refKey(reviewed)) continue;
       if (denial.updatesOnly && before === undefined) continue;
       const fault = faultOfDenial(session, instance, denial);

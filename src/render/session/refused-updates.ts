@@ -1,7 +1,7 @@
 import { sameContent } from '../../store/object-store.js';
 import type { Denial } from '../../template/denial.js';
 import { FieldFault } from '../../template/faults.js';
-import { parseInstanceKey } from '../protocol/keys.js';
+import { instanceKey, parseInstanceKey } from '../protocol/keys.js';
 import type { RenderFault } from '../protocol/render-fault.js';
 import type { InstanceResult } from '../stages/instance-result.js';
 import type { ChangedInstance } from '../stages/planned-instance.js';
@@ -29,6 +29,26 @@ export function refusedUpdates(
     faults.push(faultOf(error, undefined, parseInstanceKey(instance.key), undefined, true));
   }
   return faults;
+}
+
+/**
+ * The instances whose change takes a publication from another instance, which has said so with `takeover`. An instance that
+ * only inherits the publication, because its holder gave it up, has not changed and is not at fault.
+ */
+export function takeovers(changed: ReadonlyMap<string, ChangedInstance>): readonly RenderFault[] {
+  const faults = new Map<string, RenderFault>();
+  for (const { before, after } of changed.values()) {
+    for (const { denial } of after?.events ?? []) {
+      if (denial?.takeover === undefined) continue;
+      const { cell, key, by } = denial.takeover;
+      const blamed = instanceKey(by);
+      if (faults.has(blamed) || !changed.has(blamed)) continue;
+      if (!before?.publications.some((one) => one.cell === cell && one.key === key)) continue;
+      const error = new FieldFault(denial.field, denial.reason, denial);
+      faults.set(blamed, faultOf(error, undefined, by, undefined, true));
+    }
+  }
+  return [...faults.values()];
 }
 
 function refusalOf(result: InstanceResult | undefined): Denial | undefined {

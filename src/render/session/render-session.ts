@@ -33,7 +33,7 @@ import type { ObjectRef } from '../protocol/objects.js';
 import type { RenderContext } from './render-context.js';
 import { renderOutputs } from '../output/render-outputs.js';
 import { NOBODY_LOST, type RenderState } from './render-state.js';
-import { refusedUpdates } from './refused-updates.js';
+import { refusedUpdates, takeovers } from './refused-updates.js';
 import { sealed } from './seal.js';
 import { RenderFailure } from '../stages/template-fault.js';
 import { placeOfGiven } from '../output/tracer.js';
@@ -296,7 +296,7 @@ export class RenderSession {
     this.#activation.settle();
     for (let number = 0; number < this.context.plan.steadyWaves; number++) this.#runWave(number);
     this.#refuse(this.#results.settlePlan());
-    const refused = refusedUpdates(this.changed.values(), this.base, this);
+    const refused = [...refusedUpdates(this.changed.values(), this.base, this), ...takeovers(this.changed)];
     if (refused.length > 0) throw new RenderFailure(refused);
   }
 

@@ -1,5 +1,6 @@
 import { type Instance, warn } from '../../common/instance.js';
 import { REGEX_SYNTAX, regexProblem } from '../../common/regex.js';
+import { enforcesOwnership } from '../../host-ownership/settings.js';
 import type { Annotation, ParseContext } from '../types.js';
 import { integerOf, parseBoolean, parseCount } from '../values/basic.js';
 import { parsePathRewrite } from '../values/path-rewrite.js';
@@ -26,6 +27,19 @@ export const ROUTING_ANNOTATIONS = {
       parse: (value, context) => parseBoolean(value, context) && 'with-certificate',
       difference: 'A host is not redirected while it has no certificate.',
     },
+  },
+  delegateHosts: {
+    name: 'delegate-hosts',
+    // host-ownership/delegations.ts reads the entries, because every kind can have them.
+    parse: (_value, context) => {
+      if (enforcesOwnership(context.extraContext)) return;
+      context.warn('AnnotationIgnored', 'delegate-hosts has no effect, because host ownership is off');
+    },
+    multiline: true,
+    expected: 'entries `HOST=NAMESPACE` or `HOST/PATH=NAMESPACE`, separated by commas or line breaks',
+    description:
+      'With [host ownership](../guides/host-ownership.md#delegate-a-host-or-a-path), lets another namespace serve a host of this one, or a path of it.',
+    example: 'shop.example.com/blog=marketing',
   },
   pathRewrite: {
     name: 'path-rewrite',

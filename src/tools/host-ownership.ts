@@ -1,0 +1,122 @@
+import { loadCheckedConfig } from '../app/load.js';
+import type { RenderConfig } from '../config/render-config.js';
+import { valueAt } from '../config/schema-issues.js';
+import { Gateways } from '../input/gateway/gateways.js';
+import { IngressClasses } from '../input/ingress-classes.js';
+import type { OfflineCluster } from '../input/offline-cluster.js';
+import type { InputOptions } from '../input/options.js';
+import { loadServedResources } from '../input/resources.js';
+import { warn } from '../input/summary.js';
+import { objectLabel } from '../render/protocol/keys.js';
+import { UsageError } from '../util/usage-error.js';
+import { type KubeOptions, readsCluster, withClusterCopy } from './cluster-copy.js';
+import { loadCommandConfig } from './command-config.js';
+import type { Engine } from './offline/engine.js';
+import { withEngine } from './offline/with-engine.js';
+
+export interface HostOwnershipOptions extends InputOptions, KubeOptions {
+  readonly mode?: 'first' | 'grants';
+  readonly output: 'text' | 'json';
+}
+
+interface Violation {
+  readonly kind: string;
+  readonly namespace: string;
+  readonly name: string;
+  readonly reason: string;
+  readonly message: string;
+}
+
+interface Report {
+  readonly violations: readonly Violation[];
+  /** The objects that are invalid, so that their hosts are not known. */
+  readonly unchecked: readonly string[];
+  readonly isComplete: boolean;
+}
+
+/** The Events with which the shipped templates report what they leave out. */
+const REASONS = ['HostNotOwned', 'WildcardNotOwned'];
+
+export async function listViolations(options: HostOwnershipOptions): Promise<void> {
+  const given = loadCommandConfig(options.config);
+  if (given.extraContext['hostOwnership'] === undefined)
+    throw new UsageError('host-ownership needs the shipped configuration or one that extends it; leave out --config');
+  const mode =
+    options.mode ?? (valueAt(given.extraContext, ['hostOwnership', 'mode']) === 'grants' ? 'grants' : 'first');
+  const config = loadCheckedConfig(options.config, { hostOwnership: { mode } });
+  const { violations, unchecked, isComplete } = await (readsCluster(options) ? fromCluster : fromManifests)(
+    options,
+    config,
+  );
+
+  if (options.output === 'json') process.stdout.write(`${JSON.stringify({ mode, violations, unchecked }, null, 2)}\n`);
+  else process.stdout.write(reportText(mode, violations));
+  for (const object of unchecked) warn(`not checked: ${object}`);
+  if (!isComplete)
+    process.stderr.write('error: the report is incomplete because some objects could not be read or rendered\n');
+  process.exitCode = isComplete ? Number(violations.length > 0) : 2;
+}
+
+async function fromManifests(options: HostOwnershipOptions, config: RenderConfig): Promise<Report> {
+  const { cluster, summary, objects } = loadServedResources(options, config);
+  const report = await reportOn(options, config, cluster, !summary.has('unreadable', 'omitted', 'link'));
+  summary.print();
+  if (report.violations.length > 0 && !objects.some(({ text }) => text.includes('"creationTimestamp":"')))
+    warn(
+      'the manifests have no creation times, so names decide which namespace came first; use --kube for the real order',
+    );
+  return report;
+}
+
+function fromCluster(options: HostOwnershipOptions, config: RenderConfig): Promise<Report> {
+  return withClusterCopy(options, config, async (cluster) => {
+    const classes = new IngressClasses(config, options.ingressClass);
+    cluster.apply([...classes.assumed(), ...new Gateways(config, cluster, options).assumed([])]);
+    const report = await reportOn(options, config, cluster, true);
+    return { ...report, isComplete: report.isComplete && cluster.errors.size === 0 };
+  });
+}
+
+function reportOn(
+  options: HostOwnershipOptions,
+  config: RenderConfig,
+  cluster: OfflineCluster,
+  isRead: boolean,
+): Promise<Report> {
+  return withEngine({ ...options, config, cluster, muted: ['object quarantined'] }, (engine) => {
+    if (engine.problem !== undefined) throw new UsageError(`cannot check the objects: ${engine.problem}`);
+    const unchecked = engine.runtime.coordinator.quarantined.map(
+      ({ alias, namespace, name, reason }) => `${objectLabel(alias, namespace, name)}: ${reason}`,
+    );
+    return { violations: violationsOf(engine), unchecked, isComplete: isRead && unchecked.length === 0 };
+  });
+}
+
+function violationsOf({ events, config }: Engine): Violation[] {
+  const violations = new Map<string, Violation>();
+  for (const { alias, namespace, name, reason, message } of events) {
+    if (!REASONS.includes(reason)) continue;
+    const kind = config.watchedResources.find((one) => one.alias === alias)?.kind ?? alias;
+    violations.set(`${kind} ${message}`, {
+      kind,
+      namespace,
+      name,
+      reason,
+      message: message.replace(`${namespace}/${name}: `, ''),
+    });
+  }
+  return [...violations.values()].sort(
+    (a, b) => a.namespace.localeCompare(b.namespace, 'en') || a.name.localeCompare(b.name, 'en'),
+  );
+}
+
+function reportText(mode: string, violations: readonly Violation[]): string {
+  const titleOf = ({ kind, namespace, name }: Violation): string => `${kind} ${namespace}/${name}`;
+  const lines = violations.map((violation) => `${titleOf(violation)}: ${violation.message}\n`);
+  const count = new Set(violations.map(titleOf)).size;
+  const outcome =
+    count === 0
+      ? 'no object would lose a host'
+      : `${count} ${count === 1 ? 'object' : 'objects'} would lose a host or a certificate`;
+  return `${lines.join('')}With the mode ${mode}, ${outcome}.\n`;
+}
