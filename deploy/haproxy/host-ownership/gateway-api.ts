@@ -34,7 +34,7 @@ export function gatewayApiHosts(instance: Instance): string[] | undefined {
 function setHosts(instance: Instance<ListenerSet>): string[] | undefined {
   const gateway = gatewayOfSet(instance, instance.item);
   if (!gateway) return undefined;
-  const { namespace = '' } = gateway.metadata;
+  const namespace = gateway.metadata.namespace ?? '';
   if (namespace === instance.renderSubject.namespace) return [];
   if (!allows(instance, gateway.spec?.allowedListeners?.namespaces, 'None', namespace)) return [];
   return listOf(instance.item.spec?.listeners).map((listener) => hostnameOf(listener?.hostname));
@@ -51,7 +51,7 @@ function routeHosts(instance: RouteInstance): string[] | undefined {
   if (use.isSolver) return [];
   const given = listOf(spec?.hostnames).map(hostnameOf);
   return parents.flatMap(({ ref, parent: { metadata, spec: parentSpec } }) => {
-    const { namespace = '' } = metadata;
+    const namespace = metadata.namespace ?? '';
     return listOf(parentSpec?.listeners)
       .filter((one) => (ref?.sectionName ?? one?.name) === one?.name && (ref?.port ?? one?.port) === one?.port)
       .filter((one) => allows(instance, one?.allowedRoutes?.namespaces, 'Same', namespace))

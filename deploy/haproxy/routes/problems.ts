@@ -1,6 +1,6 @@
 import type { Fault } from 'rendergate';
-import { objectKey } from '../common/instance.js';
-import type { RouteInstance, RouteProblem } from './types.js';
+import { objectKey, type PlanReader } from '../common/instance.js';
+import type { RouteProblem } from './types.js';
 
 /**
  * Turns a call of `fail` into a problem that denies only changes of the route itself. A stored route is then rendered
@@ -27,7 +27,7 @@ export function withAnswer(problem: RouteProblem, answer: string | undefined): R
   return { ...problem, message: problem.message.replace(' (HTTP 500)', answer ? ` (${answer})` : '') };
 }
 
-export function reportProblem(instance: RouteInstance, problem: RouteProblem): void {
+export function reportProblem(instance: PlanReader, problem: RouteProblem): void {
   const { reason, deny } = problem;
   instance.event('Warning', reason, `${objectKey(instance)}: ${describeProblem(problem)}`, deny && { deny });
 }

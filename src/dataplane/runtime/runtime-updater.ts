@@ -22,7 +22,7 @@ export interface UpdateResult {
  * its connection can still refer to it.
  */
 const SWEEP_INTERVAL_MS = 2000;
-/** Long connections can keep servers of many backends draining for hours. This bounds the rate of commands. */
+/** Long connections can keep servers of many backends draining for hours. This bounds the rate of repeated attempts. */
 const BACKENDS_PER_INTERVAL = 20;
 
 /** Keeps a running HAProxy in step with the published files. Calls run one at a time and never reject. */
@@ -122,28 +122,30 @@ export class RuntimeUpdater {
     return (this.#session = new ReloadRequired('unknown-state', 'the running configuration is unknown'));
   }
 
-  #scheduleSweep(): void {
+  /** @param tried The jobs of the last sweep. Only those that remain delay the next one. */
+  #scheduleSweep(tried: ReadonlySet<string> = new Set()): void {
     const session = this.#session;
     if (session instanceof ReloadRequired || this.#sweepTimer !== undefined || this.#closed.signal.aborted) return;
     const { draining, retained, unpublished } = session.state;
     if (draining.isEmpty() && unpublished.isEmpty()) return;
     const { signal } = this.#closed;
-    const jobs: (() => Promise<void>)[] = [];
+    const jobs = new Map<string, () => Promise<void>>();
     for (const [backend, servers] of draining) {
       if (isDeletable(session.state, `backend ${backend}`)) continue;
       const due = new Map([...servers].filter(([name]) => !retained.has(`${backend}/${name}`)));
-      jobs.push(() => deleteDrained(session, backend, due, signal));
+      jobs.set(backend, () => deleteDrained(session, backend, due, signal));
     }
     for (const title of unpublished)
-      if (isDeletable(session.state, title)) jobs.push(() => deleteBackend(session, title, signal));
-    if (jobs.length === 0) return;
+      if (isDeletable(session.state, title)) jobs.set(title, () => deleteBackend(session, title, signal));
+    if (jobs.size === 0) return;
     const sweep = async (): Promise<void> => {
       // One job for each backend, so that an update does not wait for the whole sweep.
-      for (const job of jobs) await this.#queue.add(() => this.#cleanUp(session, job));
+      for (const job of jobs.values()) await this.#queue.add(() => this.#cleanUp(session, job));
       this.#sweepTimer = undefined;
-      this.#scheduleSweep();
+      this.#scheduleSweep(new Set(jobs.keys()));
     };
-    const delayMs = this.sweepIntervalMs * Math.ceil(jobs.length / BACKENDS_PER_INTERVAL);
+    const repeated = [...jobs.keys()].filter((key) => tried.has(key)).length;
+    const delayMs = this.sweepIntervalMs * Math.max(1, Math.ceil(repeated / BACKENDS_PER_INTERVAL));
     this.#sweepTimer = setTimeout(() => void sweep(), delayMs).unref();
   }
 
