@@ -5,13 +5,22 @@ import { atLeast, atMost, type Row } from './table.js';
  * for that variation. docs/reference/performance.md gives the figures and their causes.
  */
 export const GUARDS: Readonly<Record<string, number>> = {
+  'tls-allow-3000': 17,
+  'tls-deny-3000': 17,
+  'tls-allow-3000-socket': 17,
+  'tls-deny-3000-socket': 17,
+  'live-endpoint': 8,
+  'live-create-p99': 7.5,
   'throughput-3000-to-30': 0.75,
   'throughput-header-3000-to-30': 0.85,
   'throughput-to-minimal': 0.65,
   'throughput-route-to-minimal': 0.7,
   'traefik-start-3000': 6,
+  'traefik-create-3000': 0.15,
   'external-auth-to-nginx': 0.55,
   'burst-time': 25,
+  'burst-livez-p99': 135,
+  'graph-memory': 3.4,
   'start-3000': 2.3,
   'object-to-output-3000-unchecked': 35,
 };
