@@ -11,6 +11,7 @@ it.each([
   `diff ${DEMO} ${DEMO}`,
   `explain ingresses/shop/shop --resources ${DEMO}`,
   `migrate --resources ${DEMO}`,
+  `host-ownership --resources ${DEMO}`,
 ])('the bundled program runs "%s" to its end, with the result of the shared process', async (line) => {
   const args = line.split(' ');
   const spawned = await spawnRendergate(args, { cwd: PROJECT_ROOT });

@@ -11,9 +11,15 @@ interface Result {
   readonly refusals: readonly string[];
 }
 
-/** Renders cases with the shipped configuration, one at a time, on one render thread. */
+function executorWith(extraContext: object): Executor {
+  return new Executor(configOf({ extends: 'shipped', check: { timeout: '60s' }, extraContext }));
+}
+
+/** Renders cases with the shipped configuration, one at a time. */
 export class GoldenRenderer {
-  readonly #executor = new Executor(configOf({ extends: 'shipped', check: { timeout: '60s' } }));
+  readonly #executor = executorWith({});
+  /** This setting adds components, so a case cannot turn it on afterwards. */
+  #withOwnership: Executor | undefined;
   readonly #results = new Map<string, Result>();
 
   /** `text` is the content of the case's .out file. */
@@ -23,8 +29,8 @@ export class GoldenRenderer {
     return { text: formatOutput(parts, base?.parts ?? []), refusals };
   }
 
-  close(): Promise<void> {
-    return this.#executor.close();
+  async close(): Promise<void> {
+    await Promise.all([this.#executor.close(), this.#withOwnership?.close()]);
   }
 
   async #resultOf(golden: GoldenCase): Promise<Result> {
@@ -34,7 +40,9 @@ export class GoldenRenderer {
   }
 
   async #render({ name, objects, extraContext }: GoldenCase): Promise<Result> {
-    const executor = this.#executor;
+    const executor = extraContext['hostOwnership']
+      ? (this.#withOwnership ??= executorWith({ hostOwnership: { mode: 'none' } }))
+      : this.#executor;
     const manifests = parseManifests(objects.map((object) => JSON.stringify(object)).join('\n---\n'), `${name}.yaml`);
     if (manifests.problems.length > 0) throw new Error(JSON.stringify(manifests.problems));
     const rendered = await executor.render({

@@ -396,6 +396,8 @@ spec:
       directory: external-auth
     gateway:
       directory: gateway
+    host-ownership:
+      directory: host-ownership
     ingress:
       directory: ingress
     logs:
@@ -540,6 +542,58 @@ spec:
       requires:
         - gateways
   components:
+    host-claims:
+      sources:
+        - ingresses
+        - gateways
+        - listenersets
+        - httproutes
+        - grpcroutes
+        - tlsroutes
+        - tcproutes
+      whenAnySetting:
+        - hostOwnership
+      group: host-claims
+      kind: text
+      templateFile: host-ownership/claims.eta
+      effects:
+        - publishValue
+    host-wildcards:
+      sources:
+        - ingresses
+        - listenersets
+        - httproutes
+        - grpcroutes
+        - tlsroutes
+      whenAnySetting:
+        - hostOwnership
+      group: host-wildcards
+      kind: text
+      templateFile: host-ownership/wildcards.eta
+      consumes:
+        - host-claims
+      effects:
+        - publishValue
+    host-owners:
+      sources:
+        - ingresses
+        - gateways
+        - listenersets
+        - httproutes
+        - grpcroutes
+        - tlsroutes
+        - tcproutes
+      whenAnySetting:
+        - hostOwnership
+      group: host-owners
+      kind: text
+      templateFile: host-ownership/report.eta
+      consumes:
+        - host-claims
+        - host-wildcards
+      effects:
+        - publishValue
+        - recordEvent
     ingress:
       sources:
         - ingresses
@@ -547,6 +601,8 @@ spec:
       kind: text
       templateFile: ingress/ingress.eta
       optionalConsumes:
+        - host-claims
+        - host-wildcards
         - node-addresses
       effects:
         - publishValue
@@ -723,6 +779,9 @@ spec:
       group: routing
       kind: text
       templateFile: gateway/listener-set.eta
+      optionalConsumes:
+        - host-claims
+        - host-wildcards
       effects:
         - publishValue
         - recordEvent
@@ -828,6 +887,8 @@ spec:
       consumes:
         - gateways
       optionalConsumes:
+        - host-claims
+        - host-wildcards
         - listener-sets
       effects:
         - publishValue
@@ -976,6 +1037,8 @@ spec:
       consumes:
         - gateways
       optionalConsumes:
+        - host-claims
+        - host-wildcards
         - listener-sets
       effects:
         - publishValue
@@ -1176,6 +1239,7 @@ spec:
     opensslSecurityLevel: 2
     deferClientCertificateErrors: false
     sharedClientCas: []
+    hostOwnership: {}
     allowSslPassthrough: true
     bind:
       http:

@@ -1,10 +1,11 @@
 // The annotation with which a namespace lets others use its hosts. An entry counts only while the namespace owns the host.
 import { pathKey } from 'rendergate';
-import { hasControlCharacter } from '../common/fields.js';
+import type { ParseContext } from '../annotations/types.js';
+import { hasControlCharacter, quote } from '../common/fields.js';
 import { isHost } from '../common/hostnames.js';
 import type { Instance } from '../common/instance.js';
 import { wildcardsAbove } from './claims.js';
-import { EVERYONE, isNamespace } from './settings.js';
+import { enforcesOwnership, EVERYONE, isNamespace } from './settings.js';
 
 export const DELEGATE_HOSTS = 'rendergate.dev/delegate-hosts';
 export const MAX_DELEGATIONS = 1000;
@@ -12,11 +13,26 @@ export const MAX_DELEGATIONS = 1000;
 /** `path` is in lower case and ends in "/". The path "/" is the whole host. */
 export type Delegation = { host: string; path: string; to: string };
 
+/** The valid entries, and the text of the first that is invalid or past the limit. */
+type Parsed = { delegations: Delegation[]; invalid?: string };
+
 type Reader = Pick<Instance, 'shared'>;
 
-/** The valid entries, and the text of the first that is invalid or past the limit. */
-export function readDelegations({ item }: Pick<Instance, 'item'>): { delegations: Delegation[]; invalid?: string } {
-  const entries = String(item.metadata.annotations?.[DELEGATE_HOSTS] ?? '').match(/[^\s,]+/g) ?? [];
+/** Validates the annotation of an Ingress. Every kind can have it, so the entries are read from the object. */
+export function checkDelegations(value: string, context: ParseContext): void {
+  const { invalid } = parseDelegations(value);
+  if (invalid) context.reject(`has an entry that is not valid: ${quote(invalid)}`);
+  if (!enforcesOwnership(context.extraContext)) {
+    context.warn('AnnotationIgnored', 'delegate-hosts has no effect, because host ownership is off');
+  }
+}
+
+export function readDelegations({ item }: Pick<Instance, 'item'>): Parsed {
+  return parseDelegations(String(item.metadata.annotations?.[DELEGATE_HOSTS] ?? ''));
+}
+
+function parseDelegations(value: string): Parsed {
+  const entries = value.match(/[^\s,]+/g) ?? [];
   const parsed = entries.slice(0, MAX_DELEGATIONS).map(parseDelegation);
   const invalid = entries.find((_, at) => parsed[at] === undefined);
   return { delegations: parsed.filter((one) => one !== undefined), ...(invalid && { invalid }) };

@@ -2,6 +2,7 @@
 import { literalPrefix } from '../common/regex.js';
 import type { Instance } from '../common/instance.js';
 import type { RouteProblem } from '../routes/types.js';
+import { claimedHosts } from './claims.js';
 import { DELEGATE_HOSTS, delegatedPaths } from './delegations.js';
 import { describeOwners, grantOf, isOwner, type Owners, ownersOf } from './owners.js';
 import { enforcesOwnership } from './settings.js';
@@ -28,6 +29,8 @@ export function hostProblem(instance: Instance, request: HostRequest): RouteProb
   const parent = host === '*' ? parentNamespace : undefined;
   const owners = parent ? withParent(instance, parent) : ownersOf(instance, host);
   if (owners && isOwner(instance, owners)) return undefined;
+  // The components that publish claims exist only if the configuration itself has the setting.
+  if (!claimedHosts(instance)) throw new Error("set hostOwnership in the configuration, not in a test's extraContext");
   // A solver proves control of its host to a certificate authority, so only a host without an owner is free to all.
   if (isSolver && (!owners || extraContext.hostOwnership?.solverNamespaces?.includes(namespace))) return undefined;
 

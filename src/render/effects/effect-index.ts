@@ -62,7 +62,10 @@ export function effectNews(
   const note = (key: string, was: InstanceResult | undefined, is: InstanceResult | undefined): void => {
     const ref = refOf(key);
     if (was?.status !== is?.status) objects.set(objectPrefix(ref), ref);
-    for (const event of eventsAdded(was, is)) events.push({ ...ref, ...uidField(uidOf(ref)), ...event });
+    for (const { denial, ...event } of eventsAdded(was, is)) {
+      // A takeover denies another object.
+      events.push({ ...ref, ...uidField(uidOf(ref)), ...event, ...(denial && !denial.takeover && { denial }) });
+    }
   };
   compareTrees<string, InstanceResult, never>(
     old,

@@ -1,6 +1,6 @@
 import { type Instance, warn } from '../../common/instance.js';
 import { REGEX_SYNTAX, regexProblem } from '../../common/regex.js';
-import { enforcesOwnership } from '../../host-ownership/settings.js';
+import { checkDelegations } from '../../host-ownership/delegations.js';
 import type { Annotation, ParseContext } from '../types.js';
 import { integerOf, parseBoolean, parseCount } from '../values/basic.js';
 import { parsePathRewrite } from '../values/path-rewrite.js';
@@ -30,11 +30,7 @@ export const ROUTING_ANNOTATIONS = {
   },
   delegateHosts: {
     name: 'delegate-hosts',
-    // host-ownership/delegations.ts reads the entries, because every kind can have them.
-    parse: (_value, context) => {
-      if (enforcesOwnership(context.extraContext)) return;
-      context.warn('AnnotationIgnored', 'delegate-hosts has no effect, because host ownership is off');
-    },
+    parse: checkDelegations,
     multiline: true,
     expected: 'entries `HOST=NAMESPACE` or `HOST/PATH=NAMESPACE`, separated by commas or line breaks',
     description:
