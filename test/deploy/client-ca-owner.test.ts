@@ -53,6 +53,25 @@ it('the Ingresses that would inherit an ignored CA fail closed', async () => {
   expect(['shop_web', 'other_private', 'other_sibling'].map(refuses)).toEqual([false, true, true]);
 });
 
+it.each([false, true])(
+  "an older namespace's rule does not replace the one that an Ingress inherits from its own (deferred: %s)",
+  async (deferClientCertificateErrors) => {
+    const annotations = { 'rendergate.dev/compatibility': 'ingress-nginx' };
+    const nginxClass = { ...ingressClass, metadata: { ...ingressClass.metadata, annotations } };
+    const rules = [rule('shop.test', ['Prefix', '/other', 'web'])];
+    const lenient = ingress(
+      'other',
+      'lenient',
+      { rules },
+      { 'auth-tls-secret': 'tls', 'auth-tls-verify-client': 'optional' },
+    );
+    const all = [nginxClass, ...objects.slice(1), createdIn(2019, lenient), verifying('shop')];
+    cluster = await openCluster(all, { deferClientCertificateErrors });
+    expect(cluster.events).toContainEqual(expect.objectContaining({ name: 'web', reason: 'ClientCaTaken' }));
+    expect(backendLines((await cluster.files()).get('haproxy.cfg') ?? '', 'shop_web')).toContain('deny_status 403');
+  },
+);
+
 describe('a CA in another namespace', () => {
   const borrowing = (namespace: string, year = 2021) =>
     createdIn(

@@ -116,19 +116,20 @@ export function clientAuthRules(instance: IngressInstance, settings: Settings): 
   return hosts.flatMap((host) => {
     const requested = instance.shared.select('routing', 'client-auth', host);
     if (!requested) return [];
-    const oldest = instance.shared.select('routing', 'host', host);
-    // A claim that the handshake ignores is still inherited, so that these paths fail closed.
-    const claim = isOtherNamespace(instance, oldest) ? requested : (clientAuthOf(instance, host) ?? requested);
+    // No other namespace can replace the rule that this one has set for the host.
+    const own = instance.shared.select('routing', 'client-auth', `${instance.renderSubject.namespace} ${host}`);
+    if (own) return [ruleOf(instance, own.policy, [host], host)];
     // A newcomer from another namespace must not lock out the clients of an existing host.
-    if (isOtherNamespace(instance, claim.rank) && !isOtherNamespace(instance, oldest)) {
+    if (!isOtherNamespace(instance, instance.shared.select('routing', 'host', host))) {
       warn(
         instance,
         'ClientAuthNotInherited',
-        `auth-tls of ${ownerOf(claim.rank)} does not protect its paths on ${host}`,
+        `auth-tls of ${ownerOf(requested.rank)} does not protect its paths on ${host}`,
       );
       return [];
     }
-    return [ruleOf(instance, claim.policy, [host], host)];
+    // A claim that the handshake ignores is still inherited, so that these paths fail closed.
+    return [ruleOf(instance, requested.policy, [host], host)];
   });
 }
 
