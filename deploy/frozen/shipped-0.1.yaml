@@ -9678,7 +9678,9 @@ shipped-0.1/templates/gateway-frontend.eta: |
   <% }; %>
   <% if (count('gateways', 'socket') > 0) { %>
   frontend gateways
+    # begin access-neutral
   <%~ snippet('gateway-binds') -%>
+    # end access-neutral
     # The host becomes part of map keys, so it must not contain their separators.
     http-request deny deny_status 400 if { req.fhdr(host) -m reg [^][A-Za-z0-9_.:-] } || { req.fhdr(host) -m len gt 260 }
   <%~ snippet('frontend-target') -%>
@@ -10193,6 +10195,8 @@ shipped-0.1/templates/haproxy.cfg.eta: |
     http-request allow if { var(txn.handover) -m found }
     # After a few seconds, the other clients have to repeat the request on a new connection.
     http-request redirect location /.%[pathq] code 307 if { stopping } { date,sub(proc.grace_ends) ge 0 } { fc_http_major 1 }
+    # An HTTP/2 client can ignore GOAWAY, and would keep the old rules and the verdict on its certificate.
+    http-request return status 421 if { stopping } { date,sub(proc.grace_ends) ge 0 }
     # During an upgrade, a worker of 0.2.0 passes requests to the public port. They would seem to come from this Pod.
     http-request redirect location /.%[pathq] code 307 if { req.fhdr(x-rendergate-handover) -m found }
 
@@ -10207,6 +10211,7 @@ shipped-0.1/templates/haproxy.cfg.eta: |
   <% } %>
   <% const hasDefault = Boolean(extraContext.defaultCertificate) && count('certificates', 'default') > 0; %>
   <% if (hasDefault || count('routing', 'certificate') > 0) { %>
+    # begin access-neutral
   <% const sni = hasDefault ? [] : ['strict-sni']; %>
   <% const errors = extraContext.deferClientCertificateErrors ? ['ca-ignore-err', 'all', 'crt-ignore-err', 'all'] : []; %>
   <% for (const address of bind.https) { %>
@@ -10218,6 +10223,7 @@ shipped-0.1/templates/haproxy.cfg.eta: |
     tcp-request session set-var-fmt(sess.client) %[ssl_c_der,sha2,hex]/%[ssl_c_verify]/%[ssl_fc_sni] if { ssl_c_used } { ssl_c_der -m found }
     tcp-request session set-var(sess.known_client) var(sess.client),sha2,in_table(http) if { ssl_c_used }
     tcp-request session track-sc2 var(sess.client),sha2 if { ssl_c_used } !{ ssl_fc_is_resumed } || { var(sess.known_client) -m bool }
+    # end access-neutral
   <% } %>
   <%~ snippet('frontend-headers', { port: text`%[ssl_fc,iif(443,80)]` }) -%>
     # The Ingress conformance tests require a Server header. An application's own is kept.
