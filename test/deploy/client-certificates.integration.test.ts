@@ -1,11 +1,6 @@
-import { execFileSync } from 'node:child_process';
-import { X509Certificate } from 'node:crypto';
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { connect, type ConnectionOptions } from 'node:tls';
-import { makeCa, type Pair, sign } from '../support/client-pairs.js';
-import { makeScratch } from '../support/scratch.js';
+import { makeCa, type Pair, revoke, sign } from '../support/client-pairs.js';
 import {
   compatibleClassNamed,
   ingress,
@@ -28,22 +23,6 @@ const stranger = await sign(otherCa, { names: ['billing'] });
 const origin = await startOrigin('web');
 const AUTH = { 'auth-tls-secret': 'shop/ca' };
 
-function revoke({ cert }: Pair): string {
-  const scratch = makeScratch();
-  const files = {
-    ca: ca.cert + ca.key,
-    index: `R\t491231000000Z\t200101000000Z\t${new X509Certificate(cert).serialNumber}\tunknown\t/CN=revoked\n`,
-    config: '[ca]\ndatabase=index\ncertificate=ca\nprivate_key=ca\ndefault_md=sha256\ndefault_crl_days=1\n',
-  };
-  for (const [name, content] of Object.entries(files)) writeFileSync(join(scratch.path, name), content);
-  const crl = execFileSync('openssl', ['ca', '-gencrl', '-config', 'config', '-name', 'ca'], {
-    cwd: scratch.path,
-    stdio: 'pipe',
-  });
-  scratch.remove();
-  return crl.toString();
-}
-
 function nginx(name: string, values: Record<string, string>, spec: object = {}): object {
   const rules = [rule(`${name}.test`, ['Prefix', '/', 'web'])];
   const own = { ingressClassName: 'nginx', rules, tls: [{ secretName: 'tls' }], ...spec };
@@ -56,7 +35,7 @@ const objects = [
   ...service('shop', 'web', origin.port),
   ...service('other', 'web', origin.port),
   secret('shop/ca', { 'ca.crt': ca.cert }),
-  secret('shop/crl', { 'ca.crt': ca.cert, 'ca.crl': revoke(orders) }),
+  secret('shop/crl', { 'ca.crt': ca.cert, 'ca.crl': revoke(ca, orders) }),
   secret('other/ca', { 'ca.crt': otherCa.cert }),
   tlsSecret('shop/tls', await issue('shop', ['*.test', 'own.wild.test'])),
   tlsSecret('other/tls', await issue('other', ['*.wild.test'], { rsa: true })),

@@ -1,5 +1,10 @@
+import { execFileSync } from 'node:child_process';
+import { X509Certificate } from 'node:crypto';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { generate } from 'selfsigned';
 import { endLine } from '../../src/cluster/certificates/issue-certificate.js';
+import { makeScratch } from './scratch.js';
 
 /** PEM texts. */
 export interface Pair {
@@ -45,4 +50,21 @@ export async function sign(
     },
   );
   return { cert: endLine(made.cert), key: made.private };
+}
+
+/** A revocation list with one certificate. */
+export function revoke(ca: Pair, { cert }: Pair): string {
+  const scratch = makeScratch();
+  const files = {
+    ca: ca.cert + ca.key,
+    index: `R\t491231000000Z\t200101000000Z\t${new X509Certificate(cert).serialNumber}\tunknown\t/CN=revoked\n`,
+    config: '[ca]\ndatabase=index\ncertificate=ca\nprivate_key=ca\ndefault_md=sha256\ndefault_crl_days=1\n',
+  };
+  for (const [name, content] of Object.entries(files)) writeFileSync(join(scratch.path, name), content);
+  const crl = execFileSync('openssl', ['ca', '-gencrl', '-config', 'config', '-name', 'ca'], {
+    cwd: scratch.path,
+    stdio: 'pipe',
+  });
+  scratch.remove();
+  return crl.toString();
 }

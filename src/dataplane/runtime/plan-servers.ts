@@ -1,8 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
-import { type Backend, endpointOf, optionsOf, type Server, type ServerOptions } from './backend.js';
+import { type Backend, endpointOf, optionsOf, parseBackend, type Server, type ServerOptions } from './backend.js';
 import { type Command, ReloadRequired } from './command.js';
 import type { Features } from './features.js';
 import { fileUses, isTlsFile, type TlsFile } from './file-uses.js';
+import { linesOf, type Section } from './sections.js';
 
 export interface ServerChange {
   readonly name: string;
@@ -66,6 +67,24 @@ export function planServers(change: ServerChange): ServerPlan {
   if (live.hasDynamicCookies && definitions.length > 0)
     definitions.push({ verb: 'enable dynamic-cookie backend', subject: backend });
   return { tlsFiles, additions: [...definitions, ...activations], removals, draining };
+}
+
+/** The section without the servers that would get their first requests: added, moved and enabled ones. */
+export function withoutNewServers(section: Section, running: Section): Section {
+  const [before, after] = [parseBackend(running, []).servers, parseBackend(section, []).servers];
+  const isIdle = (server: Server): boolean => {
+    const options = optionsOf(server);
+    return options?.has('disabled') === true || options?.get('weight') === '0';
+  };
+  const isNew = (text: string): boolean => {
+    const [keyword, name = ''] = linesOf({ ...section, text })[0]?.words ?? [];
+    const [old, now] = [before.get(name), after.get(name)];
+    if (keyword !== 'server' || now === undefined) return false;
+    return old?.address !== now.address || (isIdle(old) && !isDeepStrictEqual(old, now));
+  };
+  const lines = section.text.split('\n');
+  const kept = lines.filter((line) => !isNew(line));
+  return kept.length === lines.length ? section : { ...section, text: kept.join('\n') };
 }
 
 /** Throws if the updated backend could choose other servers than a freshly started one. */

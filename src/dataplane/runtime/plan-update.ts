@@ -1,10 +1,12 @@
 import { dirname } from 'node:path/posix';
 import type { FileChange } from '../publish/file-change.js';
 import { parseBackend } from './backend.js';
+import { changedVerification, verifiesClients } from './client-verification.js';
 import { assertSendable, type Command, type ReloadCause, ReloadRequired } from './command.js';
 import { filesOf, planCrtList } from './crt-list.js';
 import { changedItems } from './difference.js';
 import type { TlsFile } from './file-uses.js';
+import { heldBackends } from './held-backends.js';
 import {
   definitionOf,
   digestOf,
@@ -16,7 +18,7 @@ import {
 } from './live-state.js';
 import { CONFIG_FILE } from './loaded-config.js';
 import { planMaps } from './plan-map.js';
-import { planServers } from './plan-servers.js';
+import { planServers, withoutNewServers } from './plan-servers.js';
 import { hasServers, headerOf, type Section, splitSections } from './sections.js';
 import { mapsBeforeReload, retainSelected } from './server-selection.js';
 import { assertSniOrder, renewalConflicts } from './sni-order.js';
@@ -68,6 +70,7 @@ class Planner {
   readonly #commands: Command[] = [];
   /** Take certificates, backends and servers out of service. They run last, when no route needs those. */
   readonly #removals: Command[] = [];
+  readonly #pendingBackends = new Set<Section>();
   #reload: ReloadRequired | undefined;
   #renewalConflicts: ReadonlyMap<string, ReloadRequired> | undefined;
   #titles: ReadonlySet<string> | undefined;
@@ -82,13 +85,14 @@ class Planner {
     const { reason, added, removed, conflicts } = compareStructure(this.state);
     if (reason !== undefined) this.#reload = new ReloadRequired('configuration', reason);
     for (const [name, text] of pending) this.#attempt(() => this.#planFile(name, text));
-    const pendingBackends = new Set<Section>();
-    for (const section of changed.filter(hasServers)) {
+    const updates = changed.filter(hasServers).flatMap((section) => {
       const loaded = unpublished.has(section.title) ? undefined : definitionOf(this.state, section.title);
-      if (loaded === undefined || this.state.backends.get(loaded, loaded) === section) continue;
-      if (!this.#attempt(() => this.#planBackend(loaded, section))) pendingBackends.add(section);
-    }
-    this.state = { ...this.state, pendingBackends };
+      return loaded === undefined || this.state.backends.get(loaded, loaded) === section ? [] : { loaded, section };
+    });
+    const hasOnlyServerChanges = this.#reload === undefined && this.state.pending.isEmpty();
+    const held = updates.length === 0 || hasOnlyServerChanges ? new Set<string>() : heldBackends(this.state);
+    this.state = { ...this.state, pendingBackends: this.#pendingBackends };
+    for (const update of updates) if (!held.has(update.section.name)) this.#updateBackend(update, false);
     // A new route can depend on anything that waits for the reload: its backend, or the rules that protect it.
     if (this.#reload === undefined) {
       this.#attempt(() => {
@@ -99,12 +103,15 @@ class Planner {
         this.state = { ...this.state, applied: desired, pending: this.state.pending.deleteAll(this.state.maps.keys()) };
       });
     }
+    const isStillHeld = this.#reload !== undefined;
+    for (const update of updates) if (held.has(update.section.name)) this.#updateBackend(update, isStillHeld);
     const isReloadPending = this.#reload !== undefined;
     if (isReloadPending) {
       const early = mapsBeforeReload(this.state);
       this.#attempt(() => this.#planMaps((name) => early.get(name)));
     }
-    const { commands, retained } = retainSelected(this.state, [...this.#commands, ...this.#removals], isReloadPending);
+    const planned = [...this.#commands, ...this.#removals];
+    const { commands, retained } = retainSelected(this.state, planned, isReloadPending, held);
     return { commands, reload: this.#reload, conflicts, state: { ...this.state, retained } };
   }
 
@@ -218,6 +225,15 @@ class Planner {
     this.state = { ...this.state, unpublished: this.state.unpublished.add(title) };
   }
 
+  #updateBackend({ loaded, section }: Record<'loaded' | 'section', Section>, isHeld: boolean): void {
+    let allowed = section;
+    const isPlanned = this.#attempt(() => {
+      if (isHeld) allowed = withoutNewServers(section, this.state.backends.get(loaded, loaded));
+      this.#planBackend(loaded, allowed);
+    });
+    if (!isPlanned || allowed !== section) this.#pendingBackends.add(section);
+  }
+
   #planBackend(loaded: Section, section: Section): void {
     const { name } = loaded;
     const { backends, draining, serverFiles, features } = this.state;
@@ -249,6 +265,10 @@ class Planner {
       const text = pending.get(name);
       if (text === undefined) continue;
       const plan = planCrtList(name, list, text);
+      // Only a new worker makes open connections and TLS sessions pass the new verification.
+      const mayVerify = [...plan.added, ...plan.removed].some(verifiesClients);
+      const [host] = mayVerify ? changedVerification(list.entries, plan.list.entries) : [];
+      if (host !== undefined) throw new ReloadRequired('certificate', `the client verification of ${host} changed`);
       this.#load(plan.added.flatMap(filesOf));
       this.#emit('certificate', plan.commands);
       this.#emit('certificate', plan.removals, this.#removals);

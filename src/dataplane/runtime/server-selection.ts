@@ -36,12 +36,14 @@ export function mapsBeforeReload(state: LiveState): Map<string, string> {
 
 /**
  * Postpones `disable server` for as long as a reload is pending and a running rule can select the server. Adds the
- * commands that were postponed earlier and are due now.
+ * commands that were postponed earlier and are due now. A held backend retains nothing, because no server replaces the
+ * removed one.
  */
 export function retainSelected(
   state: LiveState,
   planned: readonly Command[],
   isReloadPending: boolean,
+  held: ReadonlySet<string>,
 ): { commands: readonly Command[]; retained: ReadonlySet<string> } {
   const earlier = new Set(state.retained);
   for (const { verb, subject } of planned) if (verb === 'enable server') earlier.delete(subject);
@@ -54,7 +56,7 @@ export function retainSelected(
   const isSelected = (subject: string): boolean => {
     const [name = '', server = ''] = subject.split('/');
     const backend = state.config.selecting.get(name);
-    if (backend === undefined) return false;
+    if (backend === undefined || held.has(name)) return false;
     return selectionOf(backend).names.includes(server) || mapsOf(state, backend).some((map) => isNamedIn(map, server));
   };
   const commands: Command[] = [];
@@ -102,7 +104,7 @@ function withMovedEntries(
   return hasMoved ? lines.join('') : undefined;
 }
 
-function serverNames(backend: Section): string[] {
+export function serverNames(backend: Section): string[] {
   return linesOf(backend)
     .filter(isServerLine)
     .map(({ words }) => words[1] ?? '');

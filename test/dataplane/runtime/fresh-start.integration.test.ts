@@ -31,11 +31,13 @@ const parts = {
   filler: fc.constantFrom(0, 0, 1500),
   contents: fc.tuple(index, index, index, index),
   client: index,
+  /** The certificate of a host that verifies clients. It can arrive at run time, but its removal would reload. */
+  verifying: fc.option(index, { freq: 2 }),
   hosts: fc.uniqueArray(
     fc.record({
       host: fc.constantFrom(...HOSTS),
       file: index,
-      options: fc.constantFrom('', '[alpn h2]', '[ca-file certs/ca.pem verify optional]'),
+      options: fc.constantFrom('', '[alpn h2]'),
     }),
     { selector: ({ host }) => host, minLength: 1 },
   ),
@@ -82,8 +84,10 @@ function render(model: Model, structural = false, hasAllProfiles = false): Files
   const map = (list: readonly (readonly string[])[]): string => list.map((entry) => `${entry.join(' ')}\n`).join('');
   const filler = Array.from({ length: model.filler }, (_, at) => [`/filler/${at}/`, 'some-backend']);
   const list = model.hosts.map(({ host, file, options }) => `certs/${file}.pem ${options} ${host}\n`);
+  if (model.verifying !== null)
+    list.push(`certs/${model.verifying}.pem [ca-file certs/ca.pem verify optional] v.test\n`);
   // The first two files exist even while no entry uses them.
-  const files = [0, 1, ...model.hosts.map(({ file }) => file)];
+  const files = [0, 1, model.verifying ?? 0, ...model.hosts.map(({ file }) => file)];
   return {
     'haproxy.cfg': `${PREAMBLE}  default-server maxconn 50 init-addr none ${SHORT_IDLE}
 frontend main
@@ -145,8 +149,8 @@ async function observe(proxy: RunningProxy, model: Model): Promise<unknown> {
       responses.push([backend, path, status, ...seen].join(' '));
     }
   }
-  const names = ['a.test', 'b.test', 'c.test', 'x.w.test', 'y.w.test', 'no.w.test'];
-  const usesCa = model.hosts.some(({ options }) => options.includes('ca-file'));
+  const names = ['a.test', 'b.test', 'c.test', 'x.w.test', 'y.w.test', 'no.w.test', 'v.test'];
+  const usesCa = model.verifying !== null;
   return {
     responses,
     backends: (await proxy.ask('show backend')).sort(),
@@ -183,7 +187,7 @@ test('after any history, the running HAProxy equals a freshly started one', asyn
             else if (reloadReason !== undefined && dynamic === model.dynamic) await live.reload();
           }
         }
-        model = { ...model, ...edit };
+        model = { ...model, ...edit, verifying: edit.verifying ?? model.verifying };
         // A backend that comes and goes leaves a reload pending for some steps.
         const { reloadReason } = await live.publish(render(model, structural));
         expect(reloadReason).toBe(structural ? 'backend extra was added' : undefined);

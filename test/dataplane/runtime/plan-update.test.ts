@@ -42,7 +42,7 @@ test.each<[string, Files, Files, string[]]>([
     'a server and a route',
     {},
     { ...web(S2), 'paths.map': '/ other' },
-    [ADD_S2, 'enable server web/s2', 'set map paths.map / other', 'disable server web/s1'],
+    ['set map paths.map / other', ADD_S2, 'enable server web/s2', 'disable server web/s1'],
   ],
   [
     'weight 0 comes last',
@@ -217,7 +217,7 @@ test('while a reload is pending, servers and renewals apply and routes wait', ()
   expect(linesOf(second)).toEqual([...renewed('certs/a.pem'), ADD_S2, 'enable server web/s2', 'disable server web/s1']);
   expect(second.reload?.message).toBe('backend new was added');
   const third = planUpdate(second.state, changes(web(S1)), read);
-  expect(linesOf(third)).toEqual(['enable server web/s1', 'set map paths.map / new', 'disable server web/s2']);
+  expect(linesOf(third)).toEqual(['set map paths.map / new', 'enable server web/s1', 'disable server web/s2']);
   expect(third.reload).toBeUndefined();
 });
 

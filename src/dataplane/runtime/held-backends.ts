@@ -1,0 +1,121 @@
+// A backend is held while the worker may send it requests that the published files would refuse. A held backend gets no
+// new server, so a Pod that starts after an access rule is never reached without that rule.
+import { accessRulesOf } from './access-rules.js';
+import { bindsOf, changedVerification } from './client-verification.js';
+import { parseCrtList } from './crt-list.js';
+import type { LiveState } from './live-state.js';
+import { type Entry, parseMap } from './plan-map.js';
+import { hostOf, locationOf, type RouteChange, routeChanges, RouteTable } from './route-table.js';
+import { hasServers, type Section } from './sections.js';
+import { serverNames } from './server-selection.js';
+
+interface Routing {
+  readonly changes: readonly RouteChange[];
+  readonly live: RouteTable;
+  /** Has the new entries too. */
+  readonly next: RouteTable;
+  /** The changed maps that hold data for rules, and no routes. */
+  readonly dataMaps: ReadonlySet<string>;
+}
+
+type Rules = Record<'running' | 'published', ReadonlyMap<string, string>>;
+
+/** The names of the held backends. */
+export function heldBackends(state: LiveState): ReadonlySet<string> {
+  const { config, definitions, desired, maps, pending } = state;
+  const sections = [...config.sections, ...definitions.values()].filter((section) => section !== undefined);
+  const all = new Set([...sections, ...desired].filter(hasServers).map(({ name }) => name));
+  const hasChanged = (file: string): boolean => pending.has(file) && (pending.get(file) ?? '') !== maps.get(file);
+  const verified = withOtherVerification(state, hasChanged).map(hostOf);
+  const changedMaps = [...maps.keys()].filter(hasChanged);
+  const routing = routingOf(state, changedMaps, all, changedMaps.length > 0 || verified.length > 0);
+  const isData = (file: string, user: Section): boolean =>
+    hasServers(user) || !maps.has(file) || routing.dataMaps.has(file);
+  const running = accessRulesOf(sections);
+  const published = accessRulesOf(desired, (file, user) => hasChanged(file) && isData(file, user));
+
+  const frontends = desired.filter(({ keyword, title }) => keyword === 'frontend' && running.has(title));
+  if (frontends.some(({ title }) => published.get(title) !== running.get(title))) return all;
+  // A host without routes of its own has those of its wildcard.
+  const isRouted = (name: string): boolean => name !== '' && routing.next.entriesOf(name).length > 0;
+  const hosts = verified.map((name) => (isRouted(name) ? name : name.replace(/^[^.]*\./, '')));
+  if (!hosts.every(isRouted)) return all;
+
+  const held = new Set([
+    ...[...all].filter((name) => published.has(name) && isStricter(published.get(name), running.get(name))),
+    ...hosts.flatMap((name) => routing.live.backendsOf(name)),
+    ...losingRequests(desired, routing, { running, published }),
+  ]);
+  // A filter can copy requests to a backend that it names, as a mirror does.
+  for (const name of held) {
+    const filters = running.get(name)?.match(/^\["filter".*/gm) ?? [];
+    for (const word of filters.join().match(/[\w.:-]+/g) ?? []) if (all.has(word)) held.add(word);
+  }
+  return held;
+}
+
+/** Rules that differ count as stricter, unless there are none. */
+function isStricter(published: string | undefined, running: string | undefined): boolean {
+  return published !== '' && published !== running;
+}
+
+/** The names of sockets and hosts. */
+function withOtherVerification(state: LiveState, hasChanged: (file: string) => boolean): string[] {
+  const { config, desired, crtLists, pending } = state;
+  return [
+    ...changedVerification(bindsOf(config.sections), bindsOf(desired), hasChanged),
+    ...[...crtLists].flatMap(([name, list]) => {
+      const text = pending.get(name);
+      return changedVerification(list.entries, (text === undefined ? list : parseCrtList(text)).entries, hasChanged);
+    }),
+  ];
+}
+
+function routingOf(state: LiveState, changedMaps: string[], backends: Set<string>, isNeeded: boolean): Routing {
+  const { config, desired, maps, pending } = state;
+  const entries = new Map(isNeeded ? [...maps].map(([name, text]) => [name, parseMap(text)]) : []);
+  const changes = new Map(changedMaps.map((map) => [map, routeChanges(maps.get(map) ?? '', pending.get(map) ?? '')]));
+  const newIn = (map: string): Entry[] => changes.get(map)?.map(({ key, after = '' }) => [key, after]) ?? [];
+  const live = new RouteTable([...entries.values()].flat(), backends);
+  const next = new RouteTable(changedMaps.flatMap(newIn), backends, live);
+  const sockets = new Set([...bindsOf(config.sections), ...bindsOf(desired)].flatMap(({ names }) => names));
+  const servers = new Set([...config.selecting.values()].flatMap((one) => serverNames(state.backends.get(one, one))));
+  const isRoute = ([key, value]: Entry): boolean =>
+    backends.has(key) ||
+    servers.has(value) ||
+    sockets.has(locationOf(key).listener) ||
+    next.backendsOf(value).length > 0;
+  const dataMaps = changedMaps.filter((map) => !newIn(map).some(isRoute) && !entries.get(map)?.some(isRoute));
+  return { changes: [...changes.values()].flat(), live, next, dataMaps: new Set(dataMaps) };
+}
+
+/** The backends with requests that the published maps send nowhere, or to a backend with stricter rules. */
+function losingRequests(desired: readonly Section[], routing: Routing, { running, published }: Rules): string[] {
+  const { changes, live, next } = routing;
+  // An entry whose key is the name of a backend can hold a rule for it.
+  const losers = changes.map(({ key }) => key).filter((key) => running.has(key));
+  const targets = new Set<string>();
+  for (const { key, before, after = '' } of changes) {
+    const winners = new Set(next.backendsOf(after));
+    const former = before === undefined ? live.backendsAround(key) : live.backendsOf(before);
+    const isClosed = before !== undefined && winners.size === 0;
+    for (const name of former.filter((one) => !winners.has(one)))
+      if (isClosed || [...winners].some((one) => isStricter(published.get(one), running.get(name)))) losers.push(name);
+    for (const name of winners) if (published.get(name) !== '') targets.add(name);
+  }
+  // Wildcards and defaults have requests of any new host. They count if they lead to the same Pods.
+  const backends = targets.size > 0 ? desired.filter(hasServers) : [];
+  const rulesAt = new Map<string, Set<string | undefined>>();
+  for (const backend of backends.filter(({ name }) => targets.has(name)))
+    for (const address of addressesOf(backend))
+      rulesAt.set(address, (rulesAt.get(address) ?? new Set<string | undefined>()).add(published.get(backend.name)));
+  for (const backend of backends) {
+    const others = addressesOf(backend).flatMap((address) => [...(rulesAt.get(address) ?? [])]);
+    if (others.some((rules) => isStricter(rules, running.get(backend.name)))) losers.push(backend.name);
+  }
+  return losers;
+}
+
+function addressesOf({ text }: Section): string[] {
+  return Array.from(text.matchAll(/\n[ \t]*server[ \t]+\S+[ \t]+(\S+)/g), ([, address = '']) => address);
+}

@@ -1,0 +1,87 @@
+// Which backends the entries of maps lead to. A key is read as HOST@LISTENER/PATH, and each part is optional. A value has
+// fields, which name backends. Otherwise the first names the host or the listener of further entries.
+import { changedLines } from './difference.js';
+import { type Entry, parseMap } from './plan-map.js';
+
+export interface RouteChange {
+  readonly key: string;
+  readonly before: string | undefined;
+  readonly after: string | undefined;
+}
+
+export function routeChanges(live: string, published: string): RouteChange[] {
+  const span = changedLines(live, published);
+  const [old, now] = [new Map(parseMap(span.before).reverse()), new Map(parseMap(span.after).reverse())];
+  return [...new Set([...old.keys(), ...now.keys()])]
+    .map((key) => ({ key, before: old.get(key), after: now.get(key) }))
+    .filter(({ before, after }) => before !== after);
+}
+
+export class RouteTable {
+  /** By host, and by listener. */
+  readonly #byName = new Map<string, Entry[]>();
+
+  /** The table also has the entries of `base`. */
+  constructor(
+    entries: readonly Entry[],
+    private readonly backends: ReadonlySet<string>,
+    private readonly base?: RouteTable,
+  ) {
+    for (const entry of entries) {
+      const [key] = entry;
+      this.#index(hostOf(key), entry);
+      if (key.includes('@')) this.#index(locationOf(key).listener, entry);
+    }
+  }
+
+  entriesOf(name: string): Entry[] {
+    return [...(this.#byName.get(name) ?? []), ...(this.base?.entriesOf(name) ?? [])];
+  }
+
+  /** The backends that a value leads to, directly or through other entries. */
+  backendsOf(value: string): string[] {
+    const values = new Set([value]);
+    const found: string[] = [];
+    for (const one of values) {
+      const [named, [first]] = [this.#namedBy(one), fieldsOf(one)];
+      found.push(...named);
+      if (named.length === 0 && first !== undefined) for (const [, next] of this.entriesOf(first)) values.add(next);
+    }
+    return found;
+  }
+
+  /** The backends that can have the requests of a new key until it runs: those of its host on a path above or below it. */
+  backendsAround(key: string): string[] {
+    const { listener, path } = locationOf(key);
+    return this.entriesOf(hostOf(key)).flatMap(([otherKey, value]) => {
+      const other = locationOf(otherKey);
+      const overlaps = other.listener === listener && (path.startsWith(other.path) || other.path.startsWith(path));
+      return overlaps ? this.#namedBy(value) : [];
+    });
+  }
+
+  #namedBy(value: string): string[] {
+    return fieldsOf(value).filter((name) => this.backends.has(name));
+  }
+
+  #index(name: string, entry: Entry): void {
+    const entries = this.#byName.get(name);
+    if (entries === undefined) this.#byName.set(name, [entry]);
+    else entries.push(entry);
+  }
+}
+
+/** Without the characters that mark a kind of key, a wildcard or a regular expression. */
+export function hostOf(key: string): string {
+  return /^(?:\([^)]*\))?[=~!^*.]*([\w.:\\-]*)/.exec(key)?.[1]?.replaceAll('\\', '') ?? '';
+}
+
+/** The path ends before the first character that can have a meaning in a regular expression. */
+export function locationOf(key: string): { listener: string; path: string } {
+  const [, listener = '', path = ''] = /^(?:[^/]*@([\w.:-]+))?[^/]*([\w/%-]*)/.exec(key) ?? [];
+  return { listener, path: path.toLowerCase() };
+}
+
+function fieldsOf(value: string): string[] {
+  return value.match(/[^|\s]+/g) ?? [];
+}
