@@ -103,6 +103,7 @@ declare module 'rendergate' {
 
   interface AccessRule {
     type: string;
+    pathRegex?: string | undefined;
     values?: string[] | undefined;
     sources?: 'allow' | 'deny' | undefined;
     status?: number | undefined;
@@ -115,7 +116,10 @@ declare module 'rendergate' {
     scheme?: 'http' | 'https' | undefined;
     hosts?: string[] | undefined;
     path?: string | undefined;
+    pathRegex?: string | undefined;
     except?: string | undefined;
+    isPublic?: boolean | undefined;
+    skipsDefaultRoute?: boolean | undefined;
   }
 
   interface TrafficFailure {

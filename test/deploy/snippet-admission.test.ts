@@ -150,6 +150,37 @@ it('a quarantined Ingress still denies its location on the paths of its neighbou
   expect(backendLines((await cluster.files()).get('haproxy.cfg') ?? '', 'shop_neighbour_')).toContain('/hidden');
 });
 
+it.each([
+  ['unsupported', { 'server-snippet': 'location /admin { allow 10.0.0.0/8; }' }, ['/api']],
+  ['quarantined', { ...DENY, 'server-alias': '~bad' }, ['/api', 'Unknown /x']],
+])('a stored server-snippet that is %s closes its siblings', async (name, nginx, paths) => {
+  await cluster.store(site(name, { nginx, paths }), site(`${name}-sibling`, { hosts: [`${name}.test`] }));
+  const lines = backendLines((await cluster.files()).get('haproxy.cfg') ?? '', `shop_${name}-sibling_`);
+  expect(lines).toContain('return status 403');
+});
+
+it('the sibling of an unsupported server-snippet is told why it is closed', async () => {
+  expect(await warningsOf({ hosts: ['unsupported.test'], paths: ['/new'] })).toContain(
+    'the server-snippet of shop/unsupported is not supported, so requests for unsupported.test get a 403',
+  );
+});
+
+it('migrate reports paths and denials that match differently', async () => {
+  const compatible = (name: string, options: Options) => site(name, { className: 'nginx', ...options });
+  const rewrite = { 'rewrite-target': '/$1', 'server-snippet': 'location ~* ^/admin { deny all; }' };
+  const scratch = makeScratch('rg-snippets-');
+  const resources = manifests(scratch.path, [
+    compatible('case', { nginx: { 'use-regex': 'true', 'server-snippet': 'location = /admin { deny all; }' } }),
+    compatible('literal', { hosts: ['case.test'], paths: ['/blog'], namespace: 'blog' }),
+    compatible('rewritten', { nginx: rewrite, paths: ['ImplementationSpecific /app/(.*)'] }),
+  ]);
+  const { stdout } = await rendergate(['migrate', '--output', 'json', '--resources', resources]);
+  scratch.remove();
+  expect(JSON.parse(stdout).ingresses.map(({ status }) => status)).toEqual(['differs', 'differs', 'differs']);
+  for (const message of ['/admin ignores case', 'case.test stay literal', 'also applies to the rewritten path'])
+    expect(stdout).toContain(message);
+});
+
 it('migrate reports where a snippet behaves differently', async () => {
   const snippet = (text: string, more = {}) => ({ nginx: { 'server-snippet': text, ...more }, className: 'nginx' });
   const scratch = makeScratch('rg-snippets-');

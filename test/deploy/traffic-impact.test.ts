@@ -204,6 +204,38 @@ it('is not slowed by the regular expression of a neighbour', async () => {
   expect(await warningsOf(ingress('shop', 'mine', paths('slow.test', `/${'a'.repeat(200)}`)))).toEqual([]);
 });
 
+describe('a restricted path below an open expression', () => {
+  const open = (host, path) => ingress('shop', `open-${host}`, paths(`${host}.test`, path), { 'use-regex': 'true' });
+  const restricted = (host) => ingress('shop', `office-${host}`, paths(`${host}.test`, '/app/admin'), OFFICE);
+
+  it.each([
+    ['all', '/app(/|$)(.*)'],
+    ['anchored', '/APP/(.*)(.*)$'],
+    ['lookahead', '/(?!api)(.*)'],
+    ['some', '/app/.*\\.php$'],
+  ])('is told that %s: %s is tried first', async (host, expression) => {
+    await cluster.store(open(host, expression));
+    expect(await warningsOf(restricted(host))).toEqual([
+      `Ingress shop/office-${host}: requests for ${host}.test/app/admin can go to Ingress shop/open-${host} without the ` +
+        `allow list, because its expression ${expression} is tried first; use a longer expression, or narrow that one`,
+    ]);
+  });
+
+  it('takes its requests from a shorter expression', async () => {
+    await cluster.store(open('short', '/(.*)'));
+    expect(await warningsOf(restricted('short'))).toEqual([
+      'Ingress shop/open-short loses short.test/app/admin to Ingress shop/office-short',
+    ]);
+  });
+
+  it('is named when the expression comes later', async () => {
+    await cluster.store(restricted('later'));
+    expect((await warningsOf(open('later', '/App(/|$)(.*)'))).join('\n')).toMatch(
+      /^Ingress shop\/office-later: .* will go to Ingress shop\/open-later, without the allow list$/m,
+    );
+  });
+});
+
 it('records one Event on the object that loses traffic', async () => {
   const taken = () => cluster.events.filter(({ reason, name }) => reason === 'TrafficTaken' && name === 'web');
   await cluster.store(ingress('other', 'api', paths('shop.test', '/api')));

@@ -25,7 +25,19 @@ const CHALLENGE = '/.well-known/acme-challenge/token';
 
 const HOSTS = [...NAMES, 'a.shop.test', '*.shop.test', '*.shop.test', '*.a.shop.test', '*.test'];
 const PATH_TYPES = ['Prefix', 'Prefix', 'Exact', 'ImplementationSpecific'];
-const EXPRESSIONS = ['/a/(.*)', '/a(/|$)(.*)', '/[ab]+$', '/a/[0-9]+', '/(a|b)/c', '/.*b', '/a', '/'];
+const DENIED = ['/a/b', '/A', 'exact:/a', '/a%20b', 'regex:b$', 'regex:(?i)^/a/[0-9]'];
+const EXPRESSIONS = [
+  '/a/(.*)',
+  '/a/?(.*)',
+  '/a/',
+  '/a(/|$)(.*)',
+  '/[ab]+$',
+  '/a/[0-9]+',
+  '/(a|b)/c',
+  '/.*b',
+  '/a',
+  '/',
+];
 const WHOLE_PATHS = ['/a/.*', '/a(/.*)?', '/[ab]+', '/a/[0-9]+', '/(a|b)/c', '.*b', '(?i)/a', '/a b.*', '/(?!a).*'];
 const VALUE_EXPRESSIONS = ['1.*', '\\d', '.*2', '2|12'];
 const NETWORKS = ['127.0.0.1', '127.0.0.0/30', '127.0.0.8/29, 2001:db8::/32', '127.0.0.0/8'];
@@ -52,14 +64,14 @@ function secretName(random: Random): string {
 }
 
 function randomIngress(random: Random): object {
-  const isRegex = random.chance(20);
+  const isRegex = random.chance(30);
   const path = (): object => ({
     pathType: isRegex && random.chance(80) ? 'ImplementationSpecific' : random.pick(PATH_TYPES),
     path: random.chance(3) ? CHALLENGE : random.pick(isRegex ? EXPRESSIONS : PATHS),
     backend: to(serviceName(random)),
   });
   const rules = times(random, random.chance(10) ? 0 : 1, 2, () => ({
-    host: maybe(random, 85, () => random.pick(HOSTS)),
+    host: maybe(random, 85, () => random.pick(random.chance(40) ? ['shop.test'] : HOSTS)),
     http: maybe(random, 95, () => ({ paths: times(random, 1, 3, path) })),
   }));
   const hosts = rules.flatMap(({ host }) => host ?? []);
@@ -70,7 +82,7 @@ function randomIngress(random: Random): object {
   const spec = {
     ingressClassName: random.chance(35) ? random.pick([compatibleClass, stringPrefixClass]).metadata.name : 'haproxy',
     rules,
-    defaultBackend: maybe(random, rules.length === 0 ? 100 : 20, () => to(serviceName(random))),
+    defaultBackend: maybe(random, rules.length === 0 ? 100 : isRegex ? 40 : 20, () => to(serviceName(random))),
     tls: maybe(random, 50, () => [tls()]),
   };
   const regex = random.pick([
@@ -78,7 +90,10 @@ function randomIngress(random: Random): object {
     { 'rewrite-target': '/new/$1' },
     { 'rewrite-target': 'https://other.test/new' },
   ]);
-  const annotations = { ...(isRegex ? regex : {}), ...randomAnnotations(random, 10) };
+  const snippet = maybe(random, spec.ingressClassName === 'haproxy' ? 0 : 20, () => ({
+    'nginx.ingress.kubernetes.io/server-snippet': random.pick(['location /a/b { deny all; }', 'gzip on;']),
+  }));
+  const annotations = { ...(isRegex ? regex : {}), ...snippet, ...randomAnnotations(random, 10) };
   return ingress(random.pick(NAMESPACES), `site-${random.int(3)}`, spec, annotations);
 }
 
@@ -95,6 +110,9 @@ export function randomAnnotations(random: Random, percent: number): Record<strin
     { [random.pick(['ssl-redirect', 'force-ssl-redirect'])]: 'true' },
     { [random.pick(['permanent-redirect', 'temporal-redirect'])]: `https://${random.pick(NAMES)}/moved` },
     { 'app-root': random.pick(['/a', '/b']) },
+    { 'deny-paths': random.pick(DENIED) },
+    { 'deny-paths': random.pick(DENIED) },
+    { 'fixed-responses': `${random.pick(DENIED)} ${random.pick([204, 410])}` },
     { 'path-rewrite': random.pick(['/one', '/two']) },
     { canary: 'true', ...random.pick([{ 'canary-weight': '50' }, { 'canary-by-header': 'x-canary' }]) },
     // An invalid value quarantines the Ingress.
@@ -132,6 +150,7 @@ function randomRoute(random: Random): object {
     random.pick([
       { 'rendergate.dev/allow-source-range': random.pick([...NETWORKS, 'invalid']) },
       { 'rendergate.dev/deny-source-range': random.pick(NETWORKS) },
+      { 'rendergate.dev/deny-paths': random.pick(DENIED) },
       { 'rendergate.dev/auth-secret': random.pick(['staff', 'staff', 'gone']) },
     ]),
   );

@@ -47,7 +47,8 @@ export function randomRequest(random: Random, aim: Aim): TestRequest {
   const port = near(aim.port, gateway === undefined ? [80, 80, 443] : [80, 443, 8080, 8443]);
   const host = near(aim.host, HOSTS).replace('*', random.pick(['a', 'b', 'c', 'shop', 'x.a']));
   const isLiteral = /^[\w/.%-]*$/.test(aim.path ?? '');
-  const path = `${near(isLiteral ? aim.path : undefined, PATHS)}${random.pick(ENDINGS)}`.replace('//', '/');
+  const aimed = `${near(isLiteral ? aim.path : undefined, PATHS)}${random.pick(ENDINGS)}`.replace('//', '/');
+  const path = random.chance(10) ? aimed.toUpperCase() : aimed;
   const spelled = random.chance(20) ? random.pick(SPELLINGS)(path) : path;
   const query = random.shuffled(random.some([...PARAMETERS, 'q'], 30));
   const search = query.map((name) => `${name}=${random.pick(VALUES)}`).join('&');

@@ -1,5 +1,7 @@
 // Declares what a backend does to requests, for traffic impacts and `explain --url`.
 import type { AccessRule, Traffic, TrafficAction, TrafficFailure } from 'rendergate';
+import { pathTitle } from '../common/path-match.js';
+import { denialsAfterRewrite } from './denials.js';
 import { answersEverything, deniedPathRules, fixedResponseActions } from './fixed-responses.js';
 import type { Backend, Policy, Redirect, Rewrite, Target } from './model.js';
 
@@ -33,7 +35,7 @@ export function declareBackends(traffic: Traffic, backends: Backend[]): void {
       ? [[], []]
       : [accessOf(policy), actionsOf(policy)];
     access.push(...deniedPathRules(policy.fixedResponses));
-    actions.unshift(...fixedResponseActions(policy.fixedResponses));
+    actions.unshift(...fixedResponseActions(policy.fixedResponses, !policy.clientCertificates?.length));
     actions.push(...upstreamActions(upstream));
     traffic.backend({
       name,
@@ -87,24 +89,31 @@ export function sourceRules(sourceRanges: Policy['sourceRanges']): AccessRule[] 
   return rules;
 }
 
-function actionsOf({ https, redirects = [], rewrites = [], mirroring }: Policy): TrafficAction[] {
+function actionsOf(policy: Policy): TrafficAction[] {
+  const { https, redirects = [], rewrites = [], mirroring } = policy;
   const hosts = Array.isArray(https?.redirect) ? https.redirect : undefined;
   return [
     ...(https?.acmeOnly ? [ONLY_CHALLENGES] : []),
     ...(https?.redirect ? [{ ...HTTPS_REDIRECT, hosts }] : []),
     ...redirects.map(redirectAction),
     ...rewrites.flatMap(rewriteActions),
+    // The engine does not compute the rewritten path, so these have no status.
+    ...denialsAfterRewrite(policy).map(({ path, hosts }) => ({
+      description: `denial if the rewritten path matches ${pathTitle(path)}`,
+      hosts,
+    })),
     ...(mirroring?.mirrors ?? []).map(({ target, numerator, denominator }) => ({
       description: `mirror of ${numerator} in ${denominator} requests to ${serviceTitle(target)}`,
     })),
   ];
 }
 
-/** A rewrite to a URL is a redirect. */
+/** A rewrite to a URL is a redirect. Captures belong to paths, so they leave the requests of a default backend alone. */
 function rewriteActions(rewrite: Rewrite): TrafficAction[] {
   const redirect = rewrite.type === 'captures' && rewrite.captures.find((one) => one.redirect)?.redirect;
-  if (redirect) return [{ description: `302 redirect to ${redirect.target}`, status: 302 }];
-  return rewriteTitles(rewrite).map((title) => ({ description: `rewrite of ${title}` }));
+  const skipsDefaultRoute = rewrite.type === 'captures' || undefined;
+  if (redirect) return [{ description: `302 redirect to ${redirect.target}`, status: 302, skipsDefaultRoute }];
+  return rewriteTitles(rewrite).map((title) => ({ description: `rewrite of ${title}`, skipsDefaultRoute }));
 }
 
 function redirectAction({ code, url, onlyRoot, change }: Redirect): TrafficAction {

@@ -1,7 +1,7 @@
 // NGINX chooses one location for a request, among those of the snippets and those that ingress-nginx writes for paths.
 import { sortBy } from 'rendergate';
 import type { Location } from '../annotations/snippets/directives.js';
-import type { PathMatch } from '../backend/fixed-responses.js';
+import { mayContain, type PathMatch, startOf } from '../common/path-match.js';
 import { literalPrefix } from '../common/regex.js';
 import type { PathRule } from './types.js';
 
@@ -13,9 +13,10 @@ export function inMatchOrder<T extends Location>(locations: T[]): T[] {
   return sortBy(byLength, stageOf);
 }
 
-/** The requests of a route. On a host with regular expressions, that is at most what starts with its literal text. */
+/** The requests of a route. For a regular expression, that is at most what starts with its literal text. */
 export function routeMatch(route: PathRule, usesRegex: boolean): PathMatch {
-  if (usesRegex && route.regex !== undefined) return { type: 'prefix', value: literalPrefix(route.regex) };
+  if (usesRegex && route.regex !== undefined)
+    return { type: 'prefix', value: literalPrefix(route.regex), ignoresCase: true };
   const isWhole = route.path.endsWith('/') && !route.needsSlash;
   return { type: route.exact ? 'exact' : isWhole ? 'elements' : 'prefix', value: route.path };
 }
@@ -42,16 +43,4 @@ export function contains(outer: PathMatch, inner: PathMatch): boolean {
   if (outer.type !== 'elements') return outer.type === 'prefix' && start.startsWith(outer.value);
   const isWhole = inner.type === 'exact' || inner.type === 'elements';
   return (isWhole ? `${start}/` : start).startsWith(outer.value.replace(/\/?$/, '/'));
-}
-
-function mayContain(path: PathMatch, text: string): boolean {
-  const start = startOf(path);
-  if (path.type === 'exact') return text === start;
-  return path.type === 'elements' && start !== '/' ? `${text}/`.startsWith(`${start}/`) : text.startsWith(start);
-}
-
-/** The text, in lowercase, with which every match starts. */
-function startOf({ type, value }: PathMatch): string {
-  if (type === 'regex') return (value.startsWith('^') && literalPrefix(value.slice(1))) || '/';
-  return (type === 'elements' ? value.replace(/\/$/, '') : value).toLowerCase() || '/';
 }

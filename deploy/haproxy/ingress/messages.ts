@@ -1,5 +1,5 @@
 // Adds header changes and fixed responses to the backends of an Ingress, from its annotations and its hosts' snippets.
-import { text, toJson } from 'rendergate';
+import { text, toJson, unique } from 'rendergate';
 import {
   formatterOf,
   headerChanges,
@@ -10,14 +10,16 @@ import {
 import { annotationField, type Settings } from '../annotations/read.js';
 import type { Snippet } from '../annotations/snippets/directives.js';
 import { byteLength } from '../annotations/values/headers.js';
-import { isRefusal } from '../backend/fixed-responses.js';
+import { denialsAfterRewrite, isDenial, withRouteCase } from '../backend/denials.js';
+import { type FixedResponse, isRefusal } from '../backend/fixed-responses.js';
 import type { Backend, HeaderChange, Policy, Target } from '../backend/model.js';
 import { ownerOf } from '../common/claims.js';
 import { rejectAccessRule, warn } from '../common/instance.js';
 import { filterSpace } from '../proxy/buffers.js';
 import { routeMatch, shadowing } from './locations.js';
 import { warnAboutOpenPaths } from './open-paths.js';
-import { claimOf, digestOf, hostsOf, snippetOf, unroutedBackend, unroutedHosts, usesRegex } from './server-snippets.js';
+import { prefixesOf, usesRegex } from './route-patterns.js';
+import { claimOf, digestOf, hostsOf, snippetOf, unroutedBackend, unroutedHosts } from './server-snippets.js';
 import { reportDifferences } from './snippet-differences.js';
 import { type HostSnippets, snippetRules } from './snippet-rules.js';
 import type { IngressInstance, IngressPlan } from './types.js';
@@ -48,7 +50,10 @@ export function withMessageRules(
   const setting = SETTINGS.find((name) => settings[name]);
   if (!setting && servers.size === 0) return backends;
 
-  if (instance.extraContext.migrationReport) reportDifferences(instance, plan, settings, servers);
+  const expressions = plan.hosts
+    .filter(({ host }) => usesRegex(instance, plan.rank, host))
+    .flatMap(({ routes }) => routes.filter(({ regex }) => regex !== undefined));
+  const prefixes = settings.rewriteTarget ? unique(expressions.flatMap((route) => prefixesOf(route) ?? [])) : [];
   const field = setting ? annotationField(instance, setting) : 'spec.rules';
   const space = filterSpace(instance.extraContext);
   let problem: string | undefined;
@@ -58,17 +63,38 @@ export function withMessageRules(
     if (problem || !upstream || policy.blocked || !isApplication(plan, index)) return backend;
     const groups = hostGroups(instance, plan, index, servers, settings);
     const rules = rulesOf(instance, settings, groups, upstream.target, policy.externalAuth?.copiedHeaders);
-    length += rulesLength(rules);
+    const responses = [...rules.fixedResponses, ...denialsWithoutSlash(rules.fixedResponses, prefixes)];
+    rules.fixedResponses = withRouteCase(responses, expressions.length > 0);
+    const result = merged(policy, rules);
+    length += rulesLength({ ...rules, fixedResponses: [...rules.fixedResponses, ...denialsAfterRewrite(result)] });
     if (length > MAX_LENGTH) problem = 'the header changes and fixed responses are too large for so many Services';
     if (headerBytes(rules) > space) problem = `the annotations and snippets add more than ${space} bytes of headers`;
-    return { ...backend, policy: merged(policy, rules) };
+    return { ...backend, policy: result };
   });
+  const policies = changed.map(({ policy }) => policy);
+  if (instance.extraContext.migrationReport) reportDifferences(instance, plan, settings, servers, policies);
   if (problem)
     rejectAccessRule(instance, field, problem, { fix: 'shorten them, or move some paths to another Ingress' });
   const served = problem
     ? backends.map((one, index) => (isApplication(plan, index) ? { ...one, policy: { blocked: true } } : one))
     : changed;
   return [...served, ...unrouted(instance, plan, settings)];
+}
+
+/**
+ * The paths /app(.*) and /app/?(.*) take /appadmin, and rewrite it as they rewrite /app/admin.
+ * @param prefixes Those of the paths with a rewrite-target, in lowercase.
+ */
+function denialsWithoutSlash(responses: FixedResponse[], prefixes: string[]): FixedResponse[] {
+  return responses.filter(isDenial).flatMap(({ status, path, hosts }) => {
+    const [, anchor = '', value = ''] = /^(\^?)(.*)$/s.exec(path.value) ?? [];
+    return prefixes
+      .filter(
+        (prefix) => value.toLowerCase().startsWith(`${prefix}/`) && /^\/[\w.~%-]/.test(value.slice(prefix.length)),
+      )
+      .map((prefix) => anchor + value.slice(0, prefix.length) + value.slice(prefix.length + 1))
+      .map((joined) => ({ status, hosts, path: { ...path, value: joined } }));
+  });
 }
 
 function isApplication({ backends }: IngressPlan, index: number): boolean {
@@ -80,10 +106,13 @@ function serverSnippetsOf(instance: IngressInstance, plan: IngressPlan, settings
   const ownDigest = own && digestOf(own);
   const servers: ServerSnippets = new Map();
   const ignored: string[] = [];
+  let closed: string | undefined;
   for (const host of plan.nginx ? hostsOf(plan) : []) {
     const claim = claimOf(instance, host);
     if (!claim) continue;
     const snippet = snippetOf(instance, claim);
+    if (claim.isUnknown && claim.rank !== plan.rank)
+      closed ??= `the server-snippet of ${ownerOf(claim.rank)} is not supported, so requests for ${host} get a 403`;
     if (!own || claim.digest === ownDigest) {
       servers.set(host, { id: claim.digest, snippet });
       continue;
@@ -96,6 +125,7 @@ function serverSnippetsOf(instance: IngressInstance, plan: IngressPlan, settings
     const effect = denied.length > 0 || reply.reply ? 'only the denials of this one apply' : 'this one is skipped';
     ignored.push(`${host} has the server-snippet of ${ownerOf(claim.rank)}, so ${effect}`);
   }
+  if (closed) warn(instance, 'ServerSnippetUnsupported', `${closed}; correct or remove that snippet`);
   if (ignored[0]) warn(instance, 'ServerSnippetIgnored', ignored[0]);
   if (own && own.proxy.length + own.grpc.length > 0) {
     const message = 'as in ingress-nginx, a server-snippet sets no request headers; use configuration-snippet';
@@ -119,7 +149,7 @@ function hostGroups(
     if (own.length === 0 && plan.fallback !== index) continue;
     const { id = '', snippet: server } = servers.get(host) ?? {};
     const locations = server?.locations ?? [];
-    const isRegex = locations.length > 0 && usesRegex(instance, host);
+    const isRegex = locations.length > 0 && usesRegex(instance, plan.rank, host);
     const paths = own
       .map((route) => routeMatch(route, isRegex))
       .filter((path) => locations.some((location) => shadowing(location.path, [path]).length > 0));
@@ -172,7 +202,7 @@ function unrouted(instance: IngressInstance, plan: IngressPlan, { serverSnippet:
   const format = formatterOf(instance.renderSubject);
   const policy = snippetRules({ server, configuration: undefined, paths: [] }, format, 0);
   if (!server.reply) policy.fixedResponses.push({ status: 404, body: text`'no route'` });
-  return [{ name: unroutedBackend(instance), policy }];
+  return [{ name: unroutedBackend(plan.rank), policy }];
 }
 
 /** The most that the rules add to one message. */

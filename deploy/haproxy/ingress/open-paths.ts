@@ -1,15 +1,15 @@
 // A path is denied in the backends of an Ingress, so another Ingress on the host can still serve it. Its author is told.
 import type { Settings } from '../annotations/read.js';
-import { NGINX_PREFIX } from '../annotations/table.js';
 import type { PathReply } from '../annotations/values/fixed-responses.js';
-import { isRefusal, type PathMatch, pathTitle } from '../backend/fixed-responses.js';
+import { isRefusal } from '../backend/fixed-responses.js';
 import { winnerOf } from '../common/cells.js';
 import { isOtherNamespace, ownerOf } from '../common/claims.js';
 import { warn } from '../common/instance.js';
+import { type PathMatch, pathTitle } from '../common/path-match.js';
 import { hostCell } from './claims.js';
 import { contains, mayOverlap, routeMatch, shadowing } from './locations.js';
-import { regexOwner } from './route-patterns.js';
-import { claimOf, digestOf } from './server-snippets.js';
+import { regexOwner, usesRegex } from './route-patterns.js';
+import { claimOf, digestOf, serverSnippetOf } from './server-snippets.js';
 import type { IngressInstance, IngressPlan } from './types.js';
 
 const EVERY_PATH: PathMatch = { type: 'prefix', value: '/' };
@@ -19,13 +19,11 @@ const MAX_WARNINGS = 10;
 const MAX_COMPARISONS = 20000;
 
 export function warnAboutOpenPaths(instance: IngressInstance, plan: IngressPlan, settings: Settings): void {
-  const { serverSnippet: snippet, denyPaths = [], fixedResponses = [] } = settings;
-  const given = instance.item.metadata.annotations?.[`${NGINX_PREFIX}server-snippet`];
-  // A snippet that is not understood can deny anything.
-  const isUnknown = plan.nginx && plan.blocked && !snippet && String(given ?? '').trim() !== '';
+  const { denyPaths = [], fixedResponses = [] } = settings;
+  const snippet = serverSnippetOf(instance, settings);
   const locations = deniedPaths(snippet?.locations ?? []);
   const own = deniedPaths([...denyPaths, ...fixedResponses]);
-  const all = [...own, ...(isUnknown || (snippet?.reply && isRefusal(snippet.reply)) ? [EVERY_PATH] : locations)];
+  const all = [...own, ...(snippet?.reply && isRefusal(snippet.reply) ? [EVERY_PATH] : locations)];
   if (all.length === 0) return;
 
   const { shared } = instance;
@@ -46,7 +44,8 @@ export function warnAboutOpenPaths(instance: IngressInstance, plan: IngressPlan,
       if (comparisons > MAX_COMPARISONS || warnings === MAX_WARNINGS) {
         return warn(instance, 'DeniedPathOpen', `more Ingresses may serve the denied paths, for example on ${host}`);
       }
-      const paths = theirs.map((route) => routeMatch(route, isRegex));
+      const isTheirsRegex = usesRegex(instance, rank, host);
+      const paths = theirs.map((route) => routeMatch(route, isTheirsRegex));
       if (other.fallback !== null) paths.push(DEFAULT_BACKEND);
       const inherits = isInForce && other.nginx && !isOtherNamespace(instance, rank);
       const open = (inherits ? own : all).find((denied) => takes(paths, denied, covering.get(denied)));

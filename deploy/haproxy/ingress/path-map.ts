@@ -6,7 +6,7 @@ import { type Instance, type PlanReader, warn } from '../common/instance.js';
 import { enforcesOwnership } from '../host-ownership/settings.js';
 import { backendNameAt, routeKey } from './claims.js';
 import { aliasLostTo, hostRedirects } from './host-aliases.js';
-import { defaultHosts, regexOwner } from './route-patterns.js';
+import { defaultHosts, regexOwner, usesRegex } from './route-patterns.js';
 import { looksLikePattern, warnAboutLiteralPath } from './rules.js';
 import type { IngressPlan } from './types.js';
 
@@ -24,14 +24,19 @@ export function pathEntries(instance: Reader, plan: IngressPlan | undefined): Pa
   const entries = [];
   for (const { host, routes } of [...plan.hosts, ...(plan.challenges ?? [])]) {
     if (host !== '*') warnAboutOtherNamespaces(instance, host);
+    const isRegex = usesRegex(instance, plan.rank, host);
+    const other = instance.extraContext.migrationReport && plan.nginx && !isRegex && regexOwner(instance, host);
+    if (other) {
+      const message = `the paths of ${host} stay literal; in ingress-nginx, ${ownerOf(other)} makes them regular expressions`;
+      warn(instance, 'PathsStayLiteral', message);
+    }
     for (const route of routes) {
-      if (route.regex && looksLikePattern(route.regex) && !regexOwner(instance, host))
-        warnAboutLiteralPath(instance, route.regex);
+      if (route.regex && looksLikePattern(route.regex) && !isRegex) warnAboutLiteralPath(instance, route.regex);
       const key = routeKey(host, route);
       const title = host + (route.exact || route.needsSlash ? route.path : route.path.replace(/(?<=.)\/$/, ''));
       const lostTo = reportLoss(instance, plan, title, winnerOf(instance.shared, 'routing', 'route', key));
       // The host's table has the route. Its key would also take the path without the slash.
-      if (!lostTo && route.needsSlash && !route.exact && regexOwner(instance, host)) continue;
+      if (!lostTo && isRegex && !route.exact && /.\/$/.test(route.regex ?? '')) continue;
       entries.push({ key, title, backend: backendNameAt(plan, route.backend), lostTo });
     }
   }

@@ -72,6 +72,7 @@ export function publishIngress(instance: IngressInstance): void {
     shared.publish(hostCell(host), rank, rank);
     if (!routes.some(({ regex }) => useRegex || (rewriteTarget && rewriteTarget !== regex))) continue;
     shared.publish('regex-host', host, rank, byAge);
+    shared.publish('regex-host', `${instance.renderSubject.namespace} ${host}`, rank, byAge);
     plan.regex = true;
   }
   shared.publish('plan', objectKey(instance), plan);

@@ -8,8 +8,9 @@ import { winnerOf } from '../common/cells.js';
 import { ownerOf } from '../common/claims.js';
 import type { PlanReader } from '../common/instance.js';
 import { literalPrefix, MATCH_LIMIT } from '../common/regex.js';
-import { backendNameAt, hostCell, routeKey } from './claims.js';
-import { actsAsRegex, inRegexOrder, regexOwner, routePattern, tieBreaker } from './route-patterns.js';
+import { backendNameAt, hostCell } from './claims.js';
+import { activeRoutes, inRegexOrder, namespaceOf, prefixesOf, regexOwner, routePattern } from './route-patterns.js';
+import { unroutedBackendOf } from './server-snippets.js';
 import type { IngressPlan, PathRule } from './types.js';
 
 interface Row {
@@ -26,7 +27,6 @@ interface Table {
 
 type TableReader = Pick<PlanReader, 'shared'> & Partial<PlanReader>;
 
-const PREFIX_TEST = /^(\/[\w/~-]*?)(\((?:\?:)?(?:\/\|\$|\$\|\/)\))?(?:(?:\/\?)?(?:\(\.\*\)|\.\*)\$?|\(\/\.\*\)\?)?$/;
 const MAX_EXPRESSIONS = 100;
 // HAProxy splits a map line that exceeds its buffer.
 const MAX_LINE_LENGTH = 8000;
@@ -71,9 +71,11 @@ function lineWriter(host: string): (row: Row) => { key: string; backend: string 
   const start = `${MATCH_LIMIT}^${host.replace(/[.*]/g, '\\$&')}(?=/)`;
   const backtracking: Row[] = [];
   return (row: Row) => {
-    // A client can make an expression exceed the match limit. That must not lead it to an Ingress with other access
-    // rules, so this line repeats such expressions and fails with them.
-    const earlier = backtracking.filter((one) => one.rank !== row.rank && overlap(one, row));
+    // A client can make an expression exceed the match limit. That must not lead it to another Ingress of the namespace,
+    // with other access rules, so this line repeats such expressions and fails with them.
+    const earlier = backtracking.filter(
+      (one) => one.rank !== row.rank && namespaceOf(one.rank) === namespaceOf(row.rank) && overlap(one, row),
+    );
     const guards = earlier.map(({ route }) => `(?!${routePattern(route)})`).join('');
     if (mayBacktrack(row)) backtracking.push(row);
     return { key: `${start}(?=${routePattern(row.route)})${guards}`, backend: row.backend };
@@ -168,13 +170,12 @@ function tablesOf(instance: TableReader, plan: IngressPlan | undefined): Table[]
 function rowsOf({ shared }: TableReader, host: string): Row[] {
   const rows = shared.selectValues('routing', hostCell(host)).flatMap((rank) => {
     const plan = winnerOf(shared, 'routing', 'plan', ownerOf(rank));
-    return (plan.hosts.find((one) => one.host === host)?.routes ?? [])
-      .filter((route) => !route.exact || actsAsRegex(plan, route))
-      .filter((route) => shared.select('routing', 'route', routeKey(host, route)) === rank)
-      .map((route) => ({
+    return activeRoutes({ shared }, plan, host, plan.hosts.find((one) => one.host === host)?.routes ?? [])
+      .filter(({ route }) => !route.exact || route.regex !== undefined)
+      .map(({ route, tieBreaker }) => ({
         route,
         rank,
-        tieBreaker: tieBreaker(plan, route),
+        tieBreaker,
         backend: backendNameAt(plan, route.backend),
         prefixes: prefixesOf(route),
       }));
@@ -186,15 +187,9 @@ function defaultRows({ shared }: TableReader, host: string): Row[] {
   const rank = host === '*' ? shared.select('routing', 'route', '=*') : shared.select('routing', 'host', host);
   if (rank === undefined) return [];
   const plan = shared.select('routing', 'plan', ownerOf(rank));
-  if (!plan || plan.fallback === null) return [];
-  const route = { backend: plan.fallback, exact: false, path: '/' };
-  return [{ route, rank, backend: backendNameAt(plan, plan.fallback), prefixes: ['/'] }];
-}
-
-/** The lowercase prefixes that are equivalent to a route, if there are any. `$` stands for the end of the path. */
-function prefixesOf({ regex, path }: PathRule): string[] | undefined {
-  if (regex === undefined) return path === '/' ? ['/'] : undefined;
-  const [, prefix, boundary] = PREFIX_TEST.exec(regex.toLowerCase()) ?? [];
-  if (prefix === undefined) return undefined;
-  return boundary ? [`${prefix}/`, `${prefix}$`] : [prefix];
+  if (!plan) return [];
+  const backend = plan.fallback === null ? unroutedBackendOf({ shared }, host) : backendNameAt(plan, plan.fallback);
+  return backend === undefined
+    ? []
+    : [{ route: { backend: 0, exact: false, path: '/' }, rank, backend, prefixes: ['/'] }];
 }

@@ -1,9 +1,14 @@
-// Routes as regular expressions for the decoded path, txn.plain.
+// Routes as regular expressions for the decoded path, txn.plain. What a route matches, and its order among the routes of
+// its namespace, depend only on that namespace. So another namespace can take a request, but cannot move it to other rules.
 import { sortBy } from 'rendergate';
 import type { PathPattern } from '../backend/model.js';
+import { winnerOf } from '../common/cells.js';
+import { ownerOf, type Rank } from '../common/claims.js';
 import type { Instance } from '../common/instance.js';
+import { pathPattern } from '../common/path-match.js';
 import { MATCH_LIMIT, regexGroup } from '../common/regex.js';
-import { isStringPrefix, routeKey } from './claims.js';
+import { hostCell, isStringPrefix, routeKey } from './claims.js';
+import { routeMatch } from './locations.js';
 import type { IngressPlan, PathRule } from './types.js';
 
 export interface RoutePattern extends PathPattern {
@@ -13,20 +18,78 @@ export interface RoutePattern extends PathPattern {
   regex?: string | undefined;
 }
 
-/** The rank of the oldest Ingress that turns on regular expressions for a host, if there is one. */
-export function regexOwner({ shared }: Pick<Instance, 'shared'>, host: string): string | undefined {
+/** A route that takes part in routing. It has `regex` only if it is matched as an expression. */
+export interface ActiveRoute {
+  route: PathRule;
+  tieBreaker: string;
+}
+
+type Reader = Pick<Instance, 'shared'>;
+
+/** Sorts after every other tie breaker. */
+const LAST = '\u0100';
+const PREFIX_TEST = /^(\/[\w/~-]*?)(\((?:\?:)?(?:\/\|\$|\$\|\/)\))?(?:(?:\/\?)?(?:\(\.\*\)|\.\*)\$?|\(\/\.\*\)\?)?$/;
+
+/** The rank of the oldest Ingress of any namespace with regular expressions for a host. It writes the host's table. */
+export function regexOwner({ shared }: Reader, host: string): string | undefined {
   return shared.select('routing', 'regex-host', host);
 }
 
-function literalPattern(route: PathRule): string {
-  const escaped = route.path.replaceAll('.', '\\.').replaceAll('%', '\\x');
-  if (route.exact) return `${escaped}\\z`;
-  return route.needsSlash || isStringPrefix(route) ? escaped : `${escaped.slice(0, -1)}(?:/|\\z)`;
+/** Whether an Ingress in the namespace of this rank turns on regular expressions for a host. */
+export function usesRegex({ shared }: Reader, rank: Rank, host: string): boolean {
+  return shared.select('routing', 'regex-host', `${namespaceOf(rank)} ${host}`) !== undefined;
 }
 
-/** The pattern of a route on a host that uses regular expressions. */
-export function routePattern(route: PathRule): string {
-  return route.regex === undefined ? literalPattern(route) : `(?is:${regexGroup(route.regex)})`;
+export function namespaceOf(rank: Rank): string {
+  return rank.split(' ')[1] ?? '';
+}
+
+/**
+ * The routes of a plan that get requests. Beside expressions, a route that lost its claim to another namespace stays:
+ * the winner can match less, and the rest must not reach a broader route of the loser's namespace.
+ */
+export function activeRoutes(instance: Reader, plan: IngressPlan, host: string, routes: PathRule[]): ActiveRoute[] {
+  const hasTable = regexOwner(instance, host) !== undefined;
+  const isRegex = hasTable && usesRegex(instance, plan.rank, host);
+  let olderKeys: Set<string> | undefined;
+  return routes.flatMap((given) => {
+    const { regex, ...literal } = given;
+    const route: PathRule = regex !== undefined && isRegex && actsAsRegex(plan, given) ? given : literal;
+    const key = routeKey(host, route);
+    const winner = winnerOf(instance.shared, 'routing', 'route', key);
+    if (winner === plan.rank) return [{ route, tieBreaker: tieBreaker(plan, route) }];
+    if (!hasTable || namespaceOf(winner) === namespaceOf(plan.rank)) return [];
+    if (route.exact && route.regex === undefined) return [];
+    olderKeys ??= olderKeysOf(instance, plan.rank, host);
+    return olderKeys.has(key) ? [] : [{ route, tieBreaker: isRegex ? tieBreaker(plan, route) : LAST + plan.rank }];
+  });
+}
+
+/** The claims of the older Ingresses in the same namespace. */
+function olderKeysOf({ shared }: Reader, rank: Rank, host: string): Set<string> {
+  const routes = shared
+    .selectValues('routing', hostCell(host))
+    .filter((other) => other < rank && namespaceOf(other) === namespaceOf(rank))
+    .flatMap((other) => winnerOf(shared, 'routing', 'plan', ownerOf(other)).hosts)
+    .flatMap((rule) => (rule.host === host ? rule.routes : []));
+  return new Set(routes.map((route) => routeKey(host, route)));
+}
+
+function literalPattern(route: PathRule): string {
+  return pathPattern(routeMatch(route, false));
+}
+
+/** The pattern of a route in a host's table. As in paths.map, /docs/ takes /docs unless that has an exact entry. */
+export function routePattern({ regex, backend, exact, path }: PathRule): string {
+  return regex === undefined ? literalPattern({ backend, exact, path }) : `(?is:${regexGroup(regex)})`;
+}
+
+/** The lowercase prefixes that are equivalent to a route, if there are any. `$` stands for the end of the path. */
+export function prefixesOf({ regex, path }: PathRule): string[] | undefined {
+  if (regex === undefined) return path === '/' ? ['/'] : undefined;
+  const [, prefix, boundary] = PREFIX_TEST.exec(regex.toLowerCase()) ?? [];
+  if (prefix === undefined) return undefined;
+  return boundary ? [`${prefix}/`, `${prefix}$`] : [prefix];
 }
 
 /** Longer routes are tried first. A string prefix comes after the prefix of whole elements with the same path. */
@@ -38,14 +101,14 @@ export function routeLength(route: PathRule): number {
  * Orders routes of one length. ingress-nginx sorts its paths in descending order, so that /docs comes before /(.*).
  * They follow the routes of other classes, which are ordered by age.
  */
-export function tieBreaker({ nginx, rank }: Pick<IngressPlan, 'nginx' | 'rank'>, { regex }: PathRule): string {
+function tieBreaker({ nginx, rank }: Pick<IngressPlan, 'nginx' | 'rank'>, { regex }: PathRule): string {
   if (!nginx || regex === undefined) return rank;
   const inverted = regex.replace(/[^]/g, (one) => String.fromCharCode(0xff - Math.min(one.charCodeAt(0), 0x7f)));
   return `${inverted} ${rank}`;
 }
 
 /** Whether a route is an expression on a host that uses them. In ingress-nginx, the prefix "/" hides that of an Exact "/". */
-export function actsAsRegex({ nginx }: Pick<IngressPlan, 'nginx'>, { exact, regex }: PathRule): boolean {
+function actsAsRegex({ nginx }: Pick<IngressPlan, 'nginx'>, { exact, regex }: PathRule): boolean {
   return regex !== undefined && !(nginx && exact && regex === '/');
 }
 
@@ -66,11 +129,11 @@ export function routesTo(instance: Pick<Instance, 'shared'>, plan: IngressPlan, 
       pattern,
       regex: route.regex,
     });
-    const usesRegex = regexOwner(instance, host) !== undefined;
-    const others = own.filter((route) => !route.exact || (usesRegex && actsAsRegex(plan, route)));
+    const isRegex = usesRegex(instance, plan.rank, host);
+    const others = own.filter((route) => !route.exact || (isRegex && actsAsRegex(plan, route)));
     return [
       ...own.filter(({ exact }) => exact).map((route) => match(route, literalPattern(route))),
-      ...(usesRegex
+      ...(isRegex
         ? inRegexOrder(others.map((route) => ({ route, tieBreaker: tieBreaker(plan, route) }))).map(({ route }) =>
             match(route, routePattern(route)),
           )

@@ -2,11 +2,12 @@
 // namespace, so that it cannot change another tenant's responses.
 import { identifier, sha256, toJson } from 'rendergate';
 import type { Settings } from '../annotations/read.js';
-import type { Snippet } from '../annotations/snippets/directives.js';
+import { emptyBlock, type Snippet } from '../annotations/snippets/directives.js';
+import { NGINX_PREFIX } from '../annotations/table.js';
 import { winnerOf } from '../common/cells.js';
-import { isOtherNamespace, ownerOf, type Rank } from '../common/claims.js';
+import { ownerOf, type Rank } from '../common/claims.js';
 import { objectKey, type PlanReader } from '../common/instance.js';
-import { defaultHosts, regexOwner } from './route-patterns.js';
+import { defaultHosts, namespaceOf } from './route-patterns.js';
 import type { IngressInstance, IngressPlan, IngressRules } from './types.js';
 
 type Reader = Pick<PlanReader, 'renderSubject' | 'shared'>;
@@ -15,17 +16,28 @@ export interface ServerSnippetClaim {
   rank: Rank;
   /** Equal snippets have the same digest. */
   digest: string;
+  /** The snippet is not understood. */
+  isUnknown?: true;
+}
+
+/** A snippet that is not understood can restrict any path of its hosts, so it refuses them all. */
+export function serverSnippetOf({ item }: IngressInstance, settings: Settings): Snippet | undefined {
+  const given = String(item.metadata.annotations?.[`${NGINX_PREFIX}server-snippet`] ?? '').trim();
+  const isRejected = settings.nginx && given !== '' && !('serverSnippet' in settings);
+  return isRejected ? { ...emptyBlock(), locations: [], reply: { status: 403 } } : settings.serverSnippet;
 }
 
 export function publishServerSnippet(
   instance: IngressInstance,
-  { serverSnippet }: Settings,
+  settings: Settings,
   rules: IngressRules,
   rank: Rank,
 ): void {
+  const serverSnippet = serverSnippetOf(instance, settings);
   if (!serverSnippet) return;
   const { shared, renderSubject } = instance;
-  const claim = { rank, digest: digestOf(serverSnippet) };
+  const claim: ServerSnippetClaim = { rank, digest: digestOf(serverSnippet) };
+  if (!settings.serverSnippet) claim.isUnknown = true;
   shared.publish('server-snippet', objectKey(instance), serverSnippet);
   for (const host of hostsOf(rules))
     shared.publish('server-snippet-host', `${renderSubject.namespace} ${host}`, claim, { rank });
@@ -44,41 +56,46 @@ export function claimOf({ shared, renderSubject }: Reader, host: string): Server
   return shared.select('routing', 'server-snippet-host', `${renderSubject.namespace} ${host}`);
 }
 
-export function snippetOf({ shared }: Reader, { rank }: ServerSnippetClaim): Snippet {
+export function snippetOf({ shared }: Pick<Reader, 'shared'>, { rank }: ServerSnippetClaim): Snippet {
   return winnerOf(shared, 'routing', 'server-snippet', ownerOf(rank));
 }
 
-/** Another namespace's expressions do not count, or it could change which location applies. */
-export function usesRegex(instance: Reader, host: string): boolean {
-  const owner = regexOwner(instance, host);
-  return owner !== undefined && !isOtherNamespace(instance, owner);
+/**
+ * The rank of the Ingress whose server-snippet also answers the requests that match no path. Like a default backend,
+ * that needs the host's oldest Ingress to be in the namespace.
+ */
+function unroutedRank({ shared }: Pick<Reader, 'shared'>, host: string): Rank | undefined {
+  const oldest = shared.select('routing', 'host', host);
+  const claim = oldest && shared.select('routing', 'server-snippet-host', `${namespaceOf(oldest)} ${host}`);
+  if (!claim || claim.isUnknown) return undefined;
+  const planOf = (rank: Rank): IngressPlan => winnerOf(shared, 'routing', 'plan', ownerOf(rank));
+  const { reply, locations } = snippetOf({ shared }, claim);
+  const { routes = [] } = planOf(claim.rank).hosts.find((one) => one.host === host) ?? {};
+  if ((!reply && locations.length === 0) || routes.some(({ exact, path }) => !exact && path === '/')) return undefined;
+  // The backend for these requests does not verify clients.
+  return planOf(oldest).fallback !== null || shared.select('routing', 'client-auth', host) ? undefined : claim.rank;
 }
 
-/**
- * The hosts on which the server-snippet of this Ingress also answers the requests that match no path. Like a default
- * backend, that needs the host's oldest Ingress to be in the namespace.
- */
+/** The hosts on which the server-snippet of this Ingress answers the requests that match no path. */
 export function unroutedHosts(instance: Reader, plan: IngressPlan | undefined): string[] {
   if (!plan?.nginx) return [];
-  const { shared } = instance;
-  return plan.hosts.flatMap(({ host, routes }) => {
-    const claim = host === '*' ? undefined : claimOf(instance, host);
-    if (claim?.rank !== plan.rank || routes.some(({ exact, path }) => !exact && path === '/')) return [];
-    const { reply, locations } = snippetOf(instance, claim);
-    const oldest = winnerOf(shared, 'routing', 'host', host);
-    if ((!reply && locations.length === 0) || isOtherNamespace(instance, oldest)) return [];
-    const hasDefault = winnerOf(shared, 'routing', 'plan', ownerOf(oldest)).fallback !== null;
-    // The backend for these requests does not verify clients.
-    return hasDefault || shared.select('routing', 'client-auth', host) ? [] : [host];
-  });
+  return plan.hosts
+    .map(({ host }) => host)
+    .filter((host) => claimOf(instance, host)?.rank === plan.rank && unroutedRank(instance, host) === plan.rank);
+}
+
+export function unroutedBackendOf(instance: Pick<Reader, 'shared'>, host: string): string | undefined {
+  const rank = unroutedRank(instance, host);
+  return rank && unroutedBackend(rank);
 }
 
 /** Identifiers never contain ":", so no Service port has this name. */
-export function unroutedBackend({ renderSubject }: Pick<Reader, 'renderSubject'>): string {
-  return `snippet:${identifier(renderSubject.namespace, renderSubject.name)}`;
+export function unroutedBackend(rank: Rank): string {
+  return `snippet:${identifier(...ownerOf(rank).split('/'))}`;
 }
 
 /** Entries of paths.map. */
 export function unroutedEntries(instance: Reader, plan: IngressPlan | undefined): { key: string; backend: string }[] {
-  return unroutedHosts(instance, plan).map((host) => ({ key: `=${host}`, backend: unroutedBackend(instance) }));
+  if (!plan) return [];
+  return unroutedHosts(instance, plan).map((host) => ({ key: `=${host}`, backend: unroutedBackend(plan.rank) }));
 }

@@ -2,10 +2,12 @@
 import type { Settings } from '../annotations/read.js';
 import type { Snippet } from '../annotations/snippets/directives.js';
 import { NGINX_PREFIX } from '../annotations/table.js';
-import { pathTitle } from '../backend/fixed-responses.js';
+import { denialsAfterRewrite, isDenial } from '../backend/denials.js';
+import type { Policy } from '../backend/model.js';
 import { warn } from '../common/instance.js';
+import { type PathMatch, pathTitle } from '../common/path-match.js';
 import { mayOverlap, routeMatch } from './locations.js';
-import { regexOwner } from './route-patterns.js';
+import { usesRegex } from './route-patterns.js';
 import type { IngressInstance, IngressPlan } from './types.js';
 
 /** @param servers The server-snippet of each host. */
@@ -14,6 +16,7 @@ export function reportDifferences(
   plan: IngressPlan,
   { configurationSnippet: configuration, authUrl }: Settings,
   servers: Map<string, { snippet: Snippet }>,
+  policies: Policy[],
 ): void {
   const differences = new Set<string>();
   const add = (name: string, message: string): unknown => differences.add(`${NGINX_PREFIX}${name}: ${message}`);
@@ -25,7 +28,7 @@ export function reportDifferences(
     if (removesServer(server)) add('server-snippet', clearsServer);
     if (authUrl && server.added.length > 0 && !configuration?.added.length)
       add('server-snippet', 'add_header applies; ingress-nginx drops it on paths with auth-url');
-    const isRegex = regexOwner(instance, host) !== undefined;
+    const isRegex = usesRegex(instance, plan.rank, host);
     const paths = routes.map((route) => routeMatch(route, isRegex));
     for (const { path, skipsRegex } of server.locations) {
       const title = pathTitle(path);
@@ -37,6 +40,17 @@ export function reportDifferences(
       const exact = paths.find(({ type, value }) => type === 'elements' && text && value.slice(0, -1).includes(text));
       if (exact) add('server-snippet', `${title} also applies to ${exact.value.slice(0, -1)}, which NGINX forwards`);
     }
+  }
+  const sources = [configuration, ...[...servers.values()].map(({ snippet }) => snippet)];
+  const locations = sources.flatMap((snippet) => snippet?.locations ?? []);
+  const name = configuration?.locations.length ? 'configuration-snippet' : 'server-snippet';
+  for (const { path } of locations) {
+    const isSame = (denial: { path: PathMatch }): boolean => denial.path.value === path.value;
+    const denials = policies.flatMap(({ fixedResponses = [] }) => fixedResponses.filter(isDenial).filter(isSame));
+    if (!path.ignoresCase && denials.some((denial) => denial.path.ignoresCase))
+      add(name, `the denial of ${pathTitle(path)} ignores case, as the paths do`);
+    if (policies.flatMap(denialsAfterRewrite).some(isSame))
+      add(name, `the denial of ${pathTitle(path)} also applies to the rewritten path`);
   }
   for (const message of differences) warn(instance, 'AnnotationDiffers', message);
 }

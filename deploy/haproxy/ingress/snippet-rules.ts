@@ -3,8 +3,9 @@ import { type Formatter, headerChanges, type MessageRules, responseOf } from '..
 import type { Block, Snippet } from '../annotations/snippets/directives.js';
 import type { Reply } from '../annotations/values/fixed-responses.js';
 import type { HeaderEdit } from '../annotations/values/headers.js';
-import type { FixedResponse, PathMatch } from '../backend/fixed-responses.js';
+import type { FixedResponse } from '../backend/fixed-responses.js';
 import type { HeaderChange } from '../backend/model.js';
+import type { PathMatch } from '../common/path-match.js';
 import { inMatchOrder, shadowing } from './locations.js';
 
 export interface HostSnippets {

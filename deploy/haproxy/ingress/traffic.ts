@@ -8,7 +8,7 @@ import { isChallengePath } from './acme.js';
 import { backendNameAt, isStringPrefix, routeKey } from './claims.js';
 import { servedAliases } from './host-aliases.js';
 import { matchOf } from './path-types.js';
-import { actsAsRegex, defaultHosts, regexOwner, tieBreaker } from './route-patterns.js';
+import { activeRoutes, defaultHosts } from './route-patterns.js';
 import { ADD_SLASH, slashEntries } from './trailing-slash.js';
 import { unroutedBackend, unroutedHosts } from './server-snippets.js';
 import type { IngressInstance, IngressPlan, PathRule } from './types.js';
@@ -36,7 +36,7 @@ export function declareIngress(instance: Reader, plan: IngressPlan | undefined):
       traffic.route(defaultRoute(host, backendNameAt(plan, plan.fallback ?? 0), 'spec.defaultBackend'));
   }
   for (const host of unroutedHosts(instance, plan))
-    traffic.route(defaultRoute(host, unroutedBackend(instance), 'metadata.annotations'));
+    traffic.route(defaultRoute(host, unroutedBackend(rank), 'metadata.annotations'));
 }
 
 function defaultRoute(host: string, name: string, field: string): TrafficRoute {
@@ -54,9 +54,8 @@ function declarePaths(instance: Reader, plan: IngressPlan, fields: Map<string, s
     const { host, routes } = rule;
     // The frontend finds a challenge by the request's own host, whichever table that has.
     const isChallenge = plan.challenges?.includes(rule) === true;
-    routes.forEach((route, index) => {
+    activeRoutes(instance, plan, host, routes).forEach(({ route, tieBreaker }, index) => {
       const key = routeKey(host, route);
-      if (shared.select('routing', 'route', key) !== plan.rank) return;
       const { path, exact, regex } = route;
       const record = {
         ...{ entryPoint, table: isChallenge && !host.startsWith('*') ? undefined : host, host, path, rank: plan.rank },
@@ -64,10 +63,10 @@ function declarePaths(instance: Reader, plan: IngressPlan, fields: Map<string, s
         backends: [{ name: backendNameAt(plan, route.backend) }],
         isExpected: isChallengePath(path) || undefined,
       };
-      const isRegex = regex !== undefined && actsAsRegex(plan, route) && regexOwner(instance, host) !== undefined;
-      if (exact || !isRegex) traffic.route({ ...record, pathType: pathTypeOf(route) });
-      if (!isRegex) return;
-      const rank = `${tieBreaker(plan, route)} ${String(index).padStart(5, '0')}`;
+      if (regex === undefined) return traffic.route({ ...record, pathType: pathTypeOf(route), rank: tieBreaker });
+      if (exact && shared.select('routing', 'route', key) === plan.rank)
+        traffic.route({ ...record, pathType: 'exact' });
+      const rank = `${tieBreaker} ${String(index).padStart(5, '0')}`;
       traffic.route({ ...record, pathType: 'regex', regex: { source: regex, prefix: literalPrefix(regex) }, rank });
     });
   }

@@ -4,7 +4,7 @@ import { winnerOf } from '../common/cells.js';
 import { ownerOf } from '../common/claims.js';
 import type { PlanReader } from '../common/instance.js';
 import { backendNameAt, isStringPrefix, routeKey } from './claims.js';
-import { regexOwner } from './route-patterns.js';
+import { usesRegex } from './route-patterns.js';
 import type { IngressPlan, PathRule } from './types.js';
 
 /** haproxy.cfg always has this backend, so a new redirect needs no reload. */
@@ -30,14 +30,17 @@ export function slashEntries(instance: Reader, plan: IngressPlan | undefined): S
   if (!plan?.nginx) return [];
   let room = plan.regex ? MAX_LENGTH_BESIDE_TABLES : MAX_LENGTH;
   return plan.hosts
-    .filter(({ host }) => regexOwner(instance, host) === undefined)
+    .filter(({ host }) => !usesRegex(instance, plan.rank, host))
     .flatMap(({ host, routes }) => entriesOfHost(instance, plan, host, routes))
     .filter(({ host, path, backend }) => (room -= host.length + path.length + backend.length + 3) >= 0);
 }
 
 function entriesOfHost({ shared }: Reader, plan: IngressPlan, host: string, routes: PathRule[]): SlashEntry[] {
-  const winner = (path: string, exact = false): string | undefined =>
-    shared.select('routing', 'route', routeKey(host, { exact, path }));
+  // Another namespace's expression has no entries here, whatever its claim.
+  const winner = (path: string, exact = false): string | undefined => {
+    const rank = shared.select('routing', 'route', routeKey(host, { exact, path }));
+    return rank !== undefined && !exact && usesRegex({ shared }, rank, host) ? undefined : rank;
+  };
   const slashPaths = new Map<string, Set<string>>();
   const needsSlash = (path: string): boolean => {
     const rank = winner(path);

@@ -34,7 +34,7 @@ function ofIngress(instance: Instance): Named[] {
   return [
     ...plan.backends.map(({ name, service }) => ({ name, service: { namespace, name: service } })),
     ...hostRedirects(instance, plan).map(({ backend }) => ({ name: backend })),
-    ...(plan.nginx ? [{ name: unroutedBackend(instance) }] : []),
+    ...(plan.nginx ? [{ name: unroutedBackend(plan.rank) }] : []),
   ];
 }
 

@@ -37,7 +37,7 @@ export interface Snippets {
   'backend-proxy-headers': undefined;
   'backend-https': Https;
   'backend-client-certificate': { rules: ClientCertificateRule[] };
-  'backend-fixed-responses': { responses: FixedResponse[] };
+  'backend-fixed-responses': { responses: FixedResponse[]; afterRewrite?: { firstIndex: number } };
   'backend-source-ranges': SourceRanges;
   'backend-connection-ranges': SourceRanges;
   'backend-cors': Cors;

@@ -105,7 +105,12 @@ function matchingAnnotations({ metadata }: KubernetesObject, all: boolean): obje
   const entries = Object.entries(metadata.annotations ?? {});
   // rewrite-target turns the paths into regular expressions too.
   const regex = entries.filter(([key]) => all && key.endsWith('/rewrite-target'));
+  // The snippet can be what is at fault, but it also restricts the namespace's other Ingresses on the host.
+  const snippets = entries.filter(
+    ([key, value]) => !all && key.endsWith('/server-snippet') && String(value ?? '').trim(),
+  );
   return Object.fromEntries([
+    ...snippets.map(([key]) => [key, 'return 403;'] as const),
     ...entries.filter(([key]) => kept.test(key)),
     ...regex.map(([key]) => [key.replace(/rewrite-target$/, 'use-regex'), 'true'] as const),
   ]);

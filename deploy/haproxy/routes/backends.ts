@@ -3,6 +3,7 @@ import { accessPolicyOf } from '../annotations/access-policy.js';
 import { formatterOf, messageRulesOf } from '../annotations/message-rules.js';
 import { backendCopies } from '../backend-tls/identities.js';
 import { routeUpstream } from '../backend-tls/upstream.js';
+import { withRouteCase } from '../backend/denials.js';
 import type { Backend, Cors, NameList, Policy, Rewrite } from '../backend/model.js';
 import { serverBudget } from '../backend/server-budget.js';
 import { serversOf } from '../backend/servers.js';
@@ -19,9 +20,13 @@ export function routeBackends(instance: Instance): Backend[] {
   const plan = routePlanOf(instance);
   if (!plan) return [];
   const settings = plan.blocked ? undefined : routeSettings(instance);
+  const ignoresCase = plan.rules.some(({ matches }) => matches.some(({ regex }) => regex?.source.includes('(?i)')));
   const access = settings && {
     ...accessPolicyOf(instance, settings),
-    fixedResponses: messageRulesOf(settings, formatterOf(instance.renderSubject)).fixedResponses,
+    fixedResponses: withRouteCase(
+      messageRulesOf(settings, formatterOf(instance.renderSubject)).fixedResponses,
+      ignoresCase,
+    ),
   };
   const budget = serverBudget(instance);
   const backends = backendCopies(plan).map(({ name, service, filters = {}, identity }): Backend => {

@@ -18,6 +18,8 @@ export interface AccessRule {
   readonly sources?: 'allow' | 'deny' | undefined;
   /** The answer to a refused client. Without it, the TLS handshake fails. */
   readonly status?: number | undefined;
+  /** As in `Action`. */
+  readonly pathRegex?: string | undefined;
 }
 
 /** A redirect, a rewrite, or a refusal that does not depend on the client. */
@@ -26,10 +28,14 @@ export interface Action {
   readonly description: string;
   /** Set if it answers the request. */
   readonly status?: number | undefined;
+  /** It answers before the access rules. */
+  readonly isPublic?: boolean | undefined;
   /** These restrict it to some requests. A host can be a wildcard for one label. */
   readonly scheme?: Scheme | undefined;
   readonly hosts?: readonly string[] | undefined;
   readonly path?: string | undefined;
+  /** A regular expression for the whole decoded path. */
+  readonly pathRegex?: string | undefined;
   /** A regular expression for "METHOD TARGET". The action skips the requests that match. */
   readonly except?: string | undefined;
 }

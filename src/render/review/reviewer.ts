@@ -19,6 +19,7 @@ import type { RenderState } from '../session/render-state.js';
 import { runBounded, TimedOut } from '../worker/run-bounded.js';
 import { sameAnswer } from './same-answer.js';
 import { compareServedTraffic } from '../traffic/compare.js';
+import { shadowWarnings } from '../traffic/shadowed-routes.js';
 import { trafficWarnings } from '../traffic/warnings.js';
 import { RenderFailure } from '../stages/template-fault.js';
 
@@ -208,7 +209,12 @@ export class Reviewer {
     // A deletion is never denied. Its author gets the Events as warnings.
     const denials = change.text === undefined ? [] : denialsOf(session, change, traffic);
     if (denials.length > 0) throw new RenderFailure(denials);
-    return { ...done, raw: done.raw || review.raw, trafficWarnings: trafficWarnings(config, traffic) };
+    const shadowed = shadowWarnings(config, review.parent.traffic, session.traffic);
+    return {
+      ...done,
+      raw: done.raw || review.raw,
+      trafficWarnings: [...trafficWarnings(config, traffic), ...shadowed],
+    };
   }
 
   #overlaid(review: OpenReview): RenderSession {

@@ -1,5 +1,6 @@
 import { BlockList, isIPv6 } from 'node:net';
 import type { AccessRule, Answer } from '../protocol/traffic.js';
+import { answersAll } from './answer.js';
 
 /**
  * The access rules that no longer protect some requests. On one route, editing a rule is an ordinary change. Another route's
@@ -15,10 +16,7 @@ export function lostRules(before: Answer, after: Answer, isSameRoute: boolean): 
 
 /** A Service that is missing counts, because creating it causes no warning. */
 function forwards({ backends, actions, failure }: Answer): boolean {
-  const redirects = actions.some(
-    ({ status, scheme, path, except }) => status !== undefined && (scheme ?? path ?? except) === undefined,
-  );
-  return !redirects && failure?.status !== 403 && backends.some(({ service }) => service !== undefined);
+  return !actions.some(answersAll) && failure?.status !== 403 && backends.some(({ service }) => service !== undefined);
 }
 
 function isAsStrict(rule: AccessRule, other: AccessRule): boolean {

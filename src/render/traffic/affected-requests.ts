@@ -90,16 +90,22 @@ function* overlaps(router: Router, route: Route): Generator<Requests> {
     if (isLower(other) && router.coversPath(other.record, record))
       yield* intersection(router, record, other.record, record);
   }
-  if (pathType === 'exact' || (pathType === 'regex' && regex?.isWhole !== true)) return;
+  if (pathType === 'exact') return;
+  // The index respects case, and an expression for the start of a path does not.
+  const ignoresCase = regex !== undefined && regex.isWhole !== true;
+  const start = ignoresCase ? '' : path.replace(/\/$/, '');
   // On the same host, the routes below the path usually take precedence.
   const mayPrecedeThem = regex !== undefined || precedenceHost !== '*';
   for (const pattern of [...patternsOf(host)].slice(mayPrecedeThem ? 0 : 1)) {
-    const below = scan(router.index, 'route', [entryPoint, table, reversed(pattern)], path.replace(/\/$/, ''));
+    const below = scan(router.index, 'route', [entryPoint, table, reversed(pattern)], start);
     router.spend(below.length);
     for (const { record: other } of below.filter(isLower)) {
       if (regex === undefined || other.pathType !== 'prefix') {
         if (router.coversPath(record, other)) yield* intersection(router, record, other, other);
-      } else if (other.path.startsWith(regex.prefix) && router.reaches(regex, other.path)) {
+      } else if (
+        (ignoresCase ? other.path.toLowerCase() : other.path).startsWith(regex.prefix) &&
+        router.reaches(regex, other.path)
+      ) {
         const within = { ...record, path: other.path, regex: { ...regex, prefix: other.path } };
         yield* intersection(router, record, other, within);
       }

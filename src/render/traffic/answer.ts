@@ -57,13 +57,20 @@ export function answerOf(
     match: matchOf(record),
     certificate: router.certificate(requests.entryPoint, requests.host),
     access: [...(listener?.record.access ?? []), ...rules<AccessRule>(({ access }) => access)],
-    actions: rules<Action>(({ actions }) => actions).filter(
-      ({ path }) => path === undefined || router.coversPath(requests, { ...requests, ...exactly(path) }),
-    ),
+    actions: rules<Action>(({ actions = [] }) =>
+      actions.flatMap(({ skipsDefaultRoute, ...action }) =>
+        skipsDefaultRoute === true && record.pathType === 'default' ? [] : [action],
+      ),
+    ).filter(({ path }) => path === undefined || router.coversPath(requests, { ...requests, ...exactly(path) })),
     backends,
     canary: canaryOf(router, route),
     failure: backends.find(({ failure }) => failure !== undefined)?.failure,
   };
+}
+
+/** Whether an action answers all requests of its route. */
+export function answersAll({ status, scheme, path, pathRegex, except }: Action): boolean {
+  return status !== undefined && (scheme ?? path ?? pathRegex ?? except) === undefined;
 }
 
 function exactly(path: string): Pick<Requests, 'path' | 'pathType' | 'regex'> {

@@ -6,6 +6,8 @@ const MAX_STEPS = 3_000;
 /** Matches from a position, and then calls what follows. */
 type Matcher = (at: number, next: (at: number) => boolean) => boolean;
 
+type Rest = 'none' | 'some' | 'any';
+
 class TooManySteps extends Error {}
 class EndOfText extends Error {}
 
@@ -21,7 +23,8 @@ export class BoundedRegex {
   steps = 0;
   readonly #matcher: Matcher;
   #text = '';
-  #isPartial = false;
+  /** How the text may go on: not at all, in some way that matches, or in any way. */
+  #rest: Rest = 'none';
   /** The offset in the source before which case is ignored. */
   #ignoresCaseUntil: number;
 
@@ -31,9 +34,9 @@ export class BoundedRegex {
     private readonly isWhole = false,
   ) {
     this.#ignoresCaseUntil = isWhole ? 0 : Infinity;
-    const marked = source.replace(/\\.|\[(?:\\.|[^\]\\])*\]|\(\?i\)/gs, (part) =>
-      part === '(?i)' ? IGNORE_CASE : part,
-    );
+    // After ".*", an anchor at the end always matches.
+    const open = isWhole ? source : source.replace(/(?<!\\)(\.\*\)?)\$$/, '$1');
+    const marked = open.replace(/\\.|\[(?:\\.|[^\]\\])*\]|\(\?i\)/gs, (part) => (part === '(?i)' ? IGNORE_CASE : part));
     try {
       this.#matcher = this.#either(new RegExpParser().parsePattern(marked));
     } catch {
@@ -42,16 +45,21 @@ export class BoundedRegex {
   }
 
   test(text: string): boolean {
-    return this.#run(text, false);
+    return this.#run(text, 'none');
   }
 
   /** Whether a longer text with this start may match. */
   mayContinue(text: string): boolean {
-    return this.#run(text, true);
+    return this.#run(text, 'some');
   }
 
-  #run(text: string, isPartial: boolean): boolean {
-    [this.#text, this.#isPartial, this.steps] = [text, isPartial, 0];
+  /** Whether every text with this start matches. In doubt, it does not. */
+  mustContinue(text: string): boolean {
+    return !this.isWhole && this.#run(text, 'any');
+  }
+
+  #run(text: string, rest: Rest): boolean {
+    [this.#text, this.#rest, this.steps] = [text, rest, 0];
     try {
       return this.#matcher(0, (end) => !this.isWhole || end === text.length);
     } catch (error) {
@@ -87,7 +95,7 @@ export class BoundedRegex {
         return (at, next) => next(at);
       }
       const ahead = this.#either(element);
-      return (at, next) => ahead(at, () => true) !== element.negate && next(at);
+      return (at, next) => this.#rest !== 'any' && ahead(at, () => true) !== element.negate && next(at);
     }
     if (element.type === 'Assertion' && element.kind === 'lookbehind') throw new SyntaxError('not supported');
     const width = element.type === 'Assertion' ? 0 : 1;
@@ -99,7 +107,8 @@ export class BoundedRegex {
   #single({ type, raw, start }: AST.Element): (at: number) => boolean {
     const regex = new RegExp(raw, start < this.#ignoresCaseUntil ? 'isy' : 'sy');
     return (at) => {
-      if (this.#isPartial && at === this.#text.length && type !== 'Assertion') throw new EndOfText();
+      if (at === this.#text.length && this.#rest === 'any') return false;
+      if (at === this.#text.length && this.#rest === 'some' && type !== 'Assertion') throw new EndOfText();
       regex.lastIndex = at;
       return regex.test(this.#text);
     };

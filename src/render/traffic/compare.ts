@@ -4,7 +4,7 @@ import type { AccessRule, Answer, ImpactType } from '../protocol/traffic.js';
 import { lostRules } from './access.js';
 import { directRequests, indirectRequests } from './affected-requests.js';
 import { answerOf, type Kinds } from './answer.js';
-import { type Requests, type Resolution, Router, sameMatch, samePath } from './router.js';
+import { byPrecedence, type Requests, type Resolution, Router, sameMatch, samePath } from './router.js';
 import { differencesOf, matchKey, scan, type TrafficIndex } from './traffic-index.js';
 
 export interface Side extends Resolution {
@@ -27,6 +27,18 @@ const MAX_STEPS = 100_000;
 
 class OutOfSteps extends Error {}
 
+/** Ends the work when it has spent its steps. */
+export function withinSteps(work: (spend: (steps: number) => void) => void, limit = MAX_STEPS): void {
+  let stepsLeft = limit;
+  try {
+    work((steps) => {
+      if ((stepsLeft -= steps) < 0) throw new OutOfSteps();
+    });
+  } catch (error) {
+    if (!(error instanceof OutOfSteps)) throw error;
+  }
+}
+
 /** Routes the requests that a change can affect through both renders, so the cost is that of the change. */
 export function compareTraffic(kinds: Kinds, was: TrafficIndex, is: TrafficIndex): readonly TrafficChange[] {
   return compare(kinds, was, is, false);
@@ -40,27 +52,22 @@ export function compareServedTraffic(kinds: Kinds, was: TrafficIndex, is: Traffi
 function compare(kinds: Kinds, was: TrafficIndex, is: TrafficIndex, isServedOnly: boolean): readonly TrafficChange[] {
   if (was === is) return [];
   const differences = differencesOf(was, is);
-  let stepsLeft = isServedOnly ? MAX_STEPS : Infinity;
-  const spend = (steps: number): void => {
-    if ((stepsLeft -= steps) < 0) throw new OutOfSteps();
-  };
-  const [before, after] = [new Router(was, spend), new Router(is, spend)];
   const changes: TrafficChange[] = [];
   const seen = new Set<string>();
-  const visit = (requests: Requests): void => {
-    const resolution = before.resolve(requests);
-    if (isServedOnly && resolution.route === undefined) return;
-    const key = [requests.entryPoint, requests.host, requests.path, matchKey(requests)].join('\0');
-    if (seen.size === seen.add(key).size) return;
-    const change = changeOf(kinds, requests, resolution, before, after);
-    if (change.types.length > 0) changes.push(change);
-  };
-  try {
+  const work = (spend: (steps: number) => void): void => {
+    const [before, after] = [new Router(was, spend), new Router(is, spend)];
+    const visit = (requests: Requests): void => {
+      const resolution = before.resolve(requests);
+      if (isServedOnly && resolution.route === undefined) return;
+      const key = [requests.entryPoint, requests.host, requests.path, matchKey(requests)].join('\0');
+      if (seen.size === seen.add(key).size) return;
+      const change = changeOf(kinds, requests, resolution, before, after);
+      if (change.types.length > 0) changes.push(change);
+    };
     for (const requests of directRequests(differences, before, after)) visit(requests);
     for (const requests of indirectRequests(differences, before, after)) visit(requests);
-  } catch (error) {
-    if (!(error instanceof OutOfSteps)) throw error;
-  }
+  };
+  withinSteps(work, isServedOnly ? MAX_STEPS : Infinity);
   return changes;
 }
 
@@ -109,7 +116,10 @@ function changeOf(kinds: Kinds, requests: Requests, former: Resolution, older: R
   };
   const types = (Object.keys(found) as ImpactType[]).filter((type) => found[type]);
   const isSameClaim = isSameMatch && old.precedenceHost === next.precedenceHost;
-  return { ...change, types, lostRules: lost, isTaken: isKept && isOtherOwner && !isSameClaim };
+  // An expression that is still tried first keeps all that it matches.
+  const isStillFirst =
+    old.regex !== undefined && old.table === next.table && byPrecedence(before.route, after.route) < 0;
+  return { ...change, types, lostRules: lost, isTaken: isKept && isOtherOwner && !isSameClaim && !isStillFirst };
 }
 
 function accessValueCount({ access }: Answer): number {

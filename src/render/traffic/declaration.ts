@@ -76,7 +76,8 @@ export interface BackendRecord {
   readonly service?: string;
   /** `hosts` restricts a rule to the routes with these hosts. */
   readonly access?: readonly (AccessRule & { readonly hosts?: readonly string[] })[];
-  readonly actions?: readonly Action[];
+  /** With `skipsDefaultRoute`, an action applies only to the routes of the other path types. */
+  readonly actions?: readonly (Action & { readonly skipsDefaultRoute?: boolean })[];
   readonly failure?: Failure;
 }
 
@@ -133,7 +134,14 @@ const scheme = oneOf('http', 'https');
 const failure: Type = { 'status?': number, cause: text };
 const conditions: Type = [{ name: text, value: text, 'isRegex?': flag }];
 const access: Type = [
-  { type: text, 'values?': [text], 'sources?': oneOf('allow', 'deny'), 'status?': number, 'hosts?': [text] },
+  {
+    type: text,
+    'values?': [text],
+    'sources?': oneOf('allow', 'deny'),
+    'status?': number,
+    'hosts?': [text],
+    'pathRegex?': text,
+  },
 ];
 const place = {
   entryPoint: key,
@@ -159,7 +167,10 @@ const TYPES: Readonly<Record<TrafficKind, Type>> = {
   backend: {
     ...{ name: key, 'service?': text, 'access?': access, 'failure?': failure },
     'actions?': [
-      { description: text, 'status?': number, 'scheme?': scheme, 'hosts?': [text], 'path?': text, 'except?': text },
+      {
+        ...{ description: text, 'status?': number, 'scheme?': scheme, 'hosts?': [text], 'path?': text },
+        ...{ 'pathRegex?': text, 'except?': text, 'skipsDefaultRoute?': flag, 'isPublic?': flag },
+      },
     ],
   },
   canary: { ...place, service: text, when: text },

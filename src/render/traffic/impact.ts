@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { AccessRule, Answer, Failure, Impact, ImpactReport, ImpactType, Match } from '../protocol/traffic.js';
 import type { NamedObject } from '../protocol/traffic.js';
-import { matchOf } from './answer.js';
+import { answersAll, matchOf } from './answer.js';
 import type { TrafficChange } from './compare.js';
 
 const LISTED_VALUES = 3;
@@ -81,9 +81,7 @@ function onlyIn<T>(list: readonly T[], other: readonly T[]): readonly T[] {
 }
 
 function destinationOf({ backends, actions, canary, failure }: Answer): string {
-  const redirect = actions.find(
-    ({ status, scheme, path, except }) => status !== undefined && (scheme ?? path ?? except) === undefined,
-  );
+  const redirect = actions.find(answersAll);
   if (backends.length === 0 || (redirect && !failure))
     return failure ? failureTitle(failure) : `${redirect?.description}`;
   const total = backends.reduce((sum, { weight }) => sum + weight, 0);

@@ -62,7 +62,7 @@ export class Router {
     const covering = candidates.filter(({ record }) => this.#covers(record, requests)).sort(byPrecedence);
     // A regular expression may match the path that stands for a set of requests, and still leave most of the set to its own route.
     const isOwn = ({ record }: Route): boolean => samePath(record, requests);
-    const isCertain = (route: Route): boolean => route.record.pathType !== 'regex' || isOwn(route);
+    const isCertain = (route: Route): boolean => isOwn(route) || this.#takesAll(route.record, requests);
     const route = requests.pathType !== 'exact' && covering.some(isOwn) ? covering.find(isCertain) : covering[0];
     return { listener, route };
   }
@@ -95,9 +95,23 @@ export class Router {
     if (route.pathType === 'string-prefix') return path.startsWith(route.path);
     if (route.regex === undefined) return `${path}/`.startsWith(route.path);
     if (route.regex.source === requests.regex?.source) return true;
-    const decoded = decodedFor(route.regex, path);
-    if (!decoded.toLowerCase().startsWith(route.regex.prefix.toLowerCase())) return false;
-    return this.#run(route.regex, (regex) => regex.test(decoded));
+    return this.matches(route.regex, path);
+  }
+
+  /** @param path In the form of `pathKey`. */
+  matches(expression: PathRegex, path: string): boolean {
+    const decoded = decodedFor(expression, path);
+    if (!decoded.toLowerCase().startsWith(expression.prefix.toLowerCase())) return false;
+    return this.#run(expression, (regex) => regex.test(decoded));
+  }
+
+  /** Whether a route that covers the sample path of the requests matches all their paths. In doubt, it does not. */
+  #takesAll({ regex: expression }: RouteRecord, { path, pathType, regex: own }: Requests): boolean {
+    if (expression === undefined) return true;
+    const start = decodedFor(expression, own?.prefix ?? path);
+    // A prefix also has the path without its final slash.
+    const bare = pathType === 'prefix' && start !== '/' ? start.slice(0, -1) : undefined;
+    return this.#run(expression, (regex) => regex.mustContinue(start) && (bare === undefined || regex.test(bare)));
   }
 
   /** Whether an expression may match some of the paths of a prefix. */

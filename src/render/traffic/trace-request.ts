@@ -52,8 +52,12 @@ function traceAt(kinds: Kinds, router: Router, entryPoint: string, request: Traf
   }
   if (/%(?![0-9a-f]{2})/i.test(path) || /\/\.\.?(\/|%00|$)/.test(requests.path))
     return refuse({ status: 400, cause: 'the path has an invalid percent-encoding, or an element "." or ".."' });
-  if (answer !== undefined)
-    return { ...trace, answer: { ...answer, actions: answer.actions.filter((action) => applies(action, request)) } };
+  const isOnPath = ({ pathRegex: source }: Pick<Action, 'pathRegex'>): boolean =>
+    source === undefined || router.matches({ source, prefix: '', isWhole: true }, requests.path);
+  if (answer !== undefined) {
+    const actions = answer.actions.filter((action) => applies(action, request) && isOnPath(action));
+    return { ...trace, answer: { ...answer, access: answer.access.filter(isOnPath), actions } };
+  }
   const cause =
     listener === undefined || listener.record.host === '*'
       ? 'no rule matches this host and path'

@@ -130,7 +130,7 @@ function groups(
   return sorted.map(({ words, members }) => ({ members, message: words.join(routesTitle(members)) }));
 }
 
-function capped(messages: readonly string[], rest: string): readonly string[] {
+export function capped(messages: readonly string[], rest: string): readonly string[] {
   if (messages.length <= MAX_LISTED + 1) return messages;
   return [...messages.slice(0, MAX_LISTED), `${messages.length - MAX_LISTED} more ${rest}`];
 }

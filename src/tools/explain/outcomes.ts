@@ -24,7 +24,7 @@ export interface Prediction {
   readonly unevaluated: readonly AccessRule[];
 }
 
-/** Follows the order of a backend's rules: the redirect to HTTPS, access rules, other redirects, and the servers. */
+/** Follows the order of a backend's rules: fixed responses, the redirect to HTTPS, access rules, other redirects, and the servers. */
 export function predict(
   { answer, refusal }: RequestTrace,
   endpoints: ReadonlyMap<string, Endpoints>,
@@ -37,7 +37,7 @@ export function predict(
   const action = answer.actions.find(({ status }) => status !== undefined);
   const type = (action?.status ?? 0) < 400 ? 'redirect' : 'failure';
   const response = action && ({ type, status: action.status, cause: action.description } as const);
-  if (response !== undefined && action?.scheme === 'http') return only(response);
+  if (response !== undefined && (action?.scheme === 'http' || action?.isPublic === true)) return only(response);
   // An access rule that cannot be enforced refuses every client.
   if (answer.backends.every(({ failure }) => failure?.status === 403))
     return only({ type: 'failure', ...answer.failure });

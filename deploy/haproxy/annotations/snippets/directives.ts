@@ -1,7 +1,8 @@
 // Reads a configuration-snippet or a server-snippet into data. A snippet is understood completely or rejected.
 import type { Fault } from 'rendergate';
-import { CLOSE_CONNECTION, type PathMatch } from '../../backend/fixed-responses.js';
+import { CLOSE_CONNECTION } from '../../backend/fixed-responses.js';
 import { quote } from '../../common/fields.js';
+import type { PathMatch } from '../../common/path-match.js';
 import type { ParseContext } from '../types.js';
 import {
   bodyReply,
@@ -149,7 +150,7 @@ function readSnippet(value: string, context: ParseContext, isServer: boolean): S
   return snippet;
 }
 
-function emptyBlock(): Block {
+export function emptyBlock(): Block {
   return { proxy: [], grpc: [], hidden: [], more: [], added: [] };
 }
 

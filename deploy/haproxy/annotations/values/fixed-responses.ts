@@ -1,7 +1,7 @@
 // Paths that the proxy answers itself, from rendergate.dev/deny-paths and fixed-responses or from an NGINX snippet.
 import { pathKey } from 'rendergate';
-import type { PathMatch } from '../../backend/fixed-responses.js';
 import { quote } from '../../common/fields.js';
+import type { PathMatch } from '../../common/path-match.js';
 import { REGEX_SYNTAX, regexProblem } from '../../common/regex.js';
 import type { ParseContext } from '../types.js';
 import { byteLength, parseLines, parseText, type Text } from './headers.js';

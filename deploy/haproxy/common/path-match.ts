@@ -1,0 +1,59 @@
+// How a path matches. Ingress routes, denials, fixed responses and their traffic declarations all use this definition.
+//
+// - A request is compared in normal form: decoded, with "\" as "/", and without ";" parameters and repeated slashes.
+//   `pathKey` gives the same form, percent-encoded, to the paths of objects.
+// - A literal path respects case, and the expression of an Ingress path ignores it.
+// - A denial ignores case wherever its object's routes do (`withRouteCase` in backend/denials.ts).
+import { literalPrefix, regexGroup } from './regex.js';
+
+/** A sample expression for the normal form of the request's present path. It has no value if the encoding is invalid. */
+export const NORMAL_PATH = `"path,url_dec,regsub('[/\\\\\\\\]+',/,g),regsub(;[^/]*,,g),regsub(//+,/,g)"`;
+
+/** `prefix` compares text, and `elements` whole path elements. Only the value of `regex` is not percent-encoded. */
+export interface PathMatch {
+  type: 'exact' | 'prefix' | 'elements' | 'regex';
+  value: string;
+  ignoresCase?: boolean;
+}
+
+/** A PCRE pattern for the start of the normal form. */
+export function pathPattern({ type, value, ignoresCase }: PathMatch): string {
+  const pattern = type === 'regex' ? searchPattern(value) : literalPattern(type, value);
+  return ignoresCase ? `(?:(?i)${pattern})` : pattern;
+}
+
+function literalPattern(type: PathMatch['type'], value: string): string {
+  const escaped = value.replaceAll('.', '\\.').replaceAll('%', '\\x');
+  if (type === 'elements') return `${escaped.replace(/\/$/, '')}(?:/|\\z)`;
+  return type === 'exact' ? `${escaped}\\z` : escaped;
+}
+
+function searchPattern(value: string): string {
+  // A leading ".*" changes no result, but would take quadratic time.
+  const source = value.replace(/^\^?(?:\.\*|\(\.\*\))(?![?*+{])/, '');
+  const isAnchored = source.startsWith('^') && !source.includes('|');
+  return `${isAnchored ? '' : '.*?'}${regexGroup(source)}`;
+}
+
+/** The `pathRegex` of a traffic action. JavaScript writes the end of the text as "$". */
+export function declaredPattern(path: PathMatch, except: PathMatch[]): string {
+  const patternOf = (one: PathMatch): string => pathPattern(one).replace(/\\./g, (two) => (two === '\\z' ? '$' : two));
+  return `${except.map((one) => `(?!${patternOf(one)})`).join('')}${patternOf(path)}.*`;
+}
+
+export function pathTitle({ type, value }: PathMatch): string {
+  return { exact: value, prefix: `${value}*`, elements: value, regex: `the expression ${value}` }[type];
+}
+
+/** Whether a path can match this text, which is in lowercase. In doubt, it can. */
+export function mayContain(path: PathMatch, text: string): boolean {
+  const start = startOf(path);
+  if (path.type === 'exact') return text === start;
+  return path.type === 'elements' && start !== '/' ? `${text}/`.startsWith(`${start}/`) : text.startsWith(start);
+}
+
+/** The text, in lowercase, with which every match starts. */
+export function startOf({ type, value }: PathMatch): string {
+  if (type === 'regex') return (value.startsWith('^') && literalPrefix(value.slice(1))) || '/';
+  return (type === 'elements' ? value.replace(/\/$/, '') : value).toLowerCase() || '/';
+}
