@@ -10,7 +10,7 @@ export interface ReadyParts {
   readonly host: Pick<RenderHost, 'rooted' | 'rendersCold' | 'progress' | 'firstCheckSeconds'>;
   readonly coordinator: Pick<Coordinator, 'problem' | 'quarantined'>;
   readonly audit?: Pick<Audit, 'problem'> | undefined;
-  readonly cluster: Pick<Cluster, 'problems'>;
+  readonly cluster: Pick<Cluster, 'problems' | 'forbidden'>;
   /** Only a remote checker reports a problem. */
   readonly checker?: Pick<Checker, 'problem'>;
   /** Undefined where there is one replica. */
@@ -24,6 +24,7 @@ export function readyChecks(partsInUse: () => ReadyParts | undefined): HealthChe
   const parts = (): ReadyParts => partsInUse() ?? NO_CONFIG;
   return [
     { name: 'sources', check: () => sources(parts()) },
+    { name: 'permissions', check: () => permissions(parts()) },
     { name: 'render-graph', check: () => renderGraph(parts()), own: () => ownGraph(parts()) },
     { name: 'checker', check: () => noted(parts().checker?.problem ?? parts().audit?.problem) },
     { name: 'reconcile', check: () => reconcile(parts()) },
@@ -39,7 +40,7 @@ const NO_CONFIG: ReadyParts = {
     progress: { stage: 'idle', done: 0, known: 0, heapMiB: 0, instance: '' },
   },
   coordinator: { problem: undefined, quarantined: [] },
-  cluster: { problems: [] },
+  cluster: { problems: [], forbidden: [] },
 };
 
 /** Stay ready: a denial with cause and fix is better than a Service without endpoints. */
@@ -49,6 +50,13 @@ function noted(note: string | undefined): HealthResult {
 
 function sources({ cluster: { problems } }: ReadyParts): HealthResult {
   return problems.length === 0 ? { ok: true } : { ok: true, note: problems.join('; ') };
+}
+
+/** An install that has upgraded its image but not its RBAC rules must keep serving. */
+function permissions({ cluster: { forbidden } }: ReadyParts): HealthResult {
+  if (forbidden.length === 0) return { ok: true };
+  const fix = 'apply the RBAC rules of this version, or set watchedResources.ALIAS.enabled to false';
+  return noted(`no permission to list ${forbidden.join(', ')}, so these objects have no effect; ${fix}`);
 }
 
 /**

@@ -7,6 +7,8 @@ export interface Cluster {
   objects(): readonly ObjectChange[] | Promise<readonly ObjectChange[]>;
   /** Aliases of the optional resources that are absent. */
   readonly absent: readonly string[];
+  /** The optional resources that the cluster has, and that count as absent because rendergate may not list them. */
+  readonly forbidden: readonly string[];
   /**
    * Fetches objects of on-demand stores. A deleted one has no text. Retries until it has them all, and returns
    * undefined if the signal aborts first.

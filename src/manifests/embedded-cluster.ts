@@ -37,6 +37,7 @@ export class EmbeddedCluster implements Cluster {
   readonly failures: readonly string[] = [];
   /** Nothing tells which resources the cluster knows that the manifests are for: all that are configured. */
   readonly absent: readonly string[] = [];
+  readonly forbidden: readonly string[] = [];
   readonly #objects = new Map<string, ObjectChange>();
   #watch: ManifestWatch | undefined;
 

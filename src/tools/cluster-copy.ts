@@ -3,6 +3,7 @@ import type { ApiClient } from '../cluster/client/api-client.js';
 import { hasStatus } from '../cluster/client/api-error.js';
 import { isAbsence, listObjects } from '../cluster/client/list-objects.js';
 import { objectPath } from '../cluster/client/object-path.js';
+import { servedVersion } from '../cluster/watch/absence.js';
 import { inNamespace } from '../config/controller-resources.js';
 import type { RenderConfig, WatchedResource } from '../config/render-config.js';
 import { OfflineCluster } from '../input/offline-cluster.js';
@@ -64,11 +65,15 @@ export class ClusterCopy extends OfflineCluster {
       this.apply((await listObjects(this.client, target)).changes);
       return true;
     } catch (error) {
-      if (isAbsence(target, error)) return false;
-      const isDispensable = (target.absentIfForbidden ?? target.requires?.[0]) !== undefined;
-      if (!isDispensable || !hasStatus(error, 403))
+      const isForbidden = (target.absentIfForbidden ?? target.requires?.[0]) !== undefined && hasStatus(error, 403);
+      if (!isForbidden && !isAbsence(target, error))
         throw new UsageError(`cannot list ${target.resource} at ${this.client.server}: ${messageOf(error)}`);
-      warn(`no permission to list ${target.resource}; continuing without them`);
+      // Authorization comes first, so a cluster without the resource answers 403 too.
+      const discovery = servedVersion(this.client, target, new AbortController().signal);
+      const apiVersion = await discovery.catch(() => target.apiVersion);
+      if (apiVersion === undefined) return false;
+      if (apiVersion !== target.apiVersion) return this.#list({ ...target, apiVersion, otherVersions: [] });
+      if (isForbidden) warn(`no permission to list ${target.resource}; continuing without them`);
       return false;
     }
   }

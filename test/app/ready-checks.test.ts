@@ -9,7 +9,7 @@ const STATE = 'first render not complete (instances, 3 of 10 instances)';
 function open(parts: { -readonly [Key in keyof ReadyParts]?: Partial<ReadyParts[Key]> } = {}) {
   const host = { rooted: false, progress: PROGRESS, ...parts.host };
   const coordinator = { problem: undefined, quarantined: [], ...parts.coordinator };
-  const cluster = { problems: [], ...parts.cluster };
+  const cluster = { problems: [], forbidden: [], ...parts.cluster };
   const siblings = parts.siblings as ReadyParts['siblings'];
   const checks = readyChecks(() => ({ host, coordinator, cluster, siblings }));
   const entry = (name: string): HealthCheck => {
@@ -85,6 +85,14 @@ describe('the other entries stay healthy, and note', () => {
       'sources',
       { cluster: { problems: ['a not listed yet', 'b: 403'] } },
       'a not listed yet; b: 403',
+    ],
+    ['complete permissions', 'permissions', {}, undefined],
+    [
+      'kinds that RBAC hides',
+      'permissions',
+      { cluster: { forbidden: ['backendtlspolicies', 'securitypolicies of shop'] } },
+      'no permission to list backendtlspolicies, securitypolicies of shop, so these objects have no effect; ' +
+        'apply the RBAC rules of this version, or set watchedResources.ALIAS.enabled to false',
     ],
     ['a reconcile that works', 'reconcile', {}, undefined],
     ['the first line of why it does not', 'reconcile', { coordinator: { problem: 'refused\nstack' } }, 'refused'],

@@ -124,6 +124,7 @@ describe('a running server and proxy', () => {
       ['RendergateColdRenderStuck', 'rendergate_cold'],
       ['RendergateReviewsUnjudged', 'rendergate_unjudged_reviews_total', '0+1x20', '0 1 2x18'],
       ['RendergateWebhookUnarmed', 'rendergate_webhook_unarmed'],
+      ['RendergateWatchForbidden', 'rendergate_watch_forbidden'],
       ['RendergateObjectsQuarantined', 'rendergate_quarantined_objects'],
       ['RendergateProxyStale', 'rendergate_proxy_stale'],
       ['RendergateProxyOnFallback', 'rendergate_proxy_fallback'],

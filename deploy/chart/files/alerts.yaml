@@ -31,6 +31,16 @@ groups:
           description: >-
             The webhook of rendergate in {{ $labels.namespace }} is not registered or has no rules. Search the leader's
             log for "the webhook is not".
+      - alert: RendergateWatchForbidden
+        expr: max by (namespace) (rendergate_watch_forbidden) == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Policies or routes are ignored because RBAC forbids listing them.
+          description: >-
+            rendergate in {{ $labels.namespace }} may serve routes without their access policies or backend TLS. Apply the
+            RBAC rules of this version. /readyz?verbose of its replicas names the kinds.
       - alert: RendergateObjectsQuarantined
         expr: max by (namespace) (rendergate_quarantined_objects) > 0
         for: 15m

@@ -92,6 +92,7 @@ function monitored(followed: FollowedConfig, metrics: Metrics): Iterations {
   });
   metrics.addCondition('rendergate_audit_failing', () => followed.current?.runtime.audit?.problem !== undefined);
   metrics.addCondition('rendergate_config_rejected', () => followed.isRejected);
+  metrics.addCondition('rendergate_watch_forbidden', () => (followed.current?.cluster.forbidden.length ?? 0) > 0);
   metrics.addCondition('rendergate_reconcile_failing', () => {
     if (followed.current === undefined) return false;
     const { runtime, cluster } = followed.current;

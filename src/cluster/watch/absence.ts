@@ -12,6 +12,26 @@ interface ResourceList {
   readonly resources?: readonly { readonly name: string }[];
 }
 
+/** Tells whether the cluster has the API group of a target. Callers within `maxAgeMs` of each other share one request. */
+export function groupDiscovery(
+  client: ApiClient,
+  maxAgeMs: number,
+  signal: AbortSignal,
+): (target: ListTarget) => Promise<boolean> {
+  let latest: { readonly at: number; readonly served: Promise<readonly string[]> } | undefined;
+  return async (target) => {
+    if (latest === undefined || performance.now() - latest.at > maxAgeMs)
+      latest = { at: performance.now(), served: groupVersions(client, signal) };
+    const served = await latest.served;
+    return apiVersionsOf(target).some((apiVersion) => served.includes(apiVersion));
+  };
+}
+
+async function groupVersions(client: ApiClient, signal: AbortSignal): Promise<readonly string[]> {
+  const { groups } = await client.json<GroupList>({ path: '/apis', signal });
+  return ['v1', ...groups.flatMap(({ versions }) => versions.map(({ groupVersion }) => groupVersion))];
+}
+
 /**
  * The first version of the target that discovery lists, or undefined. A 404 alone does not prove absence: a proxy or a
  * starting API server sends it too. Throws if discovery fails.
@@ -21,10 +41,9 @@ export async function servedVersion(
   target: ListTarget,
   signal: AbortSignal,
 ): Promise<string | undefined> {
-  const { groups } = await client.json<GroupList>({ path: '/apis', signal });
-  const served = groups.flatMap(({ versions }) => versions.map(({ groupVersion }) => groupVersion));
+  const served = await groupVersions(client, signal);
   for (const apiVersion of apiVersionsOf(target)) {
-    if (apiVersion !== 'v1' && !served.includes(apiVersion)) continue;
+    if (!served.includes(apiVersion)) continue;
     const path = apiVersion === 'v1' ? '/api/v1' : `/apis/${apiVersion}`;
     const { resources } = await client.json<ResourceList>({ path, signal });
     if (resources?.some(({ name }) => name === target.resource) === true) return apiVersion;

@@ -10,8 +10,8 @@ import type { Cluster, ClusterSink } from '../cluster.js';
 import { listObjects, type ListTarget } from '../client/list-objects.js';
 import { objectPath } from '../client/object-path.js';
 import { inPool } from '../../util/pool.js';
-import { hasApplied } from './absence.js';
-import { Reflector, type ReflectorOptions } from './reflector.js';
+import { groupDiscovery, hasApplied } from './absence.js';
+import { ABSENCE_POLL_MS, Reflector, type ReflectorOptions } from './reflector.js';
 import { messageOf } from '../../util/system-error.js';
 
 /** Concurrent reads for on-demand stores. More would delay the API server's other clients. */
@@ -51,6 +51,10 @@ export class KubeCluster implements Cluster {
     return this.#reflectors.filter(({ isAbsent }) => isAbsent).map(({ target }) => target.alias);
   }
 
+  get forbidden(): readonly string[] {
+    return this.#reflectors.filter(({ isForbidden }) => isForbidden).map(({ label }) => label);
+  }
+
   async read(refs: readonly ObjectRef[], signal: AbortSignal): Promise<readonly ObjectChange[] | undefined> {
     const found: ObjectChange[] = [];
     const ended = firstOf(signal, this.#closing.signal);
@@ -85,6 +89,7 @@ export class KubeCluster implements Cluster {
   }
 
   watch(log: Logger, sink: ClusterSink): Promise<{ readonly synced: Promise<void> }> {
+    const hasGroup = groupDiscovery(this.client, (this.options.absentMs ?? ABSENCE_POLL_MS) / 5, this.#closing.signal);
     this.#reflectors = this.resources.flatMap((resource) =>
       targetsOf(resource).map(
         (target) =>
@@ -93,6 +98,7 @@ export class KubeCluster implements Cluster {
             client: this.client,
             sink,
             log,
+            hasGroup,
             ...this.options,
             ...this.#presenceRules(resource),
           }),

@@ -39,6 +39,8 @@ export interface ReflectorOptions {
   readonly isRequirementMet?: () => boolean;
   /** Whether a 403 may count as absence. It is not called while the resource is listed and present. */
   readonly mayBeForbidden?: (signal: AbortSignal) => Promise<boolean>;
+  /** While the cluster lacks the resource's API group, only this is asked, which all resources can share. */
+  readonly hasGroup?: (resource: ListTarget) => Promise<boolean>;
   readonly onPresenceChange?: () => void;
 }
 
@@ -57,7 +59,7 @@ const WATCH_SECONDS = { min: 300, jitter: 300 } as const;
 /** A watch that ends sooner without any data counts as a failure, so it is reopened with back-off. */
 const MIN_WATCH_MS = 1_000;
 /** Short, because a user who installs a CustomResourceDefinition expects a prompt effect. */
-const ABSENCE_POLL_MS = 10_000;
+export const ABSENCE_POLL_MS = 10_000;
 /** From this many consecutive failures on, they are logged as errors. */
 const ERROR_AFTER_FAILURES = 3;
 
@@ -106,6 +108,10 @@ export class Reflector {
     return this.#absence !== undefined;
   }
 
+  get isForbidden(): boolean {
+    return this.#absence === 'forbidden';
+  }
+
   /** Why the list or watch is failing, with the fix if one is known. */
   get problem(): string | undefined {
     return this.#problem === undefined || this.#fix === undefined ? this.#problem : `${this.#problem}; ${this.#fix}`;
@@ -139,6 +145,8 @@ export class Reflector {
 
   async #follow(signal: AbortSignal): Promise<void> {
     if (this.options.isRequirementMet?.() === false) return this.#awaitPresence('unneeded', signal);
+    if (this.#absence === 'unserved' && (await this.options.hasGroup?.(this.options.resource)) === false)
+      return this.#awaitPresence('unserved', signal);
     try {
       if (this.#version !== undefined && !(await this.#canResume(this.#version, signal))) this.#version = undefined;
       if (this.#version === undefined) await this.#list(signal);

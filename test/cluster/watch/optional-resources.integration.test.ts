@@ -81,9 +81,24 @@ it('starts without a forbidden resource, warns once, and uses it when it is gran
   ).synced;
   await until(() => asked.length > 4);
   expect([cluster.absent, cluster.problems]).toEqual([['sites', 'pages'], []]);
+  expect(cluster.forbidden).toEqual(['sites']);
   expect(log).toEqual([expect.stringMatching(/helm upgrade.*no permission to list/)]);
   served.set('v1/sites', list(1, []));
   await until(() => cluster.absent.length === 0);
+  expect(cluster.forbidden).toEqual([]);
+});
+
+it('asks only discovery while the API group is absent', async () => {
+  served.clear();
+  const { discovery } = fake;
+  let polls = 0;
+  fake.discovery = (...request) => {
+    polls++;
+    discovery(...request);
+  };
+  await start();
+  await until(() => polls > 4);
+  expect([asked, cluster.forbidden]).toEqual([['v1/sites'], []]);
 });
 
 it('starts without a forbidden resource that names no applied objects', async () => {
