@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { SHIPPED_CONFIG, SHIPPED_DIRECTORY } from '../util/package-root.js';
 import { type Diagnostics, type FieldPath, hintFor } from './diagnostics.js';
 import { CURRENT, FROZEN, FROZEN_DIRECTORY, FROZEN_FILE, readFrozen, withFrozenParts } from './frozen-config.js';
+import { checkFrozenSettings } from './frozen-settings.js';
 import { describeUse, EXTENSION_POINTS, hasParts, internalUses, type Use } from './internal-uses.js';
 import { CONFIG_FILE, readOrThrow, templateReader } from './read-files.js';
 import type { RenderConfig } from './render-config.js';
@@ -17,8 +18,8 @@ export interface Base extends Source {
   readonly read: ReadTemplate;
   /** The mistakes of the file in which a field is written. */
   readonly diagnosticsOf: (path: FieldPath) => Diagnostics;
-  /** Why `extends: shipped` means the frozen configuration. */
-  readonly warning?: string;
+  /** Why `extends: shipped` means the frozen configuration, and the settings that it ignores. */
+  readonly warnings?: readonly string[];
 }
 
 /**
@@ -51,14 +52,15 @@ export function baseOf(own: Source, check: CheckTemplate): Base | undefined {
   const cause = name === SHIPPED ? summary(uses.frozen) : `spec.extends is ${FROZEN}`;
   if (cause === undefined) return current;
   for (const { path, what } of uses.current) diagnostics.addToName(path, mixedMessage(what, cause));
-  if (uses.current.length > 0) throw sortedError(diagnostics.list);
+  const { refused, warnings } = checkFrozenSettings(own, shipped.root, cause);
+  if (uses.current.length + refused.length > 0) throw sortedError(diagnostics.list);
   return {
     ...parts,
     root: withFrozenParts(shipped.root, parts.root),
     directory: FROZEN_DIRECTORY,
     read,
     diagnosticsOf: (path) => (valueAt(parts.root, path.slice(0, 4)) === undefined ? shipped : parts).diagnostics,
-    ...(name === SHIPPED && { warning: frozenWarning(cause) }),
+    warnings: [...(name === SHIPPED ? [frozenWarning(cause)] : []), ...warnings],
   };
 }
 

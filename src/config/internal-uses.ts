@@ -93,10 +93,19 @@ function ownSettings(own: unknown, parts: readonly Part[], current: unknown): Us
   const newer = sectionOf(own, 'extraContext')
     .map(([key]) => key)
     .filter((key) => !FROZEN_SETTINGS.includes(key) && valueAt(current, ['spec', 'extraContext', key]) !== undefined);
-  const read = new Set(parts.flatMap(({ references }) => references.settings));
+  const read = settingsRead(parts);
   if (!newer.every((key) => read.has(key))) return [];
   const what = 'is read by your templates, and has the name of a newer shipped setting';
   return newer.map((key) => ({ path: ['spec', 'extraContext', key], what }));
+}
+
+/** The keys of `extraContext` that a document's own parts read. */
+export function settingsReadBy(document: unknown, templates: Templates): ReadonlySet<string> {
+  return settingsRead(partsOf(document, templates));
+}
+
+function settingsRead(parts: readonly Part[]): ReadonlySet<string> {
+  return new Set(parts.flatMap(({ references }) => references.settings));
 }
 
 function sectionOf(document: unknown, section: string): [string, unknown][] {

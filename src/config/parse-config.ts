@@ -97,7 +97,9 @@ function parseSource(own: Source, checkTemplate: CheckTemplate): RenderConfig {
   refuseUnusedGroups(loaded, diagnostics);
   checkFallbacks(loaded, checkTemplate, diagnostics);
   throwAny(diagnostics.list);
-  const warnings = [base && gatewayWarning(base.root, own.root), base?.warning].filter((one) => one !== undefined);
+  const warnings = [base && gatewayWarning(base.root, own.root), ...(base?.warnings ?? [])].filter(
+    (one) => one !== undefined,
+  );
   return warnings.length === 0 ? loaded : { ...loaded, warnings };
 }
 

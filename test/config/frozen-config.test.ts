@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { compileMistakes, parseCheckedObject } from '../../src/app/load.js';
+import { FROZEN_SETTINGS } from '../../src/config/frozen-config.js';
 import { internalUses, describeUse } from '../../src/config/internal-uses.js';
 import { templatesOf } from '../../src/config/render-config.js';
 import { API_VERSION, KIND } from '../../src/config/schema.js';
@@ -100,6 +101,35 @@ describe('an explicit release', () => {
     const later = ['backendtlspolicies', 'grpcroutes', 'listenersets', 'tcproutes', 'tlsroutes'];
     const watchedResources = Object.fromEntries(later.map((alias) => [alias, { enabled: false }]));
     expect(rest(load({ extends: 'shipped-0.1' }))).toEqual(rest(load({ watchedResources })));
+  });
+});
+
+describe('a setting that release 0.1 does not have', () => {
+  const frozen = (extraContext, parts = {}) => load({ extends: 'shipped-0.1', extraContext, ...parts });
+  const defaults = load({}).extraContext;
+  const warned = ['routeMetrics', 'latencySamplePercent', 'tcpServices', 'ipFamiliesFrom'];
+  const newer = Object.keys(defaults).filter((key) => !FROZEN_SETTINGS.includes(key));
+
+  it.each(newer.filter((key) => !warned.includes(key)))('is refused by name: %s', (key) => {
+    expect(() => frozen({ [key]: { changed: true } })).toThrow(
+      `spec.extraContext.${key}: has no effect in the frozen configuration of release 0.1, which is extended because`,
+    );
+  });
+
+  it('only gets a warning if ignoring it opens nothing', () => {
+    expect(frozen({ routeMetrics: true, tcpServices: { 5432: 'db/postgres:5432' } }).warnings).toEqual([
+      expect.stringContaining('spec.extraContext.routeMetrics has no effect'),
+      expect.stringContaining('spec.extraContext.tcpServices has no effect'),
+    ]);
+  });
+
+  it.each([
+    ['has its default', Object.fromEntries(newer.map((key) => [key, defaults[key]]))],
+    ['turns a feature off', { lua: false, allowSslPassthrough: false, hsts: { enabled: false, maxAge: 60 } }],
+    ["is the configuration's own", { team: 'a' }],
+    ['is read by its own template', { hsts: 'max-age=60' }, output('<%= extraContext.hsts %>')],
+  ])('is accepted if it %s', (_name, extraContext, parts = {}) => {
+    expect(frozen(extraContext, parts).warnings).toBeUndefined();
   });
 });
 
