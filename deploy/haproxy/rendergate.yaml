@@ -184,6 +184,99 @@ spec:
       ignoreFields: ["$.status"]
       statusLists:
         ancestors: { keys: [ancestorRef], owner: { field: controllerName, setting: controller }, maxItems: 16 }
+    # Other controllers' access policies: see foreign-policies/kinds.ts. They are reviewed only to warn their authors.
+    securitypolicies:
+      apiVersion: gateway.envoyproxy.io/v1alpha1
+      kind: SecurityPolicy
+      resource: securitypolicies
+      ownership: { by: shared, owners: [gateways], failOpen: true }
+      requires: [gateways]
+      optional: true
+      absentIfForbidden: {}
+      review: true
+      ignoreFields: ["$.status"]
+    clienttrafficpolicies:
+      apiVersion: gateway.envoyproxy.io/v1alpha1
+      kind: ClientTrafficPolicy
+      resource: clienttrafficpolicies
+      ownership: { by: shared, owners: [gateways], failOpen: true }
+      requires: [gateways]
+      optional: true
+      absentIfForbidden: {}
+      review: true
+      ignoreFields: ["$.status"]
+    envoyextensionpolicies:
+      apiVersion: gateway.envoyproxy.io/v1alpha1
+      kind: EnvoyExtensionPolicy
+      resource: envoyextensionpolicies
+      ownership: { by: shared, owners: [gateways], failOpen: true }
+      requires: [gateways]
+      optional: true
+      absentIfForbidden: {}
+      review: true
+      ignoreFields: ["$.status"]
+    # It can restrict the Service of an Ingress, so it does not require Gateways.
+    authorizationpolicies:
+      apiVersion: security.istio.io/v1
+      kind: AuthorizationPolicy
+      resource: authorizationpolicies
+      ownership: { by: shared, owners: [ingresses], failOpen: true }
+      otherVersions: [v1beta1]
+      optional: true
+      absentIfForbidden: {}
+      review: true
+      ignoreFields: ["$.status"]
+    trafficpolicies:
+      apiVersion: gateway.kgateway.dev/v1alpha1
+      kind: TrafficPolicy
+      resource: trafficpolicies
+      ownership: { by: shared, owners: [gateways], failOpen: true }
+      requires: [gateways]
+      optional: true
+      absentIfForbidden: {}
+      review: true
+      ignoreFields: ["$.status"]
+    authpolicies:
+      apiVersion: kuadrant.io/v1
+      kind: AuthPolicy
+      resource: authpolicies
+      ownership: { by: shared, owners: [gateways], failOpen: true }
+      otherVersions: [v1beta2]
+      requires: [gateways]
+      optional: true
+      absentIfForbidden: {}
+      review: true
+      ignoreFields: ["$.status"]
+    oidcpolicies:
+      apiVersion: extensions.kuadrant.io/v1alpha1
+      kind: OIDCPolicy
+      resource: oidcpolicies
+      ownership: { by: shared, owners: [gateways], failOpen: true }
+      requires: [gateways]
+      optional: true
+      absentIfForbidden: {}
+      review: true
+      ignoreFields: ["$.status"]
+    snippetspolicies:
+      apiVersion: gateway.nginx.org/v1alpha1
+      kind: SnippetsPolicy
+      resource: snippetspolicies
+      ownership: { by: shared, owners: [gateways], failOpen: true }
+      requires: [gateways]
+      optional: true
+      absentIfForbidden: {}
+      review: true
+      ignoreFields: ["$.status"]
+    wafpolicies:
+      apiVersion: gateway.nginx.org/v1alpha1
+      kind: WAFPolicy
+      resource: wafpolicies
+      ownership: { by: shared, owners: [gateways], failOpen: true }
+      requires: [gateways]
+      optional: true
+      absentIfForbidden: {}
+      review: true
+      ignoreFields: ["$.status"]
     # For the selectors in a listener's allowedRoutes.
     namespaces:
       apiVersion: v1
@@ -247,6 +340,7 @@ spec:
     backend-tls: { directory: backend-tls }
     common: { directory: common }
     external-auth: { directory: external-auth }
+    foreign-policies: { directory: foreign-policies }
     gateway: { directory: gateway }
     host-ownership: { directory: host-ownership }
     ingress: { directory: ingress }
@@ -352,7 +446,7 @@ spec:
       group: routing
       kind: text
       templateFile: ingress/ingress.eta
-      optionalConsumes: [host-claims, host-wildcards, node-addresses]
+      optionalConsumes: [host-claims, host-wildcards, node-addresses, foreign-policies]
       effects: [publishValue, recordEvent, statusPatch, declareTraffic]
     hosts:
       sources: [ingresses]
@@ -439,6 +533,21 @@ spec:
       templateFile: tls/certificates.eta
       consumes: [routing]
       effects: [publishValue, recordEvent, declareTraffic]
+    foreign-policy:
+      sources:
+        - securitypolicies
+        - clienttrafficpolicies
+        - envoyextensionpolicies
+        - authorizationpolicies
+        - trafficpolicies
+        - authpolicies
+        - oidcpolicies
+        - snippetspolicies
+        - wafpolicies
+      group: foreign-policies
+      kind: text
+      templateFile: foreign-policies/policy.eta
+      effects: [publishValue, recordEvent]
     gateway-class:
       sources: [gatewayclasses]
       requires: [gatewayclasses, gateways]
@@ -460,6 +569,7 @@ spec:
       group: routing
       kind: text
       templateFile: gateway/gateway.eta
+      optionalConsumes: [foreign-policies]
       effects: [publishValue, recordEvent, declareTraffic]
     listenerset:
       sources: [listenersets]
@@ -467,7 +577,7 @@ spec:
       group: routing
       kind: text
       templateFile: gateway/listener-set.eta
-      optionalConsumes: [host-claims, host-wildcards]
+      optionalConsumes: [host-claims, host-wildcards, foreign-policies]
       effects: [publishValue, recordEvent]
     gateway-listeners:
       sources: [gateways]
@@ -524,7 +634,7 @@ spec:
       kind: text
       templateFile: routes/route.eta
       consumes: [gateways]
-      optionalConsumes: [host-claims, host-wildcards, listener-sets]
+      optionalConsumes: [host-claims, host-wildcards, listener-sets, foreign-policies]
       effects: [publishValue, recordEvent, statusPatch, declareTraffic]
     httproute-backends:
       sources: [httproutes, grpcroutes]
@@ -606,7 +716,7 @@ spec:
       kind: text
       templateFile: streams/route.eta
       consumes: [gateways]
-      optionalConsumes: [host-claims, host-wildcards, listener-sets]
+      optionalConsumes: [host-claims, host-wildcards, listener-sets, foreign-policies]
       effects: [publishValue, recordEvent, declareTraffic]
     stream-map:
       sources: [tlsroutes, tcproutes]
@@ -692,7 +802,7 @@ spec:
     defaultAnnotations: {} # { rendergate.dev/body-size-max: 10m }
     # Enables the annotation config-backend, which adds raw directives from an allow-list.
     configBackend: false
-    # For an object with another controller's access rule that is not enforced here, such as auth-url or a snippet.
+    # For an object with another controller's access rule that is not enforced here, such as a snippet or a SecurityPolicy.
     # deny: the object is denied, and answers 403 if it is already stored. warn: it is served without the rule.
     unsupportedAccessRules: deny
     # A global authentication service, and limits for the URLs of tenants. See docs/reference/external-authentication.md.

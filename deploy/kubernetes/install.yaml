@@ -757,6 +757,32 @@ rules:
       - list
       - watch
   - apiGroups:
+      - extensions.kuadrant.io
+    resources:
+      - oidcpolicies
+    verbs:
+      - get
+      - list
+      - watch
+  - apiGroups:
+      - gateway.envoyproxy.io
+    resources:
+      - clienttrafficpolicies
+      - envoyextensionpolicies
+      - securitypolicies
+    verbs:
+      - get
+      - list
+      - watch
+  - apiGroups:
+      - gateway.kgateway.dev
+    resources:
+      - trafficpolicies
+    verbs:
+      - get
+      - list
+      - watch
+  - apiGroups:
       - gateway.networking.k8s.io
     resources:
       - backendtlspolicies
@@ -773,10 +799,35 @@ rules:
       - list
       - watch
   - apiGroups:
+      - gateway.nginx.org
+    resources:
+      - snippetspolicies
+      - wafpolicies
+    verbs:
+      - get
+      - list
+      - watch
+  - apiGroups:
+      - kuadrant.io
+    resources:
+      - authpolicies
+    verbs:
+      - get
+      - list
+      - watch
+  - apiGroups:
       - networking.k8s.io
     resources:
       - ingressclasses
       - ingresses
+    verbs:
+      - get
+      - list
+      - watch
+  - apiGroups:
+      - security.istio.io
+    resources:
+      - authorizationpolicies
     verbs:
       - get
       - list

@@ -40,7 +40,8 @@ ${listRows(ACCESS_RULES)}
 ${listRows(CONTROLLERS)}
 
 A rule is accepted if it is empty or switched off, allows both \`0.0.0.0/0\` and \`::/0\` as cert-manager's solver does, or is
-repeated with the same value under its \`rendergate.dev/\` name.
+repeated with the same value under its \`rendergate.dev/\` name. Traefik's middlewares can be
+[acknowledged](foreign-policies.md#acknowledge-a-policy).
 
 With \`extraContext.unsupportedAccessRules: warn\`, these Ingresses are served **without the rule** and get an
 \`AccessRuleIgnored\` warning. With either setting, a stored Ingress that has a supported access rule and an invalid
@@ -49,7 +50,7 @@ annotation answers 403.
 ## Other annotations
 
 The remaining annotations of these controllers are ignored. The Ingress gets one \`ForeignAnnotation\` warning that lists them
-with their equivalents. Annotations of Traefik, Kong, Contour, APISIX and the AWS and Azure load balancer controllers get only
+with their equivalents. Annotations of Kong, Contour, APISIX and the AWS and Azure load balancer controllers get only
 this warning, even if they restrict access.
 `;
 }

@@ -227,7 +227,10 @@ async function openService(
     judgeInUse: () => iterations.current,
     whyNone: () => iterations.whyNone,
     registration: options.webhookConfiguration,
-    failsOpen: (request) => policies.ignores(webhookOf(request, namespace, iterations.current?.ownNames ?? {})),
+    failsOpen: (request) => {
+      const { ownNames = {}, config } = iterations.current ?? {};
+      return policies.ignores(webhookOf(request, namespace, ownNames, config?.watchedResources));
+    },
     onReview,
   });
   const server = (opened.server = await startServer({

@@ -21,7 +21,11 @@ export const NAMESPACES_FROM: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** A document's own watch of one of these kinds, or with one of these aliases, turns off only that kind. */
-export const REPLACEABLE_WATCHES = ['backendtlspolicies', 'grpcroutes', 'listenersets', 'tcproutes', 'tlsroutes'];
+export const REPLACEABLE_WATCHES = [
+  ...['backendtlspolicies', 'grpcroutes', 'listenersets', 'tcproutes', 'tlsroutes'],
+  ...['authorizationpolicies', 'authpolicies', 'clienttrafficpolicies', 'envoyextensionpolicies', 'oidcpolicies'],
+  ...['securitypolicies', 'snippetspolicies', 'trafficpolicies', 'wafpolicies'],
+];
 
 /** The shipped spec, adjusted so that it works with what an extending document replaces or limits. */
 export function inheritedSpec(base: unknown, document: unknown): unknown {

@@ -73,7 +73,7 @@ export function webhookMatches(
       expression,
     })),
   });
-  const nonBlocking = isNonBlocking(names);
+  const nonBlocking = isNonBlocking(names, reviewed);
   const blocking = { name: 'not-best-effort', expression: not(nonBlocking).cel };
   // The other webhooks exclude the install's namespace, but applications may share it.
   const bestEffort = {
@@ -101,23 +101,34 @@ export function singleWebhookMatch(
 }
 
 /** The webhook of an install in `namespace` that sent a request. An AdmissionReview does not say. */
-export function webhookOf(request: MatchedRequest, namespace: string, names: OwnNames): string {
+export function webhookOf(
+  request: MatchedRequest,
+  namespace: string,
+  names: OwnNames,
+  watched: readonly WatchedResource[] = [],
+): string {
   const { group, resource } = request;
   if (request.namespace === namespace)
     return ['renderconfigs', 'configmaps'].includes(resource) ? CONFIG_WEBHOOK_NAME : BEST_EFFORT_WEBHOOK_NAME;
-  if (isNonBlocking(names).test(request)) return BEST_EFFORT_WEBHOOK_NAME;
+  if (isNonBlocking(names, watched).test(request)) return BEST_EFFORT_WEBHOOK_NAME;
   return isDependency(group, resource) ? DEPENDENCY_WEBHOOK_NAME : WEBHOOK_NAME;
 }
 
 /** The requests that an outage must not block. */
-function isNonBlocking(names: OwnNames): RequestCondition {
+function isNonBlocking(names: OwnNames, watched: readonly WatchedResource[]): RequestCondition {
   return anyOf(
     isOperation('DELETE'),
     IS_FINALIZING,
     // The upgrade that repairs a broken install updates its IngressClass.
     allOf(isResource({ apiVersion: NETWORKING, resource: 'ingressclasses' }), isOperation('UPDATE')),
     ...nonBlockingByOwnership(names),
+    ...watched.filter((one) => isOtherProjects(one) && !(one.alias in names)).map(isResource),
   );
+}
+
+/** Such as another controller's policy. It fails open even while `names` does not say which objects are ours. */
+function isOtherProjects(watched: WatchedResource): boolean {
+  return watched.ownership?.by === 'shared' && watched.ownership.failOpen && groupOf(watched) !== GATEWAY_GROUP;
 }
 
 /** Matches Ingresses, the Gateway API, and other kinds with a class or a parent. */

@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { loadConfig } from '../../src/config/load-config.js';
+import { login, target } from '../deploy/foreign-policy-objects.js';
 import {
   gateway,
   GATEWAY_GROUP,
@@ -27,6 +28,8 @@ const GRANT = {
   ...referenceGrant('default', 'shop', { kind: 'HTTPRoute', namespace: 'shop' }, { kind: 'Service' }),
   apiVersion: `${GATEWAY_GROUP}/v1beta1`,
 };
+
+const LOGIN = login({ targetRefs: [target('HTTPRoute', 'web')] });
 
 const routeOf = (...parentRefs: object[]): object => httpRoute('shop', 'new', { parentRefs });
 
@@ -121,6 +124,23 @@ describe('adding Gateway API to a running install', () => {
     expect(await dryRun(broken)).toMatch(/denied.*spec\.rules\[0\]\.filters\[0\]/s);
   });
 
+  it("reports another controller's policies as forbidden, and closes a route once it may read them", async () => {
+    const permissions = async (): Promise<string> => (await server.get('/readyz/permissions')).text;
+    expect(await permissions()).toBe('ok');
+    const { rules } = JSON.parse(plane.mustKubectl(['get', 'clusterrole', 'rendergate', '-o', 'json']));
+    const older = rules.filter(({ apiGroups }) => !apiGroups.includes('gateway.envoyproxy.io'));
+    plane.mustKubectl(['patch', 'clusterrole', 'rendergate', '--type=merge', '-p', JSON.stringify({ rules: older })]);
+    apply(gatewayCrd('SecurityPolicy', 'v1alpha1', 'gateway.envoyproxy.io'));
+    await poll(async () => (await permissions()).includes('list securitypolicies, so'), WAIT_MS, 'the note');
+    expect((await server.get('/readyz')).text).toBe('ok');
+    expect((await server.get('/metrics')).text).toContain('rendergate_watch_forbidden 1');
+
+    apply(LOGIN);
+    await install.prepare();
+    await shows('AccessRuleNotEnforced', 'httproute', 'web', '-n', 'shop');
+    expect(await permissions()).toBe('ok');
+  });
+
   it('reports a refused Service on its Gateway only', async () => {
     plane.mustKubectl(['create', 'quota', 'full', '-n', 'rendergate', '--hard=services=1']);
     // No controller manager runs here, and a quota takes effect through its status.
@@ -160,6 +180,7 @@ describe('adding Gateway API to a running install', () => {
       routeOf(),
       { ...GRANT, metadata: { namespace: 'shop', name: 'new' } },
       { ...gatewayClass, metadata: { name: 'new' } },
+      { ...LOGIN, metadata: { namespace: 'shop', name: 'new' } },
     ];
     expect((await dryRun({ apiVersion: 'v1', kind: 'List', items })).match(/ created /g)).toHaveLength(items.length);
   });

@@ -36,6 +36,11 @@ describe('access rights', () => {
       '/secrets',
       '/services',
       'discovery.k8s.io/endpointslices',
+      'extensions.kuadrant.io/oidcpolicies',
+      'gateway.envoyproxy.io/clienttrafficpolicies',
+      'gateway.envoyproxy.io/envoyextensionpolicies',
+      'gateway.envoyproxy.io/securitypolicies',
+      'gateway.kgateway.dev/trafficpolicies',
       'gateway.networking.k8s.io/backendtlspolicies',
       'gateway.networking.k8s.io/gatewayclasses',
       'gateway.networking.k8s.io/gateways',
@@ -45,8 +50,12 @@ describe('access rights', () => {
       'gateway.networking.k8s.io/referencegrants',
       'gateway.networking.k8s.io/tcproutes',
       'gateway.networking.k8s.io/tlsroutes',
+      'gateway.nginx.org/snippetspolicies',
+      'gateway.nginx.org/wafpolicies',
+      'kuadrant.io/authpolicies',
       'networking.k8s.io/ingressclasses',
       'networking.k8s.io/ingresses',
+      'security.istio.io/authorizationpolicies',
     ];
     for (const verb of ['get', 'list', 'watch']) expect(allowed(rules, verb)).toEqual(watched);
   });

@@ -47,7 +47,10 @@ describe('the rules that the leader writes', () => {
       'referencegrants',
       ...routes,
     ];
-    const owned = [...gatewayApi, 'ingressclasses', 'ingresses'].sort();
+    const policies = 'auth authorization clienttraffic envoyextension oidc security snippets traffic waf'
+      .split(' ')
+      .map((name) => `${name}policies`);
+    const owned = [...gatewayApi, ...policies, 'ingressclasses', 'ingresses'].sort();
     expect(matches.map(({ rules }) => rules?.flatMap(({ resources }) => resources))).toEqual([
       owned,
       ['secrets', 'services'],

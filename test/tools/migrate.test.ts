@@ -5,6 +5,7 @@ import type { IngressReport, Report } from '../../src/tools/migrate/report.js';
 import { FakeApiServer, list, object, refusal } from '../cluster/fake-api-server.js';
 import { ANNOTATION_ROWS } from '../../scripts/generate/annotations-page.js';
 import { annotated, NGINX } from '../deploy/foreign-objects.js';
+import { policy, target } from '../deploy/foreign-policy-objects.js';
 import { ingressClass, rule, service } from '../support/objects.js';
 import { documents, rendergate } from '../cli/run-cli.js';
 
@@ -82,7 +83,7 @@ it('lists every blocker in one run, and invents none', async () => {
 it('calls only a noticeable change a difference', async () => {
   const twoServices = { rules: [rule('two.example.com', ['Prefix', '/', 'web'], ['Prefix', '/api', 'api'])] };
   const redirect = { 'permanent-redirect': 'https://new.example.com' };
-  const traefik = { 'traefik.ingress.kubernetes.io/router.middlewares': 'login' };
+  const traefik = { 'traefik.ingress.kubernetes.io/router.priority': '10' };
   const { ingresses } = await migrate([
     nginx('differs-auth', { 'auth-url': 'https://login.auth.svc.cluster.local/check' }),
     nginx('differs-limit', { 'limit-rps': '5' }, twoServices),
@@ -113,6 +114,19 @@ it('calls only a noticeable change a difference', async () => {
   expect(ingresses).toHaveLength(17);
   expect(ingresses.filter(({ name, status, findings }) => !name.startsWith(status) || !findings[0])).toEqual([]);
   expect(causesOf(ingresses[15] as IngressReport, 'note')).toContain('BodyNotBuffered');
+});
+
+it("blocks on Traefik's middlewares and on a policy of Istio", async () => {
+  const istio = policy('AuthorizationPolicy', { targetRefs: [target('Service', 'api')] });
+  const { ingresses } = await migrate([
+    nginx('api', {}, { rules: [rule('api.example.com', ['Prefix', '/', 'api'])] }),
+    annotated('login', { 'traefik.ingress.kubernetes.io/router.middlewares': 'login@file' }, 'traefik'),
+    istio,
+  ]);
+  expect(ingresses.map(({ status, findings }) => [status, findings[0]?.message])).toEqual([
+    ['blocked', expect.stringContaining('AuthorizationPolicy/staff of Istio restricts Service api')],
+    ['blocked', expect.stringContaining('this access policy is not supported')],
+  ]);
 });
 
 it('prints and assumes the values that an annotation needs', async () => {
@@ -197,7 +211,12 @@ describe('with a cluster', () => {
     [404, /gateway\.networking/, /^$/],
     [403, /gateway\.networking|\/(?:configmaps|namespaces)\?/, /no permission to list gateway/],
     [403, /\/(?:configmaps|namespaces)\?/, /no permission to list configmaps/],
+    // The cluster lacks these kinds.
+    [403, /securitypolicies|authorizationpolicies/, /^$/],
   ])('works if the API server answers %d for %s', async (status, paths, warning) => {
+    const groups = [{ versions: [{ groupVersion: 'gateway.networking.k8s.io/v1' }] }];
+    const resources = status === 403 ? ['gateways', 'configmaps', 'namespaces'].map((name) => ({ name })) : [];
+    api.discovery = (response) => response.end(JSON.stringify({ groups, resources }));
     api.lists[0] = (response, query, request) =>
       (paths.test(request.url ?? '') ? refusal(status) : list(1, []))(response, query, request);
     const result = await rendergate(['migrate', '--kubeconfig', api.kubeconfig]);

@@ -315,6 +315,152 @@ spec:
             field: controllerName
             setting: controller
           maxItems: 16
+    securitypolicies:
+      apiVersion: gateway.envoyproxy.io/v1alpha1
+      kind: SecurityPolicy
+      resource: securitypolicies
+      ownership:
+        by: shared
+        owners:
+          - gateways
+        failOpen: true
+      requires:
+        - gateways
+      optional: true
+      absentIfForbidden: {}
+      review: true
+      ignoreFields:
+        - $.status
+    clienttrafficpolicies:
+      apiVersion: gateway.envoyproxy.io/v1alpha1
+      kind: ClientTrafficPolicy
+      resource: clienttrafficpolicies
+      ownership:
+        by: shared
+        owners:
+          - gateways
+        failOpen: true
+      requires:
+        - gateways
+      optional: true
+      absentIfForbidden: {}
+      review: true
+      ignoreFields:
+        - $.status
+    envoyextensionpolicies:
+      apiVersion: gateway.envoyproxy.io/v1alpha1
+      kind: EnvoyExtensionPolicy
+      resource: envoyextensionpolicies
+      ownership:
+        by: shared
+        owners:
+          - gateways
+        failOpen: true
+      requires:
+        - gateways
+      optional: true
+      absentIfForbidden: {}
+      review: true
+      ignoreFields:
+        - $.status
+    authorizationpolicies:
+      apiVersion: security.istio.io/v1
+      kind: AuthorizationPolicy
+      resource: authorizationpolicies
+      ownership:
+        by: shared
+        owners:
+          - ingresses
+        failOpen: true
+      otherVersions:
+        - v1beta1
+      optional: true
+      absentIfForbidden: {}
+      review: true
+      ignoreFields:
+        - $.status
+    trafficpolicies:
+      apiVersion: gateway.kgateway.dev/v1alpha1
+      kind: TrafficPolicy
+      resource: trafficpolicies
+      ownership:
+        by: shared
+        owners:
+          - gateways
+        failOpen: true
+      requires:
+        - gateways
+      optional: true
+      absentIfForbidden: {}
+      review: true
+      ignoreFields:
+        - $.status
+    authpolicies:
+      apiVersion: kuadrant.io/v1
+      kind: AuthPolicy
+      resource: authpolicies
+      ownership:
+        by: shared
+        owners:
+          - gateways
+        failOpen: true
+      otherVersions:
+        - v1beta2
+      requires:
+        - gateways
+      optional: true
+      absentIfForbidden: {}
+      review: true
+      ignoreFields:
+        - $.status
+    oidcpolicies:
+      apiVersion: extensions.kuadrant.io/v1alpha1
+      kind: OIDCPolicy
+      resource: oidcpolicies
+      ownership:
+        by: shared
+        owners:
+          - gateways
+        failOpen: true
+      requires:
+        - gateways
+      optional: true
+      absentIfForbidden: {}
+      review: true
+      ignoreFields:
+        - $.status
+    snippetspolicies:
+      apiVersion: gateway.nginx.org/v1alpha1
+      kind: SnippetsPolicy
+      resource: snippetspolicies
+      ownership:
+        by: shared
+        owners:
+          - gateways
+        failOpen: true
+      requires:
+        - gateways
+      optional: true
+      absentIfForbidden: {}
+      review: true
+      ignoreFields:
+        - $.status
+    wafpolicies:
+      apiVersion: gateway.nginx.org/v1alpha1
+      kind: WAFPolicy
+      resource: wafpolicies
+      ownership:
+        by: shared
+        owners:
+          - gateways
+        failOpen: true
+      requires:
+        - gateways
+      optional: true
+      absentIfForbidden: {}
+      review: true
+      ignoreFields:
+        - $.status
     namespaces:
       apiVersion: v1
       kind: Namespace
@@ -394,6 +540,8 @@ spec:
       directory: common
     external-auth:
       directory: external-auth
+    foreign-policies:
+      directory: foreign-policies
     gateway:
       directory: gateway
     host-ownership:
@@ -604,6 +752,7 @@ spec:
         - host-claims
         - host-wildcards
         - node-addresses
+        - foreign-policies
       effects:
         - publishValue
         - recordEvent
@@ -731,6 +880,23 @@ spec:
         - publishValue
         - recordEvent
         - declareTraffic
+    foreign-policy:
+      sources:
+        - securitypolicies
+        - clienttrafficpolicies
+        - envoyextensionpolicies
+        - authorizationpolicies
+        - trafficpolicies
+        - authpolicies
+        - oidcpolicies
+        - snippetspolicies
+        - wafpolicies
+      group: foreign-policies
+      kind: text
+      templateFile: foreign-policies/policy.eta
+      effects:
+        - publishValue
+        - recordEvent
     gateway-class:
       sources:
         - gatewayclasses
@@ -765,6 +931,8 @@ spec:
       group: routing
       kind: text
       templateFile: gateway/gateway.eta
+      optionalConsumes:
+        - foreign-policies
       effects:
         - publishValue
         - recordEvent
@@ -782,6 +950,7 @@ spec:
       optionalConsumes:
         - host-claims
         - host-wildcards
+        - foreign-policies
       effects:
         - publishValue
         - recordEvent
@@ -890,6 +1059,7 @@ spec:
         - host-claims
         - host-wildcards
         - listener-sets
+        - foreign-policies
       effects:
         - publishValue
         - recordEvent
@@ -1040,6 +1210,7 @@ spec:
         - host-claims
         - host-wildcards
         - listener-sets
+        - foreign-policies
       effects:
         - publishValue
         - recordEvent
@@ -1329,3 +1500,12 @@ replaceableWatches:
   - listenersets
   - tcproutes
   - tlsroutes
+  - authorizationpolicies
+  - authpolicies
+  - clienttrafficpolicies
+  - envoyextensionpolicies
+  - oidcpolicies
+  - securitypolicies
+  - snippetspolicies
+  - trafficpolicies
+  - wafpolicies

@@ -1,6 +1,7 @@
 // Annotations of other controllers that have no effect here.
 import { annotationPath, type Instance, rejectAccessRule, warn } from '../common/instance.js';
 import type { Annotations, Optional } from '../common/kubernetes.js';
+import { acknowledgementFix } from '../foreign-policies/acknowledged.js';
 import { ANNOTATIONS, COMPATIBILITY, NGINX_PREFIX, PREFIX } from './table.js';
 import type { Annotation } from './types.js';
 
@@ -10,9 +11,10 @@ export const CONTROLLERS = {
   'NGINX Ingress Controller': ['nginx.org/', 'nginx.com/', 'appprotect.f5.com/', 'appprotectdos.f5.com/'],
   'HAProxy Kubernetes Ingress Controller': ['haproxy.org/', 'haproxy.com/'],
   'HAProxy Ingress': ['haproxy-ingress.github.io/', 'ingress.kubernetes.io/'],
+  Traefik: ['traefik.ingress.kubernetes.io/'],
 };
 
-/** Traefik, cloud load balancers, Kong, Contour and APISIX. Their annotations only get the warning. */
+/** Cloud load balancers, Kong, Contour and APISIX. Their annotations only get the warning. */
 const OTHER_PREFIX = /^([\w-]+\.ingress\.kubernetes\.io|konghq\.com|projectcontour\.io|k8s\.apisix\.apache\.org)\//;
 
 const ALLOW_LISTS = ['allowlist-source-range', 'whitelist-source-range', 'allow-list', 'whitelist'];
@@ -23,7 +25,7 @@ export const ACCESS_RULES = {
   'raw configuration': ['*-snippet', '*-snippets', 'config-backend*', 'config-frontend*', 'cr-backend'],
   'authentication rule': ['auth-*', 'basic-auth-secret', 'jwt-key', 'oauth', 'enable-global-auth', 'client-ca'],
   'source address rule': [...ALLOW_LISTS, ...DENY_LISTS],
-  'access policy': ['policies', 'route-acl'],
+  'access policy': ['policies', 'route-acl', 'router.middlewares'],
   'web application firewall': ['enable-modsecurity', 'enable-owasp-core-rules', 'waf', 'app-protect-*'],
   'TLS passthrough': ['ssl-passthrough'],
 };
@@ -77,7 +79,8 @@ function rejectRule(instance: Instance, key: string): void {
   rejectAccessRule(instance, annotationPath(key), `this ${featureOf(key)} is not supported and would have no effect`, {
     fix: row
       ? `replace it with ${PREFIX}${row.name}${optIn}`
-      : 'move this function to the application or another proxy, then remove the annotation',
+      : (acknowledgementFix(key) ??
+        'move this function to the application or another proxy, then remove the annotation'),
   });
 }
 

@@ -2,6 +2,7 @@ import { fail, type Fault } from 'rendergate';
 import { hasControlCharacter, quote } from '../common/fields.js';
 import { annotationPath, type Instance, rejectAccessRule, warn } from '../common/instance.js';
 import type { Annotations } from '../common/kubernetes.js';
+import { isAcknowledged } from '../foreign-policies/acknowledged.js';
 import { isForeign, reportForeign } from './foreign.js';
 import { ANNOTATIONS, isOwn, NGINX_PREFIX, PREFIX } from './table.js';
 import type { Annotation, ParseContext } from './types.js';
@@ -26,7 +27,9 @@ export function readAnnotations(instance: Instance, nginx = false): Settings {
   if (keys.length === 0) return settings;
 
   const matches = matchRows(annotations, keys, nginx);
-  const unmatched = keys.filter((key) => !matches.some((match) => match.key === key));
+  const unmatched = keys.filter(
+    (key) => !matches.some((match) => match.key === key) && !isAcknowledged(key, annotations),
+  );
   for (const key of unmatched.filter(isOwn)) {
     warn(instance, 'UnknownAnnotation', `unknown annotation ${quote(key)} is ignored`);
   }

@@ -4,6 +4,7 @@ import type { UserlistCells } from '../annotations/basic-auth.js';
 import type { Snippet } from '../annotations/snippets/directives.js';
 import type { ClientCertificate } from '../backend-tls/client-certificate.js';
 import type { BackendTlsCells, CaFileCells, ServiceUser } from '../backend-tls/types.js';
+import type { ForeignPolicyCells } from '../foreign-policies/types.js';
 import type { PortRequest } from '../gateway/ports.js';
 import type {
   BoundSocket,
@@ -56,6 +57,7 @@ interface Cells {
   };
   /** By host. Only the engine reads it, to see that an object has lost a host. */
   'host-owners': { owned: true };
+  'foreign-policies': ForeignPolicyCells;
   /** Published by the components `ingress`, `gateway` and `listenerset`. */
   routing: UserlistCells & {
     /** By "namespace/name". */

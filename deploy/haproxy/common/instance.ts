@@ -1,5 +1,6 @@
 import type { EventOptions, FailDetails, ResourceAccessor, Traffic } from 'rendergate';
 import type { BackendTlsPolicy } from '../backend-tls/types.js';
+import type { ForeignPolicy } from '../foreign-policies/types.js';
 import type { Gateway, GatewayClass, HttpRoute, ListenerSet, ReferenceGrant } from '../gateway/api.js';
 import type { Shared } from './cells.js';
 import type {
@@ -33,6 +34,15 @@ export interface Resources {
   backendtlspolicies: ResourceAccessor<BackendTlsPolicy>;
   namespaces: ResourceAccessor<KubernetesObject>;
   referencedConfigMaps: ResourceAccessor<ConfigMap>;
+  securitypolicies: ResourceAccessor<ForeignPolicy>;
+  clienttrafficpolicies: ResourceAccessor<ForeignPolicy>;
+  envoyextensionpolicies: ResourceAccessor<ForeignPolicy>;
+  authorizationpolicies: ResourceAccessor<ForeignPolicy>;
+  trafficpolicies: ResourceAccessor<ForeignPolicy>;
+  authpolicies: ResourceAccessor<ForeignPolicy>;
+  oidcpolicies: ResourceAccessor<ForeignPolicy>;
+  snippetspolicies: ResourceAccessor<ForeignPolicy>;
+  wafpolicies: ResourceAccessor<ForeignPolicy>;
 }
 
 /** The resources in rendergate's own namespace, by alias. */

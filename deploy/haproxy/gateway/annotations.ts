@@ -3,6 +3,7 @@ import { accessAnnotationKeys } from '../annotations/access.js';
 import { featureOfName, isForeign, isNeutral } from '../annotations/foreign.js';
 import { isOwn, PREFIX } from '../annotations/table.js';
 import { annotationPath, type Instance, rejectAccessRule, warn } from '../common/instance.js';
+import { isAcknowledged } from '../foreign-policies/acknowledged.js';
 import { DELEGATE_HOSTS } from '../host-ownership/delegations.js';
 import { enforcesOwnership } from '../host-ownership/settings.js';
 import { unknownFields } from './unknown-fields.js';
@@ -47,10 +48,11 @@ function checkAnnotationKeys(
   const keys = Object.keys(annotations)
     .filter((key) => (isOwn(key) ? annotations[key] !== null : isForeign(key) && !isNeutral(key, annotations[key])))
     .filter((key) => !isEnforced(key) && !(key === DELEGATE_HOSTS && enforcesOwnership(instance.extraContext)))
+    .filter((key) => !isAcknowledged(key, annotations))
     .sort();
   if (keys.length === 0) return undefined;
 
-  const access = new Set(accessAnnotationKeys(annotations).filter((key) => !isEnforced(key)));
+  const access = new Set(accessAnnotationKeys(annotations).filter((key) => keys.includes(key)));
   // Raw configuration, and another controller's name under this prefix, can be meant to restrict access too.
   for (const key of keys) if (isOwn(key) && featureOfName(key.slice(PREFIX.length))) access.add(key);
   const reason = `this access annotation is not enforced on ${kind}s`;

@@ -2,7 +2,7 @@ import type { Fault } from 'rendergate';
 import { rankOf } from '../common/claims.js';
 import { objectKey } from '../common/instance.js';
 import { markForeignListeners } from '../host-ownership/gateway-api.js';
-import { checkAnnotations } from './annotations.js';
+import { checkListenerAccess } from './access.js';
 import type { Gateway } from './api.js';
 import { servedGatewayClass } from './class.js';
 import { limitCertificateNames, limitReferences } from './limits.js';
@@ -26,7 +26,8 @@ export function publishListenerSetSpec(instance: ListenerSetInstance): void {
   const key = objectKey(instance);
   const listeners = tryReadListeners(instance, parent);
   warnAboutUnknownFields(instance);
-  const restriction = checkAnnotations(instance, 'ListenerSet', 'its listeners are not served');
+  const valid = 'reason' in listeners ? [] : listeners;
+  const rejected = checkListenerAccess(instance, 'ListenerSet', 'its listeners are not served', valid);
   if (!isAllowed(instance, gateway, parent)) {
     const message = `spec.parentRef: Gateway ${keyOf(parent)} does not allow this namespace; check its allowedListeners`;
     return shared.publish('listener-set', key, { parent, rejected: { reason: 'NotAllowed', message } });
@@ -34,7 +35,6 @@ export function publishListenerSetSpec(instance: ListenerSetInstance): void {
   if ('reason' in listeners) return shared.publish('listener-set', key, { parent, rejected: listeners });
   markForeignListeners(instance, parent.namespace, listeners);
 
-  const rejected = restriction && { reason: 'Invalid', message: `${restriction.field}: ${restriction.message}` };
   // Its listeners keep their hostnames, whose requests must not reach the routes of a less specific listener.
   if (rejected) for (const listener of listeners) listener.rejected ??= rejected;
   // Any listener can lose a conflict, so the certificates of one must not depend on another.

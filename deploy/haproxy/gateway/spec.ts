@@ -1,7 +1,7 @@
 import { publishClientCertificate } from '../backend-tls/client-certificate.js';
 import { objectKey, warn } from '../common/instance.js';
+import { checkListenerAccess } from './access.js';
 import { claimAddresses } from './addresses.js';
-import { checkAnnotations } from './annotations.js';
 import { servedGatewayClass } from './class.js';
 import { readValidations } from './client-validation.js';
 import { limitGatewaySize } from './limits.js';
@@ -21,6 +21,7 @@ export function publishGatewaySpec(instance: GatewayInstance): void {
     const conflict = conflictOf(listener, listeners);
     if (conflict) listener.rejected = conflict;
   }
+  const accessProblem = checkListenerAccess(instance, 'Gateway', 'its ports are closed', listeners);
   const allowsSets = readAllowsSets(instance);
   const { sockets, validations } = readSockets(instance, listeners, allowsSets);
   limitGatewaySize(instance, listeners, sockets);
@@ -28,8 +29,6 @@ export function publishGatewaySpec(instance: GatewayInstance): void {
   const { addresses, problem: addressProblem } = claimAddresses(instance);
   const { metadata, problem: infrastructureProblem } = readInfrastructure(instance);
   warnAboutUnknownFields(instance);
-  const restriction = checkAnnotations(instance, 'Gateway', 'its ports are closed');
-  const accessProblem = restriction && { reason: 'Invalid', message: `${restriction.field}: ${restriction.message}` };
 
   const rejected = gatewayClass.spec?.parametersRef
     ? {

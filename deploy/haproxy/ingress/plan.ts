@@ -6,6 +6,7 @@ import { annotationField, readAnnotations } from '../annotations/read.js';
 import { warnAboutUnusedRouting } from '../annotations/rows/routing.js';
 import { rankOf } from '../common/claims.js';
 import { objectKey } from '../common/instance.js';
+import { checkIngressPolicies } from '../foreign-policies/check.js';
 import { hasWholeHost, mayServe, permittedRules } from '../host-ownership/ingress.js';
 import { publishCanary } from './canary.js';
 import { hostCell, routeKey } from './claims.js';
@@ -28,6 +29,7 @@ export function publishIngress(instance: IngressInstance): void {
   const byAge = { rank };
   const nginx = usesNginx(instance);
   const settings = readAnnotations(withDefaultAnnotations(instance, nginx), nginx);
+  if (checkIngressPolicies(instance)) settings.blocked = true;
   warnAboutUnusedRouting(instance, settings);
   warnAboutHeaderSize(instance, settings);
   const requested = readRules(instance, settings);

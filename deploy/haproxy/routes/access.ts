@@ -9,6 +9,7 @@ import { EXTERNAL_AUTH_ANNOTATIONS } from '../annotations/rows/external-auth.js'
 import { ANNOTATIONS, PREFIX } from '../annotations/table.js';
 import { type Instance, rejectAccessRule } from '../common/instance.js';
 import type { ExternalAuth } from '../external-auth/model.js';
+import { checkRoutePolicies } from '../foreign-policies/check.js';
 import { checkAnnotations } from '../gateway/annotations.js';
 import { routeKindOf } from './kinds.js';
 import { attempt } from './problems.js';
@@ -39,6 +40,8 @@ const ACL_LENGTH = 32;
 /** The rules of external authentication, and those for each header that it copies. */
 const EXTERNAL_AUTH_LENGTH = 4000;
 const HEADER_LENGTH = 200;
+
+const CONSEQUENCE = 'requests get a 403';
 
 export const INVALID_AUTH_SECRET = 'InvalidAuthSecret';
 
@@ -76,15 +79,13 @@ export function routeSettings(instance: Instance): Settings {
   return readAnnotations(withRouteAnnotations(instance, () => undefined));
 }
 
-/** Validates all annotations of a route, and records their Events. */
+/** Validates all annotations of a route, looks for other controllers' policies, and records their Events. */
 export function checkRouteAccess(given: Instance): RouteAccess {
-  const unsupported = checkAnnotations(
-    given,
-    routeKindOf(given.renderSubject).kind,
-    'requests get a 403',
-    appliesToRoutes,
-  );
-  const denials = unsupported ? [unsupported] : [];
+  const { kind } = routeKindOf(given.renderSubject);
+  const denials = [
+    checkAnnotations(given, kind, CONSEQUENCE, appliesToRoutes),
+    checkRoutePolicies(given, kind, CONSEQUENCE),
+  ].filter((problem) => problem !== undefined);
   const instance = withRouteAnnotations(given, (type, reason, message, options) => {
     const deny = options && 'deny' in options ? options.deny : undefined;
     if (deny) denials.push({ field: deny.field, message: `${deny.reason}, so requests get a 403; ${deny.fix}` });

@@ -3,6 +3,7 @@ import { annotationField, readAnnotations, type Settings } from '../annotations/
 import { ANNOTATIONS, PREFIX } from '../annotations/table.js';
 import type { SourceRanges } from '../backend/model.js';
 import { annotationPath, type Instance, rejectAccessRule } from '../common/instance.js';
+import { checkRoutePolicies } from '../foreign-policies/check.js';
 import { checkAnnotations } from '../gateway/annotations.js';
 import { routeKindOf } from '../routes/kinds.js';
 import type { RouteProblem } from '../routes/types.js';
@@ -42,7 +43,7 @@ export interface StreamAccess {
 export function checkStreamAccess(instance: Instance): StreamAccess {
   const { kind } = routeKindOf(instance.renderSubject);
   const unsupported = checkAnnotations(instance, kind, CONSEQUENCE, appliesToStreams);
-  const problems = unsupported ? [unsupported] : [];
+  const problems = [unsupported, checkRoutePolicies(instance, kind, CONSEQUENCE)].filter((one) => one !== undefined);
   const refuse = (field: string, reason: string, details: { fix?: string }): void => {
     rejectAccessRule(instance, field, reason, { ...details, ownChangesOnly: true }, CONSEQUENCE);
     problems.push({ field, message: `${reason}, so ${CONSEQUENCE}; ${details.fix}` });
