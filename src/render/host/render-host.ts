@@ -61,6 +61,7 @@ export class RenderHost {
   /** Delays the restart of threads that die before their first accepted render, because each costs a cold render. */
   readonly #restarts = new Backoff({ firstMs: 1_000, maxMs: 30_000 });
   #losses = 0;
+  #hasReconciled = false;
   #firstCheckSince: number | undefined;
   #coldSince = performance.now();
   /** Set until a new thread has started and has its objects. Requests wait for it, or they would see empty stores. */
@@ -150,6 +151,9 @@ export class RenderHost {
     };
     signal.addEventListener('abort', cancel);
     try {
+      // The first thread starts before the watches have listed, and would take each quarantined object for deleted.
+      if (!this.#hasReconciled) void this.#restore(thread).catch(() => undefined);
+      this.#hasReconciled = true;
       let reply = await thread.request('reconcile', body);
       while (reply.kind === 'suspended') {
         if (!(await this.#supply(thread, reply.needs, signal))) {
@@ -290,9 +294,13 @@ export class RenderHost {
     const sent: Promise<unknown>[] = portions(changes).map((portion) => thread.request('store', { changes: portion }));
     for (const alias of this.options.absent?.() ?? [])
       sent.push(thread.request('store', { changes: [], relist: { alias, isAbsent: true } }));
-    const stored = this.options.quarantine?.();
-    if (stored !== undefined) sent.push(thread.request('restore', stored));
+    if (this.#hasReconciled) sent.push(this.#restore(thread));
     await Promise.all(sent);
+  }
+
+  async #restore(thread: ThreadConnection): Promise<void> {
+    const stored = this.options.quarantine?.();
+    if (stored !== undefined) await thread.request('restore', stored);
   }
 
   #replace(reason: string, afterMs = this.#rooted ? 0 : this.#restarts.next()): void {
