@@ -20,6 +20,7 @@ type Reader = Pick<Instance, 'shared'>;
 
 /** Validates the annotation of an Ingress. Every kind can have it, so the entries are read from the object. */
 export function checkDelegations(value: string, context: ParseContext): void {
+  if (hasControlCharacter(value.replace(/\s/g, ' '))) context.reject('contains a control character');
   const { invalid } = parseDelegations(value);
   if (invalid) context.reject(`has an entry that is not valid: ${quote(invalid)}`);
   if (!enforcesOwnership(context.extraContext)) {

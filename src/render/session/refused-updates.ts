@@ -31,13 +31,19 @@ export function refusedUpdates(
   return faults;
 }
 
+export interface RefusedTakeover {
+  readonly fault: RenderFault;
+  /** The input key of the object that would lose the publication. */
+  readonly holder: string;
+}
+
 /**
- * The instances whose change takes a publication from another instance, which has said so with `takeover`. An instance that
+ * The instances, by key, whose change takes a publication from another instance, which has said so with `takeover`. An instance that
  * only inherits the publication, because its holder gave it up, has not changed and is not at fault.
  */
-export function takeovers(changed: ReadonlyMap<string, ChangedInstance>): readonly RenderFault[] {
-  const faults = new Map<string, RenderFault>();
-  for (const { before, after } of changed.values()) {
+export function takeovers(changed: ReadonlyMap<string, ChangedInstance>): ReadonlyMap<string, RefusedTakeover> {
+  const faults = new Map<string, RefusedTakeover>();
+  for (const { instance, before, after } of changed.values()) {
     for (const { denial } of after?.events ?? []) {
       if (denial?.takeover === undefined) continue;
       const { cell, key, by } = denial.takeover;
@@ -45,10 +51,10 @@ export function takeovers(changed: ReadonlyMap<string, ChangedInstance>): readon
       if (faults.has(blamed) || !changed.has(blamed)) continue;
       if (!before?.publications.some((one) => one.cell === cell && one.key === key)) continue;
       const error = new FieldFault(denial.field, denial.reason, denial);
-      faults.set(blamed, faultOf(error, undefined, by, undefined, true));
+      faults.set(blamed, { fault: faultOf(error, undefined, by, undefined, true), holder: instance.subject.findKey });
     }
   }
-  return [...faults.values()];
+  return faults;
 }
 
 function refusalOf(result: InstanceResult | undefined): Denial | undefined {

@@ -296,7 +296,12 @@ export class RenderSession {
     this.#activation.settle();
     for (let number = 0; number < this.context.plan.steadyWaves; number++) this.#runWave(number);
     this.#refuse(this.#results.settlePlan());
-    const refused = [...refusedUpdates(this.changed.values(), this.base, this), ...takeovers(this.changed)];
+    const refused = [...refusedUpdates(this.changed.values(), this.base, this)];
+    for (const [key, { fault, holder }] of takeovers(this.changed)) {
+      // Quarantine retries the object when one of these changes.
+      this.#runner.failedReads.set(key, [holder, ...this.graph.frameOf(key)]);
+      refused.push(fault);
+    }
     if (refused.length > 0) throw new RenderFailure(refused);
   }
 

@@ -172,7 +172,9 @@ describe('an object that is older than the owner', () => {
     expect(paths).toMatch(/^shop.example.com\/ shop_/m);
     expect(paths).toMatch(/^blog.test\/ blog_/m);
     expect(paths).not.toContain('/login');
-    await cluster.store(deleted(old));
+    await cluster.store(deleted(owner));
+    expect((await cluster.files()).get('paths.map')).toContain('/login');
+    await cluster.store(deleted(old), owner);
   });
 
   it('cannot take a wildcard by adding a host below it', () =>
