@@ -36,6 +36,15 @@ spec:
       quarantineFallbacks:
         module: quarantine-fallbacks
         function: noFallbacks
+    securitypolicies: {}
+    clienttrafficpolicies: {}
+    envoyextensionpolicies: {}
+    authorizationpolicies: {}
+    trafficpolicies: {}
+    authpolicies: {}
+    oidcpolicies: {}
+    snippetspolicies: {}
+    wafpolicies: {}
   modules:
     access-annotations:
       file: shipped-0.1/modules/access-annotations.js
@@ -73,6 +82,8 @@ spec:
       file: shipped-0.1/modules/crt-list.js
     directives:
       file: shipped-0.1/modules/directives.js
+    newer-annotations:
+      file: shipped-0.1/modules/newer-annotations.js
     private-sockets:
       file: shipped-0.1/modules/private-sockets.js
     fields:
@@ -223,6 +234,16 @@ spec:
       file: shipped-0.1/modules/upstream.js
     url-paths:
       file: shipped-0.1/modules/url-paths.js
+    foreign-policies-acknowledged:
+      file: shipped-0.1/modules/foreign-policies-acknowledged.ts
+    foreign-policies-check:
+      file: shipped-0.1/modules/foreign-policies-check.ts
+    foreign-policies-kinds:
+      file: shipped-0.1/modules/foreign-policies-kinds.ts
+    foreign-policies-targets:
+      file: shipped-0.1/modules/foreign-policies-targets.ts
+    foreign-policies-types:
+      file: shipped-0.1/modules/foreign-policies-types.ts
   snippets:
     backend-https-redirect:
       templateFile: shipped-0.1/templates/backend-https-redirect.eta
@@ -285,6 +306,8 @@ spec:
       group: routing
       kind: text
       templateFile: shipped-0.1/templates/ingress.eta
+      optionalConsumes:
+        - foreign-policies
       effects:
         - publishValue
         - recordEvent
@@ -387,6 +410,8 @@ spec:
       group: routing
       kind: text
       templateFile: shipped-0.1/templates/gateway.eta
+      optionalConsumes:
+        - foreign-policies
       effects:
         - publishValue
         - recordEvent
@@ -451,6 +476,8 @@ spec:
       group: routes
       kind: text
       templateFile: shipped-0.1/templates/httproute.eta
+      optionalConsumes:
+        - foreign-policies
       consumes:
         - gateways
       effects:
@@ -510,6 +537,23 @@ spec:
         - routes
       effects:
         - recordEvent
+    foreign-policy-targets:
+      sources:
+        - securitypolicies
+        - clienttrafficpolicies
+        - envoyextensionpolicies
+        - authorizationpolicies
+        - trafficpolicies
+        - authpolicies
+        - oidcpolicies
+        - snippetspolicies
+        - wafpolicies
+      group: foreign-policies
+      kind: text
+      templateFile: shipped-0.1/templates/foreign-policies-policy.eta
+      effects:
+        - publishValue
+        - recordEvent
   outputs:
     haproxy.cfg:
       kind: haproxy
@@ -568,6 +612,7 @@ shipped-0.1/modules/access-annotations.js: |
   /** @import { Annotation } from './types.js' */
   import { ANNOTATIONS, NGINX_PREFIX, PREFIX } from './annotation-table.js';
   import { featureOf, isNeutral } from './foreign-annotations.js';
+  import { isNewerAccessRule } from './newer-annotations.js';
 
   /**
    * The sorted keys of the annotations that restrict access: rendergate's, ingress-nginx's and other controllers'.
@@ -587,6 +632,7 @@ shipped-0.1/modules/access-annotations.js: |
    * @param {unknown} value
    */
   function restrictsAccess(key, value) {
+    if (isNewerAccessRule(key, value)) return true;
     if (key.startsWith(PREFIX)) return accessRows().some(({ name }) => key === PREFIX + name);
     const isCompatible =
       key.startsWith(NGINX_PREFIX) &&
@@ -903,7 +949,9 @@ shipped-0.1/modules/annotations.js: |
   import { ANNOTATIONS, NGINX_PREFIX, PREFIX } from './annotation-table.js';
   import { hasControlCharacter, quote } from './fields.js';
   import { isForeign, reportForeign } from './foreign-annotations.js';
+  import { isAcknowledged } from './foreign-policies-acknowledged.js';
   import { annotationPath, rejectAccessRule, warn } from './instance.js';
+  import { isNewerAccessRule, rejectNewerAccessRule } from './newer-annotations.js';
 
   /** @typedef {{ [Key in keyof typeof ANNOTATIONS]?: ReturnType<(typeof ANNOTATIONS)[Key]['parse']> }} Values */
   /** @typedef {Values & { nginx?: true, blocked?: true }} Settings */
@@ -923,9 +971,14 @@ shipped-0.1/modules/annotations.js: |
     if (keys.length === 0) return settings;
 
     const matches = matchRows(keys, nginx);
-    const unmatched = keys.filter((key) => !matches.some((match) => match.key === key));
+    const unmatched = keys.filter((key) => !matches.some((match) => match.key === key) && !isAcknowledged(key, annotations));
     for (const key of unmatched.filter(isOwn)) {
-      warn(instance, 'UnknownAnnotation', `unknown annotation ${quote(key)} is ignored`);
+      if (isNewerAccessRule(key, annotations[key])) {
+        rejectNewerAccessRule(instance, key);
+        settings.blocked = true;
+      } else {
+        warn(instance, 'UnknownAnnotation', `unknown annotation ${quote(key)} is ignored`);
+      }
     }
     if (reportForeign(instance, unmatched.filter(isForeign))) settings.blocked = true;
 
@@ -2088,6 +2141,28 @@ shipped-0.1/modules/directives.js: |
     if (ipFamily === 'ipv6' && address.startsWith('*:')) binds.push(text`  bind ${`::${address.slice(1)}`} v6only`);
     return lines(binds.map((bind) => options.reduce((line, option) => text`${line} ${option}`, bind)));
   }
+shipped-0.1/modules/newer-annotations.js: |
+  // The access annotations of later releases, which these templates cannot enforce.
+  import { ANNOTATIONS, PREFIX } from './annotation-table.js';
+  import { isNeutral } from './foreign-annotations.js';
+  import { annotationPath, rejectAccessRule } from './instance.js';
+
+  const NAMES = [
+    ...['auth-url', 'auth-request-headers', 'auth-response-headers', 'auth-snippet', 'ssl-passthrough'],
+    ...['deny-paths', 'fixed-responses', 'configuration-snippet', 'server-snippet'],
+  ];
+
+  /** False if the configuration has added the annotation to the table. */
+  export function isNewerAccessRule(key, value) {
+    const name = NAMES.find((one) => key === PREFIX + one);
+    return name !== undefined && !isNeutral(key, value) && !Object.values(ANNOTATIONS).some((row) => row.name === name);
+  }
+
+  export function rejectNewerAccessRule(instance, key) {
+    rejectAccessRule(instance, annotationPath(key), 'the templates of release 0.1 do not enforce this annotation', {
+      fix: 'restrict access in another way and remove it, or ask the operator to extend the current templates',
+    });
+  }
 shipped-0.1/modules/private-sockets.js: |
   // The Unix sockets through which an old worker passes requests to the new one, with the client address in a PROXY header.
   import { lines, sha256, text, toJson } from 'rendergate';
@@ -2202,6 +2277,7 @@ shipped-0.1/modules/foreign-annotations.js: |
   // Annotations of other controllers that have no effect here.
   /** @import { Annotation, Instance } from './types.js' */
   import { ANNOTATIONS, NGINX_PREFIX, PREFIX } from './annotation-table.js';
+  import { acknowledgementFix } from './foreign-policies-acknowledged.js';
   import { COMPATIBILITY } from './ingress-class.js';
   import { annotationPath, rejectAccessRule, warn } from './instance.js';
 
@@ -2211,9 +2287,10 @@ shipped-0.1/modules/foreign-annotations.js: |
     'NGINX Ingress Controller': ['nginx.org/', 'nginx.com/', 'appprotect.f5.com/', 'appprotectdos.f5.com/'],
     'HAProxy Kubernetes Ingress Controller': ['haproxy.org/', 'haproxy.com/'],
     'HAProxy Ingress': ['haproxy-ingress.github.io/', 'ingress.kubernetes.io/'],
+    Traefik: ['traefik.ingress.kubernetes.io/'],
   };
 
-  /** Traefik, cloud load balancers, Kong, Contour and APISIX. Their annotations only get the warning. */
+  /** Cloud load balancers, Kong, Contour and APISIX. Their annotations only get the warning. */
   const OTHER_PREFIX = /^([\w-]+\.ingress\.kubernetes\.io|konghq\.com|projectcontour\.io|k8s\.apisix\.apache\.org)\//;
 
   const ALLOW_LISTS = ['allowlist-source-range', 'whitelist-source-range', 'allow-list', 'whitelist'];
@@ -2224,7 +2301,7 @@ shipped-0.1/modules/foreign-annotations.js: |
     'raw configuration': ['*-snippet', '*-snippets', 'config-backend*', 'config-frontend*', 'cr-backend'],
     'authentication rule': ['auth-*', 'basic-auth-secret', 'jwt-key', 'oauth', 'enable-global-auth', 'client-ca'],
     'source address rule': [...ALLOW_LISTS, ...DENY_LISTS],
-    'access policy': ['policies', 'route-acl'],
+    'access policy': ['policies', 'route-acl', 'router.middlewares'],
     'web application firewall': ['enable-modsecurity', 'enable-owasp-core-rules', 'waf', 'app-protect-*'],
     'TLS passthrough': ['ssl-passthrough'],
   };
@@ -2287,7 +2364,7 @@ shipped-0.1/modules/foreign-annotations.js: |
     rejectAccessRule(instance, annotationPath(key), `this ${featureOf(key)} is not supported and would have no effect`, {
       fix: row
         ? `replace it with ${PREFIX}${row.name}${optIn}`
-        : 'move this function to the application or another proxy, then remove the annotation',
+        : (acknowledgementFix(key) ?? 'move this function to the application or another proxy, then remove the annotation'),
     });
   }
 
@@ -2483,6 +2560,7 @@ shipped-0.1/modules/gateway-annotations.js: |
   import { accessAnnotationKeys } from './access-annotations.js';
   import { PREFIX } from './annotation-table.js';
   import { featureOfName, isForeign, isNeutral } from './foreign-annotations.js';
+  import { isAcknowledged } from './foreign-policies-acknowledged.js';
   import { annotationPath, rejectAccessRule, warn } from './instance.js';
 
   const FIX = 'serve these hosts with an Ingress, or restrict access elsewhere and remove the annotation';
@@ -2498,10 +2576,11 @@ shipped-0.1/modules/gateway-annotations.js: |
     const annotations = instance.item.metadata.annotations ?? {};
     const keys = Object.keys(annotations)
       .filter((key) => (isOwn(key) ? annotations[key] !== null : isForeign(key) && !isNeutral(key, annotations[key])))
+      .filter((key) => !isAcknowledged(key, annotations))
       .sort();
-    if (keys.length === 0) return undefined;
+    if (keys.length === 0) return instance.policyProblem;
 
-    const access = new Set(accessAnnotationKeys(annotations));
+    const access = new Set(accessAnnotationKeys(annotations).filter((key) => keys.includes(key)));
     // Raw configuration, and another controller's name under this prefix, can be meant to restrict access too.
     for (const key of keys) if (isOwn(key) && featureOfName(key.slice(PREFIX.length))) access.add(key);
     const reason = `access annotations are not enforced on ${kind}s`;
@@ -2523,7 +2602,7 @@ shipped-0.1/modules/gateway-annotations.js: |
       );
     }
     const [first] = rejected;
-    return first ? { field: annotationPath(first), message: `${reason}, so ${consequence}; ${FIX}` } : undefined;
+    return first ? { field: annotationPath(first), message: `${reason}, so ${consequence}; ${FIX}` } : instance.policyProblem;
   }
 
   /** @param {string} key */
@@ -3321,6 +3400,10 @@ shipped-0.1/modules/gateway-spec.js: |
     const gatewayClass = servedGatewayClass(instance);
     if (!gatewayClass) return;
     const listeners = readListeners(instance);
+    for (const listener of listeners) {
+      const policy = instance.policies?.find(({ sectionName }) => sectionName === listener.name);
+      if (policy) listener.rejected ??= { reason: 'UnsupportedValue', message: policy.message };
+    }
     const sockets = readSockets(instance, listeners);
     limitGatewaySize(instance, listeners, sockets);
     for (const socket of sockets) claimPort(instance, socket);
@@ -5644,6 +5727,7 @@ shipped-0.1/modules/ingress-plan.js: |
     const rank = rankOf(instance);
     const byAge = { rank };
     const settings = readAnnotations(instance, usesNginx(instance));
+    if (instance.policyProblem) settings.blocked = true;
     warnAboutUnusedRouting(instance, settings);
     const rules = readRules(instance, settings);
     if (settings.canary) return publishCanary(instance, settings, rules, rank);
@@ -9731,13 +9815,14 @@ shipped-0.1/templates/gateway-frontend.eta: |
 shipped-0.1/templates/ingress.eta: |
   <%
   // Writes no text. Validates one Ingress and publishes the plan that the other components read.
+  import { checkIngressPolicies } from 'foreign-policies-check';
   import { servedClass } from 'ingress-class';
   import { publishPlan } from 'ingress-plan';
   import { statusAddresses } from 'ingress-status';
 
   const instance = { item, renderSubject, resources, shared, event, extraContext };
   if (servedClass(instance)) {
-    publishPlan(instance);
+    publishPlan({ ...instance, policyProblem: checkIngressPolicies(instance) });
     const addresses = statusAddresses(extraContext, controller);
     if (addresses.length > 0) status({ deployed: { loadBalancer: { ingress: addresses } } });
   }
@@ -9889,9 +9974,13 @@ shipped-0.1/templates/gateway-class.eta: |
 shipped-0.1/templates/gateway.eta: |
   <%
   // Writes no text. Validates one Gateway, and publishes its claims to ports, addresses and certificates.
+  import { checkListenerPolicies } from 'foreign-policies-check';
+  import { servedGatewayClass } from 'gateway-class';
   import { publishGatewaySpec } from 'gateway-spec';
 
-  publishGatewaySpec({ item, renderSubject, resources, controller, shared, event, extraContext });
+  const instance = { item, renderSubject, resources, controller, shared, event, extraContext };
+  const policies = servedGatewayClass(instance) ? checkListenerPolicies(instance, 'Gateway', 'its ports are closed') : [];
+  publishGatewaySpec({ ...instance, policies, policyProblem: policies.find(({ sectionName }) => !sectionName) });
   %>
 shipped-0.1/templates/gateway-plan.eta: |
   <%
@@ -9994,6 +10083,7 @@ shipped-0.1/templates/gateway-status.eta: |
 shipped-0.1/templates/httproute.eta: |
   <%
   // Writes no text. Validates one HTTPRoute, publishes the plan that the other components read, and sets its status.
+  import { checkRoutePolicies } from 'foreign-policies-check';
   import { servedParents } from 'httproute-parents';
   import { publishRoute } from 'httproute-plan';
   import { routeStatus } from 'httproute-status';
@@ -10001,7 +10091,8 @@ shipped-0.1/templates/httproute.eta: |
   const instance = { item, renderSubject, resources, shared, event, extraContext };
   const parents = servedParents(instance);
   if (parents.length > 0) {
-    const { attachments, findings } = publishRoute(instance, parents);
+    const policyProblem = checkRoutePolicies(instance, 'HTTPRoute', 'requests get a 403');
+    const { attachments, findings } = publishRoute({ ...instance, policyProblem }, parents);
     status(routeStatus(instance, attachments, findings));
   }
   %>
@@ -10312,3 +10403,345 @@ shipped-0.1/templates/paths.map.eta: <%~ group('paths') %>
 shipped-0.1/templates/regex.map.eta: <%~ group('regex') %>
 shipped-0.1/templates/canary.map.eta: <%~ group('canary') %>
 shipped-0.1/templates/listeners.map.eta: <%~ group('listener-map') %>
+shipped-0.1/modules/foreign-policies-acknowledged.ts: |
+  import type { Annotations, Optional } from './kubernetes.js';
+
+  /** Lists the policies and Traefik middlewares without which an object may be served. */
+  export const ACKNOWLEDGED = 'rendergate.dev/acknowledged-policies';
+
+  const MIDDLEWARES = 'traefik.ingress.kubernetes.io/router.middlewares';
+
+  export function acknowledgedIn(annotations: Optional<Annotations>): string[] {
+    return namesIn(annotations?.[ACKNOWLEDGED]);
+  }
+
+  /** Whether the annotation is the acknowledgement, or names only middlewares that are acknowledged. */
+  export function isAcknowledged(key: string, annotations: Optional<Annotations>): boolean {
+    if (key !== MIDDLEWARES) return key === ACKNOWLEDGED;
+    const acknowledged = acknowledgedIn(annotations);
+    return namesIn(annotations?.[key]).every((name) => acknowledged.includes(name));
+  }
+
+  /** The fix for an annotation that can be acknowledged. */
+  export function acknowledgementFix(key: string): string | undefined {
+    return key === MIDDLEWARES
+      ? `replace each middleware that restricts access, then list them all in ${ACKNOWLEDGED}`
+      : undefined;
+  }
+
+  function namesIn(value: Optional<string>): string[] {
+    return String(value ?? '').match(/[^\s,]+/g) ?? [];
+  }
+shipped-0.1/modules/foreign-policies-check.ts: |
+  // Treats another controller's access policy like one of its access annotations: the object is denied, and serves nothing
+  // if it is stored. Each function records the Events, and its caller must refuse the requests.
+  import { isName, listOf } from './fields.js';
+  import { type Instance, rejectAccessRule, warn } from './instance.js';
+  import type { Ingress, KubernetesObject, Optional } from './kubernetes.js';
+  import { matchesSelector } from './label-selector.js';
+  import type { Gateway, HttpRoute, ListenerSet } from './api.js';
+  import { isGranted } from './reference-grants.js';
+  import { ACKNOWLEDGED, acknowledgedIn } from './foreign-policies-acknowledged.js';
+  import type { PolicyAttachment } from './foreign-policies-types.js';
+
+  export interface PolicyProblem {
+    field: string;
+    message: string;
+    /** The only listener or rule that the policy restricts. */
+    sectionName?: string;
+  }
+
+  /** A policy, with the field through which it applies and the object that can acknowledge it. */
+  type Match = PolicyAttachment & { field: string; target: string };
+
+  /** @param consequence What the caller does for a problem without a `sectionName`. */
+  export function checkListenerPolicies(
+    instance: Instance<Gateway | ListenerSet>,
+    kind: 'Gateway' | 'ListenerSet',
+    consequence: string,
+  ): PolicyProblem[] {
+    const { item, renderSubject } = instance;
+    const matches = matchesOf(instance, kind, listOf(item.spec?.listeners));
+    const className = kind === 'Gateway' ? (item as Gateway).spec?.gatewayClassName : undefined;
+    const ofClass = isName(className) ? attachedTo(instance, 'GatewayClass', renderSubject.namespace, className) : [];
+    return [...matches, ...unacknowledged(ofClass, kind, item, 'spec.gatewayClassName')].flatMap((match) =>
+      report(instance, match, match.sectionName ? `the listener ${match.sectionName} is not served` : consequence),
+    );
+  }
+
+  /** A policy on one rule or on one Service closes the whole route, as an annotation does. */
+  export function checkRoutePolicies(given: Instance, kind: string, consequence: string): PolicyProblem | undefined {
+    const instance = given as Instance<HttpRoute>;
+    const rules = listOf(instance.item.spec?.rules);
+    const from = { group: 'gateway.networking.k8s.io', kind, namespace: instance.renderSubject.namespace };
+    const ofServices = rules
+      .flatMap((rule) => listOf(rule?.backendRefs))
+      .flatMap((ref) => {
+        const to = { group: '', kind: 'Service', namespace: ref?.namespace ?? from.namespace, name: ref?.name ?? '' };
+        const isService = (ref?.group ?? '') === '' && (ref?.kind ?? to.kind) === to.kind && isName(to.namespace);
+        return isService && isGranted(instance.resources, from, to)
+          ? matchesOfService(instance, to.namespace, to.name)
+          : [];
+      });
+    return reportAll(instance, [...matchesOf(instance, kind, rules), ...ofServices], consequence);
+  }
+
+  /** No controller's policy can name an Ingress, but Istio's can name its Services. */
+  export function checkIngressPolicies(instance: Instance<Ingress>): PolicyProblem | undefined {
+    const { rules, defaultBackend } = instance.item.spec ?? {};
+    const paths = listOf(rules).flatMap((rule) => listOf(rule?.http?.paths));
+    const names = new Set([defaultBackend, ...paths.map((path) => path?.backend)].map((one) => one?.service?.name));
+    const matches = [...names].flatMap((name) => matchesOfService(instance, instance.renderSubject.namespace, name));
+    return reportAll(instance, matches, 'requests get a 403');
+  }
+
+  function attachedTo({ shared }: Instance, kind: string, namespace: string, name: string): readonly PolicyAttachment[] {
+    return shared.selectValues('foreign-policies', `policies of ${kind} ${namespace}/${name}`);
+  }
+
+  /** The policies that name or select the instance's object. One for a section that does not exist restricts nothing. */
+  function matchesOf(instance: Instance, kind: string, sections: readonly Optional<{ name?: unknown }>[]): Match[] {
+    const { item, renderSubject } = instance;
+    const attached = [renderSubject.name, '*']
+      .flatMap((name) => attachedTo(instance, kind, renderSubject.namespace, name))
+      .filter(({ selector }) => !selector || matchesSelector(selector, item.metadata.labels ?? {}))
+      .filter(({ sectionName }) => !sectionName || sections.some((section) => section?.name === sectionName));
+    return unacknowledged(attached, kind, item, 'metadata.name');
+  }
+
+  function matchesOfService(instance: Instance, namespace: string, name: unknown): Match[] {
+    if (!isName(name)) return [];
+    const attached = attachedTo(instance, 'Service', namespace, name);
+    const service = attached.length > 0 && instance.resources.services.find(namespace, name);
+    return service ? unacknowledged(attached, 'Service', service, 'spec.rules') : [];
+  }
+
+  function unacknowledged(
+    attached: readonly PolicyAttachment[],
+    kind: string,
+    { metadata }: KubernetesObject,
+    field: string,
+  ): Match[] {
+    const acknowledged = acknowledgedIn(metadata.annotations);
+    return attached
+      .filter(({ policy }) => !acknowledged.includes(policy))
+      .map((one) => ({ ...one, field: one.selector ? 'metadata.labels' : field, target: `${kind} ${metadata.name}` }));
+  }
+
+  function reportAll(instance: Instance, matches: Match[], consequence: string): PolicyProblem | undefined {
+    const distinct = new Map(matches.map((match) => [`${match.policy} ${match.target}`, match]));
+    const [first] = [...distinct.values()].flatMap((match) => report(instance, match, consequence));
+    return first && { field: first.field, message: first.message };
+  }
+
+  function report(instance: Instance, match: Match, consequence: string): PolicyProblem[] {
+    const { policy, controller, field, target, sectionName } = match;
+    const reason = `${policy} of ${controller} restricts ${target}, and is not enforced here`;
+    if (instance.extraContext.unsupportedAccessRules === 'warn') {
+      warn(instance, 'AccessRuleIgnored', `${reason}; requests pass without this check`);
+      return [];
+    }
+    const fix = `restrict access in another way, then annotate ${target} with ${ACKNOWLEDGED}: ${policy}`;
+    // The policy itself is admitted. Denying it would leave the object open, here and behind its own controller.
+    rejectAccessRule(instance, field, reason, { value: target, fix, ownChangesOnly: true }, consequence);
+    return [{ field, message: `${reason}, so ${consequence}; ${fix}`, ...(sectionName && { sectionName }) }];
+  }
+shipped-0.1/modules/foreign-policies-kinds.ts: |
+  // The policies with which other controllers restrict access. rendergate.yaml has a watch for each.
+  import { isMapping } from './fields.js';
+  import type { ForeignPolicy } from './foreign-policies-types.js';
+
+  interface PolicyKind {
+    controller: string;
+    kind: string;
+    /** The fields below `spec` that restrict access, or can contain a restriction. Without them, every policy does. */
+    fields?: string[];
+    /** Whether its own controller would let every request pass all the same. */
+    isInactive?: (policy: ForeignPolicy) => boolean;
+  }
+
+  /** By alias. The fields are those of each project's API types. */
+  export const POLICY_KINDS: Record<string, PolicyKind> = {
+    securitypolicies: {
+      controller: 'Envoy Gateway',
+      kind: 'SecurityPolicy',
+      fields: ['apiKeyAuth', 'authorization', 'basicAuth', 'csrf', 'extAuth', 'jwt', 'oidc'],
+    },
+    clienttrafficpolicies: { controller: 'Envoy Gateway', kind: 'ClientTrafficPolicy', fields: ['tls.clientValidation'] },
+    envoyextensionpolicies: {
+      controller: 'Envoy Gateway',
+      kind: 'EnvoyExtensionPolicy',
+      fields: ['dynamicModule', 'extProc', 'lua', 'wasm'],
+    },
+    // A policy without rules refuses every request.
+    authorizationpolicies: {
+      controller: 'Istio',
+      kind: 'AuthorizationPolicy',
+      isInactive: ({ metadata, spec }) =>
+        spec?.action === 'AUDIT' || metadata.annotations?.['istio.io/dry-run'] === 'true',
+    },
+    trafficpolicies: {
+      controller: 'kgateway',
+      kind: 'TrafficPolicy',
+      fields: ['acl', 'apiKeyAuth', 'basicAuth', 'csrf', 'extAuth', 'extProc', 'jwtAuth', 'oauth2', 'rbac'],
+    },
+    authpolicies: { controller: 'Kuadrant', kind: 'AuthPolicy', fields: ['rules', 'defaults.rules', 'overrides.rules'] },
+    oidcpolicies: { controller: 'Kuadrant', kind: 'OIDCPolicy' },
+    snippetspolicies: { controller: 'NGINX Gateway Fabric', kind: 'SnippetsPolicy', fields: ['snippets'] },
+    wafpolicies: { controller: 'NGINX Gateway Fabric', kind: 'WAFPolicy' },
+  };
+
+  export function restrictsAccess({ fields, isInactive }: PolicyKind, policy: ForeignPolicy): boolean {
+    if (isInactive?.(policy)) return false;
+    return fields === undefined || fields.some((field) => isOn(valueAt(policy.spec, field)));
+  }
+
+  function valueAt(spec: unknown, field: string): unknown {
+    return field.split('.').reduce((value, name) => (isMapping(value) ? value[name] : undefined), spec);
+  }
+
+  /** kgateway turns an inherited feature off with `disable: {}`. */
+  function isOn(value: unknown): boolean {
+    if (Array.isArray(value)) return value.length > 0;
+    return isMapping(value) ? !value['disable'] : value !== undefined && value !== null;
+  }
+shipped-0.1/templates/foreign-policies-policy.eta: |
+  <%
+  // Writes no text. Publishes the targets of another controller's policy, if it restricts access.
+  import { publishPolicy } from 'foreign-policies-targets';
+
+  publishPolicy({ item, renderSubject, resources, shared, event, extraContext });
+  %>
+shipped-0.1/modules/foreign-policies-targets.ts: |
+  // Publishes each policy under its targets, so that an object runs again only for a policy that can apply to it.
+  import { isName, listOf } from './fields.js';
+  import { type Instance, objectKey, type Resources, warn } from './instance.js';
+  import type { Optional } from './kubernetes.js';
+  import { matchesSelector } from './label-selector.js';
+  import { POLICY_KINDS, restrictsAccess } from './foreign-policies-kinds.js';
+  import type { ForeignPolicy, TargetRef, TargetSelector } from './foreign-policies-types.js';
+
+  /** Istio's policies are watched without Gateway API support too. */
+  type PolicyInstance = Omit<Instance<ForeignPolicy>, 'resources' | 'traffic'> & { resources: Partial<Resources> };
+
+  interface Target {
+    ref: TargetRef;
+    namespace: string;
+    name: string;
+    selector?: object;
+  }
+
+  const GATEWAY_GROUP = 'gateway.networking.k8s.io';
+  const TARGET_GROUPS: readonly unknown[] = [GATEWAY_GROUP, '', 'core'];
+  /** Istio's `selector` picks Pods, and those of a Gateway have this label. */
+  const GATEWAY_NAME_LABEL = `${GATEWAY_GROUP}/gateway-name`;
+
+  export function publishPolicy(instance: PolicyInstance): void {
+    const { item, renderSubject, shared } = instance;
+    const row = POLICY_KINDS[renderSubject.alias];
+    if (!row || !restrictsAccess(row, item)) return;
+    const targets = [...namedTargets(instance), ...selectedTargets(instance, row.kind)];
+    targets.forEach(({ ref: { kind, sectionName }, namespace, name, selector }, index) => {
+      if (kind === 'GatewayClass') warnAboutClass(instance, name);
+      const policy = `${row.kind}/${namespace === renderSubject.namespace ? renderSubject.name : objectKey(instance)}`;
+      shared.publish(`policies of ${kind} ${namespace}/${name}`, `${policy} ${index}`, {
+        policy,
+        controller: row.controller,
+        ...(isName(sectionName) && { sectionName }),
+        ...(selector && { selector }),
+      });
+    });
+  }
+
+  function isTarget<Ref extends TargetRef>(ref: Optional<Ref>): ref is Ref {
+    return isName(ref?.kind) && TARGET_GROUPS.includes(ref.group ?? '');
+  }
+
+  /** None of the controllers follows a reference into another namespace. */
+  function namedTargets({ item: { spec }, renderSubject: { namespace } }: PolicyInstance): Target[] {
+    const gateway = { kind: 'Gateway', name: spec?.selector?.matchLabels?.[GATEWAY_NAME_LABEL] } as TargetRef;
+    return [spec?.targetRef, ...listOf(spec?.targetRefs), gateway]
+      .filter(isTarget)
+      .flatMap((ref) => (isName(ref.name) ? [{ ref, namespace, name: ref.name }] : []));
+  }
+
+  function selectedTargets(instance: PolicyInstance, policyKind: string): Target[] {
+    return listOf(instance.item.spec?.targetSelectors)
+      .filter(isTarget)
+      .flatMap((ref) => {
+        const selector = { matchLabels: ref.matchLabels ?? {}, matchExpressions: ref.matchExpressions ?? [] };
+        const own = { namespace: instance.renderSubject.namespace, name: '*' };
+        const { from = 'Same', selector: namespaces } = ref.namespaces ?? {};
+        const places = from === 'Same' ? [own] : [own, ...grantedPlaces(instance, policyKind, ref)];
+        return places
+          .filter(({ namespace }) => from !== 'Selector' || matchesSelector(namespaces, labelsOf(instance, namespace)))
+          .map((place) => ({ ref, selector, ...place }));
+      });
+  }
+
+  /** Envoy Gateway selects objects of another namespace only if a ReferenceGrant there allows it. */
+  function grantedPlaces(
+    { item, renderSubject, resources }: PolicyInstance,
+    policyKind: string,
+    { kind }: TargetSelector,
+  ): Pick<Target, 'namespace' | 'name'>[] {
+    const group = String(item.apiVersion).split('/')[0];
+    return listOf(resources.referencegrants?.list()).flatMap(({ metadata, spec }) => {
+      const isGranted = listOf(spec?.from).some(
+        (from) => from?.kind === policyKind && from.group === group && from.namespace === renderSubject.namespace,
+      );
+      const granted = listOf(spec?.to).filter((to) => isGranted && to?.group === GATEWAY_GROUP && to.kind === kind);
+      return granted.map((to) => ({ namespace: metadata.namespace ?? '', name: isName(to?.name) ? to.name : '*' }));
+    });
+  }
+
+  function labelsOf({ resources }: PolicyInstance, namespace: string): Record<string, unknown> {
+    return { ...resources.namespaces?.find('', namespace)?.metadata.labels, 'kubernetes.io/metadata.name': namespace };
+  }
+
+  /** Istio accepts this target only in its root namespace, whose name is unknown here. A tenant must not close every Gateway. */
+  function warnAboutClass(instance: PolicyInstance, name: string): void {
+    const { resources, extraContext } = instance;
+    const controller = resources.gatewayclasses?.find('', name)?.spec?.controllerName;
+    if (controller === undefined || controller !== extraContext.controller) return;
+    const message = `the Gateways of GatewayClass ${name} in other namespaces are served without this policy`;
+    warn(instance, 'AccessRuleIgnored', `${message}; restrict access to their routes in another way`);
+  }
+shipped-0.1/modules/foreign-policies-types.ts: |
+  import type { ObjectReference } from './api.js';
+  import type { KubernetesObject, Optional } from './kubernetes.js';
+
+  export type TargetRef = ObjectReference & { sectionName?: unknown };
+
+  export type TargetSelector = TargetRef & {
+    matchLabels?: unknown;
+    matchExpressions?: unknown;
+    namespaces?: Optional<{ from?: unknown; selector?: unknown }>;
+  };
+
+  export interface ForeignPolicy extends KubernetesObject {
+    spec?: Optional<{
+      targetRef?: Optional<TargetRef>;
+      targetRefs?: Optional<Optional<TargetRef>[]>;
+      targetSelectors?: Optional<Optional<TargetSelector>[]>;
+      /** These two are Istio's. */
+      action?: unknown;
+      selector?: Optional<{ matchLabels?: Optional<Record<string, unknown>> }>;
+    }>;
+  }
+
+  /** One target of a policy that restricts access. */
+  export interface PolicyAttachment {
+    /** "KIND/name", or "KIND/namespace/name" for a target in another namespace. */
+    policy: string;
+    controller: string;
+    /** The name of a listener or rule. */
+    sectionName?: string;
+    /** The labels that the target needs. */
+    selector?: object;
+  }
+
+  export interface ForeignPolicyCells {
+    /** For "KIND namespace/name". Selectors are under the name `*`. */
+    [policiesOfTarget: `policies of ${string}`]: PolicyAttachment;
+  }

@@ -7,7 +7,7 @@ import type { Ingress, IngressPath, IngressRule, KubernetesObject, Optional, Sec
 import { MAX_KEY_LENGTH, parsePath } from '../common/url-paths.js';
 import type { Gateway, HttpRoute, ListenerSet } from '../gateway/api.js';
 import { DELEGATE_HOSTS } from '../host-ownership/delegations.js';
-import { isAsRestricted, type Restrictable, restrictionsOf } from './restrictions.js';
+import { isAsRestricted, type Restrictable, restrictionsOf, underStoredPolicies } from './restrictions.js';
 
 interface Revisions<T> {
   stored: T;
@@ -27,12 +27,13 @@ const NO_BACKEND = { service: { name: 'quarantined.invalid', port: { number: 80 
 export function ingressFallbacks(revisions: Revisions<Ingress>): Fallback[] {
   const { stored, accepted } = revisions;
   const plain = [stored, ...(accepted ? [accepted] : [])].map((one) => refusingIngress(one, false));
-  return choose(revisions, ingressRoutes, [refusingIngress(stored, true), ...plain]);
+  return underPolicies(stored, choose(revisions, ingressRoutes, [refusingIngress(stored, true), ...plain]));
 }
 
 export function routeFallbacks(revisions: Revisions<HttpRoute>): Fallback[] {
   const { stored, accepted } = revisions;
-  return choose(revisions, routeMatches, [stored, ...(accepted ? [accepted] : [])].map(refusingRoute));
+  const refusing = [stored, ...(accepted ? [accepted] : [])].map(refusingRoute);
+  return underPolicies(stored, choose(revisions, routeMatches, refusing));
 }
 
 /** Other tenants share a Gateway, so it keeps its listeners and takes over the stored restrictions. */
@@ -63,7 +64,16 @@ function withStoredRestrictions(
   const isSame = toJson(spec) === toJson(accepted.spec) && isAsRestricted(accepted, stored);
   const object = { ...accepted, metadata: { ...accepted.metadata, annotations }, spec };
   const effect = `its last accepted revision is served with the stored ${description}`;
-  return [isSame ? { object: accepted } : { object, effect }];
+  return underPolicies(stored, [isSame ? { object: accepted } : { object, effect }]);
+}
+
+/** Another controller's policy that restricts the stored revision must restrict its fallbacks too. */
+function underPolicies(stored: Restrictable, fallbacks: Fallback[]): Fallback[] {
+  return fallbacks.map((fallback) => {
+    const object = underStoredPolicies(fallback.object as Restrictable, stored);
+    const effect = 'its last accepted revision is served with the stored labels and acknowledged policies';
+    return object === fallback.object ? fallback : { effect, ...fallback, object };
+  });
 }
 
 /** A bad renewal keeps the old certificate, but not an old CA or revocation list. */

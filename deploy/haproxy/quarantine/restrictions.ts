@@ -4,6 +4,7 @@ import { accessAnnotationKeys } from '../annotations/access.js';
 import { PREFIX } from '../annotations/table.js';
 import { listOf } from '../common/fields.js';
 import type { Ingress } from '../common/kubernetes.js';
+import { ACKNOWLEDGED } from '../foreign-policies/acknowledged.js';
 import type { Gateway, HttpRoute, ListenerSet } from '../gateway/api.js';
 import { hasAccessFilter } from '../routes/access-filters.js';
 
@@ -40,6 +41,19 @@ export function isAsRestricted(old: Restrictable, stored: Restrictable): boolean
     if (ALLOW_LIST.test(key)) return isSubset(was, is);
     return DENY_LIST.test(key) && isSubset(is, was);
   });
+}
+
+/** The old revision with the labels that other controllers' policies select, and the acknowledgement, of the stored one. */
+export function underStoredPolicies<T extends Restrictable>(old: T, { kind, metadata }: T): T {
+  const acknowledged = metadata.annotations?.[ACKNOWLEDGED];
+  // No policy selects an Ingress.
+  const { labels } = kind === 'Ingress' ? old.metadata : metadata;
+  const isSame =
+    toJson(old.metadata.labels ?? {}) === toJson(labels ?? {}) &&
+    old.metadata.annotations?.[ACKNOWLEDGED] === acknowledged;
+  if (isSame) return old;
+  const merged = { ...old.metadata.annotations, [ACKNOWLEDGED]: acknowledged };
+  return { ...old, metadata: { ...old.metadata, labels, annotations: merged } };
 }
 
 function leavesGlobalAuth({ metadata }: Restrictable): boolean {
