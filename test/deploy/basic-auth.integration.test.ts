@@ -96,8 +96,21 @@ describe('traffic', () => {
       statuses.push(await login('apr1', `${user}:guess ${statuses.length}`, from));
     expect(statuses.slice(0, 10)).toEqual(Array(10).fill(401));
     expect(statuses.at(-1)).toBe(429);
-    expect(await login('apr1', `${user}:a:b`, from)).toBe(200);
+    // The right password is in the cache, which must not confirm it.
+    expect(await login('apr1', `${user}:a:b`, from)).toBe(429);
+    expect(await login('apr1', 'üser 0:x', from)).toBe(200);
+    expect(await login('apr1', `${user}:a:b`, '127.0.0.10')).toBe(200);
     expect(await login('apr1', `${user}:typo`, '127.0.0.10')).toBe(401);
+  });
+
+  it('counts guesses that still wait for their hash', async () => {
+    const from = '127.0.0.11';
+    expect(await login('helm', 'ann:open sesame')).toBe(200);
+    await new Promise<void>((onLimit) => {
+      const record = (status: number) => void (status === 429 && onLimit());
+      for (let i = 0; i < 21; i++) login('helm', `ann:guess ${i}`, from).then(record, () => undefined);
+    });
+    expect(await login('helm', 'ann:open sesame', from)).toBe(429);
   });
 
   it('serves known passwords and other sites while many addresses fill the queue of one', async () => {

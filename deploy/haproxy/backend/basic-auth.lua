@@ -9,7 +9,7 @@ local POLL_INTERVAL = 25
 local MAX_WAIT = 10000
 -- The requests that can wait for one namespace, Secret and address.
 local MAX_WAITING = { 256, 64, 32 }
--- The wrong passwords that one address can try for one user in each window.
+-- The passwords that one address can try for one user in each window, besides the right one.
 local MAX_FAILURES = 10
 local WINDOW = 60000
 -- HAProxy interrupts a script after 10,000 instructions, which must not happen while the queue is being changed.
@@ -21,7 +21,8 @@ end
 
 local waiting = new_queue()
 local next_turn = 0
-local verdicts, failures, window_end = {}, {}, 0
+-- Of the current window: the verdict and the first sender of each password, and the failures of each sender.
+local verdicts, senders, failures, window_end = {}, {}, {}, 0
 
 local function now()
   local time = core.now()
@@ -64,18 +65,26 @@ end
 
 local function is_settled(ticket, time)
   if verdicts[ticket.key] ~= nil then return true end
-  return not ticket.has_turn and (time >= ticket.deadline or (failures[ticket.client] or 0) >= MAX_FAILURES)
+  return not ticket.has_turn and time >= ticket.deadline
 end
 
--- Gives the turn to the next request, if the pause is over. A closed connection leaves its ticket in the queue, so a
--- turn counts as a failure until the password proves right.
+-- A request that is not answered at once has already learnt that its password is not in the cache. So a new password
+-- counts as a failure from its arrival until it proves right. Returns false if the client may not try it.
+local function count_guess(key, client, path)
+  if senders[key] then return true end
+  local count = failures[client] or 0
+  if count >= MAX_FAILURES or not has_room(path) then return false end
+  senders[key], failures[client] = client, count + 1
+  return true
+end
+
+-- Gives the turn to the next request, if the pause is over.
 local function schedule(time)
   for _ = 1, MAX_SKIPPED do
     if time < next_turn or waiting.size == 0 then return end
     local ticket = dequeue(waiting)
     if not is_settled(ticket, time) then
       ticket.has_turn = true
-      failures[ticket.client] = (failures[ticket.client] or 0) + 1
       next_turn = time + 2 * POLL_INTERVAL + ticket.pause
     end
   end
@@ -118,39 +127,39 @@ local function verify(txn, userlist, hash)
   return result == true or result == 1
 end
 
--- Returns whether the password is right, or nil if the request is over a limit.
+-- Returns "valid", "invalid", "busy" if the request cannot wait, or "blocked" if its client must stop guessing.
 local function authenticate(txn, namespace, userlist)
   local duration, hash = txn:get_var('req.auth_user'):match('^(%d+),(.+)$')
-  local key, address = txn:get_var('req.auth_key'), txn.f:src() or ''
-  local client, path = address .. ' ' .. hash, { namespace, userlist, address }
-  local ticket = { key = key, client = client, deadline = now() + MAX_WAIT, pause = SPACING * tonumber(duration) }
+  local key, path = txn:get_var('req.auth_key'), { namespace, userlist, txn.f:src() or '' }
+  local ticket = { key = key, deadline = now() + MAX_WAIT, pause = SPACING * tonumber(duration) }
   local is_queued = false
   while true do
     local time = now()
-    if time >= window_end then verdicts, failures, window_end = {}, {}, time + WINDOW end
+    if time >= window_end then verdicts, senders, failures, window_end = {}, {}, {}, time + WINDOW end
     if is_settled(ticket, time) then
       ticket.deadline = 0
-      return verdicts[key]
+      return verdicts[key] or 'busy'
     end
     schedule(time)
     if not is_queued then
-      if not has_room(path) then return nil end
+      if not count_guess(key, txn:get_var('req.auth_client'), path) then return 'blocked' end
+      if not has_room(path) then return 'busy' end
       enqueue(path, ticket)
       is_queued = true
       schedule(time)
     end
     if ticket.has_turn then
       next_turn = time + ticket.pause
-      local is_valid = verify(txn, userlist, hash)
-      verdicts[key] = is_valid
-      if is_valid and failures[client] then failures[client] = failures[client] - 1 end
-      return is_valid
+      local verdict = verify(txn, userlist, hash) and 'valid' or 'invalid'
+      local sender = senders[key]
+      if verdict == 'valid' and sender then failures[sender] = failures[sender] - 1 end
+      verdicts[key] = verdict
+      return verdict
     end
     core.msleep(POLL_INTERVAL)
   end
 end
 
 core.register_action('basic_auth', { 'http-req' }, function(txn, namespace, userlist)
-  local is_valid = authenticate(txn, namespace, userlist)
-  if is_valid ~= false then txn:set_var('req.auth', is_valid and 'valid' or 'limited') end
+  txn:set_var('req.auth', authenticate(txn, namespace, userlist))
 end, 2)
