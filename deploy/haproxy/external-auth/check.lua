@@ -37,7 +37,7 @@ local function parse_options(text)
   local options = {}
   for key, value in string.gmatch(text, '(%w+)=([^;]*)') do options[key] = value end
   options.timeout = tonumber(options.timeout)
-  options.body = tonumber(options.body)
+  options.body, options.space = tonumber(options.body), tonumber(options.space)
   options.route = '|' .. options.timeout * 1000 .. '|' .. (options.port or '') .. '|'
   options.copy = indexes_of(options.copy)
   options.only = options.only and indexes_of(options.only)
@@ -228,13 +228,23 @@ local function copy_all_headers(txn, block, fields)
   end
 end
 
+-- The status for the client if a check has failed for its size. The proxy's head consists mostly of the URL.
+local function size_status(response, options, head, headers)
+  local status = response and response.status or 400
+  local is_too_large = status == 414 or status == 431 or status == 400 and #head + #headers > options.space
+  return is_too_large and (#head > #headers and 414 or 431) or nil
+end
+
 -- Asks a backend. It answers the client itself if the service refuses the request.
 local function relay(txn, frontend, options, head, namespace, block)
   local body = request_body(txn, options.body)
   if not body then return txn:done(txn:reply({ status = 413 })) end
+  local headers = client_headers(block, options)
   local request = head .. 'content-length:' .. #body .. '\r\nx-rendergate-check:' .. options.backend .. '|' .. namespace
-    .. '/' .. options.backend .. options.route .. '\r\n' .. client_headers(block, options) .. body
+    .. '/' .. options.backend .. options.route .. '\r\n' .. headers .. body
   local response = exchange(frontend, request, match(head, '^%S+'), options.copy, options.timeout, now(), true)
+  local refusal = (not response or response.status == 400) and size_status(response, options, head, headers)
+  if refusal then return txn:set_var('txn.auth_status', refusal) end
   if not response or response.status >= 500 then return end
 
   local status, fields = response.status, response.fields
@@ -255,9 +265,10 @@ end
 core.register_action('external-auth', { 'http-req' }, function(txn, frontend, text)
   local options = parsed_options[text] or parse_options(text)
   local head, block = txn:get_var('req.auth_head'), txn.f:req_hdrs()
+  if not (head and block) then return end
   -- HAProxy cuts off a head that does not fit in a buffer.
-  local head_end = head and find(head, '\r\n\r\n', 1, true)
-  if not (head_end and block) then return end
+  local head_end = find(head, '\r\n\r\n', 1, true)
+  if not head_end then return txn:set_var('txn.auth_status', 414) end
   if options.relay then return relay(txn, frontend, options, sub(head, 1, head_end + 1), sub(head, head_end + 4), block) end
 
   local host = options.host or match(txn:get_var('txn.host') or '', '^[%w.-]+$')
@@ -265,9 +276,12 @@ core.register_action('external-auth', { 'http-req' }, function(txn, frontend, te
   local time, tenant = now(), sub(head, head_end + 4) .. '/' .. host
   local entry = resolve(frontend, options, host, tenant, time)
   if not entry then return end
+  local headers = client_headers(block, options)
   local request = sub(head, 1, head_end + 1) .. 'x-rendergate-check:' .. options.backend .. '|' .. tenant
-    .. options.route .. entry.address .. '\r\n' .. client_headers(block, options)
+    .. options.route .. entry.address .. (options.repeats and '|repeat\r\n' or '\r\n') .. headers
   local response = exchange(frontend, request, options.method, options.copy, options.timeout, time)
+  local refusal = size_status(response, options, head, headers)
+  if refusal then return txn:set_var('txn.auth_status', refusal) end
   -- The name may have another address that works.
   if not response or response.status == 503 then entry.refresh_at = math.min(entry.refresh_at, time + 1) end
   if not response then return end

@@ -9,6 +9,7 @@ export const SCRIPT = 'external-auth.lua';
 export const INTERNAL_DEFAULTS = 'external-auth-defaults';
 /** The most cookies that one answer can set. check.lua has the same number. */
 export const MAX_COOKIES = 8;
+const REDIRECT_HEADER = 'x-auth-request-redirect';
 
 /**
  * The name of the internal proxy's backend for HTTPS, if these backends need it.
@@ -30,13 +31,22 @@ function hostHeader(service: AuthService | AuthBackend): LogFormat {
   return host === undefined ? text`%[var(txn.host)]` : fmt(isIpv6(host) ? `[${host}]` : host);
 }
 
+/** Whether the internal frontend adds the third copy of the URL. It has the buffer's reserve for that, so longer URLs fit. */
+function repeatsUri({ addedHeaders }: ExternalAuth): boolean {
+  const [uri, redirect] = ['x-original-uri', REDIRECT_HEADER].map(
+    (wanted) => addedHeaders.find(({ name }) => name === wanted)?.value,
+  );
+  return uri !== undefined && String(uri) === String(redirect);
+}
+
 /** The request line and the proxy's headers. The last line is the namespace, which check.lua takes off. */
-export function requestHead({ service, method, target, addedHeaders }: ExternalAuth): LogFormat {
+export function requestHead(auth: ExternalAuth): LogFormat {
+  const { service, method, target, addedHeaders } = auth;
   const [space, lineEnd] = [text(['\\x20']), text(['\\r\\n'])];
   const headers = [
     { name: 'host', value: hostHeader(service) },
     ...(['POST', 'PUT', 'PATCH'].includes(method ?? '') ? [{ name: 'content-length', value: text`0` }] : []),
-    ...addedHeaders,
+    ...addedHeaders.filter(({ name }) => name !== REDIRECT_HEADER || !repeatsUri(auth)),
   ];
   const lines = headers.reduce(
     (head, { name, value }) => (value ? text`${head}${name}:${value}${lineEnd}` : head),
@@ -45,8 +55,11 @@ export function requestHead({ service, method, target, addedHeaders }: ExternalA
   return text`${lines}${lineEnd}%[be_name,field(1,_)]`;
 }
 
-/** The second argument of the Lua action. */
-export function checkOptions(auth: ExternalAuth, tlsBackend: string | undefined): SafeText {
+/**
+ * The second argument of the Lua action.
+ * @param space The bytes of a request that the internal frontend is sure to accept.
+ */
+export function checkOptions(auth: ExternalAuth, tlsBackend: string | undefined, space: number): SafeText {
   const { service, method, timeoutSeconds, addedHeaders, clientHeaders, copiedHeaders, relay } = auth;
   const replaced = [...FRAMING_HEADERS, 'x-rendergate-check', ...addedHeaders.map(({ name }) => name)];
   // X-Rendergate-Hop ends a loop, and keeps the request from the status page of any proxy.
@@ -64,6 +77,8 @@ export function checkOptions(auth: ExternalAuth, tlsBackend: string | undefined)
     ...destination,
     method,
     timeout: timeoutSeconds,
+    space,
+    repeats: repeatsUri(auth),
     only: only?.join(),
     except: only ? undefined : replaced.join(),
     copy: copiedHeaders.join(),

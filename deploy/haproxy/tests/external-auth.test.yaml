@@ -77,7 +77,7 @@ tests:
     assert:
       outputs:
         haproxy.cfg:
-          matches: redirect location https://login.example.com/\?rd=.* -m int 401
+          matches: auth_signin\) https://login.example.com/\?rd=.* -m int 401
 
   - name: auth-signin-redirect-param names the parameter
     change:
