@@ -847,6 +847,8 @@ spec:
     # Networks of HTTP proxies in front of HAProxy, such as a CDN or an ALB. Only their X-Forwarded-* headers are trusted.
     # Any host in these networks can claim any client address.
     trustedProxies: [] # [10.0.7.0/28, 2001:db8:7::/64]
+    # Like trustedProxies, but only the client address is taken from X-Forwarded-For. All forwarded headers are replaced.
+    realIpProxies: []
     # Expects the PROXY protocol from these networks, or from every client if none is listed.
     proxyProtocol: { enabled: false, networks: [] }
     # These apply to all Ingresses and routes. Values are literal text. See docs/reference/settings.md.

@@ -205,6 +205,7 @@ it("a request header that copies one from the authentication service does not re
   };
   await cluster.store(site('login', { nginx }));
   const rules = backendLines((await cluster.files()).get('haproxy.cfg') ?? '', 'shop_login_') ?? '';
-  expect(rules).toMatch(/lua\.[^]*set-header X-User %\[req\.fhdr\(x-auth-user\)\]/);
-  expect(rules).not.toContain('txn.saved');
+  expect(rules).toMatch(
+    /add-header x-auth-user [^]*set-var-fmt\((\S+)\) %\[req\.fhdr\(x-auth-user\)\][^]*add-header X-User %\[var\(\1\)\]/,
+  );
 });

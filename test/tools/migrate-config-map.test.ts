@@ -39,7 +39,17 @@ it.each([
   [{ 'use-forwarded-headers': true }, { trustedProxies: ['0.0.0.0/0'] }],
   [
     { 'enable-real-ip': '1', 'proxy-real-ip-cidr': '10.0.0.0/8,\n fd00::/8' },
-    { trustedProxies: ['10.0.0.0/8', 'fd00::/8'] },
+    { realIpProxies: ['10.0.0.0/8', 'fd00::/8'] },
+  ],
+  [{ 'enable-real-ip': 'true', 'use-forwarded-headers': 'true' }, { trustedProxies: ['0.0.0.0/0'] }],
+  [{ 'enable-underscores-in-headers': 'false', 'ignore-invalid-headers': 'true' }, undefined],
+  [
+    { 'enable-underscores-in-headers': 'true' },
+    { defaultAnnotations: { 'rendergate.dev/header-names': 'underscores' } },
+  ],
+  [
+    { 'enable-underscores-in-headers': 'true', 'ignore-invalid-headers': 'false' },
+    { defaultAnnotations: { 'rendergate.dev/header-names': 'any' } },
   ],
   // ingress-nginx then takes the client address from the PROXY header alone.
   [{ 'use-proxy-protocol': 'true', 'use-forwarded-headers': 'true' }, { bind: { options: ['accept-proxy'] } }],
@@ -82,6 +92,21 @@ it('leaves out headers with variables or template code, and never prints a key',
   expect(report.settings[0]?.message).toMatch(/not those of X-Id, X-Code, X-Line$/);
   expect(JSON.stringify(report.values).match(/X-\w+/g)).toEqual(['X-Ok']);
   expect(JSON.stringify(report)).not.toContain('c2VjcmV0');
+});
+
+it('says that applications get the whole X-Forwarded-For', async () => {
+  const data = { 'compute-full-forwarded-for': 'false', 'use-forwarded-headers': 'true' };
+  const message = expect.stringContaining('the whole X-Forwarded-For');
+  expect((await translate([configMap('main', data)])).settings).toEqual([
+    { name: 'compute-full-forwarded-for', status: 'unsupported', message },
+    { name: 'use-forwarded-headers', status: 'translated', message },
+  ]);
+});
+
+it('sets a request header with an underscore where the class does not drop it', async () => {
+  const headers = configMap('headers', { X_Cluster: 'eu' });
+  const { values } = await translate([configMap('main', { 'proxy-set-headers': 'edge/headers' }), headers]);
+  expect(values).toMatchObject({ extraContext: { requestHeaders: { set: { X_Cluster: 'eu' } } } });
 });
 
 it('reads the flags of a Deployment, and the ConfigMap that they name', async () => {

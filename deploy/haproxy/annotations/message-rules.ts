@@ -24,18 +24,15 @@ export function formatterOf(subject: Subject, target: Target = { namespace: '', 
   return (parts) => join(parts.map(word), text``);
 }
 
-/**
- * The rules of request-headers, response-headers, deny-paths and fixed-responses.
- * @param trusted The request headers that external authentication sets, in lower case.
- */
-export function messageRulesOf(settings: Settings, format: Formatter, trusted: string[] = []): MessageRules {
+/** The rules of request-headers, response-headers, deny-paths and fixed-responses. */
+export function messageRulesOf(settings: Settings, format: Formatter): MessageRules {
   const { requestHeaders = [], responseHeaders = [], denyPaths = [], fixedResponses = [] } = settings;
   return {
     fixedResponses: [...denyPaths, ...fixedResponses].map(({ path, reply }) => ({
       ...responseOf(reply, format),
       path,
     })),
-    requestHeaders: headerChanges(requestHeaders, format, trusted),
+    requestHeaders: headerChanges(requestHeaders, format),
     responseHeaders: headerChanges(responseHeaders, format),
   };
 }
@@ -47,17 +44,13 @@ export function responseOf({ status, body, contentType, url }: Reply, format: Fo
 /**
  * As in NGINX, variables describe the request as it arrived, and a header whose value turns out empty is not sent. Only
  * Host keeps its old value then.
- * @param trusted A value with one of these headers is computed later, when the client's copy is gone.
  */
-export function headerChanges(edits: HeaderEdit[], format: Formatter, trusted: string[] = []): HeaderChange[] {
-  const variables = trusted.map((name) => `http_${name.replaceAll('-', '_')}`);
+export function headerChanges(edits: HeaderEdit[], format: Formatter): HeaderChange[] {
   return edits.flatMap(({ value, ...change }): HeaderChange[] => {
     if (!value) return [change];
     const [literal = ''] = value;
     const removal: HeaderChange[] = change.action === 'set' ? [{ ...change, action: 'del' }] : [];
     if (value.length === 1) return literal === '' ? removal : [{ ...change, value: literal }];
-    if (value.some((part, index) => index % 2 === 1 && variables.includes(part.toLowerCase())))
-      return [{ ...change, value: format(value) }];
     const saved = { ...change, value: format(value), isSaved: true };
     return change.name.toLowerCase() === 'host' ? [saved] : [...removal, { ...saved, action: 'add' }];
   });

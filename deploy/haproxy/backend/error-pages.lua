@@ -34,7 +34,7 @@ local function page_request(txn, status)
   }
   local has_client = false
   for name, value in string.gmatch(txn:get_var('txn.error_headers') or '', '([^:\r\n]+): ([^\r\n]*)') do
-    if not UNSENT[name] then lines[#lines + 1] = name .. ': ' .. value end
+    if not UNSENT[string.gsub(name, '%W', '-')] then lines[#lines + 1] = name .. ': ' .. value end
     if name == 'accept' then lines[#lines + 1] = 'x-format: ' .. value end
     has_client = has_client or name == 'x-forwarded-for'
   end

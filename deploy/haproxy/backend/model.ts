@@ -54,10 +54,11 @@ export interface Policy {
   timeouts?: Timeouts | undefined;
   /** An access rule cannot be enforced. Every request gets a 403, and the fields below do not apply. */
   blocked?: boolean | undefined;
-  /** Sets X-Scheme, X-Forwarded-Scheme and X-Request-ID, and removes Proxy. */
+  /** Drops a client's header if its name has other separators than hyphens, or than hyphens and underscores. */
+  headerNames?: 'hyphens' | 'underscores' | undefined;
+  /** Sets X-Scheme, X-Forwarded-Scheme, X-Request-ID and X-Original-Forwarded-*, and removes Proxy. */
   proxyHeaders?: true | undefined;
   https?: Https | undefined;
-  /** An empty list only removes the headers that describe a client certificate. */
   clientCertificates?: ClientCertificateRule[] | undefined;
   /** The first one that applies answers the request. Without client certificates, they precede `https`. */
   fixedResponses?: FixedResponse[] | undefined;
@@ -150,7 +151,7 @@ export interface HeaderChange {
   name: string;
   /** A string is literal text. */
   value?: string | LogFormat;
-  /** The value is computed when the request arrives. If it is empty, the change does nothing. */
+  /** The value is computed before any rewrite or change. If it is empty, the change does nothing. */
   isSaved?: boolean;
   /** Removes every header whose name starts with `name`. */
   isPrefix?: boolean;

@@ -5,6 +5,7 @@ import { sharedTableOf } from './limits.js';
 import type { Backend, Https, Policy } from './model.js';
 
 interface CommonProfile {
+  headerNames?: Policy['headerNames'];
   proxyHeaders?: true | undefined;
   https?: Https | undefined;
   /** The status of every response. */
@@ -16,8 +17,8 @@ interface CommonProfile {
 export const PRELOADED_PROFILES: Record<string, CommonProfile> = {
   'profile-plain': {},
   'profile-redirect': { https: { redirect: true } },
-  'profile-hsts': { proxyHeaders: true, https: { hsts: 'direct' } },
-  'profile-redirect-hsts': { proxyHeaders: true, https: { redirect: true, hsts: 'direct' } },
+  'profile-hsts': { headerNames: 'hyphens', proxyHeaders: true, https: { hsts: 'direct' } },
+  'profile-redirect-hsts': { headerNames: 'hyphens', proxyHeaders: true, https: { redirect: true, hsts: 'direct' } },
   'profile-acme': { https: { acmeOnly: true } },
   'profile-403': { status: 403 },
   'profile-500': { status: 500 },
@@ -31,7 +32,7 @@ export function profileName(rules: SafeText): string {
 
 /** The name of the preloaded profile that has exactly the backend's rules, if there is one. */
 export function preloadedProfileOf({ policy, upstream }: Backend): string | undefined {
-  const { proxyHeaders, https, blocked, isGrpc, timeouts = {}, clientCertificates, ...rest } = policy;
+  const { headerNames, proxyHeaders, https, blocked, isGrpc, timeouts = {}, clientCertificates, ...rest } = policy;
   const isSet = (value: unknown): boolean => (Array.isArray(value) ? value.length > 0 : value !== undefined);
   if (clientCertificates || Object.values(timeouts).some(isSet) || Object.values(rest).some(isSet)) return undefined;
   const status = blocked ? 403 : upstream ? undefined : 500;
@@ -39,6 +40,7 @@ export function preloadedProfileOf({ policy, upstream }: Backend): string | unde
     ([, one]) =>
       one.status === status &&
       one.isGrpc === isGrpc &&
+      one.headerNames === headerNames &&
       one.proxyHeaders === proxyHeaders &&
       sameHttps(one.https, https),
   )?.[0];

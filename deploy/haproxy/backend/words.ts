@@ -1,5 +1,6 @@
 // Words and patterns of HAProxy rules that are too involved to write in a template.
 import { fmt, type SafeText, sha256, text } from 'rendergate';
+import { readsVerifiedHeader } from '../proxy/trusted-headers.js';
 import type { Cors, HeaderChange, LogFormat, Policy, UrlChange } from './model.js';
 
 const DEFAULT_PORTS = { http: 80, https: 443 };
@@ -39,10 +40,6 @@ export function headerAction(change: HeaderChange): SafeText {
 /** The lines that must precede the header changes and fixed responses of a policy. */
 export function preparations({ requestHeaders = [], responseHeaders = [], fixedResponses = [] }: Policy): SafeText[] {
   const lines = new Map<string, SafeText[]>();
-  for (const change of [...requestHeaders, ...responseHeaders]) {
-    const saved = savedVariable(change);
-    if (saved) lines.set(saved, [text`http-request set-var-fmt(${saved}) ${valueWord(change.value ?? '')}`]);
-  }
   for (const hosts of new Set([...responseHeaders, ...fixedResponses].map((rule) => rule.hosts))) {
     if (!hosts) continue;
     const name = hostsAcl(hosts);
@@ -51,7 +48,22 @@ export function preparations({ requestHeaders = [], responseHeaders = [], fixedR
       hosts.map((host) => text`acl ${name} var(txn.site) -m str ${host}`),
     );
   }
-  return [...lines.values()].flat();
+  return [...savedValues([...requestHeaders, ...responseHeaders]), ...[...lines.values()].flat()];
+}
+
+/** The lines that compute values again once the client certificate and the check have given them their headers. */
+export function verifiedValues(policy: Policy): SafeText[] {
+  const { requestHeaders = [], responseHeaders = [] } = policy;
+  return savedValues([...requestHeaders, ...responseHeaders].filter((change) => readsVerifiedHeader(change, policy)));
+}
+
+function savedValues(changes: HeaderChange[]): SafeText[] {
+  const lines = new Map<string, SafeText>();
+  for (const change of changes) {
+    const saved = savedVariable(change);
+    if (saved) lines.set(saved, text`http-request set-var-fmt(${saved}) ${valueWord(change.value ?? '')}`);
+  }
+  return [...lines.values()];
 }
 
 /** The host lists of one policy do not overlap, so the first host identifies a list. */

@@ -29,6 +29,7 @@ export interface ExtraContext extends TrafficSettings {
   /** external-auth/settings.ts reads the rest. */
   externalAuth?: { global?: { url?: string } };
   trustedProxies?: string[];
+  realIpProxies?: string[];
   status?: { bind?: string; page?: boolean; metrics?: boolean };
   nbthread?: number | string | null;
   keepRateLimits?: boolean;

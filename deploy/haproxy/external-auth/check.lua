@@ -210,18 +210,19 @@ local function request_body(txn, max_bytes)
   return (is_complete == true or is_complete == 1) and #body <= max_bytes and body or nil
 end
 
--- Replaces the client's headers, also those with "_" for "-". Content-Type and the like describe the answer's own body.
+-- Replaces the client's headers, also those with other separators. Content-Type and the like describe the answer's own body.
 local function copy_all_headers(txn, block, fields)
   local replaced = {}
   for name in pairs(fields) do
-    if name == 'host' or name == 'expect' or find(name, '^content%-') or find(name, '^x.rendergate.') then
+    local plain = string.gsub(name, '%W', '-')
+    if UNRELAYED[plain] or plain == 'host' or plain == 'expect' or find(plain, '^content%-') or find(plain, '^x%-rendergate%-') then
       fields[name] = nil
     else
-      replaced[string.gsub(name, '_', '-')] = true
+      replaced[plain] = true
     end
   end
   for name in string.gmatch(block, '([^:\r\n]+):[^\n]*\n') do
-    if replaced[string.gsub(name, '_', '-')] then txn.http:req_del_header(name) end
+    if replaced[string.gsub(name, '%W', '-')] then txn.http:req_del_header(name) end
   end
   for name, values in pairs(fields) do
     for _, value in ipairs(values) do txn.http:req_add_header(name, value) end

@@ -89,8 +89,3 @@ export function checkOptions(auth: ExternalAuth, tlsBackend: string | undefined,
   const pairs = Object.entries(options).flatMap(([key, value]) => (value ? [`${key}=${value}`] : []));
   return text`${pairs.join(';')}`;
 }
-
-/** Matches these header names, also with `_` for `-`, because some applications do not tell them apart. */
-export function headerNamesPattern(names: string[]): string {
-  return `^(${names.map((name) => name.replace(/[-_]/g, '[-_]')).join('|')})$`;
-}

@@ -62,7 +62,7 @@ export function withMessageRules(
     const { policy, upstream } = backend;
     if (problem || !upstream || policy.blocked || !isApplication(plan, index)) return backend;
     const groups = hostGroups(instance, plan, index, servers, settings);
-    const rules = rulesOf(instance, settings, groups, upstream.target, policy.externalAuth?.copiedHeaders);
+    const rules = rulesOf(instance, settings, groups, upstream.target);
     const responses = [...rules.fixedResponses, ...denialsWithoutSlash(rules.fixedResponses, prefixes)];
     rules.fixedResponses = withRouteCase(responses, expressions.length > 0);
     const result = merged(policy, rules);
@@ -166,12 +166,11 @@ function rulesOf(
   settings: Settings,
   groups: (HostSnippets & { hosts: string[] })[],
   target: Target,
-  trusted: string[] | undefined,
 ): MessageRules {
   const format = formatterOf(renderSubject, target);
-  const own = messageRulesOf(settings, format, trusted);
+  const own = messageRulesOf(settings, format);
   const { proxy = [], grpc = [] } = settings.configurationSnippet ?? {};
-  const requestHeaders = headerChanges(settings.backendProtocol?.startsWith('h2') ? grpc : proxy, format, trusted);
+  const requestHeaders = headerChanges(settings.backendProtocol?.startsWith('h2') ? grpc : proxy, format);
   const rules: MessageRules = { fixedResponses: own.fixedResponses, requestHeaders, responseHeaders: [] };
   let length = 0;
   for (const group of groups) {

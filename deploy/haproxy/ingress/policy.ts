@@ -27,7 +27,7 @@ const DEFAULT_READ_SECONDS = 60;
 
 export function policyOf(instance: IngressInstance, draft: BackendDraft): Policy {
   const { name, settings, upstream, clientAuth } = draft;
-  const { corsAllowOrigin, upstreamHashBy, upstreamVhost } = settings;
+  const { corsAllowOrigin, upstreamHashBy, upstreamVhost, headerNames = settings.nginx ? 'hyphens' : 'any' } = settings;
   const balance = settings.loadBalance?.directive;
   const timeouts = { server: settings.timeoutServer, connect: settings.timeoutConnect };
   if (settings.blocked) return { balance, timeouts, blocked: true };
@@ -46,9 +46,10 @@ export function policyOf(instance: IngressInstance, draft: BackendDraft): Policy
   return {
     balance,
     timeouts: { ...timeouts, server: timeouts.server ?? idle, tunnel: idle },
+    headerNames: headerNames === 'any' ? undefined : headerNames,
     proxyHeaders: (settings.proxyHeaders ?? settings.nginx) || undefined,
     https: httpsOf(instance, draft),
-    clientCertificates: clientAuth.length > 0 || settings.authTlsSecret ? clientAuth : undefined,
+    clientCertificates: clientAuth.length > 0 ? clientAuth : undefined,
     cors,
     responseHeaders:
       !cors && typeof corsAllowOrigin === 'string'

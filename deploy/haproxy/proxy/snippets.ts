@@ -75,7 +75,7 @@ export interface Snippets {
   'external-auth-proxy': undefined;
   'external-auth-tls': undefined;
 
-  'frontend-headers': { port: LogFormat; scheme?: LogFormat };
+  'frontend-headers': { port: LogFormat; scheme?: LogFormat; keepsOriginals?: boolean; verifiesClients?: boolean };
   'frontend-passthrough': { terminates: boolean };
   'frontend-settings': undefined;
   'frontend-handover': undefined;

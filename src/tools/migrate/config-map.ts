@@ -3,7 +3,16 @@ import { type ChartValues, invalid, TRANSLATED, UNNEEDED, unsupported } from './
 import type { Controller } from './controller.js';
 import { FRONTEND_KEYS } from './frontend-keys.js';
 import { booleanOf, bytesOf, NGINX_PREFIX } from './ingress.js';
-import { ifChanged, listOf, NETWORKS, networksOf, onlyDefault, type Translation, when } from './translation.js';
+import {
+  type Entry,
+  ifChanged,
+  listOf,
+  NETWORKS,
+  networksOf,
+  onlyDefault,
+  type Translation,
+  when,
+} from './translation.js';
 
 const SECONDS = [/^[1-9]\d{0,5}$/, 'a whole number of seconds'] as const;
 const SIZE = [/^\d{1,9}[kmg]?$/i, 'a size such as 8m'] as const;
@@ -13,7 +22,11 @@ const HEADER_BYTES = 32 * 1024;
 const RESERVED_BYTES = 16 * 1024;
 const TLS_VERSIONS = ['TLSv1', 'TLSv1.1', 'TLSv1.2', 'TLSv1.3'];
 const RESPONSE_REWRITES = ['proxy-redirect-from', 'proxy-redirect-to', 'proxy-cookie-domain', 'proxy-cookie-path'];
+const WHOLE_LIST = 'applications get the whole X-Forwarded-For, whose first entries a client can choose';
 const HEADER_SIZES = ['proxy-buffer-size', 'client-header-buffer-size', 'large-client-header-buffers'];
+
+const flagOf = ({ settings }: Pick<Entry, 'settings'>, key: string): boolean | undefined =>
+  booleanOf(settings.get(key)?.trim());
 
 const asAnnotation: Translation = ({ key, value, values }) => values.setDefaultAnnotation(NGINX_PREFIX + key, value);
 
@@ -77,12 +90,28 @@ const trustedProxies: Translation = ({ key, values, settings }) => {
   const ranges = settings.get('proxy-real-ip-cidr')?.trim() || '0.0.0.0/0';
   const networks = networksOf(ranges);
   if (!networks) return unsupported(`proxy-real-ip-cidr has an invalid value; expected ${NETWORKS}`);
-  values.set(['extraContext', 'trustedProxies'], networks);
-  const message = networks.some((network) => network.endsWith('/0'))
-    ? 'any client can claim any address, as it can now; narrow trustedProxies to your load balancers'
-    : 'applications get the whole X-Forwarded-For from trustedProxies, as with compute-full-forwarded-for';
-  return { status: 'translated', message };
+  // enable-real-ip alone trusts neither the host nor the scheme.
+  const setting = flagOf({ settings }, 'use-forwarded-headers') ? 'trustedProxies' : 'realIpProxies';
+  values.set(['extraContext', setting], networks);
+  const notes = [
+    networks.some((network) => network.endsWith('/0')) &&
+      `any client can claim any address, as it can now; narrow ${setting} to your load balancers`,
+    setting === 'trustedProxies' && !flagOf({ settings }, 'compute-full-forwarded-for') && WHOLE_LIST,
+  ];
+  return { status: 'translated', message: notes.filter(Boolean).join('; ') || undefined };
 };
+
+const fullForwardedFor: Translation = (entry) =>
+  flagOf(entry, entry.key) || !flagOf(entry, 'use-forwarded-headers') || flagOf(entry, 'use-proxy-protocol')
+    ? UNNEEDED
+    : unsupported(WHOLE_LIST);
+
+/** NGINX counts a name with an underscore as invalid, unless it is told otherwise. */
+const headerNames: Translation = (entry) =>
+  entry.values.setDefaultAnnotation(
+    'rendergate.dev/header-names',
+    flagOf(entry, 'ignore-invalid-headers') === false ? 'any' : 'underscores',
+  );
 
 /** trustedProxies writes the value. */
 const trustedRanges: Translation = ({ value, settings }) => {
@@ -117,6 +146,9 @@ const KEYS: Readonly<Record<string, Translation>> = {
     values.set(['extraContext', 'bind', 'options'], ['accept-proxy']),
   ),
   'proxy-real-ip-cidr': trustedRanges,
+  'compute-full-forwarded-for': fullForwardedFor,
+  'enable-underscores-in-headers': ifChanged(false, headerNames),
+  'ignore-invalid-headers': ifChanged(true, headerNames),
   'forwarded-for-header': onlyDefault('X-Forwarded-For', 'the client address is read only from X-Forwarded-For'),
 
   'ssl-protocols': protocols,
@@ -162,9 +194,9 @@ const UNNEEDED_KEYS = new RegExp(
     'ssl-(session-.*|buffer-size|dh-param|early-data)|global-auth-cache-.*|proxy-stream-.*',
     '(http-|stream-)?access-log-.*|error-log-.*|log-format-(escape-.*|stream)|enable-access-log-.*|nginx-status-.*',
     '(gzip|brotli|zipkin|jaeger|datadog|otel|otlp|opentelemetry|opentracing|syslog)-.*|use-geoip2?|limit-rate-after',
-    'proxy-protocol-header-timeout|compute-full-forwarded-for|server-tokens',
+    'proxy-protocol-header-timeout|server-tokens',
     'allow-(snippet-annotations|cross-namespace-resources|backend-server-header)|annotations?-.*',
-    'strict-validate-path-type|enable-underscores-in-headers|ignore-invalid-headers|global-allowed-response-headers',
+    'strict-validate-path-type|global-allowed-response-headers',
   ].join('|')})$`,
 );
 

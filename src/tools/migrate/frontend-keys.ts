@@ -57,6 +57,9 @@ function setHeaders(rule: 'http-request' | 'http-after-response'): Translation {
     for (const [name, text] of [...headers].map(([key, given]) => [key, given.trim()] as const)) {
       const quoted = `'${text.replaceAll('%', '%%').replaceAll("'", "'\\''")}'`;
       if (!HEADER_NAME.test(name) || !LITERAL.test(text)) skipped.push(name);
+      // An Ingress drops a name with an underscore, unless this setting has it.
+      else if (rule === 'http-request' && name.includes('_') && text !== '')
+        values.set(['extraContext', 'requestHeaders', 'set', name], text);
       else values.addFrontendLines(text === '' ? `${rule} del-header ${name}` : `${rule} set-header ${name} ${quoted}`);
     }
     const message = rule === 'http-request' ? undefined : 'these headers replace those that an Ingress sets';

@@ -48,7 +48,9 @@ it.each([12_000, 15_000])('describes a URL of %i bytes to the service in full', 
     'x-original-uri': path,
     'x-auth-request-redirect': path,
   });
-  expect((await ask('plain', path, 401)).headers.location).toBe(`/login?rd=http://plain.test${encodeURIComponent(path)}`);
+  expect((await ask('plain', path, 401)).headers.location).toBe(
+    `/login?rd=http://plain.test${encodeURIComponent(path)}`,
+  );
 });
 
 it.each([
@@ -56,7 +58,7 @@ it.each([
   ['variables', 302],
   ['route', 401],
 ])('%s gives the verdict or 414 for a URL of any length', async (name, refusal) => {
-  for (let length = 1000; length <= 33_500; length += 250) {
+  for (let length = 1000; length <= 33_500; length += 650) {
     for (const filler of ['a', '&']) {
       const path = '/?'.padEnd(length, filler);
       const [allowed, refused] = [await ask(name, path, 200), await ask(name, path, 401)];

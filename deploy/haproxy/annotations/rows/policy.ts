@@ -176,8 +176,19 @@ export const POLICY_ANNOTATIONS = {
     expected: BOOLEAN,
     description:
       'Sets the request headers `X-Scheme` and `X-Forwarded-Scheme` to `http` or `https`, adds a random `X-Request-ID` ' +
-      'if there is none, and removes `Proxy`. The default is `true` in a class with ingress-nginx compatibility.',
+      'if there is none, and removes `Proxy`. `X-Original-Forwarded-For` and `X-Original-Forwarded-Host` get the ' +
+      'unverified `X-Forwarded-For` and `X-Forwarded-Host` that arrived. The default is `true` in a class with ' +
+      'ingress-nginx compatibility.',
     example: 'true',
+  },
+  headerNames: {
+    name: 'header-names',
+    parse: (value, context) => parseChoice(value, context, ['hyphens', 'underscores', 'any']),
+    expected: 'hyphens, underscores or any',
+    description:
+      "Drops a client's header unless its name has only letters, digits and `hyphens`, or also `underscores`. The " +
+      'default is `hyphens` in a class with ingress-nginx compatibility, and `any` in others.',
+    example: 'underscores',
   },
   enableCors: {
     name: 'enable-cors',

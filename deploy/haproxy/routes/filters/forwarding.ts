@@ -3,6 +3,7 @@ import type { Policy } from '../../backend/model.js';
 import type { Instance } from '../../common/instance.js';
 import type { ExtraContext } from '../../common/settings.js';
 import { requireScript } from '../../proxy/lua.js';
+import { removalsLength } from '../../proxy/trusted-headers.js';
 import type { RoutePlan } from '../types.js';
 import { DEADLINE_SCRIPT, needsDeadlineScript, retryPolicy } from './retry-policy.js';
 import { routeSessionCookie } from './session.js';
@@ -35,7 +36,9 @@ export function publishForwarding({ shared, extraContext }: Instance, { backends
 }
 
 /** What these policies count toward the size limit, besides the values in `filters`. */
-export function forwardingLength({ timeout, retry, session, requestHeaders }: Filters): number {
+export function forwardingLength({ timeout, retry, session, requestHeaders = [], auth = [] }: Filters): number {
+  const removed = [...requestHeaders.map(({ name }) => name), ...auth.flatMap(({ copied }) => copied)];
+  const ofHeaders = removalsLength(removed) + (changesForwardedFor(requestHeaders) ? 700 : 0);
   const ofSession = session ? 7000 + session.paths.reduce((sum, path) => sum + 250 + 4 * path.length, 0) : 0;
-  return (timeout ? 1500 : 0) + (retry ? 1000 : 0) + ofSession + (changesForwardedFor(requestHeaders) ? 700 : 0);
+  return (timeout ? 1500 : 0) + (retry ? 1000 : 0) + ofSession + ofHeaders;
 }
