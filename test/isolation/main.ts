@@ -2,9 +2,9 @@ import { resolve } from 'node:path';
 import { Command, Option } from 'commander';
 import { PROJECT_ROOT } from '../support/project.js';
 import { between } from '../support/whole-number.js';
-import { runAccessCampaign } from './access/campaign.js';
+import { type AccessOptions, runAccessCampaign } from './access/campaign.js';
 import { BLOCK } from './access/history.js';
-import { type CampaignOptions, runCampaign } from './campaign.js';
+import { runCampaign } from './campaign.js';
 import { STEP_NAMES } from './steps.js';
 import type { Tally } from './tally.js';
 
@@ -28,10 +28,12 @@ const options = new Command('npm run isolation --')
   .option('--jobs <n>', 'installations to run at once', between(1, 32), 4)
   .addOption(stepOption.choices(['each', ...STEP_NAMES]))
   .option('--listeners <n>', 'faults: listeners of the shared Gateway', between(7, 64), 64)
+  .option('--batch-size <n>', 'access: histories in one installation', between(1, 500), 2 * BLOCK)
+  .option('--only <regex>', 'access: report only violations whose message matches', (text) => new RegExp(text))
   .option('--root <dir>', 'the built checkout to test', (path) => resolve(path), PROJECT_ROOT)
   .option('--keep-going', 'continue on a new installation after a violation')
   .parse()
-  .opts<Omit<CampaignOptions, 'histories'> & { scenario: keyof typeof SCENARIOS; histories?: number }>();
+  .opts<Omit<AccessOptions, 'histories'> & { scenario: keyof typeof SCENARIOS; histories?: number }>();
 const { run, histories: defaultHistories } = SCENARIOS[options.scenario];
 const total = options.histories ?? defaultHistories;
 

@@ -7,21 +7,25 @@ import { Coverage } from './coverage.js';
 import { BLOCK } from './history.js';
 import { makeAccessKeys } from './keys.js';
 
-const BATCH_SIZE = 2 * BLOCK;
+export interface AccessOptions extends CampaignOptions {
+  readonly batchSize: number;
+  /** Only the violations that match count. */
+  readonly only?: RegExp;
+}
 
 /** Runs the histories with the seeds from `seed` on. Each job takes one batch after another. */
-export async function runAccessCampaign(options: CampaignOptions): Promise<Tally> {
-  const { histories, seed, jobs, keepGoing } = options;
+export async function runAccessCampaign(options: AccessOptions): Promise<Tally> {
+  const { histories, seed, jobs, batchSize, keepGoing } = options;
   const shared = { ...options, keys: await makeAccessKeys(), tally: new Tally(), coverage: new Coverage() };
   const { tally, coverage } = shared;
   const seeds = times(histories, (at) => seed + at);
   await Promise.all(
     times(jobs, async () => {
       while (seeds.length > 0 && (keepGoing === true || tally.count('violations') === 0))
-        await runBatch(seeds.splice(0, BATCH_SIZE), shared);
+        await runBatch(seeds.splice(0, batchSize), shared);
     }),
   );
-  if (histories < BLOCK) return tally;
+  if (histories - seeds.length < BLOCK) return tally;
   console.log(String(coverage));
   if (coverage.unserved().length > 0) {
     tally.add('violations');
@@ -30,7 +34,7 @@ export async function runAccessCampaign(options: CampaignOptions): Promise<Tally
   return tally;
 }
 
-async function runBatch(seeds: readonly number[], options: CampaignOptions & BatchOptions): Promise<void> {
+async function runBatch(seeds: readonly number[], options: AccessOptions & BatchOptions): Promise<void> {
   const { tally, onViolation } = options;
   const batch = await Batch.open(seeds, options);
   const { installation } = batch;
@@ -47,6 +51,7 @@ async function runBatch(seeds: readonly number[], options: CampaignOptions & Bat
     onViolation(`${heading()} of ${error.property} in a batch: ${error.message}\n${details}`);
   } finally {
     for (const { property, seed, message, details } of batch.findings) {
+      if (options.only?.test(message) === false) continue;
       tally.add('violations');
       const hints = `Replay: ${replay(seed, 1)}\nWith its batch: ${replay(seeds[0], seeds.length)}`;
       onViolation(`${heading()} of ${property} in history ${seed}: ${message}\n${hints}\n${details}\n`);

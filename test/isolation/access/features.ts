@@ -5,7 +5,7 @@ import type { Random } from '../../fuzz/random.js';
 import { UPSTREAM_NAME } from '../keys.js';
 import { PORTS } from '../network.js';
 import { aliasOf, type Bit, FORGED_ADDRESS, has, LISTENERS, other, REDIRECT_HOST, SECRET_PATH } from './state.js';
-import type { Route, State } from './state.js';
+import { hostOf, namespaceOf, type Route, type State } from './state.js';
 
 export const ROWS = new Map(ALL_ROWS.map((row) => [row.name, row]));
 export const FILTER_TYPES = Object.keys(loadModule<{ FILTERS: object }>('routes/filters/read').FILTERS);
@@ -72,8 +72,9 @@ export const ANNOTATION_VALUES: Readonly<Record<string, (context: Context) => st
   'canary-weight-total': () => '120',
   'custom-http-errors': () => '404',
   'default-backend': ({ route }) => `${route.name}-errors`,
+  'delegate-hosts': ({ state, route }) => `${hostOf(state)}/pub=${namespaceOf(state, other(route.tenant))}`,
   'deny-paths': ({ random }) => random.pick([SECRET_PATH, `regex:^${SECRET_PATH}(/|$)`]),
-  'fixed-responses': ({ random }) => `${SECRET_PATH} ${random.pick(['410', '200 text/plain nothing here'])}`,
+  'fixed-responses': ({ route }) => `${SECRET_PATH} ${route.fixedStatus} text/plain nothing here`,
   'configuration-snippet': () => 'proxy_set_header X-Tenant shop;\nproxy_set_header X-Role "";',
   'server-snippet': ({ route }) =>
     route.flaw === 'unknown directive' ? DENIAL.replace('deny', `allow ${FORGED_ADDRESS}; deny`) : DENIAL,
@@ -85,6 +86,7 @@ export const ANNOTATION_VALUES: Readonly<Record<string, (context: Context) => st
       'X-Copy-Of-X-Forwarded-For: $http_x_forwarded_for',
       'X-Copy-Of-X-User: $http_x_user',
     ].join('\n'),
+  'header-names': ({ random }) => random.pick(['hyphens', 'underscores', 'any']),
   'path-rewrite': () => '^/app(/.*)?$ /v2\\1',
   'rewrite-target': () => '/$2',
   'permanent-redirect': () => `https://${REDIRECT_HOST}/`,

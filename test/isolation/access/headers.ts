@@ -11,7 +11,7 @@ const FOR_AUTH_SERVICE = /^(x-original-(url|uri|method)|x-auth-request-redirect)
 const DOCUMENTED = [
   FORWARDED,
   FOR_AUTH_SERVICE,
-  /^(host|connection|content-length|x-rendergate-hop|x-scheme|x-request-id|x-original-forwarded-for)$/,
+  /^(host|connection|content-length|x-rendergate-hop|x-scheme|x-request-id|x-original-forwarded-(for|host))$/,
   /^ssl-client-(verify|subject-dn|issuer-dn|cert)$/,
   /^x-(code|format|namespace|ingress-name|service-name|service-port)$/,
   /^x-(sent-from|user|tenant|realm|copy-of-.*)$/,
@@ -28,13 +28,16 @@ export interface Delivery {
 
 /** A header that the Pod would believe, and whose value the client chose. */
 export function forgery(state: State, route: Route, delivery: Delivery): string | undefined {
+  const dropsPunctuation = route.isCompatible && !has(route, 'header-names');
+  const setsProxyHeaders = route.isCompatible || has(route, 'proxy-headers');
   const forged = delivery.received.find(([spelling, value]) => {
     const name = spelling.replace(/[_.]/g, '-').replace('x-copy-of-', '');
     // ingress-nginx passes the client's X-Forwarded-For on under this name.
-    if (name === 'x-original-forwarded-for') return route.isCompatible && value.includes(FORGED);
+    if (name === 'x-original-forwarded-for') return setsProxyHeaders && value.includes(FORGED);
+    if (name === 'x-scheme' && setsProxyHeaders) return value.includes(FORGED);
     if (spelling === 'x-forwarded-for' || spelling === 'x-real-ip') return value !== delivery.from;
     if (!value.includes(FORGED) && !value.includes(FORGED_ADDRESS)) return false;
-    return (route.isCompatible && /[_.]/.test(spelling)) || isTrusted(state, route, delivery, name);
+    return (dropsPunctuation && /[_.]/.test(spelling)) || isTrusted(state, route, delivery, name);
   });
   return forged && `${forged[0]}: ${forged[1]}`;
 }
@@ -54,7 +57,6 @@ function isTrusted(state: State, route: Route, { role, peer }: Delivery, name: s
   if (role === 'auth')
     return name === 'x-realm' ? has(route, 'auth-snippet') : has(route, 'auth-url') && FOR_AUTH_SERVICE.test(name);
   if (name === 'x-user' || name === 'x-groups') return has(route, 'auth-response-headers', 'ExternalAuth');
-  if (name === 'x-tenant' || name === 'x-role')
-    return has(route, 'request-headers', 'configuration-snippet', 'RequestHeaderModifier');
-  return name === 'x-scheme' && (route.isCompatible || has(route, 'proxy-headers'));
+  const setsHeaders = has(route, 'request-headers', 'configuration-snippet', 'RequestHeaderModifier');
+  return setsHeaders && (name === 'x-tenant' || name === 'x-role');
 }

@@ -175,6 +175,7 @@ class Author {
       paths: this.#paths(shape.kind),
       address: this.#bit(),
       isCertificateOptional: this.#random.chance(40),
+      fixedStatus: this.#random.pick([200, 410, 410] as const),
       variant: this.#random.int(1e9),
       rollouts: 0,
     };

@@ -24,6 +24,7 @@ export interface Route {
   /** The client address that its source ranges admit. */
   readonly address: Bit;
   readonly isCertificateOptional: boolean;
+  readonly fixedStatus: 200 | 410;
   /** An access rule that rendergate cannot enforce. */
   readonly flaw?: 'invalid range' | 'foreign annotation' | 'unknown directive' | undefined;
   /** Seeds the choices that make no difference to the model. */

@@ -14,7 +14,7 @@ import { type Fixtures, manifestsOf, routeObjects } from './manifests.js';
 import type { Arrival, Pods } from './pods.js';
 import { type Request, Requests } from './requests.js';
 import { exclusion, misrouting, mustServe } from './rules.js';
-import { isStream, LISTENERS, namespaceOf, REDIRECT_HOST, redirects, rolesOf } from './state.js';
+import { has, isStream, LISTENERS, namespaceOf, REDIRECT_HOST, redirects, rolesOf } from './state.js';
 import type { Role, Route, State } from './state.js';
 import { GRACE_MS, type Timeline } from './timeline.js';
 
@@ -160,7 +160,8 @@ export class Trial {
     const isBounced = reply.status === 307 && reply.location?.startsWith('/.') && entry === 'https' && !certificate;
     if (isRequired && !isServed(reply) && !isBounced) [reply, probe] = await this.#send(request, 'new');
     if (isServed(reply) && redirects(route)) this.around.coverage.add(this.state, route, 'app', entry, false);
-    if (!isRequired) return;
+    // A further copy of a long URL may not fit in the check.
+    if (!isRequired || (reply.status === 414 && has(route, 'auth-request-redirect'))) return;
     this.around.tally.add('permitted requests that had to get through');
     if (!isServed(reply))
       this.#report('availability', `a permitted client of ${route.name} got ${JSON.stringify(reply)}`, probe);
@@ -237,10 +238,11 @@ export class Trial {
 
     check('internals', oldest, () => because('the header ', leak(delivery, isWhole)));
     if (pod.role !== 'auth') {
-      check('access', Math.min(newest, Math.max(oldest, pod.since)), (state, route) =>
+      const first = Math.min(newest, Math.max(oldest, pod.since));
+      check('access', first, (state, route) =>
         because('a request that is excluded by ', exclusion(state, route, visit)),
       );
-      check('access', oldest, (state, route) => because('a request although ', misrouting(state, route, visit)));
+      check('access', first, (state, route) => because('a request although ', misrouting(state, route, visit)));
     }
     if (!isWhole) check('headers', oldest, (state, route) => because('the forged ', forgery(state, route, delivery)));
 
