@@ -1632,6 +1632,9 @@ spec:
 
               say() { echo "start-haproxy: $*" >&2; }
 
+              # HAProxy accepts a socket path of 97 characters, and a Gateway's private socket adds 19 to this one.
+              [ ${#socket} -le 78 ] || say "HAProxy may fail to bind the sockets beside $socket; use a path of at most 78 characters"
+
               # SIGUSR1 lets open requests finish.
               stop() {
                 [ -z "$loading" ] || say 'stopped while loading; if the startup probe failed, raise haproxy.startupTimeoutSeconds'

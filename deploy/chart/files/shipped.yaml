@@ -1433,6 +1433,7 @@ spec:
         selector: {}
         annotations: {}
     trustedProxies: []
+    realIpProxies: []
     proxyProtocol:
       enabled: false
       networks: []
