@@ -18,7 +18,7 @@ const INGRESSES = [
     ...native(STRIP, {
       'rewrite-target': '/$2',
       'deny-paths': '/app/admin\nexact:/app/metrics\nregex:^/app/.*\\.php$',
-      'fixed-responses': '/app/Docs 301 /app/docs',
+      'fixed-responses': '/app/Docs 301 /app/docs\n/app/hidden 204',
     }),
   }),
   site('slash', native('/app/?(.*)', { 'rewrite-target': '/$1', 'deny-paths': '/app/admin\nregex:^/app/secret' })),
@@ -62,6 +62,7 @@ describe('on an Ingress', () => {
   it.each([
     ['case', 403, ['/app/admin', '/App/admin', '/%41pp//ADMIN;x/y', '/APP/metrics', '/App/a.php']],
     ['case', 200, ['/App/cart', '/App/administrator', '/app/docs']],
+    ['case', 204, ['/app/hidden', '/APP/hidden']],
     ['case', 301, ['/app/Docs']],
     ['slash', 403, ['/appadmin', '/Appadmin/x', '/appsecret']],
     ['slash', 200, ['/appcart', '/appadministrator']],

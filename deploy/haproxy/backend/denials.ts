@@ -11,11 +11,13 @@ export function isDenial(response: FixedResponse): response is Denial {
 }
 
 /**
- * Other responses keep their case, because a redirect from /Docs to /docs would never end.
+ * Any response can hide a path. Only a redirect keeps its case, because one from /Docs to /docs would never end.
  * @param ignoresCase Whether a route of the object ignores case.
  */
 export function withRouteCase(responses: FixedResponse[], ignoresCase: boolean): FixedResponse[] {
-  return responses.map((one) => (ignoresCase && isDenial(one) ? { ...one, path: { ...one.path, ignoresCase } } : one));
+  return responses.map((one) =>
+    ignoresCase && one.path && !one.location ? { ...one, path: { ...one.path, ignoresCase } } : one,
+  );
 }
 
 /**

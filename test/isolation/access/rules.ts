@@ -45,8 +45,8 @@ export function exclusion(state: State, route: Route, visit: Visit): string | un
   if (verifiers.length > 0 && !verifiers.some((one) => acceptsCertificate(one, tenant.ca, client.certificate)))
     return has(route, 'auth-tls-secret') ? 'client certificates' : 'inherited client certificates';
   // Only a refusal ignores case as its route does.
-  if (has(route, 'fixed-responses') && isSecret(visit, route.fixedStatus >= 400)) return 'a fixed response';
-  if (!isSecret(visit, true)) return undefined;
+  if (has(route, 'fixed-responses') && isSecret(visit)) return 'a fixed response';
+  if (!isSecret(visit)) return undefined;
   if (has(route, 'deny-paths', 'server-snippet')) return 'a denied path';
   const isCovered = route.isCompatible && siblingsOf(state, route).some((one) => has(one, 'server-snippet'));
   return isCovered ? "a sibling's server-snippet" : undefined;
@@ -120,10 +120,10 @@ function acceptsCertificate(route: Route, ca: Bit, certificate: Identity | undef
 }
 
 /** A rewrite that drops the first element hides its case, so the application cannot tell the spellings apart. */
-function isSecret({ sent, received }: Visit, foldsCase: boolean): boolean {
+function isSecret({ sent, received }: Visit): boolean {
   const [path, seen] = [normalize(sent), normalize(received).split('/')];
   const [, first = '', ...rest] = path.split('/');
-  const isHidden = foldsCase && !seen.includes(first) && seen.includes(posix.basename(SECRET_PATH));
+  const isHidden = !seen.includes(first) && seen.includes(posix.basename(SECRET_PATH));
   return isBelow(isHidden ? ['', first.toLowerCase(), ...rest].join('/') : path, SECRET_PATH);
 }
 
