@@ -34,22 +34,24 @@ export function heldBackends(state: LiveState): ReadonlySet<string> {
   const running = accessRulesOf(sections);
   const published = accessRulesOf(desired, (file, user) => hasChanged(file) && isData(file, user));
 
-  const frontends = desired.filter(({ keyword, title }) => keyword === 'frontend' && running.has(title));
-  if (frontends.some(({ title }) => published.get(title) !== running.get(title))) return all;
   // A host without routes of its own has those of its wildcard.
   const isRouted = (name: string): boolean => name !== '' && routing.next.entriesOf(name).length > 0;
   const hosts = verified.map((name) => (isRouted(name) ? name : name.replace(/^[^.]*\./, '')));
   if (!hosts.every(isRouted)) return all;
 
+  const frontends = desired.filter(({ keyword }) => keyword === 'frontend').map(({ title }) => title);
   const held = new Set([
-    ...[...all].filter((name) => published.has(name) && isStricter(published.get(name), running.get(name))),
+    ...[...all, ...frontends].filter(
+      (name) => published.has(name) && isStricter(published.get(name), running.get(name)),
+    ),
     ...hosts.flatMap((name) => routing.live.backendsOf(name)),
     ...losingRequests(desired, routing, { running, published }),
   ]);
-  // A filter can copy requests to a backend that it names, as a mirror does.
+  // A frontend passes its requests on, and so does a filter such as a mirror.
   for (const name of held) {
-    const filters = running.get(name)?.match(/^\["filter".*/gm) ?? [];
-    for (const word of filters.join().match(/[\w.:-]+/g) ?? []) if (all.has(word)) held.add(word);
+    const lines = (running.get(name)?.match(/^\["(use_backend|default_backend|filter)".*/gm) ?? []).join('\n');
+    if (/^\["use_backend","[^"]*%/m.test(lines)) return all;
+    for (const word of lines.match(/[\w.:-]+/g) ?? []) if (all.has(word)) held.add(word);
   }
   return held;
 }

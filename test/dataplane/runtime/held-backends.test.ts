@@ -64,6 +64,12 @@ test.each([
   ['a path that moves', {}, { ...paths('web.test/ admin'), more: guarded() }, ['other']],
   ['a restricted path below', {}, { ...paths('web.test/ web\nweb.test/admin/ admin'), more: guarded() }, ['other']],
   ['a host with its Pods', {}, { ...paths('web.test/ web\nnew.test/ admin'), more: guarded('10.0.1.2') }, ['other']],
+  [
+    'a rule of a frontend with one backend',
+    { more: 'frontend own from base\ndefault_backend web\n' },
+    { more: `frontend own from base\n${DENY}\ndefault_backend web\n` },
+    ['other'],
+  ],
   ['a rule of a frontend', {}, { frontend: DENY }, []],
   ["a map of a frontend's rule", {}, { 'blocked.map': '10.9.0.1 1\n' }, []],
   ['the verification of a bind line', {}, { bind: 'verify required ca-file ca.pem' }, []],
