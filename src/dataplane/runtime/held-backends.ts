@@ -53,6 +53,9 @@ export function heldBackends(state: LiveState): ReadonlySet<string> {
     if (/^\["use_backend","[^"]*%/m.test(lines)) return all;
     for (const word of lines.match(/[\w.:-]+/g) ?? []) if (all.has(word)) held.add(word);
   }
+  // A script can copy them to the object's backend NAMESPACE_NAME:PURPOSE, as for error pages.
+  const objects = new Set([...held].map((name) => name.split('_', 2).join('_')));
+  for (const name of all) if (objects.has(name.split(':', 1)[0] ?? '') && /^[^:_]+_[^:_]+:/.test(name)) held.add(name);
   return held;
 }
 

@@ -148,3 +148,15 @@ describe('a crt-list', () => {
     expect(reasonOf(before, after)).toBeUndefined();
   });
 });
+
+test("the error pages of a held backend's object are held", () => {
+  const files = (generation, rule) => {
+    const names = ['shop_web_app_80', 'shop_web:errors', 'shop_other:errors'];
+    const sections = names.map(
+      (name, at) =>
+        `backend ${name} from base\n${at === 0 ? rule : ''}\nserver s${generation} 10.1.${at}.${generation}:80\n`,
+    );
+    return output(1, { more: sections.join('') });
+  };
+  expect(subjects(planBetween(files(1, ''), files(2, DENY), '3.4'), 'add server')).toEqual(['shop_other:errors/s2']);
+});
