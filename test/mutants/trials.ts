@@ -1,6 +1,7 @@
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { PROJECT_ROOT } from '../support/project.js';
+import type { AccessMutant } from './access-mutants.js';
 import type { IsolationMutant } from './isolation-mutants.js';
 import type { Mutant } from './mutants.js';
 import type { ProjectCopy } from './project-copy.js';
@@ -75,6 +76,21 @@ export function isolationTrial(mutant: IsolationMutant): Trial {
       const [, seed = first, message] = violation.exec(output) ?? [];
       if (message === undefined) return undefined;
       return { seed: Number(seed), message, replay: `${common} --histories ${Number(seed) - first + 1}` };
+    },
+  };
+}
+
+export function accessTrial(mutant: AccessMutant): Trial {
+  const { message: only, seed: first = 1 } = mutant;
+  const pattern = only.source.replaceAll(' ', '\\s');
+  return {
+    mutant,
+    campaign: 'isolation',
+    search: `--scenario access --seed ${first} --histories 80 --batch-size 10 --jobs 1 --only ${pattern}`,
+    findingIn(output) {
+      const [, seed, message = ''] = /^VIOLATION of \w+ in history (\d+): (.*)/m.exec(output) ?? [];
+      if (seed === undefined) return undefined;
+      return { seed: Number(seed), message, replay: `--scenario access --seed ${seed} --histories 1` };
     },
   };
 }

@@ -1,0 +1,122 @@
+import type { Edit, Mutant } from './mutants.js';
+
+export interface AccessMutant extends Mutant {
+  /** The violation that the access scenario has to report. Any other does not count. */
+  readonly message: RegExp;
+}
+
+const SHIPPED = 'deploy/haproxy';
+const HEADERS = `${SHIPPED}/proxy/trusted-headers.ts`;
+
+/** A server without an address and port gets those that the client connected to. */
+const PUBLIC_HANDOVER: Edit = {
+  file: `${SHIPPED}/proxy/private-sockets.ts`,
+  find: 'return privateServerLine(extraContext, socket, name, tls);',
+  replace: 'return text`  server ${name} 0.0.0.0${tls}`;',
+};
+
+/** Each mutant reverts one fix that makes access rules hold where features meet. */
+export const ACCESS_MUTANTS: readonly AccessMutant[] = [
+  {
+    what: 'access: sockets: an old worker hands a request to a port that has become a TLS or TCP listener',
+    ...PUBLIC_HANDOVER,
+    message: /its route did not exist/,
+  },
+  {
+    what: 'access: sockets: a handover key travels on the public port',
+    file: `${SHIPPED}/proxy/frontend-handover.eta`,
+    find: '  http-request allow if',
+    replace:
+      '  http-request set-header x-rendergate-key secret if { var(txn.handover) -m found }\n  http-request allow if',
+    also: [PUBLIC_HANDOVER],
+    message: /the header x-rendergate-key/,
+  },
+  {
+    what: "access: sockets: a change of passthrough redirects other hosts' idle connections",
+    file: `${SHIPPED}/proxy/haproxy.cfg.eta`,
+    find: "privateBindLine(extraContext, 'https',",
+    replace: "privateBindLine(extraContext, 'inner',",
+    also: [
+      { file: `${SHIPPED}/proxy/frontend-passthrough.eta`, find: "'https', 'http')", replace: "'inner', 'http')" },
+    ],
+    message: /"status":307/,
+  },
+  {
+    what: 'access: reloads: a new Pod is served before its rules',
+    file: 'dataplane/runtime/plan-update.js',
+    find: 'heldBackends(this.state)',
+    replace: 'new Set()',
+    message: /#[1-9] got a request that is excluded/,
+  },
+  {
+    what: 'access: reloads: open connections outlast a change of the client CA',
+    file: 'dataplane/runtime/plan-update.js',
+    find: '[...plan.added, ...plan.removed].some(verifiesClients)',
+    replace: 'false',
+    message: /#0 got .*client certificates/,
+  },
+  {
+    what: "access: paths: another namespace's expressions change how a path matches",
+    file: `${SHIPPED}/ingress/route-patterns.ts`,
+    find: "'regex-host', `${namespaceOf(rank)} ${host}`)",
+    replace: "'regex-host', host)",
+    message: /none of its paths matches|the path belongs to/,
+  },
+  {
+    what: 'access: paths: a route ignores case and its denial does not',
+    file: `${SHIPPED}/ingress/messages.ts`,
+    find: 'withRouteCase(responses, expressions.length > 0)',
+    replace: 'responses',
+    message: /a denied path|a fixed response/,
+  },
+  {
+    what: 'access: paths: a server-snippet that is not understood leaves its siblings open',
+    file: `${SHIPPED}/ingress/server-snippets.ts`,
+    find: 'return isRejected ?',
+    replace: 'return false ?',
+    message: /a sibling's server-snippet/,
+  },
+  {
+    what: "access: paths: another namespace's client CA replaces an inherited one",
+    file: `${SHIPPED}/ingress/client-auth.ts`,
+    find: 'ruleOf(instance, own.policy,',
+    replace: 'ruleOf(instance, requested.policy,',
+    message: /inherited client certificates/,
+  },
+  {
+    what: "access: headers: a variable has the client's ssl-client-subject-dn",
+    file: HEADERS,
+    find: "name.startsWith('ssl-client-') || ",
+    replace: '',
+    also: [{ file: HEADERS, find: "RESERVED = ['ssl-client-', ", replace: 'RESERVED = [' }],
+    message: /forged x-copy-of-ssl-client-subject-dn/,
+  },
+  {
+    what: 'access: headers: a copy with underscores reaches the authentication service',
+    file: HEADERS,
+    find: "words.join('[\\\\W_]')",
+    replace: "words.join('-')",
+    message: /auth#0 got the forged \S*_/,
+  },
+  {
+    what: 'access: headers: a compatible class keeps names with underscores',
+    file: HEADERS,
+    find: 'headerNames ? [INVALID[headerNames]] : []',
+    replace: '[]',
+    message: /app#\d got the forged \S*_/,
+  },
+  {
+    what: "access: headers: the client's X-Original-Forwarded-For is kept",
+    file: HEADERS,
+    find: "'x-original-forwarded-for', ",
+    replace: '',
+    message: /forged x-original-forwarded-for/,
+  },
+  {
+    what: 'access: headers: a long URL does not fit in an authentication check',
+    file: `${SHIPPED}/external-auth/request.ts`,
+    find: 'return uri !== undefined &&',
+    replace: 'return false &&',
+    message: /"status":(414|500)/,
+  },
+];
