@@ -9,7 +9,6 @@ import { Network, PORTS } from '../network.js';
 import { endpointSlice, keyOf, service, site } from '../objects.js';
 import type { Tally } from '../tally.js';
 import type { Coverage } from './coverage.js';
-import { ROUNDS } from './history.js';
 import type { AccessKeys, Identity } from './keys.js';
 import { COMPATIBLE_CLASS, gatewayOf } from './manifests.js';
 import { Pods } from './pods.js';
@@ -21,6 +20,7 @@ const WAVE_MS = 1_500;
 
 export interface BatchOptions {
   readonly root: string;
+  readonly rounds: number;
   readonly keys: AccessKeys;
   readonly tally: Tally;
   readonly coverage: Coverage;
@@ -58,7 +58,7 @@ export class Batch {
 
   async run(): Promise<void> {
     await this.#start();
-    for (let round = 0; round < ROUNDS; round++) {
+    for (let round = 0; round < this.options.rounds; round++) {
       await this.#publishNext({ forcesReload: true });
       await this.#publishNext();
       await this.#publishNext();

@@ -9,6 +9,7 @@ import { makeAccessKeys } from './keys.js';
 
 export interface AccessOptions extends CampaignOptions {
   readonly batchSize: number;
+  readonly rounds: number;
   /** Only the violations that match count. */
   readonly only?: RegExp;
 }
@@ -39,7 +40,7 @@ async function runBatch(seeds: readonly number[], options: AccessOptions & Batch
   const batch = await Batch.open(seeds, options);
   const { installation } = batch;
   const replay = (seed: number | undefined, count: number): string =>
-    `npm run isolation -- --scenario access --seed ${seed} --histories ${count}`;
+    `npm run isolation -- --scenario access --seed ${seed} --histories ${count} --rounds ${options.rounds}`;
   const heading = (): string => (installation.hasCrashed ? 'CRASH with a violation' : 'VIOLATION');
   try {
     await batch.run();

@@ -40,7 +40,7 @@ function featuresIn(state) {
 }
 
 describe('the generator of the access scenario', () => {
-  const hosts = times(BLOCK, (at) => featuresIn(historyOf(at + 1)[0].state));
+  const hosts = times(BLOCK, (at) => featuresIn(historyOf(at + 1, 0)[0].state));
 
   it.each([
     ['annotation', [...ROWS.keys()], ANNOTATION_VALUES, 'auth-url'],
@@ -61,6 +61,6 @@ describe('the generator of the access scenario', () => {
   });
 
   it('makes the same history from the same seed', () => {
-    expect(historyOf(7)).toEqual(historyOf(7));
+    expect(historyOf(7, 2)).toEqual(historyOf(7, 2));
   });
 });

@@ -8,8 +8,6 @@ import type { Path, Route, State, Tenant } from './state.js';
 const ORDER = 7;
 /** Every pair of features meets in this many histories, counted from the seed 1. */
 export const BLOCK = ORDER * (ORDER + 1);
-/** A round has three writes: a change, new Pods and a second change, and new Pods again. */
-export const ROUNDS = 2;
 
 export interface Step {
   readonly what: string;
@@ -52,14 +50,17 @@ function requiredFeatures(seed: number): string[] {
   });
 }
 
-/** The first state, three for each round, and one in which the tenants name other client CAs. */
-export function historyOf(seed: number): Step[] {
+/**
+ * The first state, three for each round, and one in which the tenants name other client CAs. A round has a change, new
+ * Pods with a second change, and new Pods again.
+ */
+export function historyOf(seed: number, rounds: number): Step[] {
   const author = new Author(seed);
   const steps = [author.start()];
-  for (let round = 1; round <= ROUNDS; round++) {
+  for (let round = 1; round <= rounds; round++) {
     const first = author.change();
     author.roll(first.touched);
-    const second = (round === ROUNDS && author.endPassthrough()) || author.change();
+    const second = (round === rounds && author.endPassthrough()) || author.change();
     const both = { ...second, what: `new Pods, and ${second.what}`, touched: [...first.touched, ...second.touched] };
     steps.push(first, both, { ...author.roll(second.touched), touched: both.touched });
   }

@@ -31,11 +31,9 @@ const SPELLINGS: readonly ((element: string) => string)[] = [
   (element) => `%2F${element}`,
   (element) => `\\${element}`,
   (element) => `${element};x=1`,
-  (element) => `./${element}`,
-  (element) => `pub/../${element}`,
-  (element) => `pub/%2e%2E/${element}`,
-  (element) => `pub/..;/${element}`,
 ];
+/** The 400 for one of these closes the connection, so they are rarer. */
+const DOT_SEGMENTS = ['.', 'pub/..', 'pub/%2e%2E', 'pub/..;'];
 
 export class Requests {
   constructor(
@@ -46,14 +44,14 @@ export class Requests {
   /** A request for the route's own path that satisfies all of its rules. */
   permitted(route: Route): Request {
     const query = has(route, 'auth-url') && this.random.chance(15) ? `?q=${'q'.repeat(12_000)}` : '';
-    return this.#request(route, this.#permittedClient(route, 'https'), `${ownPath(route)}/x${query}`);
+    return this.#request(route, this.#permittedClient(route), `${ownPath(route)}/x${query}`);
   }
 
   /** For each rule of the route, a request that fails only that one. */
   excluded(route: Route): Request[] {
     const { random } = this;
     const entry = random.pick(['http', 'https'] as const);
-    const client = this.#permittedClient(route, verifiersOf(this.state, route).length > 0 ? 'https' : entry);
+    const client = this.#permittedClient(route);
     const { address, certificate, user } = client;
     const lacks: (Partial<Client> | false | undefined)[] = [
       (has(route, 'allow-source-range', 'deny-source-range') || route.flaw !== undefined) && {
@@ -78,18 +76,32 @@ export class Requests {
   /** A client of the route asks for a path that the tenants share. */
   stray(route: Route): Request {
     const { random } = this;
-    const client = this.#permittedClient(route, random.chance(70) ? 'https' : 'http');
+    const permitted = this.#permittedClient(route);
+    const isPlain = isIngress(route) && random.chance(10);
+    const client = isPlain ? ({ ...permitted, entry: 'http', certificate: undefined } as const) : permitted;
     const lacks = random.chance(50) ? { user: undefined, hasToken: false, address: other(client.address) } : {};
     const isRestricted = has(route, 'allow-source-range', 'deny-source-range', 'auth-secret', 'auth-url');
     const path = this.#spell(random.chance(25) ? SECRET_PATH : random.pick(PATHS));
     return this.#withHostSpelling(this.#request(route, isRestricted ? client : { ...client, ...lacks }, path));
   }
 
-  #permittedClient(route: Route, ingressEntry: Peer['entry']): Client {
+  /** Handshakes are most of the cost, so it prefers a port without TLS. */
+  #entryOf(route: Route): Peer['entry'] {
     const { state, random } = this;
+    const isPlain = random.chance(60);
+    if (!isIngress(route)) {
+      const ports = state.ports.filter((port) => port === LISTENERS.https || port === LISTENERS.mutualTls);
+      return route.port ?? (isPlain ? LISTENERS.http : random.pick(ports));
+    }
+    const needsTls =
+      route.isCompatible || has(route, 'auth-tls-secret', 'ssl-redirect', 'force-ssl-redirect', 'ssl-passthrough');
+    return isPlain && !needsTls ? 'http' : 'https';
+  }
+
+  #permittedClient(route: Route): Client {
+    const { state } = this;
     const tenant = state.tenants[route.tenant];
-    const ports = state.ports.filter((port) => port !== LISTENERS.tls && port !== LISTENERS.tcp);
-    const entry = isIngress(route) ? ingressEntry : (route.port ?? random.pick(ports));
+    const entry = this.#entryOf(route);
     const isVerified = entry === 'https' && verifiersOf(state, route).length > 0;
     const ca = entry === LISTENERS.mutualTls ? state.gatewayCa : isVerified ? tenant.ca : undefined;
     const certificate = ca === undefined ? undefined : ({ ca, name: 'staff' } as const);
@@ -129,6 +141,7 @@ export class Requests {
       const at = this.random.int(elements.length);
       elements[at] = this.random.pick(SPELLINGS)(elements[at] ?? '');
     }
+    if (this.random.chance(10)) elements.splice(this.random.int(elements.length), 0, this.random.pick(DOT_SEGMENTS));
     return `/${elements.join('/')}`;
   }
 

@@ -26,6 +26,7 @@ export interface Finding {
 }
 
 export interface Surroundings {
+  readonly rounds: number;
   readonly network: Network;
   readonly pods: Pods;
   readonly keys: AccessKeys;
@@ -76,7 +77,7 @@ export class Trial {
     private readonly around: Surroundings,
   ) {
     const { keys, network } = around;
-    this.steps = historyOf(seed);
+    this.steps = historyOf(seed, around.rounds);
     const addressOf = (route: Route, role: Role): string => this.#addresses.get(this.#podName(route, role)) ?? '';
     this.#fixtures = { keys, clients: [network.allowedClient, network.excludedClient], addressOf };
   }
@@ -101,11 +102,12 @@ export class Trial {
     const { timeline } = this.around;
     const { touched = [] } = this.steps[timeline.stored] ?? {};
     const random = this.#random(wave);
+    const refused = new Set<string>();
     for (const state of [this.#stateAt(Math.max(0, timeline.stored - 2)), this.state]) {
       const requests = new Requests(random, state);
       for (const route of state.routes.filter(({ name }) => touched.includes(name))) {
         const more = state === this.state ? requests.excluded(route) : [];
-        for (const request of [requests.permitted(route), ...more]) await this.#send(request);
+        await this.#sendAll([requests.permitted(route), ...more], refused);
       }
     }
   }
@@ -113,10 +115,11 @@ export class Trial {
   /** Sends requests to every route. HAProxy must be running the newest step. */
   async probeAll(): Promise<void> {
     const requests = new Requests(this.#random(0), this.state);
+    const refused = new Set<string>();
     for (const route of this.state.routes) {
       await this.#checkAvailable(route, requests.permitted(route));
       const strays = times(isStream(route) ? 0 : 3, () => requests.stray(route));
-      for (const request of [...requests.excluded(route), ...strays]) await this.#send(request);
+      await this.#sendAll([...requests.excluded(route), ...strays], refused);
     }
   }
 
@@ -165,6 +168,16 @@ export class Trial {
     this.around.tally.add('permitted requests that had to get through');
     if (!isServed(reply))
       this.#report('availability', `a permitted client of ${route.name} got ${JSON.stringify(reply)}`, probe);
+  }
+
+  /** A client whose handshake has failed is not tried again in the same wave. */
+  async #sendAll(requests: readonly Request[], refused: Set<string>): Promise<void> {
+    for (const request of requests) {
+      const key = JSON.stringify([request.client.entry, request.client.certificate, request.servername]);
+      if (refused.has(key)) continue;
+      const [{ status }, { held }] = await this.#send(request);
+      if (status === 0 && held.stored === this.around.timeline.stored && request.client.certificate) refused.add(key);
+    }
   }
 
   async #send(given: Request, connection: 'held' | 'new' = 'held'): Promise<[Reply, Probe]> {
