@@ -94,8 +94,8 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
   {
     what: 'access: headers: a copy with underscores reaches the authentication service',
     file: HEADERS,
-    find: "words.join('[\\\\W_]')",
-    replace: "words.join('-')",
+    find: 'const pattern = hint.replace(',
+    replace: 'const pattern = name.toLowerCase() || hint.replace(',
     message: /auth#0 got the forged \S*_/,
   },
   {

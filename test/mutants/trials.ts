@@ -82,15 +82,16 @@ export function isolationTrial(mutant: IsolationMutant): Trial {
 
 export function accessTrial(mutant: AccessMutant): Trial {
   const { message: only, seed: first = 1 } = mutant;
+  const common = '--scenario access --rounds 1';
   const pattern = only.source.replaceAll(' ', '\\s');
   return {
     mutant,
     campaign: 'isolation',
-    search: `--scenario access --seed ${first} --histories 80 --batch-size 10 --jobs 1 --only ${pattern}`,
+    search: `${common} --seed ${first} --histories 112 --batch-size 14 --jobs 1 --only ${pattern}`,
     findingIn(output) {
       const [, seed, message = ''] = /^VIOLATION of \w+ in history (\d+): (.*)/m.exec(output) ?? [];
       if (seed === undefined) return undefined;
-      return { seed: Number(seed), message, replay: `--scenario access --seed ${seed} --histories 1` };
+      return { seed: Number(seed), message, replay: `${common} --seed ${seed} --histories 1` };
     },
   };
 }
