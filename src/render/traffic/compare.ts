@@ -116,9 +116,9 @@ function changeOf(kinds: Kinds, requests: Requests, former: Resolution, older: R
   };
   const types = (Object.keys(found) as ImpactType[]).filter((type) => found[type]);
   const isSameClaim = isSameMatch && old.precedenceHost === next.precedenceHost;
-  // An expression that is still tried first keeps all that it matches.
+  // A route that is still tried first keeps all that it matches.
   const isStillFirst =
-    old.regex !== undefined && old.table === next.table && byPrecedence(before.route, after.route) < 0;
+    old.table === next.table && byPrecedence(before.route, after.route) < 0;
   return { ...change, types, lostRules: lost, isTaken: isKept && isOtherOwner && !isSameClaim && !isStillFirst };
 }
 

@@ -106,8 +106,9 @@ export class Router {
   }
 
   /** Whether a route that covers the sample path of the requests matches all their paths. In doubt, it does not. */
-  #takesAll({ regex: expression }: RouteRecord, { path, pathType, regex: own }: Requests): boolean {
-    if (expression === undefined) return true;
+  #takesAll({ regex: expression, path: literal }: RouteRecord, { path, pathType, regex: own }: Requests): boolean {
+    // A literal path has only one case.
+    if (expression === undefined) return own === undefined || own.isWhole === true || literal === '/';
     const start = decodedFor(expression, own?.prefix ?? path);
     // A prefix also has the path without its final slash.
     const bare = pathType === 'prefix' && start !== '/' ? start.slice(0, -1) : undefined;
