@@ -33,6 +33,7 @@ function answers(cases: [host: string, path: string, expected: string][]): void 
 describe('HTTP-01 challenges', () => {
   answers([
     ['a.wild', CHALLENGE, `next ${CHALLENGE}`],
+    ['a.wild', `/${CHALLENGE}`, `next /${CHALLENGE}`],
     ['a.wild', '/', 'web /'],
     ['b.wild', CHALLENGE, `web ${CHALLENGE}`],
     ['unnamed', CHALLENGE, `next ${CHALLENGE}`],

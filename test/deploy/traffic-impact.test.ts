@@ -236,6 +236,14 @@ describe('a restricted path below an open expression', () => {
   });
 });
 
+it('counts what an expression takes beside an older literal path with the same text', async () => {
+  await cluster.store(ingress('shop', 'same', paths('same.test', '/', '/a')));
+  await cluster.world.runtime.host.request('markTraffic', null);
+  await cluster.store(ingress('other', 'same', paths('same.test', '/a'), { 'use-regex': 'true' }));
+  const { impacts } = await cluster.world.runtime.host.request('impactSinceMark', { limit: 10 });
+  expect(impacts.map(({ route }) => route)).toContain('same.test/a (regex)');
+});
+
 it('records one Event on the object that loses traffic', async () => {
   const taken = () => cluster.events.filter(({ reason, name }) => reason === 'TrafficTaken' && name === 'web');
   await cluster.store(ingress('other', 'api', paths('shop.test', '/api')));

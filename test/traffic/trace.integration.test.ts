@@ -4,7 +4,7 @@ import { parseRequest } from '../../src/tools/explain/parse-request.js';
 import { explainRequest } from '../../src/tools/explain/request.js';
 import { Engine } from '../../src/tools/offline/engine.js';
 import { gateway, gatewayClass, shippedWith, stored } from '../deploy/gateway-support.js';
-import { ingress, ingressClass, rule, service, tlsSecret } from '../support/objects.js';
+import { ingress, ingressClass, rule, service, tlsSecret, to } from '../support/objects.js';
 import { issue } from '../deploy/tls-objects.js';
 import { PASSED, ScriptedChecker } from '../support/scripted-checker.js';
 
@@ -28,6 +28,14 @@ cluster.apply(
     site('secure', { 'force-ssl-redirect': 'true' }),
     site('solved', {}, ['Exact', CHALLENGE, 'solver']),
     site('moved', { 'rewrite-target': 'https://other.test/' }),
+    ingress('shop', 'any-host', { rules: [rule(undefined, ['Exact', CHALLENGE, 'solver'])] }),
+    ingress(
+      'shop',
+      'default',
+      { rules: [rule('default.test', ['Prefix', '/old', 'web'])], defaultBackend: to('web') },
+      { 'rewrite-target': 'https://other.test/' },
+    ),
+    site('denied', { 'use-regex': 'true', 'deny-paths': '/admin\nregex:\\.php$' }),
     site('staff', { 'auth-secret': 'gone' }),
     gateway('shop', 'edge', [
       listener(443, 'good', 'tls'),
@@ -47,6 +55,12 @@ it.each([
   ['GET', `http://solved.test${CHALLENGE}?a=1`, 403],
   ['POST', `http://solved.test${CHALLENGE}`, 403],
   ['GET', 'http://moved.test/', 302],
+  ['GET', `http://unnamed.test${CHALLENGE}`, 'forward'],
+  ['GET', 'http://default.test/old', 302],
+  ['GET', 'http://default.test/new', 'forward'],
+  ['GET', 'http://denied.test//%41dmin;x', 403],
+  ['GET', 'http://denied.test/a.php', 403],
+  ['GET', 'http://denied.test/cart', 'forward'],
   ['GET', 'http://staff.test/', 403],
 ])('answers %s %s with %s', async (method, url, expected) => {
   const [{ outcomes, unevaluated }] = await explainRequest(engine, parseRequest({ url, method }));

@@ -20,7 +20,8 @@ export function declareIngress(instance: Reader, plan: IngressPlan | undefined):
   if (!plan) return;
   const { traffic, shared } = instance;
   const { rank } = plan;
-  for (const host of new Set([...plan.hosts.map((one) => one.host), ...defaultHosts(plan)]))
+  const rules = [...plan.hosts, ...(plan.challenges ?? []).filter(({ host }) => host === '*')];
+  for (const host of new Set([...rules.map((one) => one.host), ...defaultHosts(plan)]))
     traffic.listener({ entryPoint, host, table: host, isSingleLabel: true, rank });
   for (const { name, host, redirect } of servedAliases(instance, plan)) {
     const listener = { entryPoint, host: name, isSingleLabel: true, rank };

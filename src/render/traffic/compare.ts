@@ -117,8 +117,7 @@ function changeOf(kinds: Kinds, requests: Requests, former: Resolution, older: R
   const types = (Object.keys(found) as ImpactType[]).filter((type) => found[type]);
   const isSameClaim = isSameMatch && old.precedenceHost === next.precedenceHost;
   // A route that is still tried first keeps all that it matches.
-  const isStillFirst =
-    old.table === next.table && byPrecedence(before.route, after.route) < 0;
+  const isStillFirst = old.table === next.table && byPrecedence(before.route, after.route) < 0;
   return { ...change, types, lostRules: lost, isTaken: isKept && isOtherOwner && !isSameClaim && !isStillFirst };
 }
 
