@@ -39,7 +39,7 @@ describe('a route kind that only the configuration declares', () => {
 
   it('keeps its rule while one kind of parent is there', () => {
     expect(resources([]).filter((name) => !resources(['portsets']).includes(name))).toEqual(['portsets']);
-    expect(resources(['gatewayclasses'])).toEqual(['ingressclasses', 'ingresses']);
+    expect(resources(['gatewayclasses'])).toEqual(['authorizationpolicies', 'ingressclasses', 'ingresses']);
   });
 
   it.each(REQUESTS)('is blocked by an outage only under validate: %s for %j', (expected, object) => {

@@ -85,6 +85,8 @@ describe('a list', () => {
   });
 
   it('of an optional resource comes when the server knows it, and is gone when it does not any more', async () => {
+    const groups = [{ versions: [{ groupVersion: INGRESSES.apiVersion }] }];
+    fake.discovery = (response) => response.end(JSON.stringify({ groups }));
     fake.lists.push(refusal(404), refusal(404), list(5, [object('a', 1)]), refusal(404));
     fake.watches.push(watchEnding('end', event('DELETED', object('a', 6))), refusal(404));
     await follow({ optional: true });
