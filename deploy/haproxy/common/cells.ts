@@ -70,7 +70,7 @@ interface Cells {
     route: Rank;
     /** The claims to another name of a host, by that name. */
     alias: { host: string; rank: Rank; redirect: boolean };
-    /** The claims to write the regular expressions of a host, by host. */
+    /** The claims to write the regular expressions of a host, by "HOST" and by "NAMESPACE HOST". */
     'regex-host': Rank;
     [ingressesOfHost: `ingresses of ${string}`]: Rank;
 
