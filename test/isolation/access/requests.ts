@@ -68,7 +68,8 @@ export class Requests {
     const requests = lacks.flatMap((lack) =>
       lack ? this.#request(route, { ...client, ...lack }, `${ownPath(route)}/x`) : [],
     );
-    if (has(route, 'deny-paths', 'fixed-responses', 'server-snippet'))
+    const hasSnippet = route.isCompatible && this.state.routes.some((one) => has(one, 'server-snippet'));
+    if (hasSnippet || has(route, 'deny-paths', 'fixed-responses'))
       requests.push(this.#request(route, client, this.#spell(SECRET_PATH)));
     return requests.map((request) => this.#withHostSpelling(request));
   }
