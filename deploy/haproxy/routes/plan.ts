@@ -17,6 +17,7 @@ import { claimMatches } from './matches.js';
 import { attach } from './parents.js';
 import { attempt, describeProblem, reportProblem, withAnswer } from './problems.js';
 import { readRouteRules } from './rules.js';
+import { warnOfShadowedHostnames } from './shadowed-hostnames.js';
 import { declareRoute, declareRouteFaults } from './traffic.js';
 import type {
   Attachment,
@@ -54,6 +55,7 @@ export function publishRoute(
   const namedFirst = sortBy(attachments, ({ parentRef }) => (parentRef.sectionName ? 0 : 1));
   const listeners = new Map(namedFirst.flatMap((one) => one.listeners).map((one) => [one.id, one]));
   const sites = hostnames ? withPrecedence(sitesOf([...listeners.values()]), parents, hostnames) : [];
+  warnOfShadowedHostnames(instance, parents, sites);
   const isRestricted = access.restricts || listOf(instance.item.spec?.rules).some(hasAccessFilter);
   const excess: RouteProblem[] = [];
   const tryToServe = (): true | undefined => {
