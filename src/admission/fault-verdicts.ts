@@ -1,4 +1,5 @@
 import { objectLabel, refKey } from '../render/protocol/keys.js';
+import { newFaults } from '../render/protocol/known-faults.js';
 import type { LatentFaults, ReviewReply, TracedFault } from '../render/protocol/messages.js';
 import type { QuarantineEntry } from '../render/protocol/objects.js';
 import { denied, type Judgement, type Ruling } from './decision.js';
@@ -24,7 +25,7 @@ export function onFaults(
     return { decision: { kind: 'allowed', reason: 'deletion' }, warnings: warningLines(all.map(breaksWarning)) };
   const reason = oneLine(faults[0]?.text ?? 'the checker refuses it');
   if (reviewed.dying) return allowedFaulty('dying', reviewed, reason, reply.own);
-  const fresh = faults.filter((fault) => !isKnown(fault, reply.own));
+  const fresh = newFaults(faults, reply.own?.faults ?? [], ({ id }) => id);
   if (faults.length > 0 && fresh.length === 0) return sameFault(reviewed, reason, reply.own);
   const warnings = warningLines(reply.related.map(quarantineWarning));
   return { decision: denied('refused', denyMessage(reviewed, fresh)), warnings, faults: fresh };
@@ -58,10 +59,6 @@ function allowedFaulty(
 
 export function ownFaults(faults: readonly TracedFault[], { change }: ReviewedChange): readonly TracedFault[] {
   return faults.filter(({ object }) => object !== undefined && refKey(object) === refKey(change));
-}
-
-function isKnown(fault: TracedFault, own: QuarantineEntry | undefined): boolean {
-  return own?.faults.includes(fault.id) === true;
 }
 
 function breaksWarning(fault: TracedFault): string {

@@ -1,12 +1,14 @@
-import { type Denial, parseDenial, sameDenial } from '../../template/denial.js';
+import { type Denial, parseDenial } from '../../template/denial.js';
 import { FieldFault } from '../../template/faults.js';
 import { parseInstanceKey, refKey } from '../protocol/keys.js';
+import { newFaults } from '../protocol/known-faults.js';
 import type { ObjectRef } from '../protocol/objects.js';
 import type { RenderFault } from '../protocol/render-fault.js';
 import type { RenderSession } from '../session/render-session.js';
 import { storedIn } from '../session/render-state.js';
 import { deriverOf } from '../stages/derived-fields.js';
 import { itemOf } from '../stages/instance-call.js';
+import type { InstanceResult } from '../stages/instance-result.js';
 import { DERIVE_WAVE, type PlannedInstance, plannedInstance } from '../stages/planned-instance.js';
 import { faultId, faultOf } from '../stages/template-fault.js';
 import type { TrafficChange } from '../traffic/compare.js';
@@ -20,8 +22,9 @@ export function denialsOf(
 ): readonly RenderFault[] {
   const faults = new Map<string, RenderFault>();
   for (const { instance, before, after } of session.changed.values()) {
-    for (const { denial } of after?.events ?? []) {
-      if (denial === undefined || before?.events.some((event) => sameDenial(event.denial, denial))) continue;
+    const denials = denialsIn(after);
+    if (denials.length === 0) continue;
+    for (const denial of newFaults(denials, denialsIn(before).map(denialId), denialId)) {
       // The render itself fails for a takeover.
       if (denial.takeover) continue;
       if (denial.ownChangesOnly && refKey(instance.subject.ref) !== refKey(reviewed)) continue;
@@ -31,6 +34,15 @@ export function denialsOf(
     }
   }
   return faults.size > 0 ? [...faults.values()] : outageFaults(session, reviewed, traffic);
+}
+
+function denialsIn(result: InstanceResult | undefined): Denial[] {
+  return result?.events.flatMap(({ denial }) => denial ?? []) ?? [];
+}
+
+/** `parseDenial` fixes the order of the keys. */
+function denialId(denial: Denial): string {
+  return JSON.stringify(denial);
 }
 
 /** Only an update is denied. Gateway API requires that an object with an unsupported value can be created. */
