@@ -5,7 +5,7 @@ import { ignoreMissing } from '../client/api-error.js';
 import { listObjects, type ListTarget } from '../client/list-objects.js';
 
 interface GroupList {
-  readonly groups: readonly { readonly versions: readonly { readonly groupVersion: string }[] }[];
+  readonly groups?: readonly { readonly versions: readonly { readonly groupVersion: string }[] }[];
 }
 
 interface ResourceList {
@@ -28,7 +28,7 @@ export function groupDiscovery(
 }
 
 async function groupVersions(client: ApiClient, signal: AbortSignal): Promise<readonly string[]> {
-  const { groups } = await client.json<GroupList>({ path: '/apis', signal });
+  const { groups = [] } = await client.json<GroupList>({ path: '/apis', signal });
   return ['v1', ...groups.flatMap(({ versions }) => versions.map(({ groupVersion }) => groupVersion))];
 }
 
