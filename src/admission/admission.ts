@@ -5,15 +5,16 @@ import type { RenderConfig } from '../config/render-config.js';
 import type { ObjectChange } from '../render/protocol/objects.js';
 import type { RenderHost } from '../render/host/render-host.js';
 import { answerReview, recordOf } from './answer.js';
+import { Backlog } from './backlog.js';
 import { BadObjects } from './bad-objects.js';
 import { CheckBatcher } from './check-batcher.js';
 import { budgetOf } from './deadline.js';
 import { type AdmissionRequest, type DecodedReview, decodeReview } from './decode-review.js';
-import { denied, type Judgement, unjudged, withoutWork } from './decision.js';
+import { type Decision, denied, type Judgement, unjudged, withoutWork } from './decision.js';
 import { admitUnjudged } from './fail-open.js';
 import { Judge, type JudgeCall } from './judge.js';
 import { Ledger } from './ledger.js';
-import { coldMessage, noRootMessage, unjudgedMessage, warningLine, withBypass } from './messages.js';
+import { coldMessage, noRootMessage, unjudgedMessage, warnModeWarning, warningLine, withBypass } from './messages.js';
 import type { ReviewRecord } from './review-record.js';
 import { rawLabel, type ReviewedChange, scopeOf } from './reviewed-change.js';
 
@@ -27,6 +28,8 @@ export interface AdmissionOptions {
   readonly onReview: (record: ReviewRecord) => void;
   /** Why the newest render was not accepted, if it was not. */
   readonly renderProblem?: () => string | undefined;
+  /** The watches that the first render waits for, with their problems. */
+  readonly unlisted?: () => readonly string[];
   /** Reports a bug. The text may name internals, so it is only for the log. */
   readonly onInternalError?: (text: string) => void;
 }
@@ -54,6 +57,7 @@ const FAIL_OPEN_WAIT_MS = 1_000;
  */
 export class Admission {
   readonly ledger: Ledger;
+  readonly backlog: Backlog;
   readonly #judge: Judge;
   readonly #bad = new BadObjects();
   /** The reviews that are waiting or being judged, oldest first. */
@@ -68,13 +72,16 @@ export class Admission {
       remember: (body) => host.tell('remember', body),
       forget: (body) => host.tell('forget', body),
     });
+    this.backlog = new Backlog(host);
     this.#judge = new Judge({
       host,
       policy,
       batchers,
       ledger: this.ledger,
+      backlog: this.backlog,
       bad: this.#bad,
       settings: config.admission,
+      whyCold: () => this.#whyCold(),
     });
   }
 
@@ -110,7 +117,10 @@ export class Admission {
   async #decide(request: AdmissionRequest, call: ReviewHttpCall): Promise<{ judgement: Judgement; label: string }> {
     const scope = scopeOf(request, this.options.config);
     const label = scope.kind === 'change' ? scope.change.label : rawLabel(request);
-    if (scope.kind === 'outside') return { label, judgement: withoutWork({ kind: 'allowed', reason: scope.reason }) };
+    if (scope.kind === 'outside') {
+      const warnings = scope.warning === undefined ? [] : [warningLine(scope.warning)];
+      return { label, judgement: { ...withoutWork({ kind: 'allowed', reason: scope.reason }), warnings } };
+    }
     if (scope.kind === 'refused') return { label, judgement: withoutWork(denied('request', scope.message, 400)) };
     const { host, config, renderProblem } = this.options;
     const isDeletion = request.operation === 'DELETE';
@@ -119,14 +129,15 @@ export class Admission {
     if (call.failsOpen === true && (!host.rooted || host.rendersCold)) {
       const waitMs =
         isDeletion || renderProblem?.() !== undefined ? 0 : Math.min(FAIL_OPEN_WAIT_MS, this.#budget(call));
-      if (host.rooted || !(await host.waitForRoot(waitMs, call.signal))) return { label, judgement: this.#cold() };
+      if (host.rooted || !(await host.waitForRoot(waitMs, call.signal)))
+        return { label, judgement: withoutWork(this.#whyCold()) };
     }
     // A deletion is only reviewed for its warnings.
     const maxMs = isDeletion ? config.admission.renderTimeoutMs + FAIL_OPEN_WAIT_MS : Infinity;
     const deadline = call.receivedAt + Math.min(this.#budget(call), maxMs);
     const judgement = await host.withRenders((handles) => this.judge(scope.change, { ...call, deadline, handles }));
-    const isCold = judgement.decision.reason === 'cold' || (judgement.decision.reason === 'late' && host.rendersCold);
-    return { label, judgement: isCold ? { ...judgement, decision: this.#cold().decision } : judgement };
+    const isCold = ['late', 'backlog'].includes(judgement.decision.reason) && host.rendersCold;
+    return { label, judgement: isCold ? { ...judgement, decision: this.#whyCold() } : judgement };
   }
 
   #budget({ timeout }: ReviewHttpCall): number {
@@ -145,21 +156,25 @@ export class Admission {
     return withoutWork(unjudged(isFull ? 'queue-full' : 'late', unjudgedMessage(cause, fix)));
   }
 
-  #cold(): Judgement {
-    const { host, renderProblem } = this.options;
+  #whyCold(): Decision {
+    const { host, renderProblem, unlisted } = this.options;
     const { progress } = host;
     if (host.rooted) {
       const cause = `a full render is running (${progress.done} of ${progress.known} instances)`;
-      return withoutWork(unjudged('cold', unjudgedMessage(cause, 'retry; if it persists, check the rendergate log')));
+      return unjudged('cold', unjudgedMessage(cause, 'retry; if it persists, check the rendergate log'));
     }
+    const lists = unlisted?.() ?? [];
+    if (lists.length > 0) return unjudged('cold', noRootMessage(`waits for its objects: ${lists.join('; ')}`));
     const problem = renderProblem?.();
-    const text =
-      problem === undefined ? coldMessage(progress, host.coldForMs, host.firstCheckSeconds) : noRootMessage(problem);
-    return withoutWork(unjudged('cold', text));
+    if (problem !== undefined) return unjudged('cold', noRootMessage(`has not passed its check yet: ${problem}`));
+    return unjudged('cold', coldMessage(progress, host.coldForMs, host.firstCheckSeconds));
   }
 
   /** Judges a change, and adds it to the ledger if it is admitted. The judgement's render lives as long as `call.handles`. */
-  async judge(reviewed: ReviewedChange, call: Omit<JudgeCall, 'reviewed' | 'leaveOut'>): Promise<Judgement> {
+  async judge(
+    reviewed: ReviewedChange,
+    call: Omit<JudgeCall, 'reviewed' | 'leaveOut' | 'backlog'>,
+  ): Promise<Judgement> {
     const entry = { receivedAt: call.receivedAt };
     this.#pending.add(entry);
     try {
@@ -178,7 +193,7 @@ export class Admission {
   #applyMode(judgement: Judgement): Judgement {
     const { decision } = judgement;
     if (this.options.config.admission.mode === 'enforce' || decision.kind === 'allowed') return judgement;
-    const warning = warningLine(`would be ${decision.kind === 'denied' ? 'denied' : 'unjudged'}: ${decision.message}`);
+    const warning = warnModeWarning(decision);
     return {
       ...judgement,
       decision: { kind: 'allowed', reason: `warn-${decision.reason}` },

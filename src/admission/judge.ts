@@ -2,7 +2,7 @@ import PQueue from 'p-queue';
 import type { AdmissionSettings } from '../config/render-config.js';
 import { isWidened, type PlannedCheck, type ScopePolicy } from '../check/scope-policy.js';
 import type { ObjectRef } from '../render/protocol/objects.js';
-import type { ReviewStats, ReviewRender, ReviewReply } from '../render/protocol/messages.js';
+import type { BacklogUse, ReviewStats, ReviewRender, ReviewReply } from '../render/protocol/messages.js';
 import { limitOf, unlessAborted } from '../util/limited-signal.js';
 import { instanceLabel, isInstanceOf } from '../render/protocol/keys.js';
 import { describeNeed } from '../render/protocol/need.js';
@@ -10,6 +10,7 @@ import { timeoutFault } from '../render/protocol/render-fault.js';
 import type { RenderHandles } from '../render/host/render-handles.js';
 import type { RenderHost } from '../render/host/render-host.js';
 import { ThreadLost } from '../render/host/render-thread.js';
+import type { Backlog } from './backlog.js';
 import type { BadObjects } from './bad-objects.js';
 import type { CheckBatcher, CheckedJob } from './check-batcher.js';
 import { AUDIT_FAILED, onUnavailable } from './check-failures.js';
@@ -17,7 +18,7 @@ import { ConcurrentReviews } from './concurrent-reviews.js';
 import { ALLOWED_FAULTY, type Decision, type Judgement, type Ruling, unjudged, withoutWork } from './decision.js';
 import { onFaults, onUnrenderable, ownFaults, sameFault } from './fault-verdicts.js';
 import type { Ledger } from './ledger.js';
-import { coldMessage, quarantineWarning, unjudgedMessage, warningLines } from './messages.js';
+import { quarantineWarning, unjudgedMessage, warningLines } from './messages.js';
 import type { ReviewedChange } from './reviewed-change.js';
 
 export interface JudgeOptions {
@@ -26,8 +27,11 @@ export interface JudgeOptions {
   /** Widened checks are slow, so they queue apart. */
   readonly batchers: Readonly<Record<'regular' | 'widened', CheckBatcher>>;
   readonly ledger: Ledger;
+  readonly backlog: Backlog;
   readonly bad: BadObjects;
   readonly settings: AdmissionSettings;
+  /** The answer while there is no accepted root. */
+  readonly whyCold: () => Decision;
 }
 
 export interface JudgeCall {
@@ -40,6 +44,7 @@ export interface JudgeCall {
   readonly handles: RenderHandles;
   /** Other tenants' objects whose latent faults the change exposes. */
   readonly leaveOut?: readonly ObjectRef[];
+  readonly backlog?: BacklogUse;
 }
 
 /** Time for a render that is stopped at the deadline to report that. */
@@ -73,7 +78,7 @@ export class Judge {
     const { losses } = host;
     const ticket = this.#concurrent.open();
     try {
-      return await this.#review(call, ticket.start);
+      return await this.#reviewCurrent(call, ticket.start);
     } catch (error) {
       if (error instanceof ThreadLost) return this.#threadLost(call, error);
       // The render was lost with its thread during the check.
@@ -84,9 +89,44 @@ export class Judge {
     }
   }
 
+  /**
+   * Gives the verdict of a replica that has caught up with the watch, or a retry. A review that has nothing to do with the
+   * backlog uses the accepted root, so a slow or faulty change of another tenant does not delay it.
+   */
+  async #reviewCurrent(call: JudgeCall, since: number): Promise<Judgement> {
+    const { backlog, settings } = this.options;
+    const { revision } = backlog;
+    // These are never denied.
+    if (revision === undefined || call.reviewed.operation === 'DELETE' || call.reviewed.dying)
+      return this.#review(call, since);
+    if (!(await withinDeadline(call, (signal) => backlog.render(settings.renderTimeoutMs, signal))))
+      return onBacklog(call);
+    const reply = await this.#render({ ...call, backlog: 'compare' });
+    if (reply.backlog === undefined) return this.#review(call, since, reply);
+    const judgement = reply.backlog === 'related' ? await this.#reviewOnBacklog(call, since) : undefined;
+    if (judgement !== undefined) return judgement;
+    const hasCaughtUp = await withinDeadline(call, (signal) => backlog.waitFor(revision, signal));
+    return hasCaughtUp ? this.#review(call, since) : onBacklog(call);
+  }
+
+  /** Undefined if the verdict depends on what reconcile will quarantine. */
+  async #reviewOnBacklog(given: JudgeCall, since: number): Promise<Judgement | undefined> {
+    const call: JudgeCall = { ...given, backlog: 'include' };
+    // Requested together, so that both have the same backlog.
+    const [reply, alone] = await Promise.all([this.#render(call), this.#render({ ...call, backlog: 'alone' }, 'all')]);
+    if (reply.backlog === 'undecided') return undefined;
+    const judgement = await this.#review(call, since, reply);
+    const { kind, reason } = judgement.decision;
+    // The quarantine that excuses a fault is that of the accepted root.
+    if (ALLOWED_FAULTY.has(reason) || (kind === 'denied' && reply.own !== undefined)) return undefined;
+    if (kind !== 'denied') return judgement;
+    // If the backlog passes by itself, reconcile will quarantine none of it.
+    return (await this.#outcomeOf(call, alone)) === 'passed' ? judgement : undefined;
+  }
+
   /** Repeats the review without the objects whose latent faults it meets. Each round leaves out at least one more. */
-  async #review(call: JudgeCall, since: number): Promise<Judgement> {
-    const reply = await this.#render(call, this.options.ledger.own(call.reviewed));
+  async #review(call: JudgeCall, since: number, rendered?: ReviewReply): Promise<Judgement> {
+    const reply = rendered ?? (await this.#render(call));
     const judgement = await this.#decide(call, reply);
     if (judgement.exposed === undefined) return this.#commit(call, reply.render, judgement, since);
     const next = await this.#review({ ...call, leaveOut: [...(call.leaveOut ?? []), ...judgement.exposed] }, since);
@@ -112,7 +152,7 @@ export class Judge {
   async #rerender(call: JudgeCall, judgement: Judgement, attempt = 1): Promise<Judgement> {
     const { reviewed } = call;
     const { version } = this.#concurrent;
-    const { render, related } = await this.#render(call, this.options.ledger.own(reviewed));
+    const { render, related } = await this.#render(call);
     if (render.kind !== 'rendered')
       return { ...judgement, decision: onLedger(reviewed, render.kind === 'fault' ? 'clashes with' : 'may depend on') };
     const revised = {
@@ -134,12 +174,13 @@ export class Judge {
   }
 
   /** Returns at the deadline even if the thread is busy with another render. */
-  async #render(call: JudgeCall, without: readonly number[] | 'all'): Promise<ReviewReply> {
-    const { host, settings } = this.options;
+  async #render(call: JudgeCall, without?: 'all'): Promise<ReviewReply> {
+    const { host, ledger, settings } = this.options;
     const leftMs = Math.max(0, call.deadline - performance.now());
     const body = {
-      without,
+      without: without ?? [...ledger.own(call.reviewed), ...(call.backlog === 'include' ? ledger.delivered : [])],
       change: call.reviewed.change,
+      backlog: call.backlog,
       leaveOut: call.leaveOut,
       timeoutMs: settings.renderTimeoutMs,
       expiresAt: Date.now() + leftMs,
@@ -149,9 +190,7 @@ export class Judge {
   }
 
   #cold(call: JudgeCall): Judgement {
-    const { host } = this.options;
-    const decision = unjudged('cold', coldMessage(host.progress, host.coldForMs, host.firstCheckSeconds));
-    return withoutWork(decision, performance.now() - call.receivedAt);
+    return withoutWork(this.options.whyCold(), performance.now() - call.receivedAt);
   }
 
   /**
@@ -278,7 +317,7 @@ export class Judge {
     how: LedgerRelation,
   ): Promise<Judgement> {
     const started = performance.now();
-    const alone = await this.#withoutLedger(call);
+    const alone = await this.#outcomeOf(call, await this.#render(call, 'all'));
     if (alone === expected) return judgement;
     const check = judgement.phasesMs.check + performance.now() - started;
     return {
@@ -312,8 +351,7 @@ export class Judge {
   }
 
   /** Undefined if there is no verdict before the deadline. */
-  async #withoutLedger(call: JudgeCall): Promise<'passed' | 'refused' | undefined> {
-    const { render } = await this.#render(call, 'all');
+  async #outcomeOf(call: JudgeCall, { render }: ReviewReply): Promise<'passed' | 'refused' | undefined> {
     if (render.kind === 'fault' || render.kind === 'refused') return 'refused';
     if (render.kind !== 'rendered') return undefined;
     const outcome = render.unchanged ? 'passed' : (await this.#check(call, render))?.outcome.kind;
@@ -337,13 +375,28 @@ const LOST = withoutWork(
 );
 
 /** Whether the promise resolves before the review's deadline. */
-async function isInTime({ signal, deadline }: JudgeCall, asked: Promise<unknown>): Promise<boolean> {
+function isInTime(call: JudgeCall, asked: Promise<unknown>): Promise<boolean> {
+  return withinDeadline(call, () => asked.then(() => true));
+}
+
+/** The result of the work, or false at the review's deadline. */
+async function withinDeadline(
+  { signal, deadline }: JudgeCall,
+  work: (signal: AbortSignal) => Promise<boolean>,
+): Promise<boolean> {
   const limit = limitOf(signal, Math.max(0, deadline - performance.now()) + GRACE_MS);
   try {
-    return await unlessAborted(asked, limit.signal);
+    const result = work(limit.signal);
+    return (await unlessAborted(result, limit.signal)) && (await result);
   } finally {
     limit.lift();
   }
+}
+
+function onBacklog({ reviewed, receivedAt }: JudgeCall): Judgement {
+  const cause = `${reviewed.label} may depend on a stored change that rendergate has not finished checking`;
+  const fix = 'retry; if it persists, see reconcile in /readyz?verbose';
+  return withoutWork(unjudged('backlog', unjudgedMessage(cause, fix)), performance.now() - receivedAt);
 }
 
 function unrendered(reviewed: ReviewedChange, reason: string, detail: string): Judgement {

@@ -68,6 +68,11 @@ export class Ledger {
     return [...keys].flatMap((key) => this.#entries.get(key)?.number ?? []).sort((a, b) => a - b);
   }
 
+  /** The entries that the watch has delivered. The backlog has them as they were stored. */
+  get delivered(): readonly number[] {
+    return [...this.#entries.values()].flatMap(({ number, shownAt }) => (shownAt === undefined ? [] : [number]));
+  }
+
   /** The watch has delivered these changes. Entries with generated names are matched by uid. */
   shown(changes: readonly ObjectChange[], revision: number): void {
     if (this.#entries.size === 0) return;

@@ -1,7 +1,8 @@
+import { refKey } from '../render/protocol/keys.js';
 import type { TracedFault } from '../render/protocol/messages.js';
 import type { QuarantineEntry } from '../render/protocol/objects.js';
 import type { RenderProgress } from '../render/protocol/progress.js';
-import type { Judgement } from './decision.js';
+import type { Decision, Judgement } from './decision.js';
 import type { ReviewedChange } from './reviewed-change.js';
 
 /** Room for an object, a field, a cause and a fix. */
@@ -46,29 +47,31 @@ export function denyMessage(reviewed: ReviewedChange, faults: readonly TracedFau
   const elsewhere = isElsewhere(reviewed, first);
   const subject = first.field === undefined ? '' : ` ${first.field}:`;
   return message([
-    `${reviewed.label}:${elsewhere ? ` breaks ${titleOf(first)}:` : ''}${subject} ${causeOf(first)}`,
+    `${reviewed.label}:${elsewhere ? ` breaks ${titleOf(first, reviewed)}:` : ''}${subject} ${causeOf(first)}`,
     first.value === undefined ? undefined : `value:  ${first.value}`,
     first.expected === undefined ? undefined : `expected: ${first.expected}`,
     first.rendered === undefined ? undefined : `line:   ${first.rendered.slice(0, 160)}`,
     first.template === undefined ? undefined : `from:   template ${first.template.name}, ${placeOf(first.template)}`,
     first.excerpt,
-    ...others(faults.slice(1)),
+    ...others(reviewed, faults.slice(1)),
     EFFECT,
     `fix:    ${fixOf(reviewed, first)}`,
   ]);
 }
 
 function isElsewhere(reviewed: ReviewedChange, fault: TracedFault): boolean {
-  return fault.object !== undefined && titleOf(fault) !== reviewed.title;
+  return fault.object !== undefined && refKey(fault.object) !== refKey(reviewed.change);
 }
 
 function placeOf({ file, line, column }: NonNullable<TracedFault['template']>): string {
   return `${file}:${line}:${column}`;
 }
 
-function titleOf(fault: TracedFault): string {
-  const { namespace = '', name = '' } = fault.object ?? {};
-  return namespace === '' ? name : `${namespace}/${name}`;
+/** Includes the kind if the name alone would read as the reviewed object. */
+function titleOf(fault: TracedFault, reviewed?: ReviewedChange): string {
+  const { alias = '', namespace = '', name = '' } = fault.object ?? {};
+  const title = namespace === '' ? name : `${namespace}/${name}`;
+  return title === reviewed?.title && isElsewhere(reviewed, fault) ? `${alias} ${title}` : title;
 }
 
 function causeOf(fault: TracedFault): string {
@@ -77,11 +80,11 @@ function causeOf(fault: TracedFault): string {
     : fault.text;
 }
 
-function others(faults: readonly TracedFault[]): string[] {
+function others(reviewed: ReviewedChange, faults: readonly TracedFault[]): string[] {
   const lines = [
     ...new Set(
       faults.map((fault) =>
-        `also:   ${titleOf(fault)} ${fault.field ?? ''} ${causeOf(fault)}`.replace(/ +/g, ' ').slice(0, 200),
+        `also:   ${titleOf(fault, reviewed)} ${fault.field ?? ''} ${causeOf(fault)}`.replace(/ +/g, ' ').slice(0, 200),
       ),
     ),
   ];
@@ -91,13 +94,14 @@ function others(faults: readonly TracedFault[]): string[] {
 function fixOf(reviewed: ReviewedChange, fault: TracedFault): string {
   if (fault.field !== undefined && fault.derivedBy !== undefined)
     return `component ${fault.derivedBy} derives ${fault.field}, so the value is not from your manifest: correct the component's input (see rendergate explain), or set the field yourself`;
-  if (fault.fix !== undefined) return isElsewhere(reviewed, fault) ? `in ${titleOf(fault)}: ${fault.fix}` : fault.fix;
+  if (fault.fix !== undefined)
+    return isElsewhere(reviewed, fault) ? `in ${titleOf(fault, reviewed)}: ${fault.fix}` : fault.fix;
   if (fault.field !== undefined) return `correct ${fault.field} and apply it again`;
   if (fault.object === undefined)
     return 'the error is in the template, not in the object: send this message to your rendergate administrator';
-  return titleOf(fault) === reviewed.title
-    ? 'correct the object and apply it again'
-    : `correct ${titleOf(fault)} first, or leave this change out`;
+  return isElsewhere(reviewed, fault)
+    ? `correct ${titleOf(fault, reviewed)} first, or leave this change out`
+    : 'correct the object and apply it again';
 }
 
 /** The cause, the effect and the fix, with the progress and an estimate (decision 0029, 3). */
@@ -115,13 +119,19 @@ export function coldMessage(progress: RenderProgress, coldForMs: number, checkSe
   ]);
 }
 
-/** The first render has ended without an accepted output, so more memory or CPU would not help. */
-export function noRootMessage(problem: string): string {
+/** No render is running, so more memory or CPU would not help. */
+export function noRootMessage(state: string): string {
   return message([
-    `not judged: the first full render has not passed its check yet: ${truncate(problem.split('\n')[0] ?? '', 600)}`,
+    `not judged: the first full render ${truncate(state.split('\n')[0] ?? '', 600)}`,
     'effect: changes cannot be validated yet, so this one was not admitted',
-    'fix:    send this message to your rendergate administrator; /readyz?verbose and the log have the details',
+    'fix:    retry; if it persists, send this message to your rendergate administrator; /readyz?verbose and the log have the details',
   ]);
+}
+
+/** In `warn` mode the change is admitted, so the message's effect is false, and so is the advice to retry. */
+export function warnModeWarning({ kind, message: text }: Exclude<Decision, { kind: 'allowed' }>): string {
+  const lines = text.split('\n').filter((line, at) => at === 0 || (kind === 'denied' && !line.startsWith('effect: ')));
+  return warningLine(`would be ${kind}: ${lines.join(' ')}`);
 }
 
 /** Tells operators how to unblock the cluster when a review is not judged. Each install has its own registration. */

@@ -8,7 +8,7 @@ import { type AdmissionRequest, asRecord, textOf } from './decode-review.js';
 
 export type Scope =
   /** No render can see the change, so it is allowed without work. */
-  | { readonly kind: 'outside'; readonly reason: 'subresource' | 'connect' | 'out-of-scope' }
+  | { readonly kind: 'outside'; readonly reason: 'subresource' | 'connect' | 'out-of-scope'; readonly warning?: string }
   | { readonly kind: 'refused'; readonly message: string }
   | { readonly kind: 'change'; readonly change: ReviewedChange };
 
@@ -37,9 +37,13 @@ export function scopeOf(request: AdmissionRequest, config: RenderConfig): Scope 
     return { kind: 'refused', message: `${named}; CREATE, UPDATE, DELETE and CONNECT can be judged` };
   }
   const watched = config.watchedResources.find((resource) => resource.review && matches(resource, request));
-  const seen = watched === undefined ? undefined : operationSeen(request, operation, selectionOf(watched));
-  if (watched === undefined || seen === undefined) return { kind: 'outside', reason: 'out-of-scope' };
-  return changeOf(request, watched, seen);
+  if (watched === undefined) {
+    // The webhook's rules come from another configuration, which may be newer than the one in use.
+    const warning = `admitted without a check: the configuration that this replica uses does not review the kind ${printable(request.kind)}`;
+    return { kind: 'outside', reason: 'out-of-scope', ...(operation !== 'DELETE' && { warning }) };
+  }
+  const seen = operationSeen(request, operation, selectionOf(watched));
+  return seen === undefined ? { kind: 'outside', reason: 'out-of-scope' } : changeOf(request, watched, seen);
 }
 
 /**

@@ -26,7 +26,7 @@ import { quarantineBeside, quarantineInMemory, type QuarantineStore } from './qu
 
 export interface RuntimeOptions {
   readonly config: RenderConfig;
-  readonly cluster: Pick<Cluster, 'objects' | 'absent' | 'read'>;
+  readonly cluster: Pick<Cluster, 'objects' | 'absent' | 'read'> & Partial<Pick<Cluster, 'problems'>>;
   /** Output directory; undefined for commands that publish nothing. */
   readonly output: string | undefined;
   /** Further places that accepted configurations are published to. */
@@ -59,6 +59,8 @@ export interface RuntimeOptions {
   readonly startThread?: StartThread | undefined;
   /** The coordinator publishes only during the terms passed to `lead`. */
   readonly isElected?: boolean;
+  /** Whether another configuration answers the reviews. */
+  readonly isOnTrial?: () => boolean;
   /** Cold renders and their checks have a timeout too, and there is no audit. */
   readonly boundsCold?: boolean;
   readonly onCheck?: (lane: CheckLane, outcome: CheckOutcome, plan?: PlannedCheck) => void;
@@ -130,6 +132,7 @@ export function createRuntime(options: RuntimeOptions): Runtime {
       verdicts,
       onReview: options.onReview ?? (() => undefined),
       renderProblem: () => coordinator.renderProblem?.replace(STAYS, ''),
+      unlisted: () => (coordinator.isStarted ? [] : (cluster.problems ?? [])),
       onInternalError: (text) => log.error({ text }, 'review failed with an internal error'),
     });
   const admission = createAdmission(verdicts);
@@ -159,11 +162,16 @@ export function createRuntime(options: RuntimeOptions): Runtime {
     resyncMs: config.apply.resyncMs,
     restored: state.read()?.entries.filter(mayBeRetried) ?? [],
     isElected: options.isElected === true,
+    isOnTrial: options.isOnTrial,
     boundsCold: options.boundsCold,
     ...(options.outcome === undefined ? {} : { outcome: options.outcome }),
     saveQuarantine: state.write,
     log,
-    onAccepted: (revision) => admission.ledger.accepted(revision),
+    onChange: (changes, revision, relist) => admission.backlog.add(changes, revision, relist),
+    onAccepted: (revision) => {
+      admission.ledger.accepted(revision);
+      admission.backlog.accepted(revision);
+    },
     ...(options.onReconcile === undefined ? {} : { onReport: options.onReconcile }),
   });
   const restored = state.read()?.entries ?? [];

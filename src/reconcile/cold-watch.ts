@@ -13,6 +13,7 @@ export class ColdWatch {
     private readonly host: Pick<RenderHost, 'rooted' | 'rendersCold' | 'progress'>,
     private readonly timeoutMs: number,
     private readonly log: Pick<Logger, 'warn'>,
+    private readonly isOnTrial: () => boolean = () => false,
   ) {}
 
   begin(): void {
@@ -32,15 +33,18 @@ export class ColdWatch {
     if (rooted && !rendersCold) return void this.#timer?.refresh();
     this.#warned = true;
     const { stage, done, known, heapMiB, instance } = this.host.progress;
+    const suspect = instance === '' ? `the templates of the ${stage}` : 'the template of the instance named here';
     this.log.warn(
       {
         stage,
         done,
         known,
         heapMiB,
-        instance,
-        effect: 'reviews are denied with 503 until it ends',
-        fix: 'wait if "done" grows; raise memory and CPU if it is slow; if it stalls, check the instance named here: its template may be in an endless loop',
+        ...(instance !== '' && { instance }),
+        effect: this.isOnTrial()
+          ? 'the previous configuration stays in use and answers reviews until it ends'
+          : 'this replica cannot judge reviews until it ends',
+        fix: `wait if "done" grows; raise memory and CPU if it is slow; if it stalls, look for an endless loop in ${suspect}`,
       },
       `${rooted ? 'a' : 'the first'} full render takes longer than render.timeout`,
     );

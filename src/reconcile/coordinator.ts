@@ -22,7 +22,11 @@ export interface CoordinatorOptions extends CycleOptions {
   readonly restored?: readonly ObjectRef[];
   /** Publish only during the terms that are passed to `lead`. By default the coordinator always publishes. */
   readonly isElected?: boolean;
+  /** Whether another configuration answers the reviews. */
+  readonly isOnTrial?: (() => boolean) | undefined;
   readonly onReport?: (report: ReconcileReport) => void;
+  /** Changes that the first render does not have anyway. With `relist`, they are the complete list of that part. */
+  readonly onChange?: (changes: readonly ObjectChange[], revision: number, relist?: ListedPart) => void;
   /** The accepted root has seen this revision. */
   readonly onAccepted?: (revision: number) => void;
 }
@@ -64,13 +68,17 @@ export class Coordinator {
       this.#request(true);
     });
     this.#cycleRole = this.#roles.current;
-    this.#coldWatch = new ColdWatch(host, settings.timeoutMs, log);
+    this.#coldWatch = new ColdWatch(host, settings.timeoutMs, log, options.isOnTrial);
     this.#quarantine = new QuarantineReport(log);
     this.#quarantineRetries = new QuarantineRetries({ ...options, onResult: () => this.#request() });
   }
 
   get quarantined(): readonly QuarantineEntry[] {
     return this.#quarantine.entries;
+  }
+
+  get isStarted(): boolean {
+    return this.#isStarted;
   }
 
   /** Why the newest state is not published or not in use. */
@@ -86,15 +94,20 @@ export class Coordinator {
   /** Passes stored changes to the render thread and requests a cycle. Returns the revision that includes them. */
   change(changes: readonly ObjectChange[]): number {
     this.#inputs.change(changes);
-    this.#request();
-    return ++this.#revision;
+    return this.#changed(changes);
   }
 
   /** Like `change`, for the complete list of a part. */
   relist(part: ListedPart, changes: readonly ObjectChange[]): number {
     this.#inputs.relist(part, changes);
+    return this.#changed(changes, part);
+  }
+
+  #changed(changes: readonly ObjectChange[], relist?: ListedPart): number {
     this.#request();
-    return ++this.#revision;
+    this.#revision++;
+    if (this.#isStarted) this.options.onChange?.(changes, this.#revision, relist);
+    return this.#revision;
   }
 
   /** Like `change`, for the contents of URLs. */
@@ -165,6 +178,8 @@ export class Coordinator {
 
   /** Runs one cycle, and waits for the receipt of its resources (decision 0024). Never rejects. */
   async cycle(): Promise<void> {
+    // An apply can also begin between two cycles, when HAProxy confirms a render.
+    await this.#rollout.ready();
     const role = (this.#cycleRole = this.#roles.current);
     const started = performance.now();
     this.#isStarted = true;
@@ -199,12 +214,10 @@ export class Coordinator {
         onPassed: () => this.#inputs.resume(),
         onAccepted: (at) => {
           this.#problem = undefined;
+          onAccepted?.(revision);
           if (!this.#closing.signal.aborted) this.#eventRetry.schedule(at === undefined ? {} : { retry: { at } });
         },
-        onFinished: () => {
-          onAccepted?.(revision);
-          this.#quarantineRetries.release(this.#restored.splice(0));
-        },
+        onFinished: () => void this.#quarantineRetries.release(this.#restored.splice(0)),
       }).run(),
     );
   }

@@ -2,7 +2,7 @@ import { portions } from '../render/host/portions.js';
 import { refKey } from '../render/protocol/keys.js';
 import type { ThreadApi } from '../render/protocol/messages.js';
 import type { HttpAnswer } from '../render/protocol/need.js';
-import type { ListedPart, ObjectChange } from '../render/protocol/objects.js';
+import { isIn, type ListedPart, type ObjectChange } from '../render/protocol/objects.js';
 
 type StoreRequest = ThreadApi['store'][0];
 
@@ -34,10 +34,7 @@ export class InputBuffer {
 
   relist(part: ListedPart, changes: readonly ObjectChange[]): void {
     if (!this.#isPaused) return this.sink.store({ changes, relist: part });
-    for (const [key, { alias, namespace }] of this.#changes) {
-      if (alias === part.alias && (part.namespace === undefined || namespace === part.namespace))
-        this.#changes.delete(key);
-    }
+    for (const [key, change] of this.#changes) if (isIn(part, change)) this.#changes.delete(key);
     setLast(this.#lists, JSON.stringify([part.alias, part.namespace]), { changes, relist: part });
   }
 

@@ -137,6 +137,7 @@ describe('the mode warn', () => {
     const reply = await post(shop, 'new', { line: 'refused' });
     expect(reply).toMatchObject({ allowed: true, reason: 'warn-refused', checkerRuns: 1 });
     expect(reply.warnings[0]).toMatch(/^would be denied: sites shop\/new: /);
+    expect(reply.warnings.join(' ')).not.toContain('not admitted');
   });
 
   it('lets pass what cannot be judged or understood', async () => {
@@ -145,6 +146,7 @@ describe('the mode warn', () => {
     const unjudged = await post(shop, 'new', { line: 'new' });
     expect(unjudged.allowed).toBe(true);
     expect(unjudged.warnings[0]).toMatch(/^would be unjudged: /);
+    expect(unjudged.warnings.join(' ')).not.toMatch(/admitted|retry/);
     const refused = await postRequest(shop, { kind: { group: 'example.org', version: 'v1', kind: 'Site' } });
     expect(refused.allowed).toBe(true);
     const deep = JSON.parse(`${'['.repeat(80)}${']'.repeat(80)}`) as unknown;

@@ -209,3 +209,11 @@ describe('a standing quarantine', () => {
     );
   });
 });
+
+it('names the kind of a faulty object that has the name of the reviewed one', () => {
+  const object = { alias: 'routes', namespace: 'shop', name: 'web' };
+  const text = denyMessage(REVIEWED, [fault({ object, fix: 'shorten it' }), fault({ object, field: 'spec.more' })]);
+  expect(text).toMatch(/^sites shop\/web: breaks routes shop\/web: spec\.line: /);
+  expect(text).toContain('also: routes shop/web spec.more');
+  expect(text).toContain('in routes shop/web: shorten it');
+});

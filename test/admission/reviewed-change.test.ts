@@ -58,16 +58,27 @@ describe('what a request asks for', () => {
     ['connect', { operation: 'CONNECT' }],
     ['connect', { operation: 'CONNECT', subResource: 'exec' }],
     ['subresource', { subResource: 'status', operation: 'UPDATE' }],
-    ['out-of-scope', { kind: 'Widget' }],
-    ['out-of-scope', { group: 'other.org' }],
-    ['out-of-scope', { kind: 'constructor' }],
   ] as const)('is nothing of ours (%s): %j', (reason, more) => {
     expect(scopeOf(request(more), CONFIG)).toEqual({ kind: 'outside', reason });
   });
 
+  it.each([{ kind: 'Widget' }, { group: 'other.org' }, { kind: 'constructor' }])(
+    'warns of the unknown kind %j',
+    (more) => {
+      expect(scopeOf(request(more), CONFIG)).toEqual({
+        kind: 'outside',
+        reason: 'out-of-scope',
+        warning: expect.stringMatching(/^admitted without a check: .* does not review the kind \w+$/),
+      });
+    },
+  );
+
   it('is nothing of ours where a watched resource is not reviewed', () => {
     const watchedResources = CONFIG.watchedResources.map((one) => ({ ...one, review: false }));
-    expect(scopeOf(request(), renderConfig({ watchedResources }))).toEqual({ kind: 'outside', reason: 'out-of-scope' });
+    expect(scopeOf(request(), renderConfig({ watchedResources }))).toMatchObject({
+      kind: 'outside',
+      reason: 'out-of-scope',
+    });
   });
 
   describe('where only a part of the objects is watched', () => {

@@ -82,6 +82,15 @@ describe('a replica that cannot judge denies only what is under failurePolicy: F
     expect(await expectOnlyFailDenied('cold')).toContain('not judged: the first full render');
   });
 
+  it('while it cannot list its objects, which is named as the cause', async () => {
+    const cluster = { objects: () => [], absent: [], problems: ['secrets not listed yet: 403 Forbidden'] };
+    const options = { config: renderConfig(), output: undefined, log: pino({ enabled: false }) };
+    runtime = createRuntime({ ...options, cluster, checker: new ScriptedChecker() });
+    const message = await expectOnlyFailDenied('cold');
+    expect(message).toContain('waits for its objects: secrets not listed yet: 403 Forbidden');
+    expect(message).not.toContain('memory');
+  });
+
   it('when its configuration is refused, which is named as the cause', async () => {
     const { coordinator } = start(new ScriptedChecker(), { outputs: [output('out.txt', 'refused setting')] });
     await coordinator.settled();

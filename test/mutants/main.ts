@@ -3,17 +3,19 @@ import { spawnSync } from 'node:child_process';
 import { availableParallelism } from 'node:os';
 import { findHaproxy } from '../cases/checker-shim.js';
 import { ACCESS_MUTANTS } from './access-mutants.js';
+import { BACKLOG_MUTANTS } from './backlog-mutants.js';
 import { ISOLATION_MUTANTS, type IsolationMutant } from './isolation-mutants.js';
 import { type Mutant, MUTANTS } from './mutants.js';
 import { ProjectCopy } from './project-copy.js';
 import { SCOPE_MUTANTS } from './scope-mutants.js';
-import { accessTrial, engineTrial, isolationTrial, judge, scopeTrial } from './trials.js';
+import { accessTrial, backlogTrial, engineTrial, isolationTrial, judge, scopeTrial } from './trials.js';
 
 const words = process.argv.slice(2);
 // The isolation trials are the longest, so they start first. They often wait, hence one more job than cores.
 const queue = [
   ...ISOLATION_MUTANTS.filter(isChosen).filter(canShow).map(isolationTrial),
   ...ACCESS_MUTANTS.filter(isChosen).map(accessTrial),
+  ...BACKLOG_MUTANTS.filter(isChosen).map(backlogTrial),
   ...SCOPE_MUTANTS.filter(isChosen).map(scopeTrial),
   ...MUTANTS.filter(isChosen).map((mutant) => engineTrial(mutant)),
 ];

@@ -52,6 +52,18 @@ export function engineTrial(mutant: Mutant, histories = 300): Trial {
   };
 }
 
+export function backlogTrial(mutant: Mutant): Trial {
+  return {
+    mutant,
+    campaign: 'backlog',
+    search: `--seed ${mutant.seed ?? 1} --histories 200`,
+    findingIn(output) {
+      const [, seed, message = ''] = /^DIFFERENCE in history (\d+): (.*)/m.exec(output) ?? [];
+      return seed === undefined ? undefined : { seed: Number(seed), message, replay: `--seed ${seed} --histories 1` };
+    },
+  };
+}
+
 export function scopeTrial(mutant: ScopeMutant): Trial {
   return {
     mutant,

@@ -218,6 +218,22 @@ describe('the apply gate', () => {
     expect(applier.calls).toEqual([['of-a'], ['of-a', 'of-b', 'of-c']]);
   });
 
+  it('starts no render during an apply that began after its cycle', async () => {
+    const confirmations = [];
+    const reload = () => new Promise((resolve) => confirmations.push(resolve));
+    const shop = await opened({ reloader: { reload, isAsynchronous: true } });
+    applier.isHeld = true;
+    confirmations[0]();
+    await applier.begun(1);
+    const renders = jest.spyOn(shop.runtime.host, 'reconcile');
+    const stored = shop.store(site('b', { line: 'two' }));
+    await shop.runtime.host.request('status', null);
+    expect(renders).not.toHaveBeenCalled();
+    applier.end();
+    await stored;
+    expect(published()).toBe('one\ntwo\n');
+  });
+
   it('pauses rendering when four sets of resources wait for the proxies', async () => {
     const confirmations = [];
     const reload = () => new Promise((resolve) => confirmations.push(resolve));

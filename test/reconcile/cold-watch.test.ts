@@ -14,7 +14,7 @@ const PROGRESS: RenderProgress = {
 beforeEach(() => void jest.useFakeTimers());
 afterEach(() => void jest.useRealTimers());
 
-function open(): {
+function open(isOnTrial = false): {
   watch: ColdWatch;
   host: { rooted: boolean; rendersCold: boolean; progress: RenderProgress };
   lines: object[];
@@ -22,7 +22,7 @@ function open(): {
   const host = { rooted: false, rendersCold: false, progress: PROGRESS };
   const lines: object[] = [];
   const warn = (fields: object, message: string): void => void lines.push({ ...fields, message });
-  const watch = new ColdWatch(host, 30_000, { warn } as ConstructorParameters<typeof ColdWatch>[2]);
+  const watch = new ColdWatch(host, 30_000, { warn } as ConstructorParameters<typeof ColdWatch>[2], () => isOnTrial);
   return { watch, host, lines };
 }
 
@@ -37,6 +37,25 @@ describe('the warning of a cold render', () => {
       expect.objectContaining({ done: 40, known: 100, heapMiB: 90, instance: 'site of sites a/b', stage: 'instances' }),
     ]);
     expect(lines[0]).toMatchObject({ effect: expect.any(String), fix: expect.any(String) });
+  });
+
+  it.each([
+    [false, 'this replica cannot judge reviews'],
+    [true, 'the previous configuration stays in use'],
+  ])('says who answers reviews, if the configuration is on trial: %s', (isOnTrial, effect) => {
+    const { watch, lines } = open(isOnTrial);
+    watch.begin();
+    jest.advanceTimersByTime(30_000);
+    expect(lines).toMatchObject([{ effect: expect.stringContaining(effect) }]);
+  });
+
+  it('names the stage if no instance is running', () => {
+    const { watch, host, lines } = open();
+    host.progress = { ...PROGRESS, stage: 'outputs', instance: '' };
+    watch.begin();
+    jest.advanceTimersByTime(30_000);
+    expect(lines).toMatchObject([{ fix: expect.stringMatching(/the templates of the outputs$/) }]);
+    expect(lines[0]).not.toHaveProperty('instance');
   });
 
   it('comes once, however long it takes and however often it is tried', () => {

@@ -235,6 +235,19 @@ describe("a term's end", () => {
     await host.close();
   });
 
+  it('ends the thread of an endless cold render after a journal gap', async () => {
+    const stuck = component('site', '<% if (item.spec.loop) for (;;); %>');
+    const shop = await follower({ config: renderConfig({ components: [stuck] }) });
+    const { coordinator, host } = shop.runtime;
+    await lead(shop);
+    coordinator.change([site('a', { loop: true }), ...Array.from({ length: 40_000 }, (_, at) => site(`s${at}`, {}))]);
+    await until(() => host.rendersCold && host.progress.instance === 'site of sites shop/a', 60_000);
+    term.abort();
+    await until(() => shop.log.some(({ msg }) => msg === 'render thread lost'));
+    expect(coordinator.quarantined).toEqual([]);
+    await host.close();
+  });
+
   it('in the midst of a search for the guilty puts nobody aside', async () => {
     const shop = await follower({ checker: new ScriptedChecker(silently) });
     await lead(shop);

@@ -36,7 +36,10 @@ export interface SwapOptions {
 /** A refused candidate is retried because the objects may have changed. Each retry costs a cold render. */
 const RETRY = { firstMs: 10_000, maxMs: 600_000 };
 
-/** The causes that abort each kind of attempt at startup, so that the other configuration can be tried. */
+/**
+ * The causes that abort each kind of attempt at startup, so that the other configuration can be tried. `stalled` is none
+ * of them, because a cold render has no timeout (decision 0029, 1).
+ */
 const ABORT_CAUSES = {
   /** The newest configuration, while the fallback is untried. */
   newest: ['config', 'blocked', 'objects'],
@@ -206,6 +209,7 @@ export class IterationSwap {
     if (this.#refused !== candidate) this.options.onOutcome(candidate, { kind: 'pending', message: pending(old) });
     const next = (old === undefined ? await this.#first(candidate) : undefined) ?? (await this.#open(candidate));
     if (next === undefined) return false;
+    next.isOnTrial = old !== undefined;
     if (old === undefined) {
       this.#current = next;
       // With a fallback, it must not publish before it is known to serve the same objects.

@@ -26,6 +26,8 @@ export class Iteration {
   #isSynced = false;
   readonly #stopping = new AbortController();
   #onIdle: () => void = () => undefined;
+  /** Another iteration is in use, and answers the reviews. */
+  isOnTrial = false;
   /** Set by the code that waits for the first render. */
   onReport: (report: ReconcileReport) => void = () => undefined;
   onThreadLost: (reason: string, instance: string) => void = () => undefined;
@@ -76,6 +78,7 @@ export class Iteration {
         ...options,
         quarantine,
         isElected: true,
+        isOnTrial: () => iteration.isOnTrial,
         ...(reports === undefined ? {} : { outcome: reports }),
         onReconcile: (report) => {
           options.onReconcile?.(report);
@@ -86,7 +89,7 @@ export class Iteration {
     );
     dispatch = (deliver) => deliver(runtime);
     early.forEach(dispatch);
-    const iteration = new Iteration(config, cluster, runtime, synced, reports, owners, quarantine);
+    const iteration: Iteration = new Iteration(config, cluster, runtime, synced, reports, owners, quarantine);
     return iteration;
   }
 
@@ -97,6 +100,7 @@ export class Iteration {
 
   /** Called when the trial has passed. */
   activate(): void {
+    this.isOnTrial = false;
     this.quarantine?.activate();
   }
 

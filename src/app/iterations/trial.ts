@@ -13,9 +13,10 @@ export type TrialEnd =
 
 /**
  * Why a first render has not passed. `config`: it fails, and no object is to blame. `blocked`: it cannot list its
- * objects or does not finish. `objects`: the search for faulty objects continues. `checker`: there is no verdict.
+ * objects, or loses its thread. `stalled`: one step is slow or endless. `objects`: the search for faulty objects
+ * continues. `checker`: there is no verdict.
  */
-export type Cause = 'config' | 'blocked' | 'objects' | 'checker';
+export type Cause = 'config' | 'blocked' | 'stalled' | 'objects' | 'checker';
 
 export interface Blocker {
   readonly cause: Cause;
@@ -110,7 +111,7 @@ function stallWatch(host: RenderHost, setBlocker: (problem: Blocker | undefined)
     // An idle thread has no progress to compare: a new render may start with the numbers of the last one.
     const now = stage === 'idle' ? '' : `${done} ${instance}`;
     const message = `its first render is not making progress; ${instance || stage} was running last`;
-    if (now !== '') setBlocker(now === last ? { cause: 'blocked', message } : undefined);
+    if (now !== '') setBlocker(now === last ? { cause: 'stalled', message } : undefined);
     last = now;
   };
 }

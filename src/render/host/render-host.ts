@@ -147,7 +147,9 @@ export class RenderHost {
     let killTimer: NodeJS.Timeout | undefined;
     const cancel = (): void => {
       thread.cancel();
-      killTimer = setTimeout(() => this.#rooted || this.#kill(thread), CANCEL_MS);
+      killTimer = setTimeout(() => {
+        if (!this.#rooted || thread.rendersCold) this.#kill(thread);
+      }, CANCEL_MS);
     };
     signal.addEventListener('abort', cancel);
     try {
@@ -188,6 +190,16 @@ export class RenderHost {
     }
     if (reply.render.kind === 'rendered') handles.add(reply.render.render);
     return reply;
+  }
+
+  /** Renders the whole backlog. Returns false if the signal aborts first. Throws ThreadLost. */
+  async renderBacklog(timeoutMs: number, signal: AbortSignal): Promise<boolean> {
+    while (!signal.aborted) {
+      const reply = await this.#request('renderBacklog', { timeoutMs });
+      if (reply.kind === 'done') return true;
+      if (reply.kind === 'suspended' && !(await this.#supply(this.#thread, reply.needs, signal))) break;
+    }
+    return false;
   }
 
   /** Renders a retry of quarantined objects. It stays suspended if its inputs do not arrive. Throws ThreadLost. */

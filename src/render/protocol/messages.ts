@@ -153,7 +153,21 @@ export type ReviewRender =
   /** The deadline passed before the render started. */
   | { readonly kind: 'late' };
 
+/** Delivered changes, up to `revision`. With `relist`, all objects of that part are removed first. */
+export interface BacklogUpdate {
+  readonly changes: readonly ObjectChange[];
+  readonly revision: number;
+  readonly relist?: ListedPart | undefined;
+}
+
+/** `related`: the backlog can change the review's result. `undecided`: so can a faulty object in it. */
+export type BacklogRelation = 'related' | 'undecided';
+
+/** `compare` only reports the relation. `include` renders on the backlog, and `alone` does so without the change. */
+export type BacklogUse = 'compare' | 'include' | 'alone';
+
 export interface ReviewReply {
+  readonly backlog?: BacklogRelation | undefined;
   readonly render: ReviewRender;
   /** Other quarantined objects that are in the change's namespace or have read its object. */
   readonly related: readonly QuarantineEntry[];
@@ -206,6 +220,7 @@ export interface ThreadApi extends AuditApi, InspectionApi, ProfileApi, RetryApi
       /** The ledger entries to leave out. */
       readonly without: readonly number[] | 'all';
       readonly change: ObjectChange;
+      readonly backlog?: BacklogUse | undefined;
       /** Objects that will be quarantined once the change is stored. */
       readonly leaveOut?: readonly ObjectRef[] | undefined;
       readonly timeoutMs: number;
@@ -270,6 +285,10 @@ export interface ThreadApi extends AuditApi, InspectionApi, ProfileApi, RetryApi
   /** Adds an admitted change to the ledger. Later reviews see it until `forget`. */
   remember: [{ readonly number: number; readonly change: ObjectChange } & AdmittedRenders, null];
   forget: [{ readonly number: number }, null];
+  backlog: [BacklogUpdate, null];
+  /** Renders a part of the backlog on the accepted root. */
+  renderBacklog: [{ readonly timeoutMs: number }, { readonly kind: 'done' | 'more' } | Suspended];
+  backlogAccepted: [{ readonly revision: number }, null];
   release: [{ readonly render: number }, null];
   status: [null, ThreadStatus];
 }
@@ -285,7 +304,7 @@ export interface AdmittedRenders {
 export type RequestName = keyof ThreadApi;
 
 /** Requests that need no reply. */
-export type NotificationName = 'remember' | 'forget' | 'release' | 'supply' | 'abandon';
+export type NotificationName = 'remember' | 'forget' | 'release' | 'supply' | 'abandon' | 'backlogAccepted';
 
 export interface RequestMessage {
   /** Undefined for a notification. */

@@ -89,3 +89,7 @@ export function verdictIn({ verdict, reason }: QuarantineRecord): Verdict | unde
 export interface StoredQuarantine {
   readonly entries: readonly QuarantineRecord[];
 }
+
+export function isIn(part: ListedPart, { alias, namespace }: ObjectRef): boolean {
+  return alias === part.alias && (part.namespace === undefined || namespace === part.namespace);
+}

@@ -5,10 +5,12 @@ import type { RenderState } from '../session/render-state.js';
 /** The state of a review in progress. It outlives a timeout, and a suspended review resumes from it. */
 export class OpenReview {
   session: RenderSession | undefined;
-  /** The state below the session: the base, possibly with the ledger on top. */
+  /** What the cluster has stored: the base, possibly with the backlog on top. */
+  stored: RenderState;
+  /** The state below the session: `stored`, possibly with the ledger on top. */
   parent: RenderState;
   /** The inputs that may differ between the base and the parent. */
-  parentTouched: ReadonlySet<string> = new Set();
+  parentTouched: readonly ReadonlySet<string>[] = [];
   includesLedger = false;
   /** A tenant's raw lines were rendered. */
   raw = false;
@@ -21,7 +23,7 @@ export class OpenReview {
     /** The accepted root when the review started. */
     readonly base: RenderState,
   ) {
-    this.parent = base;
+    this.parent = this.stored = base;
   }
 
   overlaid(): void {

@@ -86,6 +86,14 @@ export class PendingOverlay {
     return this.#rendered(state, omitted, base, new Set(omitted));
   }
 
+  /** Another state with the entries on top, except these. Few remain beside the backlog, so the result is not kept. */
+  onto(stored: RenderState, without: readonly number[]): { state: RenderState; touched: ReadonlySet<string> } {
+    const omitted = new Set(without.map((number) => this.#entries.get(number)));
+    const changes = [...this.#newest.values()].filter((change) => !omitted.has(change));
+    const touched = new Set<string>();
+    return { state: changes.length > 0 ? this.#rendered(stored, changes, stored, NOTHING, touched) : stored, touched };
+  }
+
   /** Whether the state has other entries than these, including expired ones. */
   holdsOthers(without: readonly number[]): boolean {
     return this.#expired.size > 0 || [...this.#entries.keys()].some((number) => !without.includes(number));
@@ -128,6 +136,7 @@ export class PendingOverlay {
     changes: readonly ObjectChange[],
     base: RenderState,
     without: ReadonlySet<ObjectChange> = NOTHING,
+    touched = this.#touched,
   ): RenderState {
     const session = new RenderSession(this.renderer.context, from);
     for (const ref of changes) {
@@ -137,7 +146,7 @@ export class PendingOverlay {
       session.applyEdits(ref.alias, [edit]);
     }
     session.runWithoutOutputs();
-    session.touched.forEach((key) => this.#touched.add(key));
+    session.touched.forEach((key) => touched.add(key));
     // Each review builds the outputs itself.
     return session.toState(from.outputs);
   }

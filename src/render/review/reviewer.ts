@@ -1,11 +1,12 @@
 import { IngestError } from '../../store/canonical.js';
 import type { ObjectEdit } from '../../store/object-store.js';
 import { refKey } from '../protocol/keys.js';
+import { BacklogOverlay } from './backlog-overlay.js';
 import { PendingOverlay, type ReviewedSession } from './pending-overlay.js';
 import { RenderSuspended } from '../protocol/need.js';
 import { OpenReview } from './open-review.js';
 import { type Outputs, outputsDigest, sameOutputs } from '../output/output-tree.js';
-import type { ReviewRender, ReviewReply, ThreadApi } from '../protocol/messages.js';
+import type { BacklogRelation, ReviewRender, ReviewReply, ThreadApi } from '../protocol/messages.js';
 import type { ObjectChange, QuarantineEntry } from '../protocol/objects.js';
 import { readsOf } from '../worker/render-report.js';
 import type { Renderer } from '../worker/renderer.js';
@@ -29,7 +30,8 @@ interface ReviewedRender extends ReviewedSession {
   /** Instances executed and cell keys written; undefined when they are too many to compare. */
   readonly footprint: ReadonlySet<string> | undefined;
   /** The inputs that may differ between its parent and its base. */
-  readonly parentTouched: ReadonlySet<string>;
+  readonly parentTouched: readonly ReadonlySet<string>[];
+  readonly includesBacklog: boolean;
 }
 
 type ReviewBody = ThreadApi['review'][0];
@@ -56,6 +58,7 @@ const TIMEOUT_SLACK = 1.2;
  * review cannot affect the graph, because a session writes only to its own layer.
  */
 export class Reviewer {
+  readonly backlog: BacklogOverlay;
   readonly #reviewed = new Map<number, ReviewedRender>();
   readonly #ledger: PendingOverlay;
   #open: OpenReview | undefined;
@@ -68,17 +71,34 @@ export class Reviewer {
     ledgerLagMs = LEDGER_LAG_MS,
   ) {
     this.#ledger = new PendingOverlay(renderer, ledgerLagMs);
+    this.backlog = new BacklogOverlay(renderer);
   }
 
   review(body: ReviewBody): ReviewReply {
-    return this.#replyTo(body, this.#render(body));
+    const review = this.#resumed(body) ?? this.#start(body);
+    if (review === undefined) return this.#replyTo(body, { kind: 'cold' });
+    try {
+      const render = this.#render(review, body);
+      const { session } = review;
+      const isComplete = session !== undefined && (render.kind === 'rendered' || render.kind === 'fault');
+      return this.#replyTo(
+        body,
+        render,
+        body.backlog && isComplete ? this.backlog.relationTo(session, body.change) : undefined,
+      );
+    } catch (error) {
+      // A ledger that cannot be rendered is dropped. That is safe, because it only makes reviews stricter.
+      if (review.session !== undefined || body.without === 'all' || !isLedgerError(error)) throw error;
+      this.#ledger.clear();
+      return this.review({ ...body, without: 'all' });
+    }
   }
 
-  #replyTo({ change }: ReviewBody, render: ReviewRender): ReviewReply {
+  #replyTo({ change }: ReviewBody, render: ReviewRender, backlog?: BacklogRelation): ReviewReply {
     const { quarantine } = this.renderer;
     const isQuarantined = render.kind !== 'refused' && quarantine.has(change);
     const own = isQuarantined ? quarantine.entryWith(change, this.renderer.parseEdit(change).object) : undefined;
-    return { render, own, related: this.#related(change) };
+    return { render, own, related: this.#related(change), ...(backlog && { backlog }) };
   }
 
   /** Called when the shared timeout fires. Returns the reply if it interrupted a review, and not work on the ledger. */
@@ -86,9 +106,9 @@ export class Reviewer {
     const review = this.#open;
     this.#open = undefined;
     this.renderer.context.progress.stage('idle');
-    if (review !== undefined) return this.#replyTo(review.body, this.#failed(review, new TimedOut('stopped')));
+    if (review?.session !== undefined) return this.#replyTo(review.body, this.#failed(review, new TimedOut('stopped')));
     this.#ledger.clear();
-    return undefined;
+    return review && this.review({ ...review.body, without: 'all' });
   }
 
   /** The latest time at which a review with this timeout is stopped. */
@@ -143,9 +163,7 @@ export class Reviewer {
     this.#suspended.delete(review);
   }
 
-  #render(body: ReviewBody): ReviewRender {
-    const review = this.#resumed(body) ?? this.#start(body);
-    if (review === undefined) return { kind: 'cold' };
+  #render(review: OpenReview, body: ReviewBody): ReviewRender {
     // The deferred work of a cold render must not count toward the review's timeout.
     this.renderer.finish();
     const expiresIn = body.expiresAt - Date.now();
@@ -187,17 +205,10 @@ export class Reviewer {
   }
 
   #failed({ body, session, stats }: OpenReview, error: unknown): ReviewRender {
-    if (session === undefined) return this.#renderWithoutLedger(body, error);
+    if (session === undefined) throw error;
     if (error instanceof IngestError) return { kind: 'refused', reason: error.message };
     const executed = session.executedKeys.length;
     return { ...reviewFailure(error, session, body.change), executed, ...stats() };
-  }
-
-  /** A ledger that cannot be rendered is dropped. That is safe, because it only makes reviews stricter. */
-  #renderWithoutLedger(body: ReviewBody, error: unknown): ReviewRender {
-    if (body.without === 'all' || !isLedgerError(error)) throw error;
-    this.#ledger.clear();
-    return this.#render({ ...body, without: 'all' });
   }
 
   #run(review: OpenReview): Reviewed {
@@ -220,13 +231,21 @@ export class Reviewer {
   #overlaid(review: OpenReview): RenderSession {
     const { body, base } = review;
     // The ledger is rendered separately, so that its executions and warnings are not attributed to this change.
-    if (body.without !== 'all') {
+    const stored = body.backlog === 'include' || body.backlog === 'alone' ? this.backlog.state : undefined;
+    if (stored !== undefined) {
+      const ledger = body.without === 'all' ? undefined : this.#ledger.onto(stored, body.without);
+      review.stored = stored;
+      review.parent = ledger?.state ?? stored;
+      review.parentTouched = [this.backlog.touched, ...(ledger ? [ledger.touched] : [])];
+      review.includesLedger = review.parent !== stored;
+    } else if (body.without !== 'all') {
       review.parent = this.#ledger.over(base, body.change, body.without);
-      review.parentTouched = this.#ledger.touched;
+      review.parentTouched = [this.#ledger.touched];
       review.includesLedger = this.#ledger.holdsOthers(body.without);
     }
     const session = (review.session = new RenderSession(this.renderer.context, review.parent));
-    this.#apply(session, [...(body.leaveOut ?? []).map((ref) => ({ ...ref, text: undefined })), body.change]);
+    const leftOut = (body.leaveOut ?? []).map((ref) => ({ ...ref, text: undefined }));
+    if (body.backlog !== 'alone') this.#apply(session, [...leftOut, body.change]);
     review.overlaid();
     return session;
   }
@@ -260,11 +279,21 @@ export class Reviewer {
     };
   }
 
-  #rendered({ body, parentTouched, includesLedger, stats }: OpenReview, done: Reviewed): ReviewRender {
+  #rendered({ body, stored, parentTouched, includesLedger, stats }: OpenReview, done: Reviewed): ReviewRender {
     const { session, parent, base, outputs, digest, unchanged, raw } = done;
-    const render = this.renderer.renders.keep({ outputs, hasRawLines: raw, includesLedger, ...readsOf(session) });
+    const includesBacklog = stored !== base;
+    const checked = { outputs, hasRawLines: raw, includesLedger: includesLedger || includesBacklog };
+    const render = this.renderer.renders.keep({ ...checked, ...readsOf(session) });
     const footprint = raw || body.leaveOut !== undefined ? undefined : footprintOf(session);
-    this.#reviewed.set(render, { session, parent, base, change: body.change, footprint, parentTouched });
+    this.#reviewed.set(render, {
+      session,
+      parent,
+      base,
+      change: body.change,
+      footprint,
+      parentTouched,
+      includesBacklog,
+    });
     return {
       kind: 'rendered',
       render,
@@ -274,7 +303,7 @@ export class Reviewer {
       warnings: [...done.trafficWarnings, ...warningsOf(session, body.change)],
       shareable: footprint !== undefined,
       access: accessOf(session),
-      dependsOnLedger: this.#readsDiffer(session, parent, base, [parentTouched]),
+      dependsOnLedger: this.#readsDiffer(session, parent, stored, parentTouched),
       ...stats(),
     };
   }
@@ -310,15 +339,15 @@ export class Reviewer {
   /**
    * Renders the changes of several reviews together, for one check (docs/internals/architecture.md#admission). Reviews that depend on
    * others, or have another root than the first, are left for later. The parent is that of the last review, which has the
-   * most ledger entries.
+   * most ledger entries, or of the last one that needs the backlog.
    */
   combine({ renders, timeoutMs }: ThreadApi['combine'][0]): ThreadApi['combine'][1] {
     const independent = this.#independent(renders);
-    const latest = independent.at(-1);
+    const latest = independent.findLast(({ includesBacklog }) => includesBacklog) ?? independent.at(-1);
     if (latest === undefined) return { render: undefined };
     const members = independent.filter(
       ({ session, parent, parentTouched }) =>
-        !this.#readsDiffer(session, parent, latest.parent, [parentTouched, latest.parentTouched]),
+        !this.#readsDiffer(session, parent, latest.parent, [...parentTouched, ...latest.parentTouched]),
     );
     // The first review has waited longest, so leaving it out could starve it.
     if (members.length < 2 || members[0]?.id !== renders[0]) return { render: undefined };

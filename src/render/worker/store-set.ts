@@ -86,11 +86,11 @@ export class StoreSet {
   #applyOne(change: ObjectChange): void {
     const store = this.store(change.alias);
     if (change.text === undefined) store.remove(change.namespace, change.name);
-    else store.upsert(this.#toStored(change.alias, change.text));
+    else store.upsert(this.toStored(change.alias, change.text));
   }
 
   /** The whole object, or only a reference for an on-demand store. */
-  #toStored(alias: string, text: string): StoredObject {
+  toStored(alias: string, text: string): StoredObject {
     const dropped = this.#onDemand.has(alias) ? this.#dropped.get(alias) : undefined;
     return dropped === undefined ? this.parse(alias, text) : ingestReference(text, dropped);
   }
@@ -98,8 +98,7 @@ export class StoreSet {
   /** Caches the body of an on-demand object. An invalid one counts as deleted. */
   supply({ key, alias, text }: ObjectAnswer): void {
     try {
-      const read =
-        text === undefined ? GONE : { reference: this.#toStored(alias, text), body: this.parse(alias, text) };
+      const read = text === undefined ? GONE : { reference: this.toStored(alias, text), body: this.parse(alias, text) };
       this.bodies.put(key, read, text?.length ?? 0);
     } catch (error) {
       if (!(error instanceof IngestError)) throw error;

@@ -1,5 +1,6 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { manifests } from '../../cli/run-cli.js';
 import { ingress } from '../../support/objects.js';
@@ -78,7 +79,6 @@ describe('a configuration that is refused at start', () => {
     ['does not pass the check', () => configure({ word: 'bad' }), 'extraContext.word'],
     ['names no checker', () => configure({ spec: { check: { command: ['no-such-program'] } } }), 'no-such-program'],
     ['breaks an object', () => configure({ line: "<% fail('spec', 'no') %>" }), '1 object would not be served'],
-    ['never ends', () => configure({ line: '<% for (;;); %>', spec: { render: { timeout: '1s' } } }), 'progress'],
   ])('because it %s gives way to the last accepted one until it is corrected', async (_name, change, cause) => {
     await restartAfter(change);
     await until(async () => {
@@ -117,6 +117,16 @@ describe('a configuration that is refused at start', () => {
 });
 
 describe('a changed configuration is not refused at start', () => {
+  it('for a step that outlasts render.timeout, but a correction replaces it', async () => {
+    await restartAfter(() => configure({ line: '<% for (;;); %>', spec: { render: { timeout: '1s' } } }));
+    await server.log.wait(({ msg }) => msg === 'the first full render takes longer than render.timeout');
+    // Long enough for the trial to notice the stall.
+    await delay(3_000);
+    configure({ word: 'new' });
+    await until(() => published() === '#new:web\n');
+    expect(server.log.lines.map(({ msg }) => msg)).not.toContain('the last accepted RenderConfig is in use');
+  });
+
   it('for an object that a tenant has stored meanwhile', async () => {
     await restartAfter(() => {
       store('broken', { isBad: true });

@@ -45,7 +45,7 @@ it('tells of a first render that does not get on, not of one that has just begun
     expect(told).toEqual([]);
     await pass(1_000);
     expect(told).toEqual([
-      { cause: 'blocked', message: 'its first render is not making progress; instances was running last' },
+      { cause: 'stalled', message: 'its first render is not making progress; instances was running last' },
     ]);
     progress.done = 1;
     await pass(1_000);

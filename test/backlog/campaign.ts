@@ -1,0 +1,79 @@
+// Two replicas whose reconcile loops are held up review writes. Each verdict must be the one after catching up, or a retry.
+import { post } from '../admission/posting.js';
+import { Random } from '../fuzz/random.js';
+import { gone, site } from '../support/render-config.js';
+import { openReplica, type Replica } from './replica.js';
+
+const NAMES = ['a', 'b', 'c', 'd', 'e'];
+const WRITES = 12;
+
+interface Counts {
+  allowed: number;
+  denied: number;
+  retried: number;
+  /** The verdicts that a replica gave while it had a backlog. */
+  behind: number;
+}
+
+/** Stops at the first difference. */
+export async function runCampaign(first: number, histories: number): Promise<{ counts: Counts; difference?: string }> {
+  const counts = { allowed: 0, denied: 0, retried: 0, behind: 0 };
+  for (let seed = first; seed < first + histories; seed++) {
+    const difference = await runHistory(new Random(seed), counts);
+    if (difference !== undefined) return { counts, difference: `DIFFERENCE in history ${seed}: ${difference}` };
+  }
+  return { counts };
+}
+
+async function runHistory(random: Random, counts: Counts): Promise<string | undefined> {
+  const replicas = await Promise.all([openReplica(), openReplica()]);
+  const stored: string[] = [];
+  try {
+    for (let write = 0; write < WRITES; write++) {
+      const name = random.pick(NAMES);
+      const spec = random.chance(10) ? undefined : specOf(random);
+      // Some writes bypass the webhook. Both watches deliver whatever is stored.
+      if (spec !== undefined && random.chance(80)) {
+        const { given, expected } = await reviewTwice(random.pick(replicas), name, spec, counts);
+        if (given !== expected && given < 500)
+          return `${given} instead of ${expected} for ${name} ${JSON.stringify(spec)}, after\n${stored.join('\n')}`;
+        if (expected !== 200) continue;
+      }
+      stored.push(`${name} ${JSON.stringify(spec)}`);
+      for (const replica of replicas) {
+        if (random.chance(85)) replica.stall(random.pick(['slow', 'slow', 'failing', 'applying']));
+        replica.deliver(spec ? site(name, spec) : gone('sites', 'shop', name));
+      }
+    }
+    return undefined;
+  } finally {
+    await Promise.all(replicas.map((replica) => replica.close()));
+  }
+}
+
+/** What quarantine serves depends on the order of the cycles, so the oracle is the same replica once it has caught up. */
+async function reviewTwice(replica: Replica, name: string, spec: object, counts: Counts) {
+  const codeOf = async (timeout: string): Promise<number> => {
+    const { allowed, code } = await post(replica.world, name, spec, { dryRun: true, timeout });
+    return allowed ? 200 : code;
+  };
+  const isBehind = replica.world.runtime.admission.backlog.revision !== undefined;
+  const given = await codeOf('1400ms');
+  await replica.catchUp();
+  counts[given >= 500 ? 'retried' : given === 200 ? 'allowed' : 'denied']++;
+  if (isBehind && given < 500) counts.behind++;
+  return { given, expected: await codeOf('30s') };
+}
+
+function specOf(random: Random): object {
+  const sometimes = <T>(percent: number, values: readonly T[]) =>
+    random.chance(percent) ? random.pick(values) : undefined;
+  return {
+    value: sometimes(80, ['one', 'two', 'two', 'refused']),
+    copies: sometimes(25, NAMES),
+    needs: sometimes(25, NAMES),
+    claims: sometimes(25, ['x', 'y']),
+    line: sometimes(8, ['refused']),
+    bad: sometimes(8, [true]),
+  };
+}

@@ -1,0 +1,31 @@
+import type { Mutant } from './mutants.js';
+
+const OVERLAY = 'render/review/backlog-overlay.js';
+
+/** Each mutant lets a review miss a part of the backlog. */
+export const BACKLOG_MUTANTS: readonly Mutant[] = [
+  {
+    what: 'backlog: a review that reads a delivered change uses the accepted root',
+    file: OVERLAY,
+    find: 'this.writes.has(input)',
+    replace: 'false',
+  },
+  {
+    what: 'backlog: a review that changes what a delivered object reads uses the accepted root',
+    file: OVERLAY,
+    find: 'this.reads.has(input)',
+    replace: 'false',
+  },
+  {
+    what: 'backlog: a faulty delivered object counts as deleted',
+    file: OVERLAY,
+    find: 'rendered.faulty.add(session, changes);',
+    replace: ';',
+  },
+  {
+    what: 'backlog: a delivered change that the checker refuses is blamed on the review',
+    file: 'admission/judge.js',
+    find: "=== 'passed' ? judgement : undefined",
+    replace: '? judgement : judgement',
+  },
+];
