@@ -188,6 +188,12 @@ export class Installation {
     );
   }
 
+  /** The reloads that the server has begun and finished, according to its log. */
+  reloads(): { begun: number; finished: number } {
+    const count = (text: string): number => this.server.log.lines.filter(({ msg }) => msg === text).length;
+    return { begun: count('reloading HAProxy'), finished: count('HAProxy reloaded') };
+  }
+
   /** The end of both logs. */
   logs(): string {
     const lines = this.#server?.log.lines.filter(({ msg }) => msg !== 'event').slice(-12) ?? [];

@@ -44,7 +44,8 @@ export class Batch {
     this.installation = new Installation(options.root, network, reloadIntervalSeconds);
     this.#pods = new Pods(network, options.keys.pod);
     const secureContextOf = this.#secureContextOf.bind(this);
-    const around = { ...options, network, pods: this.#pods, timeline: this.#timeline, secureContextOf };
+    const reloads = this.installation.reloads.bind(this.installation);
+    const around = { ...options, network, pods: this.#pods, timeline: this.#timeline, secureContextOf, reloads };
     this.#trials = seeds.map((seed) => new Trial(seed, around));
   }
 

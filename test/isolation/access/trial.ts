@@ -33,6 +33,7 @@ export interface Surroundings {
   readonly timeline: Timeline;
   readonly tally: Tally;
   readonly coverage: Coverage;
+  reloads(): { begun: number; finished: number };
   secureContextOf(identity: Identity | undefined): SecureContext;
 }
 
@@ -50,6 +51,8 @@ interface Held {
   /** The steps that HAProxy ran and that were stored when it was opened. */
   readonly applied: number;
   readonly stored: number;
+  /** The reloads that had finished by then. */
+  readonly reloads: number;
 }
 
 interface Probe {
@@ -214,7 +217,8 @@ export class Trial {
       resumes: this.#latest.get(identity),
       tls: isTls ? { servername, secureContext: this.around.secureContextOf(certificate) } : undefined,
     });
-    const held = { connection: opened, isHttp2, applied: timeline.applied(), stored: timeline.stored };
+    const { finished: reloads } = this.around.reloads();
+    const held = { connection: opened, isHttp2, applied: timeline.applied(), stored: timeline.stored, reloads };
     this.#connections.set(key, held);
     this.#latest.set(identity, opened);
     tally.add('connections');
@@ -251,7 +255,9 @@ export class Trial {
 
     check('internals', oldest, () => because('the header ', leak(delivery, isWhole)));
     if (pod.role !== 'auth') {
-      const first = Math.min(newest, Math.max(oldest, pod.since));
+      // An old worker reaches these Pods through the new worker, which has the new servers.
+      const mayCrossWorkers = ['mirror', 'errors'].includes(pod.role) && this.around.reloads().begun > held.reloads;
+      const first = Math.min(newest, Math.max(oldest, mayCrossWorkers ? 0 : pod.since));
       check('access', first, (state, route) =>
         because('a request that is excluded by ', exclusion(state, route, visit)),
       );
