@@ -40,7 +40,9 @@ describe.each(['local', 'socket'])('a %s checker that needs longer than check.ti
   });
 
   it('finishes the first check, which readiness and denials report meanwhile', async () => {
-    const graph = readyChecks(() => ({ ...world.runtime, cluster: { problems: [] } }))[1];
+    const graph = readyChecks(() => ({ ...world.runtime, cluster: { problems: [] } })).find(
+      ({ name }) => name === 'render-graph',
+    );
     expect((await graph.check()).note).toMatch(/its check has been running for \d+ s/);
     expect(await post(world, 'b', { line: 'b' })).toMatchObject({
       code: 503,

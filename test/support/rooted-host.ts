@@ -10,7 +10,7 @@ export const KEPT = new RenderHandles(() => undefined);
 /** A render host with a real thread whose first render of these objects is accepted. */
 export async function rootedHost(config: RenderConfig, objects: readonly ObjectChange[] = []): Promise<RenderHost> {
   const host = new RenderHost({ config, objects: () => objects });
-  const reply = await host.request('reconcile', { timeoutMs: undefined });
+  const reply = await reconcile(host);
   if (reply.kind !== 'rendered') {
     await host.close();
     throw new Error(`no first render: ${JSON.stringify(reply)}`);
@@ -23,4 +23,9 @@ export async function rootedHost(config: RenderConfig, objects: readonly ObjectC
 export async function renderReview(host: RenderHost, change: ObjectChange): Promise<ReviewRender> {
   const body = { without: [], change, timeoutMs: 5_000, expiresAt: Date.now() + 5_000 };
   return (await host.request('review', body)).render;
+}
+
+/** Renders as a cycle does, which also restores the stored quarantine. The render is never released. */
+export function reconcile(host: RenderHost) {
+  return host.reconcile({ timeoutMs: undefined }, new AbortController().signal, KEPT);
 }

@@ -5,6 +5,7 @@ import type { ObjectChange } from '../../../src/render/protocol/objects.js';
 import { RenderHost } from '../../../src/render/host/render-host.js';
 import { ThreadLost } from '../../../src/render/host/render-thread.js';
 import { component, renderConfig, site } from '../../support/render-config.js';
+import { reconcile } from '../../support/rooted-host.js';
 
 let host: RenderHost | undefined;
 afterEach(() => host?.close());
@@ -27,7 +28,7 @@ function hostOf(config: RenderConfig, objects: readonly ObjectChange[]): Restart
 }
 
 async function rooted(running: RenderHost): Promise<string> {
-  const reply = await running.request('reconcile', { timeoutMs: undefined });
+  const reply = await reconcile(running);
   if (reply.kind !== 'rendered') throw new Error(reply.kind);
   await running.accept(reply.render);
   const [first] = await running.request('acceptedFiles', null);

@@ -4,6 +4,7 @@ import type { RenderConfig } from '../../../src/config/render-config.js';
 import type { ObjectChange, StoredQuarantine } from '../../../src/render/protocol/objects.js';
 import { RenderHost } from '../../../src/render/host/render-host.js';
 import { component, output, renderConfig, site } from '../../support/render-config.js';
+import { reconcile } from '../../support/rooted-host.js';
 
 const CLAIM = `<% const { bad, rank, timeout } = item.spec;
 if (bad) fail('spec.bad', 'is set');
@@ -40,7 +41,7 @@ interface Outcome {
 
 async function rendered(host: RenderHost, changes: readonly ObjectChange[]): Promise<Outcome> {
   await host.request('store', { changes });
-  const reply = await host.request('reconcile', { timeoutMs: undefined });
+  const reply = await reconcile(host);
   if (reply.kind !== 'rendered') throw new Error(JSON.stringify(reply));
   const stored = await host.accept(reply.render);
   const files = await host.request('acceptedFiles', null);
