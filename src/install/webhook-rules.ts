@@ -96,7 +96,9 @@ export function singleWebhookMatch(
   all: readonly WatchedResource[],
   { absent }: ClusterOwners = UNKNOWN_OWNERS,
 ): ReadonlyMap<string, WebhookMatch> {
-  const rules = withoutAbsent(all, absent).map((resource) => ruleOf(resource, ALL_OPERATIONS));
+  // One webhook cannot fail open for other projects' kinds, and an outage must not block those.
+  const reviewed = withoutAbsent(all, absent).filter((watched) => !isOtherProjects(watched));
+  const rules = reviewed.map((resource) => ruleOf(resource, ALL_OPERATIONS));
   return new Map([[WEBHOOK_NAME, { rules }]]);
 }
 
