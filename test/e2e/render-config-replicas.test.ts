@@ -93,7 +93,7 @@ describe('a RenderConfig of two replicas', () => {
     expect(apply(document(withComment('both'))).code).toBe(0);
     await condition('Programmed', 'True');
     for (const replica of replicas) await until(async () => (await replica.get('/readyz')).status === 200);
-    await poll(() => registered()[0]?.rules?.length === 2);
+    await poll(() => registered()[0]?.rules?.some(({ resources }) => resources.includes('ingressclasses')) === true);
     const publishing = (): readonly ServeProcess[] =>
       replicas.filter(({ log }) => log.lines.some(({ msg }) => msg === 'published'));
     await until(() => publishing().length > 0);
