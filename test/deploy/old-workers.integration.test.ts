@@ -274,8 +274,13 @@ describe('after a reload', () => {
       const onConnection = jest.fn();
       const pod = (await pods)[1].on('connection', onConnection);
       await site.deploy(next);
-      // With TLS 1.3, the old worker may learn of a refused handshake only after it has sent the request.
-      expect(name === 'client validation' ? [307, 502] : [307]).toContain((await ask()).status);
+      // With TLS 1.3, the old worker may learn of a refused handshake only after it has sent the request. It then
+      // answers 502, except that HAProxy 2.6 closes a reused connection so that the client repeats the request.
+      const outcome = await ask().then(
+        ({ status }) => status,
+        (error) => error.code,
+      );
+      expect(name === 'client validation' ? [307, 502, 'ECONNRESET'] : [307]).toContain(outcome);
       pod.off('connection', onConnection);
       expect(onConnection).not.toHaveBeenCalled();
       expect(site.master.said()).not.toMatch(/WARNING.*config : parsing/);
