@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import type { Logger } from 'pino';
 import type { Registry } from 'prom-client';
 import { fallbackMarker } from '../../dataplane/fallback/fallback-marker.js';
+import { startAwaiter } from '../../dataplane/handover/await-start.js';
 import { pinStartingRelease } from '../../dataplane/handover/starting-pin.js';
 import type { CutConnections } from '../../dataplane/reload/old-workers.js';
 import { ProxyUpdater } from '../../dataplane/reload/proxy-updater.js';
@@ -67,6 +68,7 @@ export function openReloader(flags: ReloadFlags, log: Logger, observers: ReloadO
     current: join(flags.output, 'current'),
     reloader,
     runtime,
+    awaitStart: 'socket' in target ? startAwaiter(target.socket, log) : undefined,
     intervalMs,
     onRunning,
     onClose: () => routeMetrics?.close(),

@@ -7,7 +7,8 @@ import { EMPTY_STATE, resolvedServerState } from './server-state.js';
 // deploy/chart/files/start-haproxy.sh creates these files. They are named after the master socket, which is unique to one HAProxy.
 const SERVER_STATE = '.servers';
 export const CONFIG_LINK = '.config';
-const NEXT_CONFIG_LINK = '.next';
+/** Exists only while the script waits for HAProxy to load. */
+export const NEXT_CONFIG_LINK = '.next';
 
 /** Call just before a reload, once the master answers. Resolves with a problem that does not prevent the reload, if any. */
 export async function prepareReload({ socket }: MasterTarget, signal: AbortSignal): Promise<string | undefined> {

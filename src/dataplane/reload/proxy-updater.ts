@@ -18,6 +18,8 @@ export interface ProxyUpdaterOptions {
   readonly reloader: Pick<Reloader, 'reload'>;
   /** Without it, every publication needs a reload. */
   readonly runtime: Pick<RuntimeUpdater, 'loaded' | 'resume' | 'update' | 'close'> | undefined;
+  /** Waits while HAProxy starts. */
+  readonly awaitStart?: ((signal: AbortSignal) => Promise<void>) | undefined;
   /** Minimum time from the end of one reload to the start of the next. */
   readonly intervalMs: number;
   /** Called with the version of an HAProxy that is taken over without a reload. */
@@ -92,7 +94,11 @@ export class ProxyUpdater implements Reloader {
       await this.#updated.wait(waitMs(), signal);
       signal.throwIfAborted();
     }
+    if (this.#pending !== undefined) await this.options.awaitStart?.(signal);
     await this.#exclusive(async () => {
+      // An HAProxy that has started in the meantime may have loaded all that is needed.
+      const resumed = this.#pending && (await this.#resume(signal));
+      if (resumed !== undefined) this.#setPending(await this.#update(resumed, signal));
       if (this.#pending === undefined) return;
       signal.throwIfAborted();
       const load = this.#load(this.#pending, signal).finally(() => (this.#loading = undefined));
@@ -114,7 +120,7 @@ export class ProxyUpdater implements Reloader {
     this.options.onClose?.();
   }
 
-  /** The changes since the release that an earlier process left HAProxy with, if that is known. */
+  /** Takes over a worker that is new to this process. Returns the changes since its release, if that is known. */
   async #resume(signal: AbortSignal): Promise<readonly Change[] | undefined> {
     const { runtime, onRunning, log } = this.options;
     const resumed = await runtime?.resume(signal);

@@ -81,10 +81,10 @@ class MasterReload {
     for (;;) {
       const before = await this.#stateBefore();
       const problem = await prepareReload(this.target, this.signal);
-      if (problem !== undefined) this.listeners.onWarning?.(problem);
       this.#isRequested = true;
       const answer = await askMaster(this.#path, 'reload', this.signal);
       if (!IS_LOADING.test(printableText(answer))) {
+        if (problem !== undefined) this.listeners.onWarning?.(problem);
         refuseFailure(answer);
         const after = await this.#outcome(before);
         if (hasRestarted(before, after)) continue;

@@ -1,5 +1,5 @@
-// Takes over a worker from an earlier rendergate process without a reload. That process left a variable in the worker
-// with the release that the worker matches. A reload or a restart of HAProxy discards the variable.
+// Takes over a worker without a reload. A rendergate process leaves a variable in the worker with the release that the
+// worker matches. A worker without the variable is unchanged, and the start script has named the first one's release.
 import { readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
@@ -28,11 +28,26 @@ export async function resume(
   current: string,
   signal: AbortSignal,
 ): Promise<{ state: LiveState; changes: Change[] }> {
-  const [release = '', ...lastLines] = (await worker.readCheckpoint(signal)).split('/');
+  const checkpoint = await worker.readCheckpoint(signal);
+  const [release = '', ...lastLines] = (checkpoint || (await worker.firstRelease(signal))).split('/');
   if (!/^\w/.test(release)) throw new ReloadRequired('unknown-state', 'HAProxy has no record of its release');
   const published = realpathSync(current);
   const running = join(dirname(published), release);
-  let state = initialState(readerOf(running), worker.version);
+  const initial = initialState(readerOf(running), worker.version);
+  return {
+    state: checkpoint === '' ? initial : await withRuntimeChanges(initial, worker, lastLines, signal),
+    changes: running === published ? [] : await changesBetween(running, published),
+  };
+}
+
+/** Adds what updates have left in the worker besides the content of the release. */
+async function withRuntimeChanges(
+  initial: LiveState,
+  worker: WorkerClient,
+  lastLines: readonly string[],
+  signal: AbortSignal,
+): Promise<LiveState> {
+  let state = initial;
   const crtLists = new Map<string, CrtList>();
   for (const [name, { text, entries }] of state.crtLists) {
     const listing = await worker.show('ssl crt-list -n', name, signal);
@@ -42,8 +57,7 @@ export async function resume(
   state = { ...state, crtLists };
   if (state.features.dynamicBackends && state.config.allowsDynamicBackends)
     state = withLeftoverBackends(state, await worker.show('backend', '', signal));
-  state = withLeftoverServers(state, await worker.show('servers', 'state', signal));
-  return { state, changes: await changesBetween(running, published) };
+  return withLeftoverServers(state, await worker.show('servers', 'state', signal));
 }
 
 /** An entry that was added at runtime does not have its line number in the file. */

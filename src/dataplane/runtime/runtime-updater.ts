@@ -31,6 +31,8 @@ export class RuntimeUpdater {
   readonly #closed = new AbortController();
   /** Or the reason why the state of the worker is unknown. */
   #session: Session | ReloadRequired = new ReloadRequired('unknown-state', 'the running configuration is unknown');
+  /** The identity of the worker of the last session. */
+  #lastWorker: string | undefined;
   #sweepTimer: NodeJS.Timeout | undefined;
 
   constructor(
@@ -44,6 +46,7 @@ export class RuntimeUpdater {
     return this.#queue.add(async () => {
       try {
         const worker = await WorkerClient.connect(this.target.socket, this.#closed.signal);
+        this.#lastWorker = worker.identity;
         this.#session = { worker, state: initialState(readerOf(releasePath), worker.version) };
         await worker.writeCheckpoint(checkpointOf(releasePath, this.#session.state), this.#closed.signal);
       } catch (error) {
@@ -53,14 +56,16 @@ export class RuntimeUpdater {
   }
 
   /**
-   * Takes over a worker that an earlier process kept up to date. Resolves with the changes for the next `update`, or with
-   * undefined if the worker's state is unknown.
+   * Takes over a worker that has just started, or that an earlier process kept up to date. Resolves with the changes for
+   * the next `update`, or with undefined if the worker's state is unknown or it has been taken over before.
    */
   resume(signal: AbortSignal): Promise<{ version: string; changes: readonly Change[] } | undefined> {
     return this.#queue.add(async () => {
       try {
         const worker = await WorkerClient.connect(this.target.socket, signal);
+        if (worker.identity === this.#lastWorker) return undefined;
         const { state, changes } = await resume(worker, this.target.directory, signal);
+        this.#lastWorker = worker.identity;
         this.#session = { worker, state };
         return { version: worker.version, changes };
       } catch (error) {

@@ -9,6 +9,8 @@ const TIMEOUT_MS = 10_000;
 /** `show servers state` prints a line for each server. */
 const ANSWER_LIMIT_BYTES = 64 * 1024 * 1024;
 const CHECKPOINT = 'proc.rendergate_checkpoint';
+/** Set by deploy/chart/files/start-haproxy.sh. */
+const FIRST_RELEASE = 'RENDERGATE_FIRST_RELEASE';
 const SENDABLE_CHECKPOINT = /^[\w./-]{1,8000}$/;
 
 /** Sends commands to one worker through the master socket. Every failure is a ReloadRequired. */
@@ -20,7 +22,7 @@ export class WorkerClient {
   private constructor(
     private readonly socket: string,
     private readonly master: MasterState,
-    private readonly identity: string,
+    readonly identity: string,
   ) {}
 
   static async connect(socket: string, signal: AbortSignal): Promise<WorkerClient> {
@@ -67,6 +69,13 @@ export class WorkerClient {
   /** Empty if there is none. */
   async readCheckpoint(signal: AbortSignal): Promise<string> {
     return /value=<(.*)>/.exec(await this.#send({ verb: 'get var', subject: CHECKPOINT }, signal))?.[1] ?? '';
+  }
+
+  /** The name of the release that HAProxy was started with. Empty if that is unknown, or if it has reloaded since. */
+  async firstRelease(signal: AbortSignal): Promise<string> {
+    if (this.master.reloads > 0) return '';
+    const answer = await this.show('env', FIRST_RELEASE, signal);
+    return new RegExp(`^${FIRST_RELEASE}=(.*)`).exec(answer)?.[1] ?? '';
   }
 
   /** Stores a text for a later rendergate process. An empty one removes it. */
