@@ -23,6 +23,8 @@ const CLUSTER_ROWS = [
   'resident-10000',
 ];
 
+const RELEASE_ROWS = ['first-verdict-to-0.2', 'review-to-0.2'];
+
 const LIVE_ROWS = [
   'live-full-check-ms',
   'live-endpoint',
@@ -88,6 +90,10 @@ export const SUITES: Readonly<Record<string, Suite>> = {
   'tls-10000': {
     rows: ['tls-review-10000-to-300', 'tls-first-verdict-10000-s', 'tls-start-10000-s', 'tls-resident-10000'],
     run: async () => (await import('./tls/review-rows.js')).tlsGrowthRows(10_000, { residentLimit: 800 }),
+  },
+  release: {
+    rows: RELEASE_ROWS,
+    run: async () => (await import('./tls/release-rows.js')).releaseRows(RELEASE_ROWS),
   },
   'tls-30000': {
     rows: ['tls-review-30000-to-300', 'tls-first-verdict-30000-s', 'tls-start-30000-s', 'tls-resident-30000'],

@@ -46,7 +46,7 @@ export async function follow(options: FollowOptions): Promise<void> {
   const publisher = createPublisher({ directory: output, log });
   const apply = async (publication: Publication, index: OccurrenceIndex): Promise<void> => {
     const { occurrence } = index;
-    const write = () => publisher.publish(publication, occurrence);
+    const write = () => publisher.publish(publication, occurrence, closing.signal);
     progress.isWriting = true;
     const writing = reloader?.publish(occurrence, write, closing.signal) ?? write();
     const { path } = await writing.finally(() => (progress.isWriting = false));

@@ -1,7 +1,7 @@
 import { closeSync, fchownSync, openSync, unlinkSync, writeFileSync } from 'node:fs';
 import { chown, lstat, mkdir, mkdtemp, open, readdir, rm, unlink } from 'node:fs/promises';
 import { dirname, join, posix } from 'node:path';
-import { setImmediate } from 'node:timers/promises';
+import { inSlices, SMALL_FILE_LENGTH } from '../util/in-slices.js';
 
 /** User and group a checker runs as, when this process may choose. */
 export interface RunAs {
@@ -16,12 +16,6 @@ export interface FileToWrite {
   readonly text: string | Uint8Array;
   readonly sensitive: boolean;
 }
-
-/** Up to this size, writing synchronously takes a fraction of the time of the round trips to the thread pool. */
-const SMALL_FILE_LENGTH = 256 * 1024;
-
-/** How long synchronous file operations may keep the event loop from other work. */
-const SLICE_MS = 4;
 
 export const UNSAFE_NAME = 'CHECK_FILE_NAME';
 
@@ -74,7 +68,7 @@ export async function writeFiles(
 ): Promise<void> {
   files.forEach((file) => requireSafeName(file.name));
   await makeFolders(directory, files, owner);
-  await eachFile(files, (file) =>
+  await inSlices(files, (file) =>
     isBackground || file.text.length > SMALL_FILE_LENGTH
       ? write(directory, file, owner)
       : writeSync(directory, file, owner),
@@ -95,7 +89,7 @@ export async function removeFiles(
   const stats = await Promise.all(folders.map((folder) => lstat(join(directory, folder)).catch(() => undefined)));
   if (!stats.every((stat) => stat?.isDirectory() === true)) return;
   const remove = isBackground ? unlink : unlinkSync;
-  await eachFile(files, ({ name }) => remove(join(directory, name))).catch(() => undefined);
+  await inSlices(files, ({ name }) => remove(join(directory, name))).catch(() => undefined);
 }
 
 /** Removes it with its content; true when nothing is left. */
@@ -124,19 +118,6 @@ async function makeFolders(directory: string, files: readonly FileToWrite[], own
 function parentsOf(name: string): string[] {
   const parent = dirname(name);
   return parent === '.' ? [] : [...parentsOf(parent), parent];
-}
-
-async function eachFile(
-  files: readonly FileToWrite[],
-  work: (file: FileToWrite) => Promise<void> | void,
-): Promise<void> {
-  let sliceEnd = performance.now() + SLICE_MS;
-  for (const file of files) {
-    await work(file);
-    if (performance.now() < sliceEnd) continue;
-    await setImmediate();
-    sliceEnd = performance.now() + SLICE_MS;
-  }
 }
 
 async function write(directory: string, file: FileToWrite, owner: RunAs | undefined): Promise<void> {

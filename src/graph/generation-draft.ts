@@ -28,7 +28,7 @@ export class GenerationDraft {
 
   idOf(key: string): NodeId | undefined {
     const own = this.#ids.get(key);
-    if (own !== undefined) return own;
+    if (own !== undefined || this.base.ids.size === 0) return own;
     return this.#ids.has(key) ? undefined : this.base.ids.get(key);
   }
 
@@ -90,11 +90,10 @@ export class GenerationDraft {
   toGeneration(): Generation {
     const { base } = this;
     this.#isCommitted = true;
-    const own = [...this.#all()];
-    for (const [, node] of own) if (node !== undefined) node.observers = settled(node.observers);
+    for (const [, node] of this.#all()) if (node !== undefined) node.observers = settled(node.observers);
     return {
       number: base.number + 1,
-      nodes: base.nodes.with(own),
+      nodes: base.nodes.with(this.#all()),
       ids: base.ids.with(this.#ids),
       free: this.#freed.reduce<FreeId | undefined>((next, id) => ({ id, next }), this.#free),
     };

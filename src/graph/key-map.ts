@@ -1,63 +1,80 @@
 import { PagedList } from './paged-list.js';
 
-/** Keys in a bucket at most, on average: one that changes is copied whole, and each costs some hundred bytes of its own. */
+/** The most keys in a bucket, on average. A bucket that changes is copied whole, and each costs some hundred bytes. */
 const MOST_IN_BUCKET = 16;
 
-/** undefined: the key is gone. */
-type Changes = Iterable<readonly [key: string, number: number | undefined]> & { readonly size: number };
-
-type Bucket = ReadonlyMap<string, number>;
+/** Undefined means that the key is removed. */
+type Entries = ReadonlyMap<string, number | undefined>;
 
 /**
- * A persistent map from keys to numbers: many small Maps, of which a commit copies those that it changes, however many keys
- * there are. Keys are long strings, for which the language's own Map is several times faster than any tree.
+ * A persistent map from keys to numbers. Keys are long strings, for which the language's own Map is several times faster
+ * than any tree. One large Map holds the keys of a cold render. Later changes lie over it in many small Maps, of which a
+ * commit copies only those that it changes. They are merged into a new large Map when they have become as many.
  */
 export class KeyMap {
-  private constructor(
-    private readonly buckets: PagedList<Bucket>,
-    /** A power of two. */
-    private readonly bucketCount: number,
-    readonly size: number,
-  ) {}
+  /** A power of two. */
+  private readonly bucketCount: number;
 
-  static readonly EMPTY = new KeyMap(PagedList.empty(), 1, 0);
+  private constructor(
+    private readonly base: Entries,
+    private readonly buckets: PagedList<Entries>,
+    /** The number of entries in all buckets. */
+    private readonly changeCount: number,
+    readonly size: number,
+  ) {
+    this.bucketCount = 2 ** Math.ceil(Math.log2(1 + base.size / MOST_IN_BUCKET));
+  }
+
+  static readonly EMPTY = new KeyMap(new Map(), PagedList.empty(), 0, 0);
 
   get(key: string): number | undefined {
-    return this.buckets.get(this.bucketOf(key))?.get(key);
+    const bucket = this.changeCount === 0 ? undefined : this.buckets.get(this.bucketOf(key));
+    return bucket?.has(key) === true ? bucket.get(key) : this.base.get(key);
   }
 
   *[Symbol.iterator](): IterableIterator<[string, number]> {
-    for (let at = 0; at < this.bucketCount; at++) yield* this.buckets.get(at) ?? [];
+    for (const [key, number] of this.merged(new Map())) yield [key, number];
   }
 
-  /** The map with these keys set, or removed where the number is undefined. */
-  with(changes: Changes): KeyMap {
-    const most = this.size + changes.size;
-    return (most > this.bucketCount * MOST_IN_BUCKET ? this.spread(most) : this).changed(changes);
+  /** The map with these keys set or removed. It may keep `changes`, which must not be modified afterwards. */
+  with(changes: Entries): KeyMap {
+    const isEmpty = this.base.size + this.changeCount === 0;
+    if (!isEmpty && this.changeCount + changes.size <= this.bucketCount * MOST_IN_BUCKET) return this.overlaid(changes);
+    const base = isEmpty ? changes : this.merged(changes);
+    let size = 0;
+    for (const number of base.values()) if (number !== undefined) size++;
+    return new KeyMap(base, PagedList.empty(), 0, size);
   }
 
-  /** The same keys in so many buckets that as many again find room. */
-  private spread(size: number): KeyMap {
-    const bucketCount = 2 ** Math.ceil(Math.log2((2 * size) / MOST_IN_BUCKET));
-    return new KeyMap(PagedList.empty(), bucketCount, 0).changed(this);
-  }
-
-  private changed(changes: Changes): KeyMap {
-    const own = new Map<number, Map<string, number>>();
-    let { size } = this;
+  private overlaid(changes: Entries): KeyMap {
+    const own = new Map<number, Map<string, number | undefined>>();
+    let { changeCount, size } = this;
     for (const [key, number] of changes) {
+      size += Number(number !== undefined) - Number(this.get(key) !== undefined);
       const at = this.bucketOf(key);
       const bucket = own.get(at) ?? new Map(this.buckets.get(at));
       own.set(at, bucket);
-      size -= bucket.size;
-      if (number === undefined) bucket.delete(key);
+      changeCount -= bucket.size;
+      if (number === this.base.get(key)) bucket.delete(key);
       else bucket.set(key, number);
-      size += bucket.size;
+      changeCount += bucket.size;
     }
-    return new KeyMap(this.buckets.with(own), this.bucketCount, size);
+    return new KeyMap(this.base, this.buckets.with(own), changeCount, size);
   }
 
-  /** FNV-1a. Who makes many keys meet in one bucket gains nothing: it is a Map, too. */
+  private merged(changes: Entries): Map<string, number> {
+    const merged = new Map<string, number>();
+    const buckets = Array.from({ length: this.buckets.size }, (_, at) => this.buckets.get(at) ?? []);
+    for (const entries of [this.base, ...buckets, changes]) {
+      for (const [key, number] of entries) {
+        if (number === undefined) merged.delete(key);
+        else merged.set(key, number);
+      }
+    }
+    return merged;
+  }
+
+  /** FNV-1a. Many keys in one bucket do no harm, because it is a Map too. */
   private bucketOf(key: string): number {
     let hash = 0x811c9dc5;
     for (let at = 0; at < key.length; at++) hash = Math.imul(hash ^ key.charCodeAt(at), 0x01000193);

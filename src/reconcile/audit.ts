@@ -46,6 +46,8 @@ export class Audit {
   /** The term in which this replica leads, and the last one in which it saved a fallback. */
   #term: AbortSignal | undefined;
   #savedIn: AbortSignal | undefined;
+  /** Saves the accepted output as the fallback. Set between `accepted` and `published`. */
+  #saveAccepted: (() => void) | undefined;
 
   constructor(private readonly options: AuditOptions) {
     this.#timeout = new AdaptiveTimeout(options.timeoutMs);
@@ -76,7 +78,16 @@ export class Audit {
     await host.request('auditAccepted', { isVerified });
     if (this.#term === undefined) return;
     if (!this.#isScoped) fallback?.clear(this.#term);
-    else if (isFull) this.#saveFallback(await checked.files());
+    else if (isFull) {
+      const [files, term] = [await checked.files(), (this.#savedIn = this.#term)];
+      this.#saveAccepted = () => fallback?.save(files, term);
+    }
+  }
+
+  /** The accepted output has been published, or could not be. Writing the fallback earlier would have delayed that. */
+  published(): void {
+    this.#saveAccepted?.();
+    this.#saveAccepted = undefined;
   }
 
   /** Every check is full until the new checker has passed an accepted output, so its first audit does not wait. */

@@ -139,7 +139,7 @@ export class Cycle {
     saveQuarantine(stored, isLeader);
     for (const { alias, namespace, name, type, reason, message } of isLeader ? effects.events : [])
       log.info({ object: objectLabel(alias, namespace, name), type, reason, message }, 'event');
-    return this.#deploy(rendered, scopeFields(checked?.plan));
+    return this.#deploy(rendered, scopeFields(checked?.plan)).finally(() => audit?.published());
   }
 
   async #deploy(rendered: Rendered, scope: object): Promise<Result> {

@@ -36,6 +36,8 @@ const JOURNAL_LENGTH = 16_384;
 export class ObjectStore {
   readonly #paths: readonly Path[];
   #root: SnapshotRoot;
+  /** Whether a snapshot has the trees of the root. Until one does, changes are made in place. */
+  #isPinned = false;
   #journal: { readonly revision: number; readonly change: StoreChange }[] = [];
   /** Revision up to which the journal has been trimmed; older cursors read a gap. */
   #journalStart = 0;
@@ -55,6 +57,7 @@ export class ObjectStore {
   }
 
   snapshot(): ObjectSnapshot {
+    this.#isPinned = true;
     return new ObjectSnapshot(this.#root, this.#paths);
   }
 
@@ -70,9 +73,12 @@ export class ObjectStore {
 
   /** Applies one edit; an edit that changes nothing makes no revision. */
   #apply(edit: ObjectEdit): StoreChange | undefined {
-    const before = this.snapshot().find(edit.namespace, edit.name);
+    const before = this.#root.objects.get(edit.namespace + SEPARATOR + edit.name);
     if (sameContent(before, edit.object)) return undefined;
-    this.#root = applyEdit(this.#root, this.#paths, edit, this.#root.revision + 1);
+    const revision = this.#root.revision + 1;
+    this.#root = { ...(this.#isPinned ? copyOf(this.#root) : this.#root), revision };
+    this.#isPinned = false;
+    applyEdit(this.#root, this.#paths, edit);
     const change = { alias: this.alias, ...identity(edit), before, after: edit.object };
     this.#journal.push({ revision: this.#root.revision, change });
     if (this.#journal.length > 2 * this.journalLength) this.#trim();
@@ -81,10 +87,8 @@ export class ObjectStore {
 
   /** A new store under the same name: whatever was known of the old one is worthless. */
   replace(objects: readonly StoredObject[]): void {
-    let root = emptyRoot(this.alias, this.#root.revision + 1);
-    for (const object of objects) {
-      root = applyEdit(root, this.#paths, { ...checkedIdentity(object), object }, root.revision);
-    }
+    const root = emptyRoot(this.alias, this.#root.revision + 1);
+    for (const object of objects) applyEdit(root, this.#paths, { ...checkedIdentity(object), object });
     this.#root = root;
     this.#lastReplacement = root.revision;
     this.#journal = [];
@@ -117,27 +121,29 @@ export class ObjectStore {
 
 /** A snapshot with a hypothetical change set on top; the store is untouched (docs/internals/architecture.md#stores, overlay). */
 export function overlay(base: ObjectSnapshot, edits: readonly ObjectEdit[]): ObjectSnapshot {
-  let root = base.root;
-  for (const edit of edits) root = applyEdit(root, base.paths, edit, root.revision);
-  return root === base.root ? base : new ObjectSnapshot(root, base.paths);
+  if (edits.every(({ namespace, name, object }) => (object ?? base.find(namespace, name)) === undefined)) return base;
+  const root = copyOf(base.root);
+  for (const edit of edits) applyEdit(root, base.paths, edit);
+  return new ObjectSnapshot(root, base.paths);
+}
+
+/** The copy shares all tree nodes until they change. */
+function copyOf(root: SnapshotRoot): SnapshotRoot {
+  return { ...root, objects: root.objects.clone(), index: root.index.clone() };
 }
 
 /** Of most changes the index keys stay: then nothing is taken out of a tree to be put in again. */
-function applyEdit(root: SnapshotRoot, paths: readonly Path[], edit: ObjectEdit, revision: number): SnapshotRoot {
+function applyEdit({ objects, index }: SnapshotRoot, paths: readonly Path[], edit: ObjectEdit): void {
   const { namespace, name, object } = edit;
   const key = namespace + SEPARATOR + name;
-  const before = root.objects.get(key);
-  if (before === undefined && object === undefined) return revision === root.revision ? root : { ...root, revision };
-  const objects = root.objects.clone();
+  const before = objects.get(key);
   if (object === undefined) objects.delete(key);
   else objects.set(key, object);
   const stale = new Set(indexKeys(edit, before, paths));
   const keys = indexKeys(edit, object, paths);
   for (const kept of keys) stale.delete(kept);
-  const index = stale.size + keys.length === 0 ? root.index : root.index.clone();
   for (const gone of stale) index.delete(gone);
   if (object !== undefined) for (const indexKey of keys) index.set(indexKey, object);
-  return { alias: root.alias, revision, objects, index };
 }
 
 function indexKeys(

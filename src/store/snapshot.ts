@@ -24,7 +24,7 @@ export const SEPARATOR = '\0';
 /** First character after SEPARATOR: the upper end of a prefix range. */
 const AFTER_SEPARATOR = '\u0001';
 
-/** One immutable state of a store. Trees are copied on write, never edited once they stand here. */
+/** One immutable state of a store. Its trees are never edited once a snapshot has it. */
 export interface SnapshotRoot {
   readonly alias: string;
   readonly revision: number;

@@ -16,6 +16,7 @@ import { askMaster, parseProcesses } from '../../src/dataplane/reload/master-soc
 import { reloadBySocket } from '../../src/dataplane/reload/reload-socket.js';
 import { findHaproxy } from '../cases/checker-shim.js';
 import { copyConfig } from '../cases/config-copy.js';
+import { closeAtEnd } from '../support/cleanup.js';
 import { type DnsServer, startDnsServer } from '../support/dns-server.js';
 import { filesIn } from '../support/files-in.js';
 import { freePorts } from '../support/free-ports.js';
@@ -268,6 +269,52 @@ describe('a proxy started by start-haproxy.sh', () => {
     await updater?.reload(signal);
     updater?.close();
     expect(await observers.registry.metrics()).toContain('\nrendergate_proxy_fallback 0');
+  });
+
+  describe('while it is still loading', () => {
+    async function startSlowly(first: Edit, next: Edit, verified = unchanged) {
+      const gate = join(scratch.path, `gate ${performance.now()}`);
+      const command = ['sh', '-c', 'until [ -e "$0" ]; do sleep 0.02; done; exec "$@"', gate, haproxy ?? ''];
+      const proxy = await startProxy({ current: first, verified, command });
+      await until(() => proxy.log().includes('loading'), WAIT_MS);
+      const lines = [];
+      const log = pino({}, { write: (line) => void lines.push(JSON.parse(line)) });
+      const flags = { output: proxy.output, reloadSocket: proxy.socket, reloadInterval: 0 };
+      const updater = openReloader(flags, log, { registry: new Registry(), onRunning: () => undefined });
+      closeAtEnd(() => updater.close());
+      await updater.publish('next', () => proxy.publish(next), signal);
+      const updated = updater.reload(signal);
+      writeFileSync(gate, '');
+      await updated;
+      expect(updater.running).toBe('next');
+      expect(lines.filter(({ level }) => level > 30)).toEqual([]);
+      return { ...proxy, updater, reloads: async () => parseProcesses(await proxy.ask('show proc')).reloads };
+    }
+
+    it('is taken over without a reload or a warning', async () => {
+      const proxy = await startSlowly(unchanged, unchanged);
+      expect(await proxy.reloads()).toBe(0);
+    });
+
+    it('gets what has been published since its start', async () => {
+      const proxy = await startSlowly(saying('first'), saying('second'));
+      expect(await proxy.reloads()).toBe(1);
+      await proxy.serves('unknown', 'second');
+    });
+
+    it('is reloaded if it falls back', async () => {
+      const proxy = await startSlowly(broken, saying('repaired'), saying('fallback'));
+      expect(await proxy.reloads()).toBe(1);
+      await proxy.serves('unknown', 'repaired');
+    });
+
+    it('is not taken for a new one after a reload by another process', async () => {
+      const proxy = await startSlowly(unchanged, unchanged);
+      await proxy.reload();
+      expect(await proxy.updater.needsReload(signal)).toBe(true);
+      await proxy.updater.reload(signal);
+      expect(await proxy.reloads()).toBe(2);
+    });
   });
 
   it('fails if neither output loads', async () => {

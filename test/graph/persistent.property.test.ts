@@ -49,7 +49,8 @@ describe('a committed map of keys', () => {
         for (const { keys, model } of generations) {
           expect(keys.size).toBe(model.size);
           expect([...keys].sort()).toEqual([...model].sort());
-          expect([...model.keys()].every((key) => keys.get(key) === model.get(key))).toBe(true);
+          const named = all.flat().map(([key]) => `k${key}`);
+          expect(named.filter((key) => keys.get(key) !== model.get(key))).toEqual([]);
         }
       }),
     );

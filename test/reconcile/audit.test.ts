@@ -30,7 +30,9 @@ function openAudit(outcome: CheckOutcome = PASSED) {
   });
   const { signal } = new AbortController();
   const accept = (digest: string, plan: PlannedCheck | undefined, leads = true): Promise<void> =>
-    audit.accepted(digest, plan && { plan, outcome: PASSED, files: () => Promise.resolve([]) }, { leads, signal });
+    audit
+      .accepted(digest, plan && { plan, outcome: PASSED, files: () => Promise.resolve([]) }, { leads, signal })
+      .then(() => audit.published());
   return { audit, checker, policy, fallback, accept };
 }
 

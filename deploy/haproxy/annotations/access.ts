@@ -29,5 +29,6 @@ function accessRows(): Annotation[] {
 
 /** The keys of the settings that restrict access. */
 export function accessSettings(settings: Settings): string[] {
-  return Object.entries(ANNOTATIONS).flatMap(([key, row]) => ('access' in row && key in settings ? [key] : []));
+  const rows: Record<string, Annotation | undefined> = ANNOTATIONS;
+  return Object.keys(settings).filter((key) => rows[key]?.access);
 }

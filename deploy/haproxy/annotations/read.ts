@@ -76,7 +76,9 @@ function matchRows(annotations: Annotations, keys: string[], nginx: boolean): Ro
   if (ownNames.size + nginxNames.size === 0) return [];
   const oldNames = namesUnder(OLD_NGINX_PREFIX, nginx ? keys : []);
   const matches: RowMatch[] = [];
-  for (const [setting, row] of Object.entries(ANNOTATIONS) as [string, Annotation][]) {
+  for (const setting of Object.keys(ANNOTATIONS)) {
+    const row: Annotation = ANNOTATIONS[setting as keyof Values];
+    if (nginxNames.size === 0 && !ownNames.has(row.name)) continue;
     const first = matches.length;
     if (ownNames.has(row.name) && !row.isNginxOnly)
       matches.push({ setting, ownName: row.name, row, key: PREFIX + row.name });

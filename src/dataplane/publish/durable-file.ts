@@ -1,15 +1,20 @@
-import type { Stats } from 'node:fs';
-import { open } from 'node:fs/promises';
+import { closeSync, fchmodSync, fstatSync, fsync, openSync, type Stats, writeFile, writeFileSync } from 'node:fs';
+import { promisify } from 'node:util';
+import { SMALL_FILE_LENGTH } from '../../util/in-slices.js';
+
+const writeLarge = promisify(writeFile);
+const flush = promisify(fsync);
 
 /** Writes a file that must not exist yet. It is private until it has its mode, whatever the umask. */
 export async function writeNewFile(path: string, text: string, mode: number): Promise<Stats> {
-  const handle = await open(path, 'wx', 0o600);
+  const descriptor = openSync(path, 'wx', 0o600);
   try {
-    await handle.writeFile(text);
-    await handle.chmod(mode);
-    return await handle.stat();
+    if (text.length > SMALL_FILE_LENGTH) await writeLarge(descriptor, text);
+    else writeFileSync(descriptor, text);
+    fchmodSync(descriptor, mode);
+    return fstatSync(descriptor);
   } finally {
-    await handle.close();
+    closeSync(descriptor);
   }
 }
 
@@ -19,10 +24,10 @@ export function syncDirectory(path: string): Promise<void> {
 }
 
 export async function syncFile(path: string): Promise<void> {
-  const handle = await open(path, 'r');
+  const descriptor = openSync(path, 'r');
   try {
-    await handle.sync();
+    await flush(descriptor);
   } finally {
-    await handle.close();
+    closeSync(descriptor);
   }
 }

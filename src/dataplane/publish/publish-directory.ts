@@ -75,7 +75,8 @@ class DirectoryPublisher implements Publisher {
 
   publish(publication: Publication, occurrence: string, signal?: AbortSignal): Promise<Published> {
     const result = this.#queue.then(() => this.#publishReporting(publication, occurrence, signal));
-    this.#queue = result.catch(() => undefined);
+    // Only the next publication waits for the spares.
+    this.#queue = result.then(() => this.#fillSpares(signal)).catch(() => undefined);
     return result;
   }
 
@@ -116,6 +117,14 @@ class DirectoryPublisher implements Publisher {
     await this.#spares.published(path, this.#manifest, plan, written).catch((error: unknown) => this.#noSpare(error));
     this.#order = await this.#tidy([...order, name]);
     return { path, changes };
+  }
+
+  async #fillSpares(signal: AbortSignal | undefined): Promise<void> {
+    try {
+      await this.#spares.fill(this.#manifest, signal);
+    } catch (error) {
+      if (signal?.aborted !== true) this.#noSpare(error);
+    }
   }
 
   #noSpare(error: unknown): void {

@@ -7,6 +7,7 @@ import { inParallel } from './in-parallel.js';
 import { type Publication, readInBatches } from './publication.js';
 import type { ReleaseManifest, ReleasePlan, WrittenFile } from './release-manifest.js';
 import type { SparePool } from './spare-pool.js';
+import { inSlices } from '../../util/in-slices.js';
 import { fileMode } from '../../util/userlist-passwords.js';
 
 export interface ReleaseInput {
@@ -41,7 +42,7 @@ export async function writeRelease(directory: string, input: ReleaseInput): Prom
   const written: WrittenFile[] = [];
   const changes = current.path === undefined ? undefined : removals(current, plan);
   for await (const batch of readInBatches(publication, [...plan.changed, ...unlinked])) {
-    await inParallel(batch, async ({ file, text }) => {
+    await inSlices(batch, async ({ file, text }) => {
       const mode = fileMode(file.sensitive, text);
       const stats = await writeNewFile(join(directory, file.name), text, mode);
       written.push({ ...file, fingerprint: fingerprintOf(stats) });

@@ -1,6 +1,8 @@
 import { randomUUID } from 'node:crypto';
-import { link, lstat, mkdir, rename, rm } from 'node:fs/promises';
+import { linkSync } from 'node:fs';
+import { lstat, mkdir, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { inSlices } from '../../util/in-slices.js';
 import { systemErrorCode } from '../../util/system-error.js';
 import { fingerprintOf, hasFingerprint } from './fingerprint.js';
 import { inParallel } from './in-parallel.js';
@@ -31,6 +33,8 @@ export class SparePool {
   readonly #releases = new Map<string, Copy>();
   /** Oldest first, so that a deleted key leaves every spare within a few publications. */
   readonly #spares: Copy[] = [];
+  /** The first large release has been published, and `fill` has not run since. */
+  #needsFill = false;
 
   constructor(
     private readonly directory: string,
@@ -62,7 +66,7 @@ export class SparePool {
     return [...spare.outdated];
   }
 
-  /** Records the new current release. The first large one fills the pool, so that the next publications are fast too. */
+  /** Records the new current release. */
   async published(
     path: string,
     current: ReleaseManifest,
@@ -78,12 +82,23 @@ export class SparePool {
       if (copy.outdated.size > current.files.size) this.#releases.delete(copy.path);
     const directories = [...plan.directories.keys()].filter((name) => name !== '');
     this.#releases.set(path, await copyAt(path, directories, new Set()));
-    while (isFirst && this.#spares.length < this.capacity) {
+    this.#needsFill = isFirst;
+  }
+
+  /** Fills the pool after the first large release, so that the next publications are fast too. */
+  async fill(current: ReleaseManifest, signal?: AbortSignal): Promise<void> {
+    const release = this.#needsFill ? this.#releases.get(current.path ?? '') : undefined;
+    this.#needsFill = false;
+    if (release === undefined) return;
+    const directories = [...release.directories.keys()];
+    const files = [...current.files.keys()].filter(isNested);
+    while (this.#spares.length < this.capacity) {
       await this.#add(directories, new Set(), async (spare) => {
         for (const name of directories) await mkdir(join(spare, name), { recursive: true });
-        await inParallel([...current.files.keys()].filter(isNested), (name) =>
-          link(join(path, name), join(spare, name)),
-        );
+        await inSlices(files, (name) => {
+          signal?.throwIfAborted();
+          linkSync(join(release.path, name), join(spare, name));
+        });
       });
     }
   }

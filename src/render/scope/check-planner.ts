@@ -29,16 +29,23 @@ export class CheckPlanner {
   readonly #plans = new WeakMap<CheckedRender, PlannedCheck & CheckPlan>();
   #accepted: Base | undefined;
   #admitted: Base | undefined;
+  #prepared: Base | undefined;
 
   constructor({ scope, command }: CheckSettings) {
     if (scope !== 'change') this.#alwaysFull = 'configured';
     else if (!isDeepStrictEqual(command, USUAL_COMMAND)) this.#alwaysFull = 'custom-command';
   }
 
+  /** Indexes the first output while it is being checked, so that `accept` has only a difference to apply. */
+  prepare(outputs: Outputs): void {
+    if (this.#alwaysFull === undefined && this.#accepted === undefined) this.#prepared = advance(undefined, outputs);
+  }
+
   accept(outputs: Outputs): void {
     if (this.#alwaysFull !== undefined) return;
-    this.#accepted = advance(this.#accepted, outputs);
+    this.#accepted = advance(this.#accepted ?? this.#prepared, outputs);
     this.#admitted = undefined;
+    this.#prepared = undefined;
   }
 
   /** Makes a review that passed the base for the next ones. Otherwise each would check every change in the ledger again. */

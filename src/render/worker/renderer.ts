@@ -304,7 +304,9 @@ export class Renderer {
   finish(): void {
     const state = this.#unfinished;
     this.#unfinished = undefined;
-    if (state !== undefined) completeState(state);
+    if (state === undefined) return;
+    completeState(state);
+    this.checks.prepare(state.outputs);
   }
 
   get isUnfinished(): boolean {

@@ -26,8 +26,12 @@ const LARGE: ReadonlySet<RequestName> = new Set(['files', 'checkFiles', 'texts',
 /** After this long without a request, the thread counts as idle. */
 const IDLE_MS = 2;
 
-/** A cold render's deferred work waits this long, so that the requests for its files go first. */
+/** A cold render's deferred work starts after this long without a request. */
 const FINISH_AFTER_MS = 20;
+
+/** After these requests it waits longer, because the check cannot start before the main thread has asked for its files. */
+const BEFORE_CHECK: ReadonlySet<RequestName> = new Set(['reconcile', 'checkPlan']);
+const AWAIT_CHECK_MS = 2_000;
 
 /**
  * Answers the main thread's requests in order. Setting up a timeout costs as much as a review. So after each review the
@@ -55,7 +59,7 @@ export class RequestLoop {
     this.#receive(text);
     for (let request = this.#inbox[0]; request !== undefined; request = this.#inbox[0]) {
       this.#answer(request);
-      this.#finishLater();
+      this.#finishLater(BEFORE_CHECK.has(request.name) ? AWAIT_CHECK_MS : FINISH_AFTER_MS);
       if (request.name === 'review') this.#serveReviews((request.body as ThreadApi['review'][0]).timeoutMs);
     }
   }
@@ -65,14 +69,15 @@ export class RequestLoop {
   }
 
   /** The thread is idle while the outputs are checked and published. */
-  #finishLater(): void {
+  #finishLater(delayMs: number): void {
     clearTimeout(this.#finishing);
-    if (this.renderer.isUnfinished) this.#finishing = setTimeout(() => this.#finish(), FINISH_AFTER_MS);
+    if (this.renderer.isUnfinished) this.#finishing = setTimeout(() => this.#finish(), delayMs);
   }
 
   #finish(): void {
-    this.renderer.finish();
+    // First, or the graph would be built on top of the render's garbage.
     if (this.tunesHeap) tuneHeap();
+    this.renderer.finish();
   }
 
   /** Never throws. Errors are sent as text, because SES would hide their details. */

@@ -37,6 +37,8 @@ beforeEach(() => {
 describe('an output directory with many certificates', () => {
   it('never links or unlinks an unchanged certificate, and reports what changed', async () => {
     expect((await publish()).changes).toBeUndefined();
+    // The second publication waits for the spares, which are linked after the first.
+    expect((await publish()).changes).toEqual([]);
     const { ctimeNs } = statSync(current('certs/70.pem'), { bigint: true });
     for (let round = 0; round < 9; round++) {
       const name = ['haproxy.cfg', 'certs/50.pem', `certs/new${round}.pem`][round % 3] ?? '';
@@ -50,6 +52,16 @@ describe('an output directory with many certificates', () => {
     }
     expect(statSync(current('certs/70.pem'), { bigint: true }).ctimeNs).toBe(ctimeNs);
     expect(Object.values(filesIn(scratch.path))).not.toContain('key 0');
+  });
+
+  it('prepares no spare before the first release is in use, nor after its term has ended', async () => {
+    const term = new AbortController();
+    await publisher.publish(publicationOf(files()), 'first', term.signal);
+    expectPublished();
+    expect(statSync(current('certs/70.pem')).nlink).toBe(1);
+    term.abort();
+    await expect(publisher.publish(publicationOf(files()), 'second', term.signal)).rejects.toThrow('withdrawn');
+    expect(statSync(current('certs/70.pem')).nlink).toBe(1);
   });
 
   it('keeps every release exact while names turn from files into directories and publications fail', async () => {
@@ -90,7 +102,7 @@ describe('an output directory with many certificates', () => {
     ['deleted spares', 0, () => rmSync(join(scratch.path, '.spare'), { recursive: true })],
     ['an edited certificate', 11, () => appendFileSync(current('certs/70.pem'), 'edit')],
   ])('recovers from %s', async (_, delay, damage) => {
-    await publish();
+    await publish().then(publish);
     damage();
     for (let round = 0; round < delay; round++) await publish();
     for (let round = 0; round < 5; round++) await publish().then(expectPublished);

@@ -31,7 +31,8 @@ export function buildRelease(release: string): string {
     symlinkSync(join(PROJECT_ROOT, 'node_modules'), join(cwd, 'node_modules'));
     // The release's own build also checks types, which is slow and depends on the versions of type packages.
     copyFileSync(join(PROJECT_ROOT, 'scripts/compile.mjs'), join(cwd, 'scripts/compile.mjs'));
-    for (const script of ['compile', 'bundle']) execFileSync(process.execPath, [`scripts/${script}.mjs`], { cwd });
+    for (const script of ['compile', 'bundle', 'precompile'].map((name) => `scripts/${name}.mjs`))
+      if (existsSync(join(cwd, script))) execFileSync(process.execPath, [script], { cwd });
     unlinkSync(join(cwd, 'node_modules'));
     if (!existsSync(checkout)) renameSync(cwd, checkout);
     return checkout;

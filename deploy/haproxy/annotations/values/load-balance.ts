@@ -8,7 +8,7 @@ const OTHER_ALGORITHMS = ['roundrobin', 'static-rr', 'leastconn', 'first', 'rand
 
 /** Returns the `balance` directive. HAProxy validates the words after the algorithm. */
 export function parseLoadBalance(value: string, context: ParseContext): { usesIds: boolean; directive: SafeText } {
-  const words = value.split(/ +/);
+  const words = value.split(' ').filter((word) => word !== '');
   const [first = ''] = words;
   const algorithm = first.replace(/\([\w-]+\)$/, '()');
   const isHash = HASH_ALGORITHMS.includes(algorithm);
