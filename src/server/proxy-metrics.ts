@@ -33,7 +33,7 @@ export function createProxyMetrics(registry: Registry, marker?: FallbackMarker):
   return {
     recordReload: (cause, result, seconds) => {
       reloads.inc({ cause, result });
-      duration.observe(seconds);
+      if (seconds !== undefined) duration.observe(seconds);
       if (result === 'succeeded') marker?.remove();
     },
     recordRuntimeUpdate: (count) => {

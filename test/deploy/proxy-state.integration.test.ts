@@ -280,7 +280,8 @@ describe('a proxy started by start-haproxy.sh', () => {
       const lines = [];
       const log = pino({}, { write: (line) => void lines.push(JSON.parse(line)) });
       const flags = { output: proxy.output, reloadSocket: proxy.socket, reloadInterval: 0 };
-      const updater = openReloader(flags, log, { registry: new Registry(), onRunning: () => undefined });
+      const registry = new Registry();
+      const updater = openReloader(flags, log, { registry, onRunning: () => undefined });
       closeAtEnd(() => updater.close());
       await updater.publish('next', () => proxy.publish(next), signal);
       const updated = updater.reload(signal);
@@ -288,12 +289,14 @@ describe('a proxy started by start-haproxy.sh', () => {
       await updated;
       expect(updater.running).toBe('next');
       expect(lines.filter(({ level }) => level > 30)).toEqual([]);
-      return { ...proxy, updater, reloads: async () => parseProcesses(await proxy.ask('show proc')).reloads };
+      const reloads = async () => parseProcesses(await proxy.ask('show proc')).reloads;
+      return { ...proxy, updater, registry, reloads };
     }
 
     it('is taken over without a reload or a warning', async () => {
       const proxy = await startSlowly(unchanged, unchanged);
       expect(await proxy.reloads()).toBe(0);
+      expect(await proxy.registry.metrics()).toContain('reloads_total{cause="start",result="succeeded"} 1');
     });
 
     it('gets what has been published since its start', async () => {

@@ -6,7 +6,7 @@ import type { RuntimeUpdater } from '../runtime/runtime-updater.js';
 import type { Reloader, WrittenRelease } from './reload.js';
 
 export interface ProxyMetrics {
-  recordReload(cause: string, result: 'succeeded' | 'failed', seconds: number): void;
+  recordReload(cause: string, result: 'succeeded' | 'failed', seconds?: number): void;
   recordRuntimeUpdate(commands: number): void;
   recordCutConnections(cause: string, connections: number): void;
   setReloadPending(isPending: boolean): void;
@@ -122,10 +122,12 @@ export class ProxyUpdater implements Reloader {
 
   /** Takes over a worker that is new to this process. Returns the changes since its release, if that is known. */
   async #resume(signal: AbortSignal): Promise<readonly Change[] | undefined> {
-    const { runtime, onRunning, log } = this.options;
+    const { runtime, onRunning, metrics, log } = this.options;
     const resumed = await runtime?.resume(signal);
     if (resumed === undefined) return undefined;
     this.#isLoaded = true;
+    // Scripts wait for this counter to learn that a new HAProxy is under control.
+    if (resumed.isNew) metrics.recordReload(START.cause, 'succeeded');
     log.info(
       { version: resumed.version, changedFiles: resumed.changes.length },
       'resumed updates of the running HAProxy',

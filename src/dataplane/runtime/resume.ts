@@ -17,6 +17,13 @@ const UNKNOWN = 'unknown';
 /** The bit of `srv_admin_state` that `disable server` sets. */
 const FORCED_MAINTENANCE = 1;
 
+export interface Resumed {
+  /** No rendergate process has updated the worker since HAProxy started. */
+  readonly isNew: boolean;
+  /** How `current` differs from what the worker runs. */
+  readonly changes: readonly Change[];
+}
+
 /** The release, and the last line number of each crt-list, which HAProxy does not report. */
 export function checkpointOf(current: string, { crtLists }: LiveState): string {
   return [basename(realpathSync(current)), ...[...crtLists.values()].map(({ lastLine }) => lastLine)].join('/');
@@ -27,15 +34,17 @@ export async function resume(
   worker: WorkerClient,
   current: string,
   signal: AbortSignal,
-): Promise<{ state: LiveState; changes: Change[] }> {
+): Promise<Resumed & { state: LiveState }> {
   const checkpoint = await worker.readCheckpoint(signal);
   const [release = '', ...lastLines] = (checkpoint || (await worker.firstRelease(signal))).split('/');
   if (!/^\w/.test(release)) throw new ReloadRequired('unknown-state', 'HAProxy has no record of its release');
   const published = realpathSync(current);
   const running = join(dirname(published), release);
   const initial = initialState(readerOf(running), worker.version);
+  const isNew = checkpoint === '';
   return {
-    state: checkpoint === '' ? initial : await withRuntimeChanges(initial, worker, lastLines, signal),
+    isNew,
+    state: isNew ? initial : await withRuntimeChanges(initial, worker, lastLines, signal),
     changes: running === published ? [] : await changesBetween(running, published),
   };
 }

@@ -6,7 +6,7 @@ import { deleteBackend, deleteDrained, isDeletable, type Session } from './clean
 import { type ReloadCause, ReloadRequired } from './command.js';
 import { initialState, readerOf } from './live-state.js';
 import { type Change, planUpdate, type UpdatePlan } from './plan-update.js';
-import { checkpointOf, resume } from './resume.js';
+import { checkpointOf, resume, type Resumed } from './resume.js';
 import { WorkerClient } from './worker-client.js';
 
 export interface UpdateResult {
@@ -59,15 +59,15 @@ export class RuntimeUpdater {
    * Takes over a worker that has just started, or that an earlier process kept up to date. Resolves with the changes for
    * the next `update`, or with undefined if the worker's state is unknown or it has been taken over before.
    */
-  resume(signal: AbortSignal): Promise<{ version: string; changes: readonly Change[] } | undefined> {
+  resume(signal: AbortSignal): Promise<(Resumed & { version: string }) | undefined> {
     return this.#queue.add(async () => {
       try {
         const worker = await WorkerClient.connect(this.target.socket, signal);
         if (worker.identity === this.#lastWorker) return undefined;
-        const { state, changes } = await resume(worker, this.target.directory, signal);
+        const { state, ...resumed } = await resume(worker, this.target.directory, signal);
         this.#lastWorker = worker.identity;
         this.#session = { worker, state };
-        return { version: worker.version, changes };
+        return { ...resumed, version: worker.version };
       } catch (error) {
         this.log.debug({ reason: messageOf(error) }, 'the running configuration is unknown');
         return undefined;
