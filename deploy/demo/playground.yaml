@@ -53,7 +53,7 @@
 - id: scale
   title: Scale without a reload
   description: A third Pod becomes ready. Only the templates that read this EndpointSlice run, and the Runtime API adds the server.
-  openFile: backend/servers.eta
+  openFile: proxy/servers.eta
   change: |
     apiVersion: discovery.k8s.io/v1
     kind: EndpointSlice

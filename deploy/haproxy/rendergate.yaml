@@ -135,7 +135,7 @@ spec:
       kind: TLSRoute
       resource: tlsroutes
       ownership: { by: parent, owners: [gateways, listenersets], paths: ["$.spec.parentRefs[*]"] }
-      quarantineFallbacks: { module: streams/fallbacks, function: streamRouteFallbacks }
+      quarantineFallbacks: { module: quarantine/stream-fallbacks, function: streamRouteFallbacks }
       otherVersions: [v1alpha3, v1alpha2]
       requires: [gateways, namespaces]
       optional: true
@@ -149,7 +149,7 @@ spec:
       kind: TCPRoute
       resource: tcproutes
       ownership: { by: parent, owners: [gateways, listenersets], paths: ["$.spec.parentRefs[*]"] }
-      quarantineFallbacks: { module: streams/fallbacks, function: streamRouteFallbacks }
+      quarantineFallbacks: { module: quarantine/stream-fallbacks, function: streamRouteFallbacks }
       otherVersions: [v1alpha2]
       requires: [gateways, namespaces]
       optional: true
@@ -339,20 +339,22 @@ spec:
     backend: { directory: backend }
     backend-tls: { directory: backend-tls }
     common: { directory: common }
-    external-auth: { directory: external-auth }
+    features: { directory: features }
     foreign-policies: { directory: foreign-policies }
     gateway: { directory: gateway }
     host-ownership: { directory: host-ownership }
     ingress: { directory: ingress }
     logs: { directory: logs }
-    mirror: { directory: mirror }
+    policy: { directory: policy }
     proxy: { directory: proxy }
     quarantine: { directory: quarantine }
     routes: { directory: routes }
     settings: { directory: settings }
+    sockets: { directory: sockets }
     streams: { directory: streams }
     tcp: { directory: tcp }
     tls: { directory: tls }
+    values: { directory: values }
 
   # proxy/snippets.ts has their arguments.
   snippets:
@@ -361,43 +363,43 @@ spec:
     extra-frontend: { template: "" }
     extra-backend: { template: "" }
     # The parts of a backend, in the order in which proxy/backends.eta writes them.
-    backend-proxy-headers: { templateFile: backend/proxy-headers.eta }
-    backend-https: { templateFile: backend/https.eta }
-    backend-client-certificate: { templateFile: backend/client-certificate.eta }
-    backend-fixed-responses: { templateFile: backend/fixed-responses.eta }
-    backend-source-ranges: { templateFile: backend/source-ranges.eta }
-    backend-connection-ranges: { templateFile: backend/connection-ranges.eta }
-    backend-cors: { templateFile: backend/cors.eta }
-    backend-client-limits: { templateFile: backend/client-limits.eta }
-    backend-body-limit: { templateFile: backend/body-limit.eta }
-    backend-auth: { templateFile: backend/auth.eta }
-    backend-external-auth: { templateFile: external-auth/rules.eta }
-    backend-redirect: { templateFile: backend/redirect.eta }
-    backend-session-cookie: { templateFile: backend/session-cookie.eta }
-    backend-session-token: { templateFile: backend/session-token.eta }
-    backend-forwarded-for: { templateFile: backend/forwarded-for.eta }
-    backend-retries: { templateFile: backend/retries.eta }
-    backend-deadline: { templateFile: backend/deadline.eta }
-    backend-response-rewrite: { templateFile: backend/response-rewrite.eta }
-    backend-fallback: { templateFile: backend/fallback.eta }
-    backend-error-pages: { templateFile: backend/error-pages.eta }
-    backend-paths: { templateFile: backend/paths.eta }
-    backend-canary: { templateFile: backend/canary.eta }
-    backend-rewrite: { templateFile: backend/rewrite.eta }
-    backend-mirroring: { templateFile: mirror/rules.eta }
-    backend-status: { templateFile: backend/status.eta }
-    backend-grpc-status: { templateFile: backend/grpc-status.eta }
-    backend-servers: { templateFile: backend/servers.eta }
-    backend-userlist: { templateFile: backend/userlist.eta }
+    backend-proxy-headers: { templateFile: features/proxy-headers/backend-proxy-headers.eta }
+    backend-https: { templateFile: features/https/backend-https.eta }
+    backend-client-certificate: { templateFile: features/client-certificates/backend-client-certificate.eta }
+    backend-fixed-responses: { templateFile: features/fixed-responses/backend-fixed-responses.eta }
+    backend-source-ranges: { templateFile: features/source-ranges/backend-source-ranges.eta }
+    backend-connection-ranges: { templateFile: features/source-ranges/backend-connection-ranges.eta }
+    backend-cors: { templateFile: features/cors/backend-cors.eta }
+    backend-client-limits: { templateFile: features/client-limits/backend-client-limits.eta }
+    backend-body-limit: { templateFile: features/body-limit/backend-body-limit.eta }
+    backend-auth: { templateFile: features/basic-auth/backend-auth.eta }
+    backend-external-auth: { templateFile: features/external-auth/backend-external-auth.eta }
+    backend-redirect: { templateFile: features/redirects/backend-redirect.eta }
+    backend-session-cookie: { templateFile: features/affinity/backend-session-cookie.eta }
+    backend-session-token: { templateFile: features/affinity/backend-session-token.eta }
+    backend-forwarded-for: { templateFile: features/headers/backend-forwarded-for.eta }
+    backend-retries: { templateFile: features/timeouts/backend-retries.eta }
+    backend-deadline: { templateFile: features/timeouts/backend-deadline.eta }
+    backend-response-rewrite: { templateFile: features/response-rewrites/backend-response-rewrite.eta }
+    backend-fallback: { templateFile: features/default-backend/backend-fallback.eta }
+    backend-error-pages: { templateFile: features/error-pages/backend-error-pages.eta }
+    backend-paths: { templateFile: features/rewrites/backend-paths.eta }
+    backend-canary: { templateFile: features/canary/backend-canary.eta }
+    backend-rewrite: { templateFile: features/rewrites/backend-rewrite.eta }
+    backend-mirroring: { templateFile: features/mirror/backend-mirroring.eta }
+    backend-status: { templateFile: proxy/status.eta }
+    backend-grpc-status: { templateFile: proxy/grpc-status.eta }
+    backend-servers: { templateFile: proxy/servers.eta }
+    backend-userlist: { templateFile: features/basic-auth/backend-userlist.eta }
     # The end of haproxy.cfg: everything below the frontends.
     backend-sections: { templateFile: proxy/backend-sections.eta }
     # The parts of haproxy.cfg that exist only while a backend needs them.
     lua-global: { templateFile: proxy/lua.eta }
     lua-routes: { templateFile: proxy/lua-routes.eta, requires: [gatewayclasses, gateways] }
-    error-pages-frontend: { templateFile: backend/error-pages-frontend.eta }
-    mirror-frontend: { templateFile: mirror/frontend.eta }
-    external-auth-proxy: { templateFile: external-auth/proxy.eta }
-    external-auth-tls: { templateFile: external-auth/tls.eta }
+    error-pages-frontend: { templateFile: features/error-pages/error-pages-frontend.eta }
+    mirror-frontend: { templateFile: features/mirror/mirror-frontend.eta }
+    external-auth-proxy: { templateFile: features/external-auth/external-auth-proxy.eta }
+    external-auth-tls: { templateFile: features/external-auth/external-auth-tls.eta }
     # Rules that both frontends have.
     frontend-handover: { templateFile: proxy/frontend-handover.eta }
     frontend-headers: { templateFile: proxy/frontend-headers.eta }
@@ -770,11 +772,11 @@ spec:
     log-names.map: { kind: map, whenAnySetting: [jsonAccessLog, routeMetrics], templateFile: logs/names.map.eta }
     crt-list.txt: { kind: crtList, templateFile: ingress/crt-list.txt.eta }
     crt-lists/: { kind: crtList, requires: [gateways], cell: { group: gateway-listeners, name: crt-list } }
-    error-pages.lua: { kind: text, templateFile: backend/error-pages.lua }
-    external-auth.lua: { kind: text, templateFile: external-auth/check.lua }
-    mirror.lua: { kind: text, templateFile: mirror/mirror.lua }
-    basic-auth.lua: { kind: text, templateFile: backend/basic-auth.lua }
-    deadline.lua: { kind: text, templateFile: backend/deadline.lua }
+    error-pages.lua: { kind: text, templateFile: features/error-pages/error-pages.lua }
+    external-auth.lua: { kind: text, templateFile: features/external-auth/check.lua }
+    mirror.lua: { kind: text, templateFile: features/mirror/mirror.lua }
+    basic-auth.lua: { kind: text, templateFile: features/basic-auth/basic-auth.lua }
+    deadline.lua: { kind: text, templateFile: features/timeouts/deadline.lua }
     gateway-services.yaml: { kind: resources, requires: [gateways], templateFile: gateway/services.yaml.eta }
     certs/: { kind: text, sensitive: true, cell: { group: certificates, name: file } }
     secrets/: { kind: text, sensitive: true, cell: { group: routing, name: secret-file } }

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { stringify } from 'yaml';
 import type * as Table from '../../deploy/haproxy/annotations/table.js';
-import type { Annotation } from '../../deploy/haproxy/annotations/types.js';
+import type { Annotation } from '../../deploy/haproxy/values/annotation.js';
 import { PROJECT_ROOT } from './paths.js';
 import { loadModule } from './load-module.js';
 

@@ -146,7 +146,7 @@ function haproxyContainer(config: RenderConfig, { haproxyImage, values }: Instal
       ...hostPorts.map(({ port, podPort }) => ({ containerPort: podPort, hostPort: port, protocol: 'TCP' })),
     ],
     env: [
-      // The Pod keeps listening on its declared ports when the settings change. See deploy/haproxy/proxy/ports.ts.
+      // The Pod keeps listening on its declared ports when the settings change. See deploy/haproxy/sockets/ports.ts.
       ...ports.map(([name, port]) => ({ name: `RENDERGATE_${name.toUpperCase()}_PORT`, value: String(port) })),
       ...values.haproxy.extraEnv,
     ],

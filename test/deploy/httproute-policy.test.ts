@@ -1,5 +1,5 @@
-import type * as Buffers from '../../deploy/haproxy/proxy/buffers.js';
-import type * as Policies from '../../deploy/haproxy/routes/filters/read.js';
+import type * as Buffers from '../../deploy/haproxy/common/buffers.js';
+import type * as Policies from '../../deploy/haproxy/policy/filters.js';
 import {
   cors,
   fullPath,
@@ -12,8 +12,8 @@ import {
 } from './httproute-filters.js';
 import { loadModule } from '../../scripts/generate/load-module.js';
 
-const { readFilters } = loadModule<typeof Policies>('routes/filters/read');
-const { bufferSettings } = loadModule<typeof Buffers>('proxy/buffers');
+const { readFilters } = loadModule<typeof Policies>('policy/filters');
+const { bufferSettings } = loadModule<typeof Buffers>('common/buffers');
 const read = (rule: object, ref?: object, extraContext = {}) => readFilters({ extraContext }, rule, 'rule', ref, 'ref');
 const set = (headers: Record<string, unknown>): object => requestHeaders({ set: pairs(headers) });
 

@@ -5,7 +5,7 @@ import type * as Claims from '../../deploy/haproxy/common/claims.js';
 import type * as Rules from '../../deploy/haproxy/ingress/rules.js';
 import type * as Tls from '../../deploy/haproxy/ingress/tls.js';
 import type * as PathMap from '../../deploy/haproxy/ingress/path-map.js';
-import type * as Settings from '../../deploy/haproxy/proxy/settings.js';
+import type * as Settings from '../../deploy/haproxy/settings/proxy.js';
 import type * as Servers from '../../deploy/haproxy/backend/servers.js';
 import type * as TlsSecret from '../../deploy/haproxy/tls/secret.js';
 import type { IngressInstance as Instance } from '../../deploy/haproxy/ingress/types.js';
@@ -206,7 +206,7 @@ describe('pemBundle', () => {
 });
 
 describe('proxySettings', () => {
-  const { proxySettings } = loadModule<typeof Settings>('proxy/settings');
+  const { proxySettings } = loadModule<typeof Settings>('settings/proxy');
 
   it.each<[string, object]>([
     ['defaultCertificate is "tls"', { defaultCertificate: 'tls' }],

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import type * as Buffers from '../../deploy/haproxy/proxy/buffers.js';
+import type * as Buffers from '../../deploy/haproxy/common/buffers.js';
 import type * as Compression from '../../deploy/haproxy/settings/compression.js';
 import type * as ErrorPages from '../../deploy/haproxy/settings/error-pages.js';
 import type * as Headers from '../../deploy/haproxy/settings/headers.js';
@@ -7,7 +7,7 @@ import type * as ProxyProtocol from '../../deploy/haproxy/settings/proxy-protoco
 import type * as TlsProfile from '../../deploy/haproxy/settings/tls-profile.js';
 import { loadModule } from '../../scripts/generate/load-module.js';
 
-const buffers = loadModule<typeof Buffers>('proxy/buffers');
+const buffers = loadModule<typeof Buffers>('common/buffers');
 const { compressedTypes } = loadModule<typeof Compression>('settings/compression');
 const { errorPages } = loadModule<typeof ErrorPages>('settings/error-pages');
 const { headerChanges, hstsValue } = loadModule<typeof Headers>('settings/headers');

@@ -1,14 +1,14 @@
 import { expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import type * as Directives from '../../deploy/haproxy/annotations/snippets/directives.js';
-import type { ParseContext } from '../../deploy/haproxy/annotations/types.js';
+import type * as Directives from '../../deploy/haproxy/features/nginx-snippets/directives.js';
+import type { ParseContext } from '../../deploy/haproxy/values/annotation.js';
 import { loadModule } from '../../scripts/generate/load-module.js';
 import { openGatewaySite } from './gateway-support.js';
 import { send } from './site.js';
 import { baseObjects, site, startApplication } from './snippet-objects.js';
 
 const seed = Number(process.env.SNIPPET_SEED ?? 1);
-const { parseSnippet } = loadModule<typeof Directives>('annotations/snippets/directives');
+const { parseSnippet } = loadModule<typeof Directives>('features/nginx-snippets/directives');
 
 class Rejection extends Error {}
 const context = {

@@ -6,11 +6,11 @@ export interface AccessMutant extends Mutant {
 }
 
 const SHIPPED = 'deploy/haproxy';
-const HEADERS = `${SHIPPED}/proxy/trusted-headers.ts`;
+const HEADERS = `${SHIPPED}/backend/trusted-headers.ts`;
 
 /** A server without an address and port gets those that the client connected to. */
 const PUBLIC_HANDOVER: Edit = {
-  file: `${SHIPPED}/proxy/private-sockets.ts`,
+  file: `${SHIPPED}/sockets/private-sockets.ts`,
   find: 'return privateServerLine(extraContext, socket, name, tls);',
   replace: 'return text`  server ${name} 0.0.0.0${tls}`;',
 };
@@ -127,7 +127,7 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
   },
   {
     what: 'access: headers: a long URL does not fit in an authentication check',
-    file: `${SHIPPED}/external-auth/request.ts`,
+    file: `${SHIPPED}/features/external-auth/request.ts`,
     find: 'return uri !== undefined &&',
     replace: 'return false &&',
     message: /"status":(414|500)/,

@@ -2,7 +2,7 @@ import type { Annotations, Optional } from '../common/kubernetes.js';
 import { featureOf, isNeutral } from './foreign.js';
 import type { Settings } from './read.js';
 import { ANNOTATIONS, NGINX_PREFIX, PREFIX } from './table.js';
-import type { Annotation } from './types.js';
+import type { Annotation } from '../values/annotation.js';
 
 /**
  * The sorted keys of the annotations that restrict access: rendergate's, ingress-nginx's and other controllers'.

@@ -5,7 +5,7 @@ import type { Instance } from '../common/instance.js';
 import { type ExtraContext, invalidSetting } from '../common/settings.js';
 import { readAnnotations } from './read.js';
 import { ANNOTATIONS, isOwn, NGINX_PREFIX, PREFIX } from './table.js';
-import type { Annotation } from './types.js';
+import type { Annotation } from '../values/annotation.js';
 
 /** These decide which requests an Ingress takes. Quarantine reads them from the object alone. */
 const MATCHING =

@@ -3,7 +3,7 @@ import { annotationPath, type Instance, rejectAccessRule, warn } from '../common
 import type { Annotations, Optional } from '../common/kubernetes.js';
 import { acknowledgementFix } from '../foreign-policies/acknowledged.js';
 import { ANNOTATIONS, COMPATIBILITY, NGINX_PREFIX, PREFIX } from './table.js';
-import type { Annotation } from './types.js';
+import type { Annotation } from '../values/annotation.js';
 
 /** The controllers whose access rules are recognized, with their annotation prefixes. */
 export const CONTROLLERS = {

@@ -5,8 +5,8 @@ import type { Annotations } from '../common/kubernetes.js';
 import { isAcknowledged } from '../foreign-policies/acknowledged.js';
 import { isForeign, reportForeign } from './foreign.js';
 import { ANNOTATIONS, isOwn, NGINX_PREFIX, PREFIX } from './table.js';
-import type { Annotation, ParseContext } from './types.js';
-import { parseNetworks } from './values/basic.js';
+import type { Annotation, ParseContext } from '../values/annotation.js';
+import { parseNetworks } from '../values/basic.js';
 
 /** The former prefix of ingress-nginx. Charts still repeat annotations under it. */
 const OLD_NGINX_PREFIX = 'ingress.kubernetes.io/';

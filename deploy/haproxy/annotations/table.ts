@@ -1,10 +1,10 @@
-import { EXTERNAL_AUTH_ANNOTATIONS } from './rows/external-auth.js';
-import { MESSAGE_ANNOTATIONS } from './rows/messages.js';
-import { PASSTHROUGH_ANNOTATIONS } from './rows/passthrough.js';
+import { EXTERNAL_AUTH_ANNOTATIONS } from '../features/external-auth/annotations.js';
+import { MESSAGE_ANNOTATIONS } from '../features/nginx-snippets/feature.js';
+import { PASSTHROUGH_ANNOTATIONS } from '../features/passthrough/feature.js';
 import { POLICY_ANNOTATIONS } from './rows/policy.js';
 import { ROUTING_ANNOTATIONS } from './rows/routing.js';
-import { TLS_ANNOTATIONS } from './rows/tls.js';
-import { UPSTREAM_ANNOTATIONS } from './rows/upstream.js';
+import { TLS_ANNOTATIONS } from '../features/client-certificates/annotations.js';
+import { UPSTREAM_ANNOTATIONS } from '../features/upstream/annotations.js';
 
 export const PREFIX = 'rendergate.dev/';
 export const NGINX_PREFIX = 'nginx.ingress.kubernetes.io/';

@@ -1,7 +1,7 @@
 import { fail } from 'rendergate';
 import { rankOf } from '../common/claims.js';
 import { isName, parseList } from '../common/fields.js';
-import { attempt } from '../routes/problems.js';
+import { attempt } from '../common/problems.js';
 import type { RouteProblem } from '../routes/types.js';
 import { readTrustedCas, type TrustedCas } from './ca.js';
 import { readVerifiedName } from './names.js';

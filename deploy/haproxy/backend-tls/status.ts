@@ -4,7 +4,7 @@ import { declareFault } from '../common/traffic.js';
 import { condition, GATEWAY_GROUP } from '../gateway/conditions.js';
 import type { Condition, Problem, StatusVariants } from '../gateway/types.js';
 import { warnAboutUnknownFields } from '../gateway/unknown-fields.js';
-import { describeProblem } from '../routes/problems.js';
+import { describeProblem } from '../common/problems.js';
 import { type Ancestor, ancestorsOf } from './ancestors.js';
 import { type CheckedPolicy, checkPolicy } from './policy.js';
 import { isServiceRef } from './targets.js';

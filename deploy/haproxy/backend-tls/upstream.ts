@@ -6,7 +6,7 @@ import { ownerOf } from '../common/claims.js';
 import { isName } from '../common/fields.js';
 import type { Instance } from '../common/instance.js';
 import type { ServiceRef } from '../routes/types.js';
-import { identityFile, UNUSABLE_IDENTITY } from './client-certificate.js';
+import { identityFile, UNUSABLE_IDENTITY } from '../gateway/client-certificate.js';
 import { targetKey } from './targets.js';
 import type { BackendTls, ClientIdentity } from './types.js';
 

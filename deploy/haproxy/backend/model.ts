@@ -2,14 +2,14 @@
 // Its values are validated. It knows no annotation and no filter.
 import type { SafeText } from 'rendergate';
 import type { IpFamily } from '../common/ip-family.js';
-import type { FixedResponse } from './fixed-responses.js';
-import type { ExternalAuth } from '../external-auth/model.js';
-import type { Mirroring } from '../mirror/model.js';
-import type { ErrorPages } from './error-pages.js';
-import type { Fallback } from './fallback.js';
-import type { ResponseRewrite } from './response-rewrites.js';
-import type { SessionToken } from './session-cookie.js';
-import type { Deadline, Retries } from './timeouts.js';
+import type { FixedResponse } from '../features/fixed-responses/model.js';
+import type { ExternalAuth } from '../features/external-auth/model.js';
+import type { Mirroring } from '../features/mirror/model.js';
+import type { ErrorPages } from '../features/error-pages/feature.js';
+import type { Fallback } from '../features/default-backend/feature.js';
+import type { ResponseRewrite } from '../features/response-rewrites/replacements.js';
+import type { SessionToken } from '../features/affinity/model.js';
+import type { Deadline, Retries } from '../features/timeouts/model.js';
 
 export interface Backend {
   name: string;

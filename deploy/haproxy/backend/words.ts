@@ -1,6 +1,6 @@
 // Words and patterns of HAProxy rules that are too involved to write in a template.
 import { fmt, type SafeText, sha256, text } from 'rendergate';
-import { readsVerifiedHeader } from '../proxy/trusted-headers.js';
+import { readsVerifiedHeader } from './trusted-headers.js';
 import type { Cors, HeaderChange, LogFormat, Policy, UrlChange } from './model.js';
 
 const DEFAULT_PORTS = { http: 80, https: 443 };

@@ -1,10 +1,10 @@
 // The values that components share, by group and cell. A claim is published with a rank, and the smallest rank wins.
 import type { SafeText } from 'rendergate';
-import type { UserlistCells } from '../annotations/basic-auth.js';
-import type { Snippet } from '../annotations/snippets/directives.js';
-import type { ClientCertificate } from '../backend-tls/client-certificate.js';
+import type { UserlistCells } from '../features/basic-auth/userlists.js';
+import type { Snippet } from '../features/nginx-snippets/directives.js';
+import type { ClientCertificate } from '../gateway/client-certificate.js';
 import type { BackendTlsCells, CaFileCells, ServiceUser } from '../backend-tls/types.js';
-import type { ForeignPolicyCells } from '../foreign-policies/types.js';
+import type { ForeignPolicyCells } from './foreign-policy.js';
 import type { PortRequest } from '../gateway/ports.js';
 import type {
   BoundSocket,
@@ -22,7 +22,7 @@ import type {
   PortState,
   Problem,
 } from '../gateway/types.js';
-import type { Owners } from '../host-ownership/owners.js';
+import type { Owners } from '../features/host-ownership/owners.js';
 import type { CanaryPlan } from '../ingress/canary.js';
 import type { ClientAuthClaim } from '../ingress/client-auth.js';
 import type { ServerSnippetClaim } from '../ingress/server-snippets.js';

@@ -3,7 +3,7 @@
 // - A request is compared in normal form: decoded, with "\" as "/", and without ";" parameters and repeated slashes.
 //   `pathKey` gives the same form, percent-encoded, to the paths of objects.
 // - A literal path respects case, and the expression of an Ingress path ignores it.
-// - A denial ignores case wherever its object's routes do (`withRouteCase` in backend/denials.ts).
+// - A denial ignores case wherever its object's routes do (`withRouteCase` in features/fixed-responses/denials.ts).
 import { literalPrefix, regexGroup } from './regex.js';
 
 /** A sample expression for the normal form of the request's present path. It has no value if the encoding is invalid. */

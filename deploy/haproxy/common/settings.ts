@@ -26,7 +26,7 @@ export interface ExtraContext extends TrafficSettings {
   migrationReport?: boolean;
   bind?: { http?: string[]; https?: string[]; options?: string[] };
   gateway?: GatewayOptions;
-  /** external-auth/settings.ts reads the rest. */
+  /** features/external-auth/settings.ts reads the rest. */
   externalAuth?: { global?: { url?: string } };
   trustedProxies?: string[];
   realIpProxies?: string[];

@@ -4,10 +4,10 @@ import { isName, listOf } from '../common/fields.js';
 import { type Instance, rejectAccessRule, warn } from '../common/instance.js';
 import type { Ingress, KubernetesObject, Optional } from '../common/kubernetes.js';
 import { matchesSelector } from '../common/label-selector.js';
-import type { Gateway, HttpRoute, ListenerSet } from '../gateway/api.js';
-import { isGranted } from '../gateway/reference-grants.js';
+import type { Gateway, HttpRoute, ListenerSet } from '../common/gateway-api.js';
+import { isGranted } from '../common/reference-grants.js';
 import { ACKNOWLEDGED, acknowledgedIn } from './acknowledged.js';
-import type { PolicyAttachment } from './types.js';
+import type { PolicyAttachment } from '../common/foreign-policy.js';
 
 export interface PolicyProblem {
   field: string;

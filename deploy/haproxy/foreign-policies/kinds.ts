@@ -1,6 +1,6 @@
 // The policies with which other controllers restrict access. rendergate.yaml has a watch for each.
 import { isMapping } from '../common/fields.js';
-import type { ForeignPolicy } from './types.js';
+import type { ForeignPolicy } from '../common/foreign-policy.js';
 
 interface PolicyKind {
   controller: string;

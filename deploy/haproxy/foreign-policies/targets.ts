@@ -4,7 +4,7 @@ import { type Instance, objectKey, type Resources, warn } from '../common/instan
 import type { Optional } from '../common/kubernetes.js';
 import { matchesSelector } from '../common/label-selector.js';
 import { POLICY_KINDS, restrictsAccess } from './kinds.js';
-import type { ForeignPolicy, TargetRef, TargetSelector } from './types.js';
+import type { ForeignPolicy, TargetRef, TargetSelector } from '../common/foreign-policy.js';
 
 /** Istio's policies are watched without Gateway API support too. */
 type PolicyInstance = Omit<Instance<ForeignPolicy>, 'resources' | 'traffic'> & { resources: Partial<Resources> };

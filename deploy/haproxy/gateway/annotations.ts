@@ -4,8 +4,8 @@ import { featureOfName, isForeign, isNeutral } from '../annotations/foreign.js';
 import { isOwn, PREFIX } from '../annotations/table.js';
 import { annotationPath, type Instance, rejectAccessRule, warn } from '../common/instance.js';
 import { isAcknowledged } from '../foreign-policies/acknowledged.js';
-import { DELEGATE_HOSTS } from '../host-ownership/delegations.js';
-import { enforcesOwnership } from '../host-ownership/settings.js';
+import { DELEGATE_HOSTS } from '../features/host-ownership/delegations.js';
+import { enforcesOwnership } from '../features/host-ownership/settings.js';
 import { unknownFields } from './unknown-fields.js';
 
 type Restriction = { field: string; message: string };

@@ -4,7 +4,7 @@ import { isPort, listOf } from '../common/fields.js';
 import { warn } from '../common/instance.js';
 import type { Optional } from '../common/kubernetes.js';
 import { type FileSource, publishCaBundle, readCaBundle } from '../tls/secret-files.js';
-import type { ObjectReference } from './api.js';
+import type { ObjectReference } from '../common/gateway-api.js';
 import { resolveReference } from './tls.js';
 import type { GatewayInstance, GatewaySpec, ListenerSpec, Problem } from './types.js';
 

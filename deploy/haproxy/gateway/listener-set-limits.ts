@@ -1,7 +1,7 @@
 // What the ListenerSets of one Gateway can use. The namespace that uses the most is the first to be refused.
 import { fail, sortBy, toJson } from 'rendergate';
 import { listOf } from '../common/fields.js';
-import type { ListenerSet } from './api.js';
+import type { ListenerSet } from '../common/gateway-api.js';
 import type { Holder } from './host-holders.js';
 import { servicePorts } from './ports.js';
 import type { GatewayInstance, GatewaySpec, ListenerSetSpec } from './types.js';

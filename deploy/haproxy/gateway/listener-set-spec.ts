@@ -1,9 +1,9 @@
 import type { Fault } from 'rendergate';
 import { rankOf } from '../common/claims.js';
 import { objectKey } from '../common/instance.js';
-import { markForeignListeners } from '../host-ownership/gateway-api.js';
+import { markForeignListeners } from './host-ownership.js';
 import { checkListenerAccess } from './access.js';
-import type { Gateway } from './api.js';
+import type { Gateway } from '../common/gateway-api.js';
 import { servedGatewayClass } from './class.js';
 import { limitCertificateNames, limitReferences } from './limits.js';
 import { checkSetSize } from './listener-set-limits.js';

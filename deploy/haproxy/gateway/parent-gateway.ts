@@ -3,7 +3,7 @@ import { isName, listOf } from '../common/fields.js';
 import { type Instance, type Resources, warn } from '../common/instance.js';
 import { matchesSelector } from '../common/label-selector.js';
 import type { Optional } from '../common/kubernetes.js';
-import type { ObjectReference } from './api.js';
+import type { ObjectReference } from '../common/gateway-api.js';
 import { GATEWAY_GROUP } from './conditions.js';
 import type { Listener, ObjectName } from './types.js';
 

@@ -1,4 +1,4 @@
-import { shareClientIdentity } from '../backend-tls/client-certificate.js';
+import { shareClientIdentity } from './client-certificate.js';
 import { winnerOf } from '../common/cells.js';
 import { isName } from '../common/fields.js';
 import { objectKey, warn } from '../common/instance.js';

@@ -1,5 +1,5 @@
 import { listOf, quote } from '../common/fields.js';
-import type { GatewayListener } from './api.js';
+import type { GatewayListener } from '../common/gateway-api.js';
 import { GATEWAY_GROUP } from './conditions.js';
 import type { ListenerSpec } from './types.js';
 

@@ -1,7 +1,7 @@
 import { sortBy, unique } from 'rendergate';
 import { winnerOf } from '../common/cells.js';
 import { type Instance, objectKey } from '../common/instance.js';
-import { modeOf } from '../streams/sockets.js';
+import { modeOf } from './stream-sockets.js';
 import type { StreamSocket } from '../streams/types.js';
 import { isHttp, isStream } from './protocols.js';
 import type { BoundSocket, HeldListener } from './types.js';

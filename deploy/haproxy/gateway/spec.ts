@@ -1,4 +1,4 @@
-import { publishClientCertificate } from '../backend-tls/client-certificate.js';
+import { publishClientCertificate } from './client-certificate.js';
 import { objectKey, warn } from '../common/instance.js';
 import { checkListenerAccess } from './access.js';
 import { claimAddresses } from './addresses.js';

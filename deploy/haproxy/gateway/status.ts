@@ -1,4 +1,4 @@
-import { clientCertificateOf } from '../backend-tls/client-certificate.js';
+import { clientCertificateOf } from './client-certificate.js';
 import type { KubernetesObject } from '../common/kubernetes.js';
 import { assignedAddresses, isAssigned } from './addresses.js';
 import { condition, GATEWAY_GROUP } from './conditions.js';

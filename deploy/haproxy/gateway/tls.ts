@@ -7,11 +7,11 @@ import { type Candidate, covers } from '../tls/certificate-choice.js';
 import { certificateFile, warnOutsideValidity } from '../tls/certificates.js';
 import { leafOf, secretProblem } from '../tls/secret.js';
 import { securityLevel } from '../tls/security-level.js';
-import type { ObjectReference } from './api.js';
+import type { ObjectReference } from '../common/gateway-api.js';
 import { GATEWAY_GROUP } from './conditions.js';
 import { certificatesOf, type TlsListener } from './crt-list.js';
 import { isValid, matchesName } from './listeners.js';
-import { isGranted } from './reference-grants.js';
+import { isGranted } from '../common/reference-grants.js';
 import type { Certificates, ListenerOwner, ListenerSpec, Problem } from './types.js';
 
 const CERTIFICATES = 'tls.certificateRefs';

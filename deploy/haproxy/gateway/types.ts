@@ -1,6 +1,6 @@
 import type { ControllerResources, Instance } from '../common/instance.js';
 import type { LabelSelector, Unchecked } from '../common/kubernetes.js';
-import type { Gateway, ListenerSet } from './api.js';
+import type { Gateway, ListenerSet } from '../common/gateway-api.js';
 
 export interface GatewayInstance extends Instance<Gateway> {
   controller: ControllerResources;

@@ -1,9 +1,9 @@
 // The third stage. Age decides who owns a host, so an old object could take one from its owner by an edit. This prevents it.
 import { quote } from '../common/fields.js';
 import { annotationPath, type Instance, objectKey, warn } from '../common/instance.js';
-import { claimantOf, claimedHosts } from './claims.js';
-import { DELEGATE_HOSTS, MAX_DELEGATIONS, readDelegations } from './delegations.js';
-import { describeOwners, isOwner, ownersOf } from './owners.js';
+import { claimantOf, claimedHosts } from '../features/host-ownership/claims.js';
+import { DELEGATE_HOSTS, MAX_DELEGATIONS, readDelegations } from '../features/host-ownership/delegations.js';
+import { describeOwners, isOwner, ownersOf } from '../features/host-ownership/owners.js';
 
 export function reportOwners(instance: Instance): void {
   const hosts = claimedHosts(instance);

@@ -1,10 +1,10 @@
 // Translates an Ingress into the backend model: one backend for each Service port, and one for each redirected host.
 import { text } from 'rendergate';
 import { withDefaultAnnotations } from '../annotations/defaults.js';
-import { accessPolicyOf } from '../annotations/access-policy.js';
+import { accessPolicyOf } from '../policy/from-features.js';
 import { readAnnotations, type Settings } from '../annotations/read.js';
-import { errorPagesBackend } from '../backend/error-pages.js';
-import type { FallbackMarker } from '../backend/fallback.js';
+import { errorPagesBackend } from '../features/error-pages/feature.js';
+import type { FallbackMarker } from '../features/default-backend/feature.js';
 import type { Backend, ClientCertificateRule, LogFormat, Redirect, Upstream } from '../backend/model.js';
 import { serverBudget, SERVERS_LENGTH } from '../backend/server-budget.js';
 import { canariesOf, hasCanary, type ServedCanary } from './canary.js';
@@ -16,7 +16,7 @@ import { hostRedirects } from './host-aliases.js';
 import { httpsRedirects } from './https-redirects.js';
 import { withMessageRules } from './messages.js';
 import { policyOf } from './policy.js';
-import { usesCaptures } from './rewrites.js';
+import { usesCaptures } from '../features/rewrites/policy.js';
 import { type RoutePattern, routesTo } from './route-patterns.js';
 import { fitRules } from './rule-budget.js';
 import type { IngressInstance, IngressPlan } from './types.js';

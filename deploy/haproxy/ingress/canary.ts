@@ -7,7 +7,7 @@ import { NGINX_PREFIX, PREFIX } from '../annotations/table.js';
 import { type Server, type Upstream, WEIGHT_SCALE } from '../backend/model.js';
 import { stableSubset } from '../backend/server-budget.js';
 import { MAX_SERVERS, serversOf, withStableIds } from '../backend/servers.js';
-import { serviceTitle } from '../backend/traffic.js';
+import { serviceTitle } from '../policy/traffic.js';
 import { winnerOf } from '../common/cells.js';
 import { isOtherNamespace, ownerOf } from '../common/claims.js';
 import { objectKey, warn } from '../common/instance.js';

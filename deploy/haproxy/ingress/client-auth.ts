@@ -7,7 +7,7 @@ import { isOtherNamespace, ownerOf } from '../common/claims.js';
 import { listOf } from '../common/fields.js';
 import { wildcardOf } from '../common/hostnames.js';
 import { rejectAccessRule, warn } from '../common/instance.js';
-import { isGranted } from '../gateway/reference-grants.js';
+import { isGranted } from '../common/reference-grants.js';
 import { aliasRank } from '../tls/certificate-choice.js';
 import { denyDamagedFile, publishCaFile, publishCrlFile } from '../tls/secret-files.js';
 import { ingressPlanOf } from './claims.js';

@@ -6,16 +6,16 @@ import {
   type MessageRules,
   messageRulesOf,
   rulesLength,
-} from '../annotations/message-rules.js';
+} from '../policy/message-rules.js';
 import { annotationField, type Settings } from '../annotations/read.js';
-import type { Snippet } from '../annotations/snippets/directives.js';
-import { byteLength } from '../annotations/values/headers.js';
-import { denialsAfterRewrite, isDenial, withRouteCase } from '../backend/denials.js';
-import { type FixedResponse, isRefusal } from '../backend/fixed-responses.js';
+import type { Snippet } from '../features/nginx-snippets/directives.js';
+import { byteLength } from '../values/headers.js';
+import { denialsAfterRewrite, isDenial, withRouteCase } from '../features/fixed-responses/denials.js';
+import { type FixedResponse, isRefusal } from '../features/fixed-responses/model.js';
 import type { Backend, HeaderChange, Policy, Target } from '../backend/model.js';
 import { ownerOf } from '../common/claims.js';
 import { rejectAccessRule, warn } from '../common/instance.js';
-import { filterSpace } from '../proxy/buffers.js';
+import { filterSpace } from '../common/buffers.js';
 import { routeMatch, shadowing } from './locations.js';
 import { warnAboutOpenPaths } from './open-paths.js';
 import { prefixesOf, usesRegex } from './route-patterns.js';

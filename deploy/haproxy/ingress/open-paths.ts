@@ -1,7 +1,7 @@
 // A path is denied in the backends of an Ingress, so another Ingress on the host can still serve it. Its author is told.
 import type { Settings } from '../annotations/read.js';
-import type { PathReply } from '../annotations/values/fixed-responses.js';
-import { isRefusal } from '../backend/fixed-responses.js';
+import type { PathReply } from '../features/fixed-responses/values.js';
+import { isRefusal } from '../features/fixed-responses/model.js';
 import { winnerOf } from '../common/cells.js';
 import { isOtherNamespace, ownerOf } from '../common/claims.js';
 import { warn } from '../common/instance.js';

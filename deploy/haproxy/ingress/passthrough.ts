@@ -3,14 +3,14 @@
 import { text } from 'rendergate';
 import { accessSettings } from '../annotations/access.js';
 import { withDefaultAnnotations } from '../annotations/defaults.js';
-import { externalAuthOf } from '../annotations/external-auth.js';
+import { externalAuthOf } from '../features/external-auth/policy.js';
 import { annotationField, readAnnotations, type Settings } from '../annotations/read.js';
-import { declarePassthroughHost, type PassthroughBackend } from '../backend/passthrough.js';
+import { declarePassthroughHost, type PassthroughBackend } from '../policy/connection-backends.js';
 import { serverBudget } from '../backend/server-budget.js';
 import { winnerOf } from '../common/cells.js';
 import { isOtherNamespace, ownerOf, type Rank } from '../common/claims.js';
 import { objectKey, rejectAccessRule, warn } from '../common/instance.js';
-import { restrictionsOf } from '../quarantine/restrictions.js';
+import { restrictionsOf } from '../policy/restrictions.js';
 import { hostCell, ingressPlanOf } from './claims.js';
 import type { BackendRef, IngressInstance, IngressPlan, PathRule } from './types.js';
 import { ingressUpstream } from './upstream.js';

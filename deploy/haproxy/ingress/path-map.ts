@@ -3,7 +3,7 @@ import { winnerOf } from '../common/cells.js';
 import { isOtherNamespace, lossReason, ownerOf } from '../common/claims.js';
 import { wildcardOf } from '../common/hostnames.js';
 import { type Instance, type PlanReader, warn } from '../common/instance.js';
-import { enforcesOwnership } from '../host-ownership/settings.js';
+import { enforcesOwnership } from '../features/host-ownership/settings.js';
 import { backendNameAt, routeKey } from './claims.js';
 import { aliasLostTo, hostRedirects } from './host-aliases.js';
 import { defaultHosts, regexOwner, usesRegex } from './route-patterns.js';

@@ -1,13 +1,13 @@
 import { accessSettings } from '../annotations/access.js';
-import { publishExternalAuth } from '../annotations/external-auth.js';
+import { publishExternalAuth } from '../features/external-auth/policy.js';
 import { withDefaultAnnotations } from '../annotations/defaults.js';
-import { checkUsers, claimUserlist } from '../annotations/basic-auth.js';
+import { checkUsers, claimUserlist } from '../features/basic-auth/userlists.js';
 import { annotationField, readAnnotations } from '../annotations/read.js';
 import { warnAboutUnusedRouting } from '../annotations/rows/routing.js';
 import { rankOf } from '../common/claims.js';
 import { objectKey } from '../common/instance.js';
 import { checkIngressPolicies } from '../foreign-policies/check.js';
-import { hasWholeHost, mayServe, permittedRules } from '../host-ownership/ingress.js';
+import { hasWholeHost, mayServe, permittedRules } from './host-ownership.js';
 import { publishCanary } from './canary.js';
 import { hostCell, routeKey } from './claims.js';
 import { usesNginx } from './class.js';

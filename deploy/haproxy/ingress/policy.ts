@@ -1,15 +1,15 @@
-// Translates the annotations of an Ingress into the policy of a backend, except for those of annotations/access-policy.ts.
+// Translates the annotations of an Ingress into the policy of a backend, except for those of policy/from-features.ts.
 import { fail, text } from 'rendergate';
 import { annotationField, type Settings } from '../annotations/read.js';
-import type { ParseContext } from '../annotations/types.js';
+import type { ParseContext } from '../values/annotation.js';
 import {
   DEFAULT_HEADERS,
   DEFAULT_MAX_AGE,
   DEFAULT_METHODS,
   ORIGINS,
   parseOrigins,
-} from '../annotations/values/cors.js';
-import { formatVariables } from '../annotations/values/variables.js';
+} from '../features/cors/values.js';
+import { formatVariables } from '../values/variables.js';
 import type { Canary, Cors, Https, LogFormat, Policy, Redirect } from '../backend/model.js';
 import { warn } from '../common/instance.js';
 import { MATCH_LIMIT, regexGroup } from '../common/regex.js';
@@ -17,10 +17,10 @@ import type { BackendDraft } from './backends.js';
 import type { ServedCanary } from './canary.js';
 import { fallbackOf } from './default-backend.js';
 import { errorPagesOf } from './error-pages.js';
-import { responseRewritesOf } from './response-rewrites.js';
-import { rewritesOf } from './rewrites.js';
+import { responseRewritesOf } from '../features/response-rewrites/feature.js';
+import { rewritesOf } from '../features/rewrites/policy.js';
 import { withoutHosts } from './route-patterns.js';
-import { sessionCookieOf } from './session-cookie.js';
+import { sessionCookieOf } from '../features/affinity/feature.js';
 import type { IngressInstance } from './types.js';
 
 const DEFAULT_READ_SECONDS = 60;

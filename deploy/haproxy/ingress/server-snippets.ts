@@ -2,7 +2,7 @@
 // namespace, so that it cannot change another tenant's responses.
 import { identifier, sha256, toJson } from 'rendergate';
 import type { Settings } from '../annotations/read.js';
-import { emptyBlock, type Snippet } from '../annotations/snippets/directives.js';
+import { emptyBlock, type Snippet } from '../features/nginx-snippets/directives.js';
 import { NGINX_PREFIX } from '../annotations/table.js';
 import { winnerOf } from '../common/cells.js';
 import { ownerOf, type Rank } from '../common/claims.js';

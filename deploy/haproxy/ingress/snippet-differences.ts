@@ -1,8 +1,8 @@
 // For `migrate`: where the snippets of an Ingress give other responses than in ingress-nginx.
 import type { Settings } from '../annotations/read.js';
-import type { Snippet } from '../annotations/snippets/directives.js';
+import type { Snippet } from '../features/nginx-snippets/directives.js';
 import { NGINX_PREFIX } from '../annotations/table.js';
-import { denialsAfterRewrite, isDenial } from '../backend/denials.js';
+import { denialsAfterRewrite, isDenial } from '../features/fixed-responses/denials.js';
 import type { Policy } from '../backend/model.js';
 import { warn } from '../common/instance.js';
 import { type PathMatch, pathTitle } from '../common/path-match.js';

@@ -3,7 +3,7 @@ import { isName, listOf } from '../common/fields.js';
 import { parseHost, wildcardOf } from '../common/hostnames.js';
 import { warn } from '../common/instance.js';
 import { INGRESS_ENTRY_POINT } from '../common/traffic.js';
-import { permittedTlsHosts } from '../host-ownership/ingress.js';
+import { permittedTlsHosts } from './host-ownership.js';
 import { aliasRank, type Candidate, chooseCertificates, covers } from '../tls/certificate-choice.js';
 import { certificateFile, warnOutsideValidity } from '../tls/certificates.js';
 import { isPlaceholder, leafOf } from '../tls/secret.js';

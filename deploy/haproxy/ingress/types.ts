@@ -1,4 +1,4 @@
-import type { UsersSource } from '../annotations/basic-auth.js';
+import type { UsersSource } from '../features/basic-auth/userlists.js';
 import type { Rank } from '../common/claims.js';
 import type { Instance } from '../common/instance.js';
 import type { Ingress } from '../common/kubernetes.js';

@@ -1,6 +1,6 @@
 // A line must stay below MAX_LINE whatever the client sends, because a line that is cut off is no JSON.
 import { type SafeText, text } from 'rendergate';
-import { directiveLines } from '../proxy/directives.js';
+import { directiveLines } from '../settings/directives.js';
 
 /** Longer writes to a pipe can mix with those of other workers. */
 const MAX_LINE = 4096;

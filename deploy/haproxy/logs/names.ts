@@ -6,7 +6,7 @@ import type { Instance } from '../common/instance.js';
 import { ingressPlanOf } from '../ingress/claims.js';
 import { hostRedirects } from '../ingress/host-aliases.js';
 import { unroutedBackend } from '../ingress/server-snippets.js';
-import { routeKindOf, routePlanOf } from '../routes/kinds.js';
+import { routeKindOf, routePlanOf } from '../common/route-kinds.js';
 import { streamPlanOf } from '../streams/plan.js';
 
 interface Named {

@@ -1,7 +1,7 @@
 import type { SafeText } from 'rendergate';
-import type { ErrorPages } from '../backend/error-pages.js';
-import type { Fallback } from '../backend/fallback.js';
-import type { FixedResponse } from '../backend/fixed-responses.js';
+import type { ErrorPages } from '../features/error-pages/feature.js';
+import type { Fallback } from '../features/default-backend/feature.js';
+import type { FixedResponse } from '../features/fixed-responses/model.js';
 import type {
   BasicAuth,
   BodyLimit,
@@ -20,12 +20,12 @@ import type {
   Upstream,
   Userlist,
 } from '../backend/model.js';
-import type { ResponseRewrite } from '../backend/response-rewrites.js';
-import type { SessionToken } from '../backend/session-cookie.js';
-import type { Deadline, Retries } from '../backend/timeouts.js';
+import type { ResponseRewrite } from '../features/response-rewrites/replacements.js';
+import type { SessionToken } from '../features/affinity/model.js';
+import type { Deadline, Retries } from '../features/timeouts/model.js';
 import type { KubernetesObject } from '../common/kubernetes.js';
-import type { ExternalAuth } from '../external-auth/model.js';
-import type { Mirroring } from '../mirror/model.js';
+import type { ExternalAuth } from '../features/external-auth/model.js';
+import type { Mirroring } from '../features/mirror/model.js';
 
 /** The arguments of each snippet. `npm run typecheck` checks the templates against them. */
 export interface Snippets {

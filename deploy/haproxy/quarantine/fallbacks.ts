@@ -5,9 +5,9 @@ import { listOf } from '../common/fields.js';
 import { parseHost } from '../common/hostnames.js';
 import type { Ingress, IngressPath, IngressRule, KubernetesObject, Optional, Secret } from '../common/kubernetes.js';
 import { MAX_KEY_LENGTH, parsePath } from '../common/url-paths.js';
-import type { Gateway, HttpRoute, ListenerSet } from '../gateway/api.js';
-import { DELEGATE_HOSTS } from '../host-ownership/delegations.js';
-import { isAsRestricted, type Restrictable, restrictionsOf, underStoredPolicies } from './restrictions.js';
+import type { Gateway, HttpRoute, ListenerSet } from '../common/gateway-api.js';
+import { DELEGATE_HOSTS } from '../features/host-ownership/delegations.js';
+import { isAsRestricted, type Restrictable, restrictionsOf, underStoredPolicies } from '../policy/restrictions.js';
 
 interface Revisions<T> {
   stored: T;

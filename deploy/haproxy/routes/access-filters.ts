@@ -1,6 +1,6 @@
 import { isList, listOf } from '../common/fields.js';
 import type { Optional } from '../common/kubernetes.js';
-import type { HttpRule } from '../gateway/api.js';
+import type { HttpRule } from '../common/gateway-api.js';
 
 /** The filters that are known to refuse no request. */
 const OPEN_FILTERS: readonly unknown[] = [

@@ -1,18 +1,18 @@
 // The annotations that apply to a route: access rules, limits and external authentication.
 // They have the parsers of an Ingress's annotations.
 import { accessAnnotationKeys } from '../annotations/access.js';
-import { checkUsers, type UsersSource } from '../annotations/basic-auth.js';
-import { externalAuthOf, publishExternalAuth } from '../annotations/external-auth.js';
-import { formatterOf, messageRulesOf, rulesLength } from '../annotations/message-rules.js';
+import { checkUsers, type UsersSource } from '../features/basic-auth/userlists.js';
+import { externalAuthOf, publishExternalAuth } from '../features/external-auth/policy.js';
+import { formatterOf, messageRulesOf, rulesLength } from '../policy/message-rules.js';
 import { readAnnotations, type Settings } from '../annotations/read.js';
-import { EXTERNAL_AUTH_ANNOTATIONS } from '../annotations/rows/external-auth.js';
+import { EXTERNAL_AUTH_ANNOTATIONS } from '../features/external-auth/annotations.js';
 import { ANNOTATIONS, PREFIX } from '../annotations/table.js';
 import { type Instance, rejectAccessRule } from '../common/instance.js';
-import type { ExternalAuth } from '../external-auth/model.js';
+import type { ExternalAuth } from '../features/external-auth/model.js';
 import { checkRoutePolicies } from '../foreign-policies/check.js';
 import { checkAnnotations } from '../gateway/annotations.js';
-import { routeKindOf } from './kinds.js';
-import { attempt } from './problems.js';
+import { routeKindOf } from '../common/route-kinds.js';
+import { attempt } from '../common/problems.js';
 import type { RouteProblem } from './types.js';
 
 const ROUTE_SETTINGS: (keyof typeof ANNOTATIONS)[] = [

@@ -4,12 +4,12 @@ import { findTcpPort } from '../backend/servers.js';
 import { protocolFor } from '../backend/upstream.js';
 import { isName, isPort, quote } from '../common/fields.js';
 import type { Subject } from '../common/instance.js';
-import type { HttpBackendRef } from '../gateway/api.js';
+import type { HttpBackendRef } from '../common/gateway-api.js';
 import { GATEWAY_GROUP } from '../gateway/conditions.js';
-import { isGranted } from '../gateway/reference-grants.js';
-import { sessionSuffix } from './filters/session.js';
-import type { Filters } from './filters/types.js';
-import { routeKindOf } from './kinds.js';
+import { isGranted } from '../common/reference-grants.js';
+import { sessionSuffix } from '../features/affinity/filter.js';
+import type { Filters } from '../features/filter.js';
+import { routeKindOf } from '../common/route-kinds.js';
 import type { RouteBackend, RouteInstance, RouteProblem, ServiceRef } from './types.js';
 
 const MAX_WEIGHT = 1000000;

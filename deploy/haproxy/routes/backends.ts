@@ -1,9 +1,9 @@
 // Translates a route into the backend model: one backend for each combination of Service port and filters.
-import { accessPolicyOf } from '../annotations/access-policy.js';
-import { formatterOf, messageRulesOf } from '../annotations/message-rules.js';
+import { accessPolicyOf } from '../policy/from-features.js';
+import { formatterOf, messageRulesOf } from '../policy/message-rules.js';
 import { backendCopies } from '../backend-tls/identities.js';
 import { routeUpstream } from '../backend-tls/upstream.js';
-import { withRouteCase } from '../backend/denials.js';
+import { withRouteCase } from '../features/fixed-responses/denials.js';
 import type { Backend, Cors, NameList, Policy, Rewrite } from '../backend/model.js';
 import { serverBudget } from '../backend/server-budget.js';
 import { serversOf } from '../backend/servers.js';
@@ -11,10 +11,10 @@ import { protocolOf } from '../backend/upstream.js';
 import type { Instance } from '../common/instance.js';
 import { routeSettings } from './access.js';
 import { withFilterBackends } from './filter-backends.js';
-import { forwardingPolicy } from './filters/forwarding.js';
-import type { CorsFilter, Filters } from './filters/types.js';
+import { forwardingPolicy } from './forwarding.js';
+import type { CorsFilter, Filters } from '../features/filter.js';
 import { isGrpcRoute, routeProtocol } from './grpc.js';
-import { routePlanOf } from './kinds.js';
+import { routePlanOf } from '../common/route-kinds.js';
 
 export function routeBackends(instance: Instance): Backend[] {
   const plan = routePlanOf(instance);

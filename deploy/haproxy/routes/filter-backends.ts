@@ -6,11 +6,11 @@ import type { Backend, Policy, Target } from '../backend/model.js';
 import type { serverBudget } from '../backend/server-budget.js';
 import { serversOf } from '../backend/servers.js';
 import { protocolOf } from '../backend/upstream.js';
-import { DEFAULT_TIMEOUT_SECONDS } from '../external-auth/values.js';
-import { MIRROR_SUFFIX, MIRROR_TIMEOUT_SECONDS } from '../mirror/model.js';
+import { DEFAULT_TIMEOUT_SECONDS } from '../features/external-auth/values.js';
+import { MIRROR_SUFFIX, MIRROR_TIMEOUT_SECONDS } from '../features/mirror/model.js';
 import { resolveBackendRef, routeBackend } from './backend-refs.js';
-import { authCheckOf } from './filters/external-auth.js';
-import type { Filters } from './filters/types.js';
+import { authCheckOf } from '../features/external-auth/filter.js';
+import type { Filters } from '../features/filter.js';
 import { routeProtocol } from './grpc.js';
 import type { RouteBackend, RouteInstance, ServiceRef } from './types.js';
 

@@ -3,7 +3,7 @@ import { fail, sortBy } from 'rendergate';
 import { parseMapping, quote } from '../common/fields.js';
 import type { Optional } from '../common/kubernetes.js';
 import { MAX_KEY_LENGTH } from '../common/url-paths.js';
-import type { GrpcMatch } from '../gateway/api.js';
+import type { GrpcMatch } from '../common/gateway-api.js';
 import { readMatch } from './match-fields.js';
 import { GRPC_CONDITION, GRPC_TYPE } from './match-list.js';
 import type { RegexBudget } from './regex/budget.js';

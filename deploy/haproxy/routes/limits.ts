@@ -2,8 +2,8 @@
 // So the limits that deny a route are far below what can be served, and they assume that every reference resolves.
 import { fail, toJson } from 'rendergate';
 import { filterBackendsLength } from './filter-backends.js';
-import { forwardingLength } from './filters/forwarding.js';
-import type { Filters } from './filters/types.js';
+import { forwardingLength } from './forwarding.js';
+import type { Filters } from '../features/filter.js';
 import { checkMapEntries, claimedMarkers, mapEntryLengths, MAX_LINE_LENGTH } from './map.js';
 import type { RoutePlan, RouteSite } from './types.js';
 

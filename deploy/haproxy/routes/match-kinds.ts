@@ -1,10 +1,10 @@
 // Reads a match in the syntax of its route's kind.
 import type { Optional } from '../common/kubernetes.js';
-import type { GrpcMatch, HttpMatch } from '../gateway/api.js';
+import type { GrpcMatch, HttpMatch } from '../common/gateway-api.js';
 import { isGrpcRoute } from './grpc.js';
 import { readGrpcMatch } from './grpc-matches.js';
 import { readMatch } from './match-fields.js';
-import { attempt } from './problems.js';
+import { attempt } from '../common/problems.js';
 import type { RegexBudget } from './regex/budget.js';
 import type { RouteInstance, RouteMatch, RouteProblem } from './types.js';
 

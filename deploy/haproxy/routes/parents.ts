@@ -11,9 +11,9 @@ import {
   warnIfSetMissing,
 } from '../gateway/parent-gateway.js';
 import type { ListenerSetPlan, ObjectName } from '../gateway/types.js';
-import { routeHostProblems } from '../host-ownership/gateway-api.js';
-import { routeKindOf } from './kinds.js';
-import { describeProblem, reportProblem } from './problems.js';
+import { routeHostProblems } from '../gateway/host-ownership.js';
+import { routeKindOf } from '../common/route-kinds.js';
+import { describeProblem, reportProblem } from '../common/problems.js';
 import type { Attachment, RouteInstance, RouteParent } from './types.js';
 
 /** The parentRefs that name a Gateway of this controller, or a ListenerSet of one. */

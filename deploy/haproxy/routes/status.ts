@@ -2,8 +2,8 @@ import { unique } from 'rendergate';
 import type { KubernetesObject } from '../common/kubernetes.js';
 import { condition } from '../gateway/conditions.js';
 import type { Condition, StatusVariants } from '../gateway/types.js';
-import { routeKindOf } from './kinds.js';
-import { describeProblem } from './problems.js';
+import { routeKindOf } from '../common/route-kinds.js';
+import { describeProblem } from '../common/problems.js';
 import type { Attachment, RouteFindings, RouteInstance, RouteProblem } from './types.js';
 
 const LISTED_PROBLEMS = 3;

@@ -5,7 +5,7 @@ import { declareFault, gatewayEntryPoint } from '../common/traffic.js';
 import { isChallengePath } from '../ingress/acme.js';
 import { INVALID_AUTH_SECRET } from './access.js';
 import { candidatesOf, pathPrecedenceOf, routeOrder } from './matches.js';
-import { describeProblem } from './problems.js';
+import { describeProblem } from '../common/problems.js';
 import type {
   NameValue,
   RouteFindings,

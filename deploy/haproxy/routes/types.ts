@@ -1,11 +1,11 @@
 import type { Denial } from 'rendergate';
-import type { UsersSource } from '../annotations/basic-auth.js';
+import type { UsersSource } from '../features/basic-auth/userlists.js';
 import type { BackendTls, ClientIdentity } from '../backend-tls/types.js';
 import type { Rank } from '../common/claims.js';
 import type { Instance } from '../common/instance.js';
-import type { HttpRoute, ParentReference } from '../gateway/api.js';
+import type { HttpRoute, ParentReference } from '../common/gateway-api.js';
 import type { ListenerSetPlan } from '../gateway/types.js';
-import type { Filters } from './filters/types.js';
+import type { Filters } from '../features/filter.js';
 import type { Expression } from './regex/expression.js';
 
 export type RouteInstance = Instance<HttpRoute>;

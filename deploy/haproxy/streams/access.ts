@@ -5,7 +5,7 @@ import type { SourceRanges } from '../backend/model.js';
 import { annotationPath, type Instance, rejectAccessRule } from '../common/instance.js';
 import { checkRoutePolicies } from '../foreign-policies/check.js';
 import { checkAnnotations } from '../gateway/annotations.js';
-import { routeKindOf } from '../routes/kinds.js';
+import { routeKindOf } from '../common/route-kinds.js';
 import type { RouteProblem } from '../routes/types.js';
 import { MAX_SOURCE_RANGES } from './limits.js';
 

@@ -1,5 +1,5 @@
 import { routeUpstream } from '../backend-tls/upstream.js';
-import type { PassthroughBackend } from '../backend/passthrough.js';
+import type { PassthroughBackend } from '../policy/connection-backends.js';
 import { serverBudget } from '../backend/server-budget.js';
 import { serversOf } from '../backend/servers.js';
 import type { Instance } from '../common/instance.js';

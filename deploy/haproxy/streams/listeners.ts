@@ -1,13 +1,13 @@
 // Decides on which listeners a route is served, and for which of its hostnames.
 import { fail, sortBy, unique } from 'rendergate';
-import { attachPolicies } from '../backend-tls/routes.js';
+import { attachPolicies } from '../routes/backend-tls.js';
 import { parseList } from '../common/fields.js';
 import { intersectHostnames, parseHost } from '../common/hostnames.js';
 import { warn } from '../common/instance.js';
 import type { Listener } from '../gateway/types.js';
-import { routeKindOf } from '../routes/kinds.js';
+import { routeKindOf } from '../common/route-kinds.js';
 import { attach } from '../routes/parents.js';
-import { attempt } from '../routes/problems.js';
+import { attempt } from '../common/problems.js';
 import type { Attachment, RouteInstance, RouteParent, RouteProblem } from '../routes/types.js';
 import { MAX_HOSTNAMES, MAX_WILDCARD_LABELS } from './limits.js';
 import { splitName } from './splits.js';

@@ -1,7 +1,7 @@
 import { unique } from 'rendergate';
 import type { Instance } from '../common/instance.js';
-import { routeId, routeRank } from '../routes/kinds.js';
-import { attempt, reportProblem, withAnswer } from '../routes/problems.js';
+import { routeId, routeRank } from '../common/route-kinds.js';
+import { attempt, reportProblem, withAnswer } from '../common/problems.js';
 import { declareRouteFaults } from '../routes/traffic.js';
 import type { Attachment, RouteFindings, RouteInstance, RouteParent, RouteProblem } from '../routes/types.js';
 import { checkStreamAccess } from './access.js';

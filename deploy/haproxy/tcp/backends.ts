@@ -3,7 +3,7 @@ import type { Upstream } from '../backend/model.js';
 import { serverBudget } from '../backend/server-budget.js';
 import { serversOf } from '../backend/servers.js';
 import { type Instance, objectKey } from '../common/instance.js';
-import { tcpServices } from './services.js';
+import { tcpServices } from '../sockets/tcp-services.js';
 
 /** The backends of the TCP ports that lead to this Service. */
 export function tcpBackends(instance: Instance): { name: string; upstream: Upstream }[] {

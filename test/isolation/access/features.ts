@@ -8,12 +8,12 @@ import { aliasOf, type Bit, FORGED_ADDRESS, has, LISTENERS, other, REDIRECT_HOST
 import { hostOf, namespaceOf, type Route, type State } from './state.js';
 
 export const ROWS = new Map(ALL_ROWS.map((row) => [row.name, row]));
-export const FILTER_TYPES = Object.keys(loadModule<{ FILTERS: object }>('routes/filters/read').FILTERS);
+export const FILTER_TYPES = Object.keys(loadModule<{ FILTERS: object }>('policy/filters').FILTERS);
 export const PROTOCOLS = Object.keys(
   loadModule<{ KINDS_BY_PROTOCOL: object }>('gateway/route-kinds').KINDS_BY_PROTOCOL,
 );
 export const KINDS = Object.values(
-  loadModule<{ ROUTE_KINDS: Record<string, { kind: string }> }>('routes/kinds').ROUTE_KINDS,
+  loadModule<{ ROUTE_KINDS: Record<string, { kind: string }> }>('common/route-kinds').ROUTE_KINDS,
 ).map(({ kind }) => kind);
 export const FEATURES = [...ROWS.keys(), ...FILTER_TYPES, ...PROTOCOLS, ...KINDS];
 

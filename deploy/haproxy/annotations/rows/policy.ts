@@ -1,5 +1,5 @@
-import type { Annotation } from '../types.js';
-import { parseBoolean, parseChoice, parseNetworks, parseSize, parseText } from '../values/basic.js';
+import type { Annotation } from '../../values/annotation.js';
+import { parseBoolean, parseChoice, parseNetworks, parseSize, parseText } from '../../values/basic.js';
 import {
   DEFAULT_HEADERS,
   DEFAULT_MAX_AGE,
@@ -8,8 +8,8 @@ import {
   parseMaxAge,
   parseNames,
   parseOrigins,
-} from '../values/cors.js';
-import { parseCountLimit, parseMultiplier, parseNginxCount, parseNginxSize, parseSizeLimit } from '../values/limits.js';
+} from '../../features/cors/values.js';
+import { parseCountLimit, parseMultiplier, parseNginxCount, parseNginxSize, parseSizeLimit } from '../../values/limits.js';
 
 const NETWORKS = 'IP addresses or CIDR ranges, separated by commas or spaces';
 const COUNT = 'a whole number from 1 to 999999999';

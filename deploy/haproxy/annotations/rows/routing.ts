@@ -1,17 +1,17 @@
 import { type Instance, warn } from '../../common/instance.js';
 import { REGEX_SYNTAX, regexProblem } from '../../common/regex.js';
-import { checkDelegations } from '../../host-ownership/delegations.js';
-import type { Annotation, ParseContext } from '../types.js';
-import { integerOf, parseBoolean, parseCount } from '../values/basic.js';
-import { parsePathRewrite } from '../values/path-rewrite.js';
+import { checkDelegations } from '../../features/host-ownership/delegations.js';
+import type { Annotation, ParseContext } from '../../values/annotation.js';
+import { integerOf, parseBoolean, parseCount } from '../../values/basic.js';
+import { parsePathRewrite } from '../../features/rewrites/path-rewrite.js';
 import {
   parseAliases,
   parseAppRoot,
   parseRedirectCode,
   parseRedirectUrl,
   VARIABLE_EXAMPLES,
-} from '../values/redirects.js';
-import { parsePathTemplate, parseRewriteTarget, parseTemplate } from '../values/rewrite-target.js';
+} from '../../values/urls.js';
+import { parsePathTemplate, parseRewriteTarget, parseTemplate } from '../../features/rewrites/rewrite-target.js';
 
 /** Matching, redirects, rewrites and canaries. */
 export const ROUTING_ANNOTATIONS = {

@@ -1,0 +1,12 @@
+import { COMPATIBILITY } from './table.js';
+import type { Instance } from '../common/instance.js';
+
+/** Whether a served IngressClass opts in to ingress-nginx compatibility. That also changes settings of the whole proxy. */
+export function hasCompatibleClass({ resources, extraContext }: Pick<Instance, 'resources' | 'extraContext'>): boolean {
+  return resources.ingressclasses
+    .list()
+    .some(
+      ({ metadata, spec }) =>
+        spec?.controller === extraContext.controller && metadata.annotations?.[COMPATIBILITY] === 'ingress-nginx',
+    );
+}

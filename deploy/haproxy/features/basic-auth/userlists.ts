@@ -1,0 +1,134 @@
+// Basic authentication of an Ingress or a route. HAProxy computes a hash for every user of every userlist when it loads.
+// So the objects that name one Secret share a userlist, which the oldest writes, and a namespace has a budget.
+import { identifier, sha256, sortBy } from 'rendergate';
+import { costlyTotal, MAX_COSTLY_TOTAL, readUsers, usersMap } from './htpasswd.js';
+import type { BasicAuth, Userlist } from '../../backend/model.js';
+import type { Rank } from '../../common/claims.js';
+import { type Instance, rejectAccessRule, warn } from '../../common/instance.js';
+import { requireScript } from '../../common/lua.js';
+import { annotationField, type Settings } from '../../annotations/read.js';
+
+/** A Secret in the object's namespace that has usable users. */
+export type UsersSource = { secret: string; format: string };
+
+export interface UserlistCells {
+  /** The claims to write a userlist, by its name. */
+  userlist: Rank;
+  /** The userlists of a namespace that have costly hashes, by name. */
+  [costlyUserlists: `costly userlists of ${string}`]: { name: string; cost: number; rank: Rank };
+  /** The content of a directory of secret files, by file name. */
+  'secret-file': string;
+}
+
+interface UsersProblem {
+  reason: string;
+  fix: string;
+  isMissing?: true;
+}
+
+/** Each front end has its own group of cells, and a directory for its files. */
+function frontEndOf({ renderSubject }: Instance): { group: 'routing' | 'routes'; directory: string } {
+  return renderSubject.alias === 'ingresses'
+    ? { group: 'routing', directory: 'secrets/' }
+    : { group: 'routes', directory: 'route-secrets/' };
+}
+
+function isRequested({ blocked, authType, authSecret }: Settings): boolean {
+  return !blocked && Boolean(authType ?? authSecret);
+}
+
+function sourceOf({ renderSubject: { namespace } }: Instance, settings: Settings): UsersSource {
+  const { authSecret = '', authSecretType: format = 'auth-file' } = settings;
+  return {
+    secret: authSecret.startsWith(`${namespace}/`) ? authSecret.slice(namespace.length + 1) : authSecret,
+    format,
+  };
+}
+
+function readUserlist(instance: Instance, { secret, format }: UsersSource): Userlist | UsersProblem {
+  const { resources, extraContext } = instance;
+  const { namespace } = instance.renderSubject;
+  if (!secret) return { reason: 'needs the annotation auth-secret', fix: 'add auth-secret, or remove auth-type' };
+  if (secret.includes('/'))
+    return { reason: 'names a Secret in another namespace', fix: `copy the Secret to ${namespace}` };
+  const found = resources.secrets.find(namespace, secret) ?? resources.referencedSecrets.find(namespace, secret);
+  if (!found) return { reason: `Secret ${secret} of auth-secret is missing`, fix: 'create it', isMissing: true };
+  const hasLua = extraContext.lua === true;
+  const users = readUsers(found.data ?? {}, format, hasLua);
+  if (!Array.isArray(users)) return { reason: `Secret ${secret} ${users.problem}`, fix: users.fix };
+  const { group, directory } = frontEndOf(instance);
+  const id = identifier(namespace, secret);
+  // A changed map must get a new name. Updated at run time, it would cache the verdicts of the old userlist as its own.
+  const file = `${directory}${id.slice(0, 200)}.${sha256(id + usersMap(users)).slice(0, 8)}.users.map`;
+  return { name: `${id}:${format}:${group}`, namespace, users, file: hasLua ? file : undefined };
+}
+
+/** For the planning components. Reports a Secret that cannot be used, and returns it as `problem`. */
+export function checkUsers(
+  instance: Instance,
+  settings: Settings,
+): { users?: UsersSource; problem?: { field: string; message: string } } {
+  if (!isRequested(settings)) return {};
+  const users = sourceOf(instance, settings);
+  const result = readUserlist(instance, users);
+  if (!('reason' in result)) return { users };
+  const { reason, fix, isMissing } = result;
+  const field = annotationField(instance, settings.authSecret ? 'authSecret' : 'authType');
+  const expected = 'a Secret in the same namespace with bcrypt, apr1, SHA-crypt or MD5-crypt hashes';
+  if (isMissing) warn(instance, 'AuthSecretMissing', `${reason}, so requests get a 403`);
+  else rejectAccessRule(instance, field, reason, { expected, fix });
+  return { problem: { field, message: `${reason}, so requests get a 403; ${fix}` } };
+}
+
+/** Claims the userlist and publishes its map. The object's plan must have `source` and `rank`. */
+export function claimUserlist(instance: Instance, source: UsersSource, rank: Rank): void {
+  const userlist = readUserlist(instance, source);
+  if ('reason' in userlist) return;
+  const { shared } = instance;
+  const { name, namespace, users, file } = userlist;
+  const cost = costlyTotal(users);
+  shared.publish('userlist', name, rank, { rank });
+  if (cost > 0) shared.publish(`costly userlists of ${namespace}`, name, { name, cost, rank }, { rank });
+  if (!file) return;
+  shared.publish('secret-file', file.slice(file.indexOf('/') + 1), usersMap(users));
+  requireScript(shared, 'basic-auth.lua');
+}
+
+/** The oldest claims get the budget. */
+function isWithinBudget(instance: Instance, { name, namespace, users }: Userlist): boolean {
+  if (costlyTotal(users) === 0) return true;
+  const claims = instance.shared.selectValues(frontEndOf(instance).group, `costly userlists of ${namespace}`);
+  let left = MAX_COSTLY_TOTAL;
+  for (const claim of sortBy(claims, ({ rank }) => rank)) {
+    if (claim.cost > left) continue;
+    if (claim.name === name) return true;
+    left -= claim.cost;
+  }
+  return false;
+}
+
+/** Undefined if the settings do not ask for basic authentication. */
+export function basicAuthOf(instance: Instance, settings: Settings): BasicAuth | undefined {
+  if (!isRequested(settings)) return undefined;
+  const realm = settings.authRealm ?? 'Authentication required';
+  const userlist = readUserlist(instance, sourceOf(instance, settings));
+  if ('reason' in userlist) return { realm, userlist: undefined };
+  if (isWithinBudget(instance, userlist)) return { realm, userlist };
+  rejectAccessRule(instance, annotationField(instance, 'authSecret'), 'the namespace has too many costly hashes', {
+    expected: 'at most 32 users with bcrypt cost 10, or 64 with cost 9, in all Secrets of the namespace',
+    fix: 'share a Secret, or hash the passwords again with htpasswd -nB -C 5 USER',
+    ownChangesOnly: true,
+  });
+  return { realm, userlist: undefined };
+}
+
+/** The userlist that the object with this plan has to write, if any. */
+export function ownUserlist(
+  instance: Instance,
+  plan: { users?: UsersSource | undefined; rank: Rank } | undefined,
+): Userlist | undefined {
+  const userlist = plan?.users && readUserlist(instance, plan.users);
+  if (!userlist || 'reason' in userlist) return undefined;
+  const isOldest = instance.shared.select(frontEndOf(instance).group, 'userlist', userlist.name) === plan.rank;
+  return isOldest && isWithinBudget(instance, userlist) ? userlist : undefined;
+}

@@ -1,0 +1,30 @@
+import type { Annotation, ParseContext } from '../../values/annotation.js';
+import { parseBoolean } from '../../values/basic.js';
+
+export const PASSTHROUGH_ANNOTATIONS = {
+  sslPassthrough: {
+    name: 'ssl-passthrough',
+    parse: parsePassthrough,
+    expected: '"true" or "false"',
+    description:
+      "[Passes TLS connections](tls.md#passthrough) for the Ingress's hosts unchanged to the Service of the path `/`, " +
+      'which terminates TLS itself.',
+    example: 'true',
+    nginx: {
+      names: ['ssl-passthrough'],
+      difference:
+        'Source ranges apply to the connections too. Other access rules on the same host are denied instead of bypassed.',
+    },
+  },
+} satisfies Record<string, Annotation>;
+
+function parsePassthrough(value: string, context: ParseContext): boolean {
+  const isOn = parseBoolean(value, context);
+  if (isOn && context.extraContext.allowSslPassthrough === false) {
+    context.reject('TLS passthrough is turned off in this cluster', {
+      expected: '"false"',
+      fix: 'remove the annotation, or ask the operator to set extraContext.allowSslPassthrough to true',
+    });
+  }
+  return isOn;
+}

@@ -1,0 +1,32 @@
+// Retries, and the time that all attempts of a request may take.
+import type { ExtraContext } from '../../common/settings.js';
+
+export interface Retries {
+  /** The attempts after the first one. */
+  count: number;
+  /** What is retried besides failed connections and empty responses. Without it, the proxy's default applies. */
+  on?: { codes: number[]; timeout: boolean } | undefined;
+}
+
+/** A request that has not reached a server by then gets a 504 instead of a 503. */
+export interface Deadline {
+  milliseconds: number;
+  /** An attempt that waits for its response ends at the deadline too. This needs deadline.lua. */
+  cancelsAttempt: boolean;
+}
+
+const UNITS: Record<string, number> = { us: 0.001, ms: 1, s: 1000, m: 60000, h: 3600000, d: 86400000 };
+
+/** The values of `defaults common`, with the operator's changes. Timeouts are in milliseconds. */
+export function proxyDefaults({ defaults = {} }: ExtraContext): { retries: number; connect: number; queue: number } {
+  const read = (name: string, shipped: number): number => {
+    const [, count, unit = 'ms'] = /^(\d+)(us|ms|s|m|h|d)?$/.exec(String(defaults?.[name])) ?? [];
+    return count === undefined ? shipped : Number(count) * (UNITS[unit] ?? 1);
+  };
+  return { retries: read('retries', 3), connect: read('timeout connect', 5000), queue: read('timeout queue', 10000) };
+}
+
+/** Whether the operator has replaced some of HAProxy's error pages. */
+export function hasOwnErrorPages({ defaults }: ExtraContext): boolean {
+  return Object.keys(defaults ?? {}).some((name) => /^(errorfile|errorloc|http-error)/.test(name));
+}

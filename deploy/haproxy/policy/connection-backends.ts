@@ -1,0 +1,37 @@
+// The part of the backend model for connections that HAProxy does not read. It knows no annotation.
+import type { Traffic } from 'rendergate';
+import type { Policy, Upstream } from '../backend/model.js';
+import { serviceTitle, sourceRules, upstreamActions } from './traffic.js';
+
+/** HAProxy sees no requests, so only the rules for connections apply. */
+export interface PassthroughBackend {
+  name: string;
+  policy: Pick<Policy, 'sourceRanges'>;
+  upstream: Upstream;
+}
+
+/** The `defaults` section of these backends. */
+export const PASSTHROUGH_PROFILE = 'profile-passthrough';
+
+const ENTRY_POINT = 'TLS passthrough';
+
+/** A refused connection gets no HTTP status. */
+export function declareConnectionBackends(traffic: Traffic, backends: PassthroughBackend[]): void {
+  for (const { name, policy, upstream } of backends) {
+    const [access, actions] = [sourceRules(policy.sourceRanges), upstreamActions(upstream)];
+    traffic.backend({
+      name,
+      service: serviceTitle(upstream.target),
+      access: access.length > 0 ? access : undefined,
+      actions: actions.length > 0 ? actions : undefined,
+      failure: upstream.problem === undefined ? undefined : { cause: upstream.problem },
+    });
+  }
+}
+
+/** Declares that the connections for a host go to a backend. */
+export function declarePassthroughHost(traffic: Traffic, host: string, backend: string, field: string): void {
+  const site = { entryPoint: ENTRY_POINT, host, table: host, field };
+  traffic.listener({ ...site, scheme: 'https', isStream: true });
+  traffic.route({ ...site, path: '/', pathType: 'prefix', backends: [{ name: backend }] });
+}

@@ -1,0 +1,60 @@
+// A profile is a named `defaults` section with the rules of a backend. HAProxy 3.4 can add and delete a backend without
+// a reload if it has only servers and its profile is loaded.
+import { type SafeText, sha256 } from 'rendergate';
+import { sharedTableOf } from '../features/client-limits/buckets.js';
+import type { Backend, Https, Policy } from '../backend/model.js';
+
+interface CommonProfile {
+  headerNames?: Policy['headerNames'];
+  proxyHeaders?: true | undefined;
+  https?: Https | undefined;
+  /** The status of every response. */
+  status?: 403 | 500 | undefined;
+  isGrpc?: true | undefined;
+}
+
+/** haproxy.cfg always has these, so that the first object that needs one causes no reload. */
+export const PRELOADED_PROFILES: Record<string, CommonProfile> = {
+  'profile-plain': {},
+  'profile-redirect': { https: { redirect: true } },
+  'profile-hsts': { headerNames: 'hyphens', proxyHeaders: true, https: { hsts: 'direct' } },
+  'profile-redirect-hsts': { headerNames: 'hyphens', proxyHeaders: true, https: { redirect: true, hsts: 'direct' } },
+  'profile-acme': { https: { acmeOnly: true } },
+  'profile-403': { status: 403 },
+  'profile-500': { status: 500 },
+  'profile-grpc-unavailable': { status: 500, isGrpc: true },
+};
+
+/** Tenants' identifiers contain "_", so no backend has this name. 96 bits keep a tenant from finding another's name. */
+export function profileName(rules: SafeText): string {
+  return `profile-${sha256(String(rules)).slice(0, 24)}`;
+}
+
+/** The name of the preloaded profile that has exactly the backend's rules, if there is one. */
+export function preloadedProfileOf({ policy, upstream }: Backend): string | undefined {
+  const { headerNames, proxyHeaders, https, blocked, isGrpc, timeouts = {}, clientCertificates, ...rest } = policy;
+  const isSet = (value: unknown): boolean => (Array.isArray(value) ? value.length > 0 : value !== undefined);
+  if (clientCertificates || Object.values(timeouts).some(isSet) || Object.values(rest).some(isSet)) return undefined;
+  const status = blocked ? 403 : upstream ? undefined : 500;
+  return Object.entries(PRELOADED_PROFILES).find(
+    ([, one]) =>
+      one.status === status &&
+      one.isGrpc === isGrpc &&
+      one.headerNames === headerNames &&
+      one.proxyHeaders === proxyHeaders &&
+      sameHttps(one.https, https),
+  )?.[0];
+}
+
+function sameHttps(a: Https = {}, b: Https = {}): boolean {
+  return Boolean(a.acmeOnly) === Boolean(b.acmeOnly) && a.redirect === b.redirect && a.hsts === b.hsts;
+}
+
+/**
+ * Whether a `defaults` section can hold the policy. HAProxy allows no `use-server`, filter or stick table there, and a
+ * userlist is a section of its own. Raw lines mean something else there, because it also applies to frontends.
+ */
+export function fitsProfile({ canaries = [], basicAuth, clientLimits, rawLines, mirroring }: Policy): boolean {
+  const needsOwnTable = clientLimits !== undefined && sharedTableOf(clientLimits) === undefined;
+  return canaries.length === 0 && !basicAuth?.userlist && !needsOwnTable && !rawLines && !mirroring;
+}

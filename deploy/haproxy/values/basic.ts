@@ -1,0 +1,77 @@
+import { type Fault, isCidr, rawLines, type SafeText, size } from 'rendergate';
+import type { ParseContext } from './annotation.js';
+
+export function parseText(value: string): string {
+  return value;
+}
+
+export function parseChoice<const T extends string>(value: string, context: ParseContext, choices: T[]): T {
+  return choices.find((choice) => choice === value) ?? context.reject('is not a supported value');
+}
+
+export function parseBoolean(value: string, context: ParseContext): boolean {
+  // The spellings of Go's strconv.ParseBool.
+  if (context.nginx && /^(1|t|T|True|TRUE)$/.test(value)) return true;
+  if (context.nginx && /^(0|f|F|False|FALSE)$/.test(value)) return false;
+  return parseChoice(value, context, ['true', 'false']) === 'true';
+}
+
+export function parseCount(value: string, context: ParseContext): number {
+  const count = integerOf(value, context) ?? 0;
+  return count > 0 ? count : context.reject('is not a whole number in the allowed range');
+}
+
+/** A number of up to nine digits. ingress-nginx also takes a sign and leading zeros. */
+export function integerOf(value: string, { nginx }: ParseContext): number | undefined {
+  return (nginx ? /^[+-]?0*\d{1,9}$/ : /^(0|[1-9]\d{0,8})$/).test(value) ? Number(value) : undefined;
+}
+
+/** Returns bytes. */
+export function parseSize(value: string, context: ParseContext): number {
+  try {
+    return size(context.field, value);
+  } catch {
+    return context.reject(/^\d+[kmg]?$/i.test(value) ? 'is too large' : 'is not a valid size');
+  }
+}
+
+/** The value is written as one quoted word, and HAProxy validates it. */
+export function parseTimeout(value: string, context: ParseContext): string {
+  if (value.includes('%')) context.reject('contains a percent sign');
+  // Other controllers read a bare number as seconds.
+  if (/^[1-9]\d*$/.test(value)) {
+    context.warn('TimeoutWithoutUnit', `${context.name} ${value} has no unit, so it is ${value} ms`);
+  }
+  return value;
+}
+
+/** Accepts only addresses: HAProxy would open the file in `-f FILE`, and look up a name in DNS. */
+export function parseNetworks(value: string, context: ParseContext): string[] {
+  const networks = value.split(/[\s,]+/).filter((network) => network !== '');
+  if (networks.length === 0) context.reject('contains no addresses');
+  for (const network of networks) {
+    if (!isCidr(network)) context.reject('contains an invalid IP address or CIDR range', { value: network });
+  }
+  return networks;
+}
+
+export function parseRawConfig(value: string, context: ParseContext): SafeText | undefined {
+  if (value === '') return undefined;
+  if (context.extraContext.configBackend !== true) {
+    context.reject('raw configuration is disabled in this cluster', {
+      expected: `no ${context.name} annotation`,
+      fix: 'remove the annotation, or ask the operator to set extraContext.configBackend to true',
+    });
+  }
+  return parseDirectives(value, context);
+}
+
+/** Checks HAProxy directives against the allow-list. */
+export function parseDirectives(value: string, context: ParseContext): SafeText {
+  try {
+    return rawLines(context.field, value);
+  } catch (fault) {
+    const { reason } = fault as Fault;
+    return context.reject(reason, { fix: 'correct or remove that part of the annotation' });
+  }
+}
