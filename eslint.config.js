@@ -27,11 +27,17 @@ export default tseslint.config(
       parserOptions: { project: './deploy/haproxy/tsconfig.json', tsconfigRootDir: import.meta.dirname },
     },
     rules: {
+      // Features and front ends add their fields to these interfaces.
+      '@typescript-eslint/no-empty-object-type': ['error', { allowInterfaces: 'always' }],
       // The type checker offers these globals, but the template compartment does not.
       'no-restricted-globals': ['error', 'Date', 'Intl', 'Promise', 'Proxy', 'Reflect', 'WeakMap', 'WeakSet'],
     },
   },
-  { files: ['src/**'], plugins: { rendergate: { rules: { layers } } }, rules: { 'rendergate/layers': 'error' } },
+  {
+    files: ['src/**', 'deploy/haproxy/*/**'],
+    plugins: { rendergate: { rules: { layers } } },
+    rules: { 'rendergate/layers': 'error' },
+  },
   {
     files: ['src/**'],
     ignores: ['src/cluster/**'],

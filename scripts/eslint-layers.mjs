@@ -2,6 +2,7 @@ import { dirname, relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const SOURCE = fileURLToPath(new URL('../src', import.meta.url));
+const SHIPPED = fileURLToPath(new URL('../deploy/haproxy', import.meta.url));
 
 /** The folders of src from top to bottom. A folder imports only from later rows (docs/internals/architecture.md). */
 const LAYERS = [
@@ -19,15 +20,50 @@ const LAYERS = [
   ['util'],
 ];
 
-const layerOf = (folder) => LAYERS.findIndex((row) => row.includes(folder));
+/** The same for deploy/haproxy (docs/internals/shipped-controller.md). */
+const SHIPPED_LAYERS = [
+  // What is written for both front ends.
+  ['proxy'],
+  ['logs', 'quarantine', 'host-ownership', 'tcp'],
+  // The front ends.
+  ['streams'],
+  ['routes'],
+  ['backend-tls'],
+  ['gateway', 'ingress'],
+  // The readers of the table of features.
+  ['policy'],
+  ['annotations'],
+  ['features'],
+  // What features are made of.
+  ['sockets'],
+  ['settings'],
+  ['values', 'tls', 'foreign-policies'],
+  ['backend'],
+  ['common'],
+];
+const GATEWAY_API = ['streams', 'routes', 'backend-tls'];
+
+function upwardImport(root, table, from, to) {
+  const layerOf = (folder) => table.findIndex((row) => row.includes(folder));
+  if (layerOf(from) < 0) return `Add ${root}/${from} to its layer in scripts/eslint-layers.mjs.`;
+  if (from === to || layerOf(from) < layerOf(to)) return undefined;
+  return `${root}/${from} may not import ${root}/${to}: it is not a lower layer.`;
+}
+
+/** Like `violation`, for paths relative to deploy/haproxy. */
+export function shippedViolation(importer, imported) {
+  const [from] = importer.split(sep);
+  const [to] = imported.split(sep);
+  if (to === 'ingress' && GATEWAY_API.includes(from)) return 'The two front ends may not import each other.';
+  return upwardImport('deploy/haproxy', SHIPPED_LAYERS, from, to);
+}
 
 /** Why one file may not import another; both are paths relative to src. Undefined if it may. */
 export function violation(importer, imported) {
   const [from, fromPart] = importer.split(sep);
   const [to, toPart] = imported.split(sep);
-  if (layerOf(from) < 0) return `Add src/${from} to LAYERS in scripts/eslint-layers.mjs.`;
-  if (from !== to && layerOf(from) >= layerOf(to))
-    return `src/${from} may not import src/${to}: it is not a lower layer.`;
+  const upward = upwardImport('src', LAYERS, from, to);
+  if (upward !== undefined) return upward;
   if (to !== 'render' || toPart === 'protocol') return undefined;
   if (from === 'render' && fromPart === 'protocol')
     return 'render/protocol is shared by both threads and imports from neither.';
@@ -44,7 +80,8 @@ export const layers = {
     'ImportDeclaration, ImportExpression, ExportNamedDeclaration, ExportAllDeclaration'({ source }) {
       if (!source?.value?.startsWith('.')) return;
       const imported = resolve(dirname(context.filename), source.value);
-      const message = violation(relative(SOURCE, context.filename), relative(SOURCE, imported));
+      const [root, check] = context.filename.startsWith(SHIPPED) ? [SHIPPED, shippedViolation] : [SOURCE, violation];
+      const message = check(relative(root, context.filename), relative(root, imported));
       if (message !== undefined) context.report({ node: source, message });
     },
   }),

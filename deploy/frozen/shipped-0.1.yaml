@@ -242,8 +242,6 @@ spec:
       file: shipped-0.1/modules/foreign-policies-kinds.ts
     foreign-policies-targets:
       file: shipped-0.1/modules/foreign-policies-targets.ts
-    foreign-policies-types:
-      file: shipped-0.1/modules/foreign-policies-types.ts
   snippets:
     backend-https-redirect:
       templateFile: shipped-0.1/templates/backend-https-redirect.eta
@@ -10436,13 +10434,13 @@ shipped-0.1/modules/foreign-policies-check.ts: |
   // Treats another controller's access policy like one of its access annotations: the object is denied, and serves nothing
   // if it is stored. Each function records the Events, and its caller must refuse the requests.
   import { isName, listOf } from './fields.js';
+  import type { PolicyAttachment } from './foreign-policy.js';
+  import type { Gateway, HttpRoute, ListenerSet } from './gateway-api.js';
   import { type Instance, rejectAccessRule, warn } from './instance.js';
   import type { Ingress, KubernetesObject, Optional } from './kubernetes.js';
   import { matchesSelector } from './label-selector.js';
-  import type { Gateway, HttpRoute, ListenerSet } from './api.js';
   import { isGranted } from './reference-grants.js';
   import { ACKNOWLEDGED, acknowledgedIn } from './foreign-policies-acknowledged.js';
-  import type { PolicyAttachment } from './foreign-policies-types.js';
 
   export interface PolicyProblem {
     field: string;
@@ -10549,7 +10547,7 @@ shipped-0.1/modules/foreign-policies-check.ts: |
 shipped-0.1/modules/foreign-policies-kinds.ts: |
   // The policies with which other controllers restrict access. rendergate.yaml has a watch for each.
   import { isMapping } from './fields.js';
-  import type { ForeignPolicy } from './foreign-policies-types.js';
+  import type { ForeignPolicy } from './foreign-policy.js';
 
   interface PolicyKind {
     controller: string;
@@ -10615,11 +10613,11 @@ shipped-0.1/templates/foreign-policies-policy.eta: |
 shipped-0.1/modules/foreign-policies-targets.ts: |
   // Publishes each policy under its targets, so that an object runs again only for a policy that can apply to it.
   import { isName, listOf } from './fields.js';
+  import type { ForeignPolicy, TargetRef, TargetSelector } from './foreign-policy.js';
   import { type Instance, objectKey, type Resources, warn } from './instance.js';
   import type { Optional } from './kubernetes.js';
   import { matchesSelector } from './label-selector.js';
   import { POLICY_KINDS, restrictsAccess } from './foreign-policies-kinds.js';
-  import type { ForeignPolicy, TargetRef, TargetSelector } from './foreign-policies-types.js';
 
   /** Istio's policies are watched without Gateway API support too. */
   type PolicyInstance = Omit<Instance<ForeignPolicy>, 'resources' | 'traffic'> & { resources: Partial<Resources> };
@@ -10706,42 +10704,4 @@ shipped-0.1/modules/foreign-policies-targets.ts: |
     if (controller === undefined || controller !== extraContext.controller) return;
     const message = `the Gateways of GatewayClass ${name} in other namespaces are served without this policy`;
     warn(instance, 'AccessRuleIgnored', `${message}; restrict access to their routes in another way`);
-  }
-shipped-0.1/modules/foreign-policies-types.ts: |
-  import type { ObjectReference } from './api.js';
-  import type { KubernetesObject, Optional } from './kubernetes.js';
-
-  export type TargetRef = ObjectReference & { sectionName?: unknown };
-
-  export type TargetSelector = TargetRef & {
-    matchLabels?: unknown;
-    matchExpressions?: unknown;
-    namespaces?: Optional<{ from?: unknown; selector?: unknown }>;
-  };
-
-  export interface ForeignPolicy extends KubernetesObject {
-    spec?: Optional<{
-      targetRef?: Optional<TargetRef>;
-      targetRefs?: Optional<Optional<TargetRef>[]>;
-      targetSelectors?: Optional<Optional<TargetSelector>[]>;
-      /** These two are Istio's. */
-      action?: unknown;
-      selector?: Optional<{ matchLabels?: Optional<Record<string, unknown>> }>;
-    }>;
-  }
-
-  /** One target of a policy that restricts access. */
-  export interface PolicyAttachment {
-    /** "KIND/name", or "KIND/namespace/name" for a target in another namespace. */
-    policy: string;
-    controller: string;
-    /** The name of a listener or rule. */
-    sectionName?: string;
-    /** The labels that the target needs. */
-    selector?: object;
-  }
-
-  export interface ForeignPolicyCells {
-    /** For "KIND namespace/name". Selectors are under the name `*`. */
-    [policiesOfTarget: `policies of ${string}`]: PolicyAttachment;
   }

@@ -356,50 +356,51 @@ spec:
     tls: { directory: tls }
     values: { directory: values }
 
-  # proxy/snippets.ts has their arguments.
+  # proxy/snippets.ts has the arguments of those that belong to no feature.
   snippets:
     # The extension points, which an extending configuration can set. See docs/reference/extension-points.md.
     extra-global: { template: "" }
     extra-frontend: { template: "" }
     extra-backend: { template: "" }
-    # The parts of a backend, in the order in which proxy/backends.eta writes them.
-    backend-proxy-headers: { templateFile: features/proxy-headers/backend-proxy-headers.eta }
-    backend-https: { templateFile: features/https/backend-https.eta }
-    backend-client-certificate: { templateFile: features/client-certificates/backend-client-certificate.eta }
-    backend-fixed-responses: { templateFile: features/fixed-responses/backend-fixed-responses.eta }
-    backend-source-ranges: { templateFile: features/source-ranges/backend-source-ranges.eta }
-    backend-connection-ranges: { templateFile: features/source-ranges/backend-connection-ranges.eta }
-    backend-cors: { templateFile: features/cors/backend-cors.eta }
-    backend-client-limits: { templateFile: features/client-limits/backend-client-limits.eta }
-    backend-body-limit: { templateFile: features/body-limit/backend-body-limit.eta }
-    backend-auth: { templateFile: features/basic-auth/backend-auth.eta }
-    backend-external-auth: { templateFile: features/external-auth/backend-external-auth.eta }
-    backend-redirect: { templateFile: features/redirects/backend-redirect.eta }
+    # The templates of features/, each named after its file. "npm run manifests" writes this list.
     backend-session-cookie: { templateFile: features/affinity/backend-session-cookie.eta }
     backend-session-token: { templateFile: features/affinity/backend-session-token.eta }
-    backend-forwarded-for: { templateFile: features/headers/backend-forwarded-for.eta }
-    backend-retries: { templateFile: features/timeouts/backend-retries.eta }
-    backend-deadline: { templateFile: features/timeouts/backend-deadline.eta }
-    backend-response-rewrite: { templateFile: features/response-rewrites/backend-response-rewrite.eta }
+    backend-auth: { templateFile: features/basic-auth/backend-auth.eta }
+    backend-userlist: { templateFile: features/basic-auth/backend-userlist.eta }
+    backend-body-limit: { templateFile: features/body-limit/backend-body-limit.eta }
+    backend-canary: { templateFile: features/canary/backend-canary.eta }
+    backend-client-certificate: { templateFile: features/client-certificates/backend-client-certificate.eta }
+    backend-client-limits: { templateFile: features/client-limits/backend-client-limits.eta }
+    backend-cors: { templateFile: features/cors/backend-cors.eta }
     backend-fallback: { templateFile: features/default-backend/backend-fallback.eta }
     backend-error-pages: { templateFile: features/error-pages/backend-error-pages.eta }
-    backend-paths: { templateFile: features/rewrites/backend-paths.eta }
-    backend-canary: { templateFile: features/canary/backend-canary.eta }
-    backend-rewrite: { templateFile: features/rewrites/backend-rewrite.eta }
+    error-pages-frontend: { templateFile: features/error-pages/error-pages-frontend.eta }
+    backend-external-auth: { templateFile: features/external-auth/backend-external-auth.eta }
+    external-auth-proxy: { templateFile: features/external-auth/external-auth-proxy.eta }
+    external-auth-tls: { templateFile: features/external-auth/external-auth-tls.eta }
+    backend-fixed-responses: { templateFile: features/fixed-responses/backend-fixed-responses.eta }
+    backend-forwarded-for: { templateFile: features/headers/backend-forwarded-for.eta }
+    backend-https: { templateFile: features/https/backend-https.eta }
     backend-mirroring: { templateFile: features/mirror/backend-mirroring.eta }
+    mirror-frontend: { templateFile: features/mirror/mirror-frontend.eta }
+    backend-proxy-headers: { templateFile: features/proxy-headers/backend-proxy-headers.eta }
+    backend-redirect: { templateFile: features/redirects/backend-redirect.eta }
+    backend-response-rewrite: { templateFile: features/response-rewrites/backend-response-rewrite.eta }
+    backend-paths: { templateFile: features/rewrites/backend-paths.eta }
+    backend-rewrite: { templateFile: features/rewrites/backend-rewrite.eta }
+    backend-connection-ranges: { templateFile: features/source-ranges/backend-connection-ranges.eta }
+    backend-source-ranges: { templateFile: features/source-ranges/backend-source-ranges.eta }
+    backend-deadline: { templateFile: features/timeouts/backend-deadline.eta }
+    backend-retries: { templateFile: features/timeouts/backend-retries.eta }
+    # The parts that every backend can have.
     backend-status: { templateFile: proxy/status.eta }
     backend-grpc-status: { templateFile: proxy/grpc-status.eta }
     backend-servers: { templateFile: proxy/servers.eta }
-    backend-userlist: { templateFile: features/basic-auth/backend-userlist.eta }
     # The end of haproxy.cfg: everything below the frontends.
     backend-sections: { templateFile: proxy/backend-sections.eta }
     # The parts of haproxy.cfg that exist only while a backend needs them.
     lua-global: { templateFile: proxy/lua.eta }
     lua-routes: { templateFile: proxy/lua-routes.eta, requires: [gatewayclasses, gateways] }
-    error-pages-frontend: { templateFile: features/error-pages/error-pages-frontend.eta }
-    mirror-frontend: { templateFile: features/mirror/mirror-frontend.eta }
-    external-auth-proxy: { templateFile: features/external-auth/external-auth-proxy.eta }
-    external-auth-tls: { templateFile: features/external-auth/external-auth-tls.eta }
     # Rules that both frontends have.
     frontend-handover: { templateFile: proxy/frontend-handover.eta }
     frontend-headers: { templateFile: proxy/frontend-headers.eta }
@@ -413,7 +414,7 @@ spec:
     frontend-passthrough: { templateFile: proxy/frontend-passthrough.eta }
     # The parts of haproxy.cfg that exist only while a Gateway is served.
     gateway-global: { templateFile: gateway/global.eta, requires: [gateways] }
-    gateway-frontend: { templateFile: gateway/frontend.eta, requires: [gateways] }
+    gateway-frontend: { templateFile: proxy/frontend-gateways.eta, requires: [gateways] }
     gateway-sessions: { templateFile: routes/session.eta, requires: [gatewayclasses, gateways] }
     gateway-handover: { templateFile: gateway/handover.eta, requires: [gateways] }
     gateway-binds: { templateFile: gateway/binds.eta, requires: [gateways] }

@@ -1658,7 +1658,8 @@ spec:
                 rm -f "$socket.pid" && ln -sfn "$release" "$socket.config" && ln -sfn "$output/current" "$socket.next" || exit 1
                 case $candidate in "$output/current") rm -f "$socket.fallback" ;; *) echo >"$socket.fallback" ;; esac
                 say "loading $release"
-                "$@" -W -db -S "$socket,mode,600" -p "$socket.pid" -C "$socket.config" -f haproxy.cfg &
+                # From this variable, rendergate knows what the first worker has loaded, and need not reload it.
+                RENDERGATE_FIRST_RELEASE=${release##*/} "$@" -W -db -S "$socket,mode,600" -p "$socket.pid" -C "$socket.config" -f haproxy.cfg &
                 pid=$! loading=yes
                 while [ ! -s "$socket.pid" ] && kill -0 "$pid" 2>/dev/null; do sleep 0.05; done
                 loading=

@@ -1,20 +1,21 @@
 import { join } from 'node:path';
 import { stringify } from 'yaml';
 import type * as Table from '../../deploy/haproxy/annotations/table.js';
-import type { Annotation } from '../../deploy/haproxy/values/annotation.js';
+import type * as Row from '../../deploy/haproxy/values/annotation.js';
 import { PROJECT_ROOT } from './paths.js';
 import { loadModule } from './load-module.js';
 
-const { ANNOTATIONS, PREFIX } = loadModule<typeof Table>('annotations/table');
+const { allRows } = loadModule<typeof Table>('annotations/table');
+const { PREFIX } = loadModule<typeof Row>('values/annotation');
 
-export const ALL_ROWS: Annotation[] = Object.values(ANNOTATIONS).sort((a, b) => (a.name < b.name ? -1 : 1));
+export const ALL_ROWS = allRows().sort((a, b) => (a.name < b.name ? -1 : 1));
 export const ANNOTATION_ROWS = ALL_ROWS.filter(({ isNginxOnly }) => !isNginxOnly);
 export const ANNOTATIONS_PAGE = join(PROJECT_ROOT, 'docs/reference/annotations.md');
 
 export function annotationsPage(): string {
   return `# Annotations
 
-<!-- Generated from deploy/haproxy/annotations/table.ts by "npm run manifests". Do not edit. -->
+<!-- Generated from deploy/haproxy/features by "npm run manifests". Do not edit. -->
 
 Set these in \`metadata.annotations\` of an Ingress. Each applies to all of its paths. Values are strings, so quote numbers and booleans.
 
@@ -24,7 +25,7 @@ For the annotations of other controllers, see [ingress-nginx compatibility](ingr
 ${ANNOTATION_ROWS.map(section).join('\n')}`;
 }
 
-function section({ name, description, expected, example }: Annotation): string {
+function section({ name, description, expected, example }: Row.Annotation): string {
   const yaml = stringify({ [PREFIX + name]: example }, { version: '1.1', lineWidth: 0 });
   return `## ${name}\n\n${description}\n\nValue: ${expected}.\n\n\`\`\`yaml\n${yaml}\`\`\`\n`;
 }

@@ -8,12 +8,12 @@ import { startOrigin } from './origin.js';
 import { send } from './site.js';
 
 const FROZEN = { extends: 'shipped-0.1' };
-const { ANNOTATIONS } = loadModule('annotations/table');
+const { allRows } = loadModule('annotations/table');
 const frozenRows = ['policy', 'routing', 'tls', 'upstream', 'affinity']
   .map((name) => readFrozen().read(`shipped-0.1/modules/${name}-annotations.js`).text)
   .join('');
 // A backend behind passthrough checks client certificates itself.
-const rows = Object.values(ANNOTATIONS).filter(({ access, name }) => access || name === 'ssl-passthrough');
+const rows = allRows().filter(({ access, name }) => access || name === 'ssl-passthrough');
 const newer = rows.filter(({ name }) => !frozenRows.includes(`name: '${name}'`));
 
 const objectsWith = (name: string, annotations: object): object[] => [

@@ -1,5 +1,6 @@
 import { createServer } from 'node:http';
-import { KNOWN_FIELDS, type KnownFields } from '../../deploy/haproxy/gateway/known-fields.js';
+import type { KnownFields } from '../../deploy/haproxy/common/known-fields.js';
+import { loadModule } from '../../scripts/generate/load-module.js';
 import { gatewayCrds } from '../../src/input/gateway/crds.js';
 import { gatewayKindOf } from '../../src/manifests/gateway-kinds.js';
 import { listen } from '../support/listen.js';
@@ -135,7 +136,9 @@ test('the hosts of a listener with a filter do not reach the routes of another l
 
 test('the table has every field of the pinned CRDs, except the settings of ExtensionRef', () => {
   const { schemas, specs } = gatewayCrds();
+  const { KNOWN_FIELDS } = loadModule('gateway/known-fields');
   const missing = (position: number, known: KnownFields[string] | undefined, path: string): string[] => {
+    if (typeof known === 'function') return missing(position, known(), path);
     if (typeof known !== 'object') return known === undefined ? [path] : [];
     const { items, properties = {} } = schemas[position] ?? {};
     if (items !== undefined) return missing(items, known, path);

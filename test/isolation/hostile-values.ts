@@ -10,7 +10,7 @@ interface AnnotationRow {
 }
 
 /** Read from the shipped table, so that a new annotation is generated too. */
-const ROWS = Object.values(loadModule<{ ANNOTATIONS: Record<string, AnnotationRow> }>('annotations/table').ANNOTATIONS);
+const ROWS = loadModule<{ allRows(): AnnotationRow[] }>('annotations/table').allRows();
 
 const FOREIGN_NAMES = [
   'nginx.ingress.kubernetes.io/auth-url',

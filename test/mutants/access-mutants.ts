@@ -7,6 +7,7 @@ export interface AccessMutant extends Mutant {
 
 const SHIPPED = 'deploy/haproxy';
 const HEADERS = `${SHIPPED}/backend/trusted-headers.ts`;
+const REMOVED = `${SHIPPED}/policy/removed-headers.ts`;
 
 /** A server without an address and port gets those that the client connected to. */
 const PUBLIC_HANDOVER: Edit = {
@@ -94,7 +95,7 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
   },
   {
     what: "access: headers: a variable has the client's ssl-client-subject-dn",
-    file: HEADERS,
+    file: `${SHIPPED}/features/headers/saved-values.ts`,
     find: "name.startsWith('ssl-client-') || ",
     replace: '',
     also: [{ file: HEADERS, find: "RESERVED = ['ssl-client-', ", replace: 'RESERVED = [' }],
@@ -111,7 +112,7 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
   },
   {
     what: 'access: headers: a compatible class keeps names with underscores',
-    file: HEADERS,
+    file: REMOVED,
     find: 'headerNames ? [INVALID[headerNames]] : []',
     replace: '[]',
     message: /app#\d got the forged \S*_/,
@@ -119,7 +120,7 @@ export const ACCESS_MUTANTS: readonly AccessMutant[] = [
   },
   {
     what: "access: headers: the client's X-Original-Forwarded-For is kept",
-    file: HEADERS,
+    file: REMOVED,
     find: "'x-original-forwarded-for', ",
     replace: '',
     message: /forged x-original-forwarded-for/,

@@ -216,7 +216,7 @@ spec:
         paths:
           - $.spec.parentRefs[*]
       quarantineFallbacks:
-        module: streams/fallbacks
+        module: quarantine/stream-fallbacks
         function: streamRouteFallbacks
       otherVersions:
         - v1alpha3
@@ -248,7 +248,7 @@ spec:
         paths:
           - $.spec.parentRefs[*]
       quarantineFallbacks:
-        module: streams/fallbacks
+        module: quarantine/stream-fallbacks
         function: streamRouteFallbacks
       otherVersions:
         - v1alpha2
@@ -538,8 +538,8 @@ spec:
       directory: backend-tls
     common:
       directory: common
-    external-auth:
-      directory: external-auth
+    features:
+      directory: features
     foreign-policies:
       directory: foreign-policies
     gateway:
@@ -550,8 +550,8 @@ spec:
       directory: ingress
     logs:
       directory: logs
-    mirror:
-      directory: mirror
+    policy:
+      directory: policy
     proxy:
       directory: proxy
     quarantine:
@@ -560,12 +560,16 @@ spec:
       directory: routes
     settings:
       directory: settings
+    sockets:
+      directory: sockets
     streams:
       directory: streams
     tcp:
       directory: tcp
     tls:
       directory: tls
+    values:
+      directory: values
   snippets:
     extra-global:
       template: ""
@@ -573,62 +577,70 @@ spec:
       template: ""
     extra-backend:
       template: ""
-    backend-proxy-headers:
-      templateFile: backend/proxy-headers.eta
-    backend-https:
-      templateFile: backend/https.eta
-    backend-client-certificate:
-      templateFile: backend/client-certificate.eta
-    backend-fixed-responses:
-      templateFile: backend/fixed-responses.eta
-    backend-source-ranges:
-      templateFile: backend/source-ranges.eta
-    backend-connection-ranges:
-      templateFile: backend/connection-ranges.eta
-    backend-cors:
-      templateFile: backend/cors.eta
-    backend-client-limits:
-      templateFile: backend/client-limits.eta
-    backend-body-limit:
-      templateFile: backend/body-limit.eta
-    backend-auth:
-      templateFile: backend/auth.eta
-    backend-external-auth:
-      templateFile: external-auth/rules.eta
-    backend-redirect:
-      templateFile: backend/redirect.eta
     backend-session-cookie:
-      templateFile: backend/session-cookie.eta
+      templateFile: features/affinity/backend-session-cookie.eta
     backend-session-token:
-      templateFile: backend/session-token.eta
-    backend-forwarded-for:
-      templateFile: backend/forwarded-for.eta
-    backend-retries:
-      templateFile: backend/retries.eta
-    backend-deadline:
-      templateFile: backend/deadline.eta
-    backend-response-rewrite:
-      templateFile: backend/response-rewrite.eta
-    backend-fallback:
-      templateFile: backend/fallback.eta
-    backend-error-pages:
-      templateFile: backend/error-pages.eta
-    backend-paths:
-      templateFile: backend/paths.eta
-    backend-canary:
-      templateFile: backend/canary.eta
-    backend-rewrite:
-      templateFile: backend/rewrite.eta
-    backend-mirroring:
-      templateFile: mirror/rules.eta
-    backend-status:
-      templateFile: backend/status.eta
-    backend-grpc-status:
-      templateFile: backend/grpc-status.eta
-    backend-servers:
-      templateFile: backend/servers.eta
+      templateFile: features/affinity/backend-session-token.eta
+    backend-auth:
+      templateFile: features/basic-auth/backend-auth.eta
     backend-userlist:
-      templateFile: backend/userlist.eta
+      templateFile: features/basic-auth/backend-userlist.eta
+    backend-body-limit:
+      templateFile: features/body-limit/backend-body-limit.eta
+    backend-canary:
+      templateFile: features/canary/backend-canary.eta
+    backend-client-certificate:
+      templateFile: features/client-certificates/backend-client-certificate.eta
+    backend-client-limits:
+      templateFile: features/client-limits/backend-client-limits.eta
+    backend-cors:
+      templateFile: features/cors/backend-cors.eta
+    backend-fallback:
+      templateFile: features/default-backend/backend-fallback.eta
+    backend-error-pages:
+      templateFile: features/error-pages/backend-error-pages.eta
+    error-pages-frontend:
+      templateFile: features/error-pages/error-pages-frontend.eta
+    backend-external-auth:
+      templateFile: features/external-auth/backend-external-auth.eta
+    external-auth-proxy:
+      templateFile: features/external-auth/external-auth-proxy.eta
+    external-auth-tls:
+      templateFile: features/external-auth/external-auth-tls.eta
+    backend-fixed-responses:
+      templateFile: features/fixed-responses/backend-fixed-responses.eta
+    backend-forwarded-for:
+      templateFile: features/headers/backend-forwarded-for.eta
+    backend-https:
+      templateFile: features/https/backend-https.eta
+    backend-mirroring:
+      templateFile: features/mirror/backend-mirroring.eta
+    mirror-frontend:
+      templateFile: features/mirror/mirror-frontend.eta
+    backend-proxy-headers:
+      templateFile: features/proxy-headers/backend-proxy-headers.eta
+    backend-redirect:
+      templateFile: features/redirects/backend-redirect.eta
+    backend-response-rewrite:
+      templateFile: features/response-rewrites/backend-response-rewrite.eta
+    backend-paths:
+      templateFile: features/rewrites/backend-paths.eta
+    backend-rewrite:
+      templateFile: features/rewrites/backend-rewrite.eta
+    backend-connection-ranges:
+      templateFile: features/source-ranges/backend-connection-ranges.eta
+    backend-source-ranges:
+      templateFile: features/source-ranges/backend-source-ranges.eta
+    backend-deadline:
+      templateFile: features/timeouts/backend-deadline.eta
+    backend-retries:
+      templateFile: features/timeouts/backend-retries.eta
+    backend-status:
+      templateFile: proxy/status.eta
+    backend-grpc-status:
+      templateFile: proxy/grpc-status.eta
+    backend-servers:
+      templateFile: proxy/servers.eta
     backend-sections:
       templateFile: proxy/backend-sections.eta
     lua-global:
@@ -638,14 +650,6 @@ spec:
       requires:
         - gatewayclasses
         - gateways
-    error-pages-frontend:
-      templateFile: backend/error-pages-frontend.eta
-    mirror-frontend:
-      templateFile: mirror/frontend.eta
-    external-auth-proxy:
-      templateFile: external-auth/proxy.eta
-    external-auth-tls:
-      templateFile: external-auth/tls.eta
     frontend-handover:
       templateFile: proxy/frontend-handover.eta
     frontend-headers:
@@ -1336,19 +1340,19 @@ spec:
         name: crt-list
     error-pages.lua:
       kind: text
-      templateFile: backend/error-pages.lua
+      templateFile: features/error-pages/error-pages.lua
     external-auth.lua:
       kind: text
-      templateFile: external-auth/check.lua
+      templateFile: features/external-auth/check.lua
     mirror.lua:
       kind: text
-      templateFile: mirror/mirror.lua
+      templateFile: features/mirror/mirror.lua
     basic-auth.lua:
       kind: text
-      templateFile: backend/basic-auth.lua
+      templateFile: features/basic-auth/basic-auth.lua
     deadline.lua:
       kind: text
-      templateFile: backend/deadline.lua
+      templateFile: features/timeouts/deadline.lua
     gateway-services.yaml:
       kind: resources
       requires:

@@ -1,8 +1,8 @@
 import type { Annotations, Optional } from '../common/kubernetes.js';
+import { FEATURES } from '../features/table.js';
+import { isOwn } from '../values/annotation.js';
 import { featureOf, isNeutral } from './foreign.js';
-import type { Settings } from './read.js';
-import { ANNOTATIONS, NGINX_PREFIX, PREFIX } from './table.js';
-import type { Annotation } from '../values/annotation.js';
+import { nginxRow, ownRow, type Settings } from './table.js';
 
 /**
  * The sorted keys of the annotations that restrict access: rendergate's, ingress-nginx's and other controllers'.
@@ -16,19 +16,12 @@ export function accessAnnotationKeys(annotations: Optional<Annotations>): string
 }
 
 function restrictsAccess(key: string, value: Optional<string>): boolean {
-  if (key.startsWith(PREFIX)) return accessRows().some(({ name }) => key === PREFIX + name);
-  const isCompatible =
-    key.startsWith(NGINX_PREFIX) &&
-    accessRows().some(({ nginx }) => nginx?.names.includes(key.slice(NGINX_PREFIX.length)));
+  if (isOwn(key)) return ownRow(key)?.access === true;
+  const isCompatible = nginxRow(key)?.access === true;
   return (isCompatible || featureOf(key) !== undefined) && !isNeutral(key, value);
-}
-
-function accessRows(): Annotation[] {
-  return (Object.values(ANNOTATIONS) as Annotation[]).filter(({ access }) => access);
 }
 
 /** The keys of the settings that restrict access. */
 export function accessSettings(settings: Settings): string[] {
-  const rows: Record<string, Annotation | undefined> = ANNOTATIONS;
-  return Object.keys(settings).filter((key) => rows[key]?.access);
+  return Object.keys(settings).filter((key) => FEATURES.some(({ annotations }) => annotations?.[key]?.access));
 }

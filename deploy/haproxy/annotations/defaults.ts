@@ -3,13 +3,9 @@ import type { Fault } from 'rendergate';
 import { isMapping } from '../common/fields.js';
 import type { Instance } from '../common/instance.js';
 import { type ExtraContext, invalidSetting } from '../common/settings.js';
+import { isOwn, NGINX_PREFIX, PREFIX } from '../values/annotation.js';
 import { readAnnotations } from './read.js';
-import { ANNOTATIONS, isOwn, NGINX_PREFIX, PREFIX } from './table.js';
-import type { Annotation } from '../values/annotation.js';
-
-/** These decide which requests an Ingress takes. Quarantine reads them from the object alone. */
-const MATCHING =
-  /\/(canary.*|delegate-hosts|use-regex|rewrite-target|server-alias|from-to-www-redirect|app-root|ssl-passthrough)$/;
+import { nginxRow, ownRow } from './table.js';
 
 /**
  * The instance, with the default annotations added to its Ingress. A default applies unless the Ingress sets the same
@@ -40,8 +36,9 @@ export function checkDefaultAnnotations(extraContext: ExtraContext): void {
 }
 
 function problemOf(key: string, value: unknown, extraContext: ExtraContext): string | undefined {
-  if (!keysOfRow(key)) return `use a supported annotation with the prefix ${PREFIX} or ${NGINX_PREFIX}`;
-  if (MATCHING.test(key)) return 'this annotation changes which requests an Ingress takes, so set it on the Ingress';
+  const row = ownRow(key) ?? nginxRow(key);
+  if (!row) return `use a supported annotation with the prefix ${PREFIX} or ${NGINX_PREFIX}`;
+  if (row.changesMatching) return 'this annotation changes which requests an Ingress takes, so set it on the Ingress';
   if (typeof value !== 'string') return 'put the value in quotes';
   const faults: Pick<Fault, 'reason' | 'expected'>[] = [];
   const item = { metadata: { annotations: { [key]: value } } };
@@ -61,9 +58,6 @@ function problemOf(key: string, value: unknown, extraContext: ExtraContext): str
 
 /** All keys of the row that has this key. */
 function keysOfRow(key: string): string[] | undefined {
-  const name = key.slice(key.indexOf('/') + 1);
-  const row = (Object.values(ANNOTATIONS) as Annotation[]).find((one) =>
-    isOwn(key) ? one.name === name : key.startsWith(NGINX_PREFIX) && one.nginx?.names.includes(name),
-  );
+  const row = ownRow(key) ?? nginxRow(key);
   return row && [PREFIX + row.name, ...(row.nginx?.names ?? []).map((one) => NGINX_PREFIX + one)];
 }

@@ -2,8 +2,8 @@
 import { annotationPath, type Instance, rejectAccessRule, warn } from '../common/instance.js';
 import type { Annotations, Optional } from '../common/kubernetes.js';
 import { acknowledgementFix } from '../foreign-policies/acknowledged.js';
-import { ANNOTATIONS, COMPATIBILITY, NGINX_PREFIX, PREFIX } from './table.js';
-import type { Annotation } from '../values/annotation.js';
+import { type Annotation, COMPATIBILITY, NGINX_PREFIX, PREFIX } from '../values/annotation.js';
+import { findRow } from './table.js';
 
 /** The controllers whose access rules are recognized, with their annotation prefixes. */
 export const CONTROLLERS = {
@@ -130,8 +130,10 @@ function matches(pattern: string, name: string): boolean {
 function equivalentOf(key: string): Annotation | undefined {
   const given = nameOf(key);
   const name = Object.entries(SYNONYMS).find(([, names]) => names.includes(given))?.[0] ?? given;
-  const rows = (Object.values(ANNOTATIONS) as Annotation[]).filter(({ isNginxOnly }) => !isNginxOnly);
-  return rows.find((row) => row.nginx?.names.includes(name)) ?? rows.find((row) => row.name === name);
+  return (
+    findRow((row) => !row.isNginxOnly && row.nginx?.names.includes(name)) ??
+    findRow((row) => !row.isNginxOnly && row.name === name)
+  );
 }
 
 function hasKnownAccessRules(key: string): boolean {

@@ -2,18 +2,15 @@ import { fail, type Fault } from 'rendergate';
 import { hasControlCharacter, quote } from '../common/fields.js';
 import { annotationPath, type Instance, rejectAccessRule, warn } from '../common/instance.js';
 import type { Annotations } from '../common/kubernetes.js';
+import { FEATURES } from '../features/table.js';
 import { isAcknowledged } from '../foreign-policies/acknowledged.js';
-import { isForeign, reportForeign } from './foreign.js';
-import { ANNOTATIONS, isOwn, NGINX_PREFIX, PREFIX } from './table.js';
-import type { Annotation, ParseContext } from '../values/annotation.js';
+import { type Annotation, isOwn, NGINX_PREFIX, type ParseContext, PREFIX } from '../values/annotation.js';
 import { parseNetworks } from '../values/basic.js';
+import { isForeign, reportForeign } from './foreign.js';
+import type { Settings } from './table.js';
 
 /** The former prefix of ingress-nginx. Charts still repeat annotations under it. */
 const OLD_NGINX_PREFIX = 'ingress.kubernetes.io/';
-
-type Values = { [Key in keyof typeof ANNOTATIONS]?: ReturnType<(typeof ANNOTATIONS)[Key]['parse']> };
-
-export type Settings = Values & { nginx?: true; blocked?: true };
 
 /**
  * Parses the annotations of an Ingress. A setting is undefined if its annotation is not set.
@@ -76,9 +73,7 @@ function matchRows(annotations: Annotations, keys: string[], nginx: boolean): Ro
   if (ownNames.size + nginxNames.size === 0) return [];
   const oldNames = namesUnder(OLD_NGINX_PREFIX, nginx ? keys : []);
   const matches: RowMatch[] = [];
-  for (const setting of Object.keys(ANNOTATIONS)) {
-    const row: Annotation = ANNOTATIONS[setting as keyof Values];
-    if (nginxNames.size === 0 && !ownNames.has(row.name)) continue;
+  const addMatches = (setting: string, row: Annotation): void => {
     const first = matches.length;
     if (ownNames.has(row.name) && !row.isNginxOnly)
       matches.push({ setting, ownName: row.name, row, key: PREFIX + row.name });
@@ -98,21 +93,20 @@ function matchRows(annotations: Annotations, keys: string[], nginx: boolean): Ro
     const filled = given.filter((name) => String(annotations[NGINX_PREFIX + name]).trim() !== '');
     const refusesEmpty = row.access && row.parse === parseNetworks;
     for (const name of filled.length === 0 && refusesEmpty ? given : filled) addNginx(NGINX_PREFIX, name);
-    if (matches.length === first) continue;
+    if (matches.length === first) return;
     for (const name of names) if (oldNames.has(name)) addNginx(OLD_NGINX_PREFIX, name);
+  };
+  for (const { annotations: rows } of FEATURES) {
+    for (const setting in rows) {
+      const row = rows[setting];
+      if (row && (nginxNames.size > 0 || ownNames.has(row.name))) addMatches(setting, row);
+    }
   }
   return matches;
 }
 
 function namesUnder(prefix: string, keys: string[]): Set<string> {
   return new Set(keys.filter((key) => key.startsWith(prefix)).map((key) => key.slice(prefix.length)));
-}
-
-/** The field of the annotation that gave a setting its value, for messages. */
-export function annotationField({ item }: Pick<Instance, 'item'>, setting: keyof Values): string {
-  const { name, nginx }: Annotation = ANNOTATIONS[setting];
-  const keys = [PREFIX + name, ...(nginx?.names ?? []).map((name) => NGINX_PREFIX + name)];
-  return annotationPath(keys.find((key) => item.metadata.annotations?.[key]) ?? PREFIX + name);
 }
 
 function parseAnnotation(

@@ -1,30 +1,50 @@
-import { EXTERNAL_AUTH_ANNOTATIONS } from '../features/external-auth/annotations.js';
-import { MESSAGE_ANNOTATIONS } from '../features/nginx-snippets/feature.js';
-import { PASSTHROUGH_ANNOTATIONS } from '../features/passthrough/feature.js';
-import { POLICY_ANNOTATIONS } from './rows/policy.js';
-import { ROUTING_ANNOTATIONS } from './rows/routing.js';
-import { TLS_ANNOTATIONS } from '../features/client-certificates/annotations.js';
-import { UPSTREAM_ANNOTATIONS } from '../features/upstream/annotations.js';
+// Looks up the annotations of all features. A module cannot keep an index, so these functions search the table.
+import type { Instance } from '../common/instance.js';
+import { type AllRows, FEATURES } from '../features/table.js';
+import { type Annotation, fieldOfRow, isOwn, NGINX_PREFIX, PREFIX, type SettingsOf } from '../values/annotation.js';
 
-export const PREFIX = 'rendergate.dev/';
-export const NGINX_PREFIX = 'nginx.ingress.kubernetes.io/';
+export type SettingKey = keyof AllRows;
+export type Settings = SettingsOf<AllRows>;
 
-/**
- * Every annotation, keyed by the setting that templates read. Rows are validated in this order.
- * `npm run manifests` generates docs/reference/annotations.md and docs/reference/ingress-nginx.md from this table.
- */
-export const ANNOTATIONS = {
-  ...TLS_ANNOTATIONS,
-  ...PASSTHROUGH_ANNOTATIONS,
-  ...POLICY_ANNOTATIONS,
-  ...EXTERNAL_AUTH_ANNOTATIONS,
-  ...ROUTING_ANNOTATIONS,
-  ...UPSTREAM_ANNOTATIONS,
-  ...MESSAGE_ANNOTATIONS,
-};
-
-export function isOwn(key: string): boolean {
-  return key.startsWith(PREFIX);
+/** The first row that passes the test. */
+export function findRow(test: (row: Annotation) => boolean | undefined): Annotation | undefined {
+  for (const { annotations } of FEATURES) {
+    for (const setting in annotations) {
+      const row = annotations[setting];
+      if (row && test(row)) return row;
+    }
+  }
+  return undefined;
 }
 
-export const COMPATIBILITY = 'rendergate.dev/compatibility';
+export function rowOf(setting: SettingKey): Annotation {
+  for (const { annotations } of FEATURES) {
+    const row = annotations?.[setting];
+    if (row) return row;
+  }
+  throw new Error(`no feature has the setting ${setting}`);
+}
+
+/** The row of a key with rendergate's prefix. */
+export function ownRow(key: string): Annotation | undefined {
+  if (!isOwn(key)) return undefined;
+  const name = key.slice(PREFIX.length);
+  return findRow((row) => row.name === name);
+}
+
+/** The row of a key with ingress-nginx's prefix. */
+export function nginxRow(key: string): Annotation | undefined {
+  if (!key.startsWith(NGINX_PREFIX)) return undefined;
+  const name = key.slice(NGINX_PREFIX.length);
+  return findRow(({ nginx }) => nginx?.names.includes(name));
+}
+
+/** For the reference pages and for tests. */
+export function allRows(): Annotation[] {
+  return FEATURES.flatMap(({ annotations = {} }) => Object.values(annotations));
+}
+
+/** The field of the annotation that gave a setting its value, for messages. */
+export function annotationField(instance: Pick<Instance, 'item'>, setting: SettingKey): string {
+  return fieldOfRow(instance, rowOf(setting));
+}

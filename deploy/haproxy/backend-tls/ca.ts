@@ -1,8 +1,8 @@
 // The CAs that a policy trusts.
 import { fail, sha256, toJson } from 'rendergate';
 import { isName, parseList, quote } from '../common/fields.js';
-import type { Optional } from '../common/kubernetes.js';
 import type { ObjectReference } from '../common/gateway-api.js';
+import type { Optional } from '../common/kubernetes.js';
 import type { Problem } from '../gateway/types.js';
 import { type FileSource, readCaBundle } from '../tls/secret-files.js';
 import type { PolicyInstance } from './types.js';

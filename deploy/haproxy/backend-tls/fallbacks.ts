@@ -1,5 +1,5 @@
+import type { BackendTlsPolicy } from '../common/gateway-api.js';
 import { targetsOf } from './targets.js';
-import type { BackendTlsPolicy } from './types.js';
 
 /**
  * A quarantined policy keeps its targets and loses its validation, which closes them. Left out, it would give them

@@ -1,7 +1,7 @@
 // A server has one client certificate. So a route with a policy has a copy of its backends for each certificate of its
 // Gateways, and each listener leads to the copy of its own Gateway.
 import { unique } from 'rendergate';
-import type { ClientIdentity } from './types.js';
+import type { ClientIdentity } from '../backend/model.js';
 
 type Site = { identity?: ClientIdentity };
 

@@ -2,8 +2,8 @@
 // see the server's certificate only after the request has been sent.
 import { fail, isIp } from 'rendergate';
 import { parseList } from '../common/fields.js';
+import type { BackendTlsPolicy } from '../common/gateway-api.js';
 import { parseHost, wildcardOf } from '../common/hostnames.js';
-import type { BackendTlsPolicy } from './types.js';
 
 const HOSTNAME = 'spec.validation.hostname';
 const ALT_NAMES = 'spec.validation.subjectAltNames';

@@ -1,12 +1,13 @@
 import { fail } from 'rendergate';
+import type { BackendTls } from '../backend/model.js';
 import { rankOf } from '../common/claims.js';
 import { isName, parseList } from '../common/fields.js';
-import { attempt } from '../common/problems.js';
-import type { RouteProblem } from '../routes/types.js';
+import type { BackendTlsPolicy } from '../common/gateway-api.js';
+import { attempt, type RouteProblem } from '../common/problems.js';
 import { readTrustedCas, type TrustedCas } from './ca.js';
 import { readVerifiedName } from './names.js';
 import { MAX_TARGETS, targetKey, targetsOf } from './targets.js';
-import type { BackendTls, BackendTlsPolicy, PolicyInstance } from './types.js';
+import type { PolicyInstance } from './types.js';
 
 export interface CheckedPolicy {
   /** Undefined if the policy cannot be enforced. */

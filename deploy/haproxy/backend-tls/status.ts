@@ -1,14 +1,15 @@
 import { isMapping, listOf, quote } from '../common/fields.js';
+import type { BackendTlsPolicy } from '../common/gateway-api.js';
 import { objectKey, warn } from '../common/instance.js';
+import { describeProblem } from '../common/problems.js';
 import { declareFault } from '../common/traffic.js';
 import { condition, GATEWAY_GROUP } from '../gateway/conditions.js';
 import type { Condition, Problem, StatusVariants } from '../gateway/types.js';
 import { warnAboutUnknownFields } from '../gateway/unknown-fields.js';
-import { describeProblem } from '../common/problems.js';
 import { type Ancestor, ancestorsOf } from './ancestors.js';
 import { type CheckedPolicy, checkPolicy } from './policy.js';
 import { isServiceRef } from './targets.js';
-import type { BackendTlsPolicy, PolicyInstance } from './types.js';
+import type { PolicyInstance } from './types.js';
 
 /** The CRD's limit. */
 const MAX_ANCESTORS = 16;

@@ -1,5 +1,6 @@
 import { isName, listOf } from '../common/fields.js';
-import type { BackendTlsPolicy, PolicyTarget } from './types.js';
+import type { BackendTlsPolicy } from '../common/gateway-api.js';
+import type { PolicyTarget } from './types.js';
 
 /** The CRD's limit. */
 export const MAX_TARGETS = 16;

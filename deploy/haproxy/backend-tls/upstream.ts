@@ -1,14 +1,12 @@
 // What every route, mirror and authentication check needs to reach a Service port that may have a BackendTLSPolicy.
-import type { Server, Upstream } from '../backend/model.js';
+import type { BackendTls, ClientIdentity, Server, ServiceRef, Upstream } from '../backend/model.js';
 import { findTcpPort } from '../backend/servers.js';
 import { emptyUpstream, type Protocol, upstreamOf } from '../backend/upstream.js';
 import { ownerOf } from '../common/claims.js';
 import { isName } from '../common/fields.js';
 import type { Instance } from '../common/instance.js';
-import type { ServiceRef } from '../routes/types.js';
 import { identityFile, UNUSABLE_IDENTITY } from '../gateway/client-certificate.js';
 import { targetKey } from './targets.js';
-import type { BackendTls, ClientIdentity } from './types.js';
 
 /**
  * The policy ("namespace/name") of a Service port. One that names the port precedes one for the whole Service. Without

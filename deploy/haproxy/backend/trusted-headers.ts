@@ -1,9 +1,20 @@
 // The request headers that applications believe because the proxy sets or removes them, and the rules that remove
 // clients' copies. The frontends remove those of all routes, and the first rules of a backend those of its policy.
 import { type SafeText, text, unique } from 'rendergate';
-import type { HeaderChange, Policy } from './model.js';
 import type { ExtraContext } from '../common/settings.js';
-import { FRAMING_HEADERS } from '../features/external-auth/values.js';
+import type { HeaderChange } from './model.js';
+
+/** They describe a connection or a body, so they cannot move from one message to another. */
+export const FRAMING_HEADERS = [
+  'connection',
+  'content-length',
+  'expect',
+  'host',
+  'keep-alive',
+  'te',
+  'transfer-encoding',
+  'upgrade',
+];
 
 /** Two regular expressions. `pattern` matches a whole name, and `hint` at least every list that has such a name. */
 interface Names {
@@ -20,19 +31,17 @@ export interface Removal {
 /** A final hyphen stands for all names that start so. */
 const FORWARDED = ['x-forwarded-', 'x-real-ip', 'forwarded'];
 const RESERVED = ['ssl-client-', 'x-rendergate-'];
-/** Of `Policy.proxyHeaders`. A client can choose X-Request-ID, as in ingress-nginx. */
-const PROXY_HEADERS = ['x-scheme', 'x-original-forwarded-for', 'x-original-forwarded-host', 'proxy'];
 /** It has to survive a pass through the proxy. A client that sends it only restricts its own request. */
 const HOP = 'x-rendergate-hop';
 /** The rule that changes one of these replaces it only after the proxy and authentication services have read it. */
-const ALWAYS_READ = [
+export const ALWAYS_READ = [
   ...[...FRAMING_HEADERS, HOP, 'authorization', 'cookie', 'accept', 'content-type', 'user-agent', 'origin'],
   ...['access-control-request-method', 'access-control-request-headers', 'x-request-id', 'x-real-ip'],
   ...['x-forwarded-for', 'x-forwarded-host', 'x-forwarded-port', 'x-forwarded-proto'],
   ...['ssl-client-verify', 'ssl-client-subject-dn', 'ssl-client-issuer-dn'],
 ];
 /** What NGINX drops as invalid, by `Policy.headerNames`. */
-const INVALID = {
+export const INVALID = {
   hyphens: { pattern: '.*[^a-z0-9-].*', hint: '[^a-z0-9,-]' },
   underscores: { pattern: '.*[^\\w-].*', hint: '[^\\w,-]' },
 };
@@ -54,51 +63,13 @@ export function settingRemovals(changes: HeaderChange[], extraContext: ExtraCont
   return removals(replacedBy(changes), [...ALWAYS_READ, ...requestIdHeader(extraContext)]);
 }
 
-/** A header that the policy reads by name stays in that one spelling, until the rule that changes it. */
-export function backendRemovals(policy: Policy, extraContext: ExtraContext): Removal[] {
-  const { externalAuth, furtherAuth = [], requestHeaders = [], canaries = [], sessionCookie, headerNames } = policy;
-  const checks = [...(externalAuth ? [externalAuth] : []), ...furtherAuth.map(({ check }) => check)];
-  const changed = replacedBy([...furtherAuth.flatMap((one) => one.requestHeaders), ...requestHeaders]);
-  const copied = checks.flatMap(({ copiedHeaders }) => copiedHeaders);
-  const isCopied = (name: string): boolean => copied.some((one) => spellingsOf(one).hint === spellingsOf(name).hint);
-  // Only the other spellings of these are removed. A check replaces them just for its service, a raw line can have a condition.
-  const added = [
-    ...checks.flatMap(({ addedHeaders }) => addedHeaders.map(({ name }) => name)),
-    ...(String(policy.rawLines).match(/(?<=http-request (?:set|del)-header '?)[\w.-]+/g) ?? []),
-  ];
-  const own = policy.proxyHeaders ? PROXY_HEADERS : [];
-  const inputs = [
-    ...(changed.length > 0 ? headersIn(policy) : []),
-    ...canaries.flatMap(({ header }) => header?.name ?? []),
-    ...(sessionCookie?.token?.isHeader ? [sessionCookie.name] : []),
-  ].filter((name) => !isCopied(name));
-  // The rules of a check replace only the spelling in `copied`.
-  const asked = checks
-    .flatMap(({ clientHeaders = [] }) => clientHeaders)
-    .filter((name) => copied.includes(name) || !isCopied(name));
-  const { set, add } = extraContext.requestHeaders ?? {};
-  const kept = [
-    ...[...ALWAYS_READ, ...added, ...inputs, ...asked],
-    ...[...Object.keys({ ...set, ...add }), ...requestIdHeader(extraContext)],
-  ].filter((name) => !own.includes(name.toLowerCase()));
-  // The hint for it matches every request that has an ID, so it is left out where `invalid` covers it.
-  const requestId = policy.proxyHeaders && headerNames !== 'hyphens' ? ['x-request-id'] : [];
-  const invalid = headerNames ? [INVALID[headerNames]] : [];
-  return removals([...invalid, ...changed, ...namesOf([...own, ...copied, ...added, ...requestId])], kept);
-}
-
 /** An upper bound of what `backendRemovals` counts toward the size limit for these names. */
 export function removalsLength(names: string[]): number {
   return names.reduce((sum, name) => sum + 150 + 4 * (name.length + spellingsOf(name).pattern.length), 0);
 }
 
-/** Whether a value reads a header that the backend's own rules set from a client certificate or a check. */
-export function readsVerifiedHeader({ value }: HeaderChange, { externalAuth }: Policy): boolean {
-  return headersIn(value).some((name) => name.startsWith('ssl-client-') || externalAuth?.copiedHeaders.includes(name));
-}
-
 /** del-header runs its expression once for each header. The ACL tests all names in one run. */
-function removals(names: Names[], kept: string[]): Removal[] {
+export function removals(names: Names[], kept: string[]): Removal[] {
   const groups: Names[][] = [];
   let length = Infinity;
   // A kept name without separators has no other spelling.
@@ -121,18 +92,18 @@ function removals(names: Names[], kept: string[]): Removal[] {
 }
 
 /** CGI servers do not tell the separators in a name apart. HAProxy has names in lower case. */
-function spellingsOf(name: string, isPrefix = false): Names {
+export function spellingsOf(name: string, isPrefix = false): Names {
   const hint = name.toLowerCase().replace(/[\W_]/g, '.');
   const pattern = hint.replace(/\.+/g, ({ length }) => (length > 1 ? `[\\W_]{${length}}` : '[\\W_]'));
   return { pattern: isPrefix ? `${pattern}.*` : pattern, hint };
 }
 
-function namesOf(names: string[]): Names[] {
+export function namesOf(names: string[]): Names[] {
   return unique(names).map((name) => spellingsOf(name));
 }
 
 /** A change that adds a value keeps those of the client. One that only removes X_Name or X_* keeps X-Name. */
-function replacedBy(changes: HeaderChange[]): Names[] {
+export function replacedBy(changes: HeaderChange[]): Names[] {
   const written = new Set(changes.filter(({ action }) => action !== 'del').map(({ name }) => name));
   return changes.flatMap(({ action, name, isPrefix }) => {
     if (action === 'add') return [];
@@ -142,12 +113,12 @@ function replacedBy(changes: HeaderChange[]): Names[] {
   });
 }
 
-function requestIdHeader({ requestId }: ExtraContext): string[] {
+export function requestIdHeader({ requestId }: ExtraContext): string[] {
   return requestId?.enabled ? [requestId.header ?? 'x-request-id'] : [];
 }
 
 /** The headers that the log formats in any part of a policy read. A log format is an object without properties. */
-function headersIn(part: unknown): string[] {
+export function headersIn(part: unknown): string[] {
   if (typeof part !== 'object' || part === null) return [];
   const children = Object.values(part);
   if (children.length > 0) return children.flatMap(headersIn);

@@ -1,8 +1,7 @@
 // Several objects can claim one host, route or certificate. Each publishes its claim with the rank
 // "CREATED NAMESPACE NAME". The smallest rank wins, so the result does not depend on the order of events.
+import type { Rank } from './cells.js';
 import type { Instance } from './instance.js';
-
-export type Rank = string;
 
 const TIMESTAMP = /^\d{4}-\d\d-\d\dT[\d:.]{8,20}Z$/;
 

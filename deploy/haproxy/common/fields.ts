@@ -2,6 +2,8 @@
 import { fail, toJson } from 'rendergate';
 import type { Optional } from './kubernetes.js';
 
+const TOKEN = /^[\w!#$%&'*+.^`|~-]+$/;
+
 export function listOf<T>(value: Optional<readonly T[]>): readonly T[] {
   return isList(value) ? value : [];
 }
@@ -52,4 +54,17 @@ export function parseList<Entry, T>(
 
 export function isPort(value: unknown): value is number {
   return typeof value === 'number' && Number.isInteger(value) && value >= 1 && value <= 65535;
+}
+
+/** A header name or a method. */
+export function readToken(value: unknown, field: string): string {
+  if (typeof value === 'string' && TOKEN.test(value)) return value;
+  return fail(field, 'is not a valid name in HTTP', {
+    expected: "letters, digits and !#$%&'*+-.^_`|~",
+    fix: 'give one name, without spaces, commas or a colon',
+  });
+}
+
+export function isHeaderValue(value: string): boolean {
+  return value.isWellFormed() && !hasControlCharacter(value.replaceAll('\t', ' '));
 }

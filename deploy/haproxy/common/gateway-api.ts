@@ -99,16 +99,8 @@ export type AuthFilterSettings = Unchecked<{
   forwardBody: { maxSize: number };
 }>;
 
-export type HttpFilter = Unchecked<{
-  type: string;
-  cors: CorsSettings;
-  externalAuth: AuthFilterSettings;
-  requestMirror: MirrorSettings;
-  requestHeaderModifier: HeaderModifier;
-  responseHeaderModifier: HeaderModifier;
-  requestRedirect: UrlModifier;
-  urlRewrite: UrlModifier;
-}>;
+/** Each filter's feature knows the field that has its settings. These two refer to Services. */
+export type HttpFilter = Unchecked<{ type: string; externalAuth: AuthFilterSettings; requestMirror: MirrorSettings }>;
 
 export type HttpBackendRef = ObjectReference & Unchecked<{ port: number; weight: number; filters: HttpFilter[] }>;
 
@@ -134,3 +126,16 @@ export type HttpRule = Unchecked<{
 }>;
 
 export type HttpRoute = ObjectWith<{ spec: { parentRefs: ParentReference[]; hostnames: string[]; rules: HttpRule[] } }>;
+
+export type BackendTlsPolicy = ObjectWith<{
+  spec: {
+    targetRefs: { group: string; kind: string; name: string; sectionName: string }[];
+    validation: {
+      caCertificateRefs: { group: string; kind: string; name: string }[];
+      wellKnownCACertificates: string;
+      hostname: string;
+      subjectAltNames: { type: string; hostname: string; uri: string }[];
+    };
+    options: Record<string, string>;
+  };
+}>;

@@ -1,8 +1,7 @@
 import type { EventOptions, FailDetails, ResourceAccessor, Traffic } from 'rendergate';
-import type { BackendTlsPolicy } from '../backend-tls/types.js';
-import type { ForeignPolicy } from './foreign-policy.js';
-import type { Gateway, GatewayClass, HttpRoute, ListenerSet, ReferenceGrant } from './gateway-api.js';
 import type { Shared } from './cells.js';
+import type { ForeignPolicy } from './foreign-policy.js';
+import type { BackendTlsPolicy, Gateway, GatewayClass, HttpRoute, ListenerSet, ReferenceGrant } from './gateway-api.js';
 import type {
   ConfigMap,
   EndpointSlice,

@@ -1,6 +1,15 @@
-import type { Fault } from 'rendergate';
+import type { Denial, Fault } from 'rendergate';
 import { objectKey, type PlanReader } from './instance.js';
-import type { RouteProblem } from '../routes/types.js';
+
+/** Something that the status and a warning report. `reason` is that of the condition; `message` has the cause and the fix. */
+export type RouteProblem = {
+  field: string;
+  reason: string;
+  message: string;
+  deny?: Denial;
+  /** For a reference: no other object can resolve it. */
+  isOwn?: boolean;
+};
 
 /**
  * Turns a call of `fail` into a problem that denies only changes of the route itself. A stored route is then rendered

@@ -1,7 +1,7 @@
 import { listOf } from './fields.js';
+import type { ObjectReference } from './gateway-api.js';
 import type { Resources } from './instance.js';
 import type { Optional } from './kubernetes.js';
-import type { ObjectReference } from './gateway-api.js';
 
 /**
  * Whether an object may refer to another. A reference across namespaces needs a ReferenceGrant in the target's namespace.

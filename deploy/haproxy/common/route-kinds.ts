@@ -1,7 +1,7 @@
 // Routes of different kinds can have the same name, so every key that identifies a route includes its kind.
-import { type Rank, rankOf } from './claims.js';
+import type { Rank } from './cells.js';
+import { rankOf } from './claims.js';
 import { type Instance, objectKey, type Subject } from './instance.js';
-import type { RoutePlan } from '../routes/types.js';
 
 interface RouteKind {
   kind: string;
@@ -33,8 +33,4 @@ export function routeId(instance: Pick<Instance, 'renderSubject'>): string {
 /** "CREATED NAMESPACE NAME KIND" */
 export function routeRank(instance: Instance): Rank {
   return `${rankOf(instance)} ${routeKindOf(instance.renderSubject).kind}`;
-}
-
-export function routePlanOf(instance: Pick<Instance, 'renderSubject' | 'shared'>): RoutePlan | undefined {
-  return instance.shared.select('routes', 'plan', routeId(instance));
 }

@@ -1,5 +1,4 @@
 import { toJson } from 'rendergate';
-import type { TrafficSettings } from '../settings/types.js';
 import type { Address } from './kubernetes.js';
 
 /** Directives by the start of their line. `true` writes the key alone; `false` and `null` write nothing. */
@@ -66,4 +65,20 @@ export interface GatewayOptions {
 
 export function invalidSetting(key: string, value: unknown, fix: string): Error {
   return new Error(`extraContext.${key} is ${toJson(value)}; ${fix}`);
+}
+
+/** The keys of extraContext that apply to the traffic of all Ingresses and routes. */
+export interface TrafficSettings {
+  requestHeaders?: HeaderSettings;
+  responseHeaders?: HeaderSettings;
+  hsts?: { enabled?: boolean; maxAge?: number; includeSubDomains?: boolean; preload?: boolean };
+  tlsProfile?: { name?: string; minVersion?: string; maxVersion?: string; ciphers?: string[]; cipherSuites?: string[] };
+  compression?: { enabled?: boolean; types?: string[] };
+  errorPages?: Record<string, { body?: string; contentType?: string } | null>;
+  proxyProtocol?: { enabled?: boolean; networks?: string[] };
+}
+export interface HeaderSettings {
+  set?: Record<string, string | null>;
+  add?: Record<string, string | null>;
+  remove?: string[];
 }

@@ -18,3 +18,7 @@ export function parsePath(value: unknown, field: string): string {
   }
   return pathKey(value);
 }
+
+export function isChallengePath(path: string): boolean {
+  return /^\/\.well-known\/acme-challenge\/[\w-]+\/?$/.test(path);
+}

@@ -1,13 +1,13 @@
 // Treats another controller's access policy like one of its access annotations: the object is denied, and serves nothing
 // if it is stored. Each function records the Events, and its caller must refuse the requests.
 import { isName, listOf } from '../common/fields.js';
+import type { PolicyAttachment } from '../common/foreign-policy.js';
+import type { Gateway, HttpRoute, ListenerSet } from '../common/gateway-api.js';
 import { type Instance, rejectAccessRule, warn } from '../common/instance.js';
 import type { Ingress, KubernetesObject, Optional } from '../common/kubernetes.js';
 import { matchesSelector } from '../common/label-selector.js';
-import type { Gateway, HttpRoute, ListenerSet } from '../common/gateway-api.js';
 import { isGranted } from '../common/reference-grants.js';
 import { ACKNOWLEDGED, acknowledgedIn } from './acknowledged.js';
-import type { PolicyAttachment } from '../common/foreign-policy.js';
 
 export interface PolicyProblem {
   field: string;

@@ -1,10 +1,10 @@
 // Publishes each policy under its targets, so that an object runs again only for a policy that can apply to it.
 import { isName, listOf } from '../common/fields.js';
+import type { ForeignPolicy, TargetRef, TargetSelector } from '../common/foreign-policy.js';
 import { type Instance, objectKey, type Resources, warn } from '../common/instance.js';
 import type { Optional } from '../common/kubernetes.js';
 import { matchesSelector } from '../common/label-selector.js';
 import { POLICY_KINDS, restrictsAccess } from './kinds.js';
-import type { ForeignPolicy, TargetRef, TargetSelector } from '../common/foreign-policy.js';
 
 /** Istio's policies are watched without Gateway API support too. */
 type PolicyInstance = Omit<Instance<ForeignPolicy>, 'resources' | 'traffic'> & { resources: Partial<Resources> };

@@ -1,7 +1,7 @@
+import type { Gateway, ListenerSet } from '../common/gateway-api.js';
 import type { Instance } from '../common/instance.js';
 import { checkListenerPolicies } from '../foreign-policies/check.js';
 import { checkAnnotations } from './annotations.js';
-import type { Gateway, ListenerSet } from '../common/gateway-api.js';
 import type { ListenerSpec, Problem } from './types.js';
 
 /**

@@ -1,11 +1,11 @@
 // The annotations that have no effect on a Gateway or a route, and the access rules that cannot be enforced there.
 import { accessAnnotationKeys } from '../annotations/access.js';
 import { featureOfName, isForeign, isNeutral } from '../annotations/foreign.js';
-import { isOwn, PREFIX } from '../annotations/table.js';
 import { annotationPath, type Instance, rejectAccessRule, warn } from '../common/instance.js';
-import { isAcknowledged } from '../foreign-policies/acknowledged.js';
 import { DELEGATE_HOSTS } from '../features/host-ownership/delegations.js';
 import { enforcesOwnership } from '../features/host-ownership/settings.js';
+import { isAcknowledged } from '../foreign-policies/acknowledged.js';
+import { isOwn, PREFIX } from '../values/annotation.js';
 import { unknownFields } from './unknown-fields.js';
 
 type Restriction = { field: string; message: string };

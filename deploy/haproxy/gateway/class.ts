@@ -1,7 +1,7 @@
 import { isName } from '../common/fields.js';
+import type { Gateway, GatewayClass } from '../common/gateway-api.js';
 import type { Instance } from '../common/instance.js';
 import { declareFault } from '../common/traffic.js';
-import type { Gateway, GatewayClass } from '../common/gateway-api.js';
 import { condition } from './conditions.js';
 import type { Condition } from './types.js';
 

@@ -1,14 +1,14 @@
 // spec.tls.backend.clientCertificateRef of a Gateway. Messages must never include Secret data.
 import { parseCertificate, sha256 } from 'rendergate';
+import type { ClientIdentity } from '../backend/model.js';
 import { isName, quote } from '../common/fields.js';
-import { objectKey, warn } from '../common/instance.js';
 import type { ObjectReference } from '../common/gateway-api.js';
-import { GATEWAY_GROUP } from './conditions.js';
+import { objectKey, warn } from '../common/instance.js';
 import { isGranted } from '../common/reference-grants.js';
-import type { GatewayInstance, Problem } from './types.js';
 import { warnOutsideValidity } from '../tls/certificates.js';
 import { publishFile, readClientCertificate } from '../tls/secret-files.js';
-import type { ClientIdentity } from '../backend-tls/types.js';
+import { GATEWAY_GROUP } from './conditions.js';
+import type { GatewayInstance, Problem } from './types.js';
 
 /** The identity of a Gateway whose certificate cannot be used. */
 export const UNUSABLE_IDENTITY = 'unusable';

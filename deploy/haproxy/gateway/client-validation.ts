@@ -1,10 +1,10 @@
 // The CAs that verify the clients of HTTPS listeners. They apply to the listeners of ListenerSets too.
 import { unique } from 'rendergate';
 import { isPort, listOf } from '../common/fields.js';
+import type { ObjectReference } from '../common/gateway-api.js';
 import { warn } from '../common/instance.js';
 import type { Optional } from '../common/kubernetes.js';
 import { type FileSource, publishCaBundle, readCaBundle } from '../tls/secret-files.js';
-import type { ObjectReference } from '../common/gateway-api.js';
 import { resolveReference } from './tls.js';
 import type { GatewayInstance, GatewaySpec, ListenerSpec, Problem } from './types.js';
 

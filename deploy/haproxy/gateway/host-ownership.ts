@@ -1,9 +1,6 @@
 // The hosts that routes and ListenerSets claim and may serve. A Gateway claims nothing, because it has its own address.
 import { pathKey, unique } from 'rendergate';
 import { listOf } from '../common/fields.js';
-import { intersectHostnames, isHost } from '../common/hostnames.js';
-import type { Instance, Resources } from '../common/instance.js';
-import type { Optional } from '../common/kubernetes.js';
 import type {
   Gateway,
   GrpcMatch,
@@ -13,15 +10,17 @@ import type {
   ParentReference,
   RouteNamespaces,
 } from '../common/gateway-api.js';
+import { intersectHostnames, isHost } from '../common/hostnames.js';
+import type { Instance, Resources } from '../common/instance.js';
+import type { Optional } from '../common/kubernetes.js';
+import { reportProblem, type RouteProblem } from '../common/problems.js';
+import { routeKindOf } from '../common/route-kinds.js';
+import { isChallengePath } from '../common/url-paths.js';
+import { expressionPrefix, hostProblem, type HostRequest } from '../features/host-ownership/permission.js';
+import { enforcesOwnership } from '../features/host-ownership/settings.js';
 import { servedGatewayClass } from './class.js';
 import { allowsNamespace, parentName } from './parent-gateway.js';
 import type { Listener, ListenerSpec, ObjectName } from './types.js';
-import { isChallengePath } from '../ingress/acme.js';
-import { routeKindOf } from '../common/route-kinds.js';
-import { reportProblem } from '../common/problems.js';
-import type { RouteInstance, RouteProblem } from '../routes/types.js';
-import { expressionPrefix, hostProblem, type HostRequest } from '../features/host-ownership/permission.js';
-import { enforcesOwnership } from '../features/host-ownership/settings.js';
 
 /** Undefined if the object is not served. This runs before the Gateways are validated, so it reads them as they are stored. */
 export function gatewayApiHosts(instance: Instance): string[] | undefined {
@@ -40,7 +39,7 @@ function setHosts(instance: Instance<ListenerSet>): string[] | undefined {
   return listOf(instance.item.spec?.listeners).map((listener) => hostnameOf(listener?.hostname));
 }
 
-function routeHosts(instance: RouteInstance): string[] | undefined {
+function routeHosts(instance: Instance<HttpRoute>): string[] | undefined {
   const { spec } = instance.item;
   const parents = listOf(spec?.parentRefs).flatMap((ref) => {
     const parent = servedParent(instance, ref);
@@ -98,7 +97,7 @@ function hostnameOf(given: unknown): string {
 
 type RouteUse = Pick<HostRequest, 'uses'> & { isSolver: boolean; forwards: boolean };
 
-function useOf({ item, renderSubject }: RouteInstance): RouteUse {
+function useOf({ item, renderSubject }: Instance<HttpRoute>): RouteUse {
   const { kind, isStream } = routeKindOf(renderSubject);
   if (isStream) return { uses: `a ${kind}`, isSolver: false, forwards: true };
   const rules = listOf(item.spec?.rules);
@@ -131,7 +130,7 @@ function isExempt(
 
 /** Why the route may not serve some of these hostnames on a parent, by hostname. */
 export function routeHostProblems(
-  instance: RouteInstance,
+  instance: Instance<HttpRoute>,
   parentNamespace: string,
   hostnames: string[],
 ): Map<string, RouteProblem> {

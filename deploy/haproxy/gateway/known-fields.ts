@@ -1,16 +1,6 @@
 // The fields of Gateway API objects that the templates implement, or refuse with a message of their own.
-
-/**
- * A mapping lists the fields of an object, or of each item of a list. `true` stands for any value, and a string for the
- * only value that is implemented.
- */
-export interface KnownFields {
-  readonly [name: string]: KnownFields | true | string;
-}
-
-const LOCAL_REFERENCE: KnownFields = { group: true, kind: true, name: true };
-const REFERENCE: KnownFields = { ...LOCAL_REFERENCE, namespace: true };
-const BACKEND: KnownFields = { ...REFERENCE, port: true };
+import { BACKEND, HEADER, type KnownFields, LOCAL_REFERENCE, REFERENCE } from '../common/known-fields.js';
+import { allFilters } from '../policy/filter-table.js';
 
 const NAMESPACES: KnownFields = {
   from: true,
@@ -26,39 +16,12 @@ const LISTENER: KnownFields = {
   filters: true,
 };
 const CLIENT_VALIDATION: KnownFields = { validation: { mode: true, caCertificateRefs: REFERENCE } };
-
-const HEADER: KnownFields = { name: true, value: true };
 const VALUE_MATCH: KnownFields = { ...HEADER, type: true };
-const HEADER_MODIFIER: KnownFields = { set: HEADER, add: HEADER, remove: true };
-const PATH_MODIFIER: KnownFields = { type: true, replaceFullPath: true, replacePrefixMatch: true };
-const FILTER: KnownFields = {
-  type: true,
-  requestHeaderModifier: HEADER_MODIFIER,
-  responseHeaderModifier: HEADER_MODIFIER,
-  requestMirror: { backendRef: BACKEND, percent: true, fraction: { numerator: true, denominator: true } },
-  requestRedirect: { scheme: true, hostname: true, port: true, path: PATH_MODIFIER, statusCode: true },
-  urlRewrite: { hostname: true, path: PATH_MODIFIER },
-  cors: {
-    allowOrigins: true,
-    allowMethods: true,
-    allowHeaders: true,
-    exposeHeaders: true,
-    allowCredentials: true,
-    maxAge: true,
-  },
-  externalAuth: {
-    protocol: true,
-    backendRef: BACKEND,
-    http: { path: true, allowedHeaders: true, allowedResponseHeaders: true },
-    grpc: true,
-    forwardBody: { maxSize: true },
-  },
-};
 /** HTTPRoutes and GRPCRoutes share the code for everything but their matches. */
 const RULE: KnownFields = {
   name: true,
-  filters: FILTER,
-  backendRefs: { ...BACKEND, weight: true, filters: FILTER },
+  filters: filterFields,
+  backendRefs: { ...BACKEND, weight: true, filters: filterFields },
   timeouts: { request: true, backendRequest: true },
   retry: { codes: true, attempts: true, backoff: true },
   sessionPersistence: {
@@ -119,3 +82,10 @@ export const KNOWN_FIELDS: Readonly<Record<string, KnownFields>> = {
   },
   referencegrants: { from: { group: true, kind: true, namespace: true }, to: LOCAL_REFERENCE },
 };
+
+function filterFields(): KnownFields {
+  return {
+    type: true,
+    ...Object.fromEntries(Object.values(allFilters()).map(({ key, knownFields }) => [key, knownFields])),
+  };
+}

@@ -1,8 +1,8 @@
 import { objectKey, warn } from '../common/instance.js';
 import { MAX_PORTS, MAX_PORTS_OF_NAMESPACE } from './listener-set-limits.js';
 import { listenerSetStatus } from './listener-set-status.js';
-import { conflictOf, isValid, planListener } from './listeners.js';
 import { reportListeners } from './listener-warnings.js';
+import { conflictOf, isValid, planListener } from './listeners.js';
 import { keyOf } from './parent-gateway.js';
 import { isSupported } from './protocols.js';
 import { declareListeners } from './traffic.js';

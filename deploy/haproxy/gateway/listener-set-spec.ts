@@ -1,10 +1,10 @@
 import type { Fault } from 'rendergate';
 import { rankOf } from '../common/claims.js';
-import { objectKey } from '../common/instance.js';
-import { markForeignListeners } from './host-ownership.js';
-import { checkListenerAccess } from './access.js';
 import type { Gateway } from '../common/gateway-api.js';
+import { objectKey } from '../common/instance.js';
+import { checkListenerAccess } from './access.js';
 import { servedGatewayClass } from './class.js';
+import { markForeignListeners } from './host-ownership.js';
 import { limitCertificateNames, limitReferences } from './limits.js';
 import { checkSetSize } from './listener-set-limits.js';
 import { readListeners } from './listeners.js';

@@ -1,8 +1,8 @@
 import { fail, identifier, sha256 } from 'rendergate';
 import { isName, isPort, listOf } from '../common/fields.js';
+import type { GatewayListener } from '../common/gateway-api.js';
 import { includesHost, parseHost } from '../common/hostnames.js';
 import { warn } from '../common/instance.js';
-import type { GatewayListener } from '../common/gateway-api.js';
 import { canSharePort, isSupported, PROTOCOL_FIX, unsupportedProtocol } from './protocols.js';
 import { readRouteKinds } from './route-kinds.js';
 import type { Listener, ListenerOwner, ListenerSpec, ObjectName, Problem } from './types.js';

@@ -1,9 +1,9 @@
 // The references from routes and ListenerSets to their parents.
 import { isName, listOf } from '../common/fields.js';
-import { type Instance, type Resources, warn } from '../common/instance.js';
-import { matchesSelector } from '../common/label-selector.js';
-import type { Optional } from '../common/kubernetes.js';
 import type { ObjectReference } from '../common/gateway-api.js';
+import { type Instance, type Resources, warn } from '../common/instance.js';
+import type { Optional } from '../common/kubernetes.js';
+import { matchesSelector } from '../common/label-selector.js';
 import { GATEWAY_GROUP } from './conditions.js';
 import type { Listener, ObjectName } from './types.js';
 

@@ -1,9 +1,9 @@
-import { shareClientIdentity } from './client-certificate.js';
 import { winnerOf } from '../common/cells.js';
 import { isName } from '../common/fields.js';
 import { objectKey, warn } from '../common/instance.js';
 import { declareFault } from '../common/traffic.js';
 import { assignedAddresses, grantAddresses } from './addresses.js';
+import { shareClientIdentity } from './client-certificate.js';
 import { reportListeners } from './listener-warnings.js';
 import { planListener } from './listeners.js';
 import { podPortOf } from './ports.js';

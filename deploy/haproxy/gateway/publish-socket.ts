@@ -1,8 +1,8 @@
 import { sortBy, unique } from 'rendergate';
 import { listOf } from '../common/fields.js';
 import { warn } from '../common/instance.js';
-import { modeOf } from './stream-sockets.js';
 import { isHttp, isStream, terminatesTls } from './protocols.js';
+import { modeOf } from './stream-sockets.js';
 import type { GatewayInstance, ListenerKind, Socket } from './types.js';
 
 /**

@@ -1,10 +1,9 @@
 import { sortBy, unique } from 'rendergate';
 import { winnerOf } from '../common/cells.js';
 import { type Instance, objectKey } from '../common/instance.js';
-import { modeOf } from './stream-sockets.js';
-import type { StreamSocket } from '../streams/types.js';
 import { isHttp, isStream } from './protocols.js';
-import type { BoundSocket, HeldListener } from './types.js';
+import { modeOf } from './stream-sockets.js';
+import type { BoundSocket, HeldListener, StreamSocket } from './types.js';
 
 /**
  * The entries of listeners.map. Each key is a suffix of "=HOST@SOCKET". The first match wins, so the longest comes first.

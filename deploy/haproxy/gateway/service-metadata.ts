@@ -4,7 +4,7 @@ import { isMapping, quote } from '../common/fields.js';
 import { warn } from '../common/instance.js';
 import { GATEWAY_GROUP } from './conditions.js';
 import { serviceName } from './service.js';
-import { type GatewaySettings, gatewaySettings } from './settings.js';
+import { gatewaySettings, type GatewaySettings } from './settings.js';
 import type { GatewayInstance, Problem, ServiceMetadata } from './types.js';
 
 type Field = keyof ServiceMetadata;

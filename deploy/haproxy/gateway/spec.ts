@@ -1,8 +1,8 @@
-import { publishClientCertificate } from './client-certificate.js';
 import { objectKey, warn } from '../common/instance.js';
 import { checkListenerAccess } from './access.js';
 import { claimAddresses } from './addresses.js';
 import { servedGatewayClass } from './class.js';
+import { publishClientCertificate } from './client-certificate.js';
 import { readValidations } from './client-validation.js';
 import { limitGatewaySize } from './limits.js';
 import { conflictOf, readListeners } from './listeners.js';

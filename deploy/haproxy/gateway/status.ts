@@ -1,6 +1,6 @@
-import { clientCertificateOf } from './client-certificate.js';
 import type { KubernetesObject } from '../common/kubernetes.js';
 import { assignedAddresses, isAssigned } from './addresses.js';
+import { clientCertificateOf } from './client-certificate.js';
 import { condition, GATEWAY_GROUP } from './conditions.js';
 import { isValid, matchesName } from './listeners.js';
 import { serviceName } from './service.js';

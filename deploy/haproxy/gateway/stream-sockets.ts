@@ -1,7 +1,6 @@
 // A port with one way to handle TLS is bound directly. On a port with several, the server name in the ClientHello
 // decides, and the connections that HAProxy terminates go on to an internal socket.
-import type { ListenerKind } from './types.js';
-import type { StreamMode, StreamSocket } from '../streams/types.js';
+import type { ListenerKind, StreamMode, StreamSocket } from './types.js';
 
 /** The `defaults` section of the frontend `streams` and of its backends. */
 export const STREAM_PROFILE = 'profile-stream';

@@ -1,17 +1,17 @@
 // The certificates of listeners that terminate TLS. Messages must never include Secret data.
 import { unique } from 'rendergate';
 import { isName, listOf, quote } from '../common/fields.js';
+import type { ObjectReference } from '../common/gateway-api.js';
 import { warn } from '../common/instance.js';
 import type { Optional } from '../common/kubernetes.js';
+import { isGranted } from '../common/reference-grants.js';
 import { type Candidate, covers } from '../tls/certificate-choice.js';
 import { certificateFile, warnOutsideValidity } from '../tls/certificates.js';
 import { leafOf, secretProblem } from '../tls/secret.js';
 import { securityLevel } from '../tls/security-level.js';
-import type { ObjectReference } from '../common/gateway-api.js';
 import { GATEWAY_GROUP } from './conditions.js';
 import { certificatesOf, type TlsListener } from './crt-list.js';
 import { isValid, matchesName } from './listeners.js';
-import { isGranted } from '../common/reference-grants.js';
 import type { Certificates, ListenerOwner, ListenerSpec, Problem } from './types.js';
 
 const CERTIFICATES = 'tls.certificateRefs';

@@ -1,6 +1,6 @@
+import type { Gateway, ListenerSet } from '../common/gateway-api.js';
 import type { ControllerResources, Instance } from '../common/instance.js';
 import type { LabelSelector, Unchecked } from '../common/kubernetes.js';
-import type { Gateway, ListenerSet } from '../common/gateway-api.js';
 
 export interface GatewayInstance extends Instance<Gateway> {
   controller: ControllerResources;
@@ -170,3 +170,16 @@ export interface GatewayStatus extends ParentStatus {
 
 /** The argument of `status()`. */
 export type StatusVariants = Record<'deployed' | 'deployFailed' | 'renderFailed', object>;
+
+/** How a listener takes connections. `https` occurs only on a port that has TLS listeners too. */
+export type StreamMode = 'tcp' | 'passthrough' | 'terminate' | 'https';
+
+/** A port with TLS or TCP listeners. */
+export type StreamSocket = {
+  name: string;
+  podPort: number;
+  /** Those of its programmed listeners, sorted. */
+  modes: StreamMode[];
+  /** The bind options for the mode `terminate`. */
+  tls: string[];
+};

@@ -1,8 +1,9 @@
 // A newer or experimental CRD lets the API server store fields that the templates do not read.
 import { isList, isMapping, quote } from '../common/fields.js';
 import { type Instance, objectKey } from '../common/instance.js';
+import type { KnownFields } from '../common/known-fields.js';
 import type { KubernetesObject } from '../common/kubernetes.js';
-import { KNOWN_FIELDS, type KnownFields } from './known-fields.js';
+import { KNOWN_FIELDS } from './known-fields.js';
 import type { Problem } from './types.js';
 
 type Source = Pick<Instance<KubernetesObject & { spec?: unknown }>, 'item' | 'renderSubject'>;
@@ -47,11 +48,12 @@ export function listenerFilterProblem(filters: unknown): Problem | undefined {
 function collect(value: unknown, known: KnownFields, path: string, found: UnknownFields): void {
   if (!isMapping(value)) return;
   for (const name of Object.keys(value)) {
-    const fields = Object.hasOwn(known, name) ? known[name] : undefined;
+    const entry = Object.hasOwn(known, name) ? known[name] : undefined;
+    const fields = typeof entry === 'function' ? entry() : entry;
     if (fields === true) continue;
     const child = value[name];
     if (typeof fields === 'object') {
-      if (isList(child)) child.forEach((entry, index) => collect(entry, fields, `${path}.${name}[${index}]`, found));
+      if (isList(child)) child.forEach((one, index) => collect(one, fields, `${path}.${name}[${index}]`, found));
       else collect(child, fields, `${path}.${name}`, found);
     } else if (name === 'filters') {
       if (hasFilter(child)) found.filters ??= `${path}.filters`;

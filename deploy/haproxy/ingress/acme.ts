@@ -1,10 +1,7 @@
 // cert-manager answers an HTTP-01 challenge from a path in a new Ingress, or in that of the application.
 // Neither may change how other requests are served.
+import { isChallengePath } from '../common/url-paths.js';
 import type { IngressRules, PathRule } from './types.js';
-
-export function isChallengePath(path: string): boolean {
-  return /^\/\.well-known\/acme-challenge\/[\w-]+\/?$/.test(path);
-}
 
 /** Moves challenge paths out of `hosts`, so that they claim no host, and marks the backends of in-place solvers. */
 export function separateChallenges(rules: IngressRules): IngressRules {

@@ -1,13 +1,16 @@
 // Translates an Ingress into the backend model: one backend for each Service port, and one for each redirected host.
 import { text } from 'rendergate';
 import { withDefaultAnnotations } from '../annotations/defaults.js';
-import { accessPolicyOf } from '../policy/from-features.js';
-import { readAnnotations, type Settings } from '../annotations/read.js';
-import { errorPagesBackend } from '../features/error-pages/feature.js';
-import type { FallbackMarker } from '../features/default-backend/feature.js';
-import type { Backend, ClientCertificateRule, LogFormat, Redirect, Upstream } from '../backend/model.js';
+import { readAnnotations } from '../annotations/read.js';
+import type { Settings } from '../annotations/table.js';
+import type { Backend, LogFormat } from '../backend/model.js';
 import { serverBudget, SERVERS_LENGTH } from '../backend/server-budget.js';
-import { canariesOf, hasCanary, type ServedCanary } from './canary.js';
+import { errorPagesBackend } from '../features/error-pages/feature.js';
+import type { Redirect } from '../features/redirects/model.js';
+import { usesCaptures } from '../features/rewrites/policy.js';
+import { addToPolicy, objectPolicyOf } from '../policy/from-features.js';
+import type { BackendDraft } from './backend-draft.js';
+import { canariesOf, hasCanary } from './canary.js';
 import { ingressPlanOf } from './claims.js';
 import { clientAuthRules } from './client-auth.js';
 import { defaultBackendOf, upstreamOrDefault } from './default-backend.js';
@@ -16,26 +19,9 @@ import { hostRedirects } from './host-aliases.js';
 import { httpsRedirects } from './https-redirects.js';
 import { withMessageRules } from './messages.js';
 import { policyOf } from './policy.js';
-import { usesCaptures } from '../features/rewrites/policy.js';
-import { type RoutePattern, routesTo } from './route-patterns.js';
+import { routesTo } from './route-patterns.js';
 import { fitRules } from './rule-budget.js';
 import type { IngressInstance, IngressPlan } from './types.js';
-
-/** The parts of a backend that depend on other objects. They are reduced to fit before the policy is made from them. */
-export interface BackendDraft {
-  name: string;
-  settings: Settings;
-  solver: boolean;
-  upstream: Upstream;
-  /** Set if the Ingress has a default backend. */
-  marker?: FallbackMarker | undefined;
-  /** The Service for custom-http-errors. All backends of an Ingress share it. */
-  errorPages?: Upstream | undefined;
-  canaries: ServedCanary[];
-  clientAuth: ClientCertificateRule[];
-  routes: RoutePattern[];
-  toHttps: true | string[];
-}
 
 export function ingressBackends(instance: IngressInstance): Backend[] {
   const plan = ingressPlanOf(instance);
@@ -46,13 +32,13 @@ export function ingressBackends(instance: IngressInstance): Backend[] {
   const drafts = draftsOf(instance, plan, annotated);
   // All backends but solvers have the same settings.
   const settings = drafts.find(({ solver }) => !solver)?.settings;
-  const access = settings && accessPolicyOf(instance, settings);
+  const access = settings && objectPolicyOf(instance, settings);
   const pages = drafts.find(({ errorPages }) => errorPages)?.errorPages;
   const { namespace, name } = instance.renderSubject;
   return withMessageRules(instance, plan, annotated, [
     ...drafts.map((draft) => ({
       name: draft.name,
-      policy: { ...policyOf(instance, draft), ...(!draft.solver && access) },
+      policy: addToPolicy(policyOf(instance, draft), draft.solver ? undefined : access),
       upstream: draft.upstream,
     })),
     ...drafts.flatMap(({ marker }) => marker ?? []),

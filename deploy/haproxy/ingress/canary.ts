@@ -2,16 +2,17 @@
 // picks one. So every rule and counter of the main Ingress applies, and the frontend does not know about canaries.
 import { fail, sha256 } from 'rendergate';
 import { accessSettings } from '../annotations/access.js';
-import { annotationField, type Settings } from '../annotations/read.js';
-import { NGINX_PREFIX, PREFIX } from '../annotations/table.js';
-import { type Server, type Upstream, WEIGHT_SCALE } from '../backend/model.js';
+import { annotationField, type Settings } from '../annotations/table.js';
+import type { Server, Upstream } from '../backend/model.js';
 import { stableSubset } from '../backend/server-budget.js';
 import { MAX_SERVERS, serversOf, withStableIds } from '../backend/servers.js';
-import { serviceTitle } from '../policy/traffic.js';
+import { serviceTitle } from '../backend/service-refs.js';
 import { winnerOf } from '../common/cells.js';
 import { isOtherNamespace, ownerOf } from '../common/claims.js';
 import { objectKey, warn } from '../common/instance.js';
 import { INGRESS_ENTRY_POINT } from '../common/traffic.js';
+import { WEIGHT_SCALE } from '../features/canary/feature.js';
+import { NGINX_PREFIX, PREFIX } from '../values/annotation.js';
 import { routeKey } from './claims.js';
 import { defaultHosts } from './route-patterns.js';
 import { pathTypeOf } from './traffic.js';

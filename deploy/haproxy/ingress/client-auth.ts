@@ -1,32 +1,18 @@
 // Client certificates. The handshake verifies them with the CA of the crt-list entry for the SNI name. A backend trusts
 // that result only for the hosts whose entry has the CA that its Ingress asked for.
-import { annotationField, type Settings } from '../annotations/read.js';
-import type { ClientCertificateRule } from '../backend/model.js';
+import { annotationField, type Settings } from '../annotations/table.js';
 import { winnerOf } from '../common/cells.js';
 import { isOtherNamespace, ownerOf } from '../common/claims.js';
 import { listOf } from '../common/fields.js';
 import { wildcardOf } from '../common/hostnames.js';
 import { rejectAccessRule, warn } from '../common/instance.js';
 import { isGranted } from '../common/reference-grants.js';
+import type { ClientCertificateRule } from '../features/client-certificates/feature.js';
 import { aliasRank } from '../tls/certificate-choice.js';
 import { denyDamagedFile, publishCaFile, publishCrlFile } from '../tls/secret-files.js';
 import { ingressPlanOf } from './claims.js';
 import { clientAuthOf, hasCertificate } from './crt-list.js';
-import type { IngressInstance } from './types.js';
-
-/** `secret` is the "namespace/name" of the CA. It is empty if the Ingress names no Secret that it may use. */
-type ClientPolicy = Pick<ClientCertificateRule, 'verify' | 'subject' | 'errorPage' | 'passCertificate'> & {
-  secret: string;
-};
-
-export interface ClientAuthClaim {
-  aliases: string[];
-  ca: string | null;
-  crl: string | null;
-  policy: ClientPolicy;
-  rank: string;
-  defersErrors?: boolean;
-}
+import type { ClientPolicy, IngressInstance } from './types.js';
 
 function clientPolicyOf(instance: IngressInstance, settings: Settings): ClientPolicy {
   const given = settings.authTlsSecret;

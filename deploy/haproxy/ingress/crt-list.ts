@@ -4,7 +4,7 @@ import { isOtherNamespace, ownerOf } from '../common/claims.js';
 import { wildcardOf } from '../common/hostnames.js';
 import { type PlanReader, warn } from '../common/instance.js';
 import { ingressPlanOf } from './claims.js';
-import type { ClientAuthClaim } from './client-auth.js';
+import type { ClientAuthClaim } from './types.js';
 
 interface CertificateEntry {
   file: string;

@@ -1,11 +1,11 @@
 // The default backend of an Ingress is the Service that answers for its other Services while they have no endpoints.
 import { text } from 'rendergate';
-import type { Settings } from '../annotations/read.js';
-import { type Fallback, fallbackMarker, type RouteNames } from '../features/default-backend/feature.js';
+import type { Settings } from '../annotations/table.js';
 import type { Target } from '../backend/model.js';
 import { isPort, listOf } from '../common/fields.js';
 import { type Instance, warn } from '../common/instance.js';
-import type { BackendDraft } from './backends.js';
+import { type Fallback, fallbackMarker, type RouteNames } from '../features/default-backend/feature.js';
+import type { BackendDraft } from './backend-draft.js';
 import type { BackendRef } from './types.js';
 import { ingressUpstream } from './upstream.js';
 

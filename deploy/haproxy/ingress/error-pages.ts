@@ -1,12 +1,12 @@
 import { accessSettings } from '../annotations/access.js';
-import type { Settings } from '../annotations/read.js';
-import { type ErrorPages, errorPageService, PAGES_SCRIPT } from '../features/error-pages/feature.js';
+import type { Settings } from '../annotations/table.js';
 import type { Target, Upstream } from '../backend/model.js';
 import { lookUpServers } from '../backend/servers.js';
 import { protocolOf, upstreamOf } from '../backend/upstream.js';
 import { type Instance, warn } from '../common/instance.js';
 import { requireScript } from '../common/lua.js';
-import type { BackendDraft } from './backends.js';
+import { type ErrorPages, errorPageService, PAGES_SCRIPT } from '../features/error-pages/feature.js';
+import type { BackendDraft } from './backend-draft.js';
 import { firstPortOf, routeNamesOf, withConsequence } from './default-backend.js';
 
 /** The script stays loaded while the Service with the pages is missing, so that planning reads no Service. */

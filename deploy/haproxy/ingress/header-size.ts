@@ -1,7 +1,7 @@
-import type { Settings } from '../annotations/read.js';
-import { type Instance, warn } from '../common/instance.js';
-import { bufferSizeFor, receivedSpace } from '../common/buffers.js';
 import { hasCompatibleClass } from '../annotations/compatibility.js';
+import type { Settings } from '../annotations/table.js';
+import { bufferSizeFor, receivedSpace } from '../common/buffers.js';
+import { type Instance, warn } from '../common/instance.js';
 
 /** All routes share one buffer size, so only the operator can raise it. */
 export function warnAboutHeaderSize(instance: Instance, { proxyBufferSize: wanted, nginx }: Settings): void {

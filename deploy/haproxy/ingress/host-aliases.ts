@@ -1,5 +1,5 @@
 // Further names of a host: those of server-alias, and the one that from-to-www-redirect redirects.
-import type { Settings } from '../annotations/read.js';
+import type { Settings } from '../annotations/table.js';
 import { winnerOf } from '../common/cells.js';
 import { ownerOf } from '../common/claims.js';
 import { type PlanReader, warn } from '../common/instance.js';

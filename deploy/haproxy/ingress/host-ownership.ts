@@ -1,17 +1,18 @@
 // The hosts that an Ingress claims, and what remains of it without those that it may not serve.
 import { type Fault, unique } from 'rendergate';
-import { readAnnotations, type Settings } from '../annotations/read.js';
+import { readAnnotations } from '../annotations/read.js';
+import type { Settings } from '../annotations/table.js';
 import { listOf } from '../common/fields.js';
 import { isHost, wildcardOf } from '../common/hostnames.js';
 import { warn } from '../common/instance.js';
+import { reportProblem } from '../common/problems.js';
+import { expressionPrefix, hostProblem, type HostRequest } from '../features/host-ownership/permission.js';
+import { enforcesOwnership } from '../features/host-ownership/settings.js';
 import { servedClass, usesNginx } from './class.js';
 import { readAliases } from './host-aliases.js';
 import { defaultHosts } from './route-patterns.js';
 import { readRules } from './rules.js';
 import type { IngressInstance, IngressRules, PathRule } from './types.js';
-import { reportProblem } from '../common/problems.js';
-import { expressionPrefix, hostProblem, type HostRequest } from '../features/host-ownership/permission.js';
-import { enforcesOwnership } from '../features/host-ownership/settings.js';
 
 /** A canary, a solver and a wildcard certificate claim nothing. Undefined if the Ingress is not served. */
 export function ingressHosts(instance: IngressInstance): string[] | undefined {

@@ -1,4 +1,4 @@
-import type { Settings } from '../annotations/read.js';
+import type { Settings } from '../annotations/table.js';
 import { wildcardOf } from '../common/hostnames.js';
 import { warn } from '../common/instance.js';
 import { CERTIFICATE_CELLS } from './crt-list.js';

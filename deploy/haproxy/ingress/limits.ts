@@ -1,6 +1,6 @@
 // Limits that depend only on the Ingress, so that no other object can make it exceed them later.
 import { fail } from 'rendergate';
-import { annotationField, type Settings } from '../annotations/read.js';
+import { annotationField, type Settings } from '../annotations/table.js';
 import { rejectAccessRule } from '../common/instance.js';
 import { routeKey } from './claims.js';
 import type { IngressInstance, IngressRules } from './types.js';

@@ -1,8 +1,8 @@
 // NGINX chooses one location for a request, among those of the snippets and those that ingress-nginx writes for paths.
 import { sortBy } from 'rendergate';
-import type { Location } from '../features/nginx-snippets/directives.js';
 import { mayContain, type PathMatch, startOf } from '../common/path-match.js';
 import { literalPrefix } from '../common/regex.js';
+import type { Location } from '../features/nginx-snippets/directives.js';
 import type { PathRule } from './types.js';
 
 /** An order in which the first match wins, given the exceptions from `shadowing`. Expressions keep their order. */

@@ -1,21 +1,15 @@
 // Adds header changes and fixed responses to the backends of an Ingress, from its annotations and its hosts' snippets.
 import { text, toJson, unique } from 'rendergate';
-import {
-  formatterOf,
-  headerChanges,
-  type MessageRules,
-  messageRulesOf,
-  rulesLength,
-} from '../policy/message-rules.js';
-import { annotationField, type Settings } from '../annotations/read.js';
-import type { Snippet } from '../features/nginx-snippets/directives.js';
-import { byteLength } from '../values/headers.js';
-import { denialsAfterRewrite, isDenial, withRouteCase } from '../features/fixed-responses/denials.js';
-import { type FixedResponse, isRefusal } from '../features/fixed-responses/model.js';
+import { annotationField, type Settings } from '../annotations/table.js';
 import type { Backend, HeaderChange, Policy, Target } from '../backend/model.js';
+import { filterSpace } from '../common/buffers.js';
 import { ownerOf } from '../common/claims.js';
 import { rejectAccessRule, warn } from '../common/instance.js';
-import { filterSpace } from '../common/buffers.js';
+import { denialsAfterRewrite, isDenial, withRouteCase } from '../features/fixed-responses/denials.js';
+import { type FixedResponse, isRefusal } from '../features/fixed-responses/model.js';
+import type { Snippet } from '../features/nginx-snippets/directives.js';
+import { formatterOf, headerChanges, type MessageRules, messageRulesOf, rulesLength } from '../policy/message-rules.js';
+import { byteLength } from '../values/headers.js';
 import { routeMatch, shadowing } from './locations.js';
 import { warnAboutOpenPaths } from './open-paths.js';
 import { prefixesOf, usesRegex } from './route-patterns.js';

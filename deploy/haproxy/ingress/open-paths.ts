@@ -1,11 +1,11 @@
 // A path is denied in the backends of an Ingress, so another Ingress on the host can still serve it. Its author is told.
-import type { Settings } from '../annotations/read.js';
-import type { PathReply } from '../features/fixed-responses/values.js';
-import { isRefusal } from '../features/fixed-responses/model.js';
+import type { Settings } from '../annotations/table.js';
 import { winnerOf } from '../common/cells.js';
 import { isOtherNamespace, ownerOf } from '../common/claims.js';
 import { warn } from '../common/instance.js';
 import { type PathMatch, pathTitle } from '../common/path-match.js';
+import { isRefusal } from '../features/fixed-responses/model.js';
+import type { PathReply } from '../features/fixed-responses/values.js';
 import { hostCell } from './claims.js';
 import { contains, mayOverlap, routeMatch, shadowing } from './locations.js';
 import { regexOwner, usesRegex } from './route-patterns.js';

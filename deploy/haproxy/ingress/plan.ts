@@ -1,25 +1,26 @@
 import { accessSettings } from '../annotations/access.js';
-import { publishExternalAuth } from '../features/external-auth/policy.js';
 import { withDefaultAnnotations } from '../annotations/defaults.js';
-import { checkUsers, claimUserlist } from '../features/basic-auth/userlists.js';
-import { annotationField, readAnnotations } from '../annotations/read.js';
-import { warnAboutUnusedRouting } from '../annotations/rows/routing.js';
+import { readAnnotations } from '../annotations/read.js';
+import { annotationField } from '../annotations/table.js';
 import { rankOf } from '../common/claims.js';
 import { objectKey } from '../common/instance.js';
+import { checkUsers, claimUserlist } from '../features/basic-auth/userlists.js';
+import { publishExternalAuth } from '../features/external-auth/policy.js';
 import { checkIngressPolicies } from '../foreign-policies/check.js';
-import { hasWholeHost, mayServe, permittedRules } from './host-ownership.js';
 import { publishCanary } from './canary.js';
 import { hostCell, routeKey } from './claims.js';
 import { usesNginx } from './class.js';
 import { publishClientAuth } from './client-auth.js';
-import { warnAboutHeaderSize } from './header-size.js';
 import { requireErrorPages } from './error-pages.js';
+import { warnAboutHeaderSize } from './header-size.js';
 import { readAliases } from './host-aliases.js';
+import { hasWholeHost, mayServe, permittedRules } from './host-ownership.js';
 import { defaultHosts } from './route-patterns.js';
 import { readRules } from './rules.js';
 import { publishServerSnippet } from './server-snippets.js';
 import { publishTls } from './tls.js';
 import type { IngressInstance, IngressPlan } from './types.js';
+import { warnAboutUnusedRouting } from './unused-annotations.js';
 import { denyDamagedUpstreamSecret, publishUpstreamTls } from './upstream.js';
 
 /** Validates an Ingress, then publishes its plan and its claims to routes, certificates and hosts. */

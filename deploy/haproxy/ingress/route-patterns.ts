@@ -2,8 +2,8 @@
 // its namespace, depend only on that namespace. So another namespace can take a request, but cannot move it to other rules.
 import { sortBy } from 'rendergate';
 import type { PathPattern } from '../backend/model.js';
-import { winnerOf } from '../common/cells.js';
-import { ownerOf, type Rank } from '../common/claims.js';
+import { type Rank, winnerOf } from '../common/cells.js';
+import { ownerOf } from '../common/claims.js';
 import type { Instance } from '../common/instance.js';
 import { pathPattern } from '../common/path-match.js';
 import { MATCH_LIMIT, regexGroup } from '../common/regex.js';

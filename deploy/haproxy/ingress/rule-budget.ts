@@ -1,9 +1,9 @@
 // The rules of an Ingress's backends that other objects add: canaries, and lists of hosts that depend on certificates.
 // They share `separateLimit` with the servers. The lengths here are upper bounds of what the snippets write.
-import { isRedirectTarget } from '../features/rewrites/rewrite-target.js';
 import { rejectAccessRule, warn } from '../common/instance.js';
-import type { BackendDraft } from './backends.js';
 import { usesCaptures } from '../features/rewrites/policy.js';
+import { isRedirectTarget } from '../features/rewrites/rewrite-target.js';
+import type { BackendDraft } from './backend-draft.js';
 import type { IngressInstance, IngressPlan } from './types.js';
 
 /** Leaves room for at least one server in each backend. */

@@ -1,13 +1,13 @@
 import { fail } from 'rendergate';
 import { accessSettings } from '../annotations/access.js';
-import type { Settings } from '../annotations/read.js';
+import type { Settings } from '../annotations/table.js';
 import { listOf, quote } from '../common/fields.js';
 import { parseHost } from '../common/hostnames.js';
 import { type Instance, rejectAccessRule, warn } from '../common/instance.js';
 import type { IngressPath } from '../common/kubernetes.js';
 import { groupCount, literalPrefix, REGEX_SYNTAX, regexProblem } from '../common/regex.js';
-import { MAX_KEY_LENGTH, parsePath } from '../common/url-paths.js';
-import { isChallengePath, separateChallenges } from './acme.js';
+import { isChallengePath, MAX_KEY_LENGTH, parsePath } from '../common/url-paths.js';
+import { separateChallenges } from './acme.js';
 import { addBackend } from './backend-refs.js';
 import { routeKey } from './claims.js';
 import { checkIngressSize } from './limits.js';

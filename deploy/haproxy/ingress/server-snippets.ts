@@ -1,12 +1,12 @@
 // In NGINX, a server-snippet applies to a whole host. Here it applies to the host's compatible Ingresses in its own
 // namespace, so that it cannot change another tenant's responses.
 import { identifier, sha256, toJson } from 'rendergate';
-import type { Settings } from '../annotations/read.js';
-import { emptyBlock, type Snippet } from '../features/nginx-snippets/directives.js';
-import { NGINX_PREFIX } from '../annotations/table.js';
-import { winnerOf } from '../common/cells.js';
-import { ownerOf, type Rank } from '../common/claims.js';
+import type { Settings } from '../annotations/table.js';
+import { type Rank, winnerOf } from '../common/cells.js';
+import { ownerOf } from '../common/claims.js';
 import { objectKey, type PlanReader } from '../common/instance.js';
+import { emptyBlock, type Snippet } from '../features/nginx-snippets/directives.js';
+import { NGINX_PREFIX } from '../values/annotation.js';
 import { defaultHosts, namespaceOf } from './route-patterns.js';
 import type { IngressInstance, IngressPlan, IngressRules } from './types.js';
 

@@ -1,11 +1,11 @@
 // For `migrate`: where the snippets of an Ingress give other responses than in ingress-nginx.
-import type { Settings } from '../annotations/read.js';
-import type { Snippet } from '../features/nginx-snippets/directives.js';
-import { NGINX_PREFIX } from '../annotations/table.js';
-import { denialsAfterRewrite, isDenial } from '../features/fixed-responses/denials.js';
+import type { Settings } from '../annotations/table.js';
 import type { Policy } from '../backend/model.js';
 import { warn } from '../common/instance.js';
 import { type PathMatch, pathTitle } from '../common/path-match.js';
+import { denialsAfterRewrite, isDenial } from '../features/fixed-responses/denials.js';
+import type { Snippet } from '../features/nginx-snippets/directives.js';
+import { NGINX_PREFIX } from '../values/annotation.js';
 import { mayOverlap, routeMatch } from './locations.js';
 import { usesRegex } from './route-patterns.js';
 import type { IngressInstance, IngressPlan } from './types.js';

@@ -1,11 +1,11 @@
 // What a configuration-snippet and a server-snippet do to the responses of a host, by NGINX's rules of inheritance.
-import { type Formatter, headerChanges, type MessageRules, responseOf } from '../policy/message-rules.js';
-import type { Block, Snippet } from '../features/nginx-snippets/directives.js';
-import type { Reply } from '../features/fixed-responses/values.js';
-import type { HeaderEdit } from '../values/headers.js';
-import type { FixedResponse } from '../features/fixed-responses/model.js';
 import type { HeaderChange } from '../backend/model.js';
 import type { PathMatch } from '../common/path-match.js';
+import type { FixedResponse } from '../features/fixed-responses/model.js';
+import type { Reply } from '../features/fixed-responses/values.js';
+import type { Block, Snippet } from '../features/nginx-snippets/directives.js';
+import { type Formatter, headerChanges, type MessageRules, responseOf } from '../policy/message-rules.js';
+import type { HeaderEdit } from '../values/headers.js';
 import { inMatchOrder, shadowing } from './locations.js';
 
 export interface HostSnippets {

@@ -3,10 +3,10 @@ import { isName, listOf } from '../common/fields.js';
 import { parseHost, wildcardOf } from '../common/hostnames.js';
 import { warn } from '../common/instance.js';
 import { INGRESS_ENTRY_POINT } from '../common/traffic.js';
-import { permittedTlsHosts } from './host-ownership.js';
 import { aliasRank, type Candidate, chooseCertificates, covers } from '../tls/certificate-choice.js';
 import { certificateFile, warnOutsideValidity } from '../tls/certificates.js';
 import { isPlaceholder, leafOf } from '../tls/secret.js';
+import { permittedTlsHosts } from './host-ownership.js';
 import type { IngressInstance, IngressPlan } from './types.js';
 
 /** A usable entry of spec.tls. */

@@ -1,7 +1,8 @@
-import type { UsersSource } from '../features/basic-auth/userlists.js';
-import type { Rank } from '../common/claims.js';
+import type { Rank } from '../common/cells.js';
 import type { Instance } from '../common/instance.js';
 import type { Ingress } from '../common/kubernetes.js';
+import type { UsersSource } from '../features/basic-auth/userlists.js';
+import type { ClientCertificateRule } from '../features/client-certificates/feature.js';
 
 export type IngressInstance = Instance<Ingress>;
 
@@ -56,3 +57,17 @@ export type PathRule = {
 };
 
 export type IngressRules = Pick<IngressPlan, 'backends' | 'challenges' | 'fallback' | 'hosts'>;
+
+/** `secret` is the "namespace/name" of the CA. It is empty if the Ingress names no Secret that it may use. */
+export type ClientPolicy = Pick<ClientCertificateRule, 'verify' | 'subject' | 'errorPage' | 'passCertificate'> & {
+  secret: string;
+};
+
+export interface ClientAuthClaim {
+  aliases: string[];
+  ca: string | null;
+  crl: string | null;
+  policy: ClientPolicy;
+  rank: string;
+  defersErrors?: boolean;
+}

@@ -1,5 +1,5 @@
 import { fail } from 'rendergate';
-import { annotationField, type Settings } from '../annotations/read.js';
+import { annotationField, type Settings } from '../annotations/table.js';
 import type { Target, Upstream } from '../backend/model.js';
 import { lookUpServers, withStableIds } from '../backend/servers.js';
 import { emptyUpstream, protocolOf, upstreamOf, type UpstreamTls, usesTls } from '../backend/upstream.js';

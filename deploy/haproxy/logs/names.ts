@@ -3,10 +3,11 @@
 import { identifier } from 'rendergate';
 import { backendCopies } from '../backend-tls/identities.js';
 import type { Instance } from '../common/instance.js';
+import { routeKindOf } from '../common/route-kinds.js';
 import { ingressPlanOf } from '../ingress/claims.js';
 import { hostRedirects } from '../ingress/host-aliases.js';
 import { unroutedBackend } from '../ingress/server-snippets.js';
-import { routeKindOf, routePlanOf } from '../common/route-kinds.js';
+import { routePlanOf } from '../routes/cells.js';
 import { streamPlanOf } from '../streams/plan.js';
 
 interface Named {

@@ -1,7 +1,9 @@
 // The part of the backend model for connections that HAProxy does not read. It knows no annotation.
 import type { Traffic } from 'rendergate';
 import type { Policy, Upstream } from '../backend/model.js';
-import { serviceTitle, sourceRules, upstreamActions } from './traffic.js';
+import { serviceTitle } from '../backend/service-refs.js';
+import { sourceRules } from '../features/source-ranges/feature.js';
+import { upstreamActions } from './traffic.js';
 
 /** HAProxy sees no requests, so only the rules for connections apply. */
 export interface PassthroughBackend {

@@ -1,45 +1,22 @@
-// Validates the filters and timeouts of an HTTPRoute rule. routes/backends.ts translates the result.
-import { isMapping, listOf, parseList, quote } from '../common/fields.js';
-import type { Instance } from '../common/instance.js';
-import type {
-  AuthFilterSettings,
-  CorsSettings,
-  HeaderModifier,
-  HttpBackendRef,
-  HttpFilter,
-  HttpRule,
-  MirrorSettings,
-  UrlModifier,
-} from '../common/gateway-api.js';
+// Validates the filters, timeouts, retries and sessions of a rule.
 import { filterSpace } from '../common/buffers.js';
-import { corsBytes, readCors } from '../features/cors/filter.js';
-import { readAuthFilter } from '../features/external-auth/filter.js';
-import { headerBytes, readHeaderChanges } from '../features/headers/filter.js';
-import { readMirror } from '../features/mirror/filter.js';
-import { readRetry } from '../features/timeouts/retry.js';
+import { isMapping, listOf, parseList, quote } from '../common/fields.js';
+import type { HttpBackendRef, HttpRule } from '../common/gateway-api.js';
+import type { Instance } from '../common/instance.js';
 import { readSession, SESSION_BYTES } from '../features/affinity/filter.js';
+import { type Filter, type Filters, IGNORED, type Report, type Unsupported } from '../features/filter.js';
+import { checkPrefixMatches } from '../features/rewrites/filter.js';
+import { FEATURES } from '../features/table.js';
 import { attemptTimeout, readTimeouts } from '../features/timeouts/filter.js';
-import { type Filters, IGNORED, type Report, type Unsupported } from '../features/filter.js';
-import { checkPrefixMatches, readHostname, readPathChange, readRedirect } from '../features/rewrites/filter.js';
+import { readRetry } from '../features/timeouts/retry.js';
+import { filterOfType } from './filter-table.js';
 
 interface GivenFilter {
   type: string;
-  /** Only the fields of this type are read. */
-  settings: HeaderModifier & UrlModifier & CorsSettings & MirrorSettings & AuthFilterSettings;
+  filter: Filter;
+  settings: object;
   field: string;
 }
-
-/** The supported filters, each with the field that has its settings. */
-export const FILTERS: Record<string, Exclude<keyof HttpFilter, 'type'>> = {
-  CORS: 'cors',
-  ExternalAuth: 'externalAuth',
-  RequestHeaderModifier: 'requestHeaderModifier',
-  RequestMirror: 'requestMirror',
-  RequestRedirect: 'requestRedirect',
-  ResponseHeaderModifier: 'responseHeaderModifier',
-  URLRewrite: 'urlRewrite',
-};
-const REPEATABLE = ['ExternalAuth', 'RequestMirror'];
 const MAX_FILTERS = 16;
 
 /** Fails for a value that cannot be written to the configuration. Returns neither field if there is nothing to apply. */
@@ -56,12 +33,9 @@ export function readFilters(
   const given = [...filtersOf(rule, ruleField, report), ...filtersOf(backendRef, refField ?? ruleField, report)];
 
   const filters: Filters = {};
-  for (const filter of given) {
-    const { type, field } = filter;
-    addFilter(instance, filters, filter, report);
-    if (type === 'URLRewrite' && given.some((other) => other.type === 'RequestRedirect')) {
-      report(field, 'cannot be combined with a RequestRedirect', 'IncompatibleFilters');
-    }
+  const types = given.map(({ type }) => type);
+  for (const { filter, settings, field } of given) {
+    filter.read(settings, filters, { instance, field, types, report });
     if (filters.path?.isPrefix) checkPrefixMatches(listOf(rule?.matches), `${field}.path`, report);
     const [bytes, limit] = [
       addedBytes(filters),
@@ -84,45 +58,26 @@ export function readFilters(
 /** @param owner A rule or a backendRef. */
 function filtersOf(owner: HttpRule | HttpBackendRef | undefined, ownerField: string, report: Report): GivenFilter[] {
   const filters: GivenFilter[] = [];
-  parseList(owner?.filters, `${ownerField}.filters`, MAX_FILTERS, (filter, field) => {
-    const type = filter?.type ?? '';
-    const key = typeof type === 'string' && Object.hasOwn(FILTERS, type) ? FILTERS[type] : undefined;
-    const settings = key && filter?.[key];
-    if (!key) report(field, `has the unsupported type ${quote(type)}`);
-    else if (!isMapping(settings)) report(field, `has no ${key}`);
-    else if (!REPEATABLE.includes(type) && filters.some((other) => other.type === type))
+  parseList(owner?.filters, `${ownerField}.filters`, MAX_FILTERS, (entry, field) => {
+    const type = entry?.type ?? '';
+    const filter = filterOfType(type);
+    if (!filter) return report(field, `has the unsupported type ${quote(type)}`);
+    const settings = (entry as Record<string, unknown>)[filter.key];
+    if (!isMapping(settings)) report(field, `has no ${filter.key}`);
+    else if (!filter.isRepeatable && filters.some((other) => other.type === type))
       report(field, `repeats ${type}`, 'IncompatibleFilters');
-    else filters.push({ type, settings, field: `${field}.${key}` });
+    else filters.push({ type, filter, settings, field: `${field}.${filter.key}` });
   });
   return filters;
 }
 
-function addFilter(instance: Instance, filters: Filters, { type, settings, field }: GivenFilter, report: Report): void {
-  if (type === 'RequestHeaderModifier') {
-    (filters.requestHeaders ??= []).push(...readHeaderChanges(settings, field, report));
-  } else if (type === 'ResponseHeaderModifier') {
-    (filters.responseHeaders ??= []).push(...readHeaderChanges(settings, field, report));
-  } else if (type === 'RequestMirror') {
-    (filters.mirrors ??= []).push(...readMirror(instance.renderSubject, settings, field));
-  } else if (type === 'ExternalAuth') {
-    (filters.auth ??= []).push(readAuthFilter(instance, settings, field, filters, report));
-  } else if (type === 'CORS') {
-    filters.cors = readCors(settings, field);
-  } else {
-    if (settings.path) filters.path = readPathChange(settings.path, `${field}.path`, report);
-    if (type === 'RequestRedirect') {
-      filters.redirect = readRedirect(settings, field, report);
-    } else if (settings.hostname) {
-      const value = readHostname(settings.hostname, `${field}.hostname`);
-      (filters.requestHeaders ??= []).push({ action: 'set', name: 'Host', value });
-    }
-  }
-}
-
 /** How much the request or the response can grow, whichever is more. */
-function addedBytes({ cors, path, requestHeaders = [], responseHeaders = [] }: Filters): number {
-  return Math.max(
-    headerBytes(requestHeaders) + (path?.value.length ?? 0),
-    headerBytes(responseHeaders) + (cors ? corsBytes(cors) : 0),
-  );
+function addedBytes(filters: Filters): number {
+  let [request, response] = [0, 0];
+  for (const feature of FEATURES) {
+    const added = feature.addedBytes?.(filters);
+    request += added?.request ?? 0;
+    response += added?.response ?? 0;
+  }
+  return Math.max(request, response);
 }

@@ -1,37 +1,54 @@
-// Translates the access rules and limits of an Ingress or a route into the policy of its backends.
-import type { ClientLimits, Policy, RateLimit } from '../backend/model.js';
+// Asks each feature for its part of a policy, and for its rules.
+import type { Settings } from '../annotations/table.js';
+import type { Policy, Rule } from '../backend/model.js';
+import { isList } from '../common/fields.js';
 import type { Instance } from '../common/instance.js';
-import { basicAuthOf } from '../features/basic-auth/userlists.js';
-import { externalAuthOf } from '../features/external-auth/policy.js';
-import type { Settings } from '../annotations/read.js';
-import type { Limit } from '../values/limits.js';
+import type { BackendContext, Feature, RuleContext } from '../features/feature.js';
+import type { Filters } from '../features/filter.js';
+import { FEATURES } from '../features/table.js';
 
 /** The same for all backends of the object. */
-export function accessPolicyOf(instance: Instance, settings: Settings): Policy {
-  const { allowSourceRange: allow, denySourceRange: deny, bodySizeMax, bodyLengthRequired = false } = settings;
-  if (settings.blocked) return { blocked: true };
-  return {
-    sourceRanges: allow || deny ? { allow, deny } : undefined,
-    clientLimits: clientLimitsOf(settings),
-    bodyLimit: bodySizeMax && { max: bodySizeMax.max, requiresLength: bodyLengthRequired },
-    basicAuth: basicAuthOf(instance, settings),
-    ...externalAuthOf(instance, settings),
-  };
+export function objectPolicyOf(instance: Instance, settings: Settings): Policy {
+  return settings.blocked ? { blocked: true } : combined((feature) => feature.objectPolicy?.(settings, instance));
 }
 
-function clientLimitsOf(settings: Settings): ClientLimits | undefined {
-  const { rateLimitRps, rateLimitRpm, rateLimitBurst, connectionLimit: connections } = settings;
-  if (!rateLimitRps && !rateLimitRpm && !connections) return undefined;
-  const statusOf = ({ nginx }: Limit): number => (nginx ? 503 : 429);
-  const rate = (limit: Limit | undefined, seconds: 1 | 60): RateLimit[] => {
-    if (!limit) return [];
-    // NGINX does not count the first request towards the burst.
-    const burst = limit.nginx ? limit.max * (rateLimitBurst ?? 5) + 1 : limit.max * (rateLimitBurst ?? 1);
-    return [{ max: limit.max, seconds, burst, status: statusOf(limit) }];
-  };
-  return {
-    rates: [...rate(rateLimitRps, 1), ...rate(rateLimitRpm, 60)],
-    connections: connections && { max: connections.max, status: statusOf(connections) },
-    exempt: settings.limitExemptRange,
-  };
+export function backendPolicyOf(settings: Settings, backend: BackendContext): Policy {
+  return combined((feature) => feature.backendPolicy?.(settings, backend));
+}
+
+export function filterPolicyOf(filters: Filters): Policy {
+  return filters.blocked ? { blocked: true } : combined((feature) => feature.filterPolicy?.(filters));
+}
+
+function combined(partOf: (feature: Feature) => Policy | undefined): Policy {
+  const policy: Policy = {};
+  for (const feature of FEATURES) {
+    const part = partOf(feature);
+    if (part) addToPolicy(policy, part);
+  }
+  return policy;
+}
+
+/** Appends the lists of `part` to those of `policy`. Any other value replaces the earlier one. */
+export function addToPolicy(policy: Policy, part: Policy = {}): Policy {
+  const fields = policy as Record<string, unknown>;
+  for (const key in part) {
+    const [earlier, value] = [fields[key], part[key as keyof Policy]];
+    if (value !== undefined) fields[key] = isList(earlier) && isList(value) ? [...earlier, ...value] : value;
+  }
+  return policy;
+}
+
+/** The results of all features, in the order of the table. */
+export function fromFeatures<T>(listOf: (feature: Feature) => T[] | undefined): T[] {
+  const all: T[] = [];
+  for (const feature of FEATURES) {
+    const list = listOf(feature);
+    if (list) for (const entry of list) all.push(entry);
+  }
+  return all;
+}
+
+export function rulesOf(policy: Policy, context: RuleContext): Rule[] {
+  return fromFeatures((feature) => feature.rules?.(policy, context));
 }

@@ -1,10 +1,10 @@
 // Translates parsed header changes and replies into the backend model.
 import { text } from 'rendergate';
-import type { FixedResponse } from '../features/fixed-responses/model.js';
+import type { Settings } from '../annotations/table.js';
 import type { HeaderChange, LogFormat, Target } from '../backend/model.js';
 import { join, literalFormat } from '../backend/words.js';
 import type { Subject } from '../common/instance.js';
-import type { Settings } from '../annotations/read.js';
+import type { FixedResponse } from '../features/fixed-responses/model.js';
 import type { Reply } from '../features/fixed-responses/values.js';
 import type { HeaderEdit, Text } from '../values/headers.js';
 import { formatVariables } from '../values/variables.js';

@@ -1,8 +1,9 @@
 // A profile is a named `defaults` section with the rules of a backend. HAProxy 3.4 can add and delete a backend without
 // a reload if it has only servers and its profile is loaded.
 import { type SafeText, sha256 } from 'rendergate';
-import { sharedTableOf } from '../features/client-limits/buckets.js';
-import type { Backend, Https, Policy } from '../backend/model.js';
+import type { Backend, Policy } from '../backend/model.js';
+import type { Https } from '../features/https/feature.js';
+import { FEATURES } from '../features/table.js';
 
 interface CommonProfile {
   headerNames?: Policy['headerNames'];
@@ -50,11 +51,7 @@ function sameHttps(a: Https = {}, b: Https = {}): boolean {
   return Boolean(a.acmeOnly) === Boolean(b.acmeOnly) && a.redirect === b.redirect && a.hsts === b.hsts;
 }
 
-/**
- * Whether a `defaults` section can hold the policy. HAProxy allows no `use-server`, filter or stick table there, and a
- * userlist is a section of its own. Raw lines mean something else there, because it also applies to frontends.
- */
-export function fitsProfile({ canaries = [], basicAuth, clientLimits, rawLines, mirroring }: Policy): boolean {
-  const needsOwnTable = clientLimits !== undefined && sharedTableOf(clientLimits) === undefined;
-  return canaries.length === 0 && !basicAuth?.userlist && !needsOwnTable && !rawLines && !mirroring;
+/** Whether a `defaults` section can hold the rules of the policy. */
+export function fitsProfile(policy: Policy): boolean {
+  return !FEATURES.some((feature) => feature.needsOwnSection?.(policy));
 }

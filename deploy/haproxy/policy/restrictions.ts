@@ -1,12 +1,12 @@
 // Compares the access rules of two revisions of an object. In doubt, a revision counts as less restricted.
 import { toJson } from 'rendergate';
 import { accessAnnotationKeys } from '../annotations/access.js';
-import { PREFIX } from '../annotations/table.js';
 import { listOf } from '../common/fields.js';
+import type { Gateway, HttpRoute, ListenerSet } from '../common/gateway-api.js';
 import type { Ingress } from '../common/kubernetes.js';
 import { ACKNOWLEDGED } from '../foreign-policies/acknowledged.js';
-import type { Gateway, HttpRoute, ListenerSet } from '../common/gateway-api.js';
-import { hasAccessFilter } from '../routes/access-filters.js';
+import { PREFIX } from '../values/annotation.js';
+import { hasAccessFilter } from './filter-table.js';
 
 export type Restrictable = Ingress | HttpRoute | Gateway | ListenerSet;
 

@@ -2,10 +2,10 @@
 // restricted as the stored one. A restricted object is never just left out, because a broader route could take its requests.
 import { toJson } from 'rendergate';
 import { listOf } from '../common/fields.js';
+import type { Gateway, HttpRoute, ListenerSet } from '../common/gateway-api.js';
 import { parseHost } from '../common/hostnames.js';
 import type { Ingress, IngressPath, IngressRule, KubernetesObject, Optional, Secret } from '../common/kubernetes.js';
 import { MAX_KEY_LENGTH, parsePath } from '../common/url-paths.js';
-import type { Gateway, HttpRoute, ListenerSet } from '../common/gateway-api.js';
 import { DELEGATE_HOSTS } from '../features/host-ownership/delegations.js';
 import { isAsRestricted, type Restrictable, restrictionsOf, underStoredPolicies } from '../policy/restrictions.js';
 

@@ -1,37 +1,17 @@
 // The annotations that apply to a route: access rules, limits and external authentication.
 // They have the parsers of an Ingress's annotations.
 import { accessAnnotationKeys } from '../annotations/access.js';
-import { checkUsers, type UsersSource } from '../features/basic-auth/userlists.js';
-import { externalAuthOf, publishExternalAuth } from '../features/external-auth/policy.js';
-import { formatterOf, messageRulesOf, rulesLength } from '../policy/message-rules.js';
-import { readAnnotations, type Settings } from '../annotations/read.js';
-import { EXTERNAL_AUTH_ANNOTATIONS } from '../features/external-auth/annotations.js';
-import { ANNOTATIONS, PREFIX } from '../annotations/table.js';
+import { readAnnotations } from '../annotations/read.js';
+import { ownRow, type Settings } from '../annotations/table.js';
 import { type Instance, rejectAccessRule } from '../common/instance.js';
+import { attempt, type RouteProblem } from '../common/problems.js';
+import { routeKindOf } from '../common/route-kinds.js';
+import { checkUsers, type UsersSource } from '../features/basic-auth/userlists.js';
 import type { ExternalAuth } from '../features/external-auth/model.js';
+import { externalAuthOf, publishExternalAuth } from '../features/external-auth/policy.js';
 import { checkRoutePolicies } from '../foreign-policies/check.js';
 import { checkAnnotations } from '../gateway/annotations.js';
-import { routeKindOf } from '../common/route-kinds.js';
-import { attempt } from '../common/problems.js';
-import type { RouteProblem } from './types.js';
-
-const ROUTE_SETTINGS: (keyof typeof ANNOTATIONS)[] = [
-  'allowSourceRange',
-  'denySourceRange',
-  'authType',
-  'authSecret',
-  'authSecretType',
-  'authRealm',
-  'rateLimitRps',
-  'rateLimitRpm',
-  'rateLimitBurst',
-  'connectionLimit',
-  'limitExemptRange',
-  'bodySizeMax',
-  'bodyLengthRequired',
-  'denyPaths',
-  'fixedResponses',
-];
+import { formatterOf, messageRulesOf, rulesLength } from '../policy/message-rules.js';
 
 /** What each annotation adds to a backend at most, besides its value. */
 const RULES_LENGTH = 1500;
@@ -60,9 +40,7 @@ export interface RouteAccess {
 }
 
 function appliesToRoutes(key: string): boolean {
-  if (!key.startsWith(PREFIX)) return false;
-  const rows = [...ROUTE_SETTINGS.map((setting) => ANNOTATIONS[setting]), ...Object.values(EXTERNAL_AUTH_ANNOTATIONS)];
-  return rows.some(({ name }) => key === PREFIX + name);
+  return ownRow(key)?.appliesToRoutes === true;
 }
 
 /** The instance with only the annotations that apply to routes. */

@@ -1,16 +1,19 @@
 import { fail, identifier, sha256, toJson } from 'rendergate';
 import { backendTlsOf } from '../backend-tls/upstream.js';
+import type { ServiceRef } from '../backend/model.js';
 import { findTcpPort } from '../backend/servers.js';
+import { namedService } from '../backend/service-refs.js';
 import { protocolFor } from '../backend/upstream.js';
-import { isName, isPort, quote } from '../common/fields.js';
-import type { Subject } from '../common/instance.js';
+import { quote } from '../common/fields.js';
 import type { HttpBackendRef } from '../common/gateway-api.js';
-import { GATEWAY_GROUP } from '../gateway/conditions.js';
+import type { Subject } from '../common/instance.js';
+import type { RouteProblem } from '../common/problems.js';
 import { isGranted } from '../common/reference-grants.js';
+import { routeKindOf } from '../common/route-kinds.js';
 import { sessionSuffix } from '../features/affinity/filter.js';
 import type { Filters } from '../features/filter.js';
-import { routeKindOf } from '../common/route-kinds.js';
-import type { RouteBackend, RouteInstance, RouteProblem, ServiceRef } from './types.js';
+import { GATEWAY_GROUP } from '../gateway/conditions.js';
+import type { RouteBackend, RouteInstance } from './types.js';
 
 const MAX_WEIGHT = 1000000;
 const READABLE_NAME_LENGTH = 100;
@@ -71,13 +74,6 @@ export function resolveServicePort(
     return invalid('UnsupportedProtocol', cause, 'use http, https or h2c');
   }
   return named;
-}
-
-/** The Service port that a backendRef names, whether or not it exists. */
-export function namedService(route: Subject, ref: HttpBackendRef): ServiceRef | undefined {
-  const { name, port } = ref;
-  const namespace = ref.namespace ?? route.namespace;
-  return isName(namespace) && isName(name) && isPort(port) ? { namespace, name, port } : undefined;
 }
 
 export function parseWeight(value: unknown, field: string): number {

@@ -1,17 +1,19 @@
 // Connects the policies that a route uses with the Gateways that it is attached to.
-import { listOf } from '../common/fields.js';
-import type { Instance } from '../common/instance.js';
-import type { ObjectWith, Optional, Unchecked } from '../common/kubernetes.js';
-import type { ObjectReference } from '../common/gateway-api.js';
-import { GATEWAY_GROUP } from '../gateway/conditions.js';
-import { isGranted } from '../common/reference-grants.js';
-import { namedService } from './backend-refs.js';
-import { filterLength, MAX_FILTER_LENGTH } from './limits.js';
-import type { Attachment, RouteParent, RoutePlan, RouteProblem, RouteSite, ServiceRef } from './types.js';
-import { UNUSABLE_IDENTITY } from '../gateway/client-certificate.js';
 import { identitiesOf } from '../backend-tls/identities.js';
 import { isServiceRef, targetKey } from '../backend-tls/targets.js';
 import { backendTlsOf, hasPolicy } from '../backend-tls/upstream.js';
+import type { ServiceRef } from '../backend/model.js';
+import { namedService } from '../backend/service-refs.js';
+import { listOf } from '../common/fields.js';
+import type { ObjectReference } from '../common/gateway-api.js';
+import type { Instance } from '../common/instance.js';
+import type { ObjectWith, Optional, Unchecked } from '../common/kubernetes.js';
+import type { RouteProblem } from '../common/problems.js';
+import { isGranted } from '../common/reference-grants.js';
+import { UNUSABLE_IDENTITY } from '../gateway/client-certificate.js';
+import { GATEWAY_GROUP } from '../gateway/conditions.js';
+import { filterLength, MAX_FILTER_LENGTH } from './limits.js';
+import type { Attachment, RouteParent, RoutePlan, RouteSite } from './types.js';
 
 type BackendRef = ObjectReference & Unchecked<{ port: number }>;
 type Filter = { type: string } & Record<'requestMirror' | 'externalAuth', { backendRef: BackendRef }>;

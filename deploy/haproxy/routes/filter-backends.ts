@@ -1,18 +1,17 @@
 // The backends that the filters RequestMirror and ExternalAuth send their own requests to.
 import { backendNameFor } from '../backend-tls/identities.js';
-import type { ClientIdentity } from '../backend-tls/types.js';
 import { routeUpstream } from '../backend-tls/upstream.js';
-import type { Backend, Policy, Target } from '../backend/model.js';
+import type { Backend, ClientIdentity, Policy, ServiceRef, Target } from '../backend/model.js';
 import type { serverBudget } from '../backend/server-budget.js';
 import { serversOf } from '../backend/servers.js';
 import { protocolOf } from '../backend/upstream.js';
+import { authCheckOf } from '../features/external-auth/filter.js';
 import { DEFAULT_TIMEOUT_SECONDS } from '../features/external-auth/values.js';
+import type { Filters } from '../features/filter.js';
 import { MIRROR_SUFFIX, MIRROR_TIMEOUT_SECONDS } from '../features/mirror/model.js';
 import { resolveBackendRef, routeBackend } from './backend-refs.js';
-import { authCheckOf } from '../features/external-auth/filter.js';
-import type { Filters } from '../features/filter.js';
 import { routeProtocol } from './grpc.js';
-import type { RouteBackend, RouteInstance, ServiceRef } from './types.js';
+import type { RouteBackend, RouteInstance } from './types.js';
 
 /** Returns the name of the backend for a Service port, or undefined if the route cannot use that. */
 type BackendFor = (service: ServiceRef | undefined, purpose: keyof typeof PURPOSES) => string | undefined;

@@ -1,19 +1,15 @@
 // The Services that the filters RequestMirror and ExternalAuth refer to.
 // A plan names them whether or not they resolve, so that its size and its backends' names do not depend on that.
-import { isMapping, listOf } from '../common/fields.js';
-import { type Subject, warn } from '../common/instance.js';
-import { SCRIPT } from '../features/external-auth/request.js';
-import type { HttpBackendRef, HttpFilter, HttpRule } from '../common/gateway-api.js';
-import { MIRROR_SCRIPT } from '../features/mirror/model.js';
 import { receivedSpace } from '../common/buffers.js';
+import { isMapping, listOf } from '../common/fields.js';
+import type { HttpFilter, HttpRule } from '../common/gateway-api.js';
+import { warn } from '../common/instance.js';
 import { requireScript } from '../common/lua.js';
-import { namedService, resolveBackendRef } from './backend-refs.js';
-import type { RouteInstance, RouteProblem, ServiceRef } from './types.js';
-
-/** The Service port that a filter names, whether or not it exists. */
-export function filterService(route: Subject, ref: HttpBackendRef): ServiceRef | undefined {
-  return (ref.group ?? '') === '' && (ref.kind ?? 'Service') === 'Service' ? namedService(route, ref) : undefined;
-}
+import type { RouteProblem } from '../common/problems.js';
+import { SCRIPT } from '../features/external-auth/request.js';
+import { MIRROR_SCRIPT } from '../features/mirror/model.js';
+import { resolveBackendRef } from './backend-refs.js';
+import type { RouteInstance } from './types.js';
 
 /** Adds the references of a rule's filters that cannot be used to `unresolved`, and loads the scripts for the others. */
 export function checkFilterServices(

@@ -1,13 +1,13 @@
 // The parts of a policy that apply only to forwarded requests: timeouts, retries, sessions and request headers.
 import type { Policy } from '../backend/model.js';
-import type { Instance } from '../common/instance.js';
-import type { ExtraContext } from '../common/settings.js';
-import { requireScript } from '../common/lua.js';
 import { removalsLength } from '../backend/trusted-headers.js';
-import type { RoutePlan } from './types.js';
-import { DEADLINE_SCRIPT, needsDeadlineScript, retryPolicy } from '../features/timeouts/retry-policy.js';
+import type { Instance } from '../common/instance.js';
+import { requireScript } from '../common/lua.js';
+import type { ExtraContext } from '../common/settings.js';
 import { routeSessionCookie } from '../features/affinity/filter.js';
 import type { Filters } from '../features/filter.js';
+import { DEADLINE_SCRIPT, needsDeadlineScript, retryPolicy } from '../features/timeouts/retry-policy.js';
+import type { RoutePlan } from './types.js';
 
 export function forwardingPolicy(instance: Instance, backend: string, filters: Filters): Policy {
   const { requestHeaders, session } = filters;

@@ -1,16 +1,17 @@
 // A gRPC call is a request for the path /SERVICE/METHOD, so the matches of a GRPCRoute become those of an HTTPRoute.
 import { fail, sortBy } from 'rendergate';
 import { parseMapping, quote } from '../common/fields.js';
-import type { Optional } from '../common/kubernetes.js';
-import { MAX_KEY_LENGTH } from '../common/url-paths.js';
 import type { GrpcMatch } from '../common/gateway-api.js';
+import type { Optional } from '../common/kubernetes.js';
+import type { RouteProblem } from '../common/problems.js';
+import { MAX_KEY_LENGTH } from '../common/url-paths.js';
 import { readMatch } from './match-fields.js';
 import { GRPC_CONDITION, GRPC_TYPE } from './match-list.js';
 import type { RegexBudget } from './regex/budget.js';
 import { elementsMatch, type Expression } from './regex/expression.js';
 import { LINE } from './regex/subjects.js';
 import { atom, sizeOf, textOf } from './regex/terms.js';
-import type { RouteMatch, RouteProblem } from './types.js';
+import type { RouteMatch } from './types.js';
 
 type MethodMatch = Pick<RouteMatch, 'path' | 'exact' | 'regex' | 'precedence'>;
 

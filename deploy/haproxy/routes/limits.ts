@@ -1,9 +1,9 @@
 // A route's size also depends on other objects: the listeners that it attaches to, and the Services that exist.
 // So the limits that deny a route are far below what can be served, and they assume that every reference resolves.
 import { fail, toJson } from 'rendergate';
+import type { Filters } from '../features/filter.js';
 import { filterBackendsLength } from './filter-backends.js';
 import { forwardingLength } from './forwarding.js';
-import type { Filters } from '../features/filter.js';
 import { checkMapEntries, claimedMarkers, mapEntryLengths, MAX_LINE_LENGTH } from './map.js';
 import type { RoutePlan, RouteSite } from './types.js';
 

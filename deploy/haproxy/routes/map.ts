@@ -4,7 +4,7 @@ import { backendNameFor } from '../backend-tls/identities.js';
 import { winnerOf } from '../common/cells.js';
 import type { Instance, PlanReader } from '../common/instance.js';
 import { MAX_KEY_LENGTH } from '../common/url-paths.js';
-import { routePlanOf } from '../common/route-kinds.js';
+import { routePlanOf } from './cells.js';
 import { hostnameOrder, servedSites, withRouteHostname } from './hostname-precedence.js';
 import { isListable, matchList } from './match-list.js';
 import {

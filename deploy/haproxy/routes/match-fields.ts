@@ -1,13 +1,13 @@
 import { fail, sortBy } from 'rendergate';
-import { parseList, parseMapping, quote } from '../common/fields.js';
-import type { Optional } from '../common/kubernetes.js';
-import { parsePath } from '../common/url-paths.js';
+import { isHeaderValue, parseList, parseMapping, quote, readToken } from '../common/fields.js';
 import type { HttpMatch, ValueMatch } from '../common/gateway-api.js';
-import { isHeaderValue, readToken } from '../features/headers/filter.js';
-import { type RegexBudget, regexBudget } from './regex/budget.js';
+import type { Optional } from '../common/kubernetes.js';
+import type { RouteProblem } from '../common/problems.js';
+import { parsePath } from '../common/url-paths.js';
+import { regexBudget, type RegexBudget } from './regex/budget.js';
 import { readExpression, readPathExpression } from './regex/expression.js';
 import { LINE, QUERY_VALUE } from './regex/subjects.js';
-import type { NameValue, RouteMatch, RouteProblem } from './types.js';
+import type { NameValue, RouteMatch } from './types.js';
 
 const METHODS = ['GET', 'HEAD', 'POST', 'PUT', 'DELETE', 'CONNECT', 'OPTIONS', 'TRACE', 'PATCH'];
 const MAX_PATH_LENGTH = 1024;

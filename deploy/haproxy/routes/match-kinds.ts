@@ -1,12 +1,12 @@
 // Reads a match in the syntax of its route's kind.
-import type { Optional } from '../common/kubernetes.js';
 import type { GrpcMatch, HttpMatch } from '../common/gateway-api.js';
+import type { Optional } from '../common/kubernetes.js';
+import { attempt, type RouteProblem } from '../common/problems.js';
 import { isGrpcRoute } from './grpc.js';
 import { readGrpcMatch } from './grpc-matches.js';
 import { readMatch } from './match-fields.js';
-import { attempt } from '../common/problems.js';
 import type { RegexBudget } from './regex/budget.js';
-import type { RouteInstance, RouteMatch, RouteProblem } from './types.js';
+import type { RouteInstance, RouteMatch } from './types.js';
 
 /** The whole path elements with which a regular expression starts. */
 const LITERAL_ELEMENTS = /(?<=^\^?)(?:\/[\w~-]+(?=\(?[/$]|\.\*|$))+/;

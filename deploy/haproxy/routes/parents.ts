@@ -2,7 +2,10 @@ import { toJson } from 'rendergate';
 import { listOf, quote } from '../common/fields.js';
 import { intersectHostnames } from '../common/hostnames.js';
 import { warn } from '../common/instance.js';
+import { describeProblem, reportProblem } from '../common/problems.js';
+import { routeKindOf } from '../common/route-kinds.js';
 import { GATEWAY_GROUP } from '../gateway/conditions.js';
+import { routeHostProblems } from '../gateway/host-ownership.js';
 import {
   allowsNamespace,
   keyOf,
@@ -11,9 +14,6 @@ import {
   warnIfSetMissing,
 } from '../gateway/parent-gateway.js';
 import type { ListenerSetPlan, ObjectName } from '../gateway/types.js';
-import { routeHostProblems } from '../gateway/host-ownership.js';
-import { routeKindOf } from '../common/route-kinds.js';
-import { describeProblem, reportProblem } from '../common/problems.js';
 import type { Attachment, RouteInstance, RouteParent } from './types.js';
 
 /** The parentRefs that name a Gateway of this controller, or a ListenerSet of one. */

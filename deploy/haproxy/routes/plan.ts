@@ -1,33 +1,25 @@
 import { sortBy } from 'rendergate';
-import { claimUserlist } from '../features/basic-auth/userlists.js';
-import { attachPolicies, sitesWithinCopies } from './backend-tls.js';
 import { listOf, parseList } from '../common/fields.js';
 import { parseHost } from '../common/hostnames.js';
 import { warn } from '../common/instance.js';
 import type { Optional } from '../common/kubernetes.js';
+import { attempt, describeProblem, reportProblem, type RouteProblem, withAnswer } from '../common/problems.js';
+import { routeId, routeRank } from '../common/route-kinds.js';
+import { claimUserlist } from '../features/basic-auth/userlists.js';
+import { hasAccessFilter } from '../policy/filter-table.js';
 import { checkRouteAccess, INVALID_AUTH_SECRET } from './access.js';
-import { hasAccessFilter } from './access-filters.js';
+import { attachPolicies, sitesWithinCopies } from './backend-tls.js';
 import { publishForwarding } from './forwarding.js';
 import { failureAnswer } from './grpc.js';
 import { withPrecedence } from './hostname-precedence.js';
-import { routeId, routeRank } from '../common/route-kinds.js';
 import { checkAdmissionLimits, checkPlanLength, fittingSites } from './limits.js';
 import { claimMarkers } from './map.js';
 import { claimMatches } from './matches.js';
 import { attach } from './parents.js';
-import { attempt, describeProblem, reportProblem, withAnswer } from '../common/problems.js';
 import { readRouteRules } from './rules.js';
 import { warnOfShadowedHostnames } from './shadowed-hostnames.js';
 import { declareRoute, declareRouteFaults } from './traffic.js';
-import type {
-  Attachment,
-  RouteFindings,
-  RouteInstance,
-  RouteParent,
-  RoutePlan,
-  RouteProblem,
-  RouteSite,
-} from './types.js';
+import type { Attachment, RouteFindings, RouteInstance, RouteParent, RoutePlan, RouteSite } from './types.js';
 
 const MAX_HOSTNAMES = 16;
 

@@ -1,19 +1,20 @@
 import { sortBy } from 'rendergate';
+import { namedService } from '../backend/service-refs.js';
 import { isList, listOf, parseList, parseMapping, quote } from '../common/fields.js';
+import type { HttpMatch, HttpRule } from '../common/gateway-api.js';
 import { warn } from '../common/instance.js';
 import type { Optional } from '../common/kubernetes.js';
-import type { HttpMatch, HttpRule } from '../common/gateway-api.js';
-import type { RouteAccess } from './access.js';
-import { hasAccessFilter } from './access-filters.js';
-import { namedService, parseWeight, resolveBackendRef, routeBackend } from './backend-refs.js';
+import { attempt, type RouteProblem } from '../common/problems.js';
+import { hasAccessFilter } from '../policy/filter-table.js';
 import { readFilters } from '../policy/filters.js';
+import type { RouteAccess } from './access.js';
+import { parseWeight, resolveBackendRef, routeBackend } from './backend-refs.js';
 import { checkFilterServices } from './filter-services.js';
 import { failureAnswer } from './grpc.js';
 import { MAX_TARGETS } from './map.js';
 import { readRouteMatch, widerMatch } from './match-kinds.js';
-import { attempt } from '../common/problems.js';
-import { type RegexBudget, regexBudget } from './regex/budget.js';
-import type { RouteBackend, RouteFindings, RouteInstance, RouteMatch, RoutePlan, RouteProblem } from './types.js';
+import { regexBudget, type RegexBudget } from './regex/budget.js';
+import type { RouteBackend, RouteFindings, RouteInstance, RouteMatch, RoutePlan } from './types.js';
 
 interface Share {
   backend: RouteBackend;

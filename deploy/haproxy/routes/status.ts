@@ -1,10 +1,10 @@
 import { unique } from 'rendergate';
 import type { KubernetesObject } from '../common/kubernetes.js';
+import { describeProblem, type RouteProblem } from '../common/problems.js';
+import { routeKindOf } from '../common/route-kinds.js';
 import { condition } from '../gateway/conditions.js';
 import type { Condition, StatusVariants } from '../gateway/types.js';
-import { routeKindOf } from '../common/route-kinds.js';
-import { describeProblem } from '../common/problems.js';
-import type { Attachment, RouteFindings, RouteInstance, RouteProblem } from './types.js';
+import type { Attachment, RouteFindings, RouteInstance } from './types.js';
 
 const LISTED_PROBLEMS = 3;
 const FALL_BACK = 'Fall Back: the last valid generation is served; see the Events';

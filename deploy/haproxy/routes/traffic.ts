@@ -1,11 +1,11 @@
 // Declares the matches and faults of a route, for traffic impacts and `explain --url`.
 import type { TrafficFailure, TrafficRoute } from 'rendergate';
 import { backendNameFor } from '../backend-tls/identities.js';
+import { describeProblem, type RouteProblem } from '../common/problems.js';
 import { declareFault, gatewayEntryPoint } from '../common/traffic.js';
-import { isChallengePath } from '../ingress/acme.js';
+import { isChallengePath } from '../common/url-paths.js';
 import { INVALID_AUTH_SECRET } from './access.js';
 import { candidatesOf, pathPrecedenceOf, routeOrder } from './matches.js';
-import { describeProblem } from '../common/problems.js';
 import type {
   NameValue,
   RouteFindings,
@@ -13,7 +13,6 @@ import type {
   RouteMatch,
   RouteParent,
   RoutePlan,
-  RouteProblem,
   RouteRule,
 } from './types.js';
 

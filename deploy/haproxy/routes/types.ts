@@ -1,11 +1,11 @@
-import type { Denial } from 'rendergate';
-import type { UsersSource } from '../features/basic-auth/userlists.js';
-import type { BackendTls, ClientIdentity } from '../backend-tls/types.js';
-import type { Rank } from '../common/claims.js';
-import type { Instance } from '../common/instance.js';
+import type { ClientIdentity, ServiceRef } from '../backend/model.js';
+import type { Rank } from '../common/cells.js';
 import type { HttpRoute, ParentReference } from '../common/gateway-api.js';
-import type { ListenerSetPlan } from '../gateway/types.js';
+import type { Instance } from '../common/instance.js';
+import type { RouteProblem } from '../common/problems.js';
+import type { UsersSource } from '../features/basic-auth/userlists.js';
 import type { Filters } from '../features/filter.js';
+import type { ListenerSetPlan } from '../gateway/types.js';
 import type { Expression } from './regex/expression.js';
 
 export type RouteInstance = Instance<HttpRoute>;
@@ -63,18 +63,6 @@ export type RouteBackend = {
   service?: ServiceRef;
   /** What `readFilters` returned. */
   filters?: Filters;
-};
-
-export type ServiceRef = { namespace: string; name: string; port: number; tls?: BackendTls };
-
-/** Something that the status and a warning report. `reason` is that of the condition; `message` has the cause and the fix. */
-export type RouteProblem = {
-  field: string;
-  reason: string;
-  message: string;
-  deny?: Denial;
-  /** For a reference: no other object can resolve it. */
-  isOwn?: boolean;
 };
 
 export type RouteFindings = {

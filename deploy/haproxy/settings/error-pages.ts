@@ -1,9 +1,9 @@
 // extraContext.errorPages. The frontends have the pages, and HAProxy uses them for the errors of every backend.
 import { type SafeText, text } from 'rendergate';
-import { byteLength } from '../values/headers.js';
 import { join, literalFormat } from '../backend/words.js';
 import { hasControlCharacter } from '../common/fields.js';
 import type { ExtraContext } from '../common/settings.js';
+import { byteLength } from '../values/headers.js';
 import { ANY, readFields } from './fields.js';
 
 /** Those for which every supported HAProxy uses a page. */

@@ -1,10 +1,9 @@
 // extraContext.requestHeaders, responseHeaders and hsts. No message shows a header's value, which may be a credential.
-import { checkedEdit, removal } from '../values/headers.js';
 import type { HeaderChange } from '../backend/model.js';
-import { isMapping } from '../common/fields.js';
-import { type ExtraContext, invalidSetting } from '../common/settings.js';
 import { bufferSettings, settingSpace } from '../common/buffers.js';
-import { isHeaderValue } from '../features/headers/filter.js';
+import { isHeaderValue, isMapping } from '../common/fields.js';
+import { type ExtraContext, invalidSetting } from '../common/settings.js';
+import { checkedEdit, removal } from '../values/headers.js';
 import { ANY, BOOLEAN, readFields } from './fields.js';
 
 const MAX_BYTES = 8192;

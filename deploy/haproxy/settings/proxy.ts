@@ -1,6 +1,4 @@
-import { checkDefaultAnnotations } from '../annotations/defaults.js';
 import { type ExtraContext, invalidSetting } from '../common/settings.js';
-import { checkHostOwnership } from '../features/host-ownership/settings.js';
 import { proxyProtocol } from './proxy-protocol.js';
 
 interface ProxySettings {
@@ -48,8 +46,6 @@ export function proxySettings(extraContext: ExtraContext): ProxySettings {
   if (!Array.isArray(sharedClientCas) || !sharedClientCas.every(isSecretPattern)) {
     throw invalidSetting('sharedClientCas', sharedClientCas, 'list Secrets as NAMESPACE/NAME, NAMESPACE/* or "*"');
   }
-  checkDefaultAnnotations(extraContext);
-  checkHostOwnership(extraContext);
   const { allowSslPassthrough = true } = extraContext;
   if (typeof allowSslPassthrough !== 'boolean') {
     throw invalidSetting('allowSslPassthrough', allowSslPassthrough, 'set true or false');

@@ -2,8 +2,8 @@ import { lines, type SafeText, text } from 'rendergate';
 import type { IpFamily } from '../common/ip-family.js';
 import type { ExtraContext } from '../common/settings.js';
 import { bindLines, wholeLines } from '../settings/directives.js';
-import { isTcpAddress, sharedBindLines } from './private-sockets.js';
 import { proxySettings } from '../settings/proxy.js';
+import { isTcpAddress, sharedBindLines } from './private-sockets.js';
 
 type PortName = 'http' | 'https' | 'status';
 

@@ -1,19 +1,19 @@
 // HAProxy sees no requests, so of the access rules only source ranges can be enforced.
-import { annotationField, readAnnotations, type Settings } from '../annotations/read.js';
-import { ANNOTATIONS, PREFIX } from '../annotations/table.js';
-import type { SourceRanges } from '../backend/model.js';
+import { readAnnotations } from '../annotations/read.js';
+import { annotationField, ownRow, rowOf, type Settings } from '../annotations/table.js';
 import { annotationPath, type Instance, rejectAccessRule } from '../common/instance.js';
+import type { RouteProblem } from '../common/problems.js';
+import { routeKindOf } from '../common/route-kinds.js';
+import type { SourceRanges } from '../features/source-ranges/feature.js';
 import { checkRoutePolicies } from '../foreign-policies/check.js';
 import { checkAnnotations } from '../gateway/annotations.js';
-import { routeKindOf } from '../common/route-kinds.js';
-import type { RouteProblem } from '../routes/types.js';
+import { PREFIX } from '../values/annotation.js';
 import { MAX_SOURCE_RANGES } from './limits.js';
 
 const CONSEQUENCE = 'its connections are rejected';
-const SETTINGS: (keyof typeof ANNOTATIONS)[] = ['allowSourceRange', 'denySourceRange', 'enableGlobalAuth'];
 
 function appliesToStreams(key: string): boolean {
-  return SETTINGS.some((setting) => key === PREFIX + ANNOTATIONS[setting].name);
+  return ownRow(key)?.appliesToStreams === true;
 }
 
 function settingsOf(instance: Instance, event: Instance['event']): Settings {
@@ -53,7 +53,7 @@ export function checkStreamAccess(instance: Instance): StreamAccess {
     else instance.event(type, reason, message, options);
   });
   if (instance.extraContext.externalAuth?.global?.url && settings.enableGlobalAuth !== false) {
-    const key = PREFIX + ANNOTATIONS.enableGlobalAuth.name;
+    const key = PREFIX + rowOf('enableGlobalAuth').name;
     const reason = `the operator's global authentication cannot be enforced on ${kind}s`;
     refuse(annotationPath(key), reason, { fix: `set ${key} to "false" if the application checks its clients` });
   }

@@ -1,8 +1,8 @@
 import { routeUpstream } from '../backend-tls/upstream.js';
-import type { PassthroughBackend } from '../policy/connection-backends.js';
 import { serverBudget } from '../backend/server-budget.js';
 import { serversOf } from '../backend/servers.js';
 import type { Instance } from '../common/instance.js';
+import type { PassthroughBackend } from '../policy/connection-backends.js';
 import { sourceRangesOf } from './access.js';
 import { streamPlanOf } from './plan.js';
 

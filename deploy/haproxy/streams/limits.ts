@@ -1,5 +1,5 @@
 import { toJson } from 'rendergate';
-import type { Rank } from '../common/claims.js';
+import type { Rank } from '../common/cells.js';
 import type { ExtraContext } from '../common/settings.js';
 import type { Split, StreamListener } from './types.js';
 

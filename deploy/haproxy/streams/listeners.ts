@@ -1,14 +1,14 @@
 // Decides on which listeners a route is served, and for which of its hostnames.
 import { fail, sortBy, unique } from 'rendergate';
-import { attachPolicies } from '../routes/backend-tls.js';
 import { parseList } from '../common/fields.js';
 import { intersectHostnames, parseHost } from '../common/hostnames.js';
 import { warn } from '../common/instance.js';
-import type { Listener } from '../gateway/types.js';
+import { attempt, type RouteProblem } from '../common/problems.js';
 import { routeKindOf } from '../common/route-kinds.js';
+import type { Listener } from '../gateway/types.js';
+import { attachPolicies } from '../routes/backend-tls.js';
 import { attach } from '../routes/parents.js';
-import { attempt } from '../common/problems.js';
-import type { Attachment, RouteInstance, RouteParent, RouteProblem } from '../routes/types.js';
+import type { Attachment, RouteInstance, RouteParent } from '../routes/types.js';
 import { MAX_HOSTNAMES, MAX_WILDCARD_LABELS } from './limits.js';
 import { splitName } from './splits.js';
 import type { StreamListener, Transport } from './types.js';

@@ -1,9 +1,9 @@
 import { unique } from 'rendergate';
 import type { Instance } from '../common/instance.js';
+import { attempt, reportProblem, type RouteProblem, withAnswer } from '../common/problems.js';
 import { routeId, routeRank } from '../common/route-kinds.js';
-import { attempt, reportProblem, withAnswer } from '../common/problems.js';
 import { declareRouteFaults } from '../routes/traffic.js';
-import type { Attachment, RouteFindings, RouteInstance, RouteParent, RouteProblem } from '../routes/types.js';
+import type { Attachment, RouteFindings, RouteInstance, RouteParent } from '../routes/types.js';
 import { checkStreamAccess } from './access.js';
 import { fittingListeners } from './limits.js';
 import { attachStreamRoute, readHostnames, reportOmitted } from './listeners.js';

@@ -3,9 +3,9 @@ import { fail } from 'rendergate';
 import { backendNameFor } from '../backend-tls/identities.js';
 import { parseList, parseMapping } from '../common/fields.js';
 import type { HttpBackendRef } from '../common/gateway-api.js';
+import { attempt, describeProblem, type RouteProblem, withAnswer } from '../common/problems.js';
 import { parseWeight, resolveBackendRef, resolveServicePort, routeBackend } from '../routes/backend-refs.js';
-import { attempt, describeProblem, withAnswer } from '../common/problems.js';
-import type { RouteFindings, RouteInstance, RouteProblem } from '../routes/types.js';
+import type { RouteFindings, RouteInstance } from '../routes/types.js';
 import { MAX_BACKEND_REFS, MAX_RULES } from './limits.js';
 import type { Split, Transport } from './types.js';
 

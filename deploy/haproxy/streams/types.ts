@@ -1,6 +1,6 @@
-import type { ClientIdentity } from '../backend-tls/types.js';
-import type { Rank } from '../common/claims.js';
-import type { Attachment, RouteFindings, ServiceRef } from '../routes/types.js';
+import type { ClientIdentity, ServiceRef } from '../backend/model.js';
+import type { Rank } from '../common/cells.js';
+import type { Attachment, RouteFindings } from '../routes/types.js';
 
 /** A validated TLSRoute or TCPRoute. */
 export type StreamPlan = {
@@ -37,15 +37,12 @@ export type Split = Transport & {
 /** What the status reports, apart from the outcome of the claims. */
 export type StreamReport = { attachments: Attachment[]; findings: RouteFindings };
 
-/** How a listener takes connections. `https` occurs only on a port that has TLS listeners too. */
-export type StreamMode = 'tcp' | 'passthrough' | 'terminate' | 'https';
-
-/** A port with TLS or TCP listeners. */
-export type StreamSocket = {
-  name: string;
-  podPort: number;
-  /** Those of its programmed listeners, sorted. */
-  modes: StreamMode[];
-  /** The bind options for the mode `terminate`. */
-  tls: string[];
-};
+declare module '../common/cells.js' {
+  interface RoutesCells {
+    /** Of TLSRoutes and TCPRoutes, by `routeId`. */
+    'stream-plan': StreamPlan;
+    'stream-report': StreamReport;
+    /** The claims to a hostname on a listener, by `hostKey`. */
+    'stream-host': Rank;
+  }
+}

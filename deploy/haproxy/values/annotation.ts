@@ -1,7 +1,12 @@
 import type { FailDetails } from 'rendergate';
+import { annotationPath, type Instance } from '../common/instance.js';
 import type { ExtraContext } from '../common/settings.js';
 
-/** One row of the annotation table. */
+export const PREFIX = 'rendergate.dev/';
+export const NGINX_PREFIX = 'nginx.ingress.kubernetes.io/';
+export const COMPATIBILITY = 'rendergate.dev/compatibility';
+
+/** One annotation. `npm run manifests` generates the reference pages from these rows. */
 export interface Annotation {
   /** Without the prefix. */
   name: string;
@@ -15,6 +20,12 @@ export interface Annotation {
   example: string;
   /** The annotation restricts access. If a stored Ingress has an invalid value, its routes answer 403. */
   access?: boolean;
+  /** HTTPRoutes and GRPCRoutes can have it too. */
+  appliesToRoutes?: boolean;
+  /** TLSRoutes and TCPRoutes can have it too. */
+  appliesToStreams?: boolean;
+  /** It decides which requests an Ingress takes. Quarantine reads it from the object alone, so it cannot have a default. */
+  changesMatching?: boolean;
   /** Names of annotations. Without one of them, this one has no effect and gets a warning. */
   requires?: string[];
   nginx?: NginxAnnotation;
@@ -43,4 +54,22 @@ export interface ParseContext {
   /** Denies the object. Details that are left out come from the annotation and its row in the table. */
   reject(reason: string, details?: FailDetails): never;
   warn(reason: string, message: string): void;
+}
+
+export function isOwn(key: string): boolean {
+  return key.startsWith(PREFIX);
+}
+
+/**
+ * The parsed annotations of an object, by the keys of their rows. A setting is undefined if its annotation is not set.
+ * `nginx` is set if the class opts in to ingress-nginx compatibility, and `blocked` if an access rule cannot be enforced.
+ */
+export type SettingsOf<Rows> = { nginx?: true; blocked?: true } & {
+  [Key in keyof Rows]?: Rows[Key] extends Annotation ? ReturnType<Rows[Key]['parse']> : never;
+};
+
+/** The field of the annotation that gave a row its value, for messages. */
+export function fieldOfRow({ item }: Pick<Instance, 'item'>, { name, nginx }: Annotation): string {
+  const keys = [PREFIX + name, ...(nginx?.names ?? []).map((name) => NGINX_PREFIX + name)];
+  return annotationPath(keys.find((key) => item.metadata.annotations?.[key]) ?? PREFIX + name);
 }

@@ -1,6 +1,11 @@
 import { type Fault, isCidr, rawLines, type SafeText, size } from 'rendergate';
 import type { ParseContext } from './annotation.js';
 
+export const BOOLEAN = '"true" or "false"';
+
+export const NETWORKS = 'IP addresses or CIDR ranges, separated by commas or spaces';
+export const SIZE = 'a whole number of bytes, optionally followed by k, m or g';
+
 export function parseText(value: string): string {
   return value;
 }
@@ -53,17 +58,6 @@ export function parseNetworks(value: string, context: ParseContext): string[] {
     if (!isCidr(network)) context.reject('contains an invalid IP address or CIDR range', { value: network });
   }
   return networks;
-}
-
-export function parseRawConfig(value: string, context: ParseContext): SafeText | undefined {
-  if (value === '') return undefined;
-  if (context.extraContext.configBackend !== true) {
-    context.reject('raw configuration is disabled in this cluster', {
-      expected: `no ${context.name} annotation`,
-      fix: 'remove the annotation, or ask the operator to set extraContext.configBackend to true',
-    });
-  }
-  return parseDirectives(value, context);
 }
 
 /** Checks HAProxy directives against the allow-list. */

@@ -1,7 +1,7 @@
 // Header changes, from rendergate.dev/request-headers and response-headers or from an NGINX snippet.
 import type { HeaderChange } from '../backend/model.js';
-import { hasControlCharacter, quote } from '../common/fields.js';
 import { filterSpace } from '../common/buffers.js';
+import { hasControlCharacter, quote } from '../common/fields.js';
 import type { ParseContext } from './annotation.js';
 import { parseVariables } from './variables.js';
 

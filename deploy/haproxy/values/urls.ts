@@ -1,7 +1,5 @@
-import { fmt, type SafeText, text, unique } from 'rendergate';
-import { parseHost } from '../common/hostnames.js';
+import { type SafeText, text } from 'rendergate';
 import type { ParseContext } from './annotation.js';
-import { integerOf } from './basic.js';
 import { sampleOf } from './variables.js';
 
 // A URL needs the client's encoding of the path, and the scheme that the client used in front of a trusted proxy.
@@ -46,44 +44,4 @@ export function urlVariable(name: string): SafeText {
 function urlSample(variable: string): string | undefined {
   const name = variable.replace(/[{}]/g, '');
   return URL_SAMPLES.find(([one]) => one === name)?.[1] ?? sampleOf(name);
-}
-
-/** Returns a log-format word. */
-function parseUrlText(value: string, context: ParseContext): SafeText {
-  return splitUrl(value, context).reduce(
-    (word, part, i) => {
-      if (i % 2 === 1) return text`${word}${urlVariable(part)}`;
-      return part === '' ? word : text`${word}${fmt(part)}`;
-    },
-    text``,
-  );
-}
-
-export function parseRedirectUrl(value: string, context: ParseContext): SafeText {
-  if (!/^(https?|\$scheme):\/\/[^/?#]/.test(value)) context.reject('is not an http or https URL');
-  return parseUrlText(value, context);
-}
-
-export function parseRedirectCode(value: string, context: ParseContext): number | undefined {
-  const code = integerOf(value, context);
-  if (code !== undefined && [301, 302, 303, 307, 308].includes(code)) return code;
-  if (!context.nginx || code === undefined || (code >= 300 && code <= 308))
-    context.reject('is not a supported redirect status');
-  context.warn('AnnotationIgnored', `${context.name} ${code} is ignored: it is not a redirect status`);
-  return undefined;
-}
-
-export function parseAppRoot(value: string, context: ParseContext): SafeText | undefined {
-  const word = parseUrlText(value, context);
-  if (/^\/(?![/?#]|$|\$\{?is_args)/.test(value)) return word;
-  // ingress-nginx ignores a value that is not a path, and redirects "/" to itself without end.
-  if (!context.nginx) context.reject('is not a path below "/"');
-  context.warn('AnnotationIgnored', 'app-root is ignored: it is not a path below "/"');
-  return undefined;
-}
-
-export function parseAliases(value: string, context: ParseContext): string[] {
-  const names = value.split(/[\s,]+/).filter((name) => name !== '');
-  if (names.length === 0) context.reject('contains no host names');
-  return unique(names.map((name) => parseHost(name, context.field)));
 }

@@ -8,7 +8,7 @@ import { aliasOf, type Bit, FORGED_ADDRESS, has, LISTENERS, other, REDIRECT_HOST
 import { hostOf, namespaceOf, type Route, type State } from './state.js';
 
 export const ROWS = new Map(ALL_ROWS.map((row) => [row.name, row]));
-export const FILTER_TYPES = Object.keys(loadModule<{ FILTERS: object }>('policy/filters').FILTERS);
+export const FILTER_TYPES = Object.keys(loadModule<{ allFilters(): object }>('policy/filter-table').allFilters());
 export const PROTOCOLS = Object.keys(
   loadModule<{ KINDS_BY_PROTOCOL: object }>('gateway/route-kinds').KINDS_BY_PROTOCOL,
 );

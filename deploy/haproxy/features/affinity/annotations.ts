@@ -1,12 +1,10 @@
-import type { Annotation } from '../../values/annotation.js';
-import { parseBoolean, parseChoice, parseCount } from '../../values/basic.js';
+import type { Annotation, SettingsOf } from '../../values/annotation.js';
+import { BOOLEAN, parseBoolean, parseChoice, parseCount } from '../../values/basic.js';
 
-const BOOLEAN = '"true" or "false"';
 const SECONDS = 'a whole number of seconds from 1 to 999999999';
 const SAME_SITE = ['None', 'Lax', 'Strict'];
 
-/** Cookie affinity. */
-export const AFFINITY_ANNOTATIONS = {
+export const ANNOTATIONS = {
   affinity: {
     name: 'affinity',
     parse: (value, context) => parseChoice(value, context, ['cookie']),
@@ -114,3 +112,5 @@ export const AFFINITY_ANNOTATIONS = {
     nginx: { names: ['session-cookie-change-on-failure'], difference: 'The default is `true`.' },
   },
 } satisfies Record<string, Annotation>;
+
+export type Settings = SettingsOf<typeof ANNOTATIONS>;

@@ -1,14 +1,20 @@
-import type { Settings } from '../../annotations/read.js';
-import type { SessionCookie } from '../../backend/model.js';
-import { cookiePaths } from './model.js';
 import { warn } from '../../common/instance.js';
-import { ingressPlanOf } from '../../ingress/claims.js';
-import type { IngressInstance } from '../../ingress/types.js';
+import type { BackendContext, Feature } from '../feature.js';
+import { ANNOTATIONS, type Settings } from './annotations.js';
+import { cookiePaths, type SessionCookie } from './model.js';
 
-export function sessionCookieOf(
-  instance: IngressInstance,
-  backend: string,
+export const AFFINITY = {
+  annotations: ANNOTATIONS,
+  backendPolicy(settings: Settings, backend) {
+    const sessionCookie = sessionCookieOf(settings, backend);
+    return sessionCookie && { sessionCookie };
+  },
+  rules: ({ sessionCookie }) => sessionCookie && [{ snippet: 'backend-session-cookie', args: sessionCookie }],
+} satisfies Feature;
+
+function sessionCookieOf(
   settings: Settings,
+  { instance, name: backend, paths }: BackendContext,
 ): SessionCookie | undefined {
   if (!settings.affinity) {
     if (Object.keys(settings).some((key) => key.startsWith('sessionCookie') || key === 'affinityMode')) {
@@ -22,7 +28,7 @@ export function sessionCookieOf(
     // A key for each backend would need a profile for each.
     key: instance.extraContext.backendProfiles ? 'rendergate' : backend,
     path: settings.sessionCookiePath ?? '/',
-    paths: settings.sessionCookiePath ? [] : cookiePaths(name, routePaths(instance, backend)),
+    paths: settings.sessionCookiePath ? [] : cookiePaths(name, paths()),
     domain: settings.sessionCookieDomain,
     maxAge: settings.sessionCookieMaxAge,
     expires: settings.sessionCookieExpires,
@@ -31,13 +37,4 @@ export function sessionCookieOf(
     omitsSameSiteForOldBrowsers: settings.sessionCookieConditionalSameSiteNone ?? false,
     redispatch: settings.sessionCookieChangeOnFailure ?? true,
   };
-}
-
-/** The paths that lead to a backend. */
-function routePaths(instance: IngressInstance, backend: string): string[] {
-  const plan = ingressPlanOf(instance);
-  if (!plan) return [];
-  return plan.hosts
-    .flatMap(({ routes }) => routes.filter((route) => plan.backends[route.backend]?.name === backend))
-    .map(({ path }) => path);
 }

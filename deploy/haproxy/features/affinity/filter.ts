@@ -1,13 +1,12 @@
 // The field `sessionPersistence` of a rule.
 import { fail, sha256, toJson } from 'rendergate';
-import type { SessionCookie } from '../../backend/model.js';
-import { cookiePaths, SERVER_COOKIE, SESSION_ID_LENGTH, SESSION_MARKER } from './model.js';
 import { listOf, parseMapping, quote } from '../../common/fields.js';
-import type { Instance } from '../../common/instance.js';
 import type { HttpBackendRef, HttpRule } from '../../common/gateway-api.js';
+import type { Instance } from '../../common/instance.js';
 import { routeId } from '../../common/route-kinds.js';
-import { readDuration } from '../timeouts/filter.js';
 import { type Filters, IGNORED, type Report } from '../filter.js';
+import { readDuration } from '../timeouts/filter.js';
+import { cookiePaths, SERVER_COOKIE, SESSION_ID_LENGTH, SESSION_MARKER, type SessionCookie } from './model.js';
 
 export type SessionFilter = {
   /** Identifies the rule in its route. Rules do not share sessions. */
@@ -124,4 +123,10 @@ export function routeSessionCookie(instance: Instance, backend: string, session:
     redispatch: true,
     token: { id, isHeader, lifetime, idleTimeout },
   };
+}
+
+declare module '../filter.js' {
+  interface Filters {
+    session?: SessionFilter;
+  }
 }

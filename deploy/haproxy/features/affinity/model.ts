@@ -2,6 +2,27 @@
 // the id of the backend, the value of HAProxy's cookie, the latest end of the session, and its present expiry.
 import { sortBy, unique } from 'rendergate';
 
+export interface SessionCookie {
+  name: string;
+  /** The key for the hash that identifies a server. */
+  key: string;
+  path: string;
+  /** Shortest first. The last one that covers a request replaces `path`. */
+  paths: string[];
+  domain?: string | undefined;
+  /** Both are in seconds. */
+  maxAge?: number | undefined;
+  expires?: number | undefined;
+  /** Marks the cookie as Secure over HTTP too. */
+  secure: boolean;
+  sameSite?: string | undefined;
+  omitsSameSiteForOldBrowsers: boolean;
+  /** Retries a failed request on another server. */
+  redispatch: boolean;
+  /** The client gets this instead of the bare hash. */
+  token?: SessionToken | undefined;
+}
+
 export interface SessionToken {
   /** It follows SESSION_MARKER in the backend's name. */
   id: string;
@@ -31,4 +52,19 @@ export function cookiePaths(name: string, routePaths: string[]): string[] {
   if (name.startsWith('__Host-')) return [];
   const paths = routePaths.flatMap((path) => /^(?:\/[\w.~-]+(?=\/|$))+/.exec(path)?.[0] ?? []);
   return sortBy(unique(paths), (path) => path.length).slice(0, MAX_PATHS);
+}
+
+declare module '../../backend/model.js' {
+  interface Policy {
+    sessionCookie?: SessionCookie | undefined;
+  }
+  interface FeatureSnippets {
+    'backend-session-cookie': SessionCookie;
+    'backend-session-token': { name: string; token: SessionToken };
+  }
+}
+
+/** Matches only the cookie that HAProxy inserts, even if the application uses the same name. */
+export function cookiePattern(name: string): string {
+  return `${name.replaceAll('.', '[.]')}=[0-9a-f]{16}`;
 }

@@ -1,6 +1,6 @@
 // Reads users from a Secret. A problem never quotes the data, not even a user name.
 import { base64Decode, base64Encode } from 'rendergate';
-import type { User } from '../../backend/model.js';
+import type { User } from './model.js';
 
 /** `problem` continues "Secret NAME ...". */
 interface UsersProblem {

@@ -1,23 +1,26 @@
 // Basic authentication of an Ingress or a route. HAProxy computes a hash for every user of every userlist when it loads.
 // So the objects that name one Secret share a userlist, which the oldest writes, and a namespace has a budget.
 import { identifier, sha256, sortBy } from 'rendergate';
-import { costlyTotal, MAX_COSTLY_TOTAL, readUsers, usersMap } from './htpasswd.js';
-import type { BasicAuth, Userlist } from '../../backend/model.js';
-import type { Rank } from '../../common/claims.js';
+import type { Rank } from '../../common/cells.js';
 import { type Instance, rejectAccessRule, warn } from '../../common/instance.js';
 import { requireScript } from '../../common/lua.js';
-import { annotationField, type Settings } from '../../annotations/read.js';
+import { fieldOfRow } from '../../values/annotation.js';
+import { ANNOTATIONS, type Settings } from './annotations.js';
+import { costlyTotal, MAX_COSTLY_TOTAL, readUsers, usersMap } from './htpasswd.js';
+import type { BasicAuth, Userlist } from './model.js';
 
 /** A Secret in the object's namespace that has usable users. */
 export type UsersSource = { secret: string; format: string };
 
-export interface UserlistCells {
-  /** The claims to write a userlist, by its name. */
-  userlist: Rank;
-  /** The userlists of a namespace that have costly hashes, by name. */
-  [costlyUserlists: `costly userlists of ${string}`]: { name: string; cost: number; rank: Rank };
-  /** The content of a directory of secret files, by file name. */
-  'secret-file': string;
+declare module '../../common/cells.js' {
+  interface PlanningCells {
+    /** The claims to write a userlist, by its name. */
+    userlist: Rank;
+    /** The userlists of a namespace that have costly hashes, by name. */
+    [costlyUserlists: `costly userlists of ${string}`]: { name: string; cost: number; rank: Rank };
+    /** The content of a directory of secret files, by file name. */
+    'secret-file': string;
+  }
 }
 
 interface UsersProblem {
@@ -73,7 +76,7 @@ export function checkUsers(
   const result = readUserlist(instance, users);
   if (!('reason' in result)) return { users };
   const { reason, fix, isMissing } = result;
-  const field = annotationField(instance, settings.authSecret ? 'authSecret' : 'authType');
+  const field = fieldOfRow(instance, settings.authSecret ? ANNOTATIONS.authSecret : ANNOTATIONS.authType);
   const expected = 'a Secret in the same namespace with bcrypt, apr1, SHA-crypt or MD5-crypt hashes';
   if (isMissing) warn(instance, 'AuthSecretMissing', `${reason}, so requests get a 403`);
   else rejectAccessRule(instance, field, reason, { expected, fix });
@@ -114,7 +117,7 @@ export function basicAuthOf(instance: Instance, settings: Settings): BasicAuth |
   const userlist = readUserlist(instance, sourceOf(instance, settings));
   if ('reason' in userlist) return { realm, userlist: undefined };
   if (isWithinBudget(instance, userlist)) return { realm, userlist };
-  rejectAccessRule(instance, annotationField(instance, 'authSecret'), 'the namespace has too many costly hashes', {
+  rejectAccessRule(instance, fieldOfRow(instance, ANNOTATIONS.authSecret), 'the namespace has too many costly hashes', {
     expected: 'at most 32 users with bcrypt cost 10, or 64 with cost 9, in all Secrets of the namespace',
     fix: 'share a Secret, or hash the passwords again with htpasswd -nB -C 5 USER',
     ownChangesOnly: true,

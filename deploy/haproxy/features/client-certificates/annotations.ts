@@ -1,10 +1,9 @@
 import { isName } from '../../common/fields.js';
 import type { Annotation, ParseContext } from '../../values/annotation.js';
 import { parseBoolean, parseChoice } from '../../values/basic.js';
-import { parseRegex } from '../rewrites/path-rewrite.js';
+import { parseRegex } from '../../values/regex.js';
 
-/** Client certificates. */
-export const TLS_ANNOTATIONS = {
+export const ANNOTATIONS = {
   authTlsSecret: {
     name: 'auth-tls-secret',
     access: true,

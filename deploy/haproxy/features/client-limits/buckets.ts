@@ -1,6 +1,21 @@
 // Rate limits use the generic cell rate algorithm (GCRA). A tag of the stick table holds the time at which the client's
 // bucket is empty.
-import type { ClientLimits, RateLimit } from '../../backend/model.js';
+
+export interface RateLimit {
+  /** Requests in each period. */
+  max: number;
+  seconds: 1 | 60;
+  /** The requests that an idle client can send at once. */
+  burst: number;
+  status: number;
+}
+
+/** Limits for each client address. */
+export interface ClientLimits {
+  rates: RateLimit[];
+  connections?: { max: number; status: number } | undefined;
+  exempt?: string[] | undefined;
+}
 
 // Time is counted in millionths of a limit's period. The largest burst must fit in a 32-bit tag.
 const TICKS = 1_000_000;

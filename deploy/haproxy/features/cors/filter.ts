@@ -1,9 +1,23 @@
 // The filter CORS.
 import { fail } from 'rendergate';
-import { parseList } from '../../common/fields.js';
+import { parseList, readToken } from '../../common/fields.js';
 import type { CorsSettings } from '../../common/gateway-api.js';
-import { readToken } from '../headers/filter.js';
-import type { CorsFilter } from '../filter.js';
+import type { Cors, NameList } from './model.js';
+
+export type CorsFilter = {
+  credentials: boolean;
+  expose: string[];
+  headers: string[];
+  maxAge: number;
+  methods: string[];
+  origins: string[];
+};
+
+declare module '../filter.js' {
+  interface Filters {
+    cors?: CorsFilter;
+  }
+}
 
 type CorsList = 'allowOrigins' | 'allowMethods' | 'allowHeaders' | 'exposeHeaders';
 
@@ -45,4 +59,26 @@ function readOrigin(value: unknown, field: string): string {
 /** The bytes that the lists add to a response. */
 export function corsBytes({ expose, headers, methods }: CorsFilter): number {
   return [...expose, ...headers, ...methods].join(', ').length;
+}
+
+/**
+ * Browsers take "*" literally in a request with credentials, and never apply it to Authorization. So a wildcard is
+ * answered with the names that the request or the response has.
+ */
+export function corsPolicy({ origins, credentials, expose, methods, headers, maxAge }: CorsFilter): Cors {
+  const listOf = (names: string[]): NameList | undefined => {
+    if (names.includes('*')) return { reflects: true };
+    return names.length > 0 ? { value: names.join(', ') } : undefined;
+  };
+  return {
+    origins,
+    wildcard: 'labels',
+    reflectsOrigin: credentials,
+    credentials,
+    expose: expose.includes('*') && !credentials ? { value: '*' } : listOf(expose),
+    methods: listOf(methods),
+    headers: listOf(headers),
+    maxAge,
+    isExclusive: true,
+  };
 }

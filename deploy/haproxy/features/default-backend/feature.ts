@@ -3,6 +3,22 @@
 // server only while the fallback is in use.
 import type { Backend, LogFormat, Server, Target, Upstream } from '../../backend/model.js';
 import { emptyUpstream } from '../../backend/upstream.js';
+import type { Annotation } from '../../values/annotation.js';
+import { parseServiceName } from '../../values/upstream.js';
+import type { Feature } from '../feature.js';
+
+const ANNOTATIONS = {
+  defaultBackend: {
+    name: 'default-backend',
+    parse: parseServiceName,
+    expected: 'the name of a Service in the namespace of the Ingress',
+    description:
+      'Names the [default backend](backends.md#default-backend), which answers while the Service of a path has no ' +
+      'endpoints.',
+    example: 'maintenance',
+    nginx: { names: ['default-backend'] },
+  },
+} satisfies Record<string, Annotation>;
 
 /** Tells a Service that answers in place of another which route the request took. */
 export type RouteNames = Record<'namespace' | 'object' | 'service' | 'port', LogFormat>;
@@ -23,3 +39,18 @@ export function fallbackMarker(backend: string, target: Target, inUse: Server[])
     upstream: { ...emptyUpstream(target), servers: inUse.slice(0, 1) },
   };
 }
+
+declare module '../../backend/model.js' {
+  interface Policy {
+    fallback?: Fallback | undefined;
+  }
+  interface FeatureSnippets {
+    'backend-fallback': Fallback;
+  }
+}
+
+/** ingress/default-backend.ts translates the annotation. */
+export const DEFAULT_BACKEND = {
+  annotations: ANNOTATIONS,
+  rules: ({ fallback }) => fallback && [{ snippet: 'backend-fallback', args: fallback }],
+} satisfies Feature;

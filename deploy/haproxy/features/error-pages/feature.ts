@@ -1,9 +1,30 @@
 // HAProxy cannot send a request to a second server once a response has arrived. So error-pages.lua fetches the page
 // through an internal frontend, from a backend that each object has for that purpose.
+import type { Backend, Upstream } from '../../backend/model.js';
 import { isName } from '../../common/fields.js';
 import { type ExtraContext, invalidSetting } from '../../common/settings.js';
+import type { Annotation } from '../../values/annotation.js';
+import { parseErrorCodes } from '../../values/upstream.js';
 import type { RouteNames } from '../default-backend/feature.js';
-import type { Backend, Upstream } from '../../backend/model.js';
+import type { Feature } from '../feature.js';
+
+const ANNOTATIONS = {
+  customHttpErrors: {
+    name: 'custom-http-errors',
+    parse: parseErrorCodes,
+    expected: 'statuses from 400 to 599, separated by commas',
+    description:
+      "Replaces the Service's responses that have these statuses with an [error page](backends.md#error-pages) from " +
+      '`default-backend`.',
+    example: '404,500',
+    nginx: {
+      names: ['custom-http-errors'],
+      difference:
+        "A page must fit in one buffer, and is fetched with GET. HAProxy's own errors get no page, such as a 504 or " +
+        'the 404 for an unknown path.',
+    },
+  },
+} satisfies Record<string, Annotation>;
 
 export interface ErrorPages {
   /** The statuses of the server's responses that are replaced. */
@@ -35,3 +56,27 @@ export function checkErrorPageService(extraContext: ExtraContext): void {
   if (!extraContext.errorPageService || errorPageService(extraContext)) return;
   throw invalidSetting('errorPageService', extraContext.errorPageService, 'name a Service as NAMESPACE/NAME');
 }
+
+declare module '../../backend/model.js' {
+  interface Policy {
+    errorPages?: ErrorPages | undefined;
+  }
+  interface FeatureSnippets {
+    'backend-error-pages': ErrorPages & { stage: 'received' | 'forwarded' };
+
+    'error-pages-frontend': undefined;
+  }
+}
+
+/** Saves the request before any rewrite. */
+export const ERROR_PAGE_REQUEST = {
+  rules: ({ errorPages }) =>
+    errorPages && [{ snippet: 'backend-error-pages', args: { ...errorPages, stage: 'received' } }],
+} satisfies Feature;
+
+/** ingress/error-pages.ts translates the annotation. */
+export const ERROR_PAGES = {
+  annotations: ANNOTATIONS,
+  rules: ({ errorPages }) =>
+    errorPages && [{ snippet: 'backend-error-pages', args: { ...errorPages, stage: 'forwarded' } }],
+} satisfies Feature;

@@ -1,3 +1,5 @@
+import type { Annotation, SettingsOf } from '../../values/annotation.js';
+import { BOOLEAN, parseBoolean } from '../../values/basic.js';
 import { parseAuthSnippet } from './snippet.js';
 import { parseAuthUrl, parseSigninUrl, parseUrlFormat } from './url.js';
 import {
@@ -9,16 +11,14 @@ import {
   parseParameterName,
   parseTimeoutSeconds,
 } from './values.js';
-import type { Annotation } from '../../values/annotation.js';
-import { parseBoolean } from '../../values/basic.js';
 
 const PAGE = 'external-authentication.md';
-const BOOLEAN = '"true" or "false"';
 const HEADER_NAMES = `up to ${MAX_HEADERS} header names, separated by commas`;
 
-export const EXTERNAL_AUTH_ANNOTATIONS = {
+export const ANNOTATIONS = {
   authUrl: {
     name: 'auth-url',
+    appliesToRoutes: true,
     parse: parseAuthUrl,
     access: true,
     expected: 'an http or https URL whose host is a fully qualified name, an IP address or $host',
@@ -28,6 +28,7 @@ export const EXTERNAL_AUTH_ANNOTATIONS = {
   },
   authMethod: {
     name: 'auth-method',
+    appliesToRoutes: true,
     requires: ['auth-url'],
     parse: parseMethod,
     expected: METHODS,
@@ -37,6 +38,7 @@ export const EXTERNAL_AUTH_ANNOTATIONS = {
   },
   authSignin: {
     name: 'auth-signin',
+    appliesToRoutes: true,
     requires: ['auth-url'],
     parse: parseSigninUrl,
     expected: 'an http or https URL, or a path',
@@ -46,6 +48,7 @@ export const EXTERNAL_AUTH_ANNOTATIONS = {
   },
   authSigninRedirectParam: {
     name: 'auth-signin-redirect-param',
+    appliesToRoutes: true,
     requires: ['auth-signin'],
     parse: parseParameterName,
     expected: 'the name of a query parameter',
@@ -55,6 +58,7 @@ export const EXTERNAL_AUTH_ANNOTATIONS = {
   },
   authRequestRedirect: {
     name: 'auth-request-redirect',
+    appliesToRoutes: true,
     requires: ['auth-url'],
     parse: parseUrlFormat,
     expected: 'a URL or a path',
@@ -64,6 +68,7 @@ export const EXTERNAL_AUTH_ANNOTATIONS = {
   },
   authRequestHeaders: {
     name: 'auth-request-headers',
+    appliesToRoutes: true,
     requires: ['auth-url'],
     parse: parseHeaderNames,
     access: true,
@@ -73,6 +78,7 @@ export const EXTERNAL_AUTH_ANNOTATIONS = {
   },
   authResponseHeaders: {
     name: 'auth-response-headers',
+    appliesToRoutes: true,
     requires: ['auth-url'],
     parse: parseHeaderNames,
     // Without it, a client could send these headers itself.
@@ -84,6 +90,7 @@ export const EXTERNAL_AUTH_ANNOTATIONS = {
   },
   authSnippet: {
     name: 'auth-snippet',
+    appliesToRoutes: true,
     isNginxOnly: true,
     requires: ['auth-url'],
     parse: parseAuthSnippet,
@@ -96,6 +103,7 @@ export const EXTERNAL_AUTH_ANNOTATIONS = {
   },
   authAlwaysSetCookie: {
     name: 'auth-always-set-cookie',
+    appliesToRoutes: true,
     requires: ['auth-url'],
     parse: parseBoolean,
     expected: BOOLEAN,
@@ -105,6 +113,7 @@ export const EXTERNAL_AUTH_ANNOTATIONS = {
   },
   authTimeout: {
     name: 'auth-timeout',
+    appliesToRoutes: true,
     requires: ['auth-url'],
     parse: parseTimeoutSeconds,
     expected: `whole seconds, from 1s to ${MAX_TIMEOUT_SECONDS}s`,
@@ -113,6 +122,8 @@ export const EXTERNAL_AUTH_ANNOTATIONS = {
   },
   enableGlobalAuth: {
     name: 'enable-global-auth',
+    appliesToRoutes: true,
+    appliesToStreams: true,
     parse: parseBoolean,
     expected: BOOLEAN,
     description: `With \`false\`, the operator's [global authentication](${PAGE}#global-authentication) does not apply.`,
@@ -120,3 +131,5 @@ export const EXTERNAL_AUTH_ANNOTATIONS = {
     nginx: { names: ['enable-global-auth'] },
   },
 } satisfies Record<string, Annotation>;
+
+export type Settings = SettingsOf<typeof ANNOTATIONS>;

@@ -1,14 +1,14 @@
 // Validates the filter ExternalAuth, and translates it into the backend model.
 import { fail, fmt, text, unique } from 'rendergate';
+import type { ServiceRef } from '../../backend/model.js';
+import { filterService } from '../../backend/service-refs.js';
 import { parseList, parseMapping, quote } from '../../common/fields.js';
+import type { AuthFilterSettings } from '../../common/gateway-api.js';
 import type { Instance } from '../../common/instance.js';
 import type { Optional } from '../../common/kubernetes.js';
+import type { Filters, Report } from '../filter.js';
 import type { ExternalAuth } from './model.js';
 import { DEFAULT_TIMEOUT_SECONDS, isHeaderName, isManagedHeader } from './values.js';
-import type { AuthFilterSettings } from '../../common/gateway-api.js';
-import type { ServiceRef } from '../../routes/types.js';
-import { filterService } from '../../routes/filter-services.js';
-import type { Filters, Report } from '../filter.js';
 
 export type AuthFilter = {
   /** It may be missing or not permitted. Then, and without it, the backend answers 500. */
@@ -95,4 +95,10 @@ export function authCheckOf({ prefix, sent, copied, maxBodyBytes }: AuthFilter, 
     timeoutSeconds: DEFAULT_TIMEOUT_SECONDS,
     relay: { maxBodyBytes, copiesAllHeaders: copied.length === 0 },
   };
+}
+
+declare module '../filter.js' {
+  interface Filters {
+    auth?: AuthFilter[];
+  }
 }

@@ -1,5 +1,5 @@
 // The part of the backend model that asks a service about each request before it is forwarded.
-import type { LogFormat } from '../../backend/model.js';
+import type { HeaderChange, LogFormat } from '../../backend/model.js';
 
 export interface ExternalAuth {
   service: AuthService | AuthBackend;
@@ -47,4 +47,17 @@ export interface AuthService {
   port: number;
   /** The operator has chosen it, so it can have any address. */
   isTrusted: boolean;
+}
+
+declare module '../../backend/model.js' {
+  interface Policy {
+    externalAuth?: ExternalAuth | undefined;
+    /** More checks that must pass, each after its own changes of the request. */
+    furtherAuth?: { requestHeaders: HeaderChange[]; check: ExternalAuth }[] | undefined;
+  }
+  interface FeatureSnippets {
+    'backend-external-auth': ExternalAuth & { tlsBackend: string | undefined };
+    'external-auth-proxy': undefined;
+    'external-auth-tls': undefined;
+  }
 }

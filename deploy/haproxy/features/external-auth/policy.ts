@@ -2,19 +2,20 @@
 import { fail, isIp, text } from 'rendergate';
 import type { Policy } from '../../backend/model.js';
 import { listOf } from '../../common/fields.js';
+import type { HttpRoute } from '../../common/gateway-api.js';
 import { includesHost } from '../../common/hostnames.js';
 import { type Instance, rejectAccessRule, warn } from '../../common/instance.js';
 import { isInNetwork } from '../../common/ip-address.js';
 import type { Ingress } from '../../common/kubernetes.js';
+import { requireScript } from '../../common/lua.js';
+import { isChallengePath } from '../../common/url-paths.js';
+import { fieldOfRow } from '../../values/annotation.js';
+import { ANNOTATIONS, type Settings } from './annotations.js';
 import type { AuthService, ExternalAuth } from './model.js';
 import { SCRIPT } from './request.js';
-import { type AuthOptions, type AuthSettings, authSettings, RESERVED_NETWORKS } from './settings.js';
+import { type AuthOptions, authSettings, type AuthSettings, RESERVED_NETWORKS } from './settings.js';
 import { signinLocation } from './url.js';
 import { DEFAULT_TIMEOUT_SECONDS } from './values.js';
-import type { HttpRoute } from '../../common/gateway-api.js';
-import { isChallengePath } from '../../ingress/acme.js';
-import { requireScript } from '../../common/lua.js';
-import { annotationField, type Settings } from '../../annotations/read.js';
 
 /** Part of planning an object: has the script and the internal proxy written if its backends need them. */
 export function publishExternalAuth(instance: Instance, settings: Settings): void {
@@ -40,7 +41,7 @@ export function externalAuthOf(instance: Instance, settings: Settings): Pick<Pol
   if (!extraContext.lua) {
     const reason = `${authUrl ? 'it' : "the operator's global URL"} needs Lua, which is off in this cluster`;
     const fix = 'ask the operator to set extraContext.lua to true';
-    rejectAccessRule(instance, annotationField(instance, 'authUrl'), reason, { fix });
+    rejectAccessRule(instance, fieldOfRow(instance, ANNOTATIONS.authUrl), reason, { fix });
     return { blocked: true };
   }
   const operator = authSettings(extraContext);
@@ -51,7 +52,7 @@ export function externalAuthOf(instance: Instance, settings: Settings): Pick<Pol
   const service = { scheme, host: fullName, port, isTrusted: !authUrl };
   const problem = service.isTrusted ? undefined : problemOf(instance, service, operator);
   if (!problem) return { externalAuth: modelOf(options, service, nginx) };
-  rejectAccessRule(instance, annotationField(instance, 'authUrl'), problem.reason, { fix: problem.fix });
+  rejectAccessRule(instance, fieldOfRow(instance, ANNOTATIONS.authUrl), problem.reason, { fix: problem.fix });
   return { blocked: true };
 }
 

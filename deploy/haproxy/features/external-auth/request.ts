@@ -1,9 +1,9 @@
 // The words of the rules that ask the service.
 import { fmt, isIpv6, type SafeText, sha256, text } from 'rendergate';
 import type { Backend, LogFormat } from '../../backend/model.js';
+import { FRAMING_HEADERS } from '../../backend/trusted-headers.js';
 import type { Subject } from '../../common/instance.js';
 import type { AuthBackend, AuthService, ExternalAuth } from './model.js';
-import { FRAMING_HEADERS } from './values.js';
 
 export const SCRIPT = 'external-auth.lua';
 export const INTERNAL_DEFAULTS = 'external-auth-defaults';

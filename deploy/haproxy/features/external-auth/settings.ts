@@ -1,8 +1,8 @@
 import { isCidr } from 'rendergate';
-import type { ParseContext } from '../../values/annotation.js';
 import type { LogFormat } from '../../backend/model.js';
 import { isHost } from '../../common/hostnames.js';
 import { type ExtraContext, invalidSetting } from '../../common/settings.js';
+import type { ParseContext } from '../../values/annotation.js';
 import type { AddedHeader } from './model.js';
 import { type AuthUrl, parseAuthUrl, parseSigninUrl, parseUrlFormat } from './url.js';
 import { parseHeaderNames, parseMethod, parseParameterName, parseTimeoutSeconds } from './values.js';

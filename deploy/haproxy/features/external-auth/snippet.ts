@@ -1,8 +1,8 @@
 // Reads ingress-nginx's auth-snippet. It is understood completely or rejected.
 import type { Fault } from 'rendergate';
-import { statementReader } from '../../values/nginx-syntax.js';
-import type { ParseContext } from '../../values/annotation.js';
 import { quote } from '../../common/fields.js';
+import type { ParseContext } from '../../values/annotation.js';
+import { statementReader } from '../../values/nginx-syntax.js';
 import type { AddedHeader } from './model.js';
 import { parseUrlFormat } from './url.js';
 import { parseHeaderNames } from './values.js';

@@ -1,9 +1,9 @@
 // Parses the URLs of external authentication, which can contain NGINX variables.
 import { fmt, isIp, text } from 'rendergate';
-import type { ParseContext } from '../../values/annotation.js';
 import type { LogFormat } from '../../backend/model.js';
 import { isPort } from '../../common/fields.js';
 import { isHost } from '../../common/hostnames.js';
+import type { ParseContext } from '../../values/annotation.js';
 import type { AuthService } from './model.js';
 
 type Context = Pick<ParseContext, 'reject'>;

@@ -1,4 +1,5 @@
 // Parses the options of external authentication, for annotations and for the operator's settings.
+import { FRAMING_HEADERS } from '../../backend/trusted-headers.js';
 import type { ParseContext } from '../../values/annotation.js';
 
 type Context = Pick<ParseContext, 'reject'>;
@@ -7,18 +8,6 @@ export const METHODS = 'GET, HEAD, POST, PUT, PATCH, DELETE, OPTIONS, TRACE';
 export const MAX_HEADERS = 32;
 export const DEFAULT_TIMEOUT_SECONDS = 10;
 export const MAX_TIMEOUT_SECONDS = 60;
-
-/** They describe a connection or a body, so they cannot move from one message to another. */
-export const FRAMING_HEADERS = [
-  'connection',
-  'content-length',
-  'expect',
-  'host',
-  'keep-alive',
-  'te',
-  'transfer-encoding',
-  'upgrade',
-];
 
 export function isHeaderName(name: string): boolean {
   return /^\w[\w-]{0,63}$/.test(name);

@@ -1,8 +1,9 @@
 // A denial is a fixed response that refuses a path. It covers every request that the routes or a rewrite take for that path.
 import { pathKey } from 'rendergate';
+import type { Policy } from '../../backend/model.js';
 import { mayContain, type PathMatch } from '../../common/path-match.js';
+import type { Rewrite } from '../rewrites/model.js';
 import { type FixedResponse, isRefusal } from './model.js';
-import type { Policy, Rewrite } from '../../backend/model.js';
 
 type Denial = FixedResponse & { path: PathMatch };
 

@@ -1,7 +1,7 @@
 // Requests that the proxy answers itself: denied paths, fixed texts and redirects.
 import type { AccessRule, TrafficAction } from 'rendergate';
-import { declaredPattern, type PathMatch, pathPattern, pathTitle } from '../../common/path-match.js';
 import type { LogFormat } from '../../backend/model.js';
+import { declaredPattern, type PathMatch, pathPattern, pathTitle } from '../../common/path-match.js';
 
 /** In place of a status: closes the connection without a response. */
 export const CLOSE_CONNECTION = 0;
@@ -62,4 +62,14 @@ export function fixedResponseActions(responses: FixedResponse[] = [], isPublic =
       pathRegex: path && declaredPattern(path, except),
     };
   });
+}
+
+declare module '../../backend/model.js' {
+  interface Policy {
+    /** The first one that applies answers the request. */
+    fixedResponses?: FixedResponse[] | undefined;
+  }
+  interface FeatureSnippets {
+    'backend-fixed-responses': { responses: FixedResponse[]; afterRewrite?: { firstIndex: number } };
+  }
 }

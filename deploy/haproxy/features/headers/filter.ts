@@ -1,10 +1,9 @@
 // The filters RequestHeaderModifier and ResponseHeaderModifier.
 import { fail } from 'rendergate';
-import { hasControlCharacter, parseList } from '../../common/fields.js';
+import { isHeaderValue, parseList, readToken } from '../../common/fields.js';
 import type { HeaderModifier } from '../../common/gateway-api.js';
 import { type HeaderFilter, IGNORED, type Report } from '../filter.js';
 
-const TOKEN = /^[\w!#$%&'*+.^`|~-]+$/;
 const AUTHORITY = /^([\w.-]{1,253}|\[[0-9a-f:.]{2,45}\])(:\d{1,5})?$/i;
 const MAX_CHANGES = 16;
 // HAProxy writes these for each connection itself.
@@ -44,15 +43,6 @@ export function readHeaderChanges(modifier: HeaderModifier, modifierField: strin
   return [...changes.values()];
 }
 
-/** A header name or a method. */
-export function readToken(value: unknown, field: string): string {
-  if (typeof value === 'string' && TOKEN.test(value)) return value;
-  return fail(field, 'is not a valid name in HTTP', {
-    expected: "letters, digits and !#$%&'*+-.^_`|~",
-    fix: 'give one name, without spaces, commas or a colon',
-  });
-}
-
 function readValue(value: unknown, field: string): string {
   if (typeof value !== 'string') fail(field, 'is not a string', { fix: 'give the value in quotes' });
   if (!isHeaderValue(value)) {
@@ -63,10 +53,6 @@ function readValue(value: unknown, field: string): string {
   }
   // HTTP/1.1 ignores surrounding whitespace, and HTTP/2 forbids it.
   return value.trim();
-}
-
-export function isHeaderValue(value: string): boolean {
-  return value.isWellFormed() && !hasControlCharacter(value.replaceAll('\t', ' '));
 }
 
 export function headerBytes(changes: HeaderFilter[]): number {

@@ -1,6 +1,7 @@
 // The first of three stages: each served object publishes the hosts that it asks for.
 import { sortBy, unique } from 'rendergate';
-import { type Rank, rankOf } from '../../common/claims.js';
+import type { Rank } from '../../common/cells.js';
+import { rankOf } from '../../common/claims.js';
 import type { Instance, Subject } from '../../common/instance.js';
 
 /** By alias. `field` is where the kind names its hosts. */

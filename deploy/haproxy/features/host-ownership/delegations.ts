@@ -1,9 +1,9 @@
 // The annotation with which a namespace lets others use its hosts. An entry counts only while the namespace owns the host.
 import { pathKey } from 'rendergate';
-import type { ParseContext } from '../../values/annotation.js';
 import { hasControlCharacter, quote } from '../../common/fields.js';
 import { isHost } from '../../common/hostnames.js';
 import type { Instance } from '../../common/instance.js';
+import type { ParseContext } from '../../values/annotation.js';
 import { wildcardsAbove } from './claims.js';
 import { enforcesOwnership, EVERYONE, isNamespace } from './settings.js';
 

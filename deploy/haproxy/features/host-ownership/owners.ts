@@ -1,6 +1,6 @@
 // Who owns a host. A lookup reads a few keys for each label of the host, however many objects there are.
 import { sortBy } from 'rendergate';
-import type { Rank } from '../../common/claims.js';
+import type { Rank } from '../../common/cells.js';
 import { listOf } from '../../common/fields.js';
 import { includesHost } from '../../common/hostnames.js';
 import type { Instance } from '../../common/instance.js';

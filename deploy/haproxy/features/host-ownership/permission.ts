@@ -1,7 +1,7 @@
 // Whether an object may serve a host. Every front end asks here, and leaves out the hosts that are refused.
-import { literalPrefix } from '../../common/regex.js';
 import type { Instance } from '../../common/instance.js';
-import type { RouteProblem } from '../../routes/types.js';
+import type { RouteProblem } from '../../common/problems.js';
+import { literalPrefix } from '../../common/regex.js';
 import { claimedHosts } from './claims.js';
 import { DELEGATE_HOSTS, delegatedPaths } from './delegations.js';
 import { describeOwners, grantOf, isOwner, type Owners, ownersOf } from './owners.js';

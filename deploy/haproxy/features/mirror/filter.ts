@@ -1,10 +1,10 @@
 // Validates the filter RequestMirror.
 import { fail } from 'rendergate';
+import type { ServiceRef } from '../../backend/model.js';
+import { filterService } from '../../backend/service-refs.js';
 import { parseMapping } from '../../common/fields.js';
-import type { Subject } from '../../common/instance.js';
 import type { MirrorSettings } from '../../common/gateway-api.js';
-import type { ServiceRef } from '../../routes/types.js';
-import { filterService } from '../../routes/filter-services.js';
+import type { Subject } from '../../common/instance.js';
 
 /** The Service may be missing or not permitted. */
 export type MirrorFilter = { service: ServiceRef; numerator: number; denominator: number };
@@ -33,4 +33,10 @@ function parseCount(value: unknown, field: string, min: number, max: number): nu
     fail(field, 'is out of range', { value, fix: `use a whole number from ${min} to ${max}` });
   }
   return value;
+}
+
+declare module '../filter.js' {
+  interface Filters {
+    mirrors?: MirrorFilter[];
+  }
 }

@@ -1,4 +1,5 @@
 // The part of the backend model that sends copies of requests to other backends.
+import type { SafeText } from 'rendergate';
 import type { Target } from '../../backend/model.js';
 
 export interface Mirroring {
@@ -20,3 +21,13 @@ export interface Mirror {
 export const MIRROR_SCRIPT = 'mirror.lua';
 export const MIRROR_SUFFIX = ':mirror';
 export const MIRROR_TIMEOUT_SECONDS = 10;
+
+declare module '../../backend/model.js' {
+  interface Policy {
+    mirroring?: Mirroring | undefined;
+  }
+  interface FeatureSnippets {
+    'backend-mirroring': Mirroring & { extra: SafeText };
+    'mirror-frontend': undefined;
+  }
+}

@@ -1,9 +1,11 @@
 // Reads a configuration-snippet or a server-snippet into data. A snippet is understood completely or rejected.
 import type { Fault } from 'rendergate';
-import { CLOSE_CONNECTION } from '../fixed-responses/model.js';
 import { quote } from '../../common/fields.js';
 import type { PathMatch } from '../../common/path-match.js';
 import type { ParseContext } from '../../values/annotation.js';
+import { atLine, checkCharacters, checkHeaderSize, type HeaderEdit, parseText } from '../../values/headers.js';
+import { type Statement, statementReader } from '../../values/nginx-syntax.js';
+import { CLOSE_CONNECTION } from '../fixed-responses/model.js';
 import {
   bodyReply,
   checkPathCount,
@@ -15,9 +17,7 @@ import {
   regexMatch,
   type Reply,
 } from '../fixed-responses/values.js';
-import { atLine, checkCharacters, checkHeaderSize, type HeaderEdit, parseText } from '../../values/headers.js';
 import { addedHeader, hiddenHeader, moreHeaders, proxyHeader } from './header-directives.js';
-import { type Statement, statementReader } from '../../values/nginx-syntax.js';
 
 /** The directives of a snippet or of a `location` in it. */
 export interface Block {

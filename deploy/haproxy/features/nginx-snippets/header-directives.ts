@@ -2,8 +2,8 @@
 import { unique } from 'rendergate';
 import { quote } from '../../common/fields.js';
 import type { ParseContext } from '../../values/annotation.js';
-import { parseStatus } from '../fixed-responses/values.js';
 import { checkedEdit, type HeaderEdit, parseText, removal } from '../../values/headers.js';
+import { parseStatus } from '../fixed-responses/values.js';
 
 /** Without `always`, add_header applies only to these. */
 const SUCCESS_STATUSES = [200, 201, 204, 206, 301, 302, 303, 304, 307, 308];

@@ -1,9 +1,12 @@
+// TLS passthrough. ingress/passthrough.ts decides which hosts are passed through.
 import type { Annotation, ParseContext } from '../../values/annotation.js';
 import { parseBoolean } from '../../values/basic.js';
+import type { Feature } from '../feature.js';
 
-export const PASSTHROUGH_ANNOTATIONS = {
+const ANNOTATIONS = {
   sslPassthrough: {
     name: 'ssl-passthrough',
+    changesMatching: true,
     parse: parsePassthrough,
     expected: '"true" or "false"',
     description:
@@ -17,6 +20,8 @@ export const PASSTHROUGH_ANNOTATIONS = {
     },
   },
 } satisfies Record<string, Annotation>;
+
+export const PASSTHROUGH = { annotations: ANNOTATIONS } satisfies Feature;
 
 function parsePassthrough(value: string, context: ParseContext): boolean {
   const isOn = parseBoolean(value, context);

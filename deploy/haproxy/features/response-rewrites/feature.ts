@@ -1,11 +1,30 @@
-import type { Settings } from '../../annotations/read.js';
-import type { Pattern, Token } from './values.js';
 import type { LogFormat } from '../../backend/model.js';
-import type { ResponseRewrite, RewritePart } from './replacements.js';
 import { type Instance, warn } from '../../common/instance.js';
+import type { Feature } from '../feature.js';
+import { ANNOTATIONS, type Settings } from './annotations.js';
+import type { ResponseRewrite, RewritePart } from './replacements.js';
+import type { Pattern, Token } from './values.js';
+
+declare module '../../backend/model.js' {
+  interface Policy {
+    responseRewrites?: ResponseRewrite[] | undefined;
+  }
+  interface FeatureSnippets {
+    'backend-response-rewrite': ResponseRewrite;
+  }
+}
+
+export const RESPONSE_REWRITES = {
+  annotations: ANNOTATIONS,
+  backendPolicy(settings: Settings, { instance, format }) {
+    const responseRewrites = responseRewritesOf(instance, settings, format);
+    return responseRewrites.length > 0 ? { responseRewrites } : undefined;
+  },
+  rules: ({ responseRewrites }) => responseRewrites?.map((args) => ({ snippet: 'backend-response-rewrite', args })),
+} satisfies Feature;
 
 /** @param format Turns a result of parseVariables into a log format. */
-export function responseRewritesOf(
+function responseRewritesOf(
   instance: Instance,
   settings: Settings,
   format: (parts: string[]) => LogFormat,

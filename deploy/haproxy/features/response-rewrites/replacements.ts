@@ -1,7 +1,7 @@
 // Replaces URLs, cookie paths and cookie domains in the headers of a server's response.
 import { fmt, type SafeText, text } from 'rendergate';
-import { groupCount, MATCH_LIMIT, regexGroup } from '../../common/regex.js';
 import type { LogFormat } from '../../backend/model.js';
+import { groupCount, MATCH_LIMIT, regexGroup } from '../../common/regex.js';
 
 /** Literal text without backslashes, the number of a group, or a value of the request. */
 export type RewritePart = string | number | { format: LogFormat };

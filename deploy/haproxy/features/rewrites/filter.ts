@@ -1,28 +1,25 @@
-// The filters RequestRedirect and URLRewrite.
+// The filter URLRewrite, and the fields that RequestRedirect shares with it.
 import { fail } from 'rendergate';
-import { MAX_PREFIX_ELEMENTS } from '../../backend/words.js';
-import { hasControlCharacter, isPort, quote } from '../../common/fields.js';
-import { parseHost } from '../../common/hostnames.js';
-import type { Optional } from '../../common/kubernetes.js';
+import { hasControlCharacter, quote } from '../../common/fields.js';
 import type { HttpMatch, PathModifier, UrlModifier } from '../../common/gateway-api.js';
-import type { PathChange, RedirectFilter, Report } from '../filter.js';
+import { parseHost } from '../../common/hostnames.js';
+import type { KnownFields } from '../../common/known-fields.js';
+import type { Optional } from '../../common/kubernetes.js';
+import type { FilterContext, Filters, Report } from '../filter.js';
+import type { Rewrite } from './model.js';
+import { MAX_PREFIX_ELEMENTS } from './prefix-patterns.js';
 
-const REDIRECT_CODES = [301, 302, 303, 307, 308];
+/** `value` is percent-encoded. A prefix has no trailing slash, so it can be empty. */
+export type PathChange = { isPrefix: boolean; value: string };
 
-export function readRedirect(
-  { hostname, port = null, scheme, statusCode }: UrlModifier,
-  field: string,
-  report: Report,
-): RedirectFilter {
-  const redirect: RedirectFilter = { code: statusCode ?? 302 };
-  if (!REDIRECT_CODES.includes(redirect.code)) report(`${field}.statusCode`, 'is not 301, 302, 303, 307 or 308');
-  if (hostname) redirect.hostname = readHostname(hostname, `${field}.hostname`);
-  if (isPort(port)) redirect.port = port;
-  else if (port !== null) fail(`${field}.port`, 'is not a port', { fix: 'use a number from 1 to 65535' });
-  if (scheme === 'http' || scheme === 'https') redirect.scheme = scheme;
-  else if (scheme) report(`${field}.scheme`, 'is not http or https');
-  return redirect;
+declare module '../filter.js' {
+  interface Filters {
+    /** Applies to the forwarded request, or to the Location of a redirect. */
+    path?: PathChange;
+  }
 }
+
+export const PATH_MODIFIER: KnownFields = { type: true, replaceFullPath: true, replacePrefixMatch: true };
 
 export function readHostname(value: unknown, field: string): string {
   const host = parseHost(value, field);
@@ -60,4 +57,22 @@ function readPath(value: unknown, field: string): string {
   }
   const path = value.replace(/%(?![0-9A-Fa-f]{2})|[^\w%/.~!$&'()*+,;=:@-]+/g, (part) => encodeURIComponent(part));
   return path.startsWith('/') ? path : `/${path}`;
+}
+
+export function readUrlRewrite(
+  { hostname, path }: UrlModifier,
+  filters: Filters,
+  { field, types, report }: FilterContext,
+): void {
+  if (path) filters.path = readPathChange(path, `${field}.path`, report);
+  if (hostname) {
+    const value = readHostname(hostname, `${field}.hostname`);
+    (filters.requestHeaders ??= []).push({ action: 'set', name: 'Host', value });
+  }
+  if (types.includes('RequestRedirect'))
+    report(field, 'cannot be combined with a RequestRedirect', 'IncompatibleFilters');
+}
+
+export function pathRewriteOf({ isPrefix, value }: PathChange): Rewrite {
+  return { type: isPrefix ? 'prefix' : 'full', value };
 }

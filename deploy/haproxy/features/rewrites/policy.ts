@@ -1,10 +1,11 @@
 // Translates rewrite-target, x-forwarded-prefix and path-rewrite.
 import { text, unique } from 'rendergate';
-import type { Settings } from '../../annotations/read.js';
-import { isRedirectTarget, redirectLocation } from './rewrite-target.js';
-import type { Capture, CaptureRedirect, CaptureTarget, HeaderChange, Rewrite } from '../../backend/model.js';
+import type { HeaderChange } from '../../backend/model.js';
 import { groupCount, MATCH_LIMIT, regexGroup } from '../../common/regex.js';
-import type { RoutePattern } from '../../ingress/route-patterns.js';
+import type { BackendContext } from '../feature.js';
+import type { Settings } from './annotations.js';
+import type { Capture, CaptureRedirect, CaptureTarget, Rewrite } from './model.js';
+import { isRedirectTarget, redirectLocation } from './rewrite-target.js';
 
 /** Whether the backend needs the groups of the path that a request has matched. */
 export function usesCaptures({ rewriteTarget, forwardedPrefix }: Settings): boolean {
@@ -13,7 +14,7 @@ export function usesCaptures({ rewriteTarget, forwardedPrefix }: Settings): bool
 
 export function rewritesOf(
   settings: Settings,
-  routes: Pick<RoutePattern, 'regex'>[],
+  routes: BackendContext['routes'],
 ): { rewrites: Rewrite[]; requestHeaders: HeaderChange[] } {
   const rewrites: Rewrite[] = [];
   const requestHeaders: HeaderChange[] = [];

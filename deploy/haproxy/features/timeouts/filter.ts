@@ -1,8 +1,8 @@
 // The field `timeouts` of a rule.
 import { fail } from 'rendergate';
 import { parseMapping } from '../../common/fields.js';
-import type { Optional } from '../../common/kubernetes.js';
 import type { HttpTimeouts } from '../../common/gateway-api.js';
+import type { Optional } from '../../common/kubernetes.js';
 
 /** In milliseconds. */
 export type RuleTimeouts = { request: number | undefined; backendRequest: number | undefined };

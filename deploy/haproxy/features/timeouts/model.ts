@@ -30,3 +30,14 @@ export function proxyDefaults({ defaults = {} }: ExtraContext): { retries: numbe
 export function hasOwnErrorPages({ defaults }: ExtraContext): boolean {
   return Object.keys(defaults ?? {}).some((name) => /^(errorfile|errorloc|http-error)/.test(name));
 }
+
+declare module '../../backend/model.js' {
+  interface Policy {
+    retries?: Retries | undefined;
+    deadline?: Deadline | undefined;
+  }
+  interface FeatureSnippets {
+    'backend-retries': Retries;
+    'backend-deadline': Deadline;
+  }
+}

@@ -1,8 +1,8 @@
 // Translates the timeouts and retries of a rule. HAProxy's timeouts apply to each attempt, and a rule's to the request.
 import type { Policy } from '../../backend/model.js';
-import { proxyDefaults } from './model.js';
 import type { ExtraContext } from '../../common/settings.js';
 import type { Filters } from '../filter.js';
+import { proxyDefaults } from './model.js';
 
 export const DEADLINE_SCRIPT = 'deadline.lua';
 /** In milliseconds. If the default retries would leave less to each connection attempt, there are fewer of them. */

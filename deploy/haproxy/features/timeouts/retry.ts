@@ -1,10 +1,10 @@
 // The field `retry` of a rule. A rule is served without the parts that HAProxy cannot apply.
 import { fail, sortBy, unique } from 'rendergate';
 import { listOf, parseList, parseMapping } from '../../common/fields.js';
-import type { ExtraContext } from '../../common/settings.js';
 import type { HttpRule } from '../../common/gateway-api.js';
-import { MAX_TIMEOUT, readDuration, type RuleTimeouts } from './filter.js';
+import type { ExtraContext } from '../../common/settings.js';
 import { IGNORED, type Report } from '../filter.js';
+import { MAX_TIMEOUT, readDuration, type RuleTimeouts } from './filter.js';
 
 export type RetryFilter = {
   /** The attempts after the first one. */
@@ -79,4 +79,12 @@ function readCodes(given: readonly unknown[] | null | undefined, field: string, 
     report(field, `HAProxy cannot retry ${listed}; use 401, 403, 404, 408, 425 or 500 to 504`, IGNORED);
   }
   return sorted.filter((code) => CODES.includes(code));
+}
+
+declare module '../filter.js' {
+  interface Filters {
+    retry?: RetryFilter | undefined;
+    /** For each attempt, in milliseconds. */
+    timeout?: number;
+  }
 }

@@ -1,23 +1,12 @@
-import type { Annotation } from '../../values/annotation.js';
-import { parseBoolean, parseChoice, parseRawConfig, parseTimeout } from '../../values/basic.js';
-import { parseLoadBalance, parseNginxLoadBalance } from './load-balance.js';
-import {
-  parseNginxProtocol,
-  parseOnOff,
-  parseSecretName,
-  parseServerName,
-  parseTimeoutSeconds,
-} from '../../values/upstream.js';
+import type { Annotation, SettingsOf } from '../../values/annotation.js';
+import { parseBoolean, parseChoice, parseSize, SIZE } from '../../values/basic.js';
+import { parseNginxProtocol, parseOnOff, parseSecretName, parseServerName } from '../../values/upstream.js';
 import { parseVariables } from '../../values/variables.js';
-import { AFFINITY_ANNOTATIONS } from '../affinity/annotations.js';
-import { RESPONSE_ANNOTATIONS } from '../response-rewrites/annotations.js';
+import { parseLoadBalance, parseNginxLoadBalance } from './load-balance.js';
 
-const SECONDS = 'a positive whole number of seconds';
 const ON_OFF = '"on", "off", "true" or "false"';
-const DURATION = 'a whole number with the unit us, ms, s, m, h or d';
 
-/** How HAProxy chooses and reaches a server. */
-export const UPSTREAM_ANNOTATIONS = {
+export const ANNOTATIONS = {
   loadBalance: {
     name: 'load-balance',
     parse: parseLoadBalance,
@@ -44,16 +33,6 @@ export const UPSTREAM_ANNOTATIONS = {
     example: 'true',
     nginx: { names: ['service-upstream'] },
   },
-  configBackend: {
-    name: 'config-backend',
-    parse: parseRawConfig,
-    multiline: true,
-    expected: 'HAProxy backend directives from the allow-list, one per line',
-    description:
-      'Adds lines to each `backend` section. The operator must set `extraContext.configBackend` to `true`. ' +
-      'Directives that could read files or run code are denied.',
-    example: 'http-response set-header X-Frame-Options DENY',
-  },
   backendProtocol: {
     name: 'backend-protocol',
     parse: (value, context) => parseChoice(value, context, ['http', 'https', 'h2', 'h2-tls']),
@@ -67,53 +46,6 @@ export const UPSTREAM_ANNOTATIONS = {
       parse: parseNginxProtocol,
       expected: 'HTTP, HTTPS, GRPC or GRPCS',
       example: 'GRPC',
-    },
-  },
-  timeoutServer: {
-    name: 'timeout-server',
-    parse: parseTimeout,
-    expected: DURATION,
-    description: 'Sets how long HAProxy waits for data from a server. A number without a unit means milliseconds.',
-    example: '90s',
-  },
-  timeoutConnect: {
-    name: 'timeout-connect',
-    parse: parseTimeout,
-    expected: DURATION,
-    description: 'Sets how long HAProxy waits to connect to a server. A number without a unit means milliseconds.',
-    example: '750ms',
-    nginx: {
-      names: ['proxy-connect-timeout'],
-      parse: (value, context) => `${parseTimeoutSeconds(value, context)}s`,
-      expected: SECONDS,
-      example: '10',
-      difference: 'If every attempt times out, the response is a 503, not a 504.',
-    },
-  },
-  proxyReadTimeout: {
-    name: 'proxy-read-timeout',
-    parse: parseTimeoutSeconds,
-    expected: SECONDS,
-    description:
-      'Sets how long a server or a WebSocket may be idle. For requests other than WebSockets, `timeout-server` ' +
-      'takes precedence.',
-    example: '120',
-    nginx: {
-      names: ['proxy-read-timeout'],
-      difference:
-        'The longer of the read and send timeouts applies in both directions. A client that pauses an upload or a ' +
-        "gRPC stream is still subject to the operator's `timeout client`.",
-    },
-  },
-  proxySendTimeout: {
-    name: 'proxy-send-timeout',
-    parse: parseTimeoutSeconds,
-    expected: SECONDS,
-    description: 'Raises the idle timeout to this value if `proxy-read-timeout` (60 if unset) is shorter.',
-    example: '120',
-    nginx: {
-      names: ['proxy-send-timeout'],
-      difference: 'The longer of the read and send timeouts applies in both directions.',
     },
   },
   proxySslSecret: {
@@ -163,14 +95,6 @@ export const UPSTREAM_ANNOTATIONS = {
       difference: 'Also applies without `proxy-ssl-secret`, and is on by default for ExternalName Services.',
     },
   },
-  upstreamVhost: {
-    name: 'upstream-vhost',
-    parse: (value, context) => parseVariables(value, context, /^[\w.:[\]-]*$/),
-    expected: 'a host with an optional port, which may contain variables such as $service_name and $namespace',
-    description: 'Sets the `Host` header that the Service receives. It can contain [variables](backends.md#variables).',
-    example: 'internal.example.com',
-    nginx: { names: ['upstream-vhost'] },
-  },
   upstreamHashBy: {
     name: 'upstream-hash-by',
     parse: (value, context) => parseVariables(value, context, /^[\w.:/|,=?&@+-]*$/),
@@ -184,6 +108,16 @@ export const UPSTREAM_ANNOTATIONS = {
       difference: 'A key may move to another Pod when you migrate. `$uri` is the path before any rewrite.',
     },
   },
-  ...AFFINITY_ANNOTATIONS,
-  ...RESPONSE_ANNOTATIONS,
+  proxyBufferSize: {
+    name: 'proxy-buffer-size',
+    parse: parseSize,
+    expected: SIZE,
+    description:
+      "States the size of the application's largest response headers. All routes share one " +
+      '[buffer size](backends.md#large-headers), so a larger value only gets a warning that names the setting to raise.',
+    example: '16k',
+    nginx: { names: ['proxy-buffer-size'] },
+  },
 } satisfies Record<string, Annotation>;
+
+export type Settings = SettingsOf<typeof ANNOTATIONS>;

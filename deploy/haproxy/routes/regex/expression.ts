@@ -4,7 +4,6 @@
 import { fail } from 'rendergate';
 import { hasControlCharacter } from '../../common/fields.js';
 import { regexProblem, tokensOf } from '../../common/regex.js';
-import type { RouteMatch } from '../types.js';
 import { automatonOf, type Spend, type State } from './automaton.js';
 import { countExpression, countSteps, type RegexBudget, regexBudget } from './budget.js';
 import { type ByteSet, onlyMember, setOf } from './bytes.js';
@@ -24,7 +23,10 @@ export type Expression = {
   prefix: string;
 };
 
-type PathMatch = Pick<RouteMatch, 'path' | 'exact' | 'regex'>;
+/** The fields of a `RouteMatch` for a path that is an expression. */
+type PathExpression = { path: string; exact: boolean; regex?: Expression };
+
+type PathMatch = PathExpression;
 
 const SYNTAX = 'up to 200 characters of literals, classes, groups, alternatives, anchors and quantifiers';
 const MAX_STEPS = 60000;

@@ -1,0 +1,17 @@
+import type { Feature } from '../feature.js';
+import { ANNOTATIONS, type Settings } from './annotations.js';
+import { basicAuthOf } from './userlists.js';
+
+export const BASIC_AUTH = {
+  annotations: ANNOTATIONS,
+  objectPolicy(settings: Settings, instance) {
+    const basicAuth = basicAuthOf(instance, settings);
+    return basicAuth && { basicAuth };
+  },
+  rules: ({ basicAuth }) => basicAuth && [{ snippet: 'backend-auth', args: basicAuth }],
+  // A userlist is a section of its own.
+  needsOwnSection: ({ basicAuth }) => basicAuth?.userlist !== undefined,
+  accessRules: ({ basicAuth }) => basicAuth && [{ type: 'basic authentication', status: 401 }],
+  failure: ({ basicAuth }) =>
+    basicAuth && !basicAuth.userlist ? { status: 403, cause: 'basic authentication has no usable Secret' } : undefined,
+} satisfies Feature;

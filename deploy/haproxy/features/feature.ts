@@ -1,0 +1,58 @@
+import type { AccessRule, SafeText, TrafficAction, TrafficFailure } from 'rendergate';
+import type { LogFormat, Policy, Rule } from '../backend/model.js';
+import type { Instance } from '../common/instance.js';
+import type { Annotation, SettingsOf } from '../values/annotation.js';
+import type { Filter, Filters } from './filter.js';
+
+/** One backend of an Ingress. */
+export interface BackendContext {
+  instance: Instance;
+  name: string;
+  /** Turns a result of `parseVariables` into a log format. */
+  format: (parts: string[]) => LogFormat;
+  /** The paths that lead to the backend. */
+  paths: () => string[];
+  /** One for each of `Policy.paths`. */
+  routes: { regex?: string | undefined }[];
+}
+
+/** What the rules of a backend need besides its policy. */
+export interface RuleContext {
+  /** The text of the extension point `extra-backend`. */
+  extra: SafeText;
+  /** The internal proxy's backend for HTTPS. */
+  tlsBackend: string | undefined;
+}
+
+/**
+ * An entry of the table of features. The front ends call every function for every object or backend, so each must
+ * return undefined at once if its feature is not in use.
+ */
+export interface Feature {
+  /** By the key of the setting. */
+  annotations?: Record<string, Annotation>;
+  /** By type. */
+  filters?: Record<string, Filter>;
+
+  /** Translates annotations for all backends of an Ingress or a route. */
+  objectPolicy?(settings: SettingsOf<object>, instance: Instance): Policy | undefined;
+  /** Translates annotations for one backend of an Ingress. */
+  backendPolicy?(settings: SettingsOf<object>, backend: BackendContext): Policy | undefined;
+  /** Translates the filters of one backend of a route. */
+  filterPolicy?(filters: Filters): Policy | undefined;
+  /** The bytes that the filters add to each message. They must fit in HAProxy's buffer. */
+  addedBytes?(filters: Filters): { request?: number; response?: number } | undefined;
+
+  /** The lines of the backend, or of its profile. */
+  rules?(policy: Policy, context: RuleContext): Rule[] | undefined;
+  /** Whether the rules have something that a `defaults` section cannot hold, so that no profile can be used. */
+  needsOwnSection?(policy: Policy): boolean;
+
+  // These four declare the backend's behaviour, for traffic impacts and `explain --url`.
+  accessRules?(policy: Policy): AccessRule[] | undefined;
+  actions?(policy: Policy): TrafficAction[] | undefined;
+  /** Why every request fails. */
+  failure?(policy: Policy): TrafficFailure | undefined;
+  /** Whether the proxy answers every request itself, so that the backend needs no servers. */
+  answersAll?(policy: Policy): boolean | undefined;
+}

@@ -1,0 +1,110 @@
+// Changes of request and response headers. policy/message-rules.ts translates the annotations.
+import { type SafeText, text } from 'rendergate';
+import type { Rule } from '../../backend/model.js';
+import { headerAction } from '../../backend/words.js';
+import type { HeaderModifier } from '../../common/gateway-api.js';
+import { HEADER, type KnownFields } from '../../common/known-fields.js';
+import type { Annotation, SettingsOf } from '../../values/annotation.js';
+import { parseHeaderLines } from '../../values/headers.js';
+import { parseVariables } from '../../values/variables.js';
+import type { Feature } from '../feature.js';
+import { headerBytes, readHeaderChanges } from './filter.js';
+import { preparations, verifiedValues } from './saved-values.js';
+
+const HEADER_LINES = 'one change on each line: "NAME: VALUE" sets, "+NAME: VALUE" adds and "-NAME" removes';
+
+const ANNOTATIONS = {
+  requestHeaders: {
+    name: 'request-headers',
+    parse: (value, context) => parseHeaderLines(value, context, true),
+    multiline: true,
+    expected: HEADER_LINES,
+    description: 'Changes the [headers](snippets.md#headers) that the Service receives. Values can contain variables.',
+    example: 'X-Original-URI: $request_uri',
+  },
+  responseHeaders: {
+    name: 'response-headers',
+    parse: (value, context) => parseHeaderLines(value, context, false),
+    multiline: true,
+    expected: HEADER_LINES,
+    description: 'Changes the [headers](snippets.md#headers) of every response. Values can contain variables.',
+    example: 'X-Frame-Options: DENY',
+  },
+  upstreamVhost: {
+    name: 'upstream-vhost',
+    parse: (value, context) => parseVariables(value, context, /^[\w.:[\]-]*$/),
+    expected: 'a host with an optional port, which may contain variables such as $service_name and $namespace',
+    description: 'Sets the `Host` header that the Service receives. It can contain [variables](backends.md#variables).',
+    example: 'internal.example.com',
+    nginx: { names: ['upstream-vhost'] },
+  },
+} satisfies Record<string, Annotation>;
+
+type Settings = SettingsOf<typeof ANNOTATIONS>;
+
+declare module '../../backend/model.js' {
+  interface Policy {
+    /** Adds X-Forwarded-For before `requestHeaders`, so that they can change it. */
+    addsForwardedFor?: true | undefined;
+  }
+  interface FeatureSnippets {
+    'backend-forwarded-for': undefined;
+  }
+}
+
+const HEADER_MODIFIER: KnownFields = { set: HEADER, add: HEADER, remove: true };
+
+function indented(line: SafeText): Rule {
+  return { lines: text`  ${line}\n` };
+}
+
+/** Computes the values that describe the request as it arrived. */
+export const SAVED_VALUES = {
+  rules: (policy) => preparations(policy).map(indented),
+} satisfies Feature;
+
+export const RESPONSE_HEADERS = {
+  filters: {
+    ResponseHeaderModifier: {
+      key: 'responseHeaderModifier',
+      knownFields: HEADER_MODIFIER,
+      access: false,
+      read(settings: HeaderModifier, filters, { field, report }) {
+        (filters.responseHeaders ??= []).push(...readHeaderChanges(settings, field, report));
+      },
+    },
+  },
+  filterPolicy: ({ responseHeaders }) => responseHeaders && { responseHeaders },
+  addedBytes: ({ responseHeaders }) => responseHeaders && { response: headerBytes(responseHeaders) },
+  rules: ({ responseHeaders }) =>
+    responseHeaders?.map((change) =>
+      indented(text`${change.isUpstreamOnly ? 'http-response' : 'http-after-response'} ${headerAction(change)}`),
+    ),
+} satisfies Feature;
+
+export const VERIFIED_VALUES = {
+  rules: (policy) => verifiedValues(policy).map(indented),
+} satisfies Feature;
+
+export const FORWARDED_FOR = {
+  rules: ({ addsForwardedFor }) => addsForwardedFor && [{ snippet: 'backend-forwarded-for', args: undefined }],
+} satisfies Feature;
+
+/** routes/forwarding.ts translates the filter, because it applies only to a backend that forwards. */
+export const REQUEST_HEADERS = {
+  annotations: ANNOTATIONS,
+  filters: {
+    RequestHeaderModifier: {
+      key: 'requestHeaderModifier',
+      knownFields: HEADER_MODIFIER,
+      access: false,
+      read(settings: HeaderModifier, filters, { field, report }) {
+        (filters.requestHeaders ??= []).push(...readHeaderChanges(settings, field, report));
+      },
+    },
+  },
+  backendPolicy: ({ upstreamVhost }: Settings, { format }) =>
+    upstreamVhost && { requestHeaders: [{ action: 'set', name: 'Host', value: format(upstreamVhost) }] },
+  addedBytes: ({ requestHeaders }) => requestHeaders && { request: headerBytes(requestHeaders) },
+  rules: ({ requestHeaders }) => requestHeaders?.map((change) => ({ request: headerAction(change) })),
+} satisfies Feature;

@@ -1,0 +1,96 @@
+// Redirects to HTTPS, HSTS, and the rule that limits an ACME solver to challenges.
+import type { TrafficAction } from 'rendergate';
+import type { Instance } from '../../common/instance.js';
+import type { Annotation, SettingsOf } from '../../values/annotation.js';
+import { parseBoolean } from '../../values/basic.js';
+import type { Feature } from '../feature.js';
+
+const ANNOTATIONS = {
+  sslRedirect: {
+    name: 'ssl-redirect',
+    parse: parseBoolean,
+    expected: '"true" or "false"',
+    description: 'Redirects HTTP requests to HTTPS with a 308, except those below `/.well-known/acme-challenge/`.',
+    example: 'true',
+    nginx: {
+      names: ['ssl-redirect'],
+      // There it applies only to hosts with TLS.
+      parse: (value, context) => parseBoolean(value, context) && 'with-certificate',
+      difference: 'A host is not redirected while it has no certificate.',
+    },
+  },
+  forceSslRedirect: {
+    name: 'force-ssl-redirect',
+    parse: parseBoolean,
+    expected: '"true" or "false"',
+    description: 'Like `ssl-redirect`, but expects no certificate. Use it if TLS ends in front of HAProxy.',
+    example: 'true',
+    nginx: {
+      names: ['force-ssl-redirect'],
+      difference: '`X-Forwarded-Proto` counts only from `extraContext.trustedProxies`.',
+    },
+  },
+  hsts: {
+    name: 'hsts',
+    parse: parseBoolean,
+    expected: '"true" or "false"',
+    description:
+      'Sets `Strict-Transport-Security: max-age=31536000; includeSubDomains` on HTTPS responses. This is the ' +
+      'default in a class with ingress-nginx compatibility. The setting [`hsts`](settings.md#hsts) replaces the value, ' +
+      'and `"false"` opts out of that setting.',
+    example: 'true',
+  },
+} satisfies Record<string, Annotation>;
+
+type Settings = SettingsOf<typeof ANNOTATIONS>;
+
+export interface Https {
+  /** The backend is an ACME solver, and accepts only challenges. */
+  acmeOnly?: boolean | undefined;
+  /** Redirects all HTTP requests to HTTPS, or those for these hosts. */
+  redirect?: true | string[] | undefined;
+  /** With `forwarded`, the header is also set if TLS has ended at a trusted proxy. `off` opts out of extraContext.hsts. */
+  hsts?: 'direct' | 'forwarded' | 'off' | undefined;
+}
+
+declare module '../../backend/model.js' {
+  interface Policy {
+    https?: Https | undefined;
+  }
+  interface FeatureSnippets {
+    'backend-https': Https;
+  }
+}
+
+const HTTPS_REDIRECT: TrafficAction = {
+  description: 'redirect to HTTPS',
+  status: 308,
+  scheme: 'http',
+  except: '^\\S+ /[.]well-known/acme-challenge/',
+};
+const ONLY_CHALLENGES: TrafficAction = {
+  description: 'an ACME solver takes only GET and HEAD for the plain path, without a query',
+  status: 403,
+  except: '^(GET|HEAD) /[.]well-known/acme-challenge/[\\w-]+$',
+};
+
+export const HTTPS = {
+  annotations: ANNOTATIONS,
+  rules: ({ https }) => https && [{ snippet: 'backend-https', args: https, isSeparate: Array.isArray(https.redirect) }],
+  actions({ https }) {
+    if (!https) return undefined;
+    const hosts = Array.isArray(https.redirect) ? https.redirect : undefined;
+    return [...(https.acmeOnly ? [ONLY_CHALLENGES] : []), ...(https.redirect ? [{ ...HTTPS_REDIRECT, hosts }] : [])];
+  },
+} satisfies Feature;
+
+export function httpsOf(
+  { extraContext }: Instance,
+  { settings, solver, toHttps }: { settings: Settings; solver: boolean; toHttps: true | string[] },
+): Https | undefined {
+  const redirect = toHttps === true || toHttps.length > 0 ? toHttps : undefined;
+  const byClass = settings.hsts === undefined && settings.nginx ? 'direct' : undefined;
+  const isOff = settings.hsts === false && extraContext.hsts?.enabled;
+  const hsts = isOff ? 'off' : settings.hsts ? 'forwarded' : byClass;
+  return solver || redirect || hsts ? { acmeOnly: solver, redirect, hsts } : undefined;
+}

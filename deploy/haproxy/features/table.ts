@@ -1,0 +1,84 @@
+import { AFFINITY } from './affinity/feature.js';
+import { BASIC_AUTH } from './basic-auth/feature.js';
+import { BODY_LIMIT } from './body-limit/feature.js';
+import { CANARY } from './canary/feature.js';
+import { CLIENT_CERTIFICATES } from './client-certificates/feature.js';
+import { CLIENT_LIMITS } from './client-limits/feature.js';
+import { CORS } from './cors/feature.js';
+import { DEFAULT_BACKEND } from './default-backend/feature.js';
+import { ERROR_PAGE_REQUEST, ERROR_PAGES } from './error-pages/feature.js';
+import { EXTERNAL_AUTH, EXTERNAL_AUTH_FILTER } from './external-auth/feature.js';
+import type { Feature } from './feature.js';
+import { DENIALS_AFTER_REWRITE, FIXED_RESPONSES, PUBLIC_RESPONSES } from './fixed-responses/feature.js';
+import { FORWARDED_FOR, REQUEST_HEADERS, RESPONSE_HEADERS, SAVED_VALUES, VERIFIED_VALUES } from './headers/feature.js';
+import { HOST_ALIASES } from './host-aliases/feature.js';
+import { HOST_OWNERSHIP } from './host-ownership/feature.js';
+import { HTTPS } from './https/feature.js';
+import { MIRROR } from './mirror/feature.js';
+import { NGINX_SNIPPETS } from './nginx-snippets/feature.js';
+import { PASSTHROUGH } from './passthrough/feature.js';
+import { PROXY_HEADERS } from './proxy-headers/feature.js';
+import { EXTRA_BACKEND, RAW_CONFIG } from './raw-config/feature.js';
+import { REDIRECTS } from './redirects/feature.js';
+import { RESPONSE_REWRITES } from './response-rewrites/feature.js';
+import { MATCHED_PATH, REWRITES } from './rewrites/feature.js';
+import { SOURCE_RANGES } from './source-ranges/feature.js';
+import { TIMEOUTS } from './timeouts/feature.js';
+import { UPSTREAM } from './upstream/feature.js';
+
+/**
+ * Every feature, in the order in which a backend has their rules. Annotations are validated in this order too.
+ * A feature whose rules are in several places has an entry for each place.
+ */
+const TABLE = [
+  // Which requests an object takes. These have no rules.
+  HOST_OWNERSHIP,
+  HOST_ALIASES,
+  PASSTHROUGH,
+  // The request as it arrived.
+  PROXY_HEADERS,
+  SAVED_VALUES,
+  // Access rules and limits. A feature that answers requests itself skips the entries after it.
+  PUBLIC_RESPONSES,
+  HTTPS,
+  CLIENT_CERTIFICATES,
+  FIXED_RESPONSES,
+  SOURCE_RANGES,
+  CORS,
+  RESPONSE_HEADERS,
+  CLIENT_LIMITS,
+  BODY_LIMIT,
+  BASIC_AUTH,
+  EXTERNAL_AUTH,
+  VERIFIED_VALUES,
+  FORWARDED_FOR,
+  EXTERNAL_AUTH_FILTER,
+  // Where a permitted request goes.
+  REDIRECTS,
+  UPSTREAM,
+  AFFINITY,
+  RESPONSE_REWRITES,
+  ERROR_PAGE_REQUEST,
+  DEFAULT_BACKEND,
+  MATCHED_PATH,
+  CANARY,
+  // What the Service receives.
+  REWRITES,
+  DENIALS_AFTER_REWRITE,
+  REQUEST_HEADERS,
+  NGINX_SNIPPETS,
+  TIMEOUTS,
+  RAW_CONFIG,
+  EXTRA_BACKEND,
+  MIRROR,
+  ERROR_PAGES,
+] as const;
+
+export const FEATURES: readonly Feature[] = TABLE;
+
+type RowsOf<Entries> = Entries extends readonly [infer First, ...infer Rest]
+  ? (First extends { annotations: infer Rows } ? Rows : unknown) & RowsOf<Rest>
+  : unknown;
+
+/** The annotations of all features, by the key of the setting. */
+export type AllRows = RowsOf<typeof TABLE>;

@@ -1,0 +1,66 @@
+import type { Annotation, SettingsOf } from '../../values/annotation.js';
+import { parseTimeout } from '../../values/basic.js';
+import { parseTimeoutSeconds } from '../../values/upstream.js';
+
+const SECONDS = 'a positive whole number of seconds';
+const DURATION = 'a whole number with the unit us, ms, s, m, h or d';
+
+export const ANNOTATIONS = {
+  timeoutServer: {
+    name: 'timeout-server',
+    parse: parseTimeout,
+    expected: DURATION,
+    description: 'Sets how long HAProxy waits for data from a server. A number without a unit means milliseconds.',
+    example: '90s',
+  },
+  timeoutConnect: {
+    name: 'timeout-connect',
+    parse: parseTimeout,
+    expected: DURATION,
+    description: 'Sets how long HAProxy waits to connect to a server. A number without a unit means milliseconds.',
+    example: '750ms',
+    nginx: {
+      names: ['proxy-connect-timeout'],
+      parse: (value, context) => `${parseTimeoutSeconds(value, context)}s`,
+      expected: SECONDS,
+      example: '10',
+      difference: 'If every attempt times out, the response is a 503, not a 504.',
+    },
+  },
+  proxyReadTimeout: {
+    name: 'proxy-read-timeout',
+    parse: parseTimeoutSeconds,
+    expected: SECONDS,
+    description:
+      'Sets how long a server or a WebSocket may be idle. For requests other than WebSockets, `timeout-server` ' +
+      'takes precedence.',
+    example: '120',
+    nginx: {
+      names: ['proxy-read-timeout'],
+      difference:
+        'The longer of the read and send timeouts applies in both directions. A client that pauses an upload or a ' +
+        "gRPC stream is still subject to the operator's `timeout client`.",
+    },
+  },
+  proxySendTimeout: {
+    name: 'proxy-send-timeout',
+    parse: parseTimeoutSeconds,
+    expected: SECONDS,
+    description: 'Raises the idle timeout to this value if `proxy-read-timeout` (60 if unset) is shorter.',
+    example: '120',
+    nginx: {
+      names: ['proxy-send-timeout'],
+      difference: 'The longer of the read and send timeouts applies in both directions.',
+    },
+  },
+} satisfies Record<string, Annotation>;
+
+type Settings = SettingsOf<typeof ANNOTATIONS>;
+
+const DEFAULT_READ_SECONDS = 60;
+
+/** HAProxy has one inactivity timeout for both directions, so the longer one applies. */
+export function idleTimeout({ proxyReadTimeout: read, proxySendTimeout: send }: Settings): string | undefined {
+  const seconds = send === undefined ? read : Math.max(send, read ?? DEFAULT_READ_SECONDS);
+  return seconds === undefined ? undefined : `${seconds}s`;
+}

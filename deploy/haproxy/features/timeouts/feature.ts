@@ -1,0 +1,14 @@
+import type { Rule } from '../../backend/model.js';
+import type { Feature } from '../feature.js';
+import { ANNOTATIONS } from './annotations.js';
+
+/** proxy/backends.eta writes `Policy.timeouts` itself, because a blocked backend has them too. */
+export const TIMEOUTS = {
+  annotations: ANNOTATIONS,
+  rules({ retries, deadline }) {
+    const rules: Rule[] = [];
+    if (retries) rules.push({ snippet: 'backend-retries', args: retries });
+    if (deadline) rules.push({ snippet: 'backend-deadline', args: deadline });
+    return rules;
+  },
+} satisfies Feature;

@@ -1,0 +1,73 @@
+// The cells of Gateways and ListenerSets.
+import type { ClientIdentity } from '../backend/model.js';
+import type { ClientCertificate } from './client-certificate.js';
+import type { PortRequest } from './ports.js';
+import type {
+  BoundSocket,
+  GatewayPlan,
+  GatewayService,
+  GatewaySpec,
+  GatewayStatus,
+  HeldListener,
+  ListenerOutcome,
+  ListenerSetPlan,
+  ListenerSetSpec,
+  MergedListeners,
+  ObjectName,
+  ParentStatus,
+  PortState,
+  Problem,
+  StreamSocket,
+} from './types.js';
+
+declare module '../common/cells.js' {
+  interface RoutingCells {
+    /** By "namespace/name". */
+    gateway: GatewaySpec;
+    'client-certificate': ClientCertificate;
+    /** The "namespace/name" of the Gateway, by `bitsOf` the address. */
+    'gateway-address': string;
+    /** These two are by the "namespace/name" of the ListenerSet. */
+    'listener-set': { parent: ObjectName; rejected?: Problem };
+    [setsOfGateway: `listener sets of ${string}`]: ListenerSetSpec;
+  }
+
+  interface GatewaysCells {
+    /** These three are by "namespace/name". */
+    plan: GatewayPlan;
+    status: GatewayStatus;
+    service: GatewayService;
+    /** These three are by socket. */
+    'stream-socket': StreamSocket;
+    socket: BoundSocket;
+    'verifying-socket': true;
+    /** For ListenerSets: their Gateway by "namespace/name", and its ports by socket. */
+    parent: { isAccepted: boolean; hasAddress: boolean };
+    port: PortState;
+    /** By the "namespace/name" of the Gateway. */
+    'client-identity': ClientIdentity;
+  }
+
+  interface Cells {
+    'gateway-listeners': {
+      /** By the "namespace/name" of the Gateway. */
+      merged: MergedListeners;
+      /** For each listener of a ListenerSet that fits its Gateway, by "namespace/name". */
+      outcomes: ListenerOutcome[];
+      /** The content of crt-lists/, by file name. */
+      'crt-list': string;
+      /** The claims to a Pod port, by port. */
+      'gateway-port': { name: string; gateway: string };
+      /** By socket. */
+      'gateway-port-request': PortRequest;
+    };
+    'listener-sets': {
+      /** These three are by "namespace/name". */
+      plan: ListenerSetPlan;
+      status: ParentStatus;
+      [acceptedSetsOfGateway: `attached to ${string}`]: true;
+      /** By listener id. */
+      [listenersOfGateway: `listeners of ${string}`]: HeldListener;
+    };
+  }
+}

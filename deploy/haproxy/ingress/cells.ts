@@ -1,0 +1,54 @@
+// The cells of Ingresses.
+import type { Rank } from '../common/cells.js';
+import type { Snippet } from '../features/nginx-snippets/directives.js';
+import type { SecretFile } from '../tls/secret-files.js';
+import type { CanaryPlan } from './canary.js';
+import type { PassthroughHost } from './passthrough.js';
+import type { ServerSnippetClaim } from './server-snippets.js';
+import type { CanaryClaim, ClientAuthClaim, IngressPlan } from './types.js';
+
+declare module '../common/cells.js' {
+  interface RoutingCells {
+    /** By "namespace/name". */
+    plan: IngressPlan;
+    /** The claims to a host, by host. */
+    host: Rank;
+    /** The claims to a path or to the catch-all default backend, by `routeKey`. */
+    route: Rank;
+    /** The claims to another name of a host, by that name. */
+    alias: { host: string; rank: Rank; redirect: boolean };
+    /** The claims to write the regular expressions of a host, by "HOST" and by "NAMESPACE HOST". */
+    'regex-host': Rank;
+    [ingressesOfHost: `ingresses of ${string}`]: Rank;
+
+    /** By "namespace/name". */
+    'server-snippet': Snippet;
+    /** By "NAMESPACE HOST". */
+    'server-snippet-host': ServerSnippetClaim;
+
+    /** By "NAMESPACE ROUTE_KEY". */
+    canary: CanaryClaim;
+    /** By "NAMESPACE HOST". */
+    'canary-host': true;
+    /** By "namespace/name". */
+    'canary-plan': CanaryPlan;
+
+    /** By "HOST" and by "NAMESPACE HOST". */
+    'client-auth': ClientAuthClaim;
+    [hostsBelowWildcard: `client-auth-hosts ${string}`]: string;
+    /** By the "namespace/name" of the Secret. */
+    'upstream-tls': { ca: SecretFile; client: SecretFile };
+
+    /** The claims to a host's certificate, by host. */
+    certificate: { ecdsa: boolean; file: string; files: string[]; rank: Rank };
+    'default-certificate': Rank;
+    [hostsBelowWildcard: `rsa-hosts ${string}`]: string;
+  }
+
+  interface Cells {
+    passthrough: {
+      /** The hosts of an Ingress whose TLS is passed through, by "namespace/name". */
+      'passthrough-hosts': PassthroughHost[];
+    };
+  }
+}
