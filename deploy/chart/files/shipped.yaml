@@ -673,7 +673,7 @@ spec:
       requires:
         - gateways
     gateway-frontend:
-      templateFile: gateway/frontend.eta
+      templateFile: proxy/frontend-gateways.eta
       requires:
         - gateways
     gateway-sessions:

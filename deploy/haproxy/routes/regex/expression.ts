@@ -24,9 +24,7 @@ export type Expression = {
 };
 
 /** The fields of a `RouteMatch` for a path that is an expression. */
-type PathExpression = { path: string; exact: boolean; regex?: Expression };
-
-type PathMatch = PathExpression;
+type PathMatch = { path: string; exact: boolean; regex?: Expression };
 
 const SYNTAX = 'up to 200 characters of literals, classes, groups, alternatives, anchors and quantifiers';
 const MAX_STEPS = 60000;
