@@ -17,8 +17,8 @@ import {
 
 const RBAC = 'rbac.authorization.k8s.io';
 /** A server-side apply needs patch, and create if the object does not exist. */
-const APPLY = ['get', 'create', 'patch', 'delete'];
-const READ = ['get', 'list', 'watch'];
+export const APPLY = ['get', 'create', 'patch', 'delete'];
+export const READ = ['get', 'list', 'watch'];
 
 interface Account {
   readonly name: string;
@@ -50,7 +50,8 @@ export function serverAccess(
     binding('ClusterRoleBinding', fullname, { name: NAME, namespace }),
     ...namespacedAccess(NAME, namespace, [
       ...NAMESPACE_RULES,
-      ...ownApplyRules(config),
+      ...(config.apply.kinds.length > 0 ? RECORD_APPLIED : []),
+      ...appliedRules(config),
       ...watchedRules(config, namespace),
       ...events,
     ]),
@@ -84,17 +85,17 @@ export function namespacedAccess(
 export const READ_SECRETS: Rule = { apiGroups: [''], resources: ['secrets'], verbs: READ };
 
 /** For the publisher, which writes the parts and the index, and deletes unused parts. */
-const PUBLISH_SECRETS: Rule = {
+export const PUBLISH_SECRETS: Rule = {
   apiGroups: [''],
   resources: ['secrets'],
   verbs: ['get', 'list', 'create', 'update', 'delete'],
 };
 
 /** An Event is created in the namespace of its object. */
-const WRITE_EVENTS: Rule = { apiGroups: ['events.k8s.io'], resources: ['events'], verbs: ['create', 'patch'] };
+export const WRITE_EVENTS: Rule = { apiGroups: ['events.k8s.io'], resources: ['events'], verbs: ['create', 'patch'] };
 
 /** No create, so that a registration that was deleted in an emergency stays deleted. */
-const webhookRule = (fullname: string): Rule => ({
+export const webhookRule = (fullname: string): Rule => ({
   apiGroups: ['admissionregistration.k8s.io'],
   resources: ['validatingwebhookconfigurations'],
   resourceNames: [fullname],
@@ -102,7 +103,7 @@ const webhookRule = (fullname: string): Rule => ({
 });
 
 /** RBAC cannot limit `create` by name. */
-const NAMESPACE_RULES: readonly Rule[] = [
+export const NAMESPACE_RULES: readonly Rule[] = [
   { apiGroups: ['coordination.k8s.io'], resources: ['leases'], verbs: ['create'] },
   {
     apiGroups: ['coordination.k8s.io'],
@@ -122,15 +123,11 @@ const NAMESPACE_RULES: readonly Rule[] = [
   { apiGroups: ['discovery.k8s.io'], resources: ['endpointslices'], verbs: READ },
 ];
 
-/** The rules for rendered resources, and for the ConfigMap that records them. */
-function ownApplyRules(config: RenderConfig): Rule[] {
-  if (config.apply.kinds.length === 0) return [];
-  const record: Rule[] = [
-    { apiGroups: [''], resources: ['configmaps'], verbs: ['create'] },
-    { apiGroups: [''], resources: ['configmaps'], resourceNames: [OWNED_SET], verbs: ['get', 'update'] },
-  ];
-  return [...record, ...appliedRules(config)];
-}
+/** For the ConfigMap that records the rendered resources. */
+export const RECORD_APPLIED: readonly Rule[] = [
+  { apiGroups: [''], resources: ['configmaps'], verbs: ['create'] },
+  { apiGroups: [''], resources: ['configmaps'], resourceNames: [OWNED_SET], verbs: ['get', 'update'] },
+];
 
 /** One rule for each API group. No list or watch is needed, because objects are read by name. */
 function appliedRules({ apply }: RenderConfig): Rule[] {

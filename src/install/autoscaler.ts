@@ -1,5 +1,6 @@
 import { UsageError } from '../util/usage-error.js';
 import { HAPROXY_NAME, type Manifest, withoutEmpty } from './manifest.js';
+import { REFUSALS } from './refusals.js';
 import type { Values } from './values-schema.js';
 
 /** It measures only the HAProxy container, so that sidecars neither dilute the load nor need requests. */
@@ -7,14 +8,8 @@ export function autoscaler(metadata: Manifest['metadata'], { haproxy }: Values):
   const { autoscaling, kind, resources } = haproxy;
   const { enabled, minReplicas, maxReplicas, behavior } = autoscaling;
   if (!enabled) return [];
-  if (kind === 'DaemonSet')
-    throw new UsageError(
-      'haproxy.autoscaling cannot scale a DaemonSet; turn it off, or set haproxy.kind to Deployment',
-    );
-  if (minReplicas > maxReplicas)
-    throw new UsageError(
-      `haproxy.autoscaling.minReplicas (${minReplicas}) is above maxReplicas (${maxReplicas}); lower it, or raise maxReplicas`,
-    );
+  if (kind === 'DaemonSet') throw new UsageError(REFUSALS.autoscaledDaemonSet());
+  if (minReplicas > maxReplicas) throw new UsageError(REFUSALS.minAboveMaxReplicas(minReplicas, maxReplicas));
   const targets = {
     cpu: autoscaling.targetCPUUtilizationPercentage,
     memory: autoscaling.targetMemoryUtilizationPercentage,
@@ -23,16 +18,11 @@ export function autoscaler(metadata: Manifest['metadata'], { haproxy }: Values):
     .filter(([, percentage]) => percentage > 0)
     .map(([name, averageUtilization]) => {
       if (!resources.requests?.[name] && !resources.limits?.[name])
-        throw new UsageError(
-          `haproxy.autoscaling has a ${name} target, which is a percentage of haproxy.resources.requests.${name}; set that request`,
-        );
+        throw new UsageError(REFUSALS.targetWithoutRequest(name));
       const target = { type: 'Utilization', averageUtilization };
       return { type: 'ContainerResource', containerResource: { name, container: 'haproxy', target } };
     });
-  if (metrics.length === 0)
-    throw new UsageError(
-      'haproxy.autoscaling has no target; set targetCPUUtilizationPercentage or targetMemoryUtilizationPercentage',
-    );
+  if (metrics.length === 0) throw new UsageError(REFUSALS.noAutoscalingTarget());
   const scaleTargetRef = { apiVersion: 'apps/v1', kind, name: HAPROXY_NAME };
   const spec = withoutEmpty({ scaleTargetRef, minReplicas, maxReplicas, metrics, behavior });
   return [{ apiVersion: 'autoscaling/v2', kind: 'HorizontalPodAutoscaler', metadata, spec }];

@@ -5,7 +5,7 @@ import type { InstallOptions } from './manifest.js';
 import { CONTAINER_SECURITY, imageFields, memoryVolume } from './pod.js';
 
 /** Differs from the server's user, so that the checker cannot read the server's private files or process. */
-const CHECKER_USER = 65_533;
+export const CHECKER_USER = 65_533;
 
 /** The same as the image's entry point (deploy/Dockerfile). */
 const PROGRAM = ['node', '/app/dist/bin/rendergate.js'];
@@ -13,7 +13,7 @@ const PROGRAM = ['node', '/app/dist/bin/rendergate.js'];
 const SOCKET_FOLDER = '/var/run/rendergate-checker';
 export const CHECKER_SOCKET = `${SOCKET_FOLDER}/checker.sock`;
 
-const NODE_MIB = 256;
+export const NODE_MIB = 256;
 
 export const CHECKER_VOLUMES = [memoryVolume('checker-socket'), memoryVolume('checker-tmp')];
 

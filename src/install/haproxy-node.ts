@@ -1,6 +1,7 @@
 import { parse } from 'yaml';
 import { UsageError } from '../util/usage-error.js';
 import { chartFile } from './chart-files.js';
+import { REFUSALS } from './refusals.js';
 import type { Values } from './values-schema.js';
 import { overlay } from './values.js';
 
@@ -14,10 +15,7 @@ export function hostPortOf(name: string, containerPort: number, { haproxy }: Val
   if (!haproxy.hostPort.enabled || (name !== 'http' && name !== 'https')) return undefined;
   const port = haproxy.hostPort.ports[name];
   if (haproxy.hostNetwork && port !== containerPort)
-    throw new UsageError(
-      `haproxy.hostPort.ports.${name} is ${port}, but with haproxy.hostNetwork no port is forwarded and HAProxy listens on ` +
-        `${containerPort}; turn one of them off, or set extraContext.bind.${name} (see docs/guides/bare-metal.md)`,
-    );
+    throw new UsageError(REFUSALS.hostPortWithHostNetwork(name, port, containerPort));
   return port;
 }
 

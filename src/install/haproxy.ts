@@ -26,10 +26,11 @@ import {
   podSettings,
   probe,
   ROLLING,
+  STOP_FIRST,
   TOKEN_MOUNT,
   tokenVolume,
 } from './pod.js';
-import { HEALTH_PORT } from './server.js';
+import { HAPROXY_PORTS, HEALTH_PORT } from './ports.js';
 import { trafficServices } from './services.js';
 import { tcpPorts } from './tcp-ports.js';
 
@@ -59,9 +60,6 @@ export function haproxy(config: RenderConfig, options: InstallOptions): Manifest
     ...autoscaler(own, values),
   ];
 }
-
-/** A new Pod cannot start beside an old one that has the node's ports. */
-const STOP_FIRST = { type: 'RollingUpdate', rollingUpdate: { maxSurge: 0, maxUnavailable: 1 } };
 
 function workload(own: Manifest['metadata'], config: RenderConfig, options: InstallOptions): Manifest {
   const { values } = options;
@@ -185,9 +183,9 @@ function follower(name: string, { namespace, image, values }: InstallOptions, mo
 function listening({ extraContext }: RenderConfig): Readonly<Record<'http' | 'https' | 'status', number>> {
   const { bind, status } = extraContext;
   return {
-    http: portOf(first(field(bind, 'http'))) ?? 8080,
-    https: portOf(first(field(bind, 'https'))) ?? 8443,
-    status: portOf(field(status, 'bind')) ?? 8404,
+    http: portOf(first(field(bind, 'http'))) ?? HAPROXY_PORTS.http,
+    https: portOf(first(field(bind, 'https'))) ?? HAPROXY_PORTS.https,
+    status: portOf(field(status, 'bind')) ?? HAPROXY_PORTS.status,
   };
 }
 

@@ -10,7 +10,7 @@ import {
   NAME,
   selectorOf,
 } from './manifest.js';
-import { HEALTH_PORT } from './server.js';
+import { HAPROXY_PORTS, HEALTH_PORT } from './ports.js';
 
 const OPERATOR = 'monitoring.coreos.com/v1';
 const SCRAPED = { 'rendergate.dev/metrics': 'true' };
@@ -32,7 +32,7 @@ function serviceMonitor({ namespace, values }: InstallOptions): Manifest[] {
   const endpoint = (port: string): object => ({ port, path: '/metrics', interval });
   return [
     metricsService(NAME, namespace, 'server', { health: HEALTH_PORT }),
-    metricsService(HAPROXY_NAME, namespace, 'haproxy', { status: 8404, follow: HEALTH_PORT }),
+    metricsService(HAPROXY_NAME, namespace, 'haproxy', { status: HAPROXY_PORTS.status, follow: HEALTH_PORT }),
     {
       apiVersion: OPERATOR,
       kind: 'ServiceMonitor',

@@ -1,7 +1,7 @@
 import type { RenderConfig } from '../config/render-config.js';
 import { type InstallOptions, type Manifest, metadata, NAME, selectorOf } from './manifest.js';
+import { HEALTH_PORT, HTTPS_PORT } from './ports.js';
 import { portsOfOrigins } from './read-urls.js';
-import { HEALTH_PORT, HTTPS_PORT } from './server.js';
 
 const DNS = [port(53, 'UDP'), port(53)];
 

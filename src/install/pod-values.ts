@@ -1,6 +1,6 @@
 import * as z from 'zod';
+import { SERVICE_PORTS } from './ports.js';
 
-// `helm upgrade --reuse-values` passes no default for these values, so the chart's templates repeat the defaults.
 const objects = z.array(z.record(z.string(), z.unknown())).default([]);
 const port = z.int().min(1).max(65_535);
 const PODS = 'must be a number of Pods or a percentage such as 50%';
@@ -40,15 +40,18 @@ export const haproxyPodValues = {
   kind: z
     .enum(['Deployment', 'DaemonSet'])
     .default('Deployment')
-    .describe('A DaemonSet runs one Pod on each node, and ignores `replicas`.'),
-  hostNetwork: z.boolean().default(false).describe("Opens all of the Pod's ports in the node's network."),
+    .describe('A [DaemonSet](../guides/bare-metal.md) runs one Pod on each node, and ignores `replicas`.'),
+  hostNetwork: z
+    .boolean()
+    .default(false)
+    .describe("Opens all of the Pod's ports on the node, including 8404 and 8081, which have no authentication."),
   hostPort: z
     .strictObject({
       enabled: z.boolean().default(false).describe('Forwards two ports of the node to HAProxy.'),
       ports: z
         .strictObject({
-          http: port.default(80).describe("The node's port for HTTP."),
-          https: port.default(443).describe("The node's port for HTTPS."),
+          http: port.default(SERVICE_PORTS.http).describe("The node's port for HTTP."),
+          https: port.default(SERVICE_PORTS.https).describe("The node's port for HTTPS."),
         })
         .prefault({})
         .describe("The node's ports."),
@@ -77,5 +80,7 @@ export const haproxyPodValues = {
       behavior: z.record(z.string(), z.unknown()).default({}).describe("The autoscaler's `spec.behavior`."),
     })
     .prefault({})
-    .describe('Scales the Deployment with its load.'),
+    .describe(
+      'Scales the Deployment with its load. Read [Autoscaling](../guides/sizing.md#autoscaling) before you turn it on.',
+    ),
 };

@@ -1,5 +1,6 @@
 import { UsageError } from '../util/usage-error.js';
 import { type Component, type Manifest, selectorOf, USER, withoutEmpty } from './manifest.js';
+import { REFUSALS } from './refusals.js';
 import type { Values } from './values-schema.js';
 
 /** What the restricted Pod Security Standard requires of a Pod. */
@@ -59,6 +60,9 @@ function spreading(component: Component): object {
 /** A new replica must be ready before an old one stops. */
 export const ROLLING = { type: 'RollingUpdate', rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } };
 
+/** A new Pod cannot start beside an old one that has the node's ports. */
+export const STOP_FIRST = { type: 'RollingUpdate', rollingUpdate: { maxSurge: 0, maxUnavailable: 1 } };
+
 /**
  * By default a drain evicts one Pod at a time. With `minAvailable`, a single replica would block the drain forever, and so
  * would unready Pods.
@@ -66,15 +70,12 @@ export const ROLLING = { type: 'RollingUpdate', rollingUpdate: { maxSurge: 1, ma
 export function disruptionBudget(metadata: Manifest['metadata'], component: Component, values: Values): Manifest[] {
   const { enabled, minAvailable, maxUnavailable } = values[component].podDisruptionBudget;
   if (!enabled) return [];
-  if (minAvailable !== undefined && maxUnavailable !== undefined)
-    throw new UsageError(`${component}.podDisruptionBudget has both minAvailable and maxUnavailable; remove one`);
+  if (minAvailable !== undefined && maxUnavailable !== undefined) throw new UsageError(REFUSALS.twoBudgets(component));
   const isDaemonSet = component === 'haproxy' && values.haproxy.kind === 'DaemonSet';
   // Kubernetes computes the other forms from a scale subresource, which a DaemonSet lacks.
   if (isDaemonSet && typeof minAvailable !== 'number') {
     if ((minAvailable ?? maxUnavailable) === undefined) return [];
-    throw new UsageError(
-      'haproxy.podDisruptionBudget of a DaemonSet supports only a number in minAvailable; set that, or remove the limit',
-    );
+    throw new UsageError(REFUSALS.daemonSetBudget());
   }
   const spec = {
     ...(minAvailable === undefined ? { maxUnavailable: maxUnavailable ?? 1 } : { minAvailable }),
@@ -85,16 +86,12 @@ export function disruptionBudget(metadata: Manifest['metadata'], component: Comp
 }
 
 /** The default time after the drain period. The server gives reviews in flight 30 s, and then stops its checkers. */
-const SECONDS_TO_FINISH = { server: 40, haproxy: 50 };
+export const SECONDS_TO_FINISH = { server: 40, haproxy: 50 };
 
 export function gracePeriod(component: Component, values: Values): number {
   const { drainSeconds, terminationGracePeriodSeconds } = values[component];
   const grace = terminationGracePeriodSeconds || drainSeconds + SECONDS_TO_FINISH[component];
-  if (grace <= drainSeconds)
-    throw new UsageError(
-      `${component}.terminationGracePeriodSeconds (${grace}) must be above ${component}.drainSeconds (${drainSeconds}), ` +
-        'or Pods are killed with open requests; raise it, or lower drainSeconds',
-    );
+  if (grace <= drainSeconds) throw new UsageError(REFUSALS.shortGracePeriod(component, grace, drainSeconds));
   return grace;
 }
 

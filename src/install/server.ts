@@ -30,10 +30,7 @@ import {
   TOKEN_MOUNT,
   tokenVolume,
 } from './pod.js';
-
-/** Ports of `serve` by their names in the Pod. */
-export const HTTPS_PORT = 8443;
-export const HEALTH_PORT = 8081;
+import { HEALTH_PORT, HTTPS_PORT } from './ports.js';
 
 const RUN_FOLDER = '/var/run/rendergate';
 const TLS_FOLDER = '/var/run/rendergate-tls';

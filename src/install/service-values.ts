@@ -1,10 +1,15 @@
 import * as z from 'zod';
+import { REFUSALS } from './refusals.js';
 
 const strings = z.record(z.string(), z.string('must be a string; put it in quotes')).default({});
 const port = z.int().min(1).max(65_535).optional();
-const type = z.enum(['LoadBalancer', 'NodePort', 'ClusterIP']).describe('`LoadBalancer`, `NodePort` or `ClusterIP`.');
+const type = z
+  .enum(['LoadBalancer', 'NodePort', 'ClusterIP'])
+  .meta({ default: 'LoadBalancer' })
+  .describe('`LoadBalancer`, `NodePort` or `ClusterIP`.');
 const externalTrafficPolicy = z
   .enum(['Local', 'Cluster'])
+  .meta({ default: 'Local' })
   .describe('`Local` preserves client addresses, which allow lists and rate limits need. `Cluster` does not.');
 
 const shared = {
@@ -56,7 +61,7 @@ const internal = z
       Object.keys(one.annotations).length > 0 ||
       one.loadBalancerClass !== '' ||
       one.loadBalancerIP !== '',
-    'would get a public address; set the annotations, loadBalancerClass or loadBalancerIP that make your load balancer internal',
+    REFUSALS.publicInternalService(),
   );
 
 /** The value `service`. */

@@ -7,6 +7,7 @@ import {
   selectorOf,
   withoutEmpty,
 } from './manifest.js';
+import { SERVICE_PORTS } from './ports.js';
 import { tcpPorts } from './tcp-ports.js';
 import type { Values } from './values-schema.js';
 
@@ -58,8 +59,8 @@ function service(name: string, settings: ServiceValues, { namespace, values }: I
       ...withoutEmpty({ ipFamilyPolicy, ipFamilies }),
       selector: selectorOf('haproxy'),
       ports: [
-        portOf('http', 80, 'http', nodePorts.http),
-        portOf('https', 443, 'https', nodePorts.https),
+        portOf('http', SERVICE_PORTS.http, 'http', nodePorts.http),
+        portOf('https', SERVICE_PORTS.https, 'https', nodePorts.https),
         // With a number as its target, a new port needs no new Pods.
         ...tcpPorts(values).map(({ port, podPort }) => portOf(`${port}-tcp`, port, podPort, nodePorts.tcp?.[port])),
       ],

@@ -1,7 +1,7 @@
 import { UsageError } from '../util/usage-error.js';
+import { HAPROXY_PORTS, HEALTH_PORT, SERVICE_PORTS } from './ports.js';
+import { REFUSALS } from './refusals.js';
 import type { Values } from './values-schema.js';
-
-// The chart has the same rules in templates/_helpers.tpl.
 
 export interface TcpPort {
   /** The port that clients connect to. */
@@ -12,29 +12,32 @@ export interface TcpPort {
   readonly target: string;
 }
 
-/** The default ports of HAProxy and its sidecar. */
-const POD_PORTS = [8080, 8081, 8404, 8443];
+/** The chart applies these in templates/_helpers.tpl. */
+export const TCP_RULES = {
+  servicePorts: Object.values(SERVICE_PORTS),
+  podPorts: [HEALTH_PORT, ...Object.values(HAPROXY_PORTS)],
+  offset: 10_000,
+};
 
 /**
  * The entries of the value `tcp`. HAProxy is not root, so a port below 1024 leads to another one in the Pod, as does a
  * port that the Pod already uses. Throws UsageError.
  */
 export function tcpPorts({ tcp, haproxy, watchNamespaces }: Values): TcpPort[] {
-  const used = new Set([8081]);
+  const { servicePorts, podPorts, offset } = TCP_RULES;
+  const used = new Set([HEALTH_PORT]);
   return Object.entries(tcp)
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([key, target]) => {
       const port = Number(key);
-      const isMoved = !haproxy.hostNetwork && (port < 1024 || POD_PORTS.includes(port));
-      const podPort = isMoved ? port + 10_000 : port;
-      if (port === 80 || port === 443 || port > 65_535 || used.has(podPort))
-        throw new UsageError(`tcp.${key} needs a port that is already in use or above 65535; choose another`);
+      const isMoved = !haproxy.hostNetwork && (port < 1024 || podPorts.includes(port));
+      const podPort = isMoved ? port + offset : port;
+      if (servicePorts.includes(port) || port > 65_535 || used.has(podPort))
+        throw new UsageError(REFUSALS.tcpPortInUse(key));
       used.add(podPort);
       const [namespace = ''] = target.split('/');
       if (watchNamespaces.length > 0 && !watchNamespaces.includes(namespace))
-        throw new UsageError(
-          `tcp.${key} is in the namespace ${namespace}, which is not watched: add it to watchNamespaces`,
-        );
+        throw new UsageError(REFUSALS.tcpUnwatched(key, namespace));
       return { port, podPort, target };
     });
 }

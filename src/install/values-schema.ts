@@ -3,12 +3,15 @@ import { EXTENDABLE } from '../config/schema.js';
 import { haproxyPodValues, serverPodValues } from './pod-values.js';
 import { serviceValues } from './service-values.js';
 
-// The defaults are in deploy/chart/values.yaml. Those here apply when null removes a value.
+// Give a new value `.default()`, which also applies if the value is null or, after `helm upgrade --reuse-values`, absent.
+// `.meta({ default })` sets only the entry in values.yaml. A `title` is a comment in that file.
 const QUOTE = 'must be a string; put it in quotes';
 const mapping = z.record(z.string(), z.unknown()).default({});
 const strings = z.record(z.string(), z.string(QUOTE)).default({});
 const list = z.array(z.record(z.string(), z.unknown())).default([]);
 const port = z.int().min(1).max(65_535);
+const on = z.boolean().meta({ default: true });
+const off = z.boolean().meta({ default: false });
 
 function optionalText(pattern: RegExp, expected: string): z.ZodDefault<z.ZodString> {
   return z
@@ -22,9 +25,12 @@ const name = optionalText(/[a-z0-9]([-.a-z0-9]{0,61}[a-z0-9])?/, 'at most 63 low
 const quantities = z.record(z.string(), z.union([z.string(), z.number()], 'must be a quantity such as 512Mi'));
 const resources = z.strictObject({ requests: quantities.optional(), limits: quantities.optional() }).default({});
 
+const mainResources = resources.describe(
+  'Requests and limits of the main container. See [Sizing](../guides/sizing.md).',
+);
+const replicas = z.int().min(1).max(100).meta({ default: 2 }).describe('The number of Pods.');
+
 const workload = {
-  replicas: z.int().min(1).max(100).describe('The number of Pods.'),
-  resources: resources.describe('Requests and limits of the main container. See [Sizing](../guides/sizing.md).'),
   podAnnotations: strings.describe('Annotations of the Pods.'),
   podLabels: strings.describe('Labels of the Pods.'),
   priorityClassName: name.describe('The PriorityClass of the Pods.'),
@@ -36,14 +42,14 @@ const workload = {
 
 const section = z.record(z.string(), z.unknown()).optional();
 
-function optionalObject(what: string): { enabled: z.ZodBoolean; labels: typeof strings } {
+function optionalObject(what: string, labels: object = {}): { enabled: z.ZodBoolean; labels: typeof strings } {
   return {
-    enabled: z.boolean().describe(`Creates ${what}. See [Monitoring](../guides/monitoring.md).`),
-    labels: strings.describe('Labels of that object.'),
+    enabled: off.describe(`Creates ${what}. See [Monitoring](../guides/monitoring.md).`),
+    labels: strings.meta({ default: labels }).describe('Labels of that object.'),
   };
 }
 
-/** The values of the chart and of `manifests --values`. The chart's values.schema.json is generated from this. */
+/** The values of the chart and of `manifests --values`. The chart's values.yaml and schema are generated from this. */
 export const valuesSchema = z.strictObject({
   image: z.strictObject({
     repository: z
@@ -52,7 +58,8 @@ export const valuesSchema = z.strictObject({
         /^([\w.-]+:\d+\/)?[A-Za-z0-9][\w./-]*$/,
         'must be a repository such as example.com/rendergate, without a tag',
       )
-      .describe('The image, without a tag.'),
+      .meta({ default: 'rendergate' })
+      .describe('The image, without a tag. No public registry has it, so build and push `deploy/Dockerfile`.'),
     tag: optionalText(/\w[\w.-]{0,127}(@sha256:[a-f0-9]{64})?/, 'an image tag').describe(
       'Empty: the version of rendergate. Quote a numeric tag, or use `--set-string`.',
     ),
@@ -69,13 +76,11 @@ export const valuesSchema = z.strictObject({
     .default([])
     .describe('Registry credentials, such as `[{ name: registry-login }]`.'),
   fullnameOverride: name.describe(
-    'Name of the [cluster-scoped objects](../getting-started/install.md#a-second-install). Empty: `rendergate` in the namespace `rendergate`, otherwise `rendergate-NAMESPACE`.',
+    'Name of the [cluster-scoped objects](../getting-started/install.md#a-second-install), and of the controller. Empty: `rendergate` in the namespace `rendergate`, otherwise `rendergate-NAMESPACE`.',
   ),
-  existingNamespace: z
-    .boolean()
-    .describe(
-      'Stops `rendergate manifests` from creating, labelling and deleting the namespace. The chart never does.',
-    ),
+  existingNamespace: off.describe(
+    'Stops `rendergate manifests` from creating, labelling and deleting the namespace. The chart never does.',
+  ),
   commonLabels: strings.describe(
     'Labels of the installed objects and Pods, except the IngressClass, the GatewayClass and the CRD. No selector uses them.',
   ),
@@ -87,15 +92,16 @@ export const valuesSchema = z.strictObject({
     .array(z.string(QUOTE).regex(/^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/, 'must be the name of one namespace'))
     .default([])
     .describe(
-      '[Limits](../guides/watch-namespaces.md) the watches, the webhook and RBAC to these namespaces. Empty: all.',
+      '[Limits](../guides/watch-namespaces.md) the watches, the webhook and RBAC to these namespaces, which must exist. Empty: all.',
     ),
   ingressClass: z.strictObject({
-    create: z.boolean().describe('Creates the IngressClass.'),
+    create: on.describe('Creates the IngressClass.'),
     name: name.describe('Empty: the name of the cluster-scoped objects.'),
     default: z
       .literal([true, false, 'auto'])
+      .meta({ default: 'auto' })
       .describe(
-        'Serves Ingresses without a class. `auto` is true only if `helm install` finds no other IngressClass. With `manifests`, `helm template` or Argo CD it is false.',
+        'Serves Ingresses without a class. `auto` is true only if `helm install` finds no other IngressClass, and upgrades keep that choice. With `manifests`, `helm template` or Argo CD it is false.',
       ),
     compatibility: z
       .enum(['', 'ingress-nginx'])
@@ -104,15 +110,16 @@ export const valuesSchema = z.strictObject({
         '`ingress-nginx` turns on [ingress-nginx compatibility](ingress-nginx.md) for the class. It also generates a [default certificate](tls.md#default-certificate), so set it even with `create: false`.',
       ),
   }),
-  // `helm upgrade --reuse-values` passes no default for a value that the old chart lacked.
   gatewayAPI: z
     .strictObject({
       enabled: z
         .boolean()
         .default(true)
-        .describe('Serves [Gateway API](../guides/gateway-api.md) once the cluster has its CRDs.'),
+        .describe(
+          'Serves [Gateway API](../guides/gateway-api.md) once the cluster has its CRDs. `false` also removes its RBAC rules and Services.',
+        ),
     })
-    .default({ enabled: true }),
+    .prefault({}),
   gatewayClass: z
     .strictObject({
       create: z
@@ -121,11 +128,15 @@ export const valuesSchema = z.strictObject({
         .describe('Creates the GatewayClass. `auto` is true only if Helm finds its CRD.'),
       name: name.describe('Empty: the name of the cluster-scoped objects.'),
     })
-    .default({ create: 'auto', name: '' }),
+    .prefault({}),
   admission: z.strictObject({
-    mode: z.enum(['enforce', 'warn']).describe('`enforce` denies bad changes. `warn` admits them with a warning.'),
+    mode: z
+      .enum(['enforce', 'warn'])
+      .meta({ default: 'enforce' })
+      .describe('`enforce` denies bad changes. `warn` admits them with a warning.'),
     dependencyFailurePolicy: z
       .enum(['Ignore', 'Fail'])
+      .meta({ default: 'Ignore' })
       .describe('`Fail` blocks Service and TLS Secret writes while rendergate is down.'),
     timeoutSeconds: z
       .int()
@@ -134,7 +145,9 @@ export const valuesSchema = z.strictObject({
       .default(10)
       .describe('How long the API server waits for a review. See [slow reviews](../concepts/checks.md#slow-reviews).'),
   }),
-  extraContext: mapping.describe('[Settings](settings.md) of the shipped templates.'),
+  extraContext: mapping.describe(
+    '[Settings](settings.md) of the shipped templates. By default a Gateway can request any address, and label and annotate its Service; `gateway.staticAddresses` and `gateway.infrastructureKeys` limit that, unless they are empty lists.',
+  ),
   config: z
     .strictObject({
       extends: z.enum(EXTENDABLE).optional(),
@@ -158,13 +171,23 @@ export const valuesSchema = z.strictObject({
     'Follows this RenderConfig object instead of the ConfigMap. Set `admission.mode` and `extraContext`, including `controller` and `publishService: rendergate-haproxy`, in that object.',
   ),
   server: z.strictObject({
+    replicas,
+    resources: mainResources.meta({
+      default: { requests: { cpu: '250m', memory: '512Mi' }, limits: { memory: '2Gi' } },
+    }),
     ...workload,
     ...serverPodValues,
-    checkerResources: resources.describe(
-      'Requests and limits of the sidecar that runs `haproxy -c`. Its default memory limit follows from `config.check`.',
-    ),
+    checkerResources: resources
+      .meta({ default: { requests: { cpu: '100m', memory: '128Mi' } } })
+      .describe(
+        'Requests and limits of the sidecar that runs `haproxy -c`. Its default memory limit follows from `config.check`.',
+      ),
   }),
   haproxy: z.strictObject({
+    replicas,
+    resources: mainResources.meta({
+      default: { requests: { cpu: '250m', memory: '256Mi' }, limits: { memory: '2Gi' } },
+    }),
     ...workload,
     ...haproxyPodValues,
     image: optionalText(/[A-Za-z0-9][\w./:@-]*/, 'an image such as example.com/haproxy:3.0').describe(
@@ -176,18 +199,26 @@ export const valuesSchema = z.strictObject({
       .max(64)
       .default(0)
       .describe('0 is one thread per CPU, at most 4. More threads need a higher memory limit.'),
-    reloadIntervalSeconds: z.number().min(0).max(3600).describe('Minimum time between reloads.'),
+    reloadIntervalSeconds: z
+      .number()
+      .min(0)
+      .max(3600)
+      .meta({ default: 3 })
+      .describe('Minimum time between reloads. Endpoint changes do not wait for it.'),
     startupTimeoutSeconds: z
       .int()
       .min(10)
       .max(86_400)
       .default(1800)
       .describe('How long a starting HAProxy may take to load its configuration.'),
-    followerResources: resources.describe(
-      'Requests and limits of the sidecar that fetches the configuration and reloads HAProxy.',
-    ),
+    followerResources: resources
+      .meta({ default: { requests: { cpu: '20m', memory: '128Mi' }, limits: { memory: '1Gi' } } })
+      .describe('Requests and limits of the sidecar that fetches the configuration and reloads HAProxy.'),
   }),
-  service: serviceValues,
+  service: serviceValues.meta({
+    title:
+      "The Service in front of HAProxy. Each Gateway's Service gets the same settings, except nodePorts, loadBalancerIP and internal; extraContext.gateway.service overrides them.",
+  }),
   tcp: z
     .record(
       z.string().regex(/^[1-9]\d{0,4}$/, 'must be a port'),
@@ -201,23 +232,30 @@ export const valuesSchema = z.strictObject({
     .default({})
     .describe('[TCP services](../guides/tcp-services.md) by port, such as `{ "5432": db/postgres:5432 }`.'),
   certManager: z.strictObject({
-    enabled: z.boolean().describe('cert-manager issues the webhook certificate.'),
-    issuerRef: strings.describe('Your own issuer, which must fill in `ca.crt`. Empty: a CA for this install.'),
+    enabled: off.describe('cert-manager issues the webhook certificate.'),
+    issuerRef: strings.describe(
+      'Your own issuer, such as `{ kind: ClusterIssuer, name: internal-ca }`. It must fill in `ca.crt`. Empty: a CA for this install.',
+    ),
   }),
   networkPolicy: z.strictObject({
-    enabled: z.boolean().describe('Restricts the traffic of the server Pods.'),
-    apiServerPorts: z.array(port).min(1).describe('The ports on which the server can reach the API server.'),
+    enabled: on.describe('Restricts the traffic of the server Pods.'),
+    apiServerPorts: z
+      .array(port)
+      .min(1)
+      .meta({ default: [443, 6443, 8443, 16_443] })
+      .describe('Must include the port that `kubectl get endpointslice kubernetes -n default` shows.'),
     extraEgress: list.describe('Further egress rules.'),
   }),
   serviceMonitor: z.strictObject({
-    ...optionalObject('a ServiceMonitor'),
+    ...optionalObject('a ServiceMonitor for the Prometheus Operator'),
     interval: z
       .string()
       .regex(/^(\d+(ms|s|m|h))+$/, 'must be a duration such as 30s')
+      .meta({ default: '30s' })
       .describe('The scrape interval.'),
   }),
   prometheusRule: z.strictObject(optionalObject('a PrometheusRule with the alerts')),
-  dashboard: z.strictObject(optionalObject('a ConfigMap with the Grafana dashboard')),
+  dashboard: z.strictObject(optionalObject('a ConfigMap with the Grafana dashboard', { grafana_dashboard: '1' })),
   global: section.describe('Unused. Helm passes it when this chart is a dependency of another.'),
   enabled: z.boolean().optional().describe('Unused. A parent chart can name it in a `condition`.'),
 });

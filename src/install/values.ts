@@ -1,9 +1,9 @@
-import { type Document, LineCounter, parse, parseAllDocuments, Scalar, type Tags, visit } from 'yaml';
+import { type Document, LineCounter, parseAllDocuments, Scalar, type Tags, visit } from 'yaml';
 import { Diagnostics } from '../config/diagnostics.js';
 import { ConfigError } from '../config/render-config.js';
 import { ownValue, reportIssues, valueAt } from '../config/schema-issues.js';
 import { isRecord } from '../util/is-record.js';
-import { chartFile } from './chart-files.js';
+import { defaultValues } from './default-values.js';
 import { valueNames, type Values, valuesSchema } from './values-schema.js';
 
 export interface ValuesFile {
@@ -32,7 +32,7 @@ export function parseValues(files: readonly ValuesFile[]): ParsedValues {
   const layers = files.flatMap(layersOf);
   throwMistakes(layers);
   const given = layers.reduce<unknown>((all, { value }) => overlay(all, value, 'keep'), {});
-  const merged = overlay(parse(chartFile('values.yaml')), given, 'remove');
+  const merged = overlay(defaultValues(), given, 'remove');
   const result = valuesSchema.safeParse(merged);
   if (result.success) return { values: result.data, given };
   for (const issue of result.error.issues) {

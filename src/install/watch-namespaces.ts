@@ -2,6 +2,7 @@ import { CLUSTER_SCOPED } from '../config/cluster-scoped.js';
 import { entriesOf, ownValue, valueAt } from '../config/schema-issues.js';
 import { isRecord } from '../util/is-record.js';
 import { UsageError } from '../util/usage-error.js';
+import { REFUSALS } from './refusals.js';
 import { overlay } from './values.js';
 
 /** The other shipped watches inherit their namespaces from these. See config/inherited-spec.ts. */
@@ -42,8 +43,6 @@ export function withWatchNamespaces(document: unknown, namespaces: readonly stri
     const namespace = typeof named === 'string' ? /^([^/]+)\//.exec(named)?.[1] : undefined;
     if (namespace === undefined) return [];
     if (namespace === own || namespaces.includes(namespace)) return [namespace];
-    throw new UsageError(
-      `extraContext.${setting} is in the namespace ${namespace}, which is not watched: add it to watchNamespaces, or move the object to ${own}`,
-    );
+    throw new UsageError(REFUSALS.settingUnwatched(setting, namespace, own));
   }
 }

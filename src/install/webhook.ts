@@ -12,7 +12,7 @@ import type { RenderConfig } from '../config/render-config.js';
 import { CONFIG_MAP } from './config-map.js';
 import { type InstallOptions, type Manifest, metadata, NAME, publishedNamespace } from './manifest.js';
 
-const RENDER_CONFIGS: WebhookMatch = {
+export const RENDER_CONFIGS: WebhookMatch = {
   rules: [
     {
       apiGroups: ['rendergate.dev'],
@@ -28,7 +28,7 @@ const RENDER_CONFIGS: WebhookMatch = {
   ],
 };
 
-const PROBE: WebhookMatch = {
+export const PROBE: WebhookMatch = {
   rules: [
     {
       apiGroups: ['coordination.k8s.io'],

@@ -106,12 +106,17 @@ function permissions(rules: readonly Rule[], ignored?: RegExp): string[] {
     ['haproxy: { autoscaling: { enabled: true, targetCPUUtilizationPercentage: 0 } }', 'has no target'],
     ['haproxy: { autoscaling: { enabled: true }, resources: { requests: { cpu: null } } }', 'requests.cpu; set that'],
     ['haproxy: { hostNetwork: true, hostPort: { enabled: true } }', 'HAProxy listens on 8080'],
+    ['tcp: { "443": a/b:1 }', 'tcp.443 needs a port that is already in use'],
+    ['tcp: { "8404": a/b:1, "18404": a/b:1 }', 'tcp.8404 needs a port that is already in use'],
+    ['{ watchNamespaces: [shop], tcp: { "22": git/ssh:22 } }', 'tcp.22 is in the namespace git, which is not watched'],
   ])('refuses the contradiction in %s, as `manifests` does', (text, message) => {
     const file = join(scratch.path, 'values.yaml');
     writeFileSync(file, text);
     expect(helm('template', '-f', file)).toMatchObject({ status: 1, stderr: expect.stringContaining(message) });
-    const { config, options } = resolveInstall({ namespace: 'rendergate', values: [file] });
-    expect(() => installation(config, options)).toThrow(message);
+    expect(() => {
+      const { config, options } = resolveInstall({ namespace: 'rendergate', values: [file] });
+      installation(config, options);
+    }).toThrow(message);
   });
 
   it('needs no defaults for the values of Pods, which `helm upgrade --reuse-values` does not pass', () => {
@@ -119,6 +124,18 @@ function permissions(rules: readonly Rule[], ignored?: RegExp): string[] {
       Object.keys(values).map((name) => `--set=${part}.${name}=null`),
     );
     expect(helm('template', ...absent)).toMatchObject({ status: 0, stdout: helm('template').stdout });
+  });
+
+  it('keeps false and 0 when it fills in absent values', () => {
+    const settings =
+      'enabled=true,targetCPUUtilizationPercentage=0,targetMemoryUtilizationPercentage=70,maxReplicas=null';
+    const { stdout } = helm(
+      'template',
+      ...settings.split(',').map((setting) => `--set=haproxy.autoscaling.${setting}`),
+      '--set=gatewayAPI.enabled=false',
+    );
+    expect(stdout).toMatch(/maxReplicas: 10\n +metrics:\n.*\n.*\n +name: memory\n/);
+    expect(stdout).not.toContain('rendergate-gateways');
   });
 
   it('creates the GatewayClass if the cluster has its CRD', () => {

@@ -13,9 +13,6 @@ spec:
           - $.spec.ingressClassName
           - $.metadata.annotations['kubernetes.io/ingress.class']
         hasDefaultClass: true
-      quarantineFallbacks:
-        module: quarantine/fallbacks
-        function: ingressFallbacks
       indexBy:
         - $.metadata.namespace
       review: true
@@ -57,9 +54,6 @@ spec:
       kind: Secret
       resource: secrets
       fieldSelector: type=kubernetes.io/tls
-      quarantineFallbacks:
-        module: quarantine/fallbacks
-        function: tlsSecretFallbacks
       indexBy:
         - $.metadata.namespace
       review: true
@@ -68,9 +62,6 @@ spec:
       kind: Secret
       resource: secrets
       store: onDemand
-      quarantineFallbacks:
-        module: quarantine/fallbacks
-        function: noFallbacks
       fieldSelector: type!=kubernetes.io/tls,type!=helm.sh/release.v1,type!=kubernetes.io/service-account-token
       labelSelector: app.kubernetes.io/managed-by!=rendergate
       ignoreFields:
@@ -105,9 +96,6 @@ spec:
           - gatewayclasses
         paths:
           - $.spec.gatewayClassName
-      quarantineFallbacks:
-        module: quarantine/fallbacks
-        function: gatewayFallbacks
       otherVersions:
         - v1beta1
       optional: true
@@ -130,9 +118,6 @@ spec:
           - gateways
         paths:
           - $.spec.parentRef
-      quarantineFallbacks:
-        module: quarantine/fallbacks
-        function: listenerSetFallbacks
       requires:
         - gateways
         - namespaces
@@ -157,9 +142,6 @@ spec:
           - listenersets
         paths:
           - $.spec.parentRefs[*]
-      quarantineFallbacks:
-        module: quarantine/fallbacks
-        function: routeFallbacks
       otherVersions:
         - v1beta1
       requires:
@@ -186,9 +168,6 @@ spec:
           - listenersets
         paths:
           - $.spec.parentRefs[*]
-      quarantineFallbacks:
-        module: quarantine/fallbacks
-        function: routeFallbacks
       requires:
         - gateways
         - namespaces
@@ -215,9 +194,6 @@ spec:
           - listenersets
         paths:
           - $.spec.parentRefs[*]
-      quarantineFallbacks:
-        module: quarantine/stream-fallbacks
-        function: streamRouteFallbacks
       otherVersions:
         - v1alpha3
         - v1alpha2
@@ -247,9 +223,6 @@ spec:
           - listenersets
         paths:
           - $.spec.parentRefs[*]
-      quarantineFallbacks:
-        module: quarantine/stream-fallbacks
-        function: streamRouteFallbacks
       otherVersions:
         - v1alpha2
       requires:
@@ -276,9 +249,6 @@ spec:
         owners:
           - gateways
         failOpen: true
-      quarantineFallbacks:
-        module: quarantine/fallbacks
-        function: noFallbacks
       otherVersions:
         - v1beta1
       requires:
@@ -295,9 +265,6 @@ spec:
         owners:
           - gateways
         failOpen: true
-      quarantineFallbacks:
-        module: backend-tls/fallbacks
-        function: policyFallbacks
       otherVersions:
         - v1alpha3
       requires:
@@ -479,9 +446,6 @@ spec:
       requires:
         - gateways
       store: onDemand
-      quarantineFallbacks:
-        module: quarantine/fallbacks
-        function: noFallbacks
       labelSelector: app.kubernetes.io/managed-by!=rendergate
       ignoreFields:
         - $.metadata.annotations
@@ -529,170 +493,6 @@ spec:
         - $.spec.ports
         - $.spec.selector
         - $.status.conditions
-  modules:
-    annotations:
-      directory: annotations
-    backend:
-      directory: backend
-    backend-tls:
-      directory: backend-tls
-    common:
-      directory: common
-    features:
-      directory: features
-    foreign-policies:
-      directory: foreign-policies
-    gateway:
-      directory: gateway
-    host-ownership:
-      directory: host-ownership
-    ingress:
-      directory: ingress
-    logs:
-      directory: logs
-    policy:
-      directory: policy
-    proxy:
-      directory: proxy
-    quarantine:
-      directory: quarantine
-    routes:
-      directory: routes
-    settings:
-      directory: settings
-    sockets:
-      directory: sockets
-    streams:
-      directory: streams
-    tcp:
-      directory: tcp
-    tls:
-      directory: tls
-    values:
-      directory: values
-  snippets:
-    extra-global:
-      template: ""
-    extra-frontend:
-      template: ""
-    extra-backend:
-      template: ""
-    backend-session-cookie:
-      templateFile: features/affinity/backend-session-cookie.eta
-    backend-session-token:
-      templateFile: features/affinity/backend-session-token.eta
-    backend-auth:
-      templateFile: features/basic-auth/backend-auth.eta
-    backend-userlist:
-      templateFile: features/basic-auth/backend-userlist.eta
-    backend-body-limit:
-      templateFile: features/body-limit/backend-body-limit.eta
-    backend-canary:
-      templateFile: features/canary/backend-canary.eta
-    backend-client-certificate:
-      templateFile: features/client-certificates/backend-client-certificate.eta
-    backend-client-limits:
-      templateFile: features/client-limits/backend-client-limits.eta
-    backend-cors:
-      templateFile: features/cors/backend-cors.eta
-    backend-fallback:
-      templateFile: features/default-backend/backend-fallback.eta
-    backend-error-pages:
-      templateFile: features/error-pages/backend-error-pages.eta
-    error-pages-frontend:
-      templateFile: features/error-pages/error-pages-frontend.eta
-    backend-external-auth:
-      templateFile: features/external-auth/backend-external-auth.eta
-    external-auth-proxy:
-      templateFile: features/external-auth/external-auth-proxy.eta
-    external-auth-tls:
-      templateFile: features/external-auth/external-auth-tls.eta
-    backend-fixed-responses:
-      templateFile: features/fixed-responses/backend-fixed-responses.eta
-    backend-forwarded-for:
-      templateFile: features/headers/backend-forwarded-for.eta
-    backend-https:
-      templateFile: features/https/backend-https.eta
-    backend-mirroring:
-      templateFile: features/mirror/backend-mirroring.eta
-    mirror-frontend:
-      templateFile: features/mirror/mirror-frontend.eta
-    backend-proxy-headers:
-      templateFile: features/proxy-headers/backend-proxy-headers.eta
-    backend-redirect:
-      templateFile: features/redirects/backend-redirect.eta
-    backend-response-rewrite:
-      templateFile: features/response-rewrites/backend-response-rewrite.eta
-    backend-paths:
-      templateFile: features/rewrites/backend-paths.eta
-    backend-rewrite:
-      templateFile: features/rewrites/backend-rewrite.eta
-    backend-connection-ranges:
-      templateFile: features/source-ranges/backend-connection-ranges.eta
-    backend-source-ranges:
-      templateFile: features/source-ranges/backend-source-ranges.eta
-    backend-deadline:
-      templateFile: features/timeouts/backend-deadline.eta
-    backend-retries:
-      templateFile: features/timeouts/backend-retries.eta
-    backend-status:
-      templateFile: proxy/status.eta
-    backend-grpc-status:
-      templateFile: proxy/grpc-status.eta
-    backend-servers:
-      templateFile: proxy/servers.eta
-    backend-sections:
-      templateFile: proxy/backend-sections.eta
-    lua-global:
-      templateFile: proxy/lua.eta
-    lua-routes:
-      templateFile: proxy/lua-routes.eta
-      requires:
-        - gatewayclasses
-        - gateways
-    frontend-handover:
-      templateFile: proxy/frontend-handover.eta
-    frontend-headers:
-      templateFile: proxy/frontend-headers.eta
-    frontend-settings:
-      templateFile: settings/frontend.eta
-    frontend-target:
-      templateFile: proxy/frontend-target.eta
-    log-requests:
-      templateFile: logs/requests.eta
-    log-connections:
-      templateFile: logs/connections.eta
-    route-metrics:
-      templateFile: logs/metrics.eta
-    tcp-frontend:
-      templateFile: tcp/frontend.eta
-    frontend-passthrough:
-      templateFile: proxy/frontend-passthrough.eta
-    gateway-global:
-      templateFile: gateway/global.eta
-      requires:
-        - gateways
-    gateway-frontend:
-      templateFile: proxy/frontend-gateways.eta
-      requires:
-        - gateways
-    gateway-sessions:
-      templateFile: routes/session.eta
-      requires:
-        - gatewayclasses
-        - gateways
-    gateway-handover:
-      templateFile: gateway/handover.eta
-      requires:
-        - gateways
-    gateway-binds:
-      templateFile: gateway/binds.eta
-      requires:
-        - gateways
-    stream-frontend:
-      templateFile: streams/frontend.eta
-      requires:
-        - gateways
   components:
     host-claims:
       sources:
@@ -707,7 +507,6 @@ spec:
         - hostOwnership
       group: host-claims
       kind: text
-      templateFile: host-ownership/claims.eta
       effects:
         - publishValue
     host-wildcards:
@@ -721,7 +520,6 @@ spec:
         - hostOwnership
       group: host-wildcards
       kind: text
-      templateFile: host-ownership/wildcards.eta
       consumes:
         - host-claims
       effects:
@@ -739,7 +537,6 @@ spec:
         - hostOwnership
       group: host-owners
       kind: text
-      templateFile: host-ownership/report.eta
       consumes:
         - host-claims
         - host-wildcards
@@ -751,7 +548,6 @@ spec:
         - ingresses
       group: routing
       kind: text
-      templateFile: ingress/ingress.eta
       optionalConsumes:
         - host-claims
         - host-wildcards
@@ -767,7 +563,6 @@ spec:
         - ingresses
       group: hosts
       kind: map
-      templateFile: ingress/hosts-map.eta
       consumes:
         - routing
     paths:
@@ -775,7 +570,6 @@ spec:
         - ingresses
       group: paths
       kind: map
-      templateFile: ingress/paths-map.eta
       consumes:
         - routing
       effects:
@@ -791,7 +585,6 @@ spec:
         - $.metadata.annotations['nginx.ingress.kubernetes.io/use-regex']
         - $.metadata.annotations['rendergate.dev/rewrite-target']
         - $.metadata.annotations['nginx.ingress.kubernetes.io/rewrite-target']
-      templateFile: ingress/regex-map.eta
       consumes:
         - routing
     canary:
@@ -802,7 +595,6 @@ spec:
       whenAnyPathExists:
         - $.metadata.annotations['rendergate.dev/canary']
         - $.metadata.annotations['nginx.ingress.kubernetes.io/canary']
-      templateFile: ingress/canary-map.eta
       consumes:
         - routing
       effects:
@@ -813,7 +605,6 @@ spec:
         - ingresses
       group: backends
       kind: haproxy
-      templateFile: proxy/backends.eta
       consumes:
         - routing
       effects:
@@ -828,7 +619,6 @@ spec:
       whenAnyPathExists:
         - $.metadata.annotations['rendergate.dev/ssl-passthrough']
         - $.metadata.annotations['nginx.ingress.kubernetes.io/ssl-passthrough']
-      templateFile: ingress/passthrough.eta
       consumes:
         - routing
       effects:
@@ -843,7 +633,6 @@ spec:
       whenAnyPathExists:
         - $.metadata.annotations['rendergate.dev/ssl-passthrough']
         - $.metadata.annotations['nginx.ingress.kubernetes.io/ssl-passthrough']
-      templateFile: ingress/passthrough-map.eta
       consumes:
         - passthrough
     passthrough-backends:
@@ -854,7 +643,6 @@ spec:
       whenAnyPathExists:
         - $.metadata.annotations['rendergate.dev/ssl-passthrough']
         - $.metadata.annotations['nginx.ingress.kubernetes.io/ssl-passthrough']
-      templateFile: proxy/passthrough-backends.eta
       consumes:
         - routing
         - passthrough
@@ -867,7 +655,6 @@ spec:
       kind: crtList
       whenAnyPathExists:
         - $.spec.tls[*]
-      templateFile: ingress/crt-list.eta
       consumes:
         - routing
       effects:
@@ -877,7 +664,6 @@ spec:
         - secrets
       group: certificates
       kind: text
-      templateFile: tls/certificates.eta
       consumes:
         - routing
       effects:
@@ -897,7 +683,6 @@ spec:
         - wafpolicies
       group: foreign-policies
       kind: text
-      templateFile: foreign-policies/policy.eta
       effects:
         - publishValue
         - recordEvent
@@ -909,7 +694,6 @@ spec:
         - gateways
       group: gateway-class
       kind: text
-      templateFile: gateway/class.eta
       effects:
         - recordEvent
         - statusPatch
@@ -923,7 +707,6 @@ spec:
         - referencegrants
       group: reference-grant
       kind: text
-      templateFile: gateway/reference-grant.eta
       effects:
         - recordEvent
     gateway:
@@ -934,7 +717,6 @@ spec:
         - gateways
       group: routing
       kind: text
-      templateFile: gateway/gateway.eta
       optionalConsumes:
         - foreign-policies
       effects:
@@ -950,7 +732,6 @@ spec:
         - listenersets
       group: routing
       kind: text
-      templateFile: gateway/listener-set.eta
       optionalConsumes:
         - host-claims
         - host-wildcards
@@ -966,7 +747,6 @@ spec:
         - gateways
       group: gateway-listeners
       kind: crtList
-      templateFile: gateway/merge.eta
       consumes:
         - routing
       effects:
@@ -980,7 +760,6 @@ spec:
         - gateways
       group: gateways
       kind: text
-      templateFile: gateway/plan.eta
       consumes:
         - routing
         - gateway-listeners
@@ -997,7 +776,6 @@ spec:
         - listenersets
       group: listener-sets
       kind: text
-      templateFile: gateway/listener-set-plan.eta
       consumes:
         - routing
         - gateway-listeners
@@ -1014,7 +792,6 @@ spec:
         - gateways
       group: gateway-sockets
       kind: haproxy
-      templateFile: gateway/sockets.eta
       consumes:
         - gateways
       optionalConsumes:
@@ -1027,7 +804,6 @@ spec:
         - gateways
       group: gateway-services
       kind: resources
-      templateFile: gateway/service.eta
       consumes:
         - gateways
     gateway-status:
@@ -1039,7 +815,6 @@ spec:
         - gateways
       group: gateway-status
       kind: text
-      templateFile: gateway/status.eta
       consumes:
         - gateways
       optionalConsumes:
@@ -1056,7 +831,6 @@ spec:
         - gateways
       group: routes
       kind: text
-      templateFile: routes/route.eta
       consumes:
         - gateways
       optionalConsumes:
@@ -1078,7 +852,6 @@ spec:
         - gateways
       group: backends
       kind: haproxy
-      templateFile: proxy/backends.eta
       consumes:
         - routes
         - gateways
@@ -1095,7 +868,6 @@ spec:
         - backendtlspolicies
       group: gateways
       kind: text
-      templateFile: backend-tls/policy.eta
       effects:
         - publishValue
     backend-tls-system-cas:
@@ -1109,7 +881,6 @@ spec:
       kind: haproxy
       whenAnyPathExists:
         - $.spec.validation.wellKnownCACertificates
-      templateFile: backend-tls/system-cas.eta
       effects:
         - backendPlan
     backend-tls-status:
@@ -1121,7 +892,6 @@ spec:
         - backendtlspolicies
       group: backend-tls
       kind: text
-      templateFile: backend-tls/status.eta
       consumes:
         - gateways
       optionalConsumes:
@@ -1139,7 +909,6 @@ spec:
         - gateways
       group: gateway-listener-map
       kind: map
-      templateFile: gateway/listener-map.eta
       consumes:
         - gateways
       optionalConsumes:
@@ -1153,7 +922,6 @@ spec:
         - gateways
       group: httproute-index
       kind: map
-      templateFile: routes/index.eta
       consumes:
         - routes
       effects:
@@ -1167,7 +935,6 @@ spec:
         - gateways
       group: httproute-patterns
       kind: map
-      templateFile: routes/patterns.eta
       consumes:
         - routes
       effects:
@@ -1180,7 +947,6 @@ spec:
         - gateways
       group: stream-sockets
       kind: haproxy
-      templateFile: streams/sockets.eta
       consumes:
         - gateways
       optionalConsumes:
@@ -1193,7 +959,6 @@ spec:
         - gateways
       group: backends
       kind: haproxy
-      templateFile: streams/internal-backends.eta
       consumes:
         - gateways
       optionalConsumes:
@@ -1207,7 +972,6 @@ spec:
         - gateways
       group: routes
       kind: text
-      templateFile: streams/route.eta
       consumes:
         - gateways
       optionalConsumes:
@@ -1228,7 +992,6 @@ spec:
         - gateways
       group: stream-map
       kind: map
-      templateFile: streams/map.eta
       consumes:
         - routes
       effects:
@@ -1243,7 +1006,6 @@ spec:
         - gateways
       group: backends
       kind: haproxy
-      templateFile: streams/backends.eta
       consumes:
         - routes
       effects:
@@ -1257,7 +1019,6 @@ spec:
         - tcpServices
       group: tcp-backends
       kind: haproxy
-      templateFile: tcp/backends.eta
       effects:
         - recordEvent
     ingress-log-names:
@@ -1268,7 +1029,6 @@ spec:
         - routeMetrics
       group: log-names
       kind: map
-      templateFile: logs/names.eta
       consumes:
         - routing
     route-log-names:
@@ -1285,52 +1045,40 @@ spec:
         - routeMetrics
       group: log-names
       kind: map
-      templateFile: logs/names.eta
       consumes:
         - routes
   outputs:
     haproxy.cfg:
       kind: haproxy
-      templateFile: proxy/haproxy.cfg.eta
     hosts.map:
       kind: map
-      template: <%~ group('hosts') %>
     paths.map:
       kind: map
-      template: <%~ group('paths') %>
     regex.map:
       kind: map
-      template: <%~ group('regex') %>
     canary.map:
       kind: map
-      template: <%~ group('canary') %>
     passthrough.map:
       kind: map
-      template: <%~ group('passthrough-map') %>
     listeners.map:
       kind: map
       requires:
         - gateways
-      template: <%~ group('gateway-listener-map') %>
     httproutes.map:
       kind: map
       requires:
         - gateways
-      templateFile: routes/httproutes.map.eta
     streams.map:
       kind: map
       requires:
         - gateways
-      template: <%~ group('stream-map') %>
     log-names.map:
       kind: map
       whenAnySetting:
         - jsonAccessLog
         - routeMetrics
-      templateFile: logs/names.map.eta
     crt-list.txt:
       kind: crtList
-      templateFile: ingress/crt-list.txt.eta
     crt-lists/:
       kind: crtList
       requires:
@@ -1340,24 +1088,18 @@ spec:
         name: crt-list
     error-pages.lua:
       kind: text
-      templateFile: features/error-pages/error-pages.lua
     external-auth.lua:
       kind: text
-      templateFile: features/external-auth/check.lua
     mirror.lua:
       kind: text
-      templateFile: features/mirror/mirror.lua
     basic-auth.lua:
       kind: text
-      templateFile: features/basic-auth/basic-auth.lua
     deadline.lua:
       kind: text
-      templateFile: features/timeouts/deadline.lua
     gateway-services.yaml:
       kind: resources
       requires:
         - gateways
-      templateFile: gateway/services.yaml.eta
     certs/:
       kind: text
       sensitive: true

@@ -6,7 +6,7 @@
 {{- $service := dict "selector" (include "rendergate.selectorLabels" "haproxy" | fromYaml) }}
 {{- range $key, $value := omit .Values.service "nodePorts" "loadBalancerIP" "internal" }}{{ if $value }}{{ $_ := set $service $key (deepCopy $value) }}{{ end }}{{ end }}
 {{- $_ := set $context "gateway" (dict "service" $service) }}
-{{- $internal := .Values.service.internal | default dict }}
+{{- $internal := .Values.service.internal }}
 {{- if or .Values.watchNamespaces $service.ipFamilyPolicy $service.ipFamilies (and $internal.enabled (or $internal.ipFamilyPolicy $internal.ipFamilies)) }}
   {{- $_ := set $context "ipFamiliesFrom" (list "rendergate" "rendergate-haproxy" "rendergate-haproxy-internal") }}
 {{- end }}
@@ -18,8 +18,8 @@
 {{- end }}
 {{- include "rendergate.overlay" (list $context .Values.extraContext) }}
 {{- with .Values.haproxy.nbthread }}{{ $_ := set $context "nbthread" . }}{{ end }}
-{{- $spec := .Values.config | default dict | toJson | fromJson }}
-{{- if eq (toString (.Values.gatewayAPI).enabled) "false" }}
+{{- $spec := .Values.config | toJson | fromJson }}
+{{- if not .Values.gatewayAPI.enabled }}
   {{- include "rendergate.overlay" (list $spec (fromYaml "watchedResources: { gateways: { enabled: false } }")) }}
 {{- end }}
 {{- $_ = set $spec "extends" ($spec.extends | default "shipped") }}
@@ -34,7 +34,7 @@
 {{- define "rendergate.limitWatches" -}}
 {{- $root := first . }}
 {{- $spec := last . }}
-{{- $shipped := $root.Files.Get "files/shipped.yaml" | fromYaml }}
+{{- $shipped := $root.Shipped }}
 {{- $watches := $spec.watchedResources | default dict }}
 {{- range $shipped.limitedWatches }}{{ if not (hasKey $watches .) }}{{ $_ := set $watches . dict }}{{ end }}{{ end }}
 {{- range $alias, $watch := $watches }}
@@ -44,7 +44,7 @@
       {{- $setting := get $shipped.namedObjects $alias }}
       {{- with get $spec.extraContext $setting | toString | regexFind "^[^/]+/" | trimSuffix "/" }}
         {{- if not (has . (append $namespaces $root.Release.Namespace)) }}
-          {{- fail (printf "extraContext.%s is in the namespace %s, which is not watched: add it to watchNamespaces, or move the object to %s" $setting . $root.Release.Namespace) }}
+          {{- fail (printf $root.Install.refusals.settingUnwatched $setting . $root.Release.Namespace) }}
         {{- end }}
         {{- $namespaces = append $namespaces . }}
       {{- end }}
@@ -58,18 +58,17 @@
 {{/* The parts of the effective configuration that RBAC rules, ports and limits depend on, as JSON.
 It follows src/config/inherited-spec.ts. */}}
 {{- define "rendergate.spec" -}}
-{{- $shipped := .Files.Get "files/shipped.yaml" | fromYaml }}
-{{- $spec := $shipped.spec }}
+{{- $spec := toJson .Shipped.spec | fromJson }}
 {{- $own := include "rendergate.overrides" . | fromJson }}
 {{- $watches := $own.watchedResources | default dict }}
-{{- range $alias := $shipped.replaceableWatches }}
+{{- range $alias := .Shipped.replaceableWatches }}
   {{- $kind := (get $spec.watchedResources $alias).kind }}
   {{- range $name, $watch := $watches }}
     {{- if and ($watch).kind (or (eq $name $alias) (eq $watch.kind $kind)) }}{{ include "rendergate.removeResource" (list $spec $alias) }}{{ end }}
   {{- end }}
 {{- end }}
 {{- range $alias, $watch := $spec.watchedResources }}
-  {{- $sources := empty ($watch.ownership).owners | ternary (get $shipped.namespacesFrom $alias | default list) (list "ingresses") }}
+  {{- $sources := empty ($watch.ownership).owners | ternary (get $.Shipped.namespacesFrom $alias | default list) (list "ingresses") }}
   {{- range reverse $sources }}
     {{- with (get $watches . | default dict).namespaces }}{{ $_ := set $watch "namespaces" . }}{{ end }}
   {{- end }}

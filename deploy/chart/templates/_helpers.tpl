@@ -1,3 +1,23 @@
+{{/* Every template starts with this. It loads the generated files as .Install and .Shipped, and fills in absent values:
+null removes a default, and `helm upgrade --reuse-values` passes none for a value that the old chart lacked. */}}
+{{- define "rendergate.init" -}}
+{{- if not .Install }}
+  {{- $_ := set . "Install" (.Files.Get "files/install.yaml" | fromYaml) }}
+  {{- $_ = set . "Shipped" (.Files.Get "files/shipped.yaml" | fromYaml) }}
+  {{- include "rendergate.fillAbsent" (list .Values .Install.fallbacks) }}
+{{- end }}
+{{- end }}
+
+{{/* Takes a target and its defaults, and changes the target. Unlike `merge`, it keeps false and 0. */}}
+{{- define "rendergate.fillAbsent" -}}
+{{- $target := first . }}
+{{- range $key, $value := last . }}
+  {{- if not (hasKey $target $key) }}{{ $_ := set $target $key $value }}
+  {{- else if kindIs "map" $value }}{{ include "rendergate.fillAbsent" (list (get $target $key) $value) }}
+  {{- end }}
+{{- end }}
+{{- end }}
+
 {{/* Name of the cluster-scoped objects. Namespaced objects have fixed names: one install per namespace. */}}
 {{- define "rendergate.fullname" -}}
 {{- $derived := eq .Release.Namespace "rendergate" | ternary "rendergate" (printf "rendergate-%s" .Release.Namespace) -}}
@@ -23,7 +43,7 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- end }}
 
 {{- define "rendergate.labels" -}}
-{{- merge (include "rendergate.fixedLabels" . | fromYaml) (.Values.commonLabels | default dict) | toYaml }}
+{{- merge (include "rendergate.fixedLabels" . | fromYaml) .Values.commonLabels | toYaml }}
 {{- end }}
 
 {{/* Takes the component. The selector of a Deployment is immutable, so these must never change. */}}
@@ -39,7 +59,7 @@ app.kubernetes.io/component: {{ . }}
 name: {{ .name | quote }}
 namespace: {{ .namespace | default .root.Release.Namespace | quote }}
 labels:
-  {{- merge $labels (.labels | default dict) (.root.Values.commonLabels | default dict) | toYaml | nindent 2 }}
+  {{- merge $labels (.labels | default dict) .root.Values.commonLabels | toYaml | nindent 2 }}
 {{- end }}
 
 {{- define "rendergate.image" -}}
@@ -63,33 +83,33 @@ labels:
 
 {{/* The name of the GatewayClass to create, or empty. */}}
 {{- define "rendergate.gatewayClassName" -}}
-{{- $class := .Values.gatewayClass | default dict }}
-{{- $wanted := dig "create" "auto" $class | toString }}
+{{- $wanted := toString .Values.gatewayClass.create }}
 {{- if or (eq $wanted "true") (and (eq $wanted "auto") (.Capabilities.APIVersions.Has "gateway.networking.k8s.io/v1/GatewayClass")) }}
-  {{- $class.name | default (include "rendergate.fullname" .) }}
+  {{- .Values.gatewayClass.name | default (include "rendergate.fullname" .) }}
 {{- end }}
 {{- end }}
 
 {{/* The arguments that set the log level, as list items. */}}
 {{- define "rendergate.logArguments" -}}
-{{- if ne (.Values.logLevel | default "info") "info" }}{{ list "--log-level" .Values.logLevel | toYaml }}{{ end }}
+{{- if ne .Values.logLevel "info" }}{{ list "--log-level" .Values.logLevel | toYaml }}{{ end }}
 {{- end }}
 
 {{/* The entries of the value tcp, as a JSON list. It follows src/install/tcp-ports.ts. */}}
 {{- define "rendergate.tcpPorts" -}}
 {{- $ports := list }}
-{{- $used := list 8081 }}
+{{- $rules := .Install.ports.tcp }}
+{{- $used := list (int .Install.ports.health) }}
 {{- range $key, $target := .Values.tcp }}
   {{- $port := atoi $key }}
-  {{- $isMoved := and (not $.Values.haproxy.hostNetwork) (or (lt $port 1024) (has $port (list 8080 8081 8404 8443))) }}
-  {{- $podPort := $isMoved | ternary (add $port 10000 | int) $port }}
-  {{- if or (has $port (list 80 443)) (gt $port 65535) (has $podPort $used) }}
-    {{- fail (printf "tcp.%s needs a port that is already in use or above 65535; choose another" $key) }}
+  {{- $isMoved := and (not $.Values.haproxy.hostNetwork) (or (lt $port 1024) (has (float64 $port) $rules.podPorts)) }}
+  {{- $podPort := $isMoved | ternary (add $port $rules.offset | int) $port }}
+  {{- if or (has (float64 $port) $rules.servicePorts) (gt $port 65535) (has $podPort $used) }}
+    {{- fail (printf $.Install.refusals.tcpPortInUse $key) }}
   {{- end }}
   {{- $used = append $used $podPort }}
   {{- $namespace := splitList "/" $target | first }}
   {{- if and $.Values.watchNamespaces (not (has $namespace $.Values.watchNamespaces)) }}
-    {{- fail (printf "tcp.%s is in the namespace %s, which is not watched: add it to watchNamespaces" $key $namespace) }}
+    {{- fail (printf $.Install.refusals.tcpUnwatched $key $namespace) }}
   {{- end }}
   {{- $ports = append $ports (dict "port" $key "podPort" (toString $podPort) "target" $target) }}
 {{- end }}

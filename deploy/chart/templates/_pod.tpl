@@ -3,13 +3,7 @@
 {{- $values := get .root.Values .component }}
 {{- $selector := include "rendergate.selectorLabels" .component -}}
 {{ eq (toString $values.kind) "DaemonSet" | ternary "updateStrategy" "strategy" }}:
-  type: RollingUpdate
-  {{- /* A new Pod cannot start beside an old one that has the node's ports. */}}
-  {{- if include "rendergate.usesNodePorts" $values }}
-  rollingUpdate: { maxSurge: 0, maxUnavailable: 1 }
-  {{- else }}
-  rollingUpdate: { maxSurge: 1, maxUnavailable: 0 }
-  {{- end }}
+  {{- include "rendergate.usesNodePorts" $values | empty | ternary "rolling" "stopFirst" | get .root.Install.strategies | nindent 2 }}
 {{- if ($values.autoscaling).enabled }}
 {{- with include "rendergate.replicasToKeep" .root }}
 replicas: {{ . }}
@@ -23,8 +17,8 @@ selector:
 template:
   metadata:
     labels:
-      {{- merge (fromYaml $selector) ($values.podLabels | default dict) (.root.Values.commonLabels | default dict) | toYaml | nindent 6 }}
-    {{- with merge (.annotations | default dict) ($values.podAnnotations | default dict) }}
+      {{- merge (fromYaml $selector) $values.podLabels .root.Values.commonLabels | toYaml | nindent 6 }}
+    {{- with merge (.annotations | default dict) $values.podAnnotations }}
     annotations:
       {{- toYaml . | nindent 6 }}
     {{- end }}
@@ -55,7 +49,7 @@ client-side apply, and with server-side apply until the first scaling takes the 
 {{/* Takes a RenderConfig's spec and root. Adds what publishes the addresses of HAProxy's nodes, below the spec's own fields. */}}
 {{- define "rendergate.addNodeAddresses" -}}
 {{- $root := last . }}
-{{- $wanted := dig "publishNodeAddresses" "auto" $root.Values.haproxy | toString }}
+{{- $wanted := toString $root.Values.haproxy.publishNodeAddresses }}
 {{- if or (eq $wanted "true") (and (eq $wanted "auto") (include "rendergate.usesNodePorts" $root.Values.haproxy)) }}
   {{- $added := $root.Files.Get "files/node-addresses.yaml" | fromYaml }}
   {{- $_ := set $added.watchedResources.haproxyPods "namespaces" (list $root.Release.Namespace) }}
@@ -65,21 +59,17 @@ client-side apply, and with server-side apply until the first scaling takes the 
 {{- end }}
 
 {{/* Takes root and component. */}}
-{{- define "rendergate.drainSeconds" -}}
-{{- (get .root.Values .component).drainSeconds | default (eq .component "server" | ternary 10 40) | int }}
-{{- end }}
-
-{{/* Takes root and component. */}}
 {{- define "rendergate.gracePeriod" -}}
-{{- $drain := include "rendergate.drainSeconds" . | int }}
-{{- $grace := (get .root.Values .component).terminationGracePeriodSeconds | default (eq .component "server" | ternary 40 50 | add $drain) | int }}
+{{- $values := get .root.Values .component }}
+{{- $drain := int $values.drainSeconds }}
+{{- $grace := $values.terminationGracePeriodSeconds | default (get .root.Install.secondsToFinish .component | add $drain) | int }}
 {{- if le $grace $drain }}
-{{- fail (printf "%s.terminationGracePeriodSeconds (%d) must be above %s.drainSeconds (%d), or Pods are killed with open requests; raise it, or lower drainSeconds" .component $grace .component $drain) }}
+{{- fail (printf .root.Install.refusals.shortGracePeriod .component $grace $drain) }}
 {{- end }}
 {{- $grace }}
 {{- end }}
 
-{{/* Takes a list, which can be absent, and an indentation. Continues a YAML list with its items. */}}
+{{/* Takes a list and an indentation. Continues a YAML list with its items. */}}
 {{- define "rendergate.items" -}}
 {{- with first . }}{{ toYaml . | nindent (last $) }}{{ end }}
 {{- end }}
@@ -92,11 +82,7 @@ serviceAccountName: {{ .name }}
 automountServiceAccountToken: false
 enableServiceLinks: false
 securityContext:
-  runAsNonRoot: true
-  runAsUser: 65532
-  runAsGroup: 65532
-  fsGroup: 65532
-  seccompProfile: { type: RuntimeDefault }
+  {{- .root.Install.security.pod | nindent 2 }}
 {{- with .root.Values.imagePullSecrets }}
 imagePullSecrets:
   {{- toYaml . | nindent 2 }}
@@ -145,11 +131,9 @@ image: {{ .image | default (include "rendergate.image" .root) | quote }}
 imagePullPolicy: {{ . }}
 {{- end }}
 resources:
-  {{- .resources | default dict | toYaml | nindent 2 }}
+  {{- toYaml .resources | nindent 2 }}
 securityContext:
-  allowPrivilegeEscalation: false
-  readOnlyRootFilesystem: true
-  capabilities: { drop: [ALL] }
+  {{- .root.Install.security.container | nindent 2 }}
   {{- with .user }}
   runAsUser: {{ . }}
   runAsGroup: {{ . }}

@@ -1,8 +1,7 @@
 {{/* The rules that the configuration needs, as JSON by namespace. The key "*" holds the cluster-wide rules. */}}
 {{- define "rendergate.configRules" -}}
 {{- $spec := include "rendergate.spec" . | fromJson }}
-{{- $clusterScoped := (.Files.Get "files/shipped.yaml" | fromYaml).clusterScopedKinds }}
-{{- $read := list "get" "list" "watch" }}
+{{- $read := .Install.verbs.read }}
 {{- $rules := dict }}
 {{- $patched := list }}
 {{- range $spec.components }}
@@ -18,12 +17,12 @@
   {{- end }}
 {{- end }}
 {{- range $spec.controllerResources }}
-  {{- $where := .namespaces | default (has .kind $clusterScoped | ternary "*" $.Release.Namespace | list) }}
+  {{- $where := .namespaces | default (has .kind $.Shipped.clusterScopedKinds | ternary "*" $.Release.Namespace | list) }}
   {{- include "rendergate.grant" (dict "rules" $rules "on" . "namespaces" $where "verbs" $read) }}
 {{- end }}
 {{- range ($spec.apply).kinds }}
   {{- $where := append ($spec.apply.namespaces | default list) $.Release.Namespace }}
-  {{- include "rendergate.grant" (dict "rules" $rules "on" . "namespaces" $where "verbs" (list "get" "create" "patch" "delete")) }}
+  {{- include "rendergate.grant" (dict "rules" $rules "on" . "namespaces" $where "verbs" $.Install.verbs.apply) }}
 {{- end }}
 {{- toJson $rules }}
 {{- end }}

@@ -1,3 +1,4 @@
+{{- include "rendergate.init" . -}}
 {{- if .Values.certManager.enabled }}
 {{- if not .Values.certManager.issuerRef }}
 # A long-lived CA, so that renewing the serving certificate does not change what the API server trusts.

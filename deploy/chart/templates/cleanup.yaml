@@ -1,3 +1,4 @@
+{{- include "rendergate.init" . -}}
 {{- /*
 Removes the objects that the server and cert-manager create at run time. Helm deletes the object of a hook's name before
 and after the hook, so no Job is needed and uninstalling works even if the image cannot be pulled.

@@ -1,3 +1,4 @@
+{{- include "rendergate.init" . -}}
 apiVersion: v1
 kind: ConfigMap
 metadata:

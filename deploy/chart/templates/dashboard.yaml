@@ -1,3 +1,4 @@
+{{- include "rendergate.init" . -}}
 {{- if .Values.dashboard.enabled -}}
 apiVersion: v1
 kind: ConfigMap

@@ -1,3 +1,4 @@
+{{- include "rendergate.init" . -}}
 {{- $spec := include "rendergate.spec" . | fromJson }}
 {{- if $spec.controllerResources.gatewayOwner -}}
 # Owns the Services of all Gateways. Deleting it deletes them and releases their addresses.

@@ -1,15 +1,16 @@
+{{- include "rendergate.init" . -}}
 {{- $haproxy := .Values.haproxy }}
-{{- if ($haproxy.autoscaling).enabled }}
+{{- if $haproxy.autoscaling.enabled }}
 {{- $autoscaling := $haproxy.autoscaling }}
-{{- $min := $autoscaling.minReplicas | default 2 | int }}
-{{- $max := $autoscaling.maxReplicas | default 10 | int }}
-{{- $targets := dict "cpu" (dig "targetCPUUtilizationPercentage" 80 $autoscaling) "memory" $autoscaling.targetMemoryUtilizationPercentage }}
-{{- if eq (toString $haproxy.kind) "DaemonSet" }}
-{{- fail "haproxy.autoscaling cannot scale a DaemonSet; turn it off, or set haproxy.kind to Deployment" }}
+{{- $min := int $autoscaling.minReplicas }}
+{{- $max := int $autoscaling.maxReplicas }}
+{{- $targets := dict "cpu" $autoscaling.targetCPUUtilizationPercentage "memory" $autoscaling.targetMemoryUtilizationPercentage }}
+{{- if eq $haproxy.kind "DaemonSet" }}
+{{- fail .Install.refusals.autoscaledDaemonSet }}
 {{- else if gt $min $max }}
-{{- fail (printf "haproxy.autoscaling.minReplicas (%d) is above maxReplicas (%d); lower it, or raise maxReplicas" $min $max) }}
+{{- fail (printf .Install.refusals.minAboveMaxReplicas $min $max) }}
 {{- else if not (or $targets.cpu $targets.memory) }}
-{{- fail "haproxy.autoscaling has no target; set targetCPUUtilizationPercentage or targetMemoryUtilizationPercentage" }}
+{{- fail .Install.refusals.noAutoscalingTarget }}
 {{- end -}}
 apiVersion: autoscaling/v2
 kind: HorizontalPodAutoscaler
@@ -23,7 +24,7 @@ spec:
     {{- range $name, $percentage := $targets }}
     {{- if $percentage }}
     {{- if not (or (dig "resources" "requests" $name "" $haproxy) (dig "resources" "limits" $name "" $haproxy)) }}
-    {{- fail (printf "haproxy.autoscaling has a %s target, which is a percentage of haproxy.resources.requests.%s; set that request" $name $name) }}
+    {{- fail (printf $.Install.refusals.targetWithoutRequest $name) }}
     {{- end }}
     - type: ContainerResource
       containerResource:

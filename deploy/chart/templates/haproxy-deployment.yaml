@@ -1,9 +1,10 @@
+{{- include "rendergate.init" . -}}
 {{- $context := (include "rendergate.spec" . | fromJson).extraContext }}
 {{- $haproxy := dict "root" . "name" "rendergate-haproxy" "component" "haproxy" }}
 {{- $socket := "/var/run/haproxy-master/master.sock" }}
-{{- $follow := list "--reload-socket" $socket "--health-port" "8081" "--reload-interval" (toString .Values.haproxy.reloadIntervalSeconds) -}}
+{{- $follow := list "--reload-socket" $socket "--health-port" (toString .Install.ports.health) "--reload-interval" (toString .Values.haproxy.reloadIntervalSeconds) -}}
 apiVersion: apps/v1
-kind: {{ .Values.haproxy.kind | default "Deployment" }}
+kind: {{ .Values.haproxy.kind }}
 metadata:
   {{- include "rendergate.metadata" $haproxy | nindent 2 }}
 spec:
@@ -29,17 +30,17 @@ spec:
               {{- .Files.Get "files/start-haproxy.sh" | trim | nindent 14 }}
             - start-haproxy
           args: [/var/run/haproxy-config, {{ $socket }}, haproxy]
-          {{- $ports := dict "status" (dig "status" "bind" "" $context | include "rendergate.port" | default 8404 | int) }}
+          {{- $ports := dict "status" (dig "status" "bind" "" $context | include "rendergate.port" | default .Install.ports.haproxy.status | int) }}
           ports:
-            {{- range $name, $default := dict "http" 8080 "https" 8443 }}
+            {{- range $name, $default := omit .Install.ports.haproxy "status" }}
             {{- $port := dig "bind" $name list $context | first | include "rendergate.port" | default $default | int }}
             {{- $_ := set $ports $name $port }}
             - name: {{ $name }}
               containerPort: {{ $port }}
-              {{- if ($.Values.haproxy.hostPort).enabled }}
-              {{- $hostPort := dig "ports" $name (eq $name "http" | ternary 80 443) $.Values.haproxy.hostPort | int }}
+              {{- if $.Values.haproxy.hostPort.enabled }}
+              {{- $hostPort := get $.Values.haproxy.hostPort.ports $name | int }}
               {{- if and $.Values.haproxy.hostNetwork (ne $hostPort $port) }}
-              {{- fail (printf "haproxy.hostPort.ports.%s is %d, but with haproxy.hostNetwork no port is forwarded and HAProxy listens on %d; turn one of them off, or set extraContext.bind.%s (see docs/guides/bare-metal.md)" $name $hostPort $port $name) }}
+              {{- fail (printf $.Install.refusals.hostPortWithHostNetwork $name $hostPort $port) }}
               {{- end }}
               hostPort: {{ $hostPort }}
               {{- end }}
@@ -48,7 +49,7 @@ spec:
             - name: status
               containerPort: {{ $ports.status }}
               protocol: TCP
-            {{- if (.Values.haproxy.hostPort).enabled }}
+            {{- if .Values.haproxy.hostPort.enabled }}
             {{- range include "rendergate.tcpPorts" . | fromJsonArray }}
             - { containerPort: {{ .podPort }}, hostPort: {{ .port }}, protocol: TCP }
             {{- end }}
@@ -59,11 +60,11 @@ spec:
             - { name: RENDERGATE_{{ upper $name }}_PORT, value: {{ quote $port }} }
             {{- end }}
             {{- include "rendergate.items" (list .Values.haproxy.extraEnv 12) }}
-          {{- include "rendergate.probes" (dict "port" "status" "live" "/healthz" "ready" "/healthz" "startupSeconds" (.Values.haproxy.startupTimeoutSeconds | default 1800)) | nindent 10 }}
+          {{- include "rendergate.probes" (dict "port" "status" "live" "/healthz" "ready" "/healthz" "startupSeconds" .Values.haproxy.startupTimeoutSeconds) | nindent 10 }}
           # Serve until load balancers have dropped this node.
           lifecycle:
             preStop:
-              sleep: { seconds: {{ include "rendergate.drainSeconds" $haproxy }} }
+              sleep: { seconds: {{ .Values.haproxy.drainSeconds }} }
           volumeMounts:
             - { name: config, mountPath: /var/run/haproxy-config, readOnly: true }
             - { name: master, mountPath: /var/run/haproxy-master }
@@ -71,14 +72,14 @@ spec:
         - name: follow
           {{- include "rendergate.follower" (dict "root" . "args" $follow) | nindent 10 }}
           ports:
-            - { name: follow, containerPort: 8081, protocol: TCP }
+            - { name: follow, containerPort: {{ .Install.ports.health }}, protocol: TCP }
           env:
             - name: HAPROXY_MEMORY
               valueFrom:
                 resourceFieldRef: { containerName: haproxy, resource: limits.memory, divisor: "1" }
           lifecycle:
             preStop:
-              sleep: { seconds: {{ include "rendergate.drainSeconds" $haproxy }} }
+              sleep: { seconds: {{ .Values.haproxy.drainSeconds }} }
         {{- include "rendergate.items" (list .Values.haproxy.extraContainers 8) }}
       volumes:
         - { name: config, emptyDir: { medium: Memory } }

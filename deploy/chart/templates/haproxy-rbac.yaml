@@ -1,3 +1,4 @@
+{{- include "rendergate.init" . -}}
 {{- $published := include "rendergate.publishedNamespace" . -}}
 apiVersion: v1
 kind: ServiceAccount
@@ -10,6 +11,6 @@ kind: Role
 metadata:
   {{- include "rendergate.metadata" (dict "root" $ "name" "rendergate-haproxy" "namespace" $published) | nindent 2 }}
 rules:
-  - { apiGroups: [""], resources: [secrets], verbs: [get, list, watch] }
+  {{- .Install.rules.readSecrets | nindent 2 }}
 ---
 {{ include "rendergate.roleBinding" (dict "root" $ "name" "rendergate-haproxy" "namespace" $published "account" "rendergate-haproxy") }}

@@ -1,3 +1,4 @@
+{{- include "rendergate.init" . -}}
 {{- $controller := (include "rendergate.spec" . | fromJson).extraContext.controller }}
 {{- if and .Values.ingressClass.create $controller -}}
 apiVersion: networking.k8s.io/v1

@@ -1,3 +1,4 @@
+{{- include "rendergate.init" . -}}
 # Holds only the published configuration, so that the HAProxy Pods can read no other Secret.
 apiVersion: v1
 kind: Namespace

@@ -1,3 +1,4 @@
+{{- include "rendergate.init" . -}}
 {{- if .Values.networkPolicy.enabled -}}
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -9,7 +10,7 @@ spec:
       {{- include "rendergate.selectorLabels" "server" | nindent 6 }}
   policyTypes: [Ingress, Egress]
   ingress:
-    - ports: [{ port: 8443, protocol: TCP }, { port: 8081, protocol: TCP }]
+    - ports: [{ port: {{ .Install.ports.https }}, protocol: TCP }, { port: {{ .Install.ports.health }}, protocol: TCP }]
   egress:
     - ports: [{ port: 53, protocol: UDP }, { port: 53, protocol: TCP }]
     - ports:
@@ -20,8 +21,8 @@ spec:
         - podSelector:
             matchLabels:
               {{- include "rendergate.selectorLabels" "server" | nindent 14 }}
-      ports: [{ port: 8443, protocol: TCP }]
-    - ports: [{ port: 8081, protocol: TCP }]
+      ports: [{ port: {{ .Install.ports.https }}, protocol: TCP }]
+    - ports: [{ port: {{ .Install.ports.health }}, protocol: TCP }]
       {{- /* No selector matches a Pod in the node's network. */}}
       {{- if not .Values.haproxy.hostNetwork }}
       to:

@@ -1,15 +1,16 @@
+{{- include "rendergate.init" . -}}
 {{- range $component, $name := dict "server" "rendergate" "haproxy" "rendergate-haproxy" }}
 {{- $values := get $.Values $component }}
-{{- $budget := $values.podDisruptionBudget | default dict }}
+{{- $budget := $values.podDisruptionBudget }}
 {{- $limit := pick $budget "minAvailable" "maxUnavailable" }}
 {{- $isDaemonSet := eq (toString $values.kind) "DaemonSet" }}
-{{- if and (dig "enabled" true $budget) (or $limit (not $isDaemonSet)) }}
+{{- if and $budget.enabled (or $limit (not $isDaemonSet)) }}
 {{- if eq (len $limit) 2 }}
-{{- fail (printf "%s.podDisruptionBudget has both minAvailable and maxUnavailable; remove one" $component) }}
+{{- fail (printf $.Install.refusals.twoBudgets $component) }}
 {{- end }}
 {{- /* Kubernetes computes the other forms from a scale subresource, which a DaemonSet lacks. */}}
 {{- if and $isDaemonSet (dig "minAvailable" "" $limit | kindIs "string") }}
-{{- fail "haproxy.podDisruptionBudget of a DaemonSet supports only a number in minAvailable; set that, or remove the limit" }}
+{{- fail $.Install.refusals.daemonSetBudget }}
 {{- end }}
 ---
 apiVersion: policy/v1

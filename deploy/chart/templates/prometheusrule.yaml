@@ -1,3 +1,4 @@
+{{- include "rendergate.init" . -}}
 {{- if .Values.prometheusRule.enabled -}}
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule

@@ -1,11 +1,12 @@
+{{- include "rendergate.init" . -}}
 {{- $spec := include "rendergate.spec" . | fromJson }}
 {{- $digest := dict "rendergate.dev/check-digest" (toJson $spec.check | sha256sum) }}
 {{- $server := dict "root" . "name" "rendergate" "component" "server" "annotations" $digest }}
 {{- $socket := "/var/run/rendergate-checker/checker.sock" }}
-{{- /* Each concurrent check, and the audit, needs its own limit, and 128 MiB for files per started GiB. Node.js needs 256 MiB. */}}
-{{- $limit := dig "check" "memory" 1024 $spec }}
-{{- $memory := div (add $limit 1023) 1024 | mul 128 | add $limit | mul (dig "check" "concurrency" 2 $spec | add 1 | max 3) | add 256 }}
-{{- $checker := merge (.Values.server.checkerResources | default dict | deepCopy) (dict "limits" (dict "memory" (printf "%dMi" $memory))) }}
+{{- /* Each concurrent check, and the audit, needs its own limit, and 128 MiB for files per started GiB. Node.js needs the rest. */}}
+{{- $limit := dig "check" "memory" .Install.checker.checkMiB $spec }}
+{{- $memory := div (add $limit 1023) 1024 | mul 128 | add $limit | mul (dig "check" "concurrency" 2 $spec | add 1 | max 3) | add .Install.checker.nodeMiB }}
+{{- $checker := merge (deepCopy .Values.server.checkerResources) (dict "limits" (dict "memory" (printf "%dMi" $memory))) }}
 {{- $credentials := false }}
 {{- range ($spec.http).origins }}{{ if and . .credentials }}{{ $credentials = true }}{{ end }}{{ end -}}
 apiVersion: apps/v1
@@ -20,7 +21,7 @@ spec:
       initContainers:
         # Runs HAProxy on unreviewed input, so it has its own user, no token and no network.
         - name: checker
-          {{- include "rendergate.container" (dict "root" . "resources" $checker "user" 65533) | nindent 10 }}
+          {{- include "rendergate.container" (dict "root" . "resources" $checker "user" .Install.checker.user) | nindent 10 }}
           restartPolicy: Always
           command: [perl, /app/deploy/no-network.pl, node, /app/dist/bin/rendergate.js]
           args: [checker, --socket, {{ $socket }}, --config, /etc/rendergate]
@@ -79,11 +80,11 @@ spec:
             - --certs
             - /var/run/rendergate/certs
             - --port
-            - "8443"
+            - {{ quote .Install.ports.https }}
             - --health-port
-            - "8081"
+            - {{ quote .Install.ports.health }}
             - --propagation
-            - {{ include "rendergate.drainSeconds" $server | quote }}
+            - {{ quote .Values.server.drainSeconds }}
             {{- with include "rendergate.logArguments" . }}{{ nindent 12 . }}{{ end }}
           env:
             - name: POD_NAME
@@ -96,8 +97,8 @@ spec:
               valueFrom: { fieldRef: { apiVersion: v1, fieldPath: status.podIP } }
             {{- include "rendergate.items" (list .Values.server.extraEnv 12) }}
           ports:
-            - { name: https, containerPort: 8443, protocol: TCP }
-            - { name: health, containerPort: 8081, protocol: TCP }
+            - { name: https, containerPort: {{ .Install.ports.https }}, protocol: TCP }
+            - { name: health, containerPort: {{ .Install.ports.health }}, protocol: TCP }
           {{- include "rendergate.probes" (dict "port" "health" "live" "/livez" "ready" "/readyz") | nindent 10 }}
           volumeMounts:
             {{- if not .Values.renderConfig }}

@@ -1,3 +1,4 @@
+{{- include "rendergate.init" . -}}
 {{- $fullname := include "rendergate.fullname" . }}
 {{- $own := .Release.Namespace }}
 {{- $published := include "rendergate.publishedNamespace" . }}
@@ -16,13 +17,10 @@ metadata:
     {{- include "rendergate.labels" . | nindent 4 }}
 rules:
   {{- if not .Values.watchNamespaces }}
-  - { apiGroups: [events.k8s.io], resources: [events], verbs: [create, patch] }
+  {{- $.Install.rules.writeEvents | nindent 2 }}
   {{- end }}
   # No create: a webhook that an administrator deleted stays deleted.
-  - apiGroups: [admissionregistration.k8s.io]
-    resources: [validatingwebhookconfigurations]
-    resourceNames: [{{ quote $fullname }}]
-    verbs: [get, list, watch, patch]
+  {{- $.Install.rules.webhook | replace "FULLNAME" (quote $fullname) | nindent 2 }}
   {{- with get $rules "*" }}
   {{- toYaml . | nindent 2 }}
   {{- end }}
@@ -45,25 +43,15 @@ metadata:
   {{- include "rendergate.metadata" (dict "root" $ "name" $name "namespace" $namespace) | nindent 2 }}
 rules:
   {{- if eq $namespace $own }}
-  - { apiGroups: [coordination.k8s.io], resources: [leases], verbs: [create] }
-  - { apiGroups: [coordination.k8s.io], resources: [leases], resourceNames: [rendergate], verbs: [get, update, patch] }
-  - { apiGroups: [""], resources: [secrets], verbs: [create] }
-  - apiGroups: [""]
-    resources: [secrets]
-    resourceNames: [rendergate-tls, rendergate-default-tls, rendergate-quarantine]
-    verbs: [get, list, watch, patch]
-  - { apiGroups: [rendergate.dev], resources: [renderconfigs], verbs: [get, list, watch] }
-  - { apiGroups: [rendergate.dev], resources: [renderconfigs/status], verbs: [patch] }
-  - { apiGroups: [discovery.k8s.io], resources: [endpointslices], verbs: [get, list, watch] }
+  {{- $.Install.rules.ownNamespace | nindent 2 }}
   {{- if ((include "rendergate.spec" $ | fromJson).apply).kinds }}
-  - { apiGroups: [""], resources: [configmaps], verbs: [create] }
-  - { apiGroups: [""], resources: [configmaps], resourceNames: [rendergate-applied], verbs: [get, update] }
+  {{- $.Install.rules.recordApplied | nindent 2 }}
   {{- end }}
   {{- else if eq $namespace $published }}
-  - { apiGroups: [""], resources: [secrets], verbs: [get, list, create, update, delete] }
+  {{- $.Install.rules.publishSecrets | nindent 2 }}
   {{- end }}
   {{- if and $.Values.watchNamespaces (ne $namespace $published) }}
-  - { apiGroups: [events.k8s.io], resources: [events], verbs: [create, patch] }
+  {{- $.Install.rules.writeEvents | nindent 2 }}
   {{- end }}
   {{- with get $rules $namespace }}
   {{- toYaml . | nindent 2 }}

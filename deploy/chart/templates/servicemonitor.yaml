@@ -1,3 +1,4 @@
+{{- include "rendergate.init" . -}}
 {{- if .Values.serviceMonitor.enabled }}
 {{- $scraped := dict "rendergate.dev/metrics" "true" -}}
 apiVersion: v1
@@ -9,7 +10,7 @@ spec:
   selector:
     {{- include "rendergate.selectorLabels" "server" | nindent 4 }}
   ports:
-    - { name: health, port: 8081, targetPort: health, protocol: TCP }
+    - { name: health, port: {{ .Install.ports.health }}, targetPort: health, protocol: TCP }
 ---
 apiVersion: v1
 kind: Service
@@ -20,8 +21,8 @@ spec:
   selector:
     {{- include "rendergate.selectorLabels" "haproxy" | nindent 4 }}
   ports:
-    - { name: status, port: 8404, targetPort: status, protocol: TCP }
-    - { name: follow, port: 8081, targetPort: follow, protocol: TCP }
+    - { name: status, port: {{ .Install.ports.haproxy.status }}, targetPort: status, protocol: TCP }
+    - { name: follow, port: {{ .Install.ports.health }}, targetPort: follow, protocol: TCP }
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor

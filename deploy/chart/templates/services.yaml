@@ -1,3 +1,4 @@
+{{- include "rendergate.init" . -}}
 apiVersion: v1
 kind: Service
 metadata:
@@ -8,10 +9,10 @@ spec:
   ports:
     - { name: https, port: 443, targetPort: https, protocol: TCP }
 {{- $services := dict "rendergate-haproxy" .Values.service }}
-{{- if (.Values.service.internal).enabled }}
-  {{- $internal := merge (deepCopy .Values.service.internal) (dict "type" "LoadBalancer" "externalTrafficPolicy" "Local") }}
+{{- if .Values.service.internal.enabled }}
+  {{- $internal := .Values.service.internal }}
   {{- if and (eq $internal.type "LoadBalancer") (not (or $internal.annotations $internal.loadBalancerClass $internal.loadBalancerIP)) }}
-    {{- fail "service.internal would get a public address; set the annotations, loadBalancerClass or loadBalancerIP that make your load balancer internal" }}
+    {{- fail (print "service.internal " .Install.refusals.publicInternalService) }}
   {{- end }}
   {{- $_ := set $services "rendergate-haproxy-internal" $internal }}
 {{- end }}
@@ -51,7 +52,7 @@ spec:
   selector:
     {{- include "rendergate.selectorLabels" "haproxy" | nindent 4 }}
   ports:
-    {{- range $name, $port := dict "http" 80 "https" 443 }}
+    {{- range $name, $port := $.Install.ports.service }}
     - name: {{ $name }}
       port: {{ $port }}
       targetPort: {{ $name }}
@@ -81,4 +82,4 @@ spec:
   selector:
     {{- include "rendergate.selectorLabels" "haproxy" | nindent 4 }}
   ports:
-    - { name: follow, port: 8081, targetPort: follow, protocol: TCP }
+    - { name: follow, port: {{ .Install.ports.health }}, targetPort: follow, protocol: TCP }

@@ -1,3 +1,4 @@
+{{- include "rendergate.init" . -}}
 {{- /* `helm test` checks the installed configuration with the installed image. */}}
 {{- if not .Values.renderConfig }}
 apiVersion: v1

@@ -1,3 +1,4 @@
+{{- include "rendergate.init" . -}}
 {{- define "rendergate.webhook" -}}
 admissionReviewVersions: [v1]
 clientConfig:
@@ -21,7 +22,7 @@ namespaceSelector:
     {{- end }}
 {{- end }}
 {{- $namespace := .Release.Namespace }}
-{{- $timeout := .Values.admission.timeoutSeconds | default 10 }}
+{{- $timeout := .Values.admission.timeoutSeconds }}
 {{- $exempt := list (include "rendergate.publishedNamespace" .) "kube-system" }}
 {{- $own := dict "namespace" $namespace "timeout" $timeout "operator" "In" "names" (list $namespace) }}
 {{- $others := dict "namespace" $namespace "timeout" $timeout "operator" "NotIn" "names" (prepend $exempt $namespace) }}
@@ -49,20 +50,7 @@ webhooks:
   - name: renderconfigs.rendergate.dev
     failurePolicy: Ignore
     {{- include "rendergate.webhook" $own | nindent 4 }}
-    rules:
-      - apiGroups: [rendergate.dev]
-        apiVersions: [v1alpha1]
-        operations: [CREATE, UPDATE, DELETE]
-        resources: [renderconfigs]
-        scope: Namespaced
-      - apiGroups: [""]
-        apiVersions: [v1]
-        operations: [UPDATE]
-        resources: [configmaps]
-        scope: Namespaced
-    matchConditions:
-      - name: own-config
-        expression: request.resource.resource != 'configmaps' || request.name == 'rendergate-config'
+    {{- .Install.webhooks.renderConfigs | nindent 4 }}
   - name: dependencies.rendergate.dev
     failurePolicy: {{ .Values.admission.dependencyFailurePolicy }}
     {{- include "rendergate.webhook" $others | nindent 4 }}
@@ -72,12 +60,4 @@ webhooks:
   - name: probe.rendergate.dev
     failurePolicy: Fail
     {{- include "rendergate.webhook" $own | nindent 4 }}
-    rules:
-      - apiGroups: [coordination.k8s.io]
-        apiVersions: [v1]
-        operations: [CREATE]
-        resources: [leases]
-        scope: Namespaced
-    matchConditions:
-      - name: probe-only
-        expression: request.dryRun && object.metadata.name == 'rendergate-webhook-probe'
+    {{- .Install.webhooks.probe | nindent 4 }}

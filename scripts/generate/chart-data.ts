@@ -1,0 +1,74 @@
+import * as z from 'zod';
+import type { WebhookMatch } from '../../src/cluster/webhook/webhook-configuration.js';
+import { CLUSTER_SCOPED } from '../../src/config/cluster-scoped.js';
+import { NAMESPACES_FROM, REPLACEABLE_WATCHES } from '../../src/config/inherited-spec.js';
+import { configFileOf } from '../../src/config/load-config.js';
+import { readOrThrow, templateReader } from '../../src/config/read-files.js';
+import { DEFAULT_CHECK_MEMORY } from '../../src/config/render-config.js';
+import { entriesOf, valueAt } from '../../src/config/schema-issues.js';
+import { readSource } from '../../src/config/source-document.js';
+import * as access from '../../src/install/access.js';
+import { CHECKER_USER, NODE_MIB } from '../../src/install/checker.js';
+import { CONTAINER_SECURITY, POD_SECURITY, ROLLING, SECONDS_TO_FINISH, STOP_FIRST } from '../../src/install/pod.js';
+import { HAPROXY_PORTS, HEALTH_PORT, HTTPS_PORT, SERVICE_PORTS } from '../../src/install/ports.js';
+import { REFUSALS } from '../../src/install/refusals.js';
+import { TCP_RULES } from '../../src/install/tcp-ports.js';
+import { valuesSchema } from '../../src/install/values-schema.js';
+import { LIMITED_WATCHES, NAMED_OBJECTS } from '../../src/install/watch-namespaces.js';
+import { PROBE, RENDER_CONFIGS } from '../../src/install/webhook.js';
+import { mapping, sequence } from './chart-yaml.js';
+import { SHIPPED_CONFIG } from './paths.js';
+
+/** What the chart shares with `rendergate manifests`. Its templates read this as `.Install`. */
+export function installData(): object {
+  const formats = Object.entries(REFUSALS).map(
+    ([name, message]) => [name, message('%[1]v', '%[2]v', '%[3]v')] as const,
+  );
+  return {
+    fallbacks: fallbacksOf(valuesSchema),
+    refusals: Object.fromEntries(formats),
+    ports: { https: HTTPS_PORT, health: HEALTH_PORT, haproxy: HAPROXY_PORTS, service: SERVICE_PORTS, tcp: TCP_RULES },
+    verbs: { read: access.READ, apply: access.APPLY },
+    rules: {
+      webhook: sequence([access.webhookRule('FULLNAME')]),
+      ownNamespace: sequence(access.NAMESPACE_RULES),
+      recordApplied: sequence(access.RECORD_APPLIED),
+      writeEvents: sequence([access.WRITE_EVENTS]),
+      publishSecrets: sequence([access.PUBLISH_SECRETS]),
+      readSecrets: sequence([access.READ_SECRETS]),
+    },
+    webhooks: { renderConfigs: matchOf(RENDER_CONFIGS), probe: matchOf(PROBE) },
+    security: { pod: mapping(POD_SECURITY), container: mapping(CONTAINER_SECURITY) },
+    strategies: { rolling: mapping(ROLLING), stopFirst: mapping(STOP_FIRST) },
+    secondsToFinish: SECONDS_TO_FINISH,
+    checker: { user: CHECKER_USER, checkMiB: DEFAULT_CHECK_MEMORY.memoryMiB, nodeMiB: NODE_MIB },
+  };
+}
+
+/** The shipped configuration without its templates and modules, and the tables that say how to extend it. */
+export function shippedData(): object {
+  const file = configFileOf(SHIPPED_CONFIG);
+  const { root } = readSource(readOrThrow(file), file, templateReader(SHIPPED_CONFIG), () => []);
+  const isNeeded = (key: string): boolean =>
+    !['modules', 'snippets', 'template', 'templateFile', 'quarantineFallbacks'].includes(key);
+  const spec = JSON.stringify(valueAt(root, ['spec']), (key, value: unknown) => (isNeeded(key) ? value : undefined));
+  return {
+    spec: JSON.parse(spec) as unknown,
+    clusterScopedKinds: [...CLUSTER_SCOPED],
+    limitedWatches: LIMITED_WATCHES,
+    namedObjects: NAMED_OBJECTS,
+    namespacesFrom: NAMESPACES_FROM,
+    replaceableWatches: REPLACEABLE_WATCHES,
+  };
+}
+
+/** What the schema makes of each absent value. A required mapping has the fallbacks of its fields. */
+function fallbacksOf(schema: z.ZodType): unknown {
+  if (!(schema instanceof z.ZodObject)) return schema.safeParse(undefined).data;
+  return Object.fromEntries(entriesOf(schema.shape).map(([name, field]) => [name, fallbacksOf(field as z.ZodType)]));
+}
+
+function matchOf({ rules = [], matchConditions = [] }: WebhookMatch): string {
+  const indented = (items: readonly object[]): string => sequence(items, 0).replaceAll(/^/gm, '  ');
+  return `rules:\n${indented(rules)}\nmatchConditions:\n${indented(matchConditions)}`;
+}

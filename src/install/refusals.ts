@@ -1,0 +1,32 @@
+type Argument = string | number;
+
+/**
+ * The messages for values that contradict each other. The chart gets each as a printf format, so a message must not compute
+ * with its arguments.
+ */
+export const REFUSALS = {
+  publicInternalService: () =>
+    'would get a public address; set the annotations, loadBalancerClass or loadBalancerIP that make your load balancer internal',
+  tcpPortInUse: (port) => `tcp.${port} needs a port that is already in use or above 65535; choose another`,
+  tcpUnwatched: (port, namespace) =>
+    `tcp.${port} is in the namespace ${namespace}, which is not watched: add it to watchNamespaces`,
+  settingUnwatched: (setting, namespace, own) =>
+    `extraContext.${setting} is in the namespace ${namespace}, which is not watched: add it to watchNamespaces, or move the object to ${own}`,
+  hostPortWithHostNetwork: (name, hostPort, containerPort) =>
+    `haproxy.hostPort.ports.${name} is ${hostPort}, but with haproxy.hostNetwork no port is forwarded and HAProxy listens on ` +
+    `${containerPort}; turn one of them off, or set extraContext.bind.${name} (see docs/guides/bare-metal.md)`,
+  shortGracePeriod: (component, grace, drain) =>
+    `${component}.terminationGracePeriodSeconds (${grace}) must be above ${component}.drainSeconds (${drain}), ` +
+    'or Pods are killed with open requests; raise it, or lower drainSeconds',
+  twoBudgets: (component) => `${component}.podDisruptionBudget has both minAvailable and maxUnavailable; remove one`,
+  daemonSetBudget: () =>
+    'haproxy.podDisruptionBudget of a DaemonSet supports only a number in minAvailable; set that, or remove the limit',
+  autoscaledDaemonSet: () =>
+    'haproxy.autoscaling cannot scale a DaemonSet; turn it off, or set haproxy.kind to Deployment',
+  minAboveMaxReplicas: (min, max) =>
+    `haproxy.autoscaling.minReplicas (${min}) is above maxReplicas (${max}); lower it, or raise maxReplicas`,
+  noAutoscalingTarget: () =>
+    'haproxy.autoscaling has no target; set targetCPUUtilizationPercentage or targetMemoryUtilizationPercentage',
+  targetWithoutRequest: (name) =>
+    `haproxy.autoscaling has a ${name} target, which is a percentage of haproxy.resources.requests.${name}; set that request`,
+} satisfies Record<string, (...values: Argument[]) => string>;
