@@ -28,7 +28,7 @@ export function networkPolicy(config: RenderConfig, { namespace, values }: Insta
         egress: [
           { ports: DNS },
           { ports: apiServerPorts.map((number) => port(number)) },
-          // A replica asks its siblings whether they can review (decision 0029, 4).
+          // A replica asks its siblings whether they can review.
           { to: [own], ports: [port(HTTPS_PORT)] },
           // The server asks the followers whether HAProxy runs the published configuration.
           { ...followers, ports: [port(HEALTH_PORT)] },
