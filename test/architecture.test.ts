@@ -5,6 +5,7 @@ import { violation } from '../scripts/eslint-layers.mjs';
 import { PROJECT_ROOT } from './support/project.js';
 
 const SOURCE = join(PROJECT_ROOT, 'src');
+const FILES = readdirSync(SOURCE, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.ts'));
 
 function importsOf(file: string): string[] {
   const found = readFileSync(join(SOURCE, file), 'utf8').matchAll(/(?:from |import\()'(\.[^']+)\.js'\)?[;)]/g);
@@ -19,9 +20,8 @@ it('has no import cycles, counting type imports', () => {
     visited.add(file);
     return importsOf(file).flatMap((imported) => cyclesFrom(imported, [...path, file]));
   };
-  const files = readdirSync(SOURCE, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.ts'));
   expect(importsOf('cli/program.ts')).toContain('cli/commands/serve.ts');
-  expect(files.flatMap((file) => cyclesFrom(file, []))).toEqual([]);
+  expect(FILES.flatMap((file) => cyclesFrom(file, []))).toEqual([]);
 });
 
 it.each([
@@ -39,4 +39,23 @@ it.each([
   ['unlisted/a.ts', 'util/b.js', false],
 ])('lint lets %s import %s: %s', (importer, imported, allowed) => {
   expect(violation(importer, imported) === undefined).toBe(allowed);
+});
+
+it('lets only the listed modules know the shipped templates', () => {
+  const importers = FILES.filter((file) => importsOf(file).includes('config/shipped-contract.ts'));
+  expect(importers.sort()).toEqual([
+    'check/check-guard.ts',
+    'config/base-config.ts',
+    'config/frozen-settings.ts',
+    'config/inherited-spec.ts',
+    'config/internal-uses.ts',
+    'dataplane/handover/prepare-reload.ts',
+    'dataplane/handover/request-handover.ts',
+    'dataplane/route-metrics/backend-names.ts',
+    'dataplane/route-metrics/latency-samples.ts',
+    'dataplane/route-metrics/route-metrics.ts',
+    'dataplane/runtime/held-backends.ts',
+    'template/raw-directives.ts',
+    'tools/host-ownership.ts',
+  ]);
 });

@@ -1,7 +1,7 @@
 import { isIP } from 'node:net';
 import type { Checker, CheckFile } from './checker.js';
-import { isShippedScript } from './shipped-scripts.js';
 import { hintFor } from '../config/diagnostics.js';
+import { isTrustedScript, POD_PORT, TRUSTED_LINES, TRUSTED_SOCKET } from '../config/shipped-contract.js';
 import { MAIN_FILE } from '../config/render-config.js';
 import type { CheckFinding } from '../render/protocol/finding.js';
 import { keywordsOf, SECTION_KEYWORDS } from '../haproxy/keywords.js';
@@ -12,18 +12,6 @@ const DIRECTIVES = new Set([
   ...[...keywordsOf('directive', 'playground')].sort(),
 ]);
 const TUNING = /^(?:tune\.|ssl-default-)/;
-
-/** Shipped lines that the rules below would refuse. Their variables are harmless in the checker's empty environment. */
-const SHIPPED_LINES: ReadonlySet<string> = new Set([
-  'server-state-file "${RENDERGATE_MASTER_SOCKET}.servers"',
-  'server "${HAPROXY_LOCALPEER}"',
-  ...['format rfc5424', 'maxlen 1024', 'size 1048576'],
-]);
-/** The shipped sockets beside the master socket. The rest of such a line is checked. */
-const SHIPPED_SOCKET =
-  /^(\s*(?:bind|server [\w.:-]+|stats socket)) "unix@\$\{RENDERGATE_MASTER_SOCKET\}\.(?:peers|https?|stats|latency|\d+-[\da-f]{12})"(?=[ ,])/;
-/** A port that the Pod declares, in a condition or at the end of an address. */
-const POD_PORT = /(?<=[(:])"\$\{?RENDERGATE_(?:HTTPS?|STATUS)_PORT\}?"/g;
 
 const FILE_OPTION = /^(?:-f.*|(?:.+-)?(?:file|crt)|errorfile|crt-list|tls-ticket-keys|namespace|ech)$/;
 const RELATIVE_PATH = /^[\w+=~-][\w.+=~-]*(?:\/[\w+=~-][\w.+=~-]*)*\/?$/;
@@ -63,8 +51,8 @@ export function unsafeLines(files: readonly CheckFile[]): CheckFinding[] {
   let depth = 0;
   let isInBackend = false;
   mains[0]?.text.split('\n').forEach((line, index) => {
-    if (SHIPPED_LINES.has(line.trim())) return;
-    const all = splitWords(line.replace(SHIPPED_SOCKET, '$1 unix@socket').replace(POD_PORT, '0'));
+    if (TRUSTED_LINES.has(line.trim())) return;
+    const all = splitWords(line.replace(TRUSTED_SOCKET, '$1 unix@socket').replace(POD_PORT, '0'));
     if (all === undefined) return refuse(index + 1, 'environment variables, unclosed quotes or non-ASCII escapes');
     if (loadsShippedScript(all, files)) return;
     const words = all[0] === 'no' ? all.slice(1) : all;
@@ -81,7 +69,7 @@ export function unsafeLines(files: readonly CheckFile[]): CheckFinding[] {
 function loadsShippedScript([keyword, path = '', ...rest]: readonly string[], files: readonly CheckFile[]): boolean {
   if (keyword !== 'lua-load-per-thread' || rest.length > 0 || !RELATIVE_PATH.test(path)) return false;
   const named = filesNamed(files, path);
-  return named.length > 0 && named.every(({ text }) => isShippedScript(text));
+  return named.length > 0 && named.every(({ text }) => isTrustedScript(text));
 }
 
 function directiveProblem(keyword: string): string | undefined {

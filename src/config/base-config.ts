@@ -3,13 +3,14 @@ import { SHIPPED_CONFIG, SHIPPED_DIRECTORY } from '../util/package-root.js';
 import { type Diagnostics, type FieldPath, hintFor } from './diagnostics.js';
 import { CURRENT, FROZEN, FROZEN_DIRECTORY, FROZEN_FILE, readFrozen, withFrozenParts } from './frozen-config.js';
 import { checkFrozenSettings } from './frozen-settings.js';
-import { describeUse, EXTENSION_POINTS, hasParts, internalUses, type Use } from './internal-uses.js';
+import { describeUse, hasParts, internalUses, type Use } from './internal-uses.js';
 import { CONFIG_FILE, readOrThrow, templateReader } from './read-files.js';
 import type { RenderConfig } from './render-config.js';
 import { valueAt } from './schema-issues.js';
 import { EXTENDABLE, SHIPPED, shown } from './schema.js';
 import { readSource, sortedError, type Source } from './source-document.js';
 import { type CheckTemplate, languageOf, type ReadTemplate } from './templates.js';
+import { EXTENSION_POINTS } from './shipped-contract.js';
 
 /** The document that another one extends. */
 export interface Base extends Source {

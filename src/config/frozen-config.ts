@@ -15,13 +15,6 @@ export const FROZEN_FILE = join(packageRoot(), FROZEN_DIRECTORY, `${FROZEN}.yaml
 /** The sections of `spec` that are frozen. The others follow the current release, as the chart's RBAC rules do. */
 export const PART_SECTIONS = ['modules', 'snippets', 'components', 'outputs'] as const;
 
-/** The keys of `extraContext` that release 0.1 read. Any other was free for a configuration's own templates. */
-export const FROZEN_SETTINGS: readonly string[] = [
-  ...['bind', 'configBackend', 'controller', 'defaultCertificate', 'defaults', 'deferClientCertificateErrors'],
-  ...['gateway', 'global', 'keepRateLimits', 'nameservers', 'nbthread', 'publishService', 'publishedAddresses'],
-  ...['status', 'trustedProxies', 'unsupportedAccessRules'],
-];
-
 let frozen: { readonly text: string; readonly read: ReadTemplate } | undefined;
 
 /** The first document of the frozen file, and a reader of the files in its second, which is parsed on first use. */

@@ -1,12 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
-import { CURRENT, FROZEN_SETTINGS } from './frozen-config.js';
+import { CURRENT } from './frozen-config.js';
 import { settingsReadBy } from './internal-uses.js';
 import { merge } from './merge.js';
 import { entriesOf, ownValue, valueAt } from './schema-issues.js';
 import type { Source } from './source-document.js';
-
-/** Ignoring these opens nothing, and the chart derives the last two from its other values. Any other is refused. */
-const WARNED = ['routeMetrics', 'latencySamplePercent', 'tcpServices', 'ipFamiliesFrom'];
+import { FROZEN_SETTINGS, IGNORABLE_SETTINGS } from './shipped-contract.js';
 
 /**
  * Finds the settings of `current` that a document changes, and that neither the frozen templates nor its own parts read.
@@ -25,10 +23,10 @@ export function checkFrozenSettings(
   const message =
     `has no effect in the frozen configuration of release 0.1, which is extended because ${cause}. ` +
     `Remove the setting, or set spec.extends to ${CURRENT} once your parts fit the current internal ones`;
-  const refused = ignored.filter((key) => !WARNED.includes(key));
+  const refused = ignored.filter((key) => !IGNORABLE_SETTINGS.includes(key));
   for (const key of refused) diagnostics.addToName(['spec', 'extraContext', key], message);
-  const warnings = ignored.filter((key) => WARNED.includes(key)).map((key) => `spec.extraContext.${key} ${message}`);
-  return { refused, warnings };
+  const warned = ignored.filter((key) => IGNORABLE_SETTINGS.includes(key));
+  return { refused, warnings: warned.map((key) => `spec.extraContext.${key} ${message}`) };
 }
 
 /** A key without a default is the document's own. Templates that lack a feature honour a setting that turns it off. */

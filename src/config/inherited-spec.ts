@@ -5,38 +5,17 @@ import { MAIN_FILE } from './render-config.js';
 import { entriesOf, listAt, ownValue, valueAt } from './schema-issues.js';
 import { isRecord } from '../util/is-record.js';
 import { shown } from './schema.js';
+import { GATEWAYS, INGRESSES, NAMESPACES_FROM, REPLACEABLE_WATCHES, WITHOUT_MAIN_FILE } from './shipped-contract.js';
 
 // The chart derives RBAC rules from the same decisions, in templates/_config.tpl.
 
-/** Every part of the shipped Gateway API support requires this alias. */
-export const GATEWAYS = 'gateways';
-
-/**
- * Limiting a resource to some namespaces limits the RBAC rules. Related watches must not widen them again, so these
- * inherit the `namespaces` of others. So does every watch whose `ownership` has owners, from `ingresses`.
- */
-export const NAMESPACES_FROM: Readonly<Record<string, readonly string[]>> = {
-  referencedSecrets: ['secrets'],
-  referencedConfigMaps: ['secrets', GATEWAYS, 'ingresses'],
-};
-
-/** A document's own watch of one of these kinds, or with one of these aliases, turns off only that kind. */
-export const REPLACEABLE_WATCHES = [
-  ...['backendtlspolicies', 'grpcroutes', 'listenersets', 'tcproutes', 'tlsroutes'],
-  ...['authorizationpolicies', 'authpolicies', 'clienttrafficpolicies', 'envoyextensionpolicies', 'oidcpolicies'],
-  ...['securitypolicies', 'snippetspolicies', 'trafficpolicies', 'wafpolicies'],
-];
+export { NAMESPACES_FROM, REPLACEABLE_WATCHES };
 
 /** The shipped spec, adjusted so that it works with what an extending document replaces or limits. */
 export function inheritedSpec(base: unknown, document: unknown): unknown {
   const own = ownValue(document, 'spec');
   let spec = withNamespaces(withoutReplaced(ownValue(base, 'spec'), own), own);
-  // The shipped haproxy.cfg has the profiles and the peers section that backends refer to, and the frontend of the Gateways.
-  if (replacesMainFile(own))
-    spec = merge(spec, {
-      extraContext: { keepRateLimits: false, backendProfiles: false, lua: false },
-      watchedResources: { gateways: { enabled: false } },
-    });
+  if (replacesMainFile(own)) spec = merge(spec, WITHOUT_MAIN_FILE);
   const isWanted = valueAt(own, ['watchedResources', GATEWAYS, 'enabled']) === true;
   if (!isWanted && gatewayClash(spec, own) !== undefined) return withoutResources(spec, [GATEWAYS]);
   // A watch that the document defines in full must not inherit a dependency on Gateways.
@@ -73,7 +52,7 @@ function replacesMainFile(own: unknown): boolean {
 
 function withNamespaces(spec: unknown, own: unknown): unknown {
   const limits = entriesOf(ownValue(spec, 'watchedResources')).flatMap(([alias, entry]) => {
-    const sources = valueAt(entry, ['ownership', 'owners']) ? ['ingresses'] : (NAMESPACES_FROM[alias] ?? []);
+    const sources = valueAt(entry, ['ownership', 'owners']) ? [INGRESSES] : (NAMESPACES_FROM[alias] ?? []);
     const namespaces = sources
       .map((from) => valueAt(own, ['watchedResources', from, 'namespaces']))
       .find(Array.isArray);

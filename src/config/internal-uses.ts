@@ -1,11 +1,9 @@
 import { fieldName, type FieldPath } from './diagnostics.js';
-import { FROZEN_SETTINGS, PART_SECTIONS } from './frozen-config.js';
+import { PART_SECTIONS } from './frozen-config.js';
 import { entriesOf, listAt, ownValue, valueAt } from './schema-issues.js';
 import { shown } from './schema.js';
 import type { References, Templates } from './templates.js';
-
-/** The snippets that keep their name and arguments from release to release. */
-export const EXTENSION_POINTS: readonly string[] = ['extra-global', 'extra-frontend', 'extra-backend'];
+import { EXTENSION_POINTS, FROZEN_SETTINGS } from './shipped-contract.js';
 
 type Section = (typeof PART_SECTIONS)[number];
 

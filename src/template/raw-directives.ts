@@ -1,3 +1,4 @@
+import { HOP_HEADER } from '../config/shipped-contract.js';
 import { keywordsOf, wordSet } from '../haproxy/keywords.js';
 import { shown } from './faults.js';
 import { escapeValues, refuseExpression, refuseFormat, refuseReplacement, refuseVariable } from './raw-expressions.js';
@@ -136,7 +137,7 @@ function options(line: RawLine, allowed: ReadonlyMap<string, readonly Part[]>): 
 }
 
 /** Only HAProxy may set the headers for message framing, the client address and loop detection. */
-const FRAMING = wordSet('content-length transfer-encoding connection x-forwarded-for x-rendergate-hop');
+const FRAMING = wordSet(`content-length transfer-encoding connection x-forwarded-for ${HOP_HEADER}`);
 
 function refuseHeader(name: string): string | undefined {
   if (!/^[A-Za-z0-9_.=-]+$/.test(name)) return `${shown(name)} is not a plain name`;

@@ -1,3 +1,4 @@
+import { HOST_OWNERSHIP } from '../config/shipped-contract.js';
 import { loadCheckedConfig } from '../app/load.js';
 import type { RenderConfig } from '../config/render-config.js';
 import { valueAt } from '../config/schema-issues.js';
@@ -34,16 +35,13 @@ interface Report {
   readonly isComplete: boolean;
 }
 
-/** The Events with which the shipped templates report what they leave out. */
-const REASONS = ['HostNotOwned', 'WildcardNotOwned'];
-
 export async function listViolations(options: HostOwnershipOptions): Promise<void> {
   const given = loadCommandConfig(options.config);
-  if (given.extraContext['hostOwnership'] === undefined)
+  const setting = given.extraContext[HOST_OWNERSHIP.setting];
+  if (setting === undefined)
     throw new UsageError('host-ownership needs the shipped configuration or one that extends it; leave out --config');
-  const mode =
-    options.mode ?? (valueAt(given.extraContext, ['hostOwnership', 'mode']) === 'grants' ? 'grants' : 'first');
-  const config = loadCheckedConfig(options.config, { hostOwnership: { mode } });
+  const mode = options.mode ?? (valueAt(setting, ['mode']) === 'grants' ? 'grants' : 'first');
+  const config = loadCheckedConfig(options.config, { [HOST_OWNERSHIP.setting]: { mode } });
   const { violations, unchecked, isComplete } = await (readsCluster(options) ? fromCluster : fromManifests)(
     options,
     config,
@@ -95,7 +93,7 @@ function reportOn(
 function violationsOf({ events, config }: Engine): Violation[] {
   const violations = new Map<string, Violation>();
   for (const { alias, namespace, name, reason, message } of events) {
-    if (!REASONS.includes(reason)) continue;
+    if (!HOST_OWNERSHIP.reasons.includes(reason)) continue;
     const kind = config.watchedResources.find((one) => one.alias === alias)?.kind ?? alias;
     violations.set(`${kind} ${message}`, {
       kind,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { compileMistakes, parseCheckedObject } from '../../src/app/load.js';
-import { FROZEN_SETTINGS } from '../../src/config/frozen-config.js';
+import { FROZEN_SETTINGS } from '../../src/config/shipped-contract.js';
 import { internalUses, describeUse } from '../../src/config/internal-uses.js';
 import { templatesOf } from '../../src/config/render-config.js';
 import { API_VERSION, KIND } from '../../src/config/schema.js';

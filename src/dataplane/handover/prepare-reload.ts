@@ -1,11 +1,12 @@
 import { constants, existsSync } from 'node:fs';
 import { rename, writeFile } from 'node:fs/promises';
+import { SUFFIXES } from '../../config/shipped-contract.js';
 import { messageOf, systemErrorCode } from '../../util/system-error.js';
 import type { MasterTarget } from '../reload/master-socket.js';
 import { EMPTY_STATE, resolvedServerState } from './server-state.js';
 
 // deploy/chart/files/start-haproxy.sh creates these files. They are named after the master socket, which is unique to one HAProxy.
-const SERVER_STATE = '.servers';
+const SERVER_STATE = SUFFIXES.serverState;
 export const CONFIG_LINK = '.config';
 /** Exists only while the script waits for HAProxy to load. */
 export const NEXT_CONFIG_LINK = '.next';

@@ -1,3 +1,4 @@
+import { HANDOVER_VARIABLE } from '../../config/shipped-contract.js';
 import { limitOf } from '../../util/limited-signal.js';
 import { askMaster } from '../reload/master-socket.js';
 
@@ -9,7 +10,7 @@ const TIMEOUT_MS = 2_000;
 
 /**
  * A stopping worker refuses commands for its servers, and has none that closes idle connections. So the shipped
- * haproxy.cfg makes it pass their requests to the new worker, once `proc.grace_ends` is set. HAProxy's own `stopping`
+ * haproxy.cfg makes it pass their requests to the new worker, once HANDOVER_VARIABLE is set. HAProxy's own `stopping`
  * is not enough, because it is also true in a shutdown, when there is no new worker.
  *
  * Call just after a reload. Resolves with a problem, if any. The next reload tries every old worker again.
@@ -19,8 +20,9 @@ export async function startHandover(
   oldWorkers: readonly number[],
   signal: AbortSignal,
 ): Promise<string | undefined> {
+  const deadline = Math.floor(Date.now() / 1000) + GRACE_SECONDS;
   // The default applies only to a worker that has no deadline from an earlier reload.
-  const assignment = `proc.grace_ends var(proc.grace_ends,${Math.floor(Date.now() / 1000) + GRACE_SECONDS}),add(0)`;
+  const assignment = `${HANDOVER_VARIABLE} var(${HANDOVER_VARIABLE},${deadline}),add(0)`;
   const failed: number[] = [];
   for (const worker of oldWorkers) {
     if (!(await setVariable(socket, worker, assignment, signal))) failed.push(worker);

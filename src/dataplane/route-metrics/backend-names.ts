@@ -1,8 +1,6 @@
 import { readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-
-/** Each line has a backend and its route. See deploy/haproxy/logs/names.ts. */
-const NAMES_FILE = 'log-names.map';
+import { ROUTE_NAMES_FILE } from '../../config/shipped-contract.js';
 
 /** A change of a route can rename its backend. The old one may finish requests for this long. */
 const RENAMED_MS = 10 * 60_000;
@@ -41,7 +39,7 @@ export class BackendNames {
   }
 
   async #readChanged(): Promise<string | undefined> {
-    const path = join(this.directory, NAMES_FILE);
+    const path = join(this.directory, ROUTE_NAMES_FILE);
     const { ino, mtimeMs, size } = await stat(path);
     const version = `${ino} ${mtimeMs} ${size}`;
     if (version === this.#version) return undefined;

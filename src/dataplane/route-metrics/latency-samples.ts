@@ -1,10 +1,9 @@
 import { createServer, type Socket } from 'node:net';
+import { LATENCY_SAMPLE } from '../../config/shipped-contract.js';
 import { listenOnSocket } from '../../util/unix-socket.js';
 
 export type OnSample = (backend: string, seconds: number) => void;
 
-/** An RFC 5424 message with the structured data of deploy/haproxy/logs/requests.eta. The client's text comes after it. */
-const SAMPLE = /^<\d+>1(?: \S+){5} \[latency backend="([^"]+)" status="(-?\d+)" ms="(\d+)"\]/;
 const LENGTH = /(\d{1,5}) /y;
 const MAX_LENGTH_PREFIX = 6;
 
@@ -35,7 +34,7 @@ export function readSamples(text: string, onSample: OnSample): string | undefine
     if (length === undefined) return text.length - at < MAX_LENGTH_PREFIX ? text.slice(at) : undefined;
     const [start, end] = [LENGTH.lastIndex, LENGTH.lastIndex + Number(length)];
     if (end > text.length) return text.slice(at);
-    const [, backend, status, ms] = SAMPLE.exec(text.slice(start, end)) ?? [];
+    const [, backend, status, ms] = LATENCY_SAMPLE.exec(text.slice(start, end)) ?? [];
     // The duration of a WebSocket is no latency.
     if (backend !== undefined && status !== '101') onSample(backend, Number(ms) / 1000);
     at = end;

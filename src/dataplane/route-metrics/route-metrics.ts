@@ -1,5 +1,6 @@
 import type { Logger } from 'pino';
 import type { Registry } from 'prom-client';
+import { SUFFIXES } from '../../config/shipped-contract.js';
 import type { MasterTarget } from '../reload/master-socket.js';
 import { BackendNames } from './backend-names.js';
 import { receiveLatencySamples } from './latency-samples.js';
@@ -91,7 +92,7 @@ export class RouteMetrics {
   /** Undefined if no new worker answers. */
   async #connect(): Promise<Worker | undefined> {
     try {
-      const connection = await WorkerConnection.open(`${this.target.socket}.stats`);
+      const connection = await WorkerConnection.open(this.target.socket + SUFFIXES.statsSocket);
       const info = await connection.info();
       if (this.#workers.has(info.identity)) return void connection.close();
       const worker: Worker = { connection, info, counted: new Map() };
@@ -139,7 +140,7 @@ export class RouteMetrics {
 
   async #receiveSamples(): Promise<(() => void) | undefined> {
     try {
-      return await receiveLatencySamples(`${this.target.socket}.latency`, (backend, seconds) => {
+      return await receiveLatencySamples(this.target.socket + SUFFIXES.latencySocket, (backend, seconds) => {
         if (!this.#observe(backend, seconds) && this.#unnamed.length < MAX_UNNAMED)
           this.#unnamed.push([backend, seconds]);
       });

@@ -1,0 +1,91 @@
+// What the engine knows of the shipped templates. Change a name here and in the templates together.
+// test/architecture.test.ts lists the modules that may import this one.
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { SHIPPED_CONFIG } from '../util/package-root.js';
+
+/** Every part of the Gateway API support requires this alias. */
+export const GATEWAYS = 'gateways';
+export const INGRESSES = 'ingresses';
+
+/**
+ * Limiting a resource to some namespaces limits the RBAC rules. Related watches must not widen them again, so these
+ * inherit the `namespaces` of others. So does every watch whose `ownership` has owners, from `ingresses`.
+ */
+export const NAMESPACES_FROM: Readonly<Record<string, readonly string[]>> = {
+  referencedSecrets: ['secrets'],
+  referencedConfigMaps: ['secrets', GATEWAYS, INGRESSES],
+};
+
+/** A document's own watch of one of these kinds, or with one of these aliases, turns off only that kind. */
+export const REPLACEABLE_WATCHES = [
+  ...['backendtlspolicies', 'grpcroutes', 'listenersets', 'tcproutes', 'tlsroutes'],
+  ...['authorizationpolicies', 'authpolicies', 'clienttrafficpolicies', 'envoyextensionpolicies', 'oidcpolicies'],
+  ...['securitypolicies', 'snippetspolicies', 'trafficpolicies', 'wafpolicies'],
+];
+
+/** Turns off what needs the shipped haproxy.cfg: its peers section, profiles, scripts and the frontend of the Gateways. */
+export const WITHOUT_MAIN_FILE = {
+  extraContext: { keepRateLimits: false, backendProfiles: false, lua: false },
+  watchedResources: { [GATEWAYS]: { enabled: false } },
+};
+
+/** The snippets that keep their name and arguments from release to release. */
+export const EXTENSION_POINTS: readonly string[] = ['extra-global', 'extra-frontend', 'extra-backend'];
+
+/** The keys of `extraContext` that release 0.1 read. Any other was free for a configuration's own templates. */
+export const FROZEN_SETTINGS: readonly string[] = [
+  ...['bind', 'configBackend', 'controller', 'defaultCertificate', 'defaults', 'deferClientCertificateErrors'],
+  ...['gateway', 'global', 'keepRateLimits', 'nameservers', 'nbthread', 'publishService', 'publishedAddresses'],
+  ...['status', 'trustedProxies', 'unsupportedAccessRules'],
+];
+
+/** Newer settings that release 0.1 can ignore without opening access. The chart derives the last two from other values. */
+export const IGNORABLE_SETTINGS = ['routeMetrics', 'latencySamplePercent', 'tcpServices', 'ipFamiliesFrom'];
+
+/** The setting for host ownership, and the reasons of the Events for the hosts that it refuses. */
+export const HOST_OWNERSHIP = { setting: 'hostOwnership', reasons: ['HostNotOwned', 'WildcardNotOwned'] };
+
+/** Detects a request that loops through the proxy. */
+export const HOP_HEADER = 'x-rendergate-hop';
+
+/** Once this variable is set, an old worker passes its requests to the new one. */
+export const HANDOVER_VARIABLE = 'proc.grace_ends';
+
+/** Appended to the path of the master socket. */
+export const SUFFIXES = { serverState: '.servers', statsSocket: '.stats', latencySocket: '.latency' };
+
+/** The map in which each line has a backend and its route. */
+export const ROUTE_NAMES_FILE = 'log-names.map';
+
+/** An RFC 5424 message with the structured data of a sampled request. The client's text comes after it. */
+export const LATENCY_SAMPLE = /^<\d+>1(?: \S+){5} \[latency backend="([^"]+)" status="(-?\d+)" ms="(\d+)"\]/;
+
+/** A backend NAMESPACE_NAME:PURPOSE, to which a script copies requests of that object's other backends. */
+export const AUXILIARY_BACKEND = /^([^:_]+_[^:_]+):/;
+
+/** Lines that the playground's guard would refuse. Their variables are harmless in the checker's empty environment. */
+export const TRUSTED_LINES: ReadonlySet<string> = new Set([
+  'server-state-file "${RENDERGATE_MASTER_SOCKET}.servers"',
+  'server "${HAPROXY_LOCALPEER}"',
+  ...['format rfc5424', 'maxlen 1024', 'size 1048576'],
+]);
+
+/** The start of a line with one of the sockets beside the master socket. */
+export const TRUSTED_SOCKET =
+  /^(\s*(?:bind|server [\w.:-]+|stats socket)) "unix@\$\{RENDERGATE_MASTER_SOCKET\}\.(?:peers|https?|stats|latency|\d+-[\da-f]{12})"(?=[ ,])/;
+
+/** A port that the Pod declares, in a condition or at the end of an address. */
+export const POD_PORT = /(?<=[(:])"\$\{?RENDERGATE_(?:HTTPS?|STATUS)_PORT\}?"/g;
+
+let scripts: ReadonlySet<string> | undefined;
+
+/** Whether the text is one of the shipped Lua files. Loading them only registers functions. */
+export function isTrustedScript(text: string): boolean {
+  scripts ??= new Set(
+    readdirSync(SHIPPED_CONFIG, { recursive: true, encoding: 'utf8' })
+      .filter((path) => path.endsWith('.lua'))
+      .map((path) => readFileSync(join(SHIPPED_CONFIG, path), 'utf8')),
+  );
+  return scripts.has(text);
+}
