@@ -4,7 +4,8 @@ import { hintFor } from '../config/diagnostics.js';
 import { isTrustedScript, POD_PORT, TRUSTED_LINES, TRUSTED_SOCKET } from '../config/shipped-contract.js';
 import { MAIN_FILE } from '../config/render-config.js';
 import type { CheckFinding } from '../render/protocol/finding.js';
-import { keywordsOf, SECTION_KEYWORDS } from '../haproxy/keywords.js';
+import { keywordsOf } from '../haproxy/keywords.js';
+import { parseHeader } from '../haproxy/section-finder.js';
 import { splitWords } from '../haproxy/tokenize.js';
 
 const DIRECTIVES = new Set([
@@ -59,7 +60,7 @@ export function unsafeLines(files: readonly CheckFile[]): CheckFinding[] {
     const [keyword] = words;
     if (keyword === undefined) return;
     depth += Number(keyword === '.if') - Number(keyword === '.endif');
-    if (SECTION_KEYWORDS.has(keyword)) isInBackend = depth === 0 && ['backend', 'listen'].includes(keyword);
+    if (parseHeader(words) !== undefined) isInBackend = depth === 0 && ['backend', 'listen'].includes(keyword);
     const problem = directiveProblem(keyword) ?? fileProblem(words, files) ?? nameProblem(words, isInBackend);
     if (problem !== undefined) refuse(index + 1, problem);
   });

@@ -1,5 +1,5 @@
 import type { CheckFile } from './checker.js';
-import { SECTION_KEYWORDS } from '../haproxy/keywords.js';
+import { findSections } from '../haproxy/section-finder.js';
 import { redactUsers } from '../util/userlist-passwords.js';
 
 /** What HAProxy appends to a certificate's name to find its companions: `x.pem.key` is about `x.pem`. */
@@ -7,8 +7,6 @@ const COMPANION = /\.(?:key|ocsp|issuer|sctl|dh|rsa|ecdsa|dsa)$/;
 
 /** Linux's PATH_MAX. A longer word is not a path, and trying its suffixes would take quadratic time. */
 const LONGEST_PATH = 4096;
-
-const SECTION = new RegExp(`^\\s*(?:${[...SECTION_KEYWORDS].join('|')})(?:\\s|$)`);
 
 /** Lines are counted from 1: the header's, and the one after the section's last. */
 export interface Section {
@@ -69,7 +67,7 @@ export class CheckLines {
   }
 
   private sectionsOf(file: string): readonly Section[] {
-    const known = this.sections.get(file) ?? (isConfiguration(file) ? findSections(this.linesOf(file)) : []);
+    const known = this.sections.get(file) ?? (isConfiguration(file) ? locateSections(this.linesOf(file)) : []);
     this.sections.set(file, known);
     return known;
   }
@@ -87,11 +85,12 @@ function isConfiguration(name: string): boolean {
   return name.endsWith('.cfg');
 }
 
-function findSections(lines: readonly string[]): readonly Section[] {
-  const starts = lines.flatMap((text, index) => (SECTION.test(text) ? [index] : []));
-  return starts.map((start, index) => ({
-    name: lines[start]?.trim().split(/\s+/)[1] ?? '',
-    first: start + 1,
-    end: (starts[index + 1] ?? lines.length) + 1,
-  }));
+function locateSections(lines: readonly string[]): readonly Section[] {
+  let end = 1;
+  const sections = findSections(`\n${lines.join('\n')}`).map(({ name, text }) => {
+    const first = end;
+    end += text.split('\n').length - 1;
+    return { name, first, end };
+  });
+  return sections.slice(1);
 }

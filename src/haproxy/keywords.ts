@@ -134,5 +134,3 @@ export function keywordsOf(kind: keyof typeof KEYWORDS, trait?: Trait): Readonly
 export function wordSet(list: string): ReadonlySet<string> {
   return new Set(list.match(/\S+/g));
 }
-
-export const SECTION_KEYWORDS = keywordsOf('section');

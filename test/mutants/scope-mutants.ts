@@ -117,7 +117,7 @@ export const SCOPE_MUTANTS: readonly ScopeMutant[] = [
   {
     what: 'scope: a proxy is checked without its profile',
     file: 'render/scope/unit-facts.js',
-    find: 'facts.name(words[from + 1]);',
+    find: 'facts.name(from);',
     replace: ';',
     scenario: 'profiles',
   },

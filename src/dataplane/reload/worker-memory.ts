@@ -1,5 +1,7 @@
 import { readdir, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import { findSections } from '../../haproxy/section-finder.js';
+import { hasServers } from '../runtime/sections.js';
 
 /** What decides a worker's memory use, besides its configuration. */
 export interface WorkerInfo {
@@ -52,7 +54,7 @@ function totalBytes(sizes: readonly number[], info: WorkerInfo): number {
 
 function configBytes(text: string, info: WorkerInfo): number {
   const perThread = perThreadOf(info);
-  const backends = text.match(/^[ \t]*(?:backend|listen)[ \t]/gm)?.length ?? 0;
+  const backends = findSections(`\n${text}`).filter(hasServers).length;
   const servers = countServers(text);
   const shared = Math.max(backends * SHARED.backend + servers * SHARED.server, text.length * PER_BYTE.config);
   return shared + info.threads * (backends * perThread.backend + servers * perThread.server);

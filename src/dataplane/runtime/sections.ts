@@ -1,16 +1,11 @@
-import { SECTION_KEYWORDS } from '../../haproxy/keywords.js';
+import { findSections, type SectionHeader, type SectionText } from '../../haproxy/section-finder.js';
 import { splitWords } from '../../haproxy/tokenize.js';
 
-export interface Section {
+export interface Section extends SectionText {
   /** Unique in the file: `backend web`, or `defaults (2)` for a repeated header. */
   readonly title: string;
-  readonly keyword: string;
-  readonly name: string;
-  /** The `defaults` section that its header names. */
-  readonly from: string | undefined;
   /** It is `backend NAME from PROFILE` with nothing but servers, so the Runtime API can create it. */
   readonly isDynamic: boolean;
-  readonly text: string;
 }
 
 export type Sections = readonly Section[];
@@ -21,10 +16,6 @@ export interface Line {
   readonly literal: boolean;
 }
 
-const HEADER = new RegExp(`\\n[ \\t]*(${[...SECTION_KEYWORDS].join('|')})(?![^\\s#])[ \\t]*([^\\s#]*)`, 'g');
-
-const STARTS_SECTION = new RegExp(HEADER.source, 'y');
-const FROM = /^\n[^\n#]*[ \t]from[ \t]+([^\s#]+)/;
 const DYNAMIC_HEADER = /^\n[ \t]*backend[ \t]+[\w.:-]+[ \t]+from[ \t]+[\w.:-]+[ \t]*(#.*)?(\n|$)/;
 /** A line other than a comment or a server without environment variables. */
 const SETTING = /\n[ \t]*(?!server[ \t][^\n$]*(\n|$))[^\s#]/;
@@ -36,25 +27,15 @@ export function splitSections(config: string, previous?: Sections): Sections {
   return splitChanged(text, previous) ?? reuse(split(text), previous);
 }
 
-function split(text: string): Section[] {
-  const sections: Section[] = [];
+function split(config: string): Section[] {
   const counts = new Map<string, number>();
-  let [start, keyword, name] = [0, 'preamble', ''];
-  const close = (end: number): void => {
+  return findSections(config).map(({ keyword, name, from, text }) => {
     const header = name === '' ? keyword : `${keyword} ${name}`;
     const count = (counts.get(header) ?? 0) + 1;
     counts.set(header, count);
-    const body = text.slice(start, end);
-    const isDynamic = count === 1 && DYNAMIC_HEADER.test(body) && !SETTING.test(body.slice(1));
-    const title = count > 1 ? `${header} (${count})` : header;
-    sections.push({ title, keyword, name, from: FROM.exec(body)?.[1], isDynamic, text: body });
-  };
-  for (const header of text.matchAll(HEADER)) {
-    close(header.index);
-    [start, keyword, name] = [header.index, header[1] ?? '', header[2] ?? ''];
-  }
-  close(text.length);
-  return sections;
+    const isDynamic = count === 1 && DYNAMIC_HEADER.test(text) && !SETTING.test(text.slice(1));
+    return { title: count > 1 ? `${header} (${count})` : header, keyword, name, from, isDynamic, text };
+  });
 }
 
 /** Splits only the text between the unchanged sections at both ends. Undefined if its titles depend on those. */
@@ -65,9 +46,10 @@ function splitChanged(text: string, previous: Sections): Sections | undefined {
     if (text.slice(start, start + known.length) !== known) break;
     start += known.length;
   }
-  STARTS_SECTION.lastIndex = start;
+  const lineEnd = text.indexOf('\n', start + 1);
+  const [beforeHeader] = findSections(text.slice(start, lineEnd === -1 ? end : lineEnd));
   // The last section that matched has more lines now.
-  if (first > 0 && start < end && !STARTS_SECTION.test(text)) start -= previous[--first]?.text.length ?? 0;
+  if (first > 0 && beforeHeader?.text !== '') start -= previous[--first]?.text.length ?? 0;
   if (first === 0) return undefined;
   for (; last > first; last--) {
     const known = previous[last - 1]?.text ?? '';
@@ -119,7 +101,7 @@ export function linesOf({ text }: Section): Line[] {
   return lines;
 }
 
-export function hasServers({ keyword }: Section): boolean {
+export function hasServers({ keyword }: SectionHeader): boolean {
   return keyword === 'backend' || keyword === 'listen';
 }
 

@@ -60,6 +60,6 @@ function isBackend({ keyword }: Section): boolean {
 
 /** The other sections have no effect unless something refers to them, so a worker can have more of them than the file. */
 function isRequired({ keyword, name }: Section): boolean {
-  if (keyword === 'defaults') return name === '' || name === 'from';
+  if (keyword === 'defaults') return name === '';
   return keyword !== 'backend' && keyword !== 'userlist';
 }

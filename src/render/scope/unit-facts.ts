@@ -1,4 +1,5 @@
-import { keywordsOf, SECTION_KEYWORDS, wordSet } from '../../haproxy/keywords.js';
+import { keywordsOf, wordSet } from '../../haproxy/keywords.js';
+import { parseHeader, type SectionHeader } from '../../haproxy/section-finder.js';
 import { splitWords } from '../../haproxy/tokenize.js';
 import { readDirective } from './directives.js';
 import { readSelfContainedScript } from './lua.js';
@@ -90,9 +91,10 @@ function configFacts(text: string, mayBeProfile = false): UnitFacts {
     }
     const isSpoe = keyword === 'filter' && words[1] === 'spoe';
     if (INDIRECT_KEYWORDS.has(keyword) || isSpoe || keyword.includes(VARIABLE)) facts.isIndirect = true;
-    if (SECTION_KEYWORDS.has(keyword)) {
+    const header = parseHeader(words);
+    if (header !== undefined) {
       facts.hasOpenConditional ||= blocks.length > 0;
-      readHeader(words, facts);
+      readHeader(header, facts);
       continue;
     }
     facts.isContinuation ||= facts.lastSection === undefined;
@@ -127,17 +129,15 @@ function wordsOf(line: string): readonly string[] {
   );
 }
 
-function readHeader(words: readonly string[], facts: UnitFacts): void {
-  const [section = '', name = ''] = words;
-  const from = words.indexOf('from', section === 'defaults' && words.length === 3 ? 1 : 2);
+function readHeader({ keyword: section, name, from }: SectionHeader, facts: UnitFacts): void {
   const isDefaults = section === 'defaults';
   facts.lastSection = section;
   if (name !== '') facts.define(name);
   if (section === 'userlist') facts.userlists.push(name);
-  if (PROXY_SECTIONS.has(section) && from !== -1) facts.name(words[from + 1]);
+  if (PROXY_SECTIONS.has(section) && from !== undefined) facts.name(from);
   else if (PROXY_SECTIONS.has(section) && !isDefaults) facts.inheritsByPosition ||= !facts.hasDefaults;
   facts.hasDefaults ||= isDefaults;
-  facts.isProfile &&= isDefaults && name !== '' && from !== 1;
+  facts.isProfile &&= isDefaults && name !== '';
   if (!SEPARABLE_SECTIONS.has(section) && !facts.isProfile) facts.isShared = true;
 }
 

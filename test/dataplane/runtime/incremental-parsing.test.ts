@@ -17,6 +17,7 @@ test('splitting only the changed part of a configuration gives the same sections
     'defaults p',
     'backend a from p',
     'backend ab',
+    '"backend" q',
     ' backend c from p',
     ' server s :1',
     'retries 1',
