@@ -118,10 +118,30 @@ export function structuralChange(before: Sections, after: Sections): string | un
       if (settingsOf(old) === settingsOf(now)) continue;
       return `the settings of ${now.title} changed`;
     }
-    if (now && !before.some(({ title }) => title === now.title)) return `${now.title} was added`;
-    return `${old?.title} was ${after.some(({ title }) => title === old?.title) ? 'moved' : 'removed'}`;
+    if (now && !hasTitle(before, now)) return describeAdded(now, before, after);
+    if (old) return hasTitle(after, old) ? `${old.title} was moved` : describeRemoved(old, before, after);
   }
   return undefined;
+}
+
+/** A profile's name is often a digest, so this names a backend that uses it. */
+export function describeAdded(section: Section, before: Sections, after: Sections): string {
+  const user = userOf(section, after);
+  if (user === undefined) return `${section.title} was added`;
+  return hasTitle(before, user) ? `the settings of ${user.title} changed` : `${user.title} was added with new settings`;
+}
+
+function describeRemoved(section: Section, before: Sections, after: Sections): string {
+  const subject = userOf(section, before) ?? section;
+  return hasTitle(after, subject) ? `the settings of ${subject.title} changed` : `${subject.title} was removed`;
+}
+
+function userOf({ keyword, name }: Section, sections: Sections): Section | undefined {
+  return keyword === 'defaults' ? sections.find((section) => hasServers(section) && section.from === name) : undefined;
+}
+
+function hasTitle(sections: Sections, { title }: Section): boolean {
+  return sections.some((section) => section.title === title);
 }
 
 const settings = new WeakMap<Section, string>();

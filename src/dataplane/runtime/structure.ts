@@ -1,8 +1,7 @@
 // Compares the sections of the published haproxy.cfg with those that a worker has, apart from their servers.
 import { changedItems } from './difference.js';
 import { definitionOf, type LiveState } from './live-state.js';
-import type { LoadedConfig } from './loaded-config.js';
-import { inheritsImplicitly, type Section, type Sections, settingsOf, structuralChange } from './sections.js';
+import { describeAdded, inheritsImplicitly, type Section, settingsOf, structuralChange } from './sections.js';
 
 export interface StructureChange {
   /** The first difference that needs a reload. */
@@ -18,7 +17,7 @@ export function compareStructure(state: LiveState): StructureChange {
   const { config, features, applied, desired, unpublished } = state;
   if (!features.dynamicBackends || !config.allowsDynamicBackends)
     return { reason: structuralChange(config.sections, desired), added: [], removed: [], conflicts: [] };
-  let reason = sharedChange(config, desired);
+  let reason = sharedChange(state);
   const { before, after } = changedItems(applied, desired);
   const added: Section[] = [];
   const conflicts: string[] = [];
@@ -37,7 +36,7 @@ export function compareStructure(state: LiveState): StructureChange {
 }
 
 /** The first difference in the sections other than backends, or in the `defaults` that a section inherits. */
-function sharedChange(config: LoadedConfig, desired: Sections): string | undefined {
+function sharedChange({ config, applied, desired }: LiveState): string | undefined {
   const change = structuralChange(config.sections.filter(isRequired), desired.filter(isRequired));
   if (change !== undefined) return change;
   let defaults: string | undefined;
@@ -48,7 +47,7 @@ function sharedChange(config: LoadedConfig, desired: Sections): string | undefin
       return `${title} was moved`;
     if (isBackend(section) || isRequired(section)) continue;
     const loaded = config.byTitle.get(title);
-    if (loaded === undefined) return `${title} was added`;
+    if (loaded === undefined) return describeAdded(section, applied, desired);
     if (settingsOf(loaded) !== settingsOf(section)) return `the settings of ${title} changed`;
   }
   return undefined;

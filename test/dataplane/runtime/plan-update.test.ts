@@ -180,6 +180,27 @@ describe('dynamic backends', () => {
     expect(linesOf(next(waiting, sections(PROFILE + APP)))).toContain('publish backend app');
   });
 
+  describe('the reason for a reload names the backend instead of its profile', () => {
+    const WITH_DIGEST = `${PROFILE}defaults profile-cf71\nbackend app from profile-cf71\n${S2}`;
+
+    test.each([
+      ['backend app was added with new settings', PROFILE, WITH_DIGEST, '3.4.0'],
+      ['backend app was added with new settings', PROFILE, WITH_DIGEST, '2.6.12'],
+      ['the settings of backend app changed', PROFILE + APP, WITH_DIGEST, '3.4.0'],
+      ['the settings of backend app changed', PROFILE + APP, WITH_DIGEST, '2.6.12'],
+      ['the settings of backend app changed', WITH_DIGEST, PROFILE + APP, '2.6.12'],
+      ['backend app was removed', WITH_DIGEST, PROFILE, '2.6.12'],
+    ])('%s (%#)', (reason, before, after, version) => {
+      const { reload } = plan(sections(before), sections(after), version);
+      expect([reload?.kind, reload?.message]).toEqual(['configuration', reason]);
+    });
+
+    test('also if the backend was created at run time', () => {
+      const created = plan(sections(PROFILE), sections(PROFILE + APP));
+      expect(next(created, sections(WITH_DIGEST)).reload?.message).toBe('the settings of backend app changed');
+    });
+  });
+
   test.each([
     ['backend app was added', PROFILE, PROFILE + APP, '3.3.1'],
     ['backend app was removed', PROFILE + APP, PROFILE, '3.0.11'],
