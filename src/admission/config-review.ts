@@ -49,8 +49,8 @@ export function configLabel(request: AdmissionRequest): string {
 }
 
 /**
- * Reviews a RenderConfig. It is rendered without objects, because a review never starts a cold render (decision 0029). Only
- * its status shows whether it serves the stored objects.
+ * Reviews a RenderConfig. It is rendered without objects, because a review never starts a cold render. Only its status
+ * shows whether it serves the stored objects.
  */
 export async function reviewConfig(
   request: AdmissionRequest,

@@ -104,7 +104,7 @@ function fixOf(reviewed: ReviewedChange, fault: TracedFault): string {
     : 'correct the object and apply it again';
 }
 
-/** The cause, the effect and the fix, with the progress and an estimate (decision 0029, 3). */
+/** The cause, the effect and the fix, with the progress and an estimate. */
 export function coldMessage(progress: RenderProgress, coldForMs: number, checkSeconds?: number): string {
   const { done, known, stage } = progress;
   const share = known > 0 && done < known ? `${done} of ${known} instances${estimate(done, known, coldForMs)}` : stage;

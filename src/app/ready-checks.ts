@@ -60,8 +60,8 @@ function permissions({ cluster: { forbidden } }: ReadyParts): HealthResult {
 }
 
 /**
- * A cold replica is unready if a Ready sibling can validate, or if that is unknown (decision 0029, 4). If no sibling
- * can, it stays ready with a note, so that callers get a denial with cause and fix. A warm replica asks no sibling.
+ * A cold replica is unready if a Ready sibling can validate, or if that is unknown. If no sibling can, it stays ready
+ * with a note, so that callers get a denial with cause and fix. A warm replica asks no sibling.
  */
 async function renderGraph(parts: ReadyParts): Promise<HealthResult> {
   const { siblings } = parts;

@@ -160,8 +160,8 @@ function checkOnDemand(
 }
 
 /**
- * Owners of derived views (decision 0023, "Derived resource stage"): one for each source, and nothing that they would have to
- * wait for, since they run before everything else. What a bindings template gives is looked at when it is rendered.
+ * Checks the components that derive objects. A source has at most one, and it cannot depend on another group, because
+ * it runs first. The sources from a bindings template are checked when that is rendered.
  */
 function checkOwners({ components }: Spec, diagnostics: Diagnostics): void {
   const owners = new Map<string, string>();

@@ -6,9 +6,9 @@ interface GroupMember extends GroupUse {
 }
 
 /**
- * Groups of resource projections and all that consume them, directly or not: they run only while an output asks for them
- * (decision 0023, "Exact resource projection"). Not those that the backend plan is made of: it is settled before the first
- * output, and always mounted.
+ * The groups of resource projections, and all groups that consume them directly or indirectly. They run only while an
+ * output reads them. Groups of the backend plan are excluded, because the plan is complete before the first output and
+ * always mounted.
  */
 export function demandDrivenGroups(components: readonly GroupMember[]): ReadonlySet<string> {
   const driven = new Set(components.filter(({ mode }) => mode === 'resourceProjection').map(({ group }) => group));

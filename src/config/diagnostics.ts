@@ -138,7 +138,7 @@ export function fieldName(path: FieldPath): string {
 
 /** `; did you mean "x"?`, or the choices when they are few; '' when nothing helps. */
 export function hintFor(wrong: string, choices: Iterable<string>): string {
-  // What a terminal would act on is no help.
+  // A message must not contain control characters.
   const names = [...choices].filter((name) => /^[\x20-\x7e]+$/.test(name));
   const near = nearest(wrong, names);
   if (near !== undefined) return `; did you mean "${near}"?`;

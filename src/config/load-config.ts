@@ -20,7 +20,7 @@ export function configFileOf(path: string): string {
   try {
     return statSync(path).isDirectory() ? join(path, CONFIG_FILE) : path;
   } catch {
-    // What is wrong with it is found again, and told, when it is read.
+    // Loading the configuration finds the error again, and reports it.
     return path;
   }
 }

@@ -140,7 +140,7 @@ interface Kind {
   readonly kind: string;
 }
 
-/** Somebody else's manifest: all else that could be said of it would hide this one mistake. */
+/** Recognizes a manifest of another kind. Further diagnostics would only hide this mistake. */
 function isOtherKind(root: unknown): root is Kind {
   const { apiVersion, kind } = (root ?? {}) as Partial<Record<keyof Kind, unknown>>;
   return typeof apiVersion === 'string' && typeof kind === 'string' && kind !== KIND && !isOurs(apiVersion);

@@ -4,7 +4,7 @@ import type { ConfigDocument } from './schema.js';
 
 type Components = ConfigDocument['spec']['components'];
 
-/** Fields of other components, and why a resource projection can't have them (decision 0023, "Exact resource projection"). */
+/** Fields of other components, and why a resource projection can't have them. */
 const UNFIT = {
   template: 'runs no template: it publishes the object as it is stored; leave this out',
   templateFile: 'runs no template: it publishes the object as it is stored; leave this out',

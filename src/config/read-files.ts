@@ -22,7 +22,7 @@ export function readOrThrow(file: string): string {
   throw new ConfigError([{ file, line: 1, column: 1, field: '', message }]);
 }
 
-/** In a message: what a terminal would act on is no help. */
+/** For messages, which must not contain control characters. */
 const YAML_FILE = /^[\x20-\x7e]+\.ya?ml$/;
 
 /** Template files lie in the document's folder or below; links that lead out of it are not followed. */

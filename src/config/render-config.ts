@@ -133,13 +133,13 @@ export interface SnippetSpec {
 export interface ComponentSpec {
   readonly name: string;
   /**
-   * `resourceProjection`: publishes the one object that its bindings name, and has an empty template that never runs (decision
-   * 0023). Undefined: runs its template for each object of its sources.
+   * `resourceProjection`: publishes the one object that its bindings name, and has an empty template that never runs.
+   * Undefined: runs its template for each object of its sources.
    */
   readonly mode?: 'resourceProjection' | undefined;
   /** Aliases of watched resources: one instance for each object of each of them. Empty where `bindings` gives them. */
   readonly sources: readonly string[];
-  /** Renders the sources and the `props` of the instances of each: a JSON object by alias (decision 0023). */
+  /** Renders the sources and the `props` of the instances of each: a JSON object by alias. */
   readonly bindings?: TemplateSource | undefined;
   readonly group: string;
   /** Kind of output that its text is written for. */
@@ -221,7 +221,7 @@ export interface AppliedKind {
   readonly isolateFailures?: boolean | undefined;
 }
 
-/** Limits on rendered resources (decision 0024), whose content the author of any watched object can influence. */
+/** Limits on rendered resources, whose content the author of any watched object can influence. */
 export interface ApplySettings {
   /** No other kind is applied. */
   readonly kinds: readonly AppliedKind[];
@@ -233,7 +233,7 @@ export interface ApplySettings {
   readonly resyncMs: number;
 }
 
-/** What `http.fetch` may ask in templates (decision 0023, "HTTP stores"). */
+/** What `http.fetch` may ask in templates. */
 export interface HttpSettings {
   /** By origin, such as `https://lists.example.org`. No other is contacted, not even after a redirect. */
   readonly origins: { readonly [origin: string]: HttpOrigin };
@@ -251,7 +251,7 @@ export interface HttpOrigin {
 }
 
 export interface RenderSettings {
-  /** Limit of a warm render; a cold one only logs a warning once it passes it (decision 0029). Milliseconds. */
+  /** Limit of a warm render; a cold one only logs a warning once it passes it. Milliseconds. */
   readonly timeoutMs: number;
   /** Heap of the render thread, MiB. */
   readonly heapMiB: number;

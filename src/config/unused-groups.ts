@@ -2,8 +2,8 @@ import type { Diagnostics } from './diagnostics.js';
 import type { RenderConfig } from './render-config.js';
 
 /**
- * Groups whose work would be lost without a word (decision 0023, "Render transaction": every group has to be called): no output
- * names them, none takes its files from them, no other group consumes them, and they have no effect in the cluster.
+ * Groups whose results are never used: no output names them or takes its files from them, no other group consumes them,
+ * and they have no effect in the cluster.
  */
 export function refuseUnusedGroups(
   { components, outputs, snippets, modules = [] }: RenderConfig,

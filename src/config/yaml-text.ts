@@ -3,7 +3,7 @@ import { Lexer, LineCounter, parseAllDocuments, type Document, type YAMLParseErr
 /** Characters: an object ends at 1.5 MiB in etcd, and the parser takes 4 s for the worst MiB known. */
 export const MAX_CHARACTERS = 1.5 * 1024 * 1024;
 
-/** Of brackets in brackets, and of anything once read: above what a RenderConfig may have, far below what ends a stack. */
+/** The maximum nesting depth: more than a RenderConfig needs, and far less than overflows the stack. */
 export const MAX_YAML_DEPTH = 100;
 
 /** The first errors tell; what follows mostly comes from them. */
@@ -101,7 +101,7 @@ function oneEachLine(errors: readonly YAMLParseError[], lines: LineCounter): rea
   return [...byLine.values()].slice(0, MAX_SYNTAX_ERRORS);
 }
 
-/** Where the parser's own words say what its grammar calls it, and not what to do. */
+/** Replaces parser messages that use terms of the YAML grammar and suggest no fix. */
 const HINTS: { readonly [Code in YAMLParseError['code']]?: string } = {
   BLOCK_AS_IMPLICIT_KEY: 'a second ": " in the line; put a value that holds one in quotes',
   TAB_AS_INDENT: 'a tab at the beginning of the line; indent with spaces',

@@ -31,7 +31,7 @@ export function withoutId(ids: IdSet, id: number): IdSet {
   return smaller.size < LARGEST_ARRAY / 2 ? [...smaller] : smaller;
 }
 
-/** The smallest first: nodes that were made one after the other lie side by side, and are wanted in that order, too. */
+/** In ascending order, because nodes that were created in a row are adjacent and are usually needed in that order. */
 export function inOrder(ids: IdSet): Iterable<number> {
   return ImmutableSet.isSet(ids) ? Uint32Array.from(ids).sort() : ids;
 }

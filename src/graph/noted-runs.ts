@@ -8,8 +8,8 @@ export interface NotedRun {
 }
 
 /**
- * Runs over an empty generation, where none can be stale and nobody depends on another: kept as they were, for later. Plain
- * lists, for there are thousands, and nearly none is ever looked for.
+ * Records the runs over an empty generation, to build the graph later. None is stale or depends on another. They are
+ * kept in plain lists, because there are thousands and few are ever looked up.
  */
 export class NotedRuns {
   readonly #keys: string[] = [];
@@ -17,7 +17,7 @@ export class NotedRuns {
   /** What all of them have read, one run after the other, and where the reads of each begin. */
   readonly #reads: string[] = [];
   readonly #begins: number[] = [];
-  /** Places of the first runs by key; those since are put in when somebody asks. */
+  /** The index of each run by key. Newer runs are added at the next lookup. */
   readonly #places = new Map<string, number>();
   /** What the last run that threw had read. */
   failedReads: readonly string[] = [];

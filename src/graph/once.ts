@@ -1,4 +1,4 @@
-/** Makes the value when it is asked for first, and lets go of what it is made from. */
+/** Computes the value on first use, and then releases the function. */
 export function once<T>(make: () => T): () => T {
   let maker: (() => T) | undefined = make;
   let made: T | undefined;

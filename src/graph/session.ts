@@ -44,12 +44,13 @@ const NO_READS: readonly string[] = [];
 const NO_NODES = new Set<NodeId>();
 
 /**
- * One render's private layer over a committed generation (decision 0023, "Dependency graph"; the marks are those of
- * Salsa's red-green evaluation, pushed). Nothing of the generation is written; the session commits whole or is dropped.
+ * One render's private layer over a committed generation (docs/internals/architecture.md#graph). It uses Salsa's
+ * red-green marks, but pushes them from the inputs. The session never writes to the generation, and is committed whole
+ * or dropped.
  */
 export class GraphSession {
   readonly counters: SessionCounters = { executed: 0, verified: 0, cutOff: 0, retired: 0, edgesWalked: 0 };
-  /** Keys that the last failed evaluation had read up to its throw, those of failed dependencies too: what may mend it. */
+  /** The keys that the last failed evaluation and its failed dependencies read. A change of one may fix the failure. */
   failedReads: readonly string[] = NO_READS;
   readonly #draft: GenerationDraft;
   readonly #marks = new Map<NodeId, Mark>();
@@ -126,9 +127,9 @@ export class GraphSession {
   }
 
   /**
-   * The next generation; the session can only be read from then on. Throws when a query is still marked: a graph with stale
-   * values is never published. Of noted runs alone the graph is built when somebody asks for it (decision 0023, "Cold graph
-   * construction isn't part of that output transaction's latency").
+   * Returns the next generation, and makes the session read-only. Throws if a query is still marked, so stale values
+   * are never published. If runs were only noted, the graph is built on first use, so that it does not delay the
+   * output.
    */
   toGeneration(): Generation {
     if (this.#noted === undefined) return this.#nextGeneration();
@@ -161,8 +162,8 @@ export class GraphSession {
   }
 
   /**
-   * Nodes and edges of the runs that were only noted. Whoever looks at the graph first may be stopped in the middle of it, and
-   * nothing of his runs any more then: the next one begins anew.
+   * Builds the nodes and edges of the runs that were only noted. A timeout can stop the first caller midway without
+   * running its cleanup, so each call starts again.
    */
   #build(): void {
     const noted = this.#noted;
@@ -298,7 +299,7 @@ export class GraphSession {
     if (!root) this.#orphans.push(id);
   }
 
-  /** Removes what nobody depends on, and then what only that had depended on. */
+  /** Removes the nodes without dependents, and then the nodes that only those depended on. */
   #sweep(): void {
     for (let id = this.#orphans.pop(); id !== undefined; id = this.#orphans.pop()) {
       const node = this.#draft.find(id);

@@ -47,9 +47,9 @@ const NO_ROOM = '';
 const FIRST_RETRY_MS = 1_000;
 
 /**
- * The main thread's side of `http.fetch` (decision 0023, "HTTP stores"). It fetches a URL when a render first needs it,
- * and again at its origin's interval as long as it is read. After a failure, the last content stays. A URL that only
- * reviews have read is dropped soon after them.
+ * The main thread's side of `http.fetch` (docs/internals/architecture.md#stores). It fetches a URL when a render first
+ * needs it, and again at its origin's interval as long as it is read. After a failure, the last content stays. A URL
+ * that only reviews have read is dropped soon after them.
  */
 export class HttpInputs {
   readonly #urls = new Map<string, WatchedUrl>();

@@ -51,11 +51,11 @@ export class ManifestCache {
 
   /** Takes over what stands under the path now. */
   read(path: string): void {
-    // Before the reading: what changes after it makes the file stale, what changes before is read.
+    // This precedes the read, so that a change during the read makes the file stale.
     const print = fingerprint(this.root, path);
     const reading = readManifestFile(this.root, path);
     this.take(path, reading);
-    // What kept it from being read may pass without a trace on the file, as too many open files do: it stays stale.
+    // An error such as too many open files can end without a change of the file, so the file stays stale.
     if (this.knows(path)) this.#fingerprints.set(path, reading.kind === 'unreadable' ? '' : print);
   }
 

@@ -91,7 +91,7 @@ export function fingerprint(root: string, path: string): string {
   }
 }
 
-/** False only where surely nothing is: what stands in a directory that may not be entered is not gone. */
+/** False only if the path is known not to exist. A file in an inaccessible directory may still exist. */
 export function exists(root: string, path: string): boolean {
   try {
     return lstatSync(join(root, path), { throwIfNoEntry: false }) !== undefined;

@@ -2,8 +2,8 @@ import type { Logger } from 'pino';
 import type { RenderHost } from '../render/host/render-host.js';
 
 /**
- * A cold render has no timeout, so an endless one would go unnoticed. Logs one warning with its progress when it exceeds
- * the timeout of warm renders (decision 0029, 1).
+ * A cold render has no timeout, so an endless one would go unnoticed. Logs one warning with its progress when it
+ * exceeds the timeout of warm renders (docs/internals/architecture.md#invariants).
  */
 export class ColdWatch {
   #timer: NodeJS.Timeout | undefined;

@@ -32,8 +32,8 @@ export interface CoordinatorOptions extends CycleOptions {
 }
 
 /**
- * The reconcile loop (docs/internals/architecture.md#reconcile). Takes in changes and runs one cycle at a time. A follower
- * (decision 0023's Warmer) runs the same cycles without publishing, so that its graph is warm when it is elected.
+ * The reconcile loop (docs/internals/architecture.md#reconcile). Takes in changes and runs one cycle at a time. A
+ * follower runs the same cycles without publishing, so that its graph is warm when it is elected.
  */
 export class Coordinator {
   readonly #trigger: Trigger;
@@ -150,7 +150,7 @@ export class Coordinator {
     this.#request(true);
   }
 
-  /** Publishes from now until the term aborts, which cancels the cycle in progress (decisions 0023 and 0029). */
+  /** Publishes from now until the term aborts, which cancels the cycle in progress. */
   lead(term: AbortSignal): void {
     this.#roles.lead(term);
   }
@@ -176,7 +176,7 @@ export class Coordinator {
     this.#rollout.reset();
   }
 
-  /** Runs one cycle, and waits for the receipt of its resources (decision 0024). Never rejects. */
+  /** Runs one cycle, and waits for the receipt of its resources. Never rejects. */
   async cycle(): Promise<void> {
     // An apply can also begin between two cycles, when HAProxy confirms a render.
     await this.#rollout.ready();

@@ -29,7 +29,7 @@ export interface CycleResult extends StepResult, Omit<ReconcileReport, 'seconds'
 export interface CycleOptions extends RolloutOptions, Pick<SettleOptions, 'checker' | 'verdicts' | 'policy'> {
   readonly audit?: Audit | undefined;
   readonly settings: RenderSettings;
-  /** Gives cold renders the timeout of warm ones, where nothing else would end an endless one (decision 0029, 1). */
+  /** Gives cold renders the timeout of warm ones, where nothing else would end an endless one. */
   readonly boundsCold?: boolean | undefined;
   /** `isLeader`: also persist it for the next process. */
   readonly saveQuarantine: (stored: StoredQuarantine, isLeader: boolean) => void;

@@ -10,7 +10,7 @@ export interface Acceptance {
   /** Those that are newly quarantined, or whose reason has changed. */
   readonly came: readonly QuarantineEntry[];
   readonly left: readonly QuarantineEntry[];
-  /** Success may be reported only after its resources are applied, which `deployed` announces (decision 0024). */
+  /** Success may be reported only after its resources are applied, which `deployed` announces. */
   readonly awaitsResources: boolean;
   /** If false, another replica publishes and reports. */
   readonly isLeader: boolean;

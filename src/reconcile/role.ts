@@ -1,8 +1,8 @@
 /** Whether a cycle runs as the leader or as a follower. A role ends when its signal aborts. */
 export interface Role {
-  /** The leader publishes and reports. A follower (decision 0023's Warmer) only keeps its graph warm. */
+  /** The leader publishes and reports. A follower only keeps its graph warm. */
   readonly leads: boolean;
-  /** Aborts with the leadership term, or when the program ends (decision 0029, 1). */
+  /** Aborts with the leadership term, or when the program ends. */
   readonly signal: AbortSignal;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Coalesces requests for a cycle. Any number of them during a cycle or during the debounce lead to one more cycle, without
- * delay if one of them was forced (decision 0024: intake continues while an occurrence is in flight).
+ * Coalesces requests for a cycle. Any number of them during a cycle or during the debounce lead to one more cycle,
+ * without delay if one of them was forced.
  */
 export class Trigger {
   #wanted = false;

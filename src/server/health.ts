@@ -36,7 +36,7 @@ export async function rootReport(
 
 /**
  * Runs one check, for `/readyz/<name>`. Success is exactly `ok` or `ok: <note>`. Siblings depend on this format: for
- * `render-graph`, they read a note or a failure as "no graph" (decision 0029).
+ * `render-graph`, they read a note or a failure as "no graph".
  */
 export async function singleReport(check: HealthCheck, timeoutMs = CHECK_TIMEOUT_MS): Promise<HealthReport> {
   const result = await run(check, timeoutMs);

@@ -10,7 +10,7 @@ export interface ReadBody {
 interface Held extends ReadBody {
   readonly key: string;
   readonly characters: number;
-  /** Since it was last looked at for room: to keep the order of use itself would cost more than a read. */
+  /** Whether it was read since the last eviction pass. An exact LRU order would cost more than the read. */
   isUsed: boolean;
 }
 
@@ -20,8 +20,8 @@ const MAX_CHARACTERS = 64 * 1024 * 1024;
 const REFERENCE_CHARACTERS = 512;
 
 /**
- * Bodies of objects of on-demand stores that were read lately (decision 0023, "An on-demand watched store"). A body is given
- * out for the very reference that it was read with, and for no other: identity, uid, version, labels and all index keys.
+ * Recently read bodies of the objects in on-demand stores. A body is returned only for the exact reference that it was
+ * read with: identity, uid, version, labels and all index keys.
  */
 export class BodyCache {
   /** By object and reference, the oldest first: of an object that is refused, the accepted version is still served. */
@@ -44,7 +44,7 @@ export class BodyCache {
     return held.body;
   }
 
-  /** Where there is no room, the oldest go that nobody has used lately. The new one stays, whatever its size. */
+  /** If the cache is full, evicts the oldest bodies that were not used recently. The new one is kept at any size. */
   put(key: string, { reference, body }: ReadBody, characters: number): void {
     const id = idOf(key, reference);
     this.#drop(id);

@@ -1,12 +1,12 @@
-/** What a URL had to say when it was asked. */
+/** The response from a URL. */
 export interface HttpContent {
   /** Undefined: there is nothing (404), or nobody has answered yet. */
   readonly text?: string;
-  /** Why the URL is not asked at all: whoever reads it fails. */
+  /** Why the URL is not fetched. A template that reads it fails. */
   readonly problem?: string;
-  /** Digest of the credentials that it was given to; '' for none. What another authority is given is another content. */
+  /** The digest of the request's credentials, or '' for none. Other credentials make it a different content. */
   readonly authority: string;
-  /** Number that whoever asked knows it by. */
+  /** The version number that the fetcher gave it. */
   readonly version: number;
 }
 
@@ -19,8 +19,8 @@ export function sameHttpContent(left: HttpContent | undefined, right: HttpConten
 }
 
 /**
- * Contents of URLs, by the key of their read, with the same contract as object stores (decision 0023): a render pins what it
- * reads, and asks for the keys that have changed since.
+ * Contents of URLs, by the key of their read, with the same contract as object stores: a render pins what it reads, and
+ * asks for the keys that have changed since.
  */
 export class HttpStore {
   readonly #contents = new Map<string, HttpContent>();
@@ -36,11 +36,11 @@ export class HttpStore {
     return this.#contents.get(key);
   }
 
-  /** Equal content is no change, and neither is the first one: nobody has read another. */
+  /** The first content of a key is not a change, because no render has read an earlier one. */
   put(key: string, content: HttpContent): void {
     const before = this.#contents.get(key);
     this.#contents.set(key, content);
-    // Another object with the same text may have been away: whoever is about to accept the old one has to look again.
+    // Compares identity, not text: the URL may have had another content in between.
     if (before !== undefined && before !== content) this.#note(key);
   }
 

@@ -20,7 +20,7 @@ export interface ObjectEdit {
   readonly object: StoredObject | undefined;
 }
 
-/** Changes since a revision, or the news that they can't be told any more: then nothing may be reused. */
+/** The changes since a revision, or a gap in the journal. After a gap, no result may be reused. */
 export type JournalReading =
   | { readonly kind: 'exact'; readonly changes: readonly StoreChange[] }
   | { readonly kind: 'gap'; readonly reason: 'trimmed' | 'replaced' };
@@ -29,9 +29,9 @@ export type JournalReading =
 const JOURNAL_LENGTH = 16_384;
 
 /**
- * The objects of one watched resource. Each change makes a new immutable root with the next revision; a snapshot is
- * that root, so pinning one costs nothing. The journal lists the semantic changes between roots (decision 0023,
- * "Watched-resource stores"; docs/internals/architecture.md#stores).
+ * The objects of one watched resource (docs/internals/architecture.md#stores). Each change makes a new immutable root
+ * with the next revision; a snapshot is that root, so pinning one costs nothing. The journal lists the semantic changes
+ * between roots.
  */
 export class ObjectStore {
   readonly #paths: readonly Path[];
@@ -132,7 +132,7 @@ function copyOf(root: SnapshotRoot): SnapshotRoot {
   return { ...root, objects: root.objects.clone(), index: root.index.clone() };
 }
 
-/** Of most changes the index keys stay: then nothing is taken out of a tree to be put in again. */
+/** Most changes keep the index keys, so those entries are not removed and inserted again. */
 function applyEdit({ objects, index }: SnapshotRoot, paths: readonly Path[], edit: ObjectEdit): void {
   const { namespace, name, object } = edit;
   const key = namespace + SEPARATOR + name;

@@ -1,6 +1,6 @@
 import { type JsonBudget, jsonValue, setOwn } from './json-value.js';
 
-/** A text that is no JSON, or whose value another reader might take for another; `offset` counts from 0. */
+/** Invalid JSON, or JSON that parsers interpret differently. `offset` counts from 0. */
 export class StrictJsonError extends Error {
   override readonly name = 'StrictJsonError';
 

@@ -9,7 +9,7 @@ import type { TemplateCall } from './template-io.js';
 /** What a bindings template is called with. */
 const BINDINGS_PARAMETERS: readonly (keyof TemplateCall)[] = ['plan', 'paths', 'settings', 'extraContext'];
 
-/** Whoever loads a configuration compiles its templates to check them, and each of its render threads needs them then. */
+/** Loading a configuration compiles its templates to check them. Its render threads then need the same result. */
 const known = new WeakMap<TemplateSource, CompiledTemplate>();
 
 /** Compiles a template that is not one of bindings, or throws TemplateCompileError. */

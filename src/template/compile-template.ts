@@ -50,7 +50,7 @@ export function templateTree(source: TemplateSource): AnyNode {
 
 const PARSER_OPTIONS = { ecmaVersion: 2022, sourceType: 'script', allowImportExportEverywhere: true } as const;
 
-/** Text that the template writes while `capture` runs its function is given back, and stands nowhere else. */
+/** `capture` returns the text that its function writes, instead of adding it to the output. */
 const CAPTURE = 'const capture=__c((__f)=>{const __k=__o;__o="";try{__f();return __o;}finally{__o=__k;}});';
 
 /** Ends the template's own part and the render function. */

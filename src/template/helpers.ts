@@ -5,10 +5,7 @@ import { inspectPem, type PemReport } from '../util/pem.js';
 import { type CertificateInfo, parseCertificate } from '../util/x509.js';
 import { type FailOptions, FieldFault, shown, TemplateFault } from './faults.js';
 
-/**
- * Pure helpers that every template sees. All are deterministic functions of their arguments and hold no state
- * (decision 0023, "approved pure helpers").
- */
+/** Pure helpers that every template sees. All are deterministic functions of their arguments and hold no state. */
 export const HELPERS = {
   base64Decode: (text: string): string => Buffer.from(String(text), 'base64').toString('utf8'),
   base64Encode: (text: string): string => Buffer.from(String(text), 'utf8').toString('base64'),

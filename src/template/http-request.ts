@@ -12,7 +12,7 @@ const NO_HEADERS: HttpRequest['headers'] = Object.freeze({});
 const MAX_URL = 2_048;
 const HEADER_NAME = /^[a-z0-9-]{1,64}$/;
 const HEADER_VALUE = /^[\x20-\x7e]{0,1024}$/;
-/** Who asks, and how, is the configuration's affair; what the answer depends on besides is the template's. */
+/** A template may only choose among the representations of a URL. Credentials come from the configuration. */
 const ALLOWED_HEADERS: ReadonlySet<string> = new Set(['accept', 'accept-language']);
 
 /** Checks the arguments of `http.fetch(url, options)`. Throws TemplateFault. */

@@ -92,7 +92,7 @@ export function haproxyWord(text: string): string {
   return `'${text.replaceAll("'", String.raw`'\''`)}'`;
 }
 
-/** Map files and certificate lists have no quoting: what can't stand there as it is can't stand there. */
+/** Map files and certificate lists have no quoting, so a value that would need it is refused. */
 function fileWord(text: string, tag: number | undefined): string {
   if (/\s/.test(text)) throw refusal('contains whitespace, which would end the word', text, tag);
   if (text.startsWith('#')) throw refusal('begins with #, which would start a comment', text, tag);

@@ -100,7 +100,7 @@ export class TemplateHost {
     return this.#extraContext;
   }
 
-  /** Another `extraContext` for every run from now on. What has been rendered is as it was: that is the render layer's affair. */
+  /** Sets the `extraContext` of later runs. The render layer invalidates earlier results. */
   changeContext(extraContext: RenderConfig['extraContext']): void {
     if (JSON.stringify(extraContext) === JSON.stringify(this.#extraContext)) return;
     this.#extraContext = deepFrozen(extraContext);
@@ -375,7 +375,7 @@ function rawText(value: unknown, tag?: number): string {
   );
 }
 
-/** What is one word, or harmless lines, for HAProxy can be fields of its own in YAML. */
+/** Text that is safe in an HAProxy file can add fields to a YAML document. */
 function refuseHaproxyText(name: string): () => never {
   return () => {
     throw new TemplateFault(`${name}() writes text for HAProxy, and this template writes resources; use <%= %>`);

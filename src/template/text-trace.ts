@@ -2,7 +2,7 @@ import { type SafeText, textOf } from './safe-text.js';
 import type { TemplateSource } from '../config/render-config.js';
 import type { GivenText, TextCall, TracePiece } from './template-io.js';
 
-/** Who wrote a text: pieces, and strings of which only the place tells where the text is written. */
+/** The origin of a text: traced pieces, and strings that have only a position. */
 type Writers = readonly (TracePiece | string)[];
 
 /** `place` counts from the beginning of the template's own text. */
@@ -16,8 +16,8 @@ export function pieceAt(
 }
 
 /**
- * Who wrote what in one run of a template. What `capture` and `snippet` make may be written anywhere, several times or
- * nowhere, so its pieces are kept with the text itself: two texts that read alike may be of two snippets.
+ * Records the origin of each piece of text in one run of a template. The result of `capture` or `snippet` can be
+ * written any number of times, so it carries its own pieces. Two equal texts can come from different snippets.
  */
 export class TextTrace {
   /** What the raw tag that is written next has got: the text itself, not how it reads. */

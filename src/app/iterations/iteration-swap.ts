@@ -37,8 +37,8 @@ export interface SwapOptions {
 const RETRY = { firstMs: 10_000, maxMs: 600_000 };
 
 /**
- * The causes that abort each kind of attempt at startup, so that the other configuration can be tried. `stalled` is none
- * of them, because a cold render has no timeout (decision 0029, 1).
+ * The causes that abort each kind of attempt at startup, so that the other configuration can be tried. `stalled` is
+ * none of them, because a cold render has no timeout.
  */
 const ABORT_CAUSES = {
   /** The newest configuration, while the fallback is untried. */
@@ -56,10 +56,10 @@ type Attempt = keyof typeof ABORT_CAUSES;
 
 /**
  * Keeps one iteration in use and replaces it with the newest candidate, once that has passed a cold render and a check
- * beside it. Only one candidate is on trial at a time, and none while the iteration in use is cold (decision 0029, 2).
- * A newer candidate aborts the running trial, unless that is a first render which is making progress. A refused
- * candidate leaves no state behind. If the first candidate does not pass, the last accepted configuration is activated,
- * and the candidate is retried beside it like any change.
+ * beside it. Only one candidate is on trial at a time, and none while the iteration in use is cold. A newer candidate
+ * aborts the running trial, unless that is a first render which is making progress. A refused candidate leaves no state
+ * behind. If the first candidate does not pass, the last accepted configuration is activated, and the candidate is
+ * retried beside it like any change.
  */
 export class IterationSwap {
   #current: Iteration | undefined;
@@ -308,8 +308,8 @@ export class IterationSwap {
 }
 
 /**
- * The cold render of the iteration in use goes before a candidate's (decision 0029, 2). Stop waiting if it fails,
- * because the candidate may be the fix, such as a larger heap.
+ * The cold render of the iteration in use goes before a candidate's. Stop waiting if it fails, because the candidate
+ * may be the fix, such as a larger heap.
  */
 async function waitForColdRender(iteration: Iteration, signal: AbortSignal): Promise<void> {
   const { host, coordinator } = iteration.runtime;

@@ -94,10 +94,7 @@ function unlisted({ cluster: { failures } }: Iteration): Blocker | undefined {
   return failures.length === 0 ? undefined : { cause: 'blocked', message };
 }
 
-/**
- * A cold render has no timeout (decision 0029, 1). Report an endless template, which also lets a correction abort the
- * trial.
- */
+/** A cold render has no timeout. Report an endless template, which also lets a correction abort the trial. */
 function stallWatch(host: RenderHost, setBlocker: (problem: Blocker | undefined) => void): () => void {
   let last = '';
   return () => {

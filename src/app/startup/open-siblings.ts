@@ -12,8 +12,8 @@ export interface SiblingFlags {
 }
 
 /**
- * The replicas that this one asks while it is cold (decision 0029, 4). Undefined without `--service`. Throws UsageError
- * if the flags do not allow finding them.
+ * The replicas that this one asks while it is cold. Undefined without `--service`. Throws UsageError if the flags do
+ * not allow finding them.
  */
 export async function openSiblings(
   flags: SiblingFlags,

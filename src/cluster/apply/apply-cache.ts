@@ -23,8 +23,8 @@ interface Observation extends ListedPart {
 }
 
 /**
- * Finds the applies that would change nothing. An unchanged render is not enough, because the object may have drifted
- * (decision 0024): a watch must also show the resourceVersion that the last apply returned.
+ * Finds the applies that would change nothing. An unchanged render is not enough, because the object may have drifted:
+ * a watch must also show the resourceVersion that the last apply returned.
  */
 export class ApplyCache implements ClusterSink {
   readonly #watches: ReadonlyMap<string, Watch>;

@@ -39,9 +39,9 @@ const WRITE_ID = 'rendergate.dev/write';
 const MAX_BYTES = 1024 * 1024 - 4096;
 
 /**
- * The deletion lineage (decision 0024): a ConfigMap that lists each object from before its creation until it is gone.
- * After a crash, the next leader prunes exactly those objects. Writes carry the resourceVersion, so a former leader
- * cannot overwrite its successor's record.
+ * The deletion lineage (docs/internals/architecture.md#rollout): a ConfigMap that lists each object from before its
+ * creation until it is gone. After a crash, the next leader prunes exactly those objects. Writes carry the
+ * resourceVersion, so a former leader cannot overwrite its successor's record.
  */
 export class OwnedSet {
   #resourceVersion: string | undefined;

@@ -46,12 +46,12 @@ const MAX_BODY_BYTES = 512;
 const MAX_REASON = 200;
 
 /**
- * Lets a cold replica ask its Ready siblings whether one has a render graph (decision 0029, 4), over TLS verified
- * against the Service's name. The answer `ok` means a graph. `ok: <note>` or a failed check means none. Anything else,
- * including a connection or certificate error, means unknown.
- * This cannot deadlock, because a render never waits for readiness. Replicas that start together see no Ready sibling,
- * so each reports Ready with a note, which the others read as none. A killed replica counts as unknown until its
- * endpoint is removed: at once if its container exits, or after about 50 s if its node is lost.
+ * Lets a cold replica ask its Ready siblings whether one has a render graph, over TLS verified against the Service's
+ * name. The answer `ok` means a graph. `ok: <note>` or a failed check means none. Anything else, including a connection
+ * or certificate error, means unknown. This cannot deadlock, because a render never waits for readiness. Replicas that
+ * start together see no Ready sibling, so each reports Ready with a note, which the others read as none. A killed
+ * replica counts as unknown until its endpoint is removed: at once if its container exits, or after about 50 s if its
+ * node is lost.
  */
 export class Siblings {
   #last: { readonly at: number; readonly report: SiblingReport } | undefined;

@@ -51,8 +51,8 @@ export interface ConfigVerdict {
 const MAX_MESSAGE = 4_000;
 
 /**
- * Reports the outcome of a RenderConfig in its status and in an Event, because a review does not wait for a cold render
- * (decision 0029). Only the leader writes, and only if the status differs.
+ * Reports the outcome of a RenderConfig in its status and in an Event, because a review does not wait for a cold
+ * render. Only the leader writes, and only if the status differs.
  */
 export class RenderConfigStatus {
   #object: RenderConfigObject | undefined;

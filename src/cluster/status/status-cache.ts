@@ -36,7 +36,7 @@ export class StatusCache {
   readonly #suspects = new Set<string>();
   #notApplied: ReadonlySet<string> = new Set();
   #deployFailed = false;
-  /** Whether `rendered` must be withheld, because the rendered resources are not applied yet (decision 0024). */
+  /** Whether `rendered` must be withheld, because the rendered resources are not applied yet. */
   #awaitsResources = false;
   #hasAccepted = false;
   /** Whether a deployment has succeeded or failed in this term. Until then, the previous leader's statuses stay. */

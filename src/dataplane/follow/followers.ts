@@ -72,10 +72,9 @@ const reportSchema = z.object({
 });
 
 /**
- * Asks the followers whether their HAProxies run what is published. Only Pods that are Ready and not terminating count
- * (decision 0024). So a Pod that cannot start blocks nothing, and a dead node blocks only until the control plane
- * notices, after about 50 s. If no Pod is Ready, those that answer count, so that they can report why HAProxy does not
- * start.
+ * Asks the followers whether their HAProxies run what is published. Only Pods that are Ready and not terminating count.
+ * So a Pod that cannot start blocks nothing, and a dead node blocks only until the control plane notices, after about
+ * 50 s. If no Pod is Ready, those that answer count, so that they can report why HAProxy does not start.
  */
 export class Followers {
   constructor(private readonly options: FollowersOptions) {}

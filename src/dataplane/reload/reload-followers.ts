@@ -26,8 +26,8 @@ const POLLING = { firstMs: 100, maxMs: 1_000 };
 
 /**
  * HAProxies in other Pods reload themselves after each publication (`rendergate follow`). So a reload here only waits
- * until all of them run it, and applying and statuses work as they do with a local HAProxy (decision 0024). Without any
- * follower, the publication counts as deployed, with a warning.
+ * until all of them run it, and applying and statuses work as they do with a local HAProxy
+ * (docs/internals/architecture.md#rollout). Without any follower, the publication counts as deployed, with a warning.
  */
 export class FollowersReloader implements Reloader {
   #waiting: Promise<void> | undefined;

@@ -12,7 +12,7 @@ import type { Section } from './sections.js';
 import type { WorkerClient } from './worker-client.js';
 
 const FILES_PER_TURN = 256;
-/** It stands for the settings of what an earlier process left behind. They equal no others, so a return reloads. */
+/** The unknown settings of a backend that an earlier process left. They match no others, so reusing its name reloads. */
 const UNKNOWN = 'unknown';
 /** The bit of `srv_admin_state` that `disable server` sets. */
 const FORCED_MAINTENANCE = 1;

@@ -53,7 +53,7 @@ export type Event =
   /** The render that was accepted last has been published, needed no publishing, or failed to be published. */
   | { readonly type: 'queued'; readonly render: Omit<Render, 'sequence'> }
   | { readonly type: 'proxyReported'; readonly proxy: Proxy }
-  /** The receipt of decision 0024. */
+  /** Reports that the apply of an occurrence has ended, so that the next cycle can start. */
   | { readonly type: 'applyEnded'; readonly render: Render; readonly result: ApplyResult }
   | { readonly type: 'roleChanged' };
 
@@ -92,7 +92,8 @@ const MAX_RESOURCE_SETS = 4;
 const TRANSIENT: ReadonlySet<ApplyFailure['reason']> = new Set(['unavailable', 'lineage']);
 
 /**
- * Tracks which render HAProxy runs, and decides when its resources are applied (decision 0024). Does no I/O.
+ * Tracks which render HAProxy runs, and decides when its resources are applied
+ * (docs/internals/architecture.md#rollout). Does no I/O.
  *
  * - Resources are applied only after HAProxy has confirmed the output of the same render: one render at a time, in order.
  * - Only the receipt of that very render, or the end of the term, ends the wait for an apply. A failure is a receipt too.
@@ -125,7 +126,7 @@ export function transition(state: State, event: Event, needsApply: NeedsApply): 
   }
 }
 
-/** Whether the next cycle may start. This is the backpressure of decision 0024. */
+/** Whether the next cycle may start. This keeps rendering from outpacing the API writes. */
 export function mayRender(state: State): boolean {
   const { name } = state.phase;
   if (name === 'applying' || (name === 'cancelling' && runningAt(state) !== -1)) return false;

@@ -16,9 +16,8 @@ import { conflictFaults, type DeclarationFault, type HasLost, missingFaults } fr
 import { TreeDraft } from '../output/tree-draft.js';
 
 /**
- * The backends and profiles of all groups (decision 0023, "Output and supported effects"). It is persistent, so the
- * cost of a change does not depend on its size. Losing declarations stay indexed, and take over when the winner is
- * removed.
+ * The backends and profiles of all groups (docs/internals/architecture.md#rendering). It is persistent, so the cost of
+ * a change does not depend on its size. Losing declarations stay indexed, and take over when the winner is removed.
  */
 export interface BackendPlan {
   /** The eligible declarations by name. The first in canonical order wins, and is said to be in force. */

@@ -12,8 +12,8 @@ export interface WinnerChange {
 
 /**
  * All contributions of a group, ordered so that the first of each (cell, key) is its winner: by cell, key, rank (ranked
- * before unranked), then canonical owner and call order. Losers stay where they are, so the winner's removal promotes the
- * next one without executing anything (decision 0023, "Output and supported effects").
+ * before unranked), then canonical owner and call order. Losers stay where they are, so the winner's removal promotes
+ * the next one without executing anything.
  */
 export interface ContributionIndex {
   readonly entries: BTree<Contribution>;

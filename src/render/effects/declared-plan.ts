@@ -2,7 +2,7 @@ import { shown, TemplateFault } from '../../template/faults.js';
 import type { PublishedKeys } from '../../template/template-io.js';
 import { Contribution } from './contribution.js';
 
-/** The backends and profiles that one instance declares (decision 0023, `backendPlan`). */
+/** The backends and profiles that one instance declares. */
 export interface DeclaredPlan {
   /** The cell is BACKENDS, the key the backend's name, and the value a DeclaredBackend. */
   readonly backends: readonly Contribution[];

@@ -51,8 +51,8 @@ const CANCELLED: ReconcileReply = { kind: 'stopped', why: 'cancelled', message: 
 const MAX_RETRY_ROUNDS = 32;
 
 /**
- * Owns the render thread and replaces it when it dies. Also implements the cold gate (decision 0029): until a render is
- * accepted, reviews wait here instead of starting a cold render of their own.
+ * Owns the render thread and replaces it when it dies. Also implements the cold gate: until a render is accepted,
+ * reviews wait here instead of starting a cold render of their own.
  */
 export class RenderHost {
   #thread: ThreadConnection;
@@ -133,8 +133,8 @@ export class RenderHost {
   }
 
   /**
-   * Runs one reconcile render. When the signal aborts, it stops at its next instance (decision 0029, 1). A cold render has
-   * no timeout by default, so its thread is replaced if it does not stop. Throws ThreadLost.
+   * Runs one reconcile render. When the signal aborts, it stops at its next instance. A cold render has no timeout by
+   * default, so its thread is replaced if it does not stop. Throws ThreadLost.
    */
   async reconcile(
     body: ThreadApi['reconcile'][0],

@@ -6,9 +6,9 @@ import type { Path } from '../../store/json-path.js';
 import type { ObjectRef } from './objects.js';
 
 /**
- * Keys of graph nodes. Parts are joined by NUL, which no part may contain, so two reads never share a key and instance keys
- * sort in canonical order: component, source, namespace, name (decision 0023). All other keys start with `?`, because a
- * component may be named `find`.
+ * Keys of graph nodes. Parts are joined by NUL, which no part may contain, so two reads never share a key and instance
+ * keys sort in canonical order: component, source, namespace, name. All other keys start with `?`, because a component
+ * may be named `find`.
  */
 const joined = (kind: string, ...parts: readonly string[]): string => [`?${kind}`, ...parts].join(SEPARATOR);
 

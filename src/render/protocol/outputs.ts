@@ -24,7 +24,7 @@ export interface ResourceDocument {
   readonly text: string;
 }
 
-/** An object for the applier to create or update (decision 0024). */
+/** An object for the applier to create or update. */
 export interface RenderedResource extends ResourceDocument {
   /** Its origin, for messages: `ingresses shop/web, component endpoints`, or the output. */
   readonly from: string;

@@ -83,7 +83,7 @@ export function isOwner({ effects }: ComponentSpec): boolean {
   return effects.includes('deriveResource');
 }
 
-/** Whether the component publishes one stored object without running a template (decision 0023). */
+/** Whether the component publishes one stored object without running a template. */
 export function isProjection({ mode }: ComponentSpec): boolean {
   return mode === 'resourceProjection';
 }

@@ -42,8 +42,8 @@ import { SessionResults } from './session-results.js';
 import { openStageGraph } from './stage-graph.js';
 
 /**
- * One render's private changes on top of a committed state (decision 0023, "Render transaction"). `applyEdits` takes
- * changes, `run` brings the instances up to date, `outputs` assembles the files, and `toState` returns the next
+ * One render's private changes on top of a committed state (docs/internals/architecture.md#rendering). `applyEdits`
+ * takes changes, `run` brings the instances up to date, `outputs` assembles the files, and `toState` returns the next
  * committed state. A session that is dropped leaves no trace.
  */
 export class RenderSession {

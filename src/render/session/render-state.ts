@@ -17,7 +17,7 @@ import type { ObjectRef } from '../protocol/objects.js';
 
 /**
  * One committed render: the graph, its input snapshots, the groups' indexes and the outputs. All parts are persistent,
- * so a commit is one assignment of this record (decision 0023, "Render transaction").
+ * so a commit is one assignment of this record (docs/internals/architecture.md#rendering).
  */
 export interface RenderState {
   readonly generation: Generation;

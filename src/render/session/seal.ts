@@ -5,7 +5,7 @@ type Sealed = readonly unknown[];
 
 const SEALS = new WeakMap<RenderState, Sealed>();
 
-/** Records the state's current roots (decision 0023, "Output and supported effects": "a process-local seal"). */
+/** Records the state's current roots (docs/internals/architecture.md#rendering). */
 export function sealed(state: RenderState): RenderState {
   SEALS.set(state, Object.freeze(rootsOf(state)));
   return state;

@@ -12,7 +12,7 @@ export interface InvalidationHost {
 
 /**
  * Invalidates the readers of publications at the end of a wave. Only the net change counts, not a winner or a count
- * that existed partway through the wave (decision 0023, `shared.Count`).
+ * that existed partway through the wave.
  */
 export class SelectionInvalidation {
   readonly winnerChanges: GroupWinnerChange[] = [];

@@ -19,7 +19,7 @@ export interface ActivationHost {
 }
 
 /**
- * Creates and retires the instances of components with `whenAnyPathExists` (decision 0023, "Activation signatures").
+ * Creates and retires the instances of components with `whenAnyPathExists` (docs/internals/architecture.md#rendering).
  * Each source object has one query, its signature, which lists the components whose paths it has, in canonical order. A
  * change that keeps the signature creates and retires nothing.
  */

@@ -5,8 +5,8 @@ import type { TemplateCall } from '../../template/template-io.js';
 import type { RenderPlan } from '../session/plan.js';
 
 /**
- * What a bindings template can read besides `extraContext` (decision 0023, "Component identity and inputs"). It depends
- * only on the configuration and on which optional resources are absent.
+ * What a bindings template can read besides `extraContext`. It depends only on the configuration and on which optional
+ * resources are absent.
  */
 export function bindingFacts(
   plan: RenderPlan,

@@ -37,8 +37,8 @@ const NO_KEYS: ReadonlySet<string> = new Set();
 const NO_OBJECT = { namespace: '', name: '' };
 
 /**
- * Tracks which components run for which aliases, and with which props (decision 0023, "Component identity and inputs").
- * A bindings template is one query. Each of its rows is a separate input, so only the instances whose props changed run
+ * Tracks which components run for which aliases, and with which props (docs/internals/architecture.md#rendering). A
+ * bindings template is one query. Each of its rows is a separate input, so only the instances whose props changed run
  * again. Removing a row retires its instances, and so does the absence of a resource that the component requires.
  */
 export class Bindings {

@@ -11,8 +11,8 @@ export interface DemandParts {
 }
 
 /**
- * Runs the demand-driven groups (decision 0023, "Exact resource projection"). Such a group is brought up to date when
- * an output reads it, and has instances only as long as one does.
+ * Runs the demand-driven groups. Such a group is brought up to date when an output reads it, and has instances only as
+ * long as one does.
  */
 export class Demand {
   /** The groups that were requested and brought up to date since `begin`. */

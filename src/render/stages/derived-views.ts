@@ -14,7 +14,7 @@ export interface ViewsHost {
 }
 
 /**
- * Maintains the snapshots in which derived objects replace stored ones (decision 0023, "Derived resource stage"). All
+ * Maintains the snapshots in which derived objects replace stored ones (docs/internals/architecture.md#rendering). All
  * templates read these, except the deriving components. A view is updated once in each run, after those components, and
  * only where the content differs, so an unchanged result invalidates nothing.
  */

@@ -20,8 +20,8 @@ const IDENTITY = [
 const MAX_DEPTH = 64;
 
 /**
- * Reads and effects of an instance that derives its object (decision 0023, "Derived resource stage"). It reads stored
- * objects, and sees no derived data except its own patches.
+ * Reads and effects of an instance that derives its object. It reads stored objects, and sees no derived data except
+ * its own patches.
  */
 export class OwnerIo extends InstanceIo {
   #derived: StoredObject | undefined;

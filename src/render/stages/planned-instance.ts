@@ -16,7 +16,7 @@ import type { ObjectRef } from '../protocol/objects.js';
 
 /**
  * The source object of an instance. In a cold render all components share one Subject for each object, so the object is
- * looked up and its key built only once (decision 0023, "Cold source transactions").
+ * looked up and its key built only once.
  */
 export class Subject {
   /** What templates see as `renderSubject`. */

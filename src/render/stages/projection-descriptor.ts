@@ -1,7 +1,7 @@
 import type { ComponentSpec } from '../../config/render-config.js';
 import type { RenderPlan } from '../session/plan.js';
 
-/** The props of a resource projection: which object to look up, and where to publish it (decision 0023). */
+/** The props of a resource projection: which object to look up, and where to publish it. */
 export interface ProjectionDescriptor {
   /** A value for each path of the alias's `indexBy`. */
   readonly get: readonly string[];

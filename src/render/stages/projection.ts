@@ -16,8 +16,8 @@ export interface ProjectingRender extends ReadableRender {
 }
 
 /**
- * Publishes the stored object that matches the descriptor's index key, if there is one (decision 0023, "Exact resource
- * projection"). Throws RenderFailure if several match.
+ * Publishes the stored object that matches the descriptor's index key, if there is one. Throws RenderFailure if several
+ * match.
  */
 export function projectResource(
   render: ProjectingRender,

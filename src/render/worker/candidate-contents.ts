@@ -10,7 +10,7 @@ import type { Cursors, StoreSet } from './store-set.js';
 /** How often in a row acceptance may be postponed, so that one busy object cannot block all publishing. */
 const MAX_POSTPONED = 3;
 
-/** Accepts or reverts the new URL contents of a checked render (decision 0023, "Render transaction"). */
+/** Accepts or reverts the new URL contents of a checked render. */
 export class CandidateContents {
   readonly fresh: FreshContents;
   #postponed = 0;

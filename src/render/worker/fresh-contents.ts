@@ -3,8 +3,8 @@ import type { ContentVerdicts, HttpVersion } from '../protocol/need.js';
 import type { HttpContents } from '../session/pinned-contents.js';
 
 /**
- * URL contents that no accepted render has seen yet: the candidates of decision 0023. A render that reads them is committed
- * like any other (docs/internals/architecture.md#rendering). They are accepted if it passes its check, and reverted if it is refused.
+ * URL contents that no accepted render has seen yet. A render that reads them is committed like any other
+ * (docs/internals/architecture.md#rendering). They are accepted if it passes its check, and reverted if it is refused.
  */
 export class FreshContents {
   /** The keys that renders have read since the last acceptance. */

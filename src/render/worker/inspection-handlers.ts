@@ -46,7 +46,7 @@ function coldFaults({ context, stores }: Renderer): TracedFault[] {
   }
 }
 
-/** The session starts empty and is discarded, so the map does not depend on the committed graph (decision 0023). */
+/** The session starts empty and is discarded, so the map does not depend on the committed graph. */
 function coldSourceMap(renderer: Renderer, change: ObjectChange | undefined): LineOrigin[] {
   const { context, stores, quarantine } = renderer;
   const changes = new Map<string, ObjectChange>();

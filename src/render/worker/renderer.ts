@@ -122,9 +122,9 @@ export class Renderer {
   // --- Reconcile
 
   /**
-   * Renders the newest state of the stores, quarantines objects whose templates throw, and commits. A cold render has no
-   * timeout unless `boundsCold` is set (decision 0029, 1). A stopped render leaves nothing behind. `number` identifies the
-   * render for cancellation.
+   * Renders the newest state of the stores, quarantines objects whose templates throw, and commits. A cold render has
+   * no timeout unless `boundsCold` is set. A stopped render leaves nothing behind. `number` identifies the render for
+   * cancellation.
    */
   reconcile(
     { timeoutMs, boundsCold = false, resumes = false }: ThreadApi['reconcile'][0],
@@ -178,7 +178,7 @@ export class Renderer {
     this.quarantine.committed();
     if (cold) this.#unfinished = state;
     const digest = this.#digestOf(outputs, cold);
-    // The assignment that publishes the render (decision 0023): graph, indexes and outputs at once, or nothing.
+    // The assignment that publishes the render: graph, indexes and outputs at once, or nothing.
     this.#newest = { state, cursors, contents, digest };
     this.#candidates.fresh.note(session.freshContents);
     const reads = readsOf(new RenderSession(this.context, state));
@@ -300,7 +300,7 @@ export class Renderer {
     this.#quarantines.restore(stored);
   }
 
-  /** Does the work that a cold render has deferred (decision 0023). */
+  /** Does the work that a cold render has deferred. */
   finish(): void {
     const state = this.#unfinished;
     this.#unfinished = undefined;
