@@ -1,4 +1,5 @@
 import { type Alias, type Document, isAlias, isMap, isScalar, isSeq, type Node, type Pair, type YAMLMap } from 'yaml';
+import { setOwn } from '../store/json-value.js';
 import { type FieldPath, MAX_MISTAKES } from './diagnostics.js';
 import { MAX_YAML_DEPTH } from './yaml-text.js';
 
@@ -156,9 +157,4 @@ const JSON_TAGS: ReadonlySet<string> = new Set([
 
 function isMerge({ key }: Pair): boolean {
   return isScalar(key) && key.value === '<<' && key.type === 'PLAIN';
-}
-
-/** An assignment would call the setter of `__proto__`. */
-function setOwn(target: Members, name: string, value: unknown): void {
-  Object.defineProperty(target, name, { value, enumerable: true, writable: true, configurable: true });
 }

@@ -1,18 +1,12 @@
+import { refLabel } from '../render/protocol/keys.js';
+import type { ObjectRef } from '../render/protocol/objects.js';
 import type { Selects } from '../config/selection.js';
 import { comparePaths } from './manifest-files.js';
 import type { ManifestObject } from './manifest.js';
 
 /** What happened to one object, after files were put together. */
 export type ObjectChange =
-  | {
-      readonly op: 'upsert';
-      readonly alias: string;
-      readonly namespace: string;
-      readonly name: string;
-      /** The object as JSON; its metadata.namespace is the one given here. */
-      readonly text: string;
-    }
-  | { readonly op: 'remove'; readonly alias: string; readonly namespace: string; readonly name: string };
+  (PlacedObject & { readonly op: 'upsert' }) | (ObjectRef & { readonly op: 'remove' });
 
 export interface AcceptedKind {
   readonly alias: string;
@@ -42,10 +36,8 @@ export interface Settlement {
   readonly conflicts: readonly Conflict[];
 }
 
-interface PlacedObject {
-  readonly alias: string;
-  readonly namespace: string;
-  readonly name: string;
+interface PlacedObject extends ObjectRef {
+  /** The object as JSON; its metadata.namespace is the one given here. */
   readonly text: string;
 }
 
@@ -123,7 +115,8 @@ export class ManifestSet {
       const holds = holders[0] ?? '';
       for (const ignored of holders.slice(1)) {
         const pair = pairs.get(`${holds}\n${ignored}`) ?? { holds, ignored, objects: [] };
-        pair.objects.push(labelOf(this.#delivered.get(key)));
+        const object = this.#delivered.get(key);
+        pair.objects.push(object === undefined ? '' : refLabel(object));
         pairs.set(`${holds}\n${ignored}`, pair);
       }
     }
@@ -151,13 +144,6 @@ function insert(holders: readonly string[] | undefined, file: string): readonly 
  */
 function keyOf({ alias, namespace, name, text }: PlacedObject): string {
   return `${alias}\n${namespace}\n${name || text}`;
-}
-
-function labelOf(object: PlacedObject | undefined): string {
-  if (object === undefined) return '';
-  return object.namespace === ''
-    ? `${object.alias} ${object.name}`
-    : `${object.alias} ${object.namespace}/${object.name}`;
 }
 
 export function placesOf(object: ManifestObject, accepts: Accepts): readonly PlacedObject[] {

@@ -1,5 +1,5 @@
 import type { Logger } from 'pino';
-import { objectLabel, refKey } from '../render/protocol/keys.js';
+import { refKey, refLabel } from '../render/protocol/keys.js';
 import { quarantineEffect, type QuarantineEntry } from '../render/protocol/objects.js';
 
 /** Logs each object once when it enters or leaves quarantine. */
@@ -21,9 +21,9 @@ export class QuarantineReport {
     const left = this.#entries.filter((candidate) => !after.has(refKey(candidate)));
     for (const entry of came) {
       const effect = quarantineEffect(entry);
-      this.log.warn({ object: label(entry), reason: entry.reason, effect }, 'object quarantined');
+      this.log.warn({ object: refLabel(entry), reason: entry.reason, effect }, 'object quarantined');
     }
-    for (const entry of left) this.log.info({ object: label(entry) }, 'object left quarantine');
+    for (const entry of left) this.log.info({ object: refLabel(entry) }, 'object left quarantine');
     this.#entries = now;
     return { came, left };
   }
@@ -31,8 +31,4 @@ export class QuarantineReport {
 
 function entryKey(entry: QuarantineEntry): string {
   return `${refKey(entry)} ${entry.reason} ${entry.effect ?? ''}`;
-}
-
-function label({ alias, namespace, name }: QuarantineEntry): string {
-  return objectLabel(alias, namespace, name);
 }

@@ -1,3 +1,4 @@
+import { isRecord } from '../util/is-record.js';
 import { setOwn, sortedKeys } from './json-value.js';
 
 /**
@@ -6,8 +7,8 @@ import { setOwn, sortedKeys } from './json-value.js';
  * the target, which comes back itself when nothing differs.
  */
 export function mergePatch(target: unknown, patch: unknown): unknown {
-  if (!isObject(patch)) return isSame(target, patch) ? target : patch;
-  const base = isObject(target) ? target : EMPTY;
+  if (!isRecord(patch)) return isSame(target, patch) ? target : patch;
+  const base = isRecord(target) ? target : EMPTY;
   const merged: Record<string, unknown> = {};
   let differs = base !== target;
   for (const key of keysOfBoth(base, patch)) {
@@ -26,11 +27,7 @@ export function mergePatch(target: unknown, patch: unknown): unknown {
 type JsonObject = Readonly<Record<string, unknown>>;
 const EMPTY: JsonObject = Object.freeze({});
 
-function isObject(value: unknown): value is JsonObject {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
-
-function own(owner: JsonObject, key: string): unknown {
+export function own(owner: JsonObject, key: string): unknown {
   return Object.hasOwn(owner, key) ? owner[key] : undefined;
 }
 

@@ -6,10 +6,12 @@ import { readAlgorithm, readBits } from './x509-structure.js';
 
 export interface CertificateFields {
   readonly dnsNames: readonly string[];
+  /** `rsa`, `ec`, `ed25519` and so on. */
   readonly keyType: string;
   readonly subject: string;
   readonly issuer: string;
   readonly isCa: boolean;
+  /** Milliseconds since 1970. */
   readonly notBefore: number;
   readonly notAfter: number;
 }

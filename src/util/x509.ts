@@ -2,17 +2,9 @@ import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { cachedByText } from './text-cache.js';
 import { type CertificateFields, readCommonCertificate } from './x509-common.js';
 
-export interface CertificateInfo {
+export interface CertificateInfo extends Omit<CertificateFields, 'dnsNames'> {
   /** The DNS names among the subject alternative names, in lower case. Without any, the common names. */
   readonly names: readonly string[];
-  /** `rsa`, `ec`, `ed25519` and so on. */
-  readonly keyType: string;
-  readonly subject: string;
-  readonly issuer: string;
-  readonly isCa: boolean;
-  /** Milliseconds since 1970. */
-  readonly notBefore: number;
-  readonly notAfter: number;
   /** Whether the private key in the text belongs to the certificate. Absent if the text has no key. */
   readonly keyMatches?: boolean;
 }

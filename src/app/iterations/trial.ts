@@ -1,4 +1,4 @@
-import { objectLabel } from '../../render/protocol/keys.js';
+import { refLabel } from '../../render/protocol/keys.js';
 import type { ObjectRef, QuarantineEntry } from '../../render/protocol/objects.js';
 import type { RenderHost } from '../../render/host/render-host.js';
 import { STAYS } from '../../reconcile/coordinator.js';
@@ -114,16 +114,12 @@ function stallWatch(host: RenderHost, setBlocker: (problem: Blocker | undefined)
 }
 
 function newlyQuarantined(now: readonly QuarantineEntry[], before: readonly ObjectRef[]): readonly QuarantineEntry[] {
-  const known = new Set(before.map(label));
-  return now.filter((entry) => !known.has(label(entry)));
-}
-
-function label({ alias, namespace, name }: ObjectRef): string {
-  return objectLabel(alias, namespace, name);
+  const known = new Set(before.map(refLabel));
+  return now.filter((entry) => !known.has(refLabel(entry)));
 }
 
 function brokenMessage(broken: readonly QuarantineEntry[]): string {
-  const shown = broken.slice(0, 3).map((entry) => `${label(entry)}: ${entry.reason}`);
+  const shown = broken.slice(0, 3).map((entry) => `${refLabel(entry)}: ${entry.reason}`);
   const rest = broken.length > shown.length ? [`and ${broken.length - shown.length} more`] : [];
   const count = broken.length === 1 ? '1 object would not be served' : `${broken.length} objects would not be served`;
   return [`${count} any more`, ...shown, ...rest].join('\n');

@@ -1,6 +1,6 @@
 import type { Logger } from 'pino';
 import type { WatchedResource } from '../../config/render-config.js';
-import { objectLabel, refKey } from '../../render/protocol/keys.js';
+import { refKey, refLabel } from '../../render/protocol/keys.js';
 import type { EffectNews } from '../../render/protocol/messages.js';
 import type { ListedPart, ObjectChange, ObjectRef } from '../../render/protocol/objects.js';
 import type { ApiClient } from '../client/api-client.js';
@@ -238,7 +238,7 @@ export class StatusWriter {
       signal,
     });
     this.#live.answered(ref, answer);
-    this.options.log.debug({ object: labelOf(ref) }, 'status written');
+    this.options.log.debug({ object: refLabel(ref) }, 'status written');
     return answer;
   }
 
@@ -264,14 +264,10 @@ export class StatusWriter {
     const problem = messageOf(error);
     const resource = this.#targets.get(ref.alias)?.resource ?? ref.alias;
     const isForbidden = hasStatus(error, 403);
-    if (!isLast && !isForbidden) return this.options.log.debug({ object: labelOf(ref), problem }, 'status not written');
+    if (!isLast && !isForbidden) return this.options.log.debug({ object: refLabel(ref), problem }, 'status not written');
     if (!this.#logged.isNew('failure', isForbidden ? 'forbidden' : problem)) return;
     const fix = isForbidden ? { fix: `give the service account patch on ${resource}/status` } : {};
     const effect = `its status is unchanged; retrying in ${LONG_RETRY_MS / 60_000} minutes, or when it changes`;
-    this.options.log.error({ object: labelOf(ref), problem, effect, ...fix }, 'status not written');
+    this.options.log.error({ object: refLabel(ref), problem, effect, ...fix }, 'status not written');
   }
-}
-
-function labelOf({ alias, namespace, name }: ObjectRef): string {
-  return objectLabel(alias, namespace, name);
 }

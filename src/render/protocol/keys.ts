@@ -164,6 +164,10 @@ export function instanceLabel({ component, source, namespace, name }: InstanceId
   return `${component} of ${objectLabel(source, namespace, name)}`;
 }
 
+export function refLabel({ alias, namespace, name }: ObjectRef): string {
+  return objectLabel(alias, namespace, name);
+}
+
 /** `ingresses shop/web`, `ingressclasses haproxy`, or only the alias for a resource projection. */
 export function objectLabel(alias: string, namespace: string, name: string): string {
   if (name === '') return alias;

@@ -1,8 +1,5 @@
 /** A change of one stored object; `text` is its JSON, undefined when it is gone. */
-export interface ObjectChange {
-  readonly alias: string;
-  readonly namespace: string;
-  readonly name: string;
+export interface ObjectChange extends ObjectRef {
   readonly text: string | undefined;
 }
 

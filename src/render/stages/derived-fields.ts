@@ -1,3 +1,4 @@
+import { own } from '../../store/merge-patch.js';
 import type { ReadableRender } from '../session/tracked-reads.js';
 import { rawAlias } from '../protocol/keys.js';
 import type { ObjectRef } from '../protocol/objects.js';
@@ -40,8 +41,4 @@ export function deriverOf(render: ReadableRender, ref: ObjectRef, field: string)
 
 function isWithin(field: string, path: string): boolean {
   return field === path || (field.startsWith(path) && /^[.[]/.test(field.slice(path.length)));
-}
-
-function own(owner: Readonly<Record<string, unknown>>, key: string): unknown {
-  return Object.hasOwn(owner, key) ? owner[key] : undefined;
 }

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { dump } from 'js-yaml';
+import { refLabel } from '../../render/protocol/keys.js';
 import type { Judgement } from '../../admission/decision.js';
 import { hintFor } from '../../config/diagnostics.js';
 import type { FieldPath } from '../../manifests/manifest-problem.js';
@@ -10,7 +11,7 @@ import { impactRows, impactSummary } from '../offline/impact.js';
 import { conditionLines } from './conditions.js';
 import type { Executor, Rendered, Reviewed } from './executor.js';
 import { diffTexts, matchText, type Mismatch } from './match-text.js';
-import { describeRejection, type Failure, labelOf, originOf } from './result.js';
+import { describeRejection, type Failure, originOf } from './result.js';
 import { joinLines, type PublicationAssertion, type TextMatcher } from './schema.js';
 import { type Snapshots, snapshotText } from './snapshots.js';
 import type { TestCase } from './test-file.js';
@@ -58,12 +59,12 @@ export class AssertionRunner {
   }
 
   async #quarantine(): Promise<void> {
-    const lines = this.rendered.quarantined.map((entry) => `${labelOf(entry)}: ${entry.reason}`).sort();
+    const lines = this.rendered.quarantined.map((entry) => `${refLabel(entry)}: ${entry.reason}`).sort();
     if (this.test.assert.quarantined !== undefined) return this.#text('quarantined', joinLines(lines));
     for (const entry of this.rendered.quarantined) {
       const traced = await this.executor.traceQuarantined(this.rendered, entry);
       this.#failures.push({
-        message: `a template fails for ${labelOf(entry)}: ${entry.reason}`,
+        message: `a template fails for ${refLabel(entry)}: ${entry.reason}`,
         ...(traced && originOf(traced)),
       });
     }
@@ -71,7 +72,7 @@ export class AssertionRunner {
 
   #events(): void {
     const { events } = this.rendered.effects;
-    const lines = events.map((event) => `${labelOf(event)}: ${event.type} ${event.reason}: ${event.message}`);
+    const lines = events.map((event) => `${refLabel(event)}: ${event.type} ${event.reason}: ${event.message}`);
     this.#text('events', joinLines(lines.sort()));
   }
 
@@ -108,8 +109,8 @@ export class AssertionRunner {
       if (!absent) this.#fail(path, { message: `${subject} is not published${hintFor(key, keys)}` });
       return;
     }
-    const publisher = `component ${winner.component} of ${labelOf(winner.owner)}`;
-    if (absent || (owner !== undefined && owner !== labelOf(winner.owner)))
+    const publisher = `component ${winner.component} of ${refLabel(winner.owner)}`;
+    if (absent || (owner !== undefined && owner !== refLabel(winner.owner)))
       this.#fail(path, { message: `${subject} is unexpectedly published by ${publisher}` });
     if (value !== undefined && !isDeepStrictEqual(value, winner.value)) {
       const diff = this.#isSensitive(winner) ? WITHHELD : diffValues(value, winner.value);
@@ -130,12 +131,12 @@ export class AssertionRunner {
 
   /** Fails the assertion at `path` if there is no such object. */
   #statusPatch(object: string, path: FieldPath): Mapping | undefined {
-    const objects = this.rendered.objects.map(labelOf);
+    const objects = this.rendered.objects.map(refLabel);
     if (!objects.includes(object)) {
       this.#fail(path, { message: `there is no object ${object}${hintFor(object, objects)}` });
       return undefined;
     }
-    const { patch = '{}' } = this.rendered.effects.statuses.find((status) => labelOf(status) === object) ?? {};
+    const { patch = '{}' } = this.rendered.effects.statuses.find((status) => refLabel(status) === object) ?? {};
     return JSON.parse(patch) as Mapping;
   }
 

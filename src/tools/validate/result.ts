@@ -1,6 +1,5 @@
-import { objectLabel } from '../../render/protocol/keys.js';
+import { refLabel } from '../../render/protocol/keys.js';
 import type { TracedFault } from '../../render/protocol/messages.js';
-import type { ObjectRef } from '../../render/protocol/objects.js';
 import type { RenderFault } from '../../render/protocol/render-fault.js';
 
 export interface Failure {
@@ -39,15 +38,11 @@ export class TestAborted extends Error {
   }
 }
 
-export function labelOf({ alias, namespace, name }: ObjectRef): string {
-  return objectLabel(alias, namespace, name);
-}
-
 export function originOf({ template, excerpt, object }: TracedFault): Omit<Failure, 'message'> {
   return {
     template: template && { file: template.file, line: template.line },
     excerpt,
-    object: object && labelOf(object),
+    object: object && refLabel(object),
   };
 }
 
