@@ -62,7 +62,7 @@ export const ROUTE_NAMES_FILE = 'log-names.map';
 export const LATENCY_SAMPLE = /^<\d+>1(?: \S+){5} \[latency backend="([^"]+)" status="(-?\d+)" ms="(\d+)"\]/;
 
 /** A backend NAMESPACE_NAME:PURPOSE, to which a script copies requests of that object's other backends. */
-export const AUXILIARY_BACKEND = /^([^:_]+_[^:_]+):/;
+export const AUXILIARY_BACKEND = /^[^:_]+_[^:_]+:/;
 
 /** Lines that the playground's guard would refuse. Their variables are harmless in the checker's empty environment. */
 export const TRUSTED_LINES: ReadonlySet<string> = new Set([

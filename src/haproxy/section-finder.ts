@@ -29,21 +29,17 @@ export function parseHeader(words: readonly string[]): SectionHeader | undefined
 /** Splits a text that starts with a line break. The first section, `preamble`, has the text before the first header. */
 export function findSections(text: string): SectionText[] {
   const sections: SectionText[] = [];
-  let current: SectionHeader = { keyword: 'preamble', name: '', from: undefined };
+  let { keyword, name, from }: SectionHeader = { keyword: 'preamble', name: '', from: undefined };
   let start = 0;
-  const close = (end: number): void => {
-    const { keyword, name, from } = current;
-    sections.push({ keyword, name, from, text: text.slice(start, end) });
-    start = end;
-  };
-  for (const candidate of text.matchAll(CANDIDATE)) {
-    const line = candidate[0].slice(1);
+  for (let found; (found = CANDIDATE.exec(text)) !== null;) {
+    const line = found[0].slice(1);
     // A header with an environment variable still starts a section.
-    const header = parseHeader(splitWords(line) ?? line.replace(/#.*/, '').trim().split(/\s+/));
-    if (header === undefined) continue;
-    close(candidate.index);
-    current = header;
+    const next = parseHeader(splitWords(line) ?? line.replace(/#.*/, '').trim().split(/\s+/));
+    if (next === undefined) continue;
+    sections.push({ keyword, name, from, text: text.slice(start, found.index) });
+    ({ keyword, name, from } = next);
+    start = found.index;
   }
-  close(text.length);
+  sections.push({ keyword, name, from, text: text.slice(start) });
   return sections;
 }

@@ -5,8 +5,7 @@ import { comparePaths } from './manifest-files.js';
 import type { ManifestObject } from './manifest.js';
 
 /** What happened to one object, after files were put together. */
-export type ObjectChange =
-  (PlacedObject & { readonly op: 'upsert' }) | (ObjectRef & { readonly op: 'remove' });
+export type ObjectChange = (PlacedObject & { readonly op: 'upsert' }) | (ObjectRef & { readonly op: 'remove' });
 
 export interface AcceptedKind {
   readonly alias: string;

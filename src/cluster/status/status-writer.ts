@@ -264,7 +264,8 @@ export class StatusWriter {
     const problem = messageOf(error);
     const resource = this.#targets.get(ref.alias)?.resource ?? ref.alias;
     const isForbidden = hasStatus(error, 403);
-    if (!isLast && !isForbidden) return this.options.log.debug({ object: refLabel(ref), problem }, 'status not written');
+    if (!isLast && !isForbidden)
+      return this.options.log.debug({ object: refLabel(ref), problem }, 'status not written');
     if (!this.#logged.isNew('failure', isForbidden ? 'forbidden' : problem)) return;
     const fix = isForbidden ? { fix: `give the service account patch on ${resource}/status` } : {};
     const effect = `its status is unchanged; retrying in ${LONG_RETRY_MS / 60_000} minutes, or when it changes`;

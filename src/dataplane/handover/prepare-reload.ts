@@ -5,15 +5,14 @@ import { messageOf, systemErrorCode } from '../../util/system-error.js';
 import type { MasterTarget } from '../reload/master-socket.js';
 import { EMPTY_STATE, resolvedServerState } from './server-state.js';
 
-// deploy/chart/files/start-haproxy.sh creates these files. They are named after the master socket, which is unique to one HAProxy.
-const SERVER_STATE = SUFFIXES.serverState;
+// deploy/chart/files/start-haproxy.sh creates these files and the server state. They are named after the master socket, which is unique to one HAProxy.
 export const CONFIG_LINK = '.config';
 /** Exists only while the script waits for HAProxy to load. */
 export const NEXT_CONFIG_LINK = '.next';
 
 /** Call just before a reload, once the master answers. Resolves with a problem that does not prevent the reload, if any. */
 export async function prepareReload({ socket }: MasterTarget, signal: AbortSignal): Promise<string | undefined> {
-  if (!existsSync(socket + SERVER_STATE)) return undefined;
+  if (!existsSync(socket + SUFFIXES.serverState)) return undefined;
   try {
     await pointAtCurrent(socket);
     await writeState(socket, await resolvedServerState(socket, signal));
@@ -38,5 +37,5 @@ async function pointAtCurrent(socket: string): Promise<void> {
 /** HAProxy can write to this directory, so links are not followed. */
 function writeState(socket: string, text: string): Promise<void> {
   const flag = constants.O_WRONLY | constants.O_TRUNC | constants.O_NOFOLLOW;
-  return writeFile(socket + SERVER_STATE, text, { flag });
+  return writeFile(socket + SUFFIXES.serverState, text, { flag });
 }

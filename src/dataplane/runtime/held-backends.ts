@@ -56,10 +56,7 @@ export function heldBackends(state: LiveState): ReadonlySet<string> {
   }
   // A script can copy them to another backend of the object, as for error pages.
   const objects = new Set([...held].map((name) => name.split('_', 2).join('_')));
-  for (const name of all) {
-    const object = AUXILIARY_BACKEND.exec(name)?.[1];
-    if (object !== undefined && objects.has(object)) held.add(name);
-  }
+  for (const name of all) if (objects.has(name.split(':', 1)[0] ?? '') && AUXILIARY_BACKEND.test(name)) held.add(name);
   return held;
 }
 
