@@ -87,10 +87,10 @@ function isConfiguration(name: string): boolean {
 
 function locateSections(lines: readonly string[]): readonly Section[] {
   let end = 1;
-  const sections = findSections(`\n${lines.join('\n')}`).map(({ name, text }) => {
+  const [, ...sections] = findSections(`\n${lines.join('\n')}`).map(({ name, text }) => {
     const first = end;
     end += text.split('\n').length - 1;
     return { name, first, end };
   });
-  return sections.slice(1);
+  return sections;
 }

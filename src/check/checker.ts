@@ -1,16 +1,11 @@
 import type { CheckFinding } from '../render/protocol/finding.js';
+import type { FlatFile } from '../render/protocol/outputs.js';
 import type { PlannedCheck } from './scope-policy.js';
 import { MAX_TIMER_MS } from '../util/max-timer.js';
 
 /** The interface between a checker and its callers. */
 
-export interface CheckFile {
-  /** Path relative to the configuration's directory. */
-  readonly name: string;
-  readonly text: string;
-  /** Carries Secret data: mode 0600, and the checker's text about it is withheld. */
-  readonly sensitive: boolean;
-}
+export type CheckFile = FlatFile;
 
 /** Each caller has its own lane, so that none starves another. */
 export type CheckLane = 'reconcile' | 'admission' | 'audit' | 'retry';

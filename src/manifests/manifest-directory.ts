@@ -1,24 +1,16 @@
 import { statSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
-import type { Logger } from 'pino';
 import { ManifestCache, type FileEvent } from './manifest-cache.js';
 import { comparePaths, readText, walk, type FileReading, type WalkEntry } from './manifest-files.js';
 import { noticeOfConflict, noticeOfEntry, noticesOfBroken, type ManifestNotice } from './manifest-notice.js';
 import type { Accepts, ObjectChange } from './manifest-set.js';
-import { ManifestWatcher, type WatchTimes } from './manifest-watcher.js';
+import { ManifestWatcher, type WatcherOptions, type WatchTimes } from './manifest-watcher.js';
 import { systemErrorCode } from '../util/system-error.js';
 
 export type { AcceptedKind, Accepts, ObjectChange } from './manifest-set.js';
 export type { ManifestNotice } from './manifest-notice.js';
 
-export interface WatchOptions extends Partial<WatchTimes> {
-  /** Called with real changes only, in path order; the first call has all objects that are there. Never empty. */
-  onChanges(batch: readonly ObjectChange[]): void;
-  /** Called once, after the first batch. */
-  onReady(): void;
-  readonly log: Logger;
-  readonly accepts: Accepts;
-}
+export type WatchOptions = Omit<WatcherOptions, keyof WatchTimes> & Partial<WatchTimes>;
 
 export interface ManifestWatch {
   /** No call of `onChanges` after it has resolved. */

@@ -20,7 +20,9 @@ export interface WatchTimes {
 }
 
 export interface WatcherOptions extends WatchTimes {
+  /** Called with real changes only, in path order; the first call has all objects that are there. Never empty. */
   onChanges(batch: readonly ObjectChange[]): void;
+  /** Called once, after the first batch. */
   onReady(): void;
   readonly log: Logger;
   readonly accepts: Accepts;

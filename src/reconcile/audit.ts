@@ -1,18 +1,16 @@
 import type { Logger } from 'pino';
-import type { Checker, CheckFile, CheckOutcome } from '../check/checker.js';
+import type { CheckFile, CheckOutcome } from '../check/checker.js';
 import { isWidened, type PlannedCheck, type ScopePolicy } from '../check/scope-policy.js';
-import { type VerdictCache, verdictKey } from '../check/verdict-cache.js';
+import { verdictKey } from '../check/verdict-cache.js';
 import type { Fallback } from '../dataplane/fallback/fallback.js';
 import type { RenderHost } from '../render/host/render-host.js';
 import { AdaptiveTimeout } from '../util/adaptive-timeout.js';
 import { messageOf } from '../util/system-error.js';
-import type { Checked } from './check-render.js';
+import type { Checked, CheckOptions } from './check-render.js';
 import type { Role } from './role.js';
 
-export interface AuditOptions {
+export interface AuditOptions extends Omit<CheckOptions, 'host'> {
   readonly host: Pick<RenderHost, 'request' | 'rooted'>;
-  readonly checker: Checker;
-  readonly verdicts: VerdictCache;
   readonly policy: ScopePolicy;
   /** `check.timeout`. */
   readonly timeoutMs: number;

@@ -6,8 +6,6 @@ import type { Server as HttpsServer } from 'node:https';
 import { Server as TcpServer, type Socket } from 'node:net';
 import { createSecureContext, type SecureContextOptions } from 'node:tls';
 
-import type { Logger } from 'pino';
-
 import type { CertificatePair } from '../cluster/certificates/certificate-pair.js';
 import { CallerGate, type ClientCheck } from './client-certificates.js';
 import { handleConnectionErrors } from './connection-errors.js';
@@ -15,7 +13,6 @@ import type { HealthCheck, ReviewHandler } from './contract.js';
 import { createDrain } from './drain.js';
 import type { Drain } from './drain.js';
 import { type AppOptions, createApp } from './http-app.js';
-import type { Metrics } from './metrics.js';
 
 export interface ServerTimeouts {
   /** An idle connection is kept this long. */
@@ -25,7 +22,7 @@ export interface ServerTimeouts {
   readonly requestMs: number;
 }
 
-export interface ServerOptions {
+export interface ServerOptions extends Pick<AppOptions, 'live' | 'metrics' | 'log'> {
   /** Undefined means all addresses, including IPv6 if it is available. */
   readonly host: string | undefined;
   /** 0 takes a free port. */
@@ -39,11 +36,8 @@ export interface ServerOptions {
   readonly clients?: ClientCheck | undefined;
   readonly maxBodyBytes: number;
   readonly review: ReviewHandler;
-  readonly live: readonly HealthCheck[];
   /** As on the plain port, a check `shutdown` is added. */
   readonly ready: readonly HealthCheck[];
-  readonly metrics: Metrics;
-  readonly log: Logger;
   /** How long `close` waits for requests in flight. */
   readonly drainMs: number;
   readonly timeouts?: ServerTimeouts;

@@ -82,7 +82,7 @@ function jsonScalar(value: unknown, tag: number | undefined): string {
   return JSON.stringify(text).replace(YAML_MARKS, unicodeEscape);
 }
 
-function unicodeEscape(character: string): string {
+export function unicodeEscape(character: string): string {
   return `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
 }
 

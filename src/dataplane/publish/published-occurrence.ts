@@ -2,14 +2,9 @@ import { hash, webcrypto } from 'node:crypto';
 import { promisify } from 'node:util';
 import { gunzip, gzip } from 'node:zlib';
 import * as z from 'zod';
+import type { FlatFile } from '../../render/protocol/outputs.js';
 
-/** One file of an occurrence; `name` is relative, with `/`. */
-export interface OccurrenceFile {
-  readonly name: string;
-  readonly text: string;
-  /** Readable only by the owner. */
-  readonly sensitive: boolean;
-}
+export type OccurrenceFile = FlatFile;
 
 /** The content of the index Secret. Its parts, concatenated, are a JSON array of OccurrenceFile. */
 export interface OccurrenceIndex {

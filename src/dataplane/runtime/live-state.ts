@@ -3,11 +3,12 @@ import { readFileSync } from 'node:fs';
 import { isAbsolute, join } from 'node:path';
 import { dirname } from 'node:path/posix';
 import { Map as PersistentMap, Set as PersistentSet } from 'immutable';
+import { MAIN_FILE } from '../../config/render-config.js';
 import type { Server } from './backend.js';
 import { type CrtList, filesOf, parseCrtList } from './crt-list.js';
 import { type Features, featuresOf } from './features.js';
 import { type FileUse, isTlsFile } from './file-uses.js';
-import { CONFIG_FILE, loadConfig, type LoadedConfig } from './loaded-config.js';
+import { loadConfig, type LoadedConfig } from './loaded-config.js';
 import type { Line, Section, Sections } from './sections.js';
 import { storeKey } from './tls-store.js';
 
@@ -51,8 +52,8 @@ export interface LiveState {
 
 /** The state of a worker that has just loaded an output. Reads the files that it uses, except certificates. */
 export function initialState(read: ReadFile, version?: string): LiveState {
-  const text = read(CONFIG_FILE);
-  if (text === undefined) throw new Error(`${CONFIG_FILE} cannot be read`);
+  const text = read(MAIN_FILE);
+  if (text === undefined) throw new Error(`${MAIN_FILE} cannot be read`);
   const config = loadConfig(text);
   const uses = [...config.uses].flatMap(([name, kinds]) => [...kinds].map((kind): FileUse => ({ name, kind })));
   const maps = new Map<string, string>();

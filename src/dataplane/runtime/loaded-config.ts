@@ -10,8 +10,6 @@ import {
   splitSections,
 } from './sections.js';
 
-export const CONFIG_FILE = 'haproxy.cfg';
-
 export interface TlsBind {
   /** Its `crt` and `crt-list` arguments in order. */
   readonly sources: readonly FileUse[];

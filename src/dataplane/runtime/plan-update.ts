@@ -1,4 +1,5 @@
 import { dirname } from 'node:path/posix';
+import { MAIN_FILE } from '../../config/render-config.js';
 import type { FileChange } from '../publish/file-change.js';
 import { parseBackend } from './backend.js';
 import { changedVerification, verifiesClients } from './client-verification.js';
@@ -16,7 +17,6 @@ import {
   type ReadFile,
   withDraining,
 } from './live-state.js';
-import { CONFIG_FILE } from './loaded-config.js';
 import { planMaps } from './plan-map.js';
 import { planServers, withoutNewServers } from './plan-servers.js';
 import { hasServers, headerOf, type Section, splitSections } from './sections.js';
@@ -41,7 +41,7 @@ export type Change = Pick<FileChange, 'name' | 'text'>;
 /** Plans the commands that bring a worker up to date. `read` supplies unchanged TLS files. Does no I/O of its own. */
 export function planUpdate(state: LiveState, changes: readonly Change[], read: ReadFile): UpdatePlan {
   const texts = state.pending.merge(changes.map(({ name, text }): [string, string | undefined] => [name, text]));
-  const desired = texts.has(CONFIG_FILE) ? splitSections(texts.get(CONFIG_FILE) ?? '', state.desired) : state.desired;
+  const desired = texts.has(MAIN_FILE) ? splitSections(texts.get(MAIN_FILE) ?? '', state.desired) : state.desired;
   const published: ReadFile = (name) => (texts.has(name) ? texts.get(name) : read(name));
   const { before, after } = changedItems(state.desired, desired);
   const replaced = new Set(before);
@@ -50,7 +50,7 @@ export function planUpdate(state: LiveState, changes: readonly Change[], read: R
     ...unapplied,
     ...after.filter((section) => !replaced.has(section) || state.pendingBackends.has(section)),
   ];
-  return new Planner({ ...state, desired, pending: texts.delete(CONFIG_FILE) }, published).plan(changed);
+  return new Planner({ ...state, desired, pending: texts.delete(MAIN_FILE) }, published).plan(changed);
 }
 
 /** The plan for an HAProxy that was started from `before`. It tells whether `after` would need a reload, and why. */

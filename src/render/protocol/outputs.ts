@@ -1,8 +1,10 @@
 import type { ObjectRef } from './objects.js';
 
 export interface FlatFile {
+  /** Relative to the configuration's directory, with `/`. */
   readonly name: string;
   readonly text: string;
+  /** It has Secret data: only its owner may read it, and the checker's text about it is withheld. */
   readonly sensitive: boolean;
 }
 

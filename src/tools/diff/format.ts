@@ -1,3 +1,4 @@
+import { unicodeEscape } from '../../template/interpolate.js';
 import { singleLine, titleOf } from '../../input/summary.js';
 import { impactLines, impactSummary } from '../offline/impact.js';
 import { withoutCommands } from '../review/github.js';
@@ -24,10 +25,6 @@ interface Section {
 export function formatReport(report: DiffReport, format: DiffFormat): string {
   if (format === 'json') return `${JSON.stringify(report, null, 2).replace(/[#\u007f-\u009f]/g, unicodeEscape)}\n`;
   return format === 'text' ? formatText(report) : formatMarkdown(report);
-}
-
-function unicodeEscape(character: string): string {
-  return `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
 }
 
 function formatText(report: DiffReport): string {
