@@ -31,6 +31,7 @@ const config = renderConfig({
 /** A replica whose reconcile loop can be held up, while its reviews go on. */
 export interface Replica {
   readonly world: World;
+  readonly isCheckWaiting: boolean;
   /** As the watch does. It does not wait for the cycle. */
   deliver(...changes: ObjectChange[]): void;
   /** `slow`: reconcile's checks wait. `failing`: they give no verdict. `applying`: its applies wait. */
@@ -42,10 +43,13 @@ export interface Replica {
 
 export async function openReplica(objects: readonly ObjectChange[] = []): Promise<Replica> {
   let stall: { how: string; ended: Promise<void>; end: () => void } | undefined;
+  let isCheckWaiting = false;
   const checker = new ScriptedChecker(async (request: CheckRequest) => {
     if (request.lane === 'admission' || stall === undefined || stall.how === 'applying') return byLine(request);
     if (stall.how === 'failing') return unavailable('failed');
+    isCheckWaiting = true;
     await stall.ended;
+    isCheckWaiting = false;
     return byLine(request);
   });
   const applier = {
@@ -59,6 +63,9 @@ export async function openReplica(objects: readonly ObjectChange[] = []): Promis
   const { admission, coordinator } = world.runtime;
   return {
     world,
+    get isCheckWaiting() {
+      return isCheckWaiting;
+    },
     deliver: (...changes) => admission.shown(changes, coordinator.change(changes)),
     stall: (how) => {
       let end = (): void => undefined;

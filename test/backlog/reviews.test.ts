@@ -67,3 +67,12 @@ it('sees a quarantined object that a delivered change repairs', async () => {
   replica.deliver(site('empty', { value: 'repaired' }), site('unrelated', { line: 'slower' }));
   expect(await review('zeta', { claims: 'x' })).toMatchObject({ allowed: false, code: 422 });
 });
+
+it('sees a quarantined object that a cycle has released while its check waits', async () => {
+  replica.deliver(site('other', { needs: 'empty', line: 'released' }));
+  await replica.catchUp();
+  replica.stall('slow');
+  replica.deliver(site('empty', { value: 'repaired' }));
+  await until(() => replica.isCheckWaiting);
+  expect(await review('empty', {})).toMatchObject({ allowed: false, code: 422 });
+});

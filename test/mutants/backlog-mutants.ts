@@ -23,6 +23,12 @@ export const BACKLOG_MUTANTS: readonly Mutant[] = [
     replace: ';',
   },
   {
+    what: 'backlog: an object that an unfinished cycle has released stays left out',
+    file: OVERLAY,
+    find: '...quarantine.released()',
+    replace: '...[]',
+  },
+  {
     what: 'backlog: a delivered change that the checker refuses is blamed on the review',
     file: 'admission/judge.js',
     find: "=== 'passed' ? judgement : undefined",

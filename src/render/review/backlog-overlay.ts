@@ -152,7 +152,8 @@ export class BacklogOverlay {
         }
         continue;
       }
-      const readers = quarantine.readersOf(session.touched);
+      // A cycle that waits for its check may have released objects that the accepted root still lacks.
+      const readers = [...quarantine.readersOf(session.touched), ...quarantine.released()];
       const retried = readers.filter((ref) => !tried.has(refKey(ref)) && !quarantine.verdictOf(ref));
       if (retried.length === 0) return { session, hasFaults: leftOut.size > 0 };
       for (const ref of retried) {
