@@ -217,10 +217,7 @@ export class InstanceIo extends TrackedReads implements TemplateIo {
     throw new TemplateFault(`component ${this.component.name} calls ${call} without declaring the effect ${effect}`);
   }
 
-  /**
-   * Text, unique lines and publications exclude each other. Only publications can go with a backend plan (decision
-   * 0023).
-   */
+  /** Text, unique lines and publications exclude each other. Only publications can go with a backend plan. */
   result(written: string): InstanceResult {
     const text = written.trim() === '' ? '' : written.endsWith('\n') ? written : `${written}\n`;
     const uniques = compacted(this.#uniques, this.before.uniques);

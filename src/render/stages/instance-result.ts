@@ -8,7 +8,7 @@ import { referencesIn } from '../../template/backend-name.js';
 import { type Denial, sameDenial } from '../../template/denial.js';
 import { appliesAt, type EventSchedule } from '../../template/event-schedule.js';
 
-/** A logical Event on the source object (decision 0023, `recordEvent`). */
+/** A logical Event on the source object. */
 export interface LogicalEvent {
   readonly type: 'Normal' | 'Warning';
   readonly reason: string;
