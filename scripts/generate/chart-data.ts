@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import type { WebhookMatch } from '../../src/cluster/webhook/webhook-configuration.js';
 import { CLUSTER_SCOPED } from '../../src/config/cluster-scoped.js';
-import { NAMESPACES_FROM, REPLACEABLE_WATCHES } from '../../src/config/inherited-spec.js';
+import { NAMESPACES_FROM, REPLACEABLE_WATCHES } from '../../src/config/shipped-contract.js';
 import { configFileOf } from '../../src/config/load-config.js';
 import { readOrThrow, templateReader } from '../../src/config/read-files.js';
 import { DEFAULT_CHECK_MEMORY } from '../../src/config/render-config.js';

@@ -9,8 +9,6 @@ import { GATEWAYS, INGRESSES, NAMESPACES_FROM, REPLACEABLE_WATCHES, WITHOUT_MAIN
 
 // The chart derives RBAC rules from the same decisions, in templates/_config.tpl.
 
-export { NAMESPACES_FROM, REPLACEABLE_WATCHES };
-
 /** The shipped spec, adjusted so that it works with what an extending document replaces or limits. */
 export function inheritedSpec(base: unknown, document: unknown): unknown {
   const own = ownValue(document, 'spec');

@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, it } from '@jest/globals';
 import { loadModule } from '../../scripts/generate/load-module.js';
-import { REPLACEABLE_WATCHES } from '../../src/config/inherited-spec.js';
+import { REPLACEABLE_WATCHES } from '../../src/config/shipped-contract.js';
 import { webhookOf } from '../../src/install/webhook-rules.js';
 import { ingress, ingressClass, rule, service } from '../support/objects.js';
 import { byLine, ScriptedChecker } from '../support/scripted-checker.js';
