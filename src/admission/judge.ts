@@ -103,7 +103,7 @@ export class Judge {
       return onBacklog(call);
     const reply = await this.#render({ ...call, backlog: 'compare' });
     if (reply.backlog === undefined) return this.#review(call, since, reply);
-    const judgement = reply.backlog === 'related' ? await this.#reviewOnBacklog(call, since) : undefined;
+    const judgement = reply.backlog === 'undecided' ? undefined : await this.#reviewOnBacklog(call, since);
     if (judgement !== undefined) return judgement;
     const hasCaughtUp = await withinDeadline(call, (signal) => backlog.waitFor(revision, signal));
     return hasCaughtUp ? this.#review(call, since) : onBacklog(call);
@@ -115,6 +115,8 @@ export class Judge {
     // Requested together, so that both have the same backlog.
     const [reply, alone] = await Promise.all([this.#render(call), this.#render({ ...call, backlog: 'alone' }, 'all')]);
     if (reply.backlog === 'undecided') return undefined;
+    // The review's own check would not see the text that it replaces, which reconcile may quarantine.
+    if (reply.backlog === 'rewrites' && (await this.#outcomeOf(call, alone)) !== 'passed') return undefined;
     const judgement = await this.#review(call, since, reply);
     const { kind, reason } = judgement.decision;
     // The quarantine that excuses a fault is that of the accepted root.

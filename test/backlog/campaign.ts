@@ -4,7 +4,7 @@ import { Random } from '../fuzz/random.js';
 import { gone, site } from '../support/render-config.js';
 import { openReplica, type Replica } from './replica.js';
 
-const NAMES = ['a', 'b', 'c', 'd', 'e'];
+const NAMES = ['a', 'b', 'c', 'd'];
 const WRITES = 12;
 
 interface Counts {
@@ -30,17 +30,20 @@ export async function runCampaign(first: number, histories: number): Promise<{ c
 async function runHistory(random: Random, counts: Counts): Promise<string | undefined> {
   const replicas = await Promise.all([openReplica(), openReplica()]);
   const stored: string[] = [];
+  let last = random.pick(NAMES);
   try {
     for (let write = 0; write < WRITES; write++) {
       const name = random.pick(NAMES);
-      const spec = random.chance(10) ? undefined : specOf(random);
       // Some writes bypass the webhook. Both watches deliver whatever is stored.
-      if (spec !== undefined && random.chance(80)) {
+      const isReviewed = random.chance(70);
+      const spec = random.chance(10) ? undefined : specOf(random, last, isReviewed ? 8 : 25);
+      if (spec !== undefined && isReviewed) {
         const { given, expected } = await reviewTwice(random.pick(replicas), name, spec, counts);
         if (given !== expected && given < 500)
           return `${given} instead of ${expected} for ${name} ${JSON.stringify(spec)}, after\n${stored.join('\n')}`;
         if (expected !== 200) continue;
       }
+      last = name;
       stored.push(`${name} ${JSON.stringify(spec)}`);
       for (const replica of replicas) {
         if (random.chance(85)) replica.stall(random.pick(['slow', 'slow', 'failing', 'applying']));
@@ -79,15 +82,17 @@ function refusedByChecker({ world }: Replica): string[] {
   return quarantined.filter(({ reason }) => reason.includes('the checker refuses')).map(({ name }) => name);
 }
 
-function specOf(random: Random): object {
+/** It often refers to the Site that was written last, which is the likeliest to be in a backlog. */
+function specOf(random: Random, last: string, faultPercent: number): object {
+  const others = [last, random.pick(NAMES)];
   const sometimes = <T>(percent: number, values: readonly T[]) =>
     random.chance(percent) ? random.pick(values) : undefined;
   return {
     value: sometimes(80, ['one', 'two', 'two', 'refused']),
-    copies: sometimes(25, NAMES),
-    needs: sometimes(25, NAMES),
+    copies: sometimes(25, others),
+    needs: sometimes(30, others),
     claims: sometimes(25, ['x', 'y']),
-    line: sometimes(8, ['refused']),
-    bad: sometimes(8, [true]),
+    line: sometimes(faultPercent, ['refused']),
+    bad: sometimes(faultPercent, [true]),
   };
 }

@@ -76,3 +76,8 @@ it('sees a quarantined object that a cycle has released while its check waits', 
   await until(() => replica.isCheckWaiting);
   expect(await review('empty', {})).toMatchObject({ allowed: false, code: 422 });
 });
+
+it('waits for a delivered object that only the reviewed change would save from quarantine', async () => {
+  replica.deliver(site('full', { value: 'refused' }), site('other', { value: 'fine', copies: 'full' }));
+  expect(await review('full', { value: 'fine', needs: 'other' }, '2s')).toMatchObject({ code: 503, reason: 'backlog' });
+});

@@ -29,6 +29,13 @@ export const BACKLOG_MUTANTS: readonly Mutant[] = [
     replace: '...[]',
   },
   {
+    what: 'backlog: a review hides the refused text of a delivered object',
+    file: OVERLAY,
+    find: "? 'rewrites' : 'related'",
+    replace: "? 'related' : 'related'",
+    seed: 62,
+  },
+  {
     what: 'backlog: a delivered change that the checker refuses is blamed on the review',
     file: 'admission/judge.js',
     find: "=== 'passed' ? judgement : undefined",

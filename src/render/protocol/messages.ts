@@ -160,8 +160,11 @@ export interface BacklogUpdate {
   readonly relist?: ListedPart | undefined;
 }
 
-/** `related`: the backlog can change the review's result. `undecided`: so can a faulty object in it. */
-export type BacklogRelation = 'related' | 'undecided';
+/**
+ * `related`: the review has to be rendered on the backlog. `rewrites`: it also changes the text of another object in the
+ * backlog. `undecided`: it depends on what reconcile will quarantine.
+ */
+export type BacklogRelation = 'related' | 'rewrites' | 'undecided';
 
 /** `compare` only reports the relation. `include` renders on the backlog, and `alone` does so without the change. */
 export type BacklogUse = 'compare' | 'include' | 'alone';

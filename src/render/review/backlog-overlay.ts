@@ -5,6 +5,7 @@ import { RenderSuspended } from '../protocol/need.js';
 import { isIn, type ListedPart, type ObjectChange, type ObjectRef } from '../protocol/objects.js';
 import { RenderSession } from '../session/render-session.js';
 import type { RenderState } from '../session/render-state.js';
+import { writtenBy } from '../stages/instance-result.js';
 import { RenderFailure } from '../stages/template-fault.js';
 import type { Renderer } from '../worker/renderer.js';
 import { runBounded } from '../worker/run-bounded.js';
@@ -17,11 +18,13 @@ const STEP = 200;
 /** The objects that some renders have changed, and the inputs that they have read and changed. */
 class Access {
   readonly objects = new Set<string>();
+  readonly instances = new Set<string>();
   readonly reads = new Set<string>();
   readonly writes = new Set<string>();
 
   add(session: RenderSession, changes: readonly ObjectRef[]): void {
     for (const change of changes) this.objects.add(refKey(change));
+    for (const key of session.changed.keys()) this.instances.add(key);
     for (const input of allReadsOf(session)) this.reads.add(input);
     for (const input of session.touched) this.writes.add(input);
   }
@@ -32,6 +35,14 @@ class Access {
       this.objects.has(refKey(change)) ||
       allReadsOf(session).some((input) => this.writes.has(input)) ||
       [...session.touched].some((input) => this.reads.has(input))
+    );
+  }
+
+  /** Whether the session changes what these renders have written for another object. */
+  isRewrittenBy(session: RenderSession, change: ObjectRef): boolean {
+    return [...session.changed.values()].some(
+      ({ instance: { key, subject }, before }) =>
+        this.instances.has(key) && refKey(subject.ref) !== refKey(change) && writtenBy(before).trim() !== '',
     );
   }
 }
@@ -120,7 +131,8 @@ export class BacklogOverlay {
     const rendered = this.#rendered;
     if (rendered === undefined) return undefined;
     if (rendered.phase !== 'ready' || rendered.faulty.overlaps(review, change)) return 'undecided';
-    return rendered.access.overlaps(review, change) ? 'related' : undefined;
+    if (!rendered.access.overlaps(review, change)) return undefined;
+    return rendered.access.isRewrittenBy(review, change) ? 'rewrites' : 'related';
   }
 
   #startOn(root: RenderState): Rendered {
