@@ -135,7 +135,14 @@ declare module 'rendergate' {
     omitsRoutes?: boolean | undefined;
   }
 
-  type EventOptions = EventSchedule | { deny: Denial };
+  type EventOptions = (EventSchedule & { compatibility?: Compatibility }) | { deny: Denial };
+
+  /** Tells `rendergate migrate` whether a warning is a difference from the controller that is being replaced. */
+  interface Compatibility {
+    readonly differs: boolean;
+    /** The "namespace/name" of an object that takes precedence. If it is migrated too, nothing differs. */
+    readonly lostTo?: string;
+  }
 
   /** Denies the change that causes an Event, as `fail` would. A stored object is still rendered. */
   interface Denial extends FailDetails {

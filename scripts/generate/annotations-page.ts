@@ -1,12 +1,13 @@
 import { join } from 'node:path';
 import { stringify } from 'yaml';
 import type * as Table from '../../deploy/haproxy/annotations/table.js';
-import type * as Row from '../../deploy/haproxy/values/annotation.js';
+import type { Annotation } from '../../deploy/haproxy/values/annotation.js';
+import type * as Prefixes from '../../deploy/haproxy/values/prefixes.js';
 import { PROJECT_ROOT } from './paths.js';
 import { loadModule } from './load-module.js';
 
 const { allRows } = loadModule<typeof Table>('annotations/table');
-const { PREFIX } = loadModule<typeof Row>('values/annotation');
+const { PREFIX } = loadModule<typeof Prefixes>('values/prefixes');
 
 export const ALL_ROWS = allRows().sort((a, b) => (a.name < b.name ? -1 : 1));
 export const ANNOTATION_ROWS = ALL_ROWS.filter(({ isNginxOnly }) => !isNginxOnly);
@@ -25,7 +26,7 @@ For the annotations of other controllers, see [ingress-nginx compatibility](ingr
 ${ANNOTATION_ROWS.map(section).join('\n')}`;
 }
 
-function section({ name, description, expected, example }: Row.Annotation): string {
+function section({ name, description, expected, example }: Annotation): string {
   const yaml = stringify({ [PREFIX + name]: example }, { version: '1.1', lineWidth: 0 });
   return `## ${name}\n\n${description}\n\nValue: ${expected}.\n\n\`\`\`yaml\n${yaml}\`\`\`\n`;
 }

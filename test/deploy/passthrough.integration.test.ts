@@ -187,7 +187,9 @@ it("the operator's access rules are not bypassed", async () => {
     },
   );
   expect(files.get('passthrough.map')).toBe('own.test tls:shop_own_app_80\n');
-  expect(files.get('haproxy.cfg')).toMatch(/^backend tls:.*\n.*192\.0\.2\.0\/24\n +tcp-request content reject/m);
+  expect(files.get('haproxy.cfg')).toMatch(
+    /^backend tls:.*\n +# Ingress .*\n.*192\.0\.2\.0\/24\n +tcp-request content reject/m,
+  );
 });
 
 it('the operator can turn it off', async () => {

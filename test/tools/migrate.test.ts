@@ -1,9 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 
-import { IS_NOTICEABLE } from '../../src/tools/migrate/differences.js';
 import type { IngressReport, Report } from '../../src/tools/migrate/report.js';
 import { FakeApiServer, list, object, refusal } from '../cluster/fake-api-server.js';
-import { ANNOTATION_ROWS } from '../../scripts/generate/annotations-page.js';
+import { ALL_ROWS, ANNOTATION_ROWS } from '../../scripts/generate/annotations-page.js';
 import { annotated, NGINX } from '../deploy/foreign-objects.js';
 import { policy, target } from '../deploy/foreign-policy-objects.js';
 import { ingressClass, rule, service } from '../support/objects.js';
@@ -138,8 +137,10 @@ it('prints and assumes the values that an annotation needs', async () => {
 });
 
 it('classifies every difference of the annotation table, and nothing else', () => {
-  const names = ANNOTATION_ROWS.flatMap(({ nginx }) => (nginx?.difference === undefined ? [] : nginx.names));
-  expect(Object.keys(IS_NOTICEABLE).sort()).toEqual(names.sort());
+  const namesWith = (field: string) =>
+    ALL_ROWS.flatMap(({ nginx }) => (nginx?.[field] === undefined ? [] : nginx.names));
+  expect(namesWith('difference')).toContain('limit-rps');
+  expect(namesWith('isNoticeable')).toEqual(namesWith('difference'));
 });
 
 it.each([

@@ -1,6 +1,6 @@
 import type { Annotations, Optional } from '../common/kubernetes.js';
 import { FEATURES } from '../features/table.js';
-import { isOwn } from '../values/annotation.js';
+import { isOwn } from '../values/prefixes.js';
 import { featureOf, isNeutral } from './foreign.js';
 import { nginxRow, ownRow, type Settings } from './table.js';
 

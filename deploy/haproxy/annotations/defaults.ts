@@ -3,7 +3,7 @@ import type { Fault } from 'rendergate';
 import { isMapping } from '../common/fields.js';
 import type { Instance } from '../common/instance.js';
 import { type ExtraContext, invalidSetting } from '../common/settings.js';
-import { isOwn, NGINX_PREFIX, PREFIX } from '../values/annotation.js';
+import { isOwn, NGINX_PREFIX, PREFIX } from '../values/prefixes.js';
 import { readAnnotations } from './read.js';
 import { nginxRow, ownRow } from './table.js';
 

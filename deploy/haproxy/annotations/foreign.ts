@@ -2,7 +2,8 @@
 import { annotationPath, type Instance, rejectAccessRule, warn } from '../common/instance.js';
 import type { Annotations, Optional } from '../common/kubernetes.js';
 import { acknowledgementFix } from '../foreign-policies/acknowledged.js';
-import { type Annotation, COMPATIBILITY, NGINX_PREFIX, PREFIX } from '../values/annotation.js';
+import type { Annotation } from '../values/annotation.js';
+import { COMPATIBILITY, NGINX_PREFIX, PREFIX } from '../values/prefixes.js';
 import { findRow } from './table.js';
 
 /** The controllers whose access rules are recognized, with their annotation prefixes. */

@@ -1,11 +1,13 @@
 import { fail, type Fault } from 'rendergate';
 import { hasControlCharacter, quote } from '../common/fields.js';
-import { annotationPath, type Instance, rejectAccessRule, warn } from '../common/instance.js';
+import { annotationPath, type Instance, rejectAccessRule, SAME_IN_NGINX, warn } from '../common/instance.js';
 import type { Annotations } from '../common/kubernetes.js';
 import { FEATURES } from '../features/table.js';
 import { isAcknowledged } from '../foreign-policies/acknowledged.js';
-import { type Annotation, isOwn, NGINX_PREFIX, type ParseContext, PREFIX } from '../values/annotation.js';
+import type { Annotation, NginxAnnotation, ParseContext } from '../values/annotation.js';
 import { parseNetworks } from '../values/basic.js';
+import { migratedIngress } from '../values/migration.js';
+import { isOwn, NGINX_PREFIX, PREFIX } from '../values/prefixes.js';
 import { isForeign, reportForeign } from './foreign.js';
 import type { Settings } from './table.js';
 
@@ -28,7 +30,7 @@ export function readAnnotations(instance: Instance, nginx = false): Settings {
     (key) => !matches.some((match) => match.key === key) && !isAcknowledged(key, annotations),
   );
   for (const key of unmatched.filter(isOwn)) {
-    warn(instance, 'UnknownAnnotation', `unknown annotation ${quote(key)} is ignored`);
+    warn(instance, 'UnknownAnnotation', `unknown annotation ${quote(key)} is ignored`, SAME_IN_NGINX);
   }
   if (reportForeign(instance, unmatched.filter(isForeign))) settings.blocked = true;
 
@@ -38,15 +40,17 @@ export function readAnnotations(instance: Instance, nginx = false): Settings {
   for (const { setting, row, key, overriddenBy } of matches) {
     if (overriddenBy) {
       if (annotations[key] === annotations[overriddenBy]) continue;
-      warn(instance, 'AnnotationOverridden', `${key} is overridden by ${overriddenBy}`);
+      warn(instance, 'AnnotationOverridden', `${key} is overridden by ${overriddenBy}`, {
+        differs: !overriddenBy.startsWith(NGINX_PREFIX),
+      });
       continue;
     }
     if (row.requires && !matches.some((match) => row.requires?.includes(match.ownName))) {
-      warn(instance, 'AnnotationIgnored', `${key} has no effect without ${row.requires.join(' or ')}`);
+      warn(instance, 'AnnotationIgnored', `${key} has no effect without ${row.requires.join(' or ')}`, SAME_IN_NGINX);
     }
     try {
       settings[setting] = parseAnnotation(instance, row, key);
-      if (migrationReport && row.difference) warn(instance, 'AnnotationDiffers', `${key}: ${row.difference}`);
+      if (migrationReport && row.difference) reportDifference(instance, row, key);
     } catch (error) {
       const { reason, given, expected = row.expected, fix = 'correct the value' } = error as Fault;
       if (!failsClosed || reason === undefined) throw error;
@@ -61,7 +65,7 @@ interface RowMatch {
   setting: string;
   /** The row's name under rendergate's prefix. */
   ownName: string;
-  row: Annotation & { difference?: string };
+  row: Annotation & Pick<NginxAnnotation, 'difference' | 'isNoticeable'>;
   key: string;
   overriddenBy?: string | undefined;
 }
@@ -123,7 +127,7 @@ function parseAnnotation(
     nginx: key.startsWith(NGINX_PREFIX),
     extraContext: instance.extraContext,
     reject: (reason, details) => fail(field, reason, { value, expected, fix, ...details }),
-    warn: (reason, message) => warn(instance, reason, message),
+    warn: (reason, message, compatibility) => warn(instance, reason, message, compatibility),
   };
   if (typeof value !== 'string') context.reject('must be a string; put the value in quotes');
   if (multiline) return parse(value, context);
@@ -136,4 +140,14 @@ function parseAnnotation(
     });
   }
   return parse(line.trim(), context);
+}
+
+function reportDifference(
+  instance: Instance,
+  { name, difference, isNoticeable = true }: RowMatch['row'],
+  key: string,
+): void {
+  const ingress = migratedIngress(instance);
+  const differs = typeof isNoticeable === 'boolean' ? isNoticeable : isNoticeable(ingress.get(name), ingress);
+  warn(instance, 'AnnotationDiffers', `${key}: ${difference}`, { differs });
 }

@@ -1,7 +1,8 @@
 // Looks up the annotations of all features. A module cannot keep an index, so these functions search the table.
 import type { Instance } from '../common/instance.js';
 import { type AllRows, FEATURES } from '../features/table.js';
-import { type Annotation, fieldOfRow, isOwn, NGINX_PREFIX, PREFIX, type SettingsOf } from '../values/annotation.js';
+import { type Annotation, fieldOfRow, type SettingsOf } from '../values/annotation.js';
+import { isOwn, NGINX_PREFIX, PREFIX } from '../values/prefixes.js';
 
 export type SettingKey = keyof AllRows;
 export type Settings = SettingsOf<AllRows>;

@@ -1,6 +1,6 @@
-import { isIp, sha256 } from 'rendergate';
+import { type Compatibility, isIp, sha256 } from 'rendergate';
 import { isPort, listOf } from '../common/fields.js';
-import { type Instance, warn } from '../common/instance.js';
+import { type Instance, SAME_IN_NGINX, warn } from '../common/instance.js';
 import { clusterIpFamily } from '../common/ip-family.js';
 import type { EndpointSlice, Optional, Service, ServicePort } from '../common/kubernetes.js';
 import type { Server, Target, Upstream } from './model.js';
@@ -21,22 +21,27 @@ export function lookUpServers(
   viaClusterIp = false,
 ): Pick<Upstream, 'servers' | 'problem'> {
   const { resources } = instance;
-  const unusable = (reason: string, cause: string) => {
+  const unusable = (reason: string, cause: string, compatibility?: Compatibility) => {
     const problem = `Service ${namespace}/${name} ${cause}`;
-    warn(instance, reason, `${problem}, requests get a 503`);
+    warn(instance, reason, `${problem}, requests get a 503`, compatibility);
     return { servers: [], problem };
   };
   const service = resources.services.find(namespace, name);
-  if (!service) return unusable('ServiceMissing', 'is missing');
+  if (!service) return unusable('ServiceMissing', 'is missing', SAME_IN_NGINX);
   const servicePort = findTcpPort(service, port);
   if (service.spec?.type !== 'ExternalName') {
-    if (!servicePort) return unusable('PortMissing', `has no TCP port ${port}`);
+    if (!servicePort) return unusable('PortMissing', `has no TCP port ${port}`, SAME_IN_NGINX);
     const clusterIp = service.spec?.clusterIP;
     if (viaClusterIp && isServerIp(clusterIp) && isPort(servicePort.port)) {
       return { servers: [serverAt(addressOf(clusterIp, servicePort.port))] };
     }
     if (viaClusterIp)
-      warn(instance, 'NoClusterIp', `Service ${name} has no cluster IP, so requests go to its endpoints`);
+      warn(
+        instance,
+        'NoClusterIp',
+        `Service ${name} has no cluster IP, so requests go to its endpoints`,
+        SAME_IN_NGINX,
+      );
     return { servers: endpointServers(resources.endpointslices.get(namespace, name), servicePort.name ?? '') };
   }
 

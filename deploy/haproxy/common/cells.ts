@@ -4,7 +4,8 @@ import type { SafeText } from 'rendergate';
 import type { ForeignPolicyCells } from './foreign-policy.js';
 import type { Address } from './kubernetes.js';
 
-export type Rank = string;
+/** Only `rankOf` makes one, and only `parseRank` takes it apart. It is a string so that ranks can be compared. */
+export type Rank = string & { readonly __brand: 'Rank' };
 
 /** The cells that the planning components of both front ends have. */
 export interface PlanningCells {

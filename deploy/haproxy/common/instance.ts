@@ -1,4 +1,4 @@
-import type { EventOptions, FailDetails, ResourceAccessor, Traffic } from 'rendergate';
+import type { Compatibility, EventOptions, FailDetails, ResourceAccessor, Traffic } from 'rendergate';
 import type { Shared } from './cells.js';
 import type { ForeignPolicy } from './foreign-policy.js';
 import type { BackendTlsPolicy, Gateway, GatewayClass, HttpRoute, ListenerSet, ReferenceGrant } from './gateway-api.js';
@@ -76,9 +76,17 @@ export function objectKey({ renderSubject }: Pick<Instance, 'renderSubject'>): s
   return `${renderSubject.namespace}/${renderSubject.name}`;
 }
 
+/** For a warning about something that ingress-nginx does too. `rendergate migrate` calls any other a difference. */
+export const SAME_IN_NGINX: Compatibility = { differs: false };
+
 /** Records a Warning Event. kubectl shows it too, in lines of 120 characters, so keep the message short. */
-export function warn(instance: Pick<Instance, 'renderSubject' | 'event'>, reason: string, message: string): void {
-  instance.event('Warning', reason, `${objectKey(instance)}: ${message}`);
+export function warn(
+  instance: Pick<Instance, 'renderSubject' | 'event'>,
+  reason: string,
+  message: string,
+  compatibility?: Compatibility,
+): void {
+  instance.event('Warning', reason, `${objectKey(instance)}: ${message}`, compatibility && { compatibility });
 }
 
 /**

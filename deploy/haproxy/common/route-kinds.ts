@@ -32,5 +32,5 @@ export function routeId(instance: Pick<Instance, 'renderSubject'>): string {
 
 /** "CREATED NAMESPACE NAME KIND" */
 export function routeRank(instance: Instance): Rank {
-  return `${rankOf(instance)} ${routeKindOf(instance.renderSubject).kind}`;
+  return rankOf(instance, routeKindOf(instance.renderSubject).kind);
 }

@@ -23,6 +23,15 @@ export interface ExtraContext extends TrafficSettings {
   unsupportedAccessRules?: string;
   /** Set by `rendergate migrate`: record an Event for every invalid, ignored or differing annotation. */
   migrationReport?: boolean;
+  /** Set with it: what the command knows about the class that it tries. */
+  migratedClass?: {
+    /** The hosts for which some Ingress has an Exact path. */
+    exactHosts: (string | null)[];
+    /** The settings of ingress-nginx were read. */
+    hasSettings: boolean;
+    /** Its flags were read, and do not enable TLS passthrough. */
+    ignoresPassthrough: boolean;
+  };
   bind?: { http?: string[]; https?: string[]; options?: string[] };
   gateway?: GatewayOptions;
   /** features/external-auth/settings.ts reads the rest. */

@@ -43,6 +43,8 @@ export interface Feature {
   /** The bytes that the filters add to each message. They must fit in HAProxy's buffer. */
   addedBytes?(filters: Filters): { request?: number; response?: number } | undefined;
 
+  /** The annotations and filters that can cause the rules, for the comment in a profile. */
+  origin?: string;
   /** The lines of the backend, or of its profile. */
   rules?(policy: Policy, context: RuleContext): Rule[] | undefined;
   /** Whether the rules have something that a `defaults` section cannot hold, so that no profile can be used. */

@@ -7,12 +7,12 @@ import type { Server, Upstream } from '../backend/model.js';
 import { stableSubset } from '../backend/server-budget.js';
 import { MAX_SERVERS, serversOf, withStableIds } from '../backend/servers.js';
 import { serviceTitle } from '../backend/service-refs.js';
-import { winnerOf } from '../common/cells.js';
-import { isOtherNamespace, ownerOf } from '../common/claims.js';
-import { objectKey, warn } from '../common/instance.js';
+import { type Rank, winnerOf } from '../common/cells.js';
+import { isOtherNamespace, ownerOf, parseRank } from '../common/claims.js';
+import { objectKey, SAME_IN_NGINX, warn } from '../common/instance.js';
 import { INGRESS_ENTRY_POINT } from '../common/traffic.js';
 import { WEIGHT_SCALE } from '../features/canary/feature.js';
-import { NGINX_PREFIX, PREFIX } from '../values/annotation.js';
+import { NGINX_PREFIX, PREFIX } from '../values/prefixes.js';
 import { routeKey } from './claims.js';
 import { defaultHosts } from './route-patterns.js';
 import { pathTypeOf } from './traffic.js';
@@ -25,12 +25,12 @@ export type ServedCanary = CanaryClaim & { routes: number[]; upstream: Upstream 
 export interface CanaryPlan {
   backends: CanaryBackend[];
   keys: string[];
-  rank: string;
+  rank: Rank;
   threshold: number;
 }
 
 /** Publishes the claims of a canary. They are keyed by namespace, so that it cannot take another tenant's requests. */
-export function publishCanary(instance: IngressInstance, settings: Settings, rules: IngressRules, rank: string): void {
+export function publishCanary(instance: IngressInstance, settings: Settings, rules: IngressRules, rank: Rank): void {
   const {
     shared,
     renderSubject: { namespace },
@@ -141,8 +141,8 @@ export function canaryEntries(instance: IngressInstance): [key: string, value: s
     declareCanary(instance, plan, key);
   }
   for (const main of mains) warnAboutOwnSettings(instance, main);
-  const event: IngressInstance['event'] = (type, reason, message) =>
-    instance.event(type, reason, message.replace('get a 503', 'go to the main Service'));
+  const event: IngressInstance['event'] = (type, reason, message, options) =>
+    instance.event(type, reason, message.replace('get a 503', 'go to the main Service'), options);
   return plan.backends.flatMap((backend): [string, string | number][] => {
     const all = serversOf({ ...instance, event }, targetOf(instance, backend), backend.serviceUpstream);
     const servers = stableSubset(all, MAX_SERVERS);
@@ -185,7 +185,7 @@ function mainOf(instance: IngressInstance, { rank }: CanaryPlan, key: string): s
   } else if (winner !== rank) {
     warn(instance, 'CanaryTaken', `${title} already has the canary ${ownerOf(winner)}`);
   } else {
-    return ownerOf(main).split('/')[1];
+    return parseRank(main).name;
   }
   return undefined;
 }
@@ -198,5 +198,10 @@ function warnAboutOwnSettings(instance: IngressInstance, main: string): void {
     .map(([key]) => key.slice(key.indexOf('/') + 1))
     .filter((name) => !name.startsWith('canary') && name !== 'service-upstream');
   if (ignored.length === 0) return;
-  warn(instance, 'CanarySettingIgnored', `a canary has the settings of ${main}; ignored: ${ignored.join(', ')}`);
+  warn(
+    instance,
+    'CanarySettingIgnored',
+    `a canary has the settings of ${main}; ignored: ${ignored.join(', ')}`,
+    SAME_IN_NGINX,
+  );
 }

@@ -1,7 +1,7 @@
 import { quote } from '../common/fields.js';
 import { warn } from '../common/instance.js';
 import type { IngressClass } from '../common/kubernetes.js';
-import { COMPATIBILITY } from '../values/annotation.js';
+import { COMPATIBILITY } from '../values/prefixes.js';
 import type { IngressInstance } from './types.js';
 
 /** The IngressClass through which this controller serves the Ingress, or undefined if it does not serve it. */

@@ -1,7 +1,7 @@
 // Client certificates. The handshake verifies them with the CA of the crt-list entry for the SNI name. A backend trusts
 // that result only for the hosts whose entry has the CA that its Ingress asked for.
 import { annotationField, type Settings } from '../annotations/table.js';
-import { winnerOf } from '../common/cells.js';
+import { type Rank, winnerOf } from '../common/cells.js';
 import { isOtherNamespace, ownerOf } from '../common/claims.js';
 import { listOf } from '../common/fields.js';
 import { wildcardOf } from '../common/hostnames.js';
@@ -9,7 +9,7 @@ import { rejectAccessRule, warn } from '../common/instance.js';
 import { isGranted } from '../common/reference-grants.js';
 import type { ClientCertificateRule } from '../features/client-certificates/feature.js';
 import { aliasRank } from '../tls/certificate-choice.js';
-import { denyDamagedFile, publishCaFile, publishCrlFile } from '../tls/secret-files.js';
+import { denyDamagedFile, publishCaFile, publishCrlFile, SECRET_MISSING } from '../tls/secret-files.js';
 import { ingressPlanOf } from './claims.js';
 import { clientAuthOf, hasCertificate } from './crt-list.js';
 import type { ClientPolicy, IngressInstance } from './types.js';
@@ -42,7 +42,7 @@ function isRequested({ authTlsSecret, authTlsVerifyClient, authTlsMatchCn }: Set
 export function publishClientAuth(
   instance: IngressInstance,
   settings: Settings,
-  { hosts, aliases, rank }: { hosts: string[]; aliases: string[]; rank: string },
+  { hosts, aliases, rank }: { hosts: string[]; aliases: string[]; rank: Rank },
 ): void {
   // An invalid value has no setting, but the Ingresses that inherit it must fail closed too.
   const isInvalid =
@@ -84,7 +84,9 @@ function publishFiles(
     const [ca, crl] = [publishCaFile(instance, name, namespace), publishCrlFile(instance, name, namespace)];
     const problem = ca.problem ?? crl.problem;
     if (!problem) return { ca: ca.path ?? null, crl: crl.path ?? null };
-    warn(instance, 'ClientCaUnusable', `Secret ${secret} ${problem}; requests get 403`);
+    warn(instance, 'ClientCaUnusable', `Secret ${secret} ${problem}; requests get 403`, {
+      differs: problem !== SECRET_MISSING,
+    });
     denyDamagedFile(instance, annotationField(instance, 'authTlsSecret'), name, ca.problem ? ca : crl);
   }
   return undefined;

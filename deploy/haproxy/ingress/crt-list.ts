@@ -1,8 +1,8 @@
 import { sortBy, unique } from 'rendergate';
-import { winnerOf } from '../common/cells.js';
-import { isOtherNamespace, ownerOf } from '../common/claims.js';
+import { type Rank, winnerOf } from '../common/cells.js';
+import { isOtherNamespace, namespaceOf, ownerOf } from '../common/claims.js';
 import { wildcardOf } from '../common/hostnames.js';
-import { type PlanReader, warn } from '../common/instance.js';
+import { type PlanReader, SAME_IN_NGINX, warn } from '../common/instance.js';
 import { ingressPlanOf } from './claims.js';
 import type { ClientAuthClaim } from './types.js';
 
@@ -27,8 +27,9 @@ export const CERTIFICATE_CELLS = ['certificate', 'default-certificate'] as const
 export function clientAuthOf({ shared }: Pick<PlanReader, 'shared'>, host: string): ClientAuthClaim | undefined {
   const claim = shared.select('routing', 'client-auth', host);
   if (!claim || claim.defersErrors) return claim;
-  const first = shared.select('routing', 'host', host)?.split(' ')[1];
-  if (first === undefined || first === claim.rank.split(' ')[1]) return claim;
+  const oldest = shared.select('routing', 'host', host);
+  const first = oldest && namespaceOf(oldest);
+  if (first === undefined || first === namespaceOf(claim.rank)) return claim;
   return shared.select('routing', 'client-auth', `${first} ${host}`);
 }
 
@@ -52,7 +53,12 @@ export function certificateEntries(instance: PlanReader): CertificateEntry[] {
         return entriesFor(instance, file, host, winner.ecdsa);
       }
       if (!winner.files.includes(file)) {
-        warn(instance, 'CertificateTaken', `${host} already uses the certificate of ${ownerOf(winner.rank)}`);
+        warn(
+          instance,
+          'CertificateTaken',
+          `${host} already uses the certificate of ${ownerOf(winner.rank)}`,
+          SAME_IN_NGINX,
+        );
       }
       return [];
     }),
@@ -60,7 +66,7 @@ export function certificateEntries(instance: PlanReader): CertificateEntry[] {
 }
 
 /** The default certificate needs an entry for a host only to ask for client certificates. */
-function needsDefaultEntry({ shared }: PlanReader, host: string, rank: string): boolean {
+function needsDefaultEntry({ shared }: PlanReader, host: string, rank: Rank): boolean {
   if (!shared.select('routing', 'client-auth', host) && shared.count('routing', `client-auth-hosts ${host}`) === 0)
     return false;
   const other =
@@ -97,11 +103,21 @@ function entriesFor(instance: PlanReader, file: string, host: string, mayBeEcdsa
 function warnAboutOtherNamespaces(instance: PlanReader, host: string): void {
   const oldest = instance.shared.select('routing', 'host', host);
   if (isOtherNamespace(instance, oldest)) {
-    warn(instance, 'CertificateOfOther', `provides the certificate for ${host}, which ${ownerOf(oldest)} serves`);
+    warn(
+      instance,
+      'CertificateOfOther',
+      `provides the certificate for ${host}, which ${ownerOf(oldest)} serves`,
+      SAME_IN_NGINX,
+    );
   }
   const wildcard = wildcardOf(host);
   const covering = wildcard === host ? undefined : instance.shared.select('routing', 'certificate', wildcard)?.rank;
   if (isOtherNamespace(instance, covering)) {
-    warn(instance, 'CertificateNarrowed', `the certificate for ${host} overrides ${wildcard} of ${ownerOf(covering)}`);
+    warn(
+      instance,
+      'CertificateNarrowed',
+      `the certificate for ${host} overrides ${wildcard} of ${ownerOf(covering)}`,
+      SAME_IN_NGINX,
+    );
   }
 }

@@ -3,7 +3,7 @@ import { text } from 'rendergate';
 import type { Settings } from '../annotations/table.js';
 import type { Target } from '../backend/model.js';
 import { isPort, listOf } from '../common/fields.js';
-import { type Instance, warn } from '../common/instance.js';
+import { type Instance, SAME_IN_NGINX, warn } from '../common/instance.js';
 import { type Fallback, fallbackMarker, type RouteNames } from '../features/default-backend/feature.js';
 import type { BackendDraft } from './backend-draft.js';
 import type { BackendRef } from './types.js';
@@ -27,7 +27,7 @@ export function firstPortOf(
   const port = listOf(found?.spec?.ports).find((one) => (one?.protocol ?? 'TCP') === 'TCP')?.port;
   if (isPort(port)) return { namespace, service, port };
   const [reason, cause] = found ? ['PortMissing', 'has no TCP port'] : ['ServiceMissing', 'is missing'];
-  warn(instance, reason, `${setting} is ignored: Service ${namespace}/${service} ${cause}`);
+  warn(instance, reason, `${setting} is ignored: Service ${namespace}/${service} ${cause}`, SAME_IN_NGINX);
   return undefined;
 }
 
@@ -53,7 +53,8 @@ export function upstreamOrDefault(
 export function withConsequence(instance: Instance, consequence: string): Instance {
   return {
     ...instance,
-    event: (type, reason, message) => instance.event(type, reason, message.replace(/requests get a 503$/, consequence)),
+    event: (type, reason, message, options) =>
+      instance.event(type, reason, message.replace(/requests get a 503$/, consequence), options),
   };
 }
 

@@ -1,6 +1,6 @@
 import type { Settings } from '../annotations/table.js';
 import { wildcardOf } from '../common/hostnames.js';
-import { warn } from '../common/instance.js';
+import { SAME_IN_NGINX, warn } from '../common/instance.js';
 import { CERTIFICATE_CELLS } from './crt-list.js';
 import type { IngressInstance, IngressPlan } from './types.js';
 
@@ -23,7 +23,12 @@ export function httpsRedirects(
   );
   const missing = hosts.find((host) => !secured.includes(host));
   if (sslRedirect && missing) {
-    warn(instance, 'RedirectWithoutCertificate', `ssl-redirect is on, but there is no certificate for ${missing}`);
+    warn(
+      instance,
+      'RedirectWithoutCertificate',
+      `ssl-redirect is on, but there is no certificate for ${missing}`,
+      SAME_IN_NGINX,
+    );
   }
   return sslRedirect === true || (secured.length > 0 && secured.length === plan.hosts.length) || secured;
 }

@@ -4,7 +4,7 @@ import { annotationField, type Settings } from '../annotations/table.js';
 import type { Backend, HeaderChange, Policy, Target } from '../backend/model.js';
 import { filterSpace } from '../common/buffers.js';
 import { ownerOf } from '../common/claims.js';
-import { rejectAccessRule, warn } from '../common/instance.js';
+import { rejectAccessRule, SAME_IN_NGINX, warn } from '../common/instance.js';
 import { denialsAfterRewrite, isDenial, withRouteCase } from '../features/fixed-responses/denials.js';
 import { type FixedResponse, isRefusal } from '../features/fixed-responses/model.js';
 import type { Snippet } from '../features/nginx-snippets/directives.js';
@@ -99,7 +99,7 @@ function serverSnippetsOf(instance: IngressInstance, plan: IngressPlan, settings
   const own = settings.serverSnippet;
   const ownDigest = own && digestOf(own);
   const servers: ServerSnippets = new Map();
-  const ignored: string[] = [];
+  let ignored: { message: string; differs: boolean } | undefined;
   let closed: string | undefined;
   for (const host of plan.nginx ? hostsOf(plan) : []) {
     const claim = claimOf(instance, host);
@@ -116,14 +116,15 @@ function serverSnippetsOf(instance: IngressInstance, plan: IngressPlan, settings
     const reply = own.reply && isRefusal(own.reply) ? { reply: own.reply } : {};
     const locations = [...denied, ...snippet.locations];
     servers.set(host, { id: `${claim.digest} and own`, snippet: { ...reply, ...snippet, locations } });
-    const effect = denied.length > 0 || reply.reply ? 'only the denials of this one apply' : 'this one is skipped';
-    ignored.push(`${host} has the server-snippet of ${ownerOf(claim.rank)}, so ${effect}`);
+    const differs = denied.length > 0 || reply.reply !== undefined;
+    const effect = differs ? 'only the denials of this one apply' : 'this one is skipped';
+    ignored ??= { message: `${host} has the server-snippet of ${ownerOf(claim.rank)}, so ${effect}`, differs };
   }
   if (closed) warn(instance, 'ServerSnippetUnsupported', `${closed}; correct or remove that snippet`);
-  if (ignored[0]) warn(instance, 'ServerSnippetIgnored', ignored[0]);
+  if (ignored) warn(instance, 'ServerSnippetIgnored', ignored.message, { differs: ignored.differs });
   if (own && own.proxy.length + own.grpc.length > 0) {
     const message = 'as in ingress-nginx, a server-snippet sets no request headers; use configuration-snippet';
-    warn(instance, 'AnnotationIgnored', message);
+    warn(instance, 'AnnotationIgnored', message, SAME_IN_NGINX);
   }
   return servers;
 }

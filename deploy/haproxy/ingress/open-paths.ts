@@ -53,7 +53,9 @@ export function warnAboutOpenPaths(instance: IngressInstance, plan: IngressPlan,
       if (!denied) continue;
       const cause = open ? '' : ', because its path takes precedence';
       const message = `${ownerOf(rank)} can serve ${pathTitle(denied)} on ${host}${cause}`;
-      warn(instance, 'DeniedPathOpen', `${message}; change its paths, or use deny-paths there too`);
+      warn(instance, 'DeniedPathOpen', `${message}; change its paths, or use deny-paths there too`, {
+        differs: open !== undefined,
+      });
       warnings += 1;
     }
   }

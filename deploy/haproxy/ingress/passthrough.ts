@@ -7,8 +7,8 @@ import { readAnnotations } from '../annotations/read.js';
 import { annotationField, type Settings } from '../annotations/table.js';
 import { serverBudget } from '../backend/server-budget.js';
 import { type Rank, winnerOf } from '../common/cells.js';
-import { isOtherNamespace, ownerOf } from '../common/claims.js';
-import { objectKey, rejectAccessRule, warn } from '../common/instance.js';
+import { isOtherNamespace, ownerOf, parseRank } from '../common/claims.js';
+import { objectKey, rejectAccessRule, SAME_IN_NGINX, warn } from '../common/instance.js';
 import { externalAuthOf } from '../features/external-auth/policy.js';
 import { declarePassthroughHost, type PassthroughBackend } from '../policy/connection-backends.js';
 import { restrictionsOf } from '../policy/restrictions.js';
@@ -119,13 +119,13 @@ function othersAllow(instance: IngressInstance, { rank }: IngressPlan, host: str
   }
   if (own) return false;
   if (others[0]) {
-    warn(instance, 'PassthroughHidesPaths', `${ownerOf(others[0])} gets no HTTPS requests for ${host}`);
+    warn(instance, 'PassthroughHidesPaths', `${ownerOf(others[0])} gets no HTTPS requests for ${host}`, SAME_IN_NGINX);
   }
   return true;
 }
 
 function isRestricted(instance: IngressInstance, rank: Rank): boolean {
-  const [namespace = '', name = ''] = ownerOf(rank).split('/');
+  const { namespace, name } = parseRank(rank);
   const item = instance.resources.ingresses.find(namespace, name);
   const plan = winnerOf(instance.shared, 'routing', 'plan', ownerOf(rank));
   if (!item || plan.blocked) return true;

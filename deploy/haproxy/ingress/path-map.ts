@@ -1,8 +1,8 @@
 // Resolves the claims of an Ingress to lines of paths.map. `lostTo` names the Ingress that has the line instead.
-import { winnerOf } from '../common/cells.js';
+import { type Rank, winnerOf } from '../common/cells.js';
 import { isOtherNamespace, lossReason, ownerOf } from '../common/claims.js';
 import { wildcardOf } from '../common/hostnames.js';
-import { type Instance, type PlanReader, warn } from '../common/instance.js';
+import { type Instance, type PlanReader, SAME_IN_NGINX, warn } from '../common/instance.js';
 import { enforcesOwnership } from '../features/host-ownership/settings.js';
 import { backendNameAt, routeKey } from './claims.js';
 import { aliasLostTo, hostRedirects } from './host-aliases.js';
@@ -70,9 +70,12 @@ export function aliasEntries(instance: Reader, plan: IngressPlan | undefined): {
 }
 
 /** If another Ingress won the claim, warns and returns its name. */
-function reportLoss(instance: PlanReader, { rank }: IngressPlan, title: string, winner: string): string | undefined {
+function reportLoss(instance: PlanReader, { rank }: IngressPlan, title: string, winner: Rank): string | undefined {
   if (winner === rank) return undefined;
-  warn(instance, 'RouteTaken', `${title} is already served by ${ownerOf(winner)} (${lossReason(winner, rank)})`);
+  warn(instance, 'RouteTaken', `${title} is already served by ${ownerOf(winner)} (${lossReason(winner, rank)})`, {
+    differs: true,
+    lostTo: ownerOf(winner),
+  });
   return ownerOf(winner);
 }
 
@@ -81,11 +84,11 @@ function warnAboutOtherNamespaces(instance: Reader, host: string): void {
   if (enforcesOwnership(instance.extraContext)) return;
   const oldest = instance.shared.select('routing', 'host', host);
   if (isOtherNamespace(instance, oldest)) {
-    warn(instance, 'HostShared', `${host} is also served by ${ownerOf(oldest)} in another namespace`);
+    warn(instance, 'HostShared', `${host} is also served by ${ownerOf(oldest)} in another namespace`, SAME_IN_NGINX);
   }
   const wildcard = wildcardOf(host);
   const covering = wildcard === host ? undefined : instance.shared.select('routing', 'host', wildcard);
   if (isOtherNamespace(instance, covering)) {
-    warn(instance, 'WildcardNarrowed', `${host} overrides ${wildcard} of ${ownerOf(covering)}`);
+    warn(instance, 'WildcardNarrowed', `${host} overrides ${wildcard} of ${ownerOf(covering)}`, SAME_IN_NGINX);
   }
 }

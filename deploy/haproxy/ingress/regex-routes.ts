@@ -4,18 +4,18 @@
 // Most expressions, such as /api(/|$)(.*), only test a prefix. A host that has no others gets keys in the prefix tree
 // of paths.map. Any other host gets lines in regex.map, which HAProxy tries in order.
 import { fail, unique } from 'rendergate';
-import { winnerOf } from '../common/cells.js';
-import { ownerOf } from '../common/claims.js';
+import { type Rank, winnerOf } from '../common/cells.js';
+import { namespaceOf, ownerOf } from '../common/claims.js';
 import type { PlanReader } from '../common/instance.js';
 import { literalPrefix, MATCH_LIMIT } from '../common/regex.js';
 import { backendNameAt, hostCell } from './claims.js';
-import { activeRoutes, inRegexOrder, namespaceOf, prefixesOf, regexOwner, routePattern } from './route-patterns.js';
+import { activeRoutes, inRegexOrder, prefixesOf, regexOwner, routePattern } from './route-patterns.js';
 import { unroutedBackendOf } from './server-snippets.js';
 import type { IngressPlan, PathRule } from './types.js';
 
 interface Row {
   route: PathRule;
-  rank: string;
+  rank: Rank;
   backend: string;
   prefixes: string[] | undefined;
 }
@@ -101,17 +101,17 @@ function overfullHost(instance: TableReader, tables: Table[]): string | undefine
  * Keeps the Ingresses that fit, oldest first, so that one Ingress cannot push the table's owner over a limit.
  * @param owner A rank.
  */
-function fitTables(instance: TableReader, tables: Table[], owner: string): Table[] {
+function fitTables(instance: TableReader, tables: Table[], owner: Rank): Table[] {
   if (overfullHost(instance, tables) === undefined) return tables;
   const kept = new Map<string, 'served' | 'closed'>();
   const keptTables = () => tables.map(({ host, rows }) => ({ host, rows: keptRows(rows, kept) }));
-  const tryToKeep = (ranks: string[], state: 'served' | 'closed'): string | undefined => {
+  const tryToKeep = (ranks: Rank[], state: 'served' | 'closed'): string | undefined => {
     for (const rank of ranks) kept.set(rank, state);
     const host = overfullHost(instance, keptTables());
     if (host !== undefined) for (const rank of ranks) kept.delete(rank);
     return host;
   };
-  const keepWhatFits = (ranks: string[]) => {
+  const keepWhatFits = (ranks: Rank[]) => {
     const host = tryToKeep(ranks, 'served');
     const [rank] = ranks;
     if (host === undefined || rank === undefined) return;

@@ -3,7 +3,7 @@
 import { sortBy } from 'rendergate';
 import type { PathPattern } from '../backend/model.js';
 import { type Rank, winnerOf } from '../common/cells.js';
-import { ownerOf } from '../common/claims.js';
+import { namespaceOf, ownerOf } from '../common/claims.js';
 import type { Instance } from '../common/instance.js';
 import { pathPattern } from '../common/path-match.js';
 import { MATCH_LIMIT, regexGroup } from '../common/regex.js';
@@ -31,17 +31,13 @@ const LAST = '\u0100';
 const PREFIX_TEST = /^(\/[\w/~-]*?)(\((?:\?:)?(?:\/\|\$|\$\|\/)\))?(?:(?:\/\?)?(?:\(\.\*\)|\.\*)\$?|\(\/\.\*\)\?)?$/;
 
 /** The rank of the oldest Ingress of any namespace with regular expressions for a host. It writes the host's table. */
-export function regexOwner({ shared }: Reader, host: string): string | undefined {
+export function regexOwner({ shared }: Reader, host: string): Rank | undefined {
   return shared.select('routing', 'regex-host', host);
 }
 
 /** Whether an Ingress in the namespace of this rank turns on regular expressions for a host. */
 export function usesRegex({ shared }: Reader, rank: Rank, host: string): boolean {
   return shared.select('routing', 'regex-host', `${namespaceOf(rank)} ${host}`) !== undefined;
-}
-
-export function namespaceOf(rank: Rank): string {
-  return rank.split(' ')[1] ?? '';
 }
 
 /**

@@ -3,7 +3,7 @@ import { accessSettings } from '../annotations/access.js';
 import type { Settings } from '../annotations/table.js';
 import { listOf, quote } from '../common/fields.js';
 import { parseHost } from '../common/hostnames.js';
-import { type Instance, rejectAccessRule, warn } from '../common/instance.js';
+import { type Instance, rejectAccessRule, SAME_IN_NGINX, warn } from '../common/instance.js';
 import type { IngressPath } from '../common/kubernetes.js';
 import { groupCount, literalPrefix, REGEX_SYNTAX, regexProblem } from '../common/regex.js';
 import { isChallengePath, MAX_KEY_LENGTH, parsePath } from '../common/url-paths.js';
@@ -47,7 +47,8 @@ export function readRules(instance: IngressInstance, settings: Settings = {}): I
         fix: 'use a shorter path with pathType Prefix',
       });
     }
-    if (keys.has(key)) return warn(instance, 'PathGivenTwice', `${host}${path} is listed twice; the first is used`);
+    if (keys.has(key))
+      return warn(instance, 'PathGivenTwice', `${host}${path} is listed twice; the first is used`, SAME_IN_NGINX);
     keys.add(key);
     addHost(host).push(route);
   };
@@ -111,7 +112,12 @@ function readRegex(instance: IngressInstance, settings: Settings, path: string, 
   }
   const missing = rewriteTarget?.match(/\$\d/g)?.find((group) => Number(group[1]) > groupCount(path));
   if (missing && !isChallengePath(path)) {
-    warn(instance, 'GroupMissing', `${missing} in rewrite-target is empty: path ${quote(path)} has no such group`);
+    warn(
+      instance,
+      'GroupMissing',
+      `${missing} in rewrite-target is empty: path ${quote(path)} has no such group`,
+      SAME_IN_NGINX,
+    );
   }
   return path;
 }
@@ -121,5 +127,10 @@ export function looksLikePattern(path: string): boolean {
 }
 
 export function warnAboutLiteralPath(instance: Pick<Instance, 'renderSubject' | 'event'>, path: string): void {
-  warn(instance, 'PathIsLiteral', `path ${quote(path)} is matched literally, not as a regular expression`);
+  warn(
+    instance,
+    'PathIsLiteral',
+    `path ${quote(path)} is matched literally, not as a regular expression`,
+    SAME_IN_NGINX,
+  );
 }

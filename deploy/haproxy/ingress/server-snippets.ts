@@ -3,11 +3,11 @@
 import { identifier, sha256, toJson } from 'rendergate';
 import type { Settings } from '../annotations/table.js';
 import { type Rank, winnerOf } from '../common/cells.js';
-import { ownerOf } from '../common/claims.js';
+import { namespaceOf, ownerOf, parseRank } from '../common/claims.js';
 import { objectKey, type PlanReader } from '../common/instance.js';
 import { emptyBlock, type Snippet } from '../features/nginx-snippets/directives.js';
-import { NGINX_PREFIX } from '../values/annotation.js';
-import { defaultHosts, namespaceOf } from './route-patterns.js';
+import { NGINX_PREFIX } from '../values/prefixes.js';
+import { defaultHosts } from './route-patterns.js';
 import type { IngressInstance, IngressPlan, IngressRules } from './types.js';
 
 type Reader = Pick<PlanReader, 'renderSubject' | 'shared'>;
@@ -91,7 +91,8 @@ export function unroutedBackendOf(instance: Pick<Reader, 'shared'>, host: string
 
 /** Identifiers never contain ":", so no Service port has this name. */
 export function unroutedBackend(rank: Rank): string {
-  return `snippet:${identifier(...ownerOf(rank).split('/'))}`;
+  const { namespace, name } = parseRank(rank);
+  return `snippet:${identifier(namespace, name)}`;
 }
 
 /** Entries of paths.map. */

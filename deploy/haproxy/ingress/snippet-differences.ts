@@ -5,7 +5,7 @@ import { warn } from '../common/instance.js';
 import { type PathMatch, pathTitle } from '../common/path-match.js';
 import { denialsAfterRewrite, isDenial } from '../features/fixed-responses/denials.js';
 import type { Snippet } from '../features/nginx-snippets/directives.js';
-import { NGINX_PREFIX } from '../values/annotation.js';
+import { NGINX_PREFIX } from '../values/prefixes.js';
 import { mayOverlap, routeMatch } from './locations.js';
 import { usesRegex } from './route-patterns.js';
 import type { IngressInstance, IngressPlan } from './types.js';

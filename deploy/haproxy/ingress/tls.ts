@@ -1,7 +1,8 @@
-import { unique } from 'rendergate';
+import { type Compatibility, unique } from 'rendergate';
+import type { Rank } from '../common/cells.js';
 import { isName, listOf } from '../common/fields.js';
 import { parseHost, wildcardOf } from '../common/hostnames.js';
-import { warn } from '../common/instance.js';
+import { SAME_IN_NGINX, warn } from '../common/instance.js';
 import { INGRESS_ENTRY_POINT } from '../common/traffic.js';
 import { aliasRank, type Candidate, chooseCertificates, covers } from '../tls/certificate-choice.js';
 import { certificateFile, warnOutsideValidity } from '../tls/certificates.js';
@@ -23,7 +24,7 @@ interface TlsEntry extends Candidate {
 export function publishTls(
   instance: IngressInstance,
   ruleHosts: string[],
-  rank: string,
+  rank: Rank,
   aliases: string[] = [],
 ): IngressPlan['certificates'] {
   const { shared } = instance;
@@ -72,7 +73,7 @@ function claimHost(
   { shared, traffic }: IngressInstance,
   host: string,
   byHost: Map<string, Candidate[]>,
-  rank: string,
+  rank: Rank,
   isAlias: boolean,
 ): Candidate[] {
   const wildcard = wildcardOf(host);
@@ -92,7 +93,12 @@ function warnIfNotCovered(instance: IngressInstance, entry: Candidate, hosts: st
   const [first, ...others] = hosts.filter((host) => !covers(entry, host));
   if (first === undefined || entry.keyType === undefined) return;
   const more = others.length > 0 ? ` and ${others.length} more` : '';
-  warn(instance, 'CertificateNameMismatch', `the certificate in Secret ${entry.secret} does not cover ${first}${more}`);
+  warn(
+    instance,
+    'CertificateNameMismatch',
+    `the certificate in Secret ${entry.secret} does not cover ${first}${more}`,
+    SAME_IN_NGINX,
+  );
 }
 
 /**
@@ -101,8 +107,8 @@ function warnIfNotCovered(instance: IngressInstance, entry: Candidate, hosts: st
  */
 export function readTls(instance: IngressInstance, ruleHosts: string[]): TlsEntry[] {
   const { defaultCertificate = '' } = instance.extraContext;
-  const skip = (reason: string, message: string): never[] => {
-    warn(instance, reason, message);
+  const skip = (reason: string, message: string, compatibility?: Compatibility): never[] => {
+    warn(instance, reason, message, compatibility);
     return [];
   };
   return listOf(instance.item.spec?.tls).flatMap((entry, i) => {
@@ -127,7 +133,7 @@ export function readTls(instance: IngressInstance, ruleHosts: string[]): TlsEntr
     if (!found || isPlaceholder(found.data)) {
       const problem = found ? 'has no certificate yet' : 'of type kubernetes.io/tls is missing';
       const effect = defaultCertificate && !isDefault ? 'no certificate of its own' : 'no TLS';
-      return skip('SecretMissing', `Secret ${secret} ${problem}, ${effect} for ${hosts[0]}`);
+      return skip('SecretMissing', `Secret ${secret} ${problem}, ${effect} for ${hosts[0]}`, SAME_IN_NGINX);
     }
     const leaf = leafOf(found.data);
     if (leaf) warnOutsideValidity(instance, `the certificate in Secret ${secret}`, leaf);

@@ -1,6 +1,6 @@
 // With ingress-nginx compatibility, the path /docs/ does not serve /docs. The frontend appends a slash before it looks up
 // a prefix, so /docs needs an exact entry: for the string prefix /docs if there is one, and otherwise for a redirect.
-import { winnerOf } from '../common/cells.js';
+import { type Rank, winnerOf } from '../common/cells.js';
 import { ownerOf } from '../common/claims.js';
 import type { PlanReader } from '../common/instance.js';
 import { backendNameAt, isStringPrefix, routeKey } from './claims.js';
@@ -37,7 +37,7 @@ export function slashEntries(instance: Reader, plan: IngressPlan | undefined): S
 
 function entriesOfHost({ shared }: Reader, plan: IngressPlan, host: string, routes: PathRule[]): SlashEntry[] {
   // Another namespace's expression has no entries here, whatever its claim.
-  const winner = (path: string, exact = false): string | undefined => {
+  const winner = (path: string, exact = false): Rank | undefined => {
     const rank = shared.select('routing', 'route', routeKey(host, { exact, path }));
     return rank !== undefined && !exact && usesRegex({ shared }, rank, host) ? undefined : rank;
   };
@@ -62,7 +62,7 @@ function entriesOfHost({ shared }: Reader, plan: IngressPlan, host: string, rout
   });
 }
 
-function slashPrefixesOf({ shared }: Reader, rank: string, host: string): Set<string> {
+function slashPrefixesOf({ shared }: Reader, rank: Rank, host: string): Set<string> {
   const { routes = [] } =
     winnerOf(shared, 'routing', 'plan', ownerOf(rank)).hosts.find((one) => one.host === host) ?? {};
   return new Set(routes.filter(({ exact, needsSlash }) => needsSlash && !exact).map(({ path }) => path));

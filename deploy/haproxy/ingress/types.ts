@@ -33,7 +33,7 @@ export type IngressPlan = {
 export type Alias = { host: string; name: string; redirect: boolean };
 
 /** The canary of one route. Its weight is not here, so that changing it leaves the main backend alone. */
-export type CanaryClaim = { access: string[]; backend: CanaryBackend; rank: string } & Record<
+export type CanaryClaim = { access: string[]; backend: CanaryBackend; rank: Rank } & Record<
   'cookie' | 'header' | 'pattern' | 'value',
   string | null
 >;
@@ -68,6 +68,6 @@ export interface ClientAuthClaim {
   ca: string | null;
   crl: string | null;
   policy: ClientPolicy;
-  rank: string;
+  rank: Rank;
   defersErrors?: boolean;
 }

@@ -3,13 +3,14 @@ import { annotationField, type Settings } from '../annotations/table.js';
 import type { Target, Upstream } from '../backend/model.js';
 import { lookUpServers, withStableIds } from '../backend/servers.js';
 import { emptyUpstream, protocolOf, upstreamOf, type UpstreamTls, usesTls } from '../backend/upstream.js';
-import { type Instance, warn } from '../common/instance.js';
+import { type Instance, SAME_IN_NGINX, warn } from '../common/instance.js';
 import {
   denyDamagedFile,
   publishCaFile,
   publishClientFile,
   readClientCertificate,
   readOwnCa,
+  SECRET_MISSING,
 } from '../tls/secret-files.js';
 import type { BackendRef, IngressInstance } from './types.js';
 
@@ -27,7 +28,12 @@ export function ingressUpstream(instance: Instance, ref: BackendRef, settings: S
   const { proxySslName: name, proxySslServerName: sni } = settings;
   if (!usesTls(protocol)) {
     if (settings.proxySslSecret || settings.proxySslVerify || name || sni) {
-      warn(instance, 'AnnotationIgnored', `proxy-ssl-* is ignored for ${target.service}: backend-protocol has no TLS`);
+      warn(
+        instance,
+        'AnnotationIgnored',
+        `proxy-ssl-* is ignored for ${target.service}: backend-protocol has no TLS`,
+        SAME_IN_NGINX,
+      );
     }
     return { ...upstreamOf(instance, target, servers, protocol), problem };
   }
@@ -64,13 +70,20 @@ function tlsFilesOf(
   }
   const key = `${instance.renderSubject.namespace}/${secret.name}`;
   const files = instance.shared.select('routing', 'upstream-tls', key);
-  const problem = files ? (files.client.problem ?? (verify && files.ca.problem)) : 'is missing';
+  const problem = files ? (files.client.problem ?? (verify && files.ca.problem)) : SECRET_MISSING;
   if (!files || problem) {
-    warn(instance, 'BackendSecretUnusable', `requests get a 503: Secret ${key} ${problem}`);
+    warn(instance, 'BackendSecretUnusable', `requests get a 503: Secret ${key} ${problem}`, {
+      differs: problem !== SECRET_MISSING,
+    });
     return undefined;
   }
   if (!verify && !files.client.path) {
-    warn(instance, 'AnnotationIgnored', 'proxy-ssl-secret is ignored: it has no tls.crt, and proxy-ssl-verify is off');
+    warn(
+      instance,
+      'AnnotationIgnored',
+      'proxy-ssl-secret is ignored: it has no tls.crt, and proxy-ssl-verify is off',
+      SAME_IN_NGINX,
+    );
   }
   return { caFile: verify ? files.ca.path : undefined, clientFile: files.client.path };
 }

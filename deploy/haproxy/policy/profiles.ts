@@ -1,7 +1,8 @@
 // A profile is a named `defaults` section with the rules of a backend. HAProxy 3.4 can add and delete a backend without
 // a reload if it has only servers and its profile is loaded.
-import { type SafeText, sha256 } from 'rendergate';
+import { type SafeText, sha256, text } from 'rendergate';
 import type { Backend, Policy } from '../backend/model.js';
+import type { RuleContext } from '../features/feature.js';
 import type { Https } from '../features/https/feature.js';
 import { FEATURES } from '../features/table.js';
 
@@ -29,6 +30,16 @@ export const PRELOADED_PROFILES: Record<string, CommonProfile> = {
 /** Tenants' identifiers contain "_", so no backend has this name. 96 bits keep a tenant from finding another's name. */
 export function profileName(rules: SafeText): string {
   return `profile-${sha256(String(rules)).slice(0, 24)}`;
+}
+
+/**
+ * The comment that starts a profile. It is not part of the name, so it must depend only on which rules the profile has.
+ * Otherwise two objects would declare one profile with different texts.
+ */
+export function profileComment(policy: Policy, context: RuleContext): SafeText {
+  const used = policy.blocked ? [] : FEATURES.filter((one) => one.origin && one.rules?.(policy, context)?.length);
+  if (used.length === 0) return text``;
+  return text([`  # Annotations or filters: ${used.map(({ origin }) => origin).join('; ')}\n`]);
 }
 
 /** The name of the preloaded profile that has exactly the backend's rules, if there is one. */

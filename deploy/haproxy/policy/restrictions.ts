@@ -5,7 +5,7 @@ import { listOf } from '../common/fields.js';
 import type { Gateway, HttpRoute, ListenerSet } from '../common/gateway-api.js';
 import type { Ingress } from '../common/kubernetes.js';
 import { ACKNOWLEDGED } from '../foreign-policies/acknowledged.js';
-import { PREFIX } from '../values/annotation.js';
+import { PREFIX } from '../values/prefixes.js';
 import { hasAccessFilter } from './filter-table.js';
 
 export type Restrictable = Ingress | HttpRoute | Gateway | ListenerSet;

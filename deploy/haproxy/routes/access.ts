@@ -74,7 +74,7 @@ export function checkRouteAccess(given: Instance): RouteAccess {
   const settings: Settings = attempt(faults, () => readAnnotations(instance)) ?? { blocked: true };
   // The component that writes the backends records its warnings.
   const denyOnly: Instance['event'] = (type, reason, message, options) => {
-    if (options) instance.event(type, reason, message, options);
+    if (options && 'deny' in options) instance.event(type, reason, message, options);
   };
   const externalAuth = attempt(faults, () => externalAuthOf({ ...instance, event: denyOnly }, settings).externalAuth);
   for (const { deny } of faults) if (deny) rejectAccessRule(instance, deny.field, deny.reason, deny);

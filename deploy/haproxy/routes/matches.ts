@@ -1,7 +1,7 @@
 // The matches of an HTTPRoute on each of its sites, and their precedence. Of identical matches, only one is served.
 import { sha256 } from 'rendergate';
 import { winnerOf } from '../common/cells.js';
-import { lossReason, ownerOf } from '../common/claims.js';
+import { lossReason, ownerOf, parseRank } from '../common/claims.js';
 import { type Instance, type PlanReader, warn } from '../common/instance.js';
 import { claimHostnames } from './hostname-precedence.js';
 import type { Expression } from './regex/expression.js';
@@ -108,6 +108,6 @@ export function titleOf({ site, match }: SiteMatch): string {
 
 /** The standard compares "namespace/name", which puts shop-eu/a before shop/a. A rank would not. */
 export function routeOrder({ rank }: RoutePlan): string {
-  const [created, , , kind] = rank.split(' ');
+  const { created, kind } = parseRank(rank);
   return `${created} ${ownerOf(rank)} ${kind}`;
 }

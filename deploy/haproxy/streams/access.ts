@@ -7,7 +7,7 @@ import { routeKindOf } from '../common/route-kinds.js';
 import type { SourceRanges } from '../features/source-ranges/feature.js';
 import { checkRoutePolicies } from '../foreign-policies/check.js';
 import { checkAnnotations } from '../gateway/annotations.js';
-import { PREFIX } from '../values/annotation.js';
+import { PREFIX } from '../values/prefixes.js';
 import { MAX_SOURCE_RANGES } from './limits.js';
 
 const CONSEQUENCE = 'its connections are rejected';

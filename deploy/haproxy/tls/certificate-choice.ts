@@ -1,4 +1,5 @@
 import { sortBy } from 'rendergate';
+import type { Rank } from '../common/cells.js';
 import { wildcardOf } from '../common/hostnames.js';
 
 export interface Candidate {
@@ -25,7 +26,7 @@ export function chooseCertificates(host: string, candidates: Candidate[]): Candi
 }
 
 /** A TLS claim for an alias loses to that of every Ingress that names the host itself. */
-export function aliasRank(rank: string): string {
+export function aliasRank(rank: Rank): string {
   return `~~${rank}`;
 }
 

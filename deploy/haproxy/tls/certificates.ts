@@ -1,5 +1,5 @@
 import { type CertificateInfo, identifier, isoTime, sha256 } from 'rendergate';
-import { type Instance, objectKey, warn } from '../common/instance.js';
+import { type Instance, objectKey, SAME_IN_NGINX, warn } from '../common/instance.js';
 import type { Secret } from '../common/kubernetes.js';
 import { INGRESS_ENTRY_POINT } from '../common/traffic.js';
 import {
@@ -76,10 +76,14 @@ export function warnOutsideValidity(
 ): void {
   const subject = `${objectKey(instance)}: ${title}`;
   const until = notBefore - CLOCK_SKEW_MS;
-  instance.event('Warning', 'CertificateNotYetValid', `${subject} is not valid until ${isoTime(notBefore)}`, { until });
+  instance.event('Warning', 'CertificateNotYetValid', `${subject} is not valid until ${isoTime(notBefore)}`, {
+    until,
+    compatibility: SAME_IN_NGINX,
+  });
   instance.event('Warning', 'CertificateExpired', `${subject} expired at ${isoTime(notAfter)}`, {
     from: notAfter,
     metric,
+    compatibility: SAME_IN_NGINX,
   });
 }
 

@@ -5,6 +5,9 @@ import type { Secret } from '../common/kubernetes.js';
 import { pemBundle, problemOf, RECREATE } from './secret.js';
 import { securityLevel } from './security-level.js';
 
+/** The problem of a Secret that does not exist. */
+export const SECRET_MISSING = 'is missing';
+
 /** `ca` is ca.crt; `crl` is ca.crl; `client` is tls.crt with tls.key. */
 type FileKind = 'ca' | 'crl' | 'client';
 
@@ -73,7 +76,7 @@ export function readCaBundle(
   const found = isSecret
     ? findSecret(resources, namespace, name)
     : find(resources, { alias: 'referencedConfigMaps', namespace, name });
-  if (!found) return { problem: 'is missing' };
+  if (!found) return { problem: SECRET_MISSING };
   const value = found.data['ca.crt'];
   if (typeof value !== 'string' || value === '') return { problem: 'has no ca.crt' };
   if (!isSecret) return readBundle(value, 'ca.crt', found.source);
@@ -107,7 +110,7 @@ export function readClientCertificate(
   namespace = renderSubject.namespace,
 ): FileContent {
   const found = findSecret(resources, namespace, name);
-  if (!found) return { problem: 'is missing' };
+  if (!found) return { problem: SECRET_MISSING };
   if (!found.data['tls.crt'] && !found.data['tls.key']) return {};
   try {
     return { pem: pemBundle(found.data, securityLevel(extraContext)), source: found.source };

@@ -1,10 +1,8 @@
-import type { FailDetails } from 'rendergate';
+import type { Compatibility, FailDetails } from 'rendergate';
 import { annotationPath, type Instance } from '../common/instance.js';
 import type { ExtraContext } from '../common/settings.js';
-
-export const PREFIX = 'rendergate.dev/';
-export const NGINX_PREFIX = 'nginx.ingress.kubernetes.io/';
-export const COMPATIBILITY = 'rendergate.dev/compatibility';
+import type { MigratedIngress } from './migration.js';
+import { NGINX_PREFIX, PREFIX } from './prefixes.js';
 
 /** One annotation. `npm run manifests` generates the reference pages from these rows. */
 export interface Annotation {
@@ -34,7 +32,7 @@ export interface Annotation {
 }
 
 /** The same setting in ingress-nginx. `parse`, `expected` and `example` default to those of the row. */
-interface NginxAnnotation {
+export interface NginxAnnotation {
   /** Without the prefix. The first one that is set applies. */
   names: string[];
   parse?(value: string, context: ParseContext): unknown;
@@ -42,6 +40,11 @@ interface NginxAnnotation {
   example?: string;
   /** How the behaviour differs from ingress-nginx, in Markdown. */
   difference?: string;
+  /**
+   * Required with `difference`: whether it shows with the values of one Ingress. It does not count if a request fails
+   * either way, with another status, or if the value is denied instead.
+   */
+  isNoticeable?: boolean | ((value: string, ingress: MigratedIngress) => boolean);
 }
 
 /** Tells a parser where the value came from, so that one parser can serve several annotations. */
@@ -53,11 +56,7 @@ export interface ParseContext {
   extraContext: ExtraContext;
   /** Denies the object. Details that are left out come from the annotation and its row in the table. */
   reject(reason: string, details?: FailDetails): never;
-  warn(reason: string, message: string): void;
-}
-
-export function isOwn(key: string): boolean {
-  return key.startsWith(PREFIX);
+  warn(reason: string, message: string, compatibility?: Compatibility): void;
 }
 
 /**

@@ -15,8 +15,7 @@ export function parseChoice<const T extends string>(value: string, context: Pars
 }
 
 export function parseBoolean(value: string, context: ParseContext): boolean {
-  // The spellings of Go's strconv.ParseBool.
-  if (context.nginx && /^(1|t|T|True|TRUE)$/.test(value)) return true;
+  if (context.nginx && isNginxTrue(value)) return true;
   if (context.nginx && /^(0|f|F|False|FALSE)$/.test(value)) return false;
   return parseChoice(value, context, ['true', 'false']) === 'true';
 }
@@ -68,4 +67,9 @@ export function parseDirectives(value: string, context: ParseContext): SafeText 
     const { reason } = fault as Fault;
     return context.reject(reason, { fix: 'correct or remove that part of the annotation' });
   }
+}
+
+/** The spellings of Go's strconv.ParseBool. */
+export function isNginxTrue(value: string): boolean {
+  return /^(1|t|T|true|True|TRUE)$/.test(value);
 }

@@ -1,5 +1,6 @@
 import { sortBy, unique } from 'rendergate';
 import { isName } from '../common/fields.js';
+import { SAME_IN_NGINX } from '../common/instance.js';
 import type { ParseContext } from './annotation.js';
 import { parseChoice } from './basic.js';
 
@@ -11,7 +12,11 @@ export function parseTimeoutSeconds(value: string, context: ParseContext): numbe
   if (!/^[1-9]\d*s?$/.test(value)) context.reject('is not a positive whole number of seconds');
   const seconds = Number.parseInt(value, 10);
   if (seconds <= MAX_TIMEOUT_SECONDS) return seconds;
-  context.warn('TimeoutTooLong', `${context.name} is reduced to HAProxy's limit of ${MAX_TIMEOUT_SECONDS} seconds`);
+  context.warn(
+    'TimeoutTooLong',
+    `${context.name} is reduced to HAProxy's limit of ${MAX_TIMEOUT_SECONDS} seconds`,
+    SAME_IN_NGINX,
+  );
   return MAX_TIMEOUT_SECONDS;
 }
 

@@ -1,4 +1,5 @@
 import type { Denial } from '../../template/denial.js';
+import type { Compatibility } from '../../template/event-options.js';
 import type { EventSchedule } from '../../template/event-schedule.js';
 import type { AuditApi } from './audit.js';
 import type { CheckPlan, CheckScope } from './check-scope.js';
@@ -108,6 +109,7 @@ export interface ObjectEvent extends ObjectRef {
   readonly message: string;
   readonly schedule?: EventSchedule;
   readonly denial?: Denial;
+  readonly compatibility?: Compatibility;
 }
 
 /** Keys of the graph inputs that a render read and changed. */

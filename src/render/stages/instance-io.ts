@@ -137,15 +137,22 @@ export class InstanceIo extends TrackedReads implements TemplateIo {
     return this.plan.hasBackendPlan && !isOwner(this.component) ? { left, keeps: isBackendName } : { left };
   }
 
-  event(type: 'Normal' | 'Warning', reason: string, message: string, { schedule, denial }: EventOptions = {}): void {
+  event(type: 'Normal' | 'Warning', reason: string, message: string, options: EventOptions = {}): void {
+    const { schedule, denial, compatibility } = options;
     this.#requireEffect('recordEvent', 'event');
     const events = (this.#events ??= []);
-    const event = { type, reason, message: message.slice(0, MAX_MESSAGE), ...(denial && { denial }) };
+    const event = {
+      type,
+      reason,
+      message: message.slice(0, MAX_MESSAGE),
+      ...(denial && { denial }),
+      ...(compatibility && { compatibility }),
+    };
     // Other events must not crowd out a denial.
     const limit = denial === undefined ? MAX_EVENTS : 2 * MAX_EVENTS;
     if (schedule !== undefined && this.#scheduledEvents < MAX_SCHEDULED_EVENTS) {
       this.#scheduledEvents++;
-      events.push({ type, reason, message: event.message, schedule });
+      events.push({ ...event, schedule });
     } else if (schedule === undefined && events.length - this.#scheduledEvents < limit) events.push(event);
     else this.#moreEvents++;
   }

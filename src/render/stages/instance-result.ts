@@ -6,6 +6,7 @@ import type { StoredObject } from '../../store/canonical.js';
 import { sameContent } from '../../store/object-store.js';
 import { referencesIn } from '../../template/backend-name.js';
 import { type Denial, sameDenial } from '../../template/denial.js';
+import type { Compatibility } from '../../template/event-options.js';
 import { appliesAt, type EventSchedule } from '../../template/event-schedule.js';
 
 /** A logical Event on the source object. */
@@ -14,6 +15,7 @@ export interface LogicalEvent {
   readonly reason: string;
   readonly message: string;
   readonly denial?: Denial;
+  readonly compatibility?: Compatibility;
   readonly schedule?: EventSchedule;
 }
 
@@ -87,6 +89,8 @@ function sameEvent(a: LogicalEvent, b: LogicalEvent): boolean {
     a.reason === b.reason &&
     a.message === b.message &&
     sameDenial(a.denial, b.denial) &&
+    a.compatibility?.differs === b.compatibility?.differs &&
+    a.compatibility?.lostTo === b.compatibility?.lostTo &&
     a.schedule?.from === b.schedule?.from &&
     a.schedule?.until === b.schedule?.until &&
     a.schedule?.metric === b.schedule?.metric

@@ -13,7 +13,7 @@ import { type CommandEngineOptions, withEngine } from '../offline/with-engine.js
 import { PLACEHOLDER, withoutBlockers } from './bypass.js';
 import type { Controller } from './controller.js';
 import { blocker, type Finding, findingsOf, generalFindings, type Trial } from './findings.js';
-import { IngressFields, stringsAt } from './ingress.js';
+import { booleanOf, IngressFields, stringsAt } from './ingress.js';
 import { type ClassGroup, installationsOf } from './installations.js';
 import { type IngressReport, type Report, reportOn } from './report.js';
 
@@ -42,10 +42,14 @@ export async function assess(
   const ingresses: IngressReport[] = [];
   cluster.apply([trial, ...foreign.map(removed)]);
   for (const { groups, trialSettings } of installations) {
-    const settings = { ...trialSettings, migrationReport: true, unsupportedAccessRules: 'deny' };
-    const extraContext = overlay(config.extraContext, settings, 'keep') as RenderConfig['extraContext'];
-    const run = { ...options, config: { ...config, extraContext }, muted: ['object quarantined'] };
     for (const group of groups) {
+      const report = { migrationReport: true, migratedClass: factsOf(group), unsupportedAccessRules: 'deny' };
+      const extraContext = overlay(
+        config.extraContext,
+        { ...trialSettings, ...report },
+        'keep',
+      ) as RenderConfig['extraContext'];
+      const run = { ...options, config: { ...config, extraContext }, muted: ['object quarantined'] };
       cluster.apply(group.ingresses.map(inTrialClass));
       ingresses.push(...(await withEngine(run, (engine) => reportsOf(group, engine))));
       cluster.apply(group.ingresses.map(removed));
@@ -54,6 +58,20 @@ export async function assess(
   ingresses.sort((a, b) => a.namespace.localeCompare(b.namespace, 'en') || a.name.localeCompare(b.name, 'en'));
   const relevant = installations.map(({ report }) => report).filter(({ name, settings }) => name ?? settings[0]);
   return { ingresses, controllers: relevant };
+}
+
+/** What the templates cannot read from one Ingress, and need to tell whether a difference is noticeable. */
+function factsOf({ ingresses, controller }: ClassGroup): object {
+  const exactHosts = ingresses
+    .flatMap((ingress) => new IngressFields(ingress).rules)
+    .filter(({ paths }) => paths.some((path) => valuesAt(path, ['pathType'])[0] === 'Exact'))
+    .map(({ host }) => host ?? null);
+  const flags = controller?.flags;
+  return {
+    exactHosts: [...new Set(exactHosts)],
+    hasSettings: controller !== undefined,
+    ignoresPassthrough: flags !== undefined && booleanOf(flags.get('enable-ssl-passthrough')) !== true,
+  };
 }
 
 interface Attempt {
@@ -87,16 +105,13 @@ async function reportsOf(group: ClassGroup, engine: Engine): Promise<IngressRepo
   );
 }
 
-function attemptsOf({ ingresses, isNginx, controller }: ClassGroup, config: RenderConfig): Attempt[] {
+function attemptsOf({ ingresses, isNginx }: ClassGroup, config: RenderConfig): Attempt[] {
   const { extraContext } = config;
   const defaults = Object.fromEntries(stringsAt(extraContext, 'defaultAnnotations'));
   const members = new Set(ingresses.map(({ namespace, name }) => `${namespace}/${name}`));
-  const exactHosts = new Set<unknown>();
   return ingresses.map((original) => {
     const ingress = new IngressFields(original, defaults);
-    for (const { host, paths } of ingress.rules)
-      if (paths.some((path) => valuesAt(path, ['pathType'])[0] === 'Exact')) exactHosts.add(host);
-    const trial = { ingress, extraContext, controller, exactHosts, isNginx, members };
+    const trial = { ingress, extraContext, isNginx, members };
     return { original, trial, findings: [], revision: inTrialClass(original) };
   });
 }
@@ -117,7 +132,10 @@ function collect(attempts: readonly Attempt[], events: readonly ObjectEvent[], {
     const isOriginal = attempt.findings.length === 0;
     const isReal = ({ type, message }: Finding): boolean =>
       isOriginal || (!message.includes(PLACEHOLDER) && (type !== 'note' || !message.includes(' without ')));
-    attempt.findings.push(...found.filter(isReal));
+    // The original's verdict on a difference stands, even if it depends on an annotation that has been removed since.
+    const isNew = ({ cause, message }: Finding): boolean =>
+      !attempt.findings.some((known) => known.cause === cause && known.message === message && known.type !== 'blocker');
+    attempt.findings.push(...found.filter(isReal).filter(isNew));
     attempt.revision = next ?? attempt.revision;
     return next !== undefined;
   });

@@ -1,9 +1,9 @@
 // Turns the Events of a trial render into findings.
+import type { RenderConfig } from '../../config/render-config.js';
 import type { ObjectEvent } from '../../render/protocol/messages.js';
 import { valuesAt } from '../../store/json-path.js';
-import { always, IS_NOTICEABLE, type Subject } from './differences.js';
 import { ignoredAnnotation, NOT_BUFFERED } from './ignored.js';
-import { NGINX_PREFIX } from './ingress.js';
+import { type IngressFields, NGINX_PREFIX } from './ingress.js';
 import type { ClassGroup } from './installations.js';
 
 export interface Finding {
@@ -16,7 +16,10 @@ export interface Finding {
   readonly fix?: string | undefined;
 }
 
-export interface Trial extends Subject, Pick<ClassGroup, 'isNginx'> {
+export interface Trial extends Pick<ClassGroup, 'isNginx'> {
+  readonly ingress: IngressFields;
+  /** The settings with which the Ingress is tried. */
+  readonly extraContext: RenderConfig['extraContext'];
   /** "namespace/name" of each Ingress of the class. */
   readonly members: ReadonlySet<string>;
 }
@@ -25,40 +28,6 @@ const ANNOTATION_FIELD = /metadata\.annotations\["([^"]+)"\]:? ?/;
 const ANNOTATION_KEY = /^([\w-]+\.[\w.-]+\/[\w.-]+):? /;
 export const SPEC_FIELD = /\bspec(?:\.\w+|\[\d+\])+/;
 
-/** Warnings about what ingress-nginx does too. Any other warning is a difference. */
-const SAME_IN_NGINX = new Set([
-  'CertificateExpired',
-  'CertificateNameMismatch',
-  'CertificateNarrowed',
-  'CertificateNotYetValid',
-  'CertificateOfOther',
-  'CertificateTaken',
-  'GroupMissing',
-  'HostShared',
-  'PassthroughHidesPaths',
-  'PathGivenTwice',
-  'PathIsLiteral',
-  'NoClusterIp',
-  'RedirectNotRewritten',
-  'RedirectWithoutCertificate',
-  'TimeoutTooLong',
-  'UnknownAlgorithm',
-  'UnknownAnnotation',
-  'WildcardNarrowed',
-]);
-/** Reasons that cover both kinds, with the messages that are not differences. */
-const SAME_FOR_MESSAGE: Readonly<Record<string, RegExp>> = {
-  AnnotationIgnored:
-    /as in ingress-nginx|(no effect|ignored) without |no global URL|upstream-hash-by is set|has no (TLS|tls\.crt)|ignored: it is not /,
-  AnnotationOverridden: /^is overridden by nginx\./,
-  BackendSecretUnusable: / is missing\b/,
-  CanarySettingIgnored: /^a canary has the settings of /,
-  ClientCaUnusable: / is missing\b/,
-  DeniedPathOpen: /its path takes precedence/,
-  ServerSnippetIgnored: /is skipped$/,
-};
-/** Another controller would miss the object too. */
-const MISSING_OBJECT = /(Service|Port|Secret)Missing$/;
 /** The row of the annotation says the same. */
 const REPEATED = ['VerifyDepthIgnored'];
 const NAMES_HEADERS = ['auth-response-headers', 'configuration-snippet', 'server-snippet', 'custom-headers'];
@@ -66,23 +35,22 @@ const NAMES_HEADERS = ['auth-response-headers', 'configuration-snippet', 'server
 export function findingsOf(events: readonly ObjectEvent[], trial: Trial): Finding[] {
   const lacksSecret = events.some(({ reason }) => reason === 'SecretMissing' || reason === 'NoTlsSecret');
   return events.flatMap((event) => {
-    const { namespace, name, type, reason, denial } = event;
+    const { namespace, name, type, reason, denial, compatibility } = event;
     if (denial !== undefined) return [{ ...blocker(`${denial.field}: ${denial.reason}`), fix: denial.fix }];
     if (type !== 'Warning' || REPEATED.includes(reason)) return [];
-    const found = finding('difference', event.message.replace(`${namespace}/${name}: `, ''), reason);
+    const { differs = true, lostTo = '' } = compatibility ?? {};
+    const isSame = !differs || trial.members.has(lostTo) || (reason === 'ClientAuthWithoutTls' && lacksSecret);
+    const found = finding(isSame ? 'note' : 'difference', event.message.replace(`${namespace}/${name}: `, ''), reason);
     if (reason === 'ForeignAnnotation') return [judgeIgnored(found, trial)];
-    if (reason === 'AnnotationDiffers')
-      return judgeDifference({ ...found, message: withoutLinks(found.message) }, trial);
+    if (reason === 'AnnotationDiffers') {
+      // The note on a default annotation would be repeated for every Ingress.
+      const isRelevant = differs || trial.ingress.annotations.has(found.annotation ?? '');
+      return isRelevant ? [{ ...found, message: withoutLinks(found.message) }] : [];
+    }
     // The trial lacks the certificate that a compatible install generates.
     if (reason === 'NoTlsSecret')
       return [{ ...found, type: 'note', message: 'spec.tls has no secretName, so the default certificate is used' }];
-    const isSame =
-      SAME_IN_NGINX.has(reason) ||
-      MISSING_OBJECT.test(reason) ||
-      SAME_FOR_MESSAGE[reason]?.test(found.message) === true ||
-      (reason === 'ClientAuthWithoutTls' && lacksSecret) ||
-      (reason === 'RouteTaken' && trial.members.has(/ served by (\S+)/.exec(found.message)?.[1] ?? ''));
-    return [isSame ? { ...found, type: 'note' } : found];
+    return [found];
   });
 }
 
@@ -124,20 +92,12 @@ function withoutLinks(text: string): string {
   return text.replaceAll(/\[([^\]]+)\]\([^)]+\)/g, '$1');
 }
 
-function judgeDifference(found: Finding, trial: Trial): Finding[] {
-  const { annotation = '' } = found;
-  const name = annotation.slice(NGINX_PREFIX.length);
-  if ((IS_NOTICEABLE[name] ?? always)(trial.ingress.get(name) ?? '', trial)) return [found];
-  // The note on a default annotation would be repeated for every Ingress.
-  return trial.ingress.annotations.has(annotation) ? [{ ...found, type: 'note' }] : [];
-}
-
 function judgeIgnored(found: Finding, trial: Trial): Finding {
   const { annotation = '' } = found;
   if (!annotation.startsWith(NGINX_PREFIX))
     return trial.isNginx ? { ...found, type: 'note', message: 'is ignored, as it is by ingress-nginx' } : found;
   const name = annotation.slice(NGINX_PREFIX.length);
   const { isNoticeable, effect } = ignoredAnnotation(name);
-  const type = isNoticeable(trial.ingress.get(name) ?? '', trial) ? 'difference' : 'note';
+  const type = isNoticeable(trial.ingress.get(name) ?? '') ? 'difference' : 'note';
   return { ...found, type, message: effect === undefined ? found.message : `is ignored: ${effect}` };
 }

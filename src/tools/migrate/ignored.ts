@@ -1,6 +1,7 @@
 // What it means that rendergate ignores an annotation with the prefix of ingress-nginx.
-import { always, never, type Predicate } from './differences.js';
 import { booleanOf } from './ingress.js';
+
+type Predicate = (value: string) => boolean;
 
 export interface Ignored {
   readonly isNoticeable: Predicate;
@@ -10,6 +11,8 @@ export interface Ignored {
 
 export const NOT_BUFFERED = 'request bodies are not buffered, so a chunked upload reaches the application chunked';
 
+const always: Predicate = () => true;
+const never: Predicate = () => false;
 const isTrue: Predicate = (value) => booleanOf(value) === true;
 const TUNING: Ignored = { isNoticeable: never, effect: 'it only tunes NGINX' };
 const LOGGING: Ignored = { isNoticeable: never, effect: 'it only affects logs or traces' };

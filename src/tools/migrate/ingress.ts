@@ -28,24 +28,11 @@ export class IngressFields {
     return names.some((name) => Boolean(this.get(name)));
   }
 
-  get hasTls(): boolean {
-    return listAt(this.#object, 'spec', 'tls').length > 0;
-  }
-
   get rules(): readonly { readonly host: unknown; readonly paths: readonly unknown[] }[] {
     return listAt(this.#object, 'spec', 'rules').map((rule) => ({
       host: valuesAt(rule, ['host'])[0],
       paths: listAt(rule, 'http', 'paths'),
     }));
-  }
-
-  /** The number of different Service ports. */
-  get backendCount(): number {
-    const backends = [
-      ...this.rules.flatMap(({ paths }) => paths.flatMap((path) => valuesAt(path, ['backend']))),
-      ...valuesAt(this.#object, ['spec', 'defaultBackend']),
-    ];
-    return new Set(backends.map((backend) => JSON.stringify(backend))).size;
   }
 }
 

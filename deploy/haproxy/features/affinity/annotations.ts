@@ -18,6 +18,7 @@ export const ANNOTATIONS = {
       difference:
         'Existing sessions are assigned again once. The application does not receive the cookie. By default, a ' +
         'session moves when its Pod refuses connections, and never because Pods were added.',
+      isNoticeable: true,
     },
   },
   affinityMode: {
@@ -29,7 +30,11 @@ export const ANNOTATIONS = {
     expected: 'persistent or balanced',
     description: 'Sessions stay on their server when servers are added. `balanced` does the same, with a warning.',
     example: 'persistent',
-    nginx: { names: ['affinity-mode'], difference: '`balanced` works as `persistent`.' },
+    nginx: {
+      names: ['affinity-mode'],
+      difference: '`balanced` works as `persistent`.',
+      isNoticeable: (value) => value === 'balanced',
+    },
   },
   sessionCookieName: {
     name: 'session-cookie-name',
@@ -109,7 +114,7 @@ export const ANNOTATIONS = {
       'With `false`, a failed request is not retried on another server, so a session moves only when its endpoint' +
       ' is removed.',
     example: 'true',
-    nginx: { names: ['session-cookie-change-on-failure'], difference: 'The default is `true`.' },
+    nginx: { names: ['session-cookie-change-on-failure'], difference: 'The default is `true`.', isNoticeable: false },
   },
 } satisfies Record<string, Annotation>;
 

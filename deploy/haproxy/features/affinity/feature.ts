@@ -1,4 +1,4 @@
-import { warn } from '../../common/instance.js';
+import { SAME_IN_NGINX, warn } from '../../common/instance.js';
 import type { BackendContext, Feature } from '../feature.js';
 import { ANNOTATIONS, type Settings } from './annotations.js';
 import { cookiePaths, type SessionCookie } from './model.js';
@@ -9,6 +9,7 @@ export const AFFINITY = {
     const sessionCookie = sessionCookieOf(settings, backend);
     return sessionCookie && { sessionCookie };
   },
+  origin: 'affinity, sessionPersistence',
   rules: ({ sessionCookie }) => sessionCookie && [{ snippet: 'backend-session-cookie', args: sessionCookie }],
 } satisfies Feature;
 
@@ -18,7 +19,12 @@ function sessionCookieOf(
 ): SessionCookie | undefined {
   if (!settings.affinity) {
     if (Object.keys(settings).some((key) => key.startsWith('sessionCookie') || key === 'affinityMode')) {
-      warn(instance, 'AnnotationIgnored', 'affinity-mode and session-cookie-* are ignored without affinity: cookie');
+      warn(
+        instance,
+        'AnnotationIgnored',
+        'affinity-mode and session-cookie-* are ignored without affinity: cookie',
+        SAME_IN_NGINX,
+      );
     }
     return undefined;
   }

@@ -26,6 +26,7 @@ export const ANNOTATIONS = {
       difference:
         '`{SHA}`, plain text and bcrypt above cost 10 are denied. ' +
         'The Secret must be in the same namespace, and applies even without `auth-type`. A missing one gives a 403, not a 503.',
+      isNoticeable: (_value, { has }) => !has('auth-type'),
     },
   },
   authSecretType: {

@@ -8,6 +8,7 @@ export const BASIC_AUTH = {
     const basicAuth = basicAuthOf(instance, settings);
     return basicAuth && { basicAuth };
   },
+  origin: 'auth-secret',
   rules: ({ basicAuth }) => basicAuth && [{ snippet: 'backend-auth', args: basicAuth }],
   // A userlist is a section of its own.
   needsOwnSection: ({ basicAuth }) => basicAuth?.userlist !== undefined,

@@ -2,7 +2,7 @@
 // So the objects that name one Secret share a userlist, which the oldest writes, and a namespace has a budget.
 import { identifier, sha256, sortBy } from 'rendergate';
 import type { Rank } from '../../common/cells.js';
-import { type Instance, rejectAccessRule, warn } from '../../common/instance.js';
+import { type Instance, rejectAccessRule, SAME_IN_NGINX, warn } from '../../common/instance.js';
 import { requireScript } from '../../common/lua.js';
 import { fieldOfRow } from '../../values/annotation.js';
 import { ANNOTATIONS, type Settings } from './annotations.js';
@@ -78,7 +78,7 @@ export function checkUsers(
   const { reason, fix, isMissing } = result;
   const field = fieldOfRow(instance, settings.authSecret ? ANNOTATIONS.authSecret : ANNOTATIONS.authType);
   const expected = 'a Secret in the same namespace with bcrypt, apr1, SHA-crypt or MD5-crypt hashes';
-  if (isMissing) warn(instance, 'AuthSecretMissing', `${reason}, so requests get a 403`);
+  if (isMissing) warn(instance, 'AuthSecretMissing', `${reason}, so requests get a 403`, SAME_IN_NGINX);
   else rejectAccessRule(instance, field, reason, { expected, fix });
   return { problem: { field, message: `${reason}, so requests get a 403; ${fix}` } };
 }

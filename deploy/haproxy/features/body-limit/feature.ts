@@ -19,6 +19,7 @@ const ANNOTATIONS = {
       parse: parseNginxSize,
       difference:
         'There is no default limit. A body without a `Content-Length` is not buffered, so it can exceed a limit above 32 kB.',
+      isNoticeable: false,
     },
   },
   bodyLengthRequired: {
@@ -56,5 +57,6 @@ export const BODY_LIMIT = {
   annotations: ANNOTATIONS,
   objectPolicy: ({ bodySizeMax, bodyLengthRequired = false }: Settings) =>
     bodySizeMax && { bodyLimit: { max: bodySizeMax.max, requiresLength: bodyLengthRequired } },
+  origin: 'body-size-max',
   rules: ({ bodyLimit }) => bodyLimit && [{ snippet: 'backend-body-limit', args: bodyLimit }],
 } satisfies Feature;

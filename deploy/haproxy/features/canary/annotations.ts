@@ -15,6 +15,7 @@ export const ANNOTATIONS = {
       difference:
         "Both must be in one namespace. The canary's Pods are chosen at random: its own load balancing and affinity" +
         ' settings are ignored. A session cookie takes precedence over the canary rules.',
+      isNoticeable: (_value, { has }) => has('affinity', 'load-balance', 'upstream-hash-by'),
     },
   },
   canaryHeader: {
@@ -45,6 +46,7 @@ export const ANNOTATIONS = {
     nginx: {
       names: ['canary-by-header-pattern'],
       difference: 'Syntax and cost are [limited](routing.md#regular-expressions).',
+      isNoticeable: false,
     },
   },
   canaryCookie: {

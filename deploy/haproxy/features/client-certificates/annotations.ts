@@ -20,6 +20,7 @@ export const ANNOTATIONS = {
       difference:
         'A Secret in another namespace needs `sharedClientCas` or a ReferenceGrant. An untrusted certificate fails the ' +
         'handshake instead of getting 400, unless the operator sets `deferClientCertificateErrors`.',
+      isNoticeable: false,
     },
   },
   authTlsVerifyClient: {
@@ -34,6 +35,7 @@ export const ANNOTATIONS = {
     nginx: {
       names: ['auth-tls-verify-client'],
       difference: '`optional_no_ca` needs the operator setting `deferClientCertificateErrors`.',
+      isNoticeable: false,
     },
   },
   authTlsVerifyDepth: {
@@ -43,7 +45,11 @@ export const ANNOTATIONS = {
     description:
       'Accepted with a warning: HAProxy has no depth limit. Set a path length in the CA certificate instead.',
     example: '1',
-    nginx: { names: ['auth-tls-verify-depth'], difference: 'Not enforced: a valid chain of any length is accepted.' },
+    nginx: {
+      names: ['auth-tls-verify-depth'],
+      difference: 'Not enforced: a valid chain of any length is accepted.',
+      isNoticeable: true,
+    },
   },
   authTlsMatchCn: {
     name: 'auth-tls-match-cn',
@@ -67,6 +73,7 @@ export const ANNOTATIONS = {
     nginx: {
       names: ['auth-tls-error-page'],
       difference: 'Only absolute URLs. For untrusted certificates, it needs `deferClientCertificateErrors`.',
+      isNoticeable: (_value, { extraContext }) => extraContext.deferClientCertificateErrors !== true,
     },
   },
   authTlsPassCertificate: {

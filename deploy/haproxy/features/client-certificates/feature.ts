@@ -26,6 +26,7 @@ declare module '../../backend/model.js' {
 
 export const CLIENT_CERTIFICATES = {
   annotations: ANNOTATIONS,
+  origin: 'auth-tls-*',
   rules: ({ clientCertificates: rules }) =>
     rules && [{ snippet: 'backend-client-certificate', args: { rules }, isSeparate: rules.length > 0 }],
   accessRules: ({ clientCertificates }) =>

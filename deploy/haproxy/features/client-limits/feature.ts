@@ -1,7 +1,9 @@
 // Rate and connection limits for each client address.
+import { toJson, unique } from 'rendergate';
 import type { Annotation, SettingsOf } from '../../values/annotation.js';
 import { NETWORKS, parseNetworks } from '../../values/basic.js';
 import { type Limit, parseCountLimit, parseMultiplier, parseNginxCount } from '../../values/limits.js';
+import { type MigratedIngress, pathsOf } from '../../values/migration.js';
 import type { Feature } from '../feature.js';
 import { type ClientLimits, type RateLimit, sharedTableOf } from './buckets.js';
 
@@ -10,6 +12,7 @@ const NGINX_LIMIT = {
   parse: parseNginxCount,
   expected: 'a whole number up to 999999999, or 0 for no limit',
   difference: 'Each Service port of the Ingress counts separately.',
+  isNoticeable: limitsSeveralBackends,
 };
 
 const ANNOTATIONS = {
@@ -84,6 +87,7 @@ export const CLIENT_LIMITS = {
     const clientLimits = clientLimitsOf(settings);
     return clientLimits && { clientLimits };
   },
+  origin: 'rate-limit-*, limit-*',
   rules: ({ clientLimits }) => clientLimits && [{ snippet: 'backend-client-limits', args: clientLimits }],
   // HAProxy allows no stick table in `defaults`.
   needsOwnSection: ({ clientLimits }) => clientLimits !== undefined && sharedTableOf(clientLimits) === undefined,
@@ -104,4 +108,9 @@ function clientLimitsOf(settings: Settings): ClientLimits | undefined {
     connections: connections && { max: connections.max, status: statusOf(connections) },
     exempt: settings.limitExemptRange,
   };
+}
+
+function limitsSeveralBackends(value: string, ingress: MigratedIngress): boolean {
+  const backends = [...pathsOf(ingress).map((path) => path?.backend), ingress.spec?.defaultBackend].filter(Boolean);
+  return Number(value) > 0 && unique(backends.map((backend) => toJson(backend))).length > 1;
 }

@@ -1,7 +1,8 @@
 import { fail } from 'rendergate';
 import type { Instance } from '../../common/instance.js';
 import { type Annotation, fieldOfRow, type ParseContext, type SettingsOf } from '../../values/annotation.js';
-import { BOOLEAN, parseBoolean, parseText } from '../../values/basic.js';
+import { BOOLEAN, isNginxTrue, parseBoolean, parseText } from '../../values/basic.js';
+import { hasSourceRanges } from '../../values/migration.js';
 import type { Cors } from './model.js';
 import {
   DEFAULT_HEADERS,
@@ -24,6 +25,7 @@ export const ANNOTATIONS = {
       names: ['enable-cors'],
       difference:
         'Only preflight responses list the allowed methods, allowed headers and maximum age. Source ranges apply to preflights too.',
+      isNoticeable: (value, ingress) => isNginxTrue(value) && hasSourceRanges(ingress),
     },
   },
   corsAllowOrigin: {

@@ -30,5 +30,6 @@ export const CORS = {
   },
   filterPolicy: ({ cors }) => cors && { cors: corsPolicy(cors) },
   addedBytes: ({ cors }) => cors && { response: corsBytes(cors) },
+  origin: 'cors-*, CORS',
   rules: ({ cors }) => cors && [{ snippet: 'backend-cors', args: cors }],
 } satisfies Feature;

@@ -1,4 +1,5 @@
 import { quote } from '../../common/fields.js';
+import { SAME_IN_NGINX } from '../../common/instance.js';
 import type { ParseContext } from '../../values/annotation.js';
 import { integerOf } from '../../values/basic.js';
 
@@ -20,7 +21,11 @@ export function parseOrigins(value: string, context: Pick<ParseContext, 'reject'
   for (const item of items.filter((one) => !origins.includes(one))) {
     // ingress-nginx skips such an item, and applies the others.
     if (!context.nginx || origins.length === 0) context.reject('contains an invalid origin', { value: item });
-    context.warn?.('AnnotationIgnored', `${quote(item)} in cors-allow-origin is ignored: it is not an origin`);
+    context.warn?.(
+      'AnnotationIgnored',
+      `${quote(item)} in cors-allow-origin is ignored: it is not an origin`,
+      SAME_IN_NGINX,
+    );
   }
   return origins;
 }

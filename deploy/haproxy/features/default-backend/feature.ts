@@ -52,5 +52,6 @@ declare module '../../backend/model.js' {
 /** ingress/default-backend.ts translates the annotation. */
 export const DEFAULT_BACKEND = {
   annotations: ANNOTATIONS,
+  origin: 'default-backend',
   rules: ({ fallback }) => fallback && [{ snippet: 'backend-fallback', args: fallback }],
 } satisfies Feature;

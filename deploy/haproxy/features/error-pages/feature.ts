@@ -22,6 +22,8 @@ const ANNOTATIONS = {
       difference:
         "A page must fit in one buffer, and is fetched with GET. HAProxy's own errors get no page, such as a 504 or " +
         'the 404 for an unknown path.',
+      // The Event ErrorPagesLimited names the codes that differ.
+      isNoticeable: false,
     },
   },
 } satisfies Record<string, Annotation>;
@@ -77,6 +79,7 @@ export const ERROR_PAGE_REQUEST = {
 /** ingress/error-pages.ts translates the annotation. */
 export const ERROR_PAGES = {
   annotations: ANNOTATIONS,
+  origin: 'custom-http-errors',
   rules: ({ errorPages }) =>
     errorPages && [{ snippet: 'backend-error-pages', args: { ...errorPages, stage: 'forwarded' } }],
 } satisfies Feature;

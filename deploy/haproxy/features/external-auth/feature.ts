@@ -11,6 +11,7 @@ import { externalAuthOf } from './policy.js';
 export const EXTERNAL_AUTH = {
   annotations: ANNOTATIONS,
   objectPolicy: (settings: Settings, instance) => externalAuthOf(instance, settings),
+  origin: 'auth-url',
   rules: ({ externalAuth }, { tlsBackend }) =>
     externalAuth && [{ snippet: 'backend-external-auth', args: { ...externalAuth, tlsBackend } }],
   accessRules: ({ externalAuth }) =>
@@ -36,6 +37,7 @@ export const EXTERNAL_AUTH_FILTER = {
       },
     },
   },
+  origin: 'ExternalAuth',
   rules: ({ furtherAuth }, { tlsBackend }) =>
     furtherAuth?.flatMap(({ requestHeaders, check }): Rule[] => [
       ...requestHeaders.map((change) => ({ request: headerAction(change) })),

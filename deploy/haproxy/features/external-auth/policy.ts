@@ -4,7 +4,7 @@ import type { Policy } from '../../backend/model.js';
 import { listOf } from '../../common/fields.js';
 import type { HttpRoute } from '../../common/gateway-api.js';
 import { includesHost } from '../../common/hostnames.js';
-import { type Instance, rejectAccessRule, warn } from '../../common/instance.js';
+import { type Instance, rejectAccessRule, SAME_IN_NGINX, warn } from '../../common/instance.js';
 import { isInNetwork } from '../../common/ip-address.js';
 import type { Ingress } from '../../common/kubernetes.js';
 import { requireScript } from '../../common/lua.js';
@@ -33,7 +33,7 @@ export function externalAuthOf(instance: Instance, settings: Settings): Pick<Pol
     // Most objects end here, without the cost of reading the settings.
     if (!extraContext.externalAuth?.global?.url) {
       if (enableGlobalAuth)
-        warn(instance, 'AnnotationIgnored', 'enable-global-auth has no effect: no global URL is set');
+        warn(instance, 'AnnotationIgnored', 'enable-global-auth has no effect: no global URL is set', SAME_IN_NGINX);
       return {};
     }
     if (enableGlobalAuth === false || isAcmeSolver(instance)) return {};

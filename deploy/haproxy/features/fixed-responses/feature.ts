@@ -32,17 +32,21 @@ const ANNOTATIONS = {
   },
 } satisfies Record<string, Annotation>;
 
+const ORIGIN = 'deny-paths, fixed-responses, *-snippet';
+
 function responseRules({ fixedResponses: responses }: Policy): Rule[] | undefined {
   return responses?.length ? [{ snippet: 'backend-fixed-responses', args: { responses } }] : undefined;
 }
 
 /** Without client certificates, the responses precede the redirect to HTTPS. */
 export const PUBLIC_RESPONSES = {
+  origin: ORIGIN,
   rules: (policy) => (policy.clientCertificates?.length ? undefined : responseRules(policy)),
 } satisfies Feature;
 
 export const FIXED_RESPONSES = {
   annotations: ANNOTATIONS,
+  origin: ORIGIN,
   rules: (policy) => (policy.clientCertificates?.length ? responseRules(policy) : undefined),
   answersAll: ({ fixedResponses }) => answersEverything(fixedResponses),
 } satisfies Feature;

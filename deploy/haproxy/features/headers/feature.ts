@@ -76,6 +76,7 @@ export const RESPONSE_HEADERS = {
   },
   filterPolicy: ({ responseHeaders }) => responseHeaders && { responseHeaders },
   addedBytes: ({ responseHeaders }) => responseHeaders && { response: headerBytes(responseHeaders) },
+  origin: 'response-headers, ResponseHeaderModifier',
   rules: ({ responseHeaders }) =>
     responseHeaders?.map((change) =>
       indented(text`${change.isUpstreamOnly ? 'http-response' : 'http-after-response'} ${headerAction(change)}`),
@@ -106,5 +107,6 @@ export const REQUEST_HEADERS = {
   backendPolicy: ({ upstreamVhost }: Settings, { format }) =>
     upstreamVhost && { requestHeaders: [{ action: 'set', name: 'Host', value: format(upstreamVhost) }] },
   addedBytes: ({ requestHeaders }) => requestHeaders && { request: headerBytes(requestHeaders) },
+  origin: 'request-headers, upstream-vhost, RequestHeaderModifier',
   rules: ({ requestHeaders }) => requestHeaders?.map((change) => ({ request: headerAction(change) })),
 } satisfies Feature;

@@ -26,7 +26,11 @@ const ANNOTATIONS = {
       'Serves these names like the first host of the Ingress, including the paths that other Ingresses add to it.' +
       ' A rule for one of the names takes precedence.',
     example: 'shop.example.net, *.shop.example.net',
-    nginx: { names: ['server-alias'], difference: 'A wildcard covers one label. Regular expressions are denied.' },
+    nginx: {
+      names: ['server-alias'],
+      difference: 'A wildcard covers one label. Regular expressions are denied.',
+      isNoticeable: (value) => value.includes('*'),
+    },
   },
 } satisfies Record<string, Annotation>;
 

@@ -1,7 +1,7 @@
 // The first of three stages: each served object publishes the hosts that it asks for.
 import { sortBy, unique } from 'rendergate';
 import type { Rank } from '../../common/cells.js';
-import { rankOf } from '../../common/claims.js';
+import { parseRank, rankOf } from '../../common/claims.js';
 import type { Instance, Subject } from '../../common/instance.js';
 
 /** By alias. `field` is where the kind names its hosts. */
@@ -15,12 +15,12 @@ const KINDS: Record<string, { kind: string; field: string }> = {
 
 /** "CREATED NAMESPACE NAME ALIAS" */
 export function claimRank(instance: Instance): Rank {
-  return `${rankOf(instance)} ${instance.renderSubject.alias}`;
+  return rankOf(instance, instance.renderSubject.alias);
 }
 
 /** The object that has this rank. */
 export function claimantOf(rank: Rank): Subject & { title: string; field: string } {
-  const [, namespace = '', name = '', alias = ''] = rank.split(' ');
+  const { namespace, name, kind: alias } = parseRank(rank);
   const { kind, field } = KINDS[alias] ?? { kind: alias, field: 'spec' };
   return { alias, namespace, name, title: `${kind} ${namespace}/${name}`, field };
 }

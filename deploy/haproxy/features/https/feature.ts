@@ -1,8 +1,10 @@
 // Redirects to HTTPS, HSTS, and the rule that limits an ACME solver to challenges.
 import type { TrafficAction } from 'rendergate';
+import { listOf } from '../../common/fields.js';
 import type { Instance } from '../../common/instance.js';
 import type { Annotation, SettingsOf } from '../../values/annotation.js';
-import { parseBoolean } from '../../values/basic.js';
+import { isNginxTrue, parseBoolean } from '../../values/basic.js';
+import type { MigratedIngress } from '../../values/migration.js';
 import type { Feature } from '../feature.js';
 
 const ANNOTATIONS = {
@@ -17,6 +19,7 @@ const ANNOTATIONS = {
       // There it applies only to hosts with TLS.
       parse: (value, context) => parseBoolean(value, context) && 'with-certificate',
       difference: 'A host is not redirected while it has no certificate.',
+      isNoticeable: false,
     },
   },
   forceSslRedirect: {
@@ -28,6 +31,7 @@ const ANNOTATIONS = {
     nginx: {
       names: ['force-ssl-redirect'],
       difference: '`X-Forwarded-Proto` counts only from `extraContext.trustedProxies`.',
+      isNoticeable: (value, ingress) => isNginxTrue(value) && mayRedirectForever(ingress),
     },
   },
   hsts: {
@@ -76,6 +80,7 @@ const ONLY_CHALLENGES: TrafficAction = {
 
 export const HTTPS = {
   annotations: ANNOTATIONS,
+  origin: 'ssl-redirect, hsts',
   rules: ({ https }) => https && [{ snippet: 'backend-https', args: https, isSeparate: Array.isArray(https.redirect) }],
   actions({ https }) {
     if (!https) return undefined;
@@ -93,4 +98,11 @@ export function httpsOf(
   const isOff = settings.hsts === false && extraContext.hsts?.enabled;
   const hsts = isOff ? 'off' : settings.hsts ? 'forwarded' : byClass;
   return solver || redirect || hsts ? { acmeOnly: solver, redirect, hsts } : undefined;
+}
+
+/** Without spec.tls, TLS probably ends at a load balancer, and no setting is known that would say so. */
+function mayRedirectForever({ spec, extraContext }: MigratedIngress): boolean {
+  const { trustedProxies, bind, migratedClass } = extraContext;
+  const seesScheme = listOf(trustedProxies).length > 0 || listOf(bind?.options).includes('accept-proxy');
+  return listOf(spec?.tls).length === 0 && !migratedClass?.hasSettings && !seesScheme;
 }

@@ -1,6 +1,7 @@
 // TLS passthrough. ingress/passthrough.ts decides which hosts are passed through.
 import type { Annotation, ParseContext } from '../../values/annotation.js';
-import { parseBoolean } from '../../values/basic.js';
+import { isNginxTrue, parseBoolean } from '../../values/basic.js';
+import { hasSourceRanges } from '../../values/migration.js';
 import type { Feature } from '../feature.js';
 
 const ANNOTATIONS = {
@@ -17,6 +18,9 @@ const ANNOTATIONS = {
       names: ['ssl-passthrough'],
       difference:
         'Source ranges apply to the connections too. Other access rules on the same host are denied instead of bypassed.',
+      isNoticeable: (value, ingress) =>
+        isNginxTrue(value) &&
+        (hasSourceRanges(ingress) || ingress.extraContext.migratedClass?.ignoresPassthrough === true),
     },
   },
 } satisfies Record<string, Annotation>;

@@ -46,5 +46,6 @@ export const PROXY_HEADERS = {
     headerNames: headerNames === 'any' ? undefined : headerNames,
     proxyHeaders: proxyHeaders || undefined,
   }),
+  origin: 'proxy-headers',
   rules: ({ proxyHeaders }) => proxyHeaders && [{ snippet: 'backend-proxy-headers', args: undefined }],
 } satisfies Feature;

@@ -1,6 +1,8 @@
 import { fmt, type SafeText, text } from 'rendergate';
+import { SAME_IN_NGINX } from '../../common/instance.js';
 import type { Annotation, ParseContext, SettingsOf } from '../../values/annotation.js';
 import { integerOf } from '../../values/basic.js';
+import { hasSourceRanges, type MigratedIngress } from '../../values/migration.js';
 import { splitUrl, urlVariable, VARIABLE_EXAMPLES } from '../../values/urls.js';
 import type { Redirect } from './model.js';
 
@@ -14,6 +16,7 @@ export const ANNOTATIONS = {
     nginx: {
       names: ['permanent-redirect'],
       difference: 'Access rules apply before the redirect. Groups such as `$1` are denied.',
+      isNoticeable: hasAccessRule,
     },
   },
   permanentRedirectCode: {
@@ -25,6 +28,7 @@ export const ANNOTATIONS = {
     nginx: {
       names: ['permanent-redirect-code'],
       difference: '300, 304, 305 and 306 are denied.',
+      isNoticeable: false,
     },
   },
   temporalRedirect: {
@@ -36,6 +40,7 @@ export const ANNOTATIONS = {
     nginx: {
       names: ['temporal-redirect'],
       difference: 'Access rules apply before the redirect. Groups such as `$1` are denied.',
+      isNoticeable: hasAccessRule,
     },
   },
   temporalRedirectCode: {
@@ -47,6 +52,7 @@ export const ANNOTATIONS = {
     nginx: {
       names: ['temporal-redirect-code'],
       difference: '300, 304, 305 and 306 are denied.',
+      isNoticeable: false,
     },
   },
   appRoot: {
@@ -61,6 +67,7 @@ export const ANNOTATIONS = {
       difference:
         'Access rules apply before the redirect. Another Ingress of the host keeps `/` if it has an `Exact` path or a longer ' +
         'expression for it, or is older and has the same path or annotation.',
+      isNoticeable: hasAccessRule,
     },
   },
 } satisfies Record<string, Annotation>;
@@ -100,7 +107,7 @@ export function parseRedirectCode(value: string, context: ParseContext): number 
   if (code !== undefined && [301, 302, 303, 307, 308].includes(code)) return code;
   if (!context.nginx || code === undefined || (code >= 300 && code <= 308))
     context.reject('is not a supported redirect status');
-  context.warn('AnnotationIgnored', `${context.name} ${code} is ignored: it is not a redirect status`);
+  context.warn('AnnotationIgnored', `${context.name} ${code} is ignored: it is not a redirect status`, SAME_IN_NGINX);
   return undefined;
 }
 
@@ -109,6 +116,10 @@ export function parseAppRoot(value: string, context: ParseContext): SafeText | u
   if (/^\/(?![/?#]|$|\$\{?is_args)/.test(value)) return word;
   // ingress-nginx ignores a value that is not a path, and redirects "/" to itself without end.
   if (!context.nginx) context.reject('is not a path below "/"');
-  context.warn('AnnotationIgnored', 'app-root is ignored: it is not a path below "/"');
+  context.warn('AnnotationIgnored', 'app-root is ignored: it is not a path below "/"', SAME_IN_NGINX);
   return undefined;
+}
+
+function hasAccessRule(_value: string, ingress: MigratedIngress): boolean {
+  return hasSourceRanges(ingress) || ingress.has('auth-secret', 'auth-url');
 }

@@ -28,6 +28,7 @@ export const REDIRECTS = {
     const { code, ...change } = redirect;
     return { redirects: [{ code, change: { ...change, path: path && pathRewriteOf(path) } }] };
   },
+  origin: '*-redirect, app-root, RequestRedirect',
   rules: ({ redirects }) =>
     redirects?.flatMap((redirect): Rule[] => {
       const rule: Rule = { snippet: 'backend-redirect', args: redirect };

@@ -1,5 +1,5 @@
 import type { LogFormat } from '../../backend/model.js';
-import { type Instance, warn } from '../../common/instance.js';
+import { type Instance, SAME_IN_NGINX, warn } from '../../common/instance.js';
 import type { Feature } from '../feature.js';
 import { ANNOTATIONS, type Settings } from './annotations.js';
 import type { ResponseRewrite, RewritePart } from './replacements.js';
@@ -20,6 +20,7 @@ export const RESPONSE_REWRITES = {
     const responseRewrites = responseRewritesOf(instance, settings, format);
     return responseRewrites.length > 0 ? { responseRewrites } : undefined;
   },
+  origin: 'proxy-redirect-*, proxy-cookie-*',
   rules: ({ responseRewrites }) => responseRewrites?.map((args) => ({ snippet: 'backend-response-rewrite', args })),
 } satisfies Feature;
 
@@ -37,7 +38,12 @@ function responseRewritesOf(
       : [];
   const { proxyRedirectFrom, proxyRedirectTo, proxyCookiePath: path, proxyCookieDomain: domain } = settings;
   if (!proxyRedirectFrom !== !proxyRedirectTo) {
-    warn(instance, 'RedirectNotRewritten', 'redirects are rewritten only with both proxy-redirect-from and -to');
+    warn(
+      instance,
+      'RedirectNotRewritten',
+      'redirects are rewritten only with both proxy-redirect-from and -to',
+      SAME_IN_NGINX,
+    );
   }
   return [
     ...rewrite('url', proxyRedirectFrom, proxyRedirectTo),

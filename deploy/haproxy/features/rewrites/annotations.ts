@@ -1,5 +1,7 @@
+import { listOf } from '../../common/fields.js';
 import type { Annotation, SettingsOf } from '../../values/annotation.js';
-import { parseBoolean } from '../../values/basic.js';
+import { isNginxTrue, parseBoolean } from '../../values/basic.js';
+import { type MigratedIngress, pathsOf } from '../../values/migration.js';
 import { VARIABLE_EXAMPLES } from '../../values/urls.js';
 import { parsePathRewrite } from './path-rewrite.js';
 import { parsePathTemplate, parseRewriteTarget, parseTemplate } from './rewrite-target.js';
@@ -29,6 +31,9 @@ export const ANNOTATIONS = {
       difference:
         'Syntax and cost are [limited](routing.md#regular-expressions). A request that equals an `Exact` path takes' +
         ' that path first.',
+      isNoticeable: (value, { spec, extraContext }) =>
+        isNginxTrue(value) &&
+        listOf(spec?.rules).some((rule) => extraContext.migratedClass?.exactHosts.includes(rule?.host ?? null)),
     },
   },
   rewriteTarget: {
@@ -45,6 +50,7 @@ export const ANNOTATIONS = {
       difference:
         "Groups keep the client's percent-encoding. A result starts with one slash, and gets a 400 " +
         'if it has `/../`. Only a URL can contain variables; with `$request_uri` or `$args`, it does not get the query twice.',
+      isNoticeable: (value, ingress) => /\$\{?(request_uri|args)\b/.test(value) || doublesSlash(value, ingress),
     },
   },
   forwardedPrefix: {
@@ -57,8 +63,16 @@ export const ANNOTATIONS = {
       names: ['x-forwarded-prefix'],
       parse: parseTemplate,
       difference: 'The header is also set without `rewrite-target`.',
+      isNoticeable: (_value, { has }) => !has('rewrite-target'),
     },
   },
 } satisfies Record<string, Annotation>;
 
 export type Settings = SettingsOf<typeof ANNOTATIONS>;
+
+/** Whether ingress-nginx sends a path that starts with two slashes, as for /$1 and /api(/.*). */
+function doublesSlash(target: string, ingress: MigratedIngress): boolean {
+  const group = Number(/^\/\$(\d)/.exec(target)?.[1]);
+  const groupsOf = (path: unknown): string[] => String(path).split(/(?<!\\)\((?!\?)/);
+  return pathsOf(ingress).some((one) => groupsOf(one?.path)[group]?.startsWith('/'));
+}

@@ -26,6 +26,7 @@ export const REWRITES = {
       : undefined,
   filterPolicy: ({ path, redirect }) => (path && !redirect ? { rewrites: [pathRewriteOf(path)] } : undefined),
   addedBytes: ({ path }) => path && { request: path.value.length },
+  origin: 'rewrite-target, path-rewrite, URLRewrite',
   rules: ({ rewrites, canaries }) =>
     rewrites?.map((args) => ({ snippet: 'backend-rewrite', args, isSeparate: Boolean(canaries?.length) })),
   actions: ({ rewrites }) => rewrites?.flatMap(rewriteActions),

@@ -51,6 +51,7 @@ export const SOURCE_RANGES = {
   annotations: ANNOTATIONS,
   objectPolicy: ({ allowSourceRange: allow, denySourceRange: deny }: Settings) =>
     (allow ?? deny) && { sourceRanges: { allow, deny } },
+  origin: '*-source-range',
   rules: ({ sourceRanges }) => sourceRanges && [{ snippet: 'backend-source-ranges', args: sourceRanges }],
   accessRules: ({ sourceRanges }) =>
     sourceRanges && sourceRules(sourceRanges).map((rule) => ({ ...rule, status: 403 })),

@@ -1,5 +1,6 @@
 import type { Annotation, SettingsOf } from '../../values/annotation.js';
 import { parseTimeout } from '../../values/basic.js';
+import type { MigratedIngress } from '../../values/migration.js';
 import { parseTimeoutSeconds } from '../../values/upstream.js';
 
 const SECONDS = 'a positive whole number of seconds';
@@ -25,6 +26,7 @@ export const ANNOTATIONS = {
       expected: SECONDS,
       example: '10',
       difference: 'If every attempt times out, the response is a 503, not a 504.',
+      isNoticeable: false,
     },
   },
   proxyReadTimeout: {
@@ -40,6 +42,7 @@ export const ANNOTATIONS = {
       difference:
         'The longer of the read and send timeouts applies in both directions. A client that pauses an upload or a ' +
         "gRPC stream is still subject to the operator's `timeout client`.",
+      isNoticeable: (_value, ingress) => waitsLongerForResponse(ingress) || endsIdleStreams(ingress),
     },
   },
   proxySendTimeout: {
@@ -51,6 +54,7 @@ export const ANNOTATIONS = {
     nginx: {
       names: ['proxy-send-timeout'],
       difference: 'The longer of the read and send timeouts applies in both directions.',
+      isNoticeable: (_value, ingress) => waitsLongerForResponse(ingress),
     },
   },
 } satisfies Record<string, Annotation>;
@@ -63,4 +67,18 @@ const DEFAULT_READ_SECONDS = 60;
 export function idleTimeout({ proxyReadTimeout: read, proxySendTimeout: send }: Settings): string | undefined {
   const seconds = send === undefined ? read : Math.max(send, read ?? DEFAULT_READ_SECONDS);
   return seconds === undefined ? undefined : `${seconds}s`;
+}
+
+function nginxSeconds({ get }: MigratedIngress, direction: 'read' | 'send'): number {
+  return Number.parseInt(get(`proxy-${direction}-timeout`), 10) || DEFAULT_READ_SECONDS;
+}
+
+function waitsLongerForResponse(ingress: MigratedIngress): boolean {
+  return nginxSeconds(ingress, 'send') > nginxSeconds(ingress, 'read');
+}
+
+function endsIdleStreams(ingress: MigratedIngress): boolean {
+  if (!/^grpc/i.test(ingress.get('backend-protocol'))) return false;
+  const [, number, unit = 's'] = /^(\d+)([smh])$/.exec(String(ingress.extraContext.defaults?.['timeout client'])) ?? [];
+  return nginxSeconds(ingress, 'read') > (Number(number) * 60 ** 'smh'.indexOf(unit) || DEFAULT_READ_SECONDS);
 }

@@ -5,6 +5,7 @@ import { ANNOTATIONS } from './annotations.js';
 /** proxy/backends.eta writes `Policy.timeouts` itself, because a blocked backend has them too. */
 export const TIMEOUTS = {
   annotations: ANNOTATIONS,
+  origin: 'timeouts, retry',
   rules({ retries, deadline }) {
     const rules: Rule[] = [];
     if (retries) rules.push({ snippet: 'backend-retries', args: retries });

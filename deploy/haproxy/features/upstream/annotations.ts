@@ -23,6 +23,7 @@ export const ANNOTATIONS = {
       expected: 'round_robin or ewma',
       example: 'ewma',
       difference: '`ewma` chooses the server with the fewest open requests, not by response time.',
+      isNoticeable: false,
     },
   },
   serviceUpstream: {
@@ -59,6 +60,7 @@ export const ANNOTATIONS = {
     nginx: {
       names: ['proxy-ssl-secret'],
       difference: 'The Secret must be in the namespace of the Ingress. Its `ca.crl` is not read.',
+      isNoticeable: false,
     },
   },
   proxySslVerify: {
@@ -72,6 +74,7 @@ export const ANNOTATIONS = {
       difference:
         'Denied without `proxy-ssl-secret`. A failed verification gives a 503, not a 502. The chain depth is not ' +
         'limited.',
+      isNoticeable: false,
     },
   },
   proxySslName: {
@@ -82,7 +85,11 @@ export const ANNOTATIONS = {
       'Sets the name for verification and SNI. The default is `SERVICE.NAMESPACE.svc`, or the name that an ' +
       'ExternalName Service points to.',
     example: 'api.example.com',
-    nginx: { names: ['proxy-ssl-name'], difference: 'Variables are denied. Also applies without `proxy-ssl-secret`.' },
+    nginx: {
+      names: ['proxy-ssl-name'],
+      difference: 'Variables are denied. Also applies without `proxy-ssl-secret`.',
+      isNoticeable: (_value, { has }) => !has('proxy-ssl-secret'),
+    },
   },
   proxySslServerName: {
     name: 'proxy-ssl-server-name',
@@ -93,6 +100,7 @@ export const ANNOTATIONS = {
     nginx: {
       names: ['proxy-ssl-server-name'],
       difference: 'Also applies without `proxy-ssl-secret`, and is on by default for ExternalName Services.',
+      isNoticeable: (value, { has }) => value === 'on' && !has('proxy-ssl-secret'),
     },
   },
   upstreamHashBy: {
@@ -106,6 +114,7 @@ export const ANNOTATIONS = {
     nginx: {
       names: ['upstream-hash-by'],
       difference: 'A key may move to another Pod when you migrate. `$uri` is the path before any rewrite.',
+      isNoticeable: (value, { has }) => /\$\{?uri\b/.test(value) && has('rewrite-target'),
     },
   },
   proxyBufferSize: {

@@ -1,4 +1,5 @@
 import { type SafeText, text } from 'rendergate';
+import { SAME_IN_NGINX } from '../../common/instance.js';
 import type { ParseContext } from '../../values/annotation.js';
 import { parseDirectives } from '../../values/basic.js';
 
@@ -30,7 +31,7 @@ export function parseLoadBalance(value: string, context: ParseContext): { usesId
 export function parseNginxLoadBalance(value: string, context: ParseContext): ReturnType<typeof parseLoadBalance> {
   if (!/^[\w-]{1,32}$/.test(value)) context.reject('is not the name of an algorithm');
   if (value !== 'ewma' && value !== 'round_robin') {
-    context.warn('UnknownAlgorithm', `load-balance ${value} works as round_robin, as in ingress-nginx`);
+    context.warn('UnknownAlgorithm', `load-balance ${value} works as round_robin, as in ingress-nginx`, SAME_IN_NGINX);
   }
   return parseLoadBalance(value === 'ewma' ? 'leastconn' : 'roundrobin', context);
 }

@@ -1,0 +1,7 @@
+export const PREFIX = 'rendergate.dev/';
+export const NGINX_PREFIX = 'nginx.ingress.kubernetes.io/';
+export const COMPATIBILITY = 'rendergate.dev/compatibility';
+
+export function isOwn(key: string): boolean {
+  return key.startsWith(PREFIX);
+}
