@@ -43,6 +43,7 @@ it('every example changes its backend or gets a warning, and passes haproxy -c a
     sections
       .find((text) => text.split(/\s/)[0] === `shop_${name}_web_80`)
       ?.replace(/\S+/, '')
+      .replace(`# Ingress shop/${name}\n`, '')
       .trim();
   const silent = examples
     .map(([name]) => name)

@@ -131,6 +131,7 @@ describe('claims', () => {
       'Warning',
       'RouteTaken',
       `shop/web: a/x is already served by shop/first (${why})`,
+      { compatibility: { differs: true, lostTo: 'shop/first' } },
     );
   });
 });

@@ -2,7 +2,7 @@
 import { backendNameFor } from '../backend-tls/identities.js';
 import { routeUpstream } from '../backend-tls/upstream.js';
 import type { Backend, ClientIdentity, Policy, ServiceRef, Target } from '../backend/model.js';
-import { serverBudget } from '../backend/server-budget.js';
+import type { serverBudget } from '../backend/server-budget.js';
 import { serversOf } from '../backend/servers.js';
 import { protocolOf } from '../backend/upstream.js';
 import { authCheckOf } from '../features/external-auth/filter.js';
