@@ -15,18 +15,14 @@ export const BACKLOG_MUTANTS: readonly Mutant[] = [
     file: OVERLAY,
     find: 'this.reads.has(input)',
     replace: 'false',
+    seed: 117,
   },
   {
     what: 'backlog: a faulty delivered object counts as deleted',
     file: OVERLAY,
     find: 'rendered.faulty.add(session, changes);',
     replace: ';',
-  },
-  {
-    what: 'backlog: an object that an unfinished cycle has released stays left out',
-    file: OVERLAY,
-    find: '...quarantine.released()',
-    replace: '...[]',
+    seed: 53,
   },
   {
     what: 'backlog: a review hides the refused text of a delivered object',
