@@ -867,7 +867,7 @@ spec:
     nbthread: null
     # Writes the access log to stdout as JSON, and HAProxy's notices to stderr. See docs/reference/access-log.md.
     jsonAccessLog: false
-    # Exports request counts and a latency histogram for each Ingress and route. See docs/reference/route-metrics.md.
+    # Exports request counts and a latency histogram for each Ingress and route. See docs/reference/metrics.md#route-metrics.
     routeMetrics: false
     # The share of the requests that the histogram observes. 0 turns the histogram off.
     latencySamplePercent: 10

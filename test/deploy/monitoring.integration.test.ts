@@ -49,6 +49,8 @@ describe('a running server and proxy', () => {
     [http, status] = (await freePorts(2)).map((port) => `127.0.0.1:${port}`);
     configure({});
     const resources = manifests(scratch.folder('resources'), shopObjects());
+    // As an HAProxy leaves it when it is killed. Without a socket, the server would first wait for one.
+    writeFileSync(socket, '');
     server = await startServe({
       config,
       resources,

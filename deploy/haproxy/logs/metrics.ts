@@ -1,4 +1,4 @@
-// What HAProxy provides for the route metrics. docs/reference/route-metrics.md describes who reads it.
+// What HAProxy provides for the route metrics. docs/reference/metrics.md#route-metrics describes who reads it.
 import type { ExtraContext } from '../common/settings.js';
 import { BOOLEAN, checkValue } from '../settings/fields.js';
 

@@ -32,10 +32,7 @@ export function profileName(rules: SafeText): string {
   return `profile-${sha256(String(rules)).slice(0, 24)}`;
 }
 
-/**
- * The comment that starts a profile. It is not part of the name, so it must depend only on which rules the profile has.
- * Otherwise two objects would declare one profile with different texts.
- */
+/** The comment that starts a profile. It names no object, because objects with the same rules share the profile. */
 export function profileComment(policy: Policy, context: RuleContext): SafeText {
   const used = policy.blocked ? [] : FEATURES.filter((one) => one.origin && one.rules?.(policy, context)?.length);
   if (used.length === 0) return text``;
