@@ -9,7 +9,8 @@ type Entries = ReadonlyMap<string, number | undefined>;
 /**
  * A persistent map from keys to numbers. Keys are long strings, for which the language's own Map is several times faster
  * than any tree. One large Map holds the keys of a cold render. Later changes lie over it in many small Maps, of which a
- * commit copies only those that it changes. They are merged into a new large Map when they have become as many.
+ * commit copies only those that it changes. They are merged into a new large Map when they have become as many, or
+ * when half of its keys are gone.
  */
 export class KeyMap {
   /** A power of two. */
@@ -38,9 +39,14 @@ export class KeyMap {
 
   /** The map with these keys set or removed. It may keep `changes`, which must not be modified afterwards. */
   with(changes: Entries): KeyMap {
-    const isEmpty = this.base.size + this.changeCount === 0;
-    if (!isEmpty && this.changeCount + changes.size <= this.bucketCount * MOST_IN_BUCKET) return this.overlaid(changes);
-    const base = isEmpty ? changes : this.merged(changes);
+    if (this.base.size + this.changeCount === 0) return KeyMap.of(changes);
+    if (this.changeCount + changes.size > this.bucketCount * MOST_IN_BUCKET) return KeyMap.of(this.merged(changes));
+    const next = this.overlaid(changes);
+    // Removed keys stay in the large Map until it is replaced.
+    return 2 * next.size < this.base.size ? KeyMap.of(this.merged(changes)) : next;
+  }
+
+  private static of(base: Entries): KeyMap {
     let size = 0;
     for (const number of base.values()) if (number !== undefined) size++;
     return new KeyMap(base, PagedList.empty(), 0, size);
