@@ -1648,14 +1648,16 @@ spec:
               echo 1 >"$socket.servers" || exit 1
               # Pins the release that is being loaded. Where the output is read-only, rendergate creates this link.
               ln -sfn "$socket.config" "$output/starting" 2>/dev/null
+              # HAProxy reuses its arguments at each reload, so it reads through a link that this one replaces after the start.
+              # rendergate sends no reload while this link exists, so it must also exist between two attempts.
+              ln -sfn "$output/current" "$socket.next" || exit 1
 
               for candidate in "$output/current" "$output/verified/current"; do
                 release=$(cd -P "$candidate" 2>/dev/null && pwd) || {
                   say "$candidate does not exist"
                   continue
                 }
-                # HAProxy reuses its arguments at each reload, so it reads through a link that moves to "current" after the start.
-                rm -f "$socket.pid" && ln -sfn "$release" "$socket.config" && ln -sfn "$output/current" "$socket.next" || exit 1
+                rm -f "$socket.pid" && ln -sfn "$release" "$socket.config" || exit 1
                 case $candidate in "$output/current") rm -f "$socket.fallback" ;; *) echo >"$socket.fallback" ;; esac
                 say "loading $release"
                 # From this variable, rendergate knows what the first worker has loaded, and need not reload it.
@@ -1663,14 +1665,14 @@ spec:
                 pid=$! loading=yes
                 while [ ! -s "$socket.pid" ] && kill -0 "$pid" 2>/dev/null; do sleep 0.05; done
                 loading=
-                mv -fT "$socket.next" "$socket.config" 2>/dev/null
+                [ ! -s "$socket.pid" ] || mv -fT "$socket.next" "$socket.config" 2>/dev/null
                 wait "$pid"
                 status=$? pid=
                 [ "$status" != 137 ] || say 'HAProxy was killed; if it ran out of memory, raise haproxy.resources.limits.memory'
                 [ ! -s "$socket.pid" ] || break
                 say "$candidate did not load (exit code $status)"
               done
-              rm -f "$socket.fallback"
+              rm -f "$socket.fallback" "$socket.next"
               exit "$status"
             - start-haproxy
           args:

@@ -324,6 +324,15 @@ describe('a proxy started by start-haproxy.sh', () => {
     const proxy = await startProxy({ current: broken, verified: broken });
     expect(await proxy.ended).toEqual([1, null]);
     expect(proxy.log()).toContain('/verified/current did not load');
+    expect(existsSync(`${proxy.socket}.next`)).toBe(false);
+  });
+
+  it('keeps the link that delays reloads between two attempts', async () => {
+    const command = ['sh', '-c', 'stat -c "link created %z" "$RENDERGATE_MASTER_SOCKET.next" >&2; exit 1'];
+    const proxy = await startProxy({ command });
+    await proxy.ended;
+    const links = proxy.log().match(/link created .*/g);
+    expect(links).toEqual([links[0], links[0]]);
   });
 
   it('keeps its release during a slow start, and does not fall back after a crash', async () => {
