@@ -19,6 +19,8 @@ export interface Line {
 const DYNAMIC_HEADER = /^\n[ \t]*backend[ \t]+[\w.:-]+[ \t]+from[ \t]+[\w.:-]+[ \t]*(#.*)?(\n|$)/;
 /** A line other than a comment or a server without environment variables. */
 const SETTING = /\n[ \t]*(?!server[ \t][^\n$]*(\n|$))[^\s#]/;
+/** `# Ingress shop/web` as the first line of a section. */
+const SOURCE_COMMENT = /^\n.*\n[ \t]*# ([A-Z][A-Za-z]* [\w.-]+\/[\w.-]+)(\n|$)/;
 
 /** Splits a configuration without parsing its lines. An unchanged section is the same object as in `previous`. */
 export function splitSections(config: string, previous?: Sections): Sections {
@@ -116,7 +118,7 @@ export function structuralChange(before: Sections, after: Sections): string | un
     if (old === now) continue;
     if (old && now && old.title === now.title) {
       if (settingsOf(old) === settingsOf(now)) continue;
-      return `the settings of ${now.title} changed`;
+      return describeChanged(now);
     }
     if (now && !hasTitle(before, now)) return describeAdded(now, before, after);
     if (old) return hasTitle(after, old) ? `${old.title} was moved` : describeRemoved(old, before, after);
@@ -127,13 +129,22 @@ export function structuralChange(before: Sections, after: Sections): string | un
 /** A profile's name is often a digest, so this names a backend that uses it. */
 export function describeAdded(section: Section, before: Sections, after: Sections): string {
   const user = userOf(section, after);
-  if (user === undefined) return `${section.title} was added`;
-  return hasTitle(before, user) ? `the settings of ${user.title} changed` : `${user.title} was added with new settings`;
+  if (user === undefined) return `${labelOf(section)} was added`;
+  return hasTitle(before, user) ? describeChanged(user) : `${labelOf(user)} was added with new settings`;
 }
 
 function describeRemoved(section: Section, before: Sections, after: Sections): string {
   const subject = userOf(section, before) ?? section;
-  return hasTitle(after, subject) ? `the settings of ${subject.title} changed` : `${subject.title} was removed`;
+  return hasTitle(after, subject) ? describeChanged(subject) : `${labelOf(subject)} was removed`;
+}
+
+export function describeChanged(section: Section): string {
+  return `the settings of ${labelOf(section)} changed`;
+}
+
+function labelOf({ title, text }: Section): string {
+  const source = SOURCE_COMMENT.exec(text)?.[1];
+  return source === undefined ? title : `${title} (${source})`;
 }
 
 function userOf({ keyword, name }: Section, sections: Sections): Section | undefined {

@@ -1,7 +1,14 @@
 // Compares the sections of the published haproxy.cfg with those that a worker has, apart from their servers.
 import { changedItems } from './difference.js';
 import { definitionOf, type LiveState } from './live-state.js';
-import { describeAdded, inheritsImplicitly, type Section, settingsOf, structuralChange } from './sections.js';
+import {
+  describeAdded,
+  describeChanged,
+  inheritsImplicitly,
+  type Section,
+  settingsOf,
+  structuralChange,
+} from './sections.js';
 
 export interface StructureChange {
   /** The first difference that needs a reload. */
@@ -24,9 +31,9 @@ export function compareStructure(state: LiveState): StructureChange {
   for (const section of after.filter(isBackend)) {
     const { title } = section;
     const running = definitionOf(state, title);
-    if (running === undefined && !section.isDynamic) reason ??= `${title} was added`;
+    if (running === undefined && !section.isDynamic) reason ??= describeAdded(section, applied, desired);
     else if (running !== undefined && running !== section && settingsOf(running) !== settingsOf(section)) {
-      reason ??= `the settings of ${title} changed`;
+      reason ??= describeChanged(section);
       if (unpublished.has(title)) conflicts.push(title);
     } else if (running === undefined || unpublished.has(title)) added.push(section);
   }
@@ -48,7 +55,7 @@ function sharedChange({ config, applied, desired }: LiveState): string | undefin
     if (isBackend(section) || isRequired(section)) continue;
     const loaded = config.byTitle.get(title);
     if (loaded === undefined) return describeAdded(section, applied, desired);
-    if (settingsOf(loaded) !== settingsOf(section)) return `the settings of ${title} changed`;
+    if (settingsOf(loaded) !== settingsOf(section)) return describeChanged(section);
   }
   return undefined;
 }

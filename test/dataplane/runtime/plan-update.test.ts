@@ -84,6 +84,7 @@ test.each<[string, Files, Files, string[]]>([
 });
 
 test.each<[string, Files, Files]>([
+  ['backend new (Ingress shop/web) was added', {}, web(`${S1}\nbackend new\n  # Ingress shop/web`)],
   ['backend new was added', {}, { ...web(`${S1}\nbackend new`), 'paths.map': '/ new' }],
   ['settings of backend web', web(`.if 0\n${S1}\n.endif`), web(`.if 0\n${S2}\n.endif`)],
   ['settings of backend web', {}, web(`${S1}\nserver s2 "$ADDRESS"`)],
