@@ -3,4 +3,9 @@ import { endAtSignals } from '../server/shutdown.js';
 import { runCommand } from './run.js';
 
 if (process.pid === 1) endAtSignals();
+// A reader such as `head` may close the pipe early. The command still runs to its end, so its exit code is its verdict.
+for (const stream of [process.stdout, process.stderr])
+  stream.on('error', (error: NodeJS.ErrnoException) => {
+    if (error.code !== 'EPIPE') throw error;
+  });
 await runCommand(process.argv.slice(2));

@@ -1,7 +1,10 @@
 // Most tests run commands in a shared process. These run the commands that no other test starts as a process.
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { text } from 'node:stream/consumers';
 import { expect, it } from '@jest/globals';
 
-import { PROJECT_ROOT } from '../support/project.js';
+import { CLI, PROJECT_ROOT } from '../support/project.js';
 import { rendergate, spawnRendergate } from './run-cli.js';
 
 const DEMO = 'deploy/demo/manifests';
@@ -17,4 +20,15 @@ it.each([
   const spawned = await spawnRendergate(args, { cwd: PROJECT_ROOT });
   expect(spawned).toMatchObject({ code: 0, stdout: expect.stringMatching(/\w/) });
   expect(await rendergate(args, { cwd: PROJECT_ROOT })).toEqual(spawned);
+});
+
+it.each([
+  ['migrate --help', 'stdout', 0],
+  ['config', 'stdout', 0],
+  ['migrate --no-such-option', 'stderr', 2],
+] as const)('"%s" ends quietly and keeps its exit code if the reader of its %s is gone', async (line, closed, code) => {
+  const child = spawn(process.execPath, [CLI, ...line.split(' ')], { env: { ...process.env, NODE_OPTIONS: '' } });
+  child[closed].destroy();
+  const other = closed === 'stdout' ? child.stderr : child.stdout;
+  expect(await Promise.all([text(other), once(child, 'exit')])).toEqual(['', [code, null]]);
 });
