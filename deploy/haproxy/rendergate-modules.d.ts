@@ -142,6 +142,10 @@ declare module 'rendergate' {
     readonly differs: boolean;
     /** The "namespace/name" of an object that takes precedence. If it is migrated too, nothing differs. */
     readonly lostTo?: string;
+    /** The key of the annotation that the warning is about. */
+    readonly annotation?: string;
+    /** An annotation has no effect because one that it requires is not set. */
+    readonly lacksPrerequisite?: boolean;
   }
 
   /** Denies the change that causes an Event, as `fail` would. A stored object is still rendered. */

@@ -2,7 +2,7 @@ import { type Denial, parseDenial } from './denial.js';
 import { type EventSchedule, eventSchedule } from './event-schedule.js';
 import { TemplateFault } from './faults.js';
 
-/** A namespace, a slash and a name. */
+/** A namespace, a slash and a name. The key of an annotation has the same limit. */
 const MAX_NAME_LENGTH = 317;
 
 /** Tells `rendergate migrate` whether a warning is a difference from the controller that is being replaced. */
@@ -10,6 +10,10 @@ export interface Compatibility {
   readonly differs: boolean;
   /** The "namespace/name" of an object that takes precedence. If it is migrated too, nothing differs. */
   readonly lostTo?: string;
+  /** The key of the annotation that the warning is about. */
+  readonly annotation?: string;
+  /** An annotation has no effect because one that it requires is not set. */
+  readonly lacksPrerequisite?: boolean;
 }
 
 export interface EventOptions {
@@ -34,7 +38,12 @@ export function eventOptions(given: unknown): EventOptions {
 }
 
 function parseCompatibility(given: unknown): Compatibility {
-  const { differs, lostTo } = (given ?? {}) as Record<string, unknown>;
+  const { differs, lostTo, annotation, lacksPrerequisite } = (given ?? {}) as Record<string, unknown>;
   if (typeof differs !== 'boolean') throw new TemplateFault('event() needs true or false in compatibility.differs');
-  return typeof lostTo === 'string' ? { differs, lostTo: lostTo.slice(0, MAX_NAME_LENGTH) } : { differs };
+  return {
+    differs,
+    ...(typeof lostTo === 'string' && { lostTo: lostTo.slice(0, MAX_NAME_LENGTH) }),
+    ...(typeof annotation === 'string' && { annotation: annotation.slice(0, MAX_NAME_LENGTH) }),
+    ...(lacksPrerequisite === true && { lacksPrerequisite }),
+  };
 }

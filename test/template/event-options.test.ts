@@ -2,7 +2,7 @@ import { expect, it } from '@jest/globals';
 import { eventOptions } from '../../src/template/event-options.js';
 
 it('takes compatibility alone or with a schedule', () => {
-  const compatibility = { differs: true, lostTo: 'shop/web' };
+  const compatibility = { differs: true, lostTo: 'shop/web', annotation: 'example.com/a', lacksPrerequisite: true };
   expect(eventOptions({ compatibility })).toEqual({ compatibility });
   expect(eventOptions({ compatibility, from: 5 })).toEqual({ compatibility, schedule: { from: 5 } });
 });

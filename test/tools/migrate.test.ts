@@ -79,6 +79,20 @@ it('lists every blocker in one run, and invents none', async () => {
   expect(JSON.stringify(report)).not.toContain('rendergate-migrate');
 });
 
+it('does not take a host and path at the start of a warning for an annotation', async () => {
+  const rules = [rule('a.example.com', ['Exact', '/cart', 'web'], ['Exact', '/cart', 'api'])];
+  const { ingresses } = await migrate([nginx('twice', {}, { rules })]);
+  const message = 'a.example.com/cart is listed twice; the first is used';
+  expect(ingresses[0]?.findings).toEqual([{ type: 'note', cause: 'PathGivenTwice', message }]);
+});
+
+it('reports an option as unused only if the original lacks its annotation', async () => {
+  const option = { 'limit-burst-multiplier': '3' };
+  const { ingresses } = await migrate([nginx('blocked', { ...option, 'limit-rps': 'many' }), nginx('unused', option)]);
+  expect(ingresses.map((one) => one.status)).toEqual(['blocked', 'works']);
+  expect(ingresses.map((one) => JSON.stringify(one).includes('has no effect without'))).toEqual([false, true]);
+});
+
 it('calls only a noticeable change a difference', async () => {
   const twoServices = { rules: [rule('two.example.com', ['Prefix', '/', 'web'], ['Prefix', '/api', 'api'])] };
   const redirect = { 'permanent-redirect': 'https://new.example.com' };

@@ -1,4 +1,5 @@
 // Annotations of other controllers that have no effect here.
+import type { Compatibility } from 'rendergate';
 import { annotationPath, type Instance, rejectAccessRule, warn } from '../common/instance.js';
 import type { Annotations, Optional } from '../common/kubernetes.js';
 import { acknowledgementFix } from '../foreign-policies/acknowledged.js';
@@ -67,7 +68,8 @@ export function reportForeign(instance: Instance, keys: string[]): boolean {
     else warn(instance, 'AccessRuleIgnored', `${key} is not enforced; requests pass without this check`);
   }
   const ignored = relevant.filter((key) => !rules.includes(key));
-  if (instance.extraContext.migrationReport) ignored.forEach((key) => warnIgnored(instance, [key]));
+  if (instance.extraContext.migrationReport)
+    for (const annotation of ignored) warnIgnored(instance, [annotation], { differs: true, annotation });
   else if (ignored.length > 0) warnIgnored(instance, ignored);
   return blocks && rules.length > 0;
 }
@@ -86,13 +88,13 @@ function rejectRule(instance: Instance, key: string): void {
 }
 
 /** Several names are listed without their prefix, because kubectl shows only the start of a warning. */
-function warnIgnored(instance: Instance, keys: string[]): void {
+function warnIgnored(instance: Instance, keys: string[], compatibility?: Compatibility): void {
   const entries = keys.map((key) => {
     const row = equivalentOf(key);
     return (keys.length === 1 ? `${key} is ignored` : nameOf(key)) + (row ? ` (use ${PREFIX}${row.name})` : '');
   });
   const count = keys.length === 1 ? '' : `${keys.length} annotations are ignored: `;
-  warn(instance, 'ForeignAnnotation', count + entries.join(', '));
+  warn(instance, 'ForeignAnnotation', count + entries.join(', '), compatibility);
 }
 
 /** Whether ignoring the annotation changes nothing. */

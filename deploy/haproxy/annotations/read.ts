@@ -1,6 +1,13 @@
 import { fail, type Fault } from 'rendergate';
 import { hasControlCharacter, quote } from '../common/fields.js';
-import { annotationPath, type Instance, rejectAccessRule, SAME_IN_NGINX, warn } from '../common/instance.js';
+import {
+  annotationPath,
+  type Instance,
+  LACKS_PREREQUISITE,
+  rejectAccessRule,
+  SAME_IN_NGINX,
+  warn,
+} from '../common/instance.js';
 import type { Annotations } from '../common/kubernetes.js';
 import { FEATURES } from '../features/table.js';
 import { isAcknowledged } from '../foreign-policies/acknowledged.js';
@@ -42,11 +49,13 @@ export function readAnnotations(instance: Instance, nginx = false): Settings {
       if (annotations[key] === annotations[overriddenBy]) continue;
       warn(instance, 'AnnotationOverridden', `${key} is overridden by ${overriddenBy}`, {
         differs: !overriddenBy.startsWith(NGINX_PREFIX),
+        annotation: key,
       });
       continue;
     }
     if (row.requires && !matches.some((match) => row.requires?.includes(match.ownName))) {
-      warn(instance, 'AnnotationIgnored', `${key} has no effect without ${row.requires.join(' or ')}`, SAME_IN_NGINX);
+      const message = `${key} has no effect without ${row.requires.join(' or ')}`;
+      warn(instance, 'AnnotationIgnored', message, { ...LACKS_PREREQUISITE, annotation: key });
     }
     try {
       settings[setting] = parseAnnotation(instance, row, key);
@@ -149,5 +158,5 @@ function reportDifference(
 ): void {
   const ingress = migratedIngress(instance);
   const differs = typeof isNoticeable === 'boolean' ? isNoticeable : isNoticeable(ingress.get(name), ingress);
-  warn(instance, 'AnnotationDiffers', `${key}: ${difference}`, { differs });
+  warn(instance, 'AnnotationDiffers', `${key}: ${difference}`, { differs, annotation: key });
 }

@@ -78,6 +78,8 @@ export function objectKey({ renderSubject }: Pick<Instance, 'renderSubject'>): s
 
 /** For a warning about something that ingress-nginx does too. `rendergate migrate` calls any other a difference. */
 export const SAME_IN_NGINX: Compatibility = { differs: false };
+/** For a warning that an annotation is ignored without another one, as in ingress-nginx. */
+export const LACKS_PREREQUISITE: Compatibility = { differs: false, lacksPrerequisite: true };
 
 /** Records a Warning Event. kubectl shows it too, in lines of 120 characters, so keep the message short. */
 export function warn(

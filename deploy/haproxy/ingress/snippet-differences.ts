@@ -18,8 +18,9 @@ export function reportDifferences(
   servers: Map<string, { snippet: Snippet }>,
   policies: Policy[],
 ): void {
-  const differences = new Set<string>();
-  const add = (name: string, message: string): unknown => differences.add(`${NGINX_PREFIX}${name}: ${message}`);
+  const differences = new Map<string, string>();
+  const add = (name: string, message: string): unknown =>
+    differences.set(`${NGINX_PREFIX}${name}: ${message}`, NGINX_PREFIX + name);
   const clearsServer = 'a response without a Server header gets "Server: rendergate"';
   if (configuration && removesServer(configuration)) add('configuration-snippet', clearsServer);
   for (const { host, routes } of plan.hosts) {
@@ -52,7 +53,8 @@ export function reportDifferences(
     if (policies.flatMap(denialsAfterRewrite).some(isSame))
       add(name, `the denial of ${pathTitle(path)} also applies to the rewritten path`);
   }
-  for (const message of differences) warn(instance, 'AnnotationDiffers', message);
+  for (const [message, annotation] of differences)
+    warn(instance, 'AnnotationDiffers', message, { differs: true, annotation });
 }
 
 function removesServer({ more }: Snippet): boolean {

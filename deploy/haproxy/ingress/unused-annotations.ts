@@ -1,5 +1,5 @@
 import { rowOf, type SettingKey, type Settings } from '../annotations/table.js';
-import { type Instance, SAME_IN_NGINX, warn } from '../common/instance.js';
+import { type Instance, LACKS_PREREQUISITE, warn } from '../common/instance.js';
 
 const PREREQUISITES: [setting: SettingKey, needs: SettingKey][] = [
   ['permanentRedirectCode', 'permanentRedirect'],
@@ -16,6 +16,6 @@ export function warnAboutUnusedRouting(instance: Instance, settings: Settings): 
   for (const [setting, needs] of PREREQUISITES) {
     if (!settings[setting] || settings[needs]) continue;
     const message = `${rowOf(setting).name} is ignored without ${rowOf(needs).name}`;
-    warn(instance, 'AnnotationIgnored', message, SAME_IN_NGINX);
+    warn(instance, 'AnnotationIgnored', message, LACKS_PREREQUISITE);
   }
 }

@@ -91,6 +91,8 @@ function sameEvent(a: LogicalEvent, b: LogicalEvent): boolean {
     sameDenial(a.denial, b.denial) &&
     a.compatibility?.differs === b.compatibility?.differs &&
     a.compatibility?.lostTo === b.compatibility?.lostTo &&
+    a.compatibility?.annotation === b.compatibility?.annotation &&
+    a.compatibility?.lacksPrerequisite === b.compatibility?.lacksPrerequisite &&
     a.schedule?.from === b.schedule?.from &&
     a.schedule?.until === b.schedule?.until &&
     a.schedule?.metric === b.schedule?.metric

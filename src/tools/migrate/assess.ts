@@ -123,15 +123,14 @@ function collect(attempts: readonly Attempt[], events: readonly ObjectEvent[], {
   return attempts.filter((attempt) => {
     const key = refKey(attempt.original);
     const fault = faults.get(key);
+    const isOriginal = attempt.findings.length === 0;
+    // Without an annotation, its options would be reported as unused.
+    const own = eventsOf.get(key)?.filter(({ compatibility }) => isOriginal || !compatibility?.lacksPrerequisite);
     // The Events of a quarantined Ingress are those of its fallback.
-    const found =
-      fault === undefined ? findingsOf(eventsOf.get(key)?.toArray() ?? [], attempt.trial) : [blocker(fault)];
+    const found = fault === undefined ? findingsOf(own?.toArray() ?? [], attempt.trial) : [blocker(fault)];
     const blockers = found.filter(({ type }) => type === 'blocker');
     const next = withoutBlockers(attempt.revision, blockers);
-    // Without an annotation, its options would be reported as unused.
-    const isOriginal = attempt.findings.length === 0;
-    const isReal = ({ type, message }: Finding): boolean =>
-      isOriginal || (!message.includes(PLACEHOLDER) && (type !== 'note' || !message.includes(' without ')));
+    const isReal = ({ message }: Finding): boolean => isOriginal || !message.includes(PLACEHOLDER);
     // The original's verdict on a difference stands, even if it depends on an annotation that has been removed since.
     const isNew = ({ cause, message }: Finding): boolean =>
       !attempt.findings.some((known) => known.cause === cause && known.message === message && known.type !== 'blocker');

@@ -25,7 +25,6 @@ export interface Trial extends Pick<ClassGroup, 'isNginx'> {
 }
 
 const ANNOTATION_FIELD = /metadata\.annotations\["([^"]+)"\]:? ?/;
-const ANNOTATION_KEY = /^([\w-]+\.[\w.-]+\/[\w.-]+):? /;
 export const SPEC_FIELD = /\bspec(?:\.\w+|\[\d+\])+/;
 
 /** The row of the annotation says the same. */
@@ -35,17 +34,19 @@ const NAMES_HEADERS = ['auth-response-headers', 'configuration-snippet', 'server
 export function findingsOf(events: readonly ObjectEvent[], trial: Trial): Finding[] {
   const lacksSecret = events.some(({ reason }) => reason === 'SecretMissing' || reason === 'NoTlsSecret');
   return events.flatMap((event) => {
-    const { namespace, name, type, reason, denial, compatibility } = event;
-    if (denial !== undefined) return [{ ...blocker(`${denial.field}: ${denial.reason}`), fix: denial.fix }];
+    const { type, reason, denial, compatibility } = event;
+    if (denial !== undefined)
+      return [{ ...blocker(`${denial.field}: ${denial.reason}`, denial.field), fix: denial.fix }];
     if (type !== 'Warning' || REPEATED.includes(reason)) return [];
-    const { differs = true, lostTo = '' } = compatibility ?? {};
+    const { differs = true, lostTo = '', annotation } = compatibility ?? {};
     const isSame = !differs || trial.members.has(lostTo) || (reason === 'ClientAuthWithoutTls' && lacksSecret);
-    const found = finding(isSame ? 'note' : 'difference', event.message.replace(`${namespace}/${name}: `, ''), reason);
-    if (reason === 'ForeignAnnotation') return [judgeIgnored(found, trial)];
+    const message = withoutSubject(event);
+    const found: Finding = { type: isSame ? 'note' : 'difference', cause: annotation ?? reason, annotation, message };
+    if (reason === 'ForeignAnnotation' && annotation !== undefined) return [judgeIgnored(found, annotation, trial)];
     if (reason === 'AnnotationDiffers') {
       // The note on a default annotation would be repeated for every Ingress.
-      const isRelevant = differs || trial.ingress.annotations.has(found.annotation ?? '');
-      return isRelevant ? [{ ...found, message: withoutLinks(found.message) }] : [];
+      const isRelevant = differs || trial.ingress.annotations.has(annotation ?? '');
+      return isRelevant ? [{ ...found, message: withoutLinks(message) }] : [];
     }
     // The trial lacks the certificate that a compatible install generates.
     if (reason === 'NoTlsSecret')
@@ -77,14 +78,18 @@ export function generalFindings({ ingress, extraContext }: Trial): Finding[] {
   return findings;
 }
 
-/** @param text Names the field, if one is at fault. */
-export function blocker(text: string): Finding {
-  return finding('blocker', text, SPEC_FIELD.exec(text)?.[0].replaceAll(/\[\d+\]/g, '[]') ?? 'CheckFailed');
+/** @param field The path of the field at fault. A quarantined object has none, but its reason quotes the path. */
+export function blocker(text: string, field: string = text): Finding {
+  const annotation = ANNOTATION_FIELD.exec(field)?.[1];
+  const cause = annotation ?? SPEC_FIELD.exec(field)?.[0].replaceAll(/\[\d+\]/g, '[]') ?? 'CheckFailed';
+  return { type: 'blocker', cause, annotation, message: annotation ? text.replace(ANNOTATION_FIELD, '') : text };
 }
 
-function finding(type: Finding['type'], text: string, cause: string): Finding {
-  const [match = '', annotation] = ANNOTATION_FIELD.exec(text) ?? ANNOTATION_KEY.exec(text) ?? [];
-  return { type, cause: annotation ?? cause, annotation, message: text.replace(match, '') };
+/** The report names the Ingress and the annotation itself. */
+function withoutSubject({ namespace, name, message, compatibility }: ObjectEvent): string {
+  const text = message.replace(`${namespace}/${name}: `, '');
+  const key = compatibility?.annotation;
+  return key !== undefined && text.startsWith(key) ? text.slice(key.length).replace(/^:? /, '') : text;
 }
 
 /** The annotation table is written in Markdown. */
@@ -92,8 +97,7 @@ function withoutLinks(text: string): string {
   return text.replaceAll(/\[([^\]]+)\]\([^)]+\)/g, '$1');
 }
 
-function judgeIgnored(found: Finding, trial: Trial): Finding {
-  const { annotation = '' } = found;
+function judgeIgnored(found: Finding, annotation: string, trial: Trial): Finding {
   if (!annotation.startsWith(NGINX_PREFIX))
     return trial.isNginx ? { ...found, type: 'note', message: 'is ignored, as it is by ingress-nginx' } : found;
   const name = annotation.slice(NGINX_PREFIX.length);

@@ -1,4 +1,4 @@
-import { SAME_IN_NGINX, warn } from '../../common/instance.js';
+import { LACKS_PREREQUISITE, warn } from '../../common/instance.js';
 import type { BackendContext, Feature } from '../feature.js';
 import { ANNOTATIONS, type Settings } from './annotations.js';
 import { cookiePaths, type SessionCookie } from './model.js';
@@ -23,7 +23,7 @@ function sessionCookieOf(
         instance,
         'AnnotationIgnored',
         'affinity-mode and session-cookie-* are ignored without affinity: cookie',
-        SAME_IN_NGINX,
+        LACKS_PREREQUISITE,
       );
     }
     return undefined;
