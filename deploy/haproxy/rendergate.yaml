@@ -773,11 +773,11 @@ spec:
     log-names.map: { kind: map, whenAnySetting: [jsonAccessLog, routeMetrics], templateFile: logs/names.map.eta }
     crt-list.txt: { kind: crtList, templateFile: ingress/crt-list.txt.eta }
     crt-lists/: { kind: crtList, requires: [gateways], cell: { group: gateway-listeners, name: crt-list } }
-    error-pages.lua: { kind: text, templateFile: features/error-pages/error-pages.lua }
-    external-auth.lua: { kind: text, templateFile: features/external-auth/check.lua }
-    mirror.lua: { kind: text, templateFile: features/mirror/mirror.lua }
-    basic-auth.lua: { kind: text, templateFile: features/basic-auth/basic-auth.lua }
-    deadline.lua: { kind: text, templateFile: features/timeouts/deadline.lua }
+    error-pages.lua: { kind: text, onlyIfReferenced: true, templateFile: features/error-pages/error-pages.lua }
+    external-auth.lua: { kind: text, onlyIfReferenced: true, templateFile: features/external-auth/check.lua }
+    mirror.lua: { kind: text, onlyIfReferenced: true, templateFile: features/mirror/mirror.lua }
+    basic-auth.lua: { kind: text, onlyIfReferenced: true, templateFile: features/basic-auth/basic-auth.lua }
+    deadline.lua: { kind: text, onlyIfReferenced: true, templateFile: features/timeouts/deadline.lua }
     gateway-services.yaml: { kind: resources, requires: [gateways], templateFile: gateway/services.yaml.eta }
     certs/: { kind: text, sensitive: true, cell: { group: certificates, name: file } }
     secrets/: { kind: text, sensitive: true, cell: { group: routing, name: secret-file } }

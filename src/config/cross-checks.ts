@@ -266,6 +266,11 @@ function checkOutputs(spec: Spec, names: KnownNames, diagnostics: Diagnostics): 
     }
     const around = outputAround(name, outputs);
     if (around !== undefined) diagnostics.addToName(path, `lies inside the output "${around}"`);
+    if (output.onlyIfReferenced === true && (name === MAIN_FILE || output.cell || output.kind === 'resources'))
+      diagnostics.add(
+        [...path, 'onlyIfReferenced'],
+        `applies only to a single file that ${MAIN_FILE} can name; remove it`,
+      );
     if (output.cell !== undefined) checkDirectory(name, output, names, diagnostics);
     else if (name.endsWith('/')) {
       diagnostics.addToName(path, 'ends with "/", so it needs a cell whose values are its files');

@@ -266,12 +266,19 @@ function outputOf(
   output: ConfigDocument['spec']['outputs'][string],
   templates: TemplateLookup,
 ): OutputSpec {
-  const { kind, sensitive, cell, requires } = output;
+  const { kind, sensitive, cell, requires, onlyIfReferenced } = output;
   const content: OutputSpec['content'] =
     cell === undefined
       ? { from: 'template', template: templates.of({ name, kind }, output, ['spec', 'outputs', name]) }
       : { from: 'cell', group: cell.group, cell: cell.name };
-  return { name, kind, sensitive, content, ...(requires && { requires }) };
+  return {
+    name,
+    kind,
+    sensitive,
+    content,
+    ...(requires && { requires }),
+    ...(onlyIfReferenced && { onlyIfReferenced }),
+  };
 }
 
 function sorted<T>(record: Readonly<Record<string, T>>): [string, T][] {

@@ -159,6 +159,8 @@ export interface OutputSpec {
   readonly kind: OutputKind;
   /** Carries Secret data: mode 0600, never in an excerpt, a diff or a page. */
   readonly sensitive: boolean;
+  /** The file is left out unless the template of `haproxy.cfg` writes its name. */
+  readonly onlyIfReferenced?: boolean;
   /** Its template does not run, and the file is empty, while one of these watched resources is absent. */
   readonly requires?: readonly string[];
   readonly content:

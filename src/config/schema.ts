@@ -181,6 +181,7 @@ const output = z.strictObject({
   ...template,
   kind: z.enum(OUTPUT_KINDS),
   sensitive: z.boolean().default(false),
+  onlyIfReferenced: z.boolean().optional(),
   whenAnySetting: z.array(text).optional(),
   requires,
   cell: z.strictObject({ group: text, name: text }).optional(),

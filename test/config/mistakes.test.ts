@@ -272,6 +272,12 @@ const ROWS: readonly Row[] = [
   ['    notes.txt:', '    notes/:', `${SPEC}outputs["notes/"]`, 'needs a cell'],
   ['    files/:', '    files:', `${SPEC}outputs.files`, 'has to end with "/"'],
   ['group: routes, name', 'group: rutes, name', `${SPEC}outputs["files/"].cell.group`, 'did you mean "routes"?'],
+  [
+    'sensitive: true, cell',
+    'onlyIfReferenced: true, cell',
+    `${SPEC}outputs["files/"].onlyIfReferenced`,
+    'a single file',
+  ],
   ['sensitive: true, cell', 'template: x, cell', `${SPEC}outputs["files/"]`, 'use one'],
   [
     'kind: text, template: "x"',

@@ -68,11 +68,6 @@ describe('Gateway API in an extension of the shipped configuration', () => {
         'canary.map',
         'passthrough.map',
         'crt-list.txt',
-        'error-pages.lua',
-        'external-auth.lua',
-        'mirror.lua',
-        'basic-auth.lua',
-        'deadline.lua',
       ]);
       expect(world.runtime.coordinator.quarantined).toEqual([]);
     } finally {

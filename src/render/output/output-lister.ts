@@ -19,7 +19,7 @@ export class OutputLister {
   list(outputs: Outputs, all: boolean, since?: string): Listing {
     const base = this.#recent.find((listed) => listed.version === since && listed.all === all)?.outputs;
     const files: ListedFile[] = [];
-    const removed: string[] = [];
+    const removed = [...(base?.keys() ?? [])].filter((name) => !outputs.has(name));
     for (const [key, tree] of outputs) {
       const { name, sensitive, kind } = tree.spec;
       if (kind === 'resources' && !all) continue;

@@ -1,4 +1,4 @@
-import type { OutputSpec, TemplateSource } from '../../config/render-config.js';
+import { MAIN_FILE, type OutputSpec, type TemplateSource } from '../../config/render-config.js';
 import type { ChunkTree } from './chunk-tree.js';
 import { withBackendNames } from '../../template/backend-name.js';
 import { checkOutputResources } from './check-resources.js';
@@ -37,7 +37,9 @@ export function renderOutputs(session: OutputSession): Outputs {
   const needs: Need[] = [];
   for (const spec of config.outputs) {
     try {
-      outputs.set(spec.name, renderOutput(session, spec, mounted));
+      const output = renderOutput(session, spec, mounted);
+      if (spec.onlyIfReferenced !== true || hasOwnText(outputs.get(MAIN_FILE), spec.name))
+        outputs.set(spec.name, output);
     } catch (error) {
       if (!(error instanceof RenderSuspended)) throw error;
       needs.push(...error.needs.map((need) => (need.kind === 'http' ? { ...need, isVital: true } : need)));
@@ -47,6 +49,11 @@ export function renderOutputs(session: OutputSession): Outputs {
   session.demand.end();
   refuseUnmounted(session, mounted);
   return outputs;
+}
+
+/** Mounted groups are not searched, because their size grows with the cluster. */
+function hasOwnText(output: OutputTree | undefined, text: string): boolean {
+  return output?.kind === 'file' && output.pieces.some((piece) => piece.kind === 'text' && piece.text.includes(text));
 }
 
 function renderOutput(session: OutputSession, spec: OutputSpec, mounted: Set<string>): OutputTree {

@@ -107,19 +107,19 @@ function unitOf(segment: Segment, { key, text }: ChunkNode): Unit {
   return { id: `${segment.id} ${key}`, segment, key, text };
 }
 
-function segmentsOf(output: OutputTree, position: number): readonly Segment[] {
+function segmentsOf(output: OutputTree): readonly Segment[] {
   const { spec } = output;
   if (spec.kind === 'resources') return [];
   const syntax = spec.name === MAIN_FILE ? 'config' : spec.kind === 'crtList' ? 'crt-list' : 'data';
-  if (output.kind === 'directory') return [{ id: `${position}`, spec, kind: 'directory', syntax, tree: output.files }];
+  if (output.kind === 'directory') return [{ id: spec.name, spec, kind: 'directory', syntax, tree: output.files }];
   // An empty group has no piece. Counting groups from the last text keeps the other ids stable when one fills.
   let texts = 0;
   let groups = 0;
   return output.pieces.map((piece) => {
     if (piece.kind === 'group')
-      return { id: `${position}.${texts}.${groups++}`, spec, kind: 'group', syntax, tree: piece.tree };
+      return { id: `${spec.name}:${texts}.${groups++}`, spec, kind: 'group', syntax, tree: piece.tree };
     groups = 0;
     const tree = new ChunkNode('', piece.text, '', undefined, undefined);
-    return { id: `${position}.${++texts}`, spec, kind: 'template', syntax, tree };
+    return { id: `${spec.name}:${++texts}`, spec, kind: 'template', syntax, tree };
   });
 }

@@ -124,9 +124,12 @@ it('is allowed in the playground, unless the script is edited', async () => {
   expect(unsafeLines(edited)).toMatchObject([{ text: expect.stringContaining('lua-load-per-thread') }]);
 });
 
-it('leaves haproxy.cfg with the last object that uses it', async () => {
+it('is the only script in the output, and leaves it with the last object that uses it', async () => {
+  const scripts = async () => [...(await cluster.files()).keys()].filter((name) => name.endsWith('.lua'));
+  expect(await scripts()).toEqual(['external-auth.lua']);
   await cluster.store(protectedIngress('first', {}));
   expect((await cluster.files()).get('haproxy.cfg')).not.toContain('external-auth');
+  expect(await scripts()).toEqual([]);
 });
 
 describe("the operator's settings", () => {

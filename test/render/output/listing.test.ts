@@ -29,6 +29,31 @@ async function rendered(...changes: ReturnType<typeof site>[]): Promise<number> 
 
 const digestsOf = ({ files }: Listing): Map<string, string> => new Map(files.map(({ name, digest }) => [name, digest]));
 
+describe('an output with onlyIfReferenced', () => {
+  it('is listed while haproxy.cfg has its name, and then as removed', async () => {
+    const outputs = [
+      output('haproxy.cfg', '<% if (resources.sites.list().length > 0) { %>\nlua-load a.lua\n<% } %>\n'),
+      { ...output('a.lua', '-- a\n'), onlyIfReferenced: true },
+    ];
+    const own = new RenderThread(renderConfig({ components: [], outputs }));
+    let since: string | undefined;
+    const listed = async (...changes: ReturnType<typeof site>[]) => {
+      await own.request('store', { changes });
+      const { render } = await own.request('reconcile', { timeoutMs: 5_000 });
+      const { version, files, removed } = await own.request('listing', { all: false, render, since });
+      since = version;
+      return [files.map(({ name }) => name), removed];
+    };
+    try {
+      expect(await listed()).toEqual([['haproxy.cfg'], undefined]);
+      expect(await listed(site('a', {}))).toEqual([['haproxy.cfg', 'a.lua'], []]);
+      expect(await listed({ ...site('a', {}), text: undefined })).toEqual([['haproxy.cfg'], ['a.lua']]);
+    } finally {
+      await own.terminate();
+    }
+  });
+});
+
 describe('the files of a render', () => {
   it('are listed without their texts, which come in blocks for those that are asked for', async () => {
     const render = await rendered(...SITES, site('s1', { line: 'x', pem: 'key\n' }));

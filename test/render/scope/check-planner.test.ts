@@ -222,6 +222,13 @@ describe('a Lua script', () => {
     expect(planned(loaded(''), user).scope).toBe('full');
   });
 
+  it('can appear and disappear without a check of every certificate', () => {
+    const script = loaded('# self-contained');
+    const [added, removed] = [planned({}, script), planned(script, { head: HEAD, script: undefined })];
+    expect([added.files.get('a.lua'), removed.files.has('a.lua')]).toEqual(['-- one', false]);
+    for (const check of [added, removed]) expect(check).toMatchObject({ scope: 'text', certificates: 'a.pem' });
+  });
+
   it('is checked with all its users when it changes, or is no longer loaded', () => {
     const accepted = { ...loaded('# self-contained'), ...user };
     for (const change of [{ script: '-- two' }, { head: HEAD }])
