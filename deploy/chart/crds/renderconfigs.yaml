@@ -437,6 +437,9 @@ spec:
                       sensitive:
                         type: boolean
                         nullable: true
+                      onlyIfReferenced:
+                        type: boolean
+                        nullable: true
                       whenAnySetting:
                         type: array
                         items:

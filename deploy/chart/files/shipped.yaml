@@ -1088,14 +1088,19 @@ spec:
         name: crt-list
     error-pages.lua:
       kind: text
+      onlyIfReferenced: true
     external-auth.lua:
       kind: text
+      onlyIfReferenced: true
     mirror.lua:
       kind: text
+      onlyIfReferenced: true
     basic-auth.lua:
       kind: text
+      onlyIfReferenced: true
     deadline.lua:
       kind: text
+      onlyIfReferenced: true
     gateway-services.yaml:
       kind: resources
       requires:
