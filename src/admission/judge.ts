@@ -1,13 +1,11 @@
 import PQueue from 'p-queue';
 import type { AdmissionSettings } from '../config/render-config.js';
 import { isWidened, type PlannedCheck, type ScopePolicy } from '../check/scope-policy.js';
-import type { ObjectRef } from '../render/protocol/objects.js';
-import type { BacklogUse, ReviewStats, ReviewRender, ReviewReply } from '../render/protocol/messages.js';
-import { limitOf, unlessAborted } from '../util/limited-signal.js';
+import type { ReviewStats, ReviewRender, ReviewReply } from '../render/protocol/messages.js';
+import { limitOf } from '../util/limited-signal.js';
 import { instanceLabel, isInstanceOf } from '../render/protocol/keys.js';
 import { describeNeed } from '../render/protocol/need.js';
 import { timeoutFault } from '../render/protocol/render-fault.js';
-import type { RenderHandles } from '../render/host/render-handles.js';
 import type { RenderHost } from '../render/host/render-host.js';
 import { ThreadLost } from '../render/host/render-thread.js';
 import type { Backlog } from './backlog.js';
@@ -20,6 +18,8 @@ import { onFaults, onUnrenderable, ownFaults, sameFault } from './fault-verdicts
 import type { Ledger } from './ledger.js';
 import { quarantineWarning, unjudgedMessage, warningLines } from './messages.js';
 import type { ReviewedChange } from './reviewed-change.js';
+import { reviewCurrent } from './backlog-review.js';
+import { isInTime, type JudgeCall } from './judge-call.js';
 
 export interface JudgeOptions {
   readonly host: RenderHost;
@@ -34,21 +34,6 @@ export interface JudgeOptions {
   readonly whyCold: () => Decision;
 }
 
-export interface JudgeCall {
-  readonly reviewed: ReviewedChange;
-  /** `performance.now()` of the request's headers, and of the end of its budget. */
-  readonly receivedAt: number;
-  readonly deadline: number;
-  readonly signal: AbortSignal;
-  /** Owns the review's renders. */
-  readonly handles: RenderHandles;
-  /** Other tenants' objects whose latent faults the change exposes. */
-  readonly leaveOut?: readonly ObjectRef[];
-  readonly backlog?: BacklogUse;
-}
-
-/** Time for a render that is stopped at the deadline to report that. */
-const GRACE_MS = 50;
 /** Keeps a steady stream of related changes from starving a review. */
 const MAX_RERENDERS = 3;
 const LATE: ReviewReply = { render: { kind: 'late' }, related: [], own: undefined };
@@ -78,7 +63,11 @@ export class Judge {
     const { losses } = host;
     const ticket = this.#concurrent.open();
     try {
-      return await this.#reviewCurrent(call, ticket.start);
+      return await reviewCurrent(call, this.options, {
+        render: (asked, without) => this.#render(asked, without),
+        review: (asked, rendered) => this.#review(asked, ticket.start, rendered),
+        outcomeOf: (asked, reply) => this.#outcomeOf(asked, reply),
+      });
     } catch (error) {
       if (error instanceof ThreadLost) return this.#threadLost(call, error);
       // The render was lost with its thread during the check.
@@ -87,43 +76,6 @@ export class Judge {
     } finally {
       this.#concurrent.close(ticket);
     }
-  }
-
-  /**
-   * Gives the verdict of a replica that has caught up with the watch, or a retry. A review that has nothing to do with the
-   * backlog uses the accepted root, so a slow or faulty change of another tenant does not delay it.
-   */
-  async #reviewCurrent(call: JudgeCall, since: number): Promise<Judgement> {
-    const { backlog, settings } = this.options;
-    const { revision } = backlog;
-    // These are never denied.
-    if (revision === undefined || call.reviewed.operation === 'DELETE' || call.reviewed.dying)
-      return this.#review(call, since);
-    if (!(await withinDeadline(call, (signal) => backlog.render(settings.renderTimeoutMs, signal))))
-      return onBacklog(call);
-    const reply = await this.#render({ ...call, backlog: 'compare' });
-    if (reply.backlog === undefined) return this.#review(call, since, reply);
-    const judgement = reply.backlog === 'undecided' ? undefined : await this.#reviewOnBacklog(call, since);
-    if (judgement !== undefined) return judgement;
-    const hasCaughtUp = await withinDeadline(call, (signal) => backlog.waitFor(revision, signal));
-    return hasCaughtUp ? this.#review(call, since) : onBacklog(call);
-  }
-
-  /** Undefined if the verdict depends on what reconcile will quarantine. */
-  async #reviewOnBacklog(given: JudgeCall, since: number): Promise<Judgement | undefined> {
-    const call: JudgeCall = { ...given, backlog: 'include' };
-    // Requested together, so that both have the same backlog.
-    const [reply, alone] = await Promise.all([this.#render(call), this.#render({ ...call, backlog: 'alone' }, 'all')]);
-    if (reply.backlog === 'undecided') return undefined;
-    // The review's own check would not see the text that it replaces, which reconcile may quarantine.
-    if (reply.backlog === 'rewrites' && (await this.#outcomeOf(call, alone)) !== 'passed') return undefined;
-    const judgement = await this.#review(call, since, reply);
-    const { kind, reason } = judgement.decision;
-    // The quarantine that excuses a fault is that of the accepted root.
-    if (ALLOWED_FAULTY.has(reason) || (kind === 'denied' && reply.own !== undefined)) return undefined;
-    if (kind !== 'denied') return judgement;
-    // If the backlog passes by itself, reconcile will quarantine none of it.
-    return (await this.#outcomeOf(call, alone)) === 'passed' ? judgement : undefined;
   }
 
   /** Repeats the review without the objects whose latent faults it meets. Each round leaves out at least one more. */
@@ -375,31 +327,6 @@ const TOO_LATE = unjudged(
 const LOST = withoutWork(
   unjudged('thread-lost', unjudgedMessage('the render thread exited and is restarting', 'retry')),
 );
-
-/** Whether the promise resolves before the review's deadline. */
-function isInTime(call: JudgeCall, asked: Promise<unknown>): Promise<boolean> {
-  return withinDeadline(call, () => asked.then(() => true));
-}
-
-/** The result of the work, or false at the review's deadline. */
-async function withinDeadline(
-  { signal, deadline }: JudgeCall,
-  work: (signal: AbortSignal) => Promise<boolean>,
-): Promise<boolean> {
-  const limit = limitOf(signal, Math.max(0, deadline - performance.now()) + GRACE_MS);
-  try {
-    const result = work(limit.signal);
-    return (await unlessAborted(result, limit.signal)) && (await result);
-  } finally {
-    limit.lift();
-  }
-}
-
-function onBacklog({ reviewed, receivedAt }: JudgeCall): Judgement {
-  const cause = `${reviewed.label} may depend on a stored change that rendergate has not finished checking`;
-  const fix = 'retry; if it persists, see reconcile in /readyz?verbose';
-  return withoutWork(unjudged('backlog', unjudgedMessage(cause, fix)), performance.now() - receivedAt);
-}
 
 function unrendered(reviewed: ReviewedChange, reason: string, detail: string): Judgement {
   const { decision, warnings } = onUnrenderable(reviewed, reason, detail);

@@ -33,7 +33,7 @@ export const BACKLOG_MUTANTS: readonly Mutant[] = [
   },
   {
     what: 'backlog: a delivered change that the checker refuses is blamed on the review',
-    file: 'admission/judge.js',
+    file: 'admission/backlog-review.js',
     find: "=== 'passed' ? judgement : undefined",
     replace: '? judgement : judgement',
   },
