@@ -4,6 +4,7 @@ import { refKey } from '../render/protocol/keys.js';
 import type { BacklogUpdate } from '../render/protocol/messages.js';
 import { isIn, type ListedPart, type ObjectChange } from '../render/protocol/objects.js';
 import { unlessAborted } from '../util/limited-signal.js';
+import { setLast } from '../util/set-last.js';
 
 /**
  * The changes that the watch has delivered and the accepted root lacks (docs/internals/architecture.md#admission). The render
@@ -29,17 +30,12 @@ export class Backlog {
   add(changes: readonly ObjectChange[], revision: number, relist?: ListedPart): void {
     this.#delivered = revision;
     if (relist === undefined) {
-      for (const change of changes) this.#put(refKey(change), { changes: [change], revision });
+      for (const change of changes) setLast(this.#unsent, refKey(change), { changes: [change], revision });
       return;
     }
     for (const [key, older] of this.#unsent)
       if (older.changes.some((one) => isIn(relist, one))) this.#unsent.delete(key);
-    this.#put(JSON.stringify([relist.alias, relist.namespace]), { changes, revision, relist });
-  }
-
-  #put(key: string, update: BacklogUpdate): void {
-    this.#unsent.delete(key);
-    this.#unsent.set(key, update);
+    setLast(this.#unsent, JSON.stringify([relist.alias, relist.namespace]), { changes, revision, relist });
   }
 
   accepted(revision: number): void {

@@ -1,5 +1,6 @@
 import { hash } from 'node:crypto';
 import type { ObjectChange } from '../render/protocol/objects.js';
+import { setLast } from '../util/set-last.js';
 
 const LIFETIME_MS = 10 * 60 * 1000;
 const MAX_ENTRIES = 1_000;
@@ -14,12 +15,8 @@ export class BadObjects {
   constructor(private readonly now: () => number = () => performance.now()) {}
 
   remember(change: ObjectChange, reason: string): void {
-    const digest = digestOf(change);
     // Keeps the entries in order of expiry.
-    this.#entries.delete(digest);
-    this.#entries.set(digest, { until: this.now() + LIFETIME_MS, reason });
-    const oldest = this.#entries.keys().next().value;
-    if (this.#entries.size > MAX_ENTRIES && oldest !== undefined) this.#entries.delete(oldest);
+    setLast(this.#entries, digestOf(change), { until: this.now() + LIFETIME_MS, reason }, MAX_ENTRIES);
   }
 
   reasonFor(change: ObjectChange): string | undefined {

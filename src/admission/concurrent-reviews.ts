@@ -1,4 +1,5 @@
 import type { InputAccess } from '../render/protocol/messages.js';
+import { setLast } from '../util/set-last.js';
 
 /** A review in progress. */
 export interface Ticket {
@@ -50,8 +51,8 @@ export class ConcurrentReviews {
     if (this.#open.size === 1) return;
     if (access === undefined) this.#unlistedAt = this.#version;
     else {
-      this.#record(this.#readAt, access.reads);
-      this.#record(this.#writtenAt, access.writes);
+      for (const input of access.reads) setLast(this.#readAt, input, this.#version);
+      for (const input of access.writes) setLast(this.#writtenAt, input, this.#version);
     }
   }
 
@@ -63,12 +64,5 @@ export class ConcurrentReviews {
       access.reads.some((input) => (this.#writtenAt.get(input) ?? 0) > since) ||
       access.writes.some((input) => (this.#readAt.get(input) ?? 0) > since)
     );
-  }
-
-  #record(versions: Map<string, number>, inputs: readonly string[]): void {
-    for (const input of inputs) {
-      versions.delete(input);
-      versions.set(input, this.#version);
-    }
   }
 }

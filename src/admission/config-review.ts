@@ -9,6 +9,7 @@ import type { AdmissionRequest } from './decode-review.js';
 import { denied, type Judgement, withoutWork } from './decision.js';
 import { message, truncate, warningLine } from './messages.js';
 import { namespaceOf, printable } from './reviewed-change.js';
+import { textOf } from '../store/canonical.js';
 
 export type ConfigVerdict =
   { readonly kind: 'passed' } | { readonly kind: 'refused' | 'unchecked'; readonly message: string };
@@ -60,7 +61,7 @@ export async function reviewConfig(
   const isFollowed = followed?.namespace === namespaceOf(request) && followed.name === nameOf(request);
   if (request.operation === 'DELETE') return allowed('deletion', isFollowed ? [DELETED] : []);
   // It is terminating and no longer used, so the removal of its finalizers must not be blocked.
-  if (isTerminating(request)) return allowed('dying', []);
+  if (typeof valueAt(request.object, ['metadata', 'deletionTimestamp']) === 'string') return allowed('dying', []);
   const target = followed === undefined ? 'a file' : `${followed.namespace}/${followed.name}`;
   const notUsed = isFollowed ? [] : [`this RenderConfig is not used: rendergate watches ${target}`];
   const isChanged = !isDeepStrictEqual(request.object?.['spec'], request.oldObject?.['spec']);
@@ -137,11 +138,5 @@ function denyText(label: string, { diagnostics }: ConfigError): string {
 }
 
 function nameOf({ name, object }: AdmissionRequest): string {
-  const { generateName } = (object?.['metadata'] ?? {}) as { readonly generateName?: unknown };
-  return name !== '' || typeof generateName !== 'string' ? name : generateName;
-}
-
-function isTerminating({ object }: AdmissionRequest): boolean {
-  const { deletionTimestamp } = (object?.['metadata'] ?? {}) as { readonly deletionTimestamp?: unknown };
-  return typeof deletionTimestamp === 'string';
+  return name || textOf(object?.['metadata'], 'generateName');
 }

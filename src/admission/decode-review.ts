@@ -1,11 +1,12 @@
-import { IngestError, refuseDeepNesting } from '../store/canonical.js';
+import { IngestError, refuseDeepNesting, textOf } from '../store/canonical.js';
+import { isRecord } from '../util/is-record.js';
+import { endOfString } from '../util/json-string.js';
 
 /** The fields of an AdmissionReview v1 that rendergate reads. Others are ignored. */
 export interface AdmissionRequest {
   readonly apiVersion: string;
   readonly uid: string;
   readonly group: string;
-  readonly version: string;
   readonly kind: string;
   readonly resource: string;
   readonly subResource: string;
@@ -32,15 +33,15 @@ export function decodeReview(body: string): DecodedReview {
   } catch (error) {
     const uid = uidOfInvalid(body);
     if (error instanceof IngestError)
-      return malformed(uid, API_VERSION, `the body ${error.message}, so it can't be judged; flatten the object`);
-    return malformed(uid, API_VERSION, 'the body is not JSON; an AdmissionReview of admission.k8s.io/v1 is expected');
+      return malformed(uid, `the body ${error.message}, so it can't be judged; flatten the object`);
+    return malformed(uid, 'the body is not JSON; an AdmissionReview of admission.k8s.io/v1 is expected');
   }
 }
 
 /** Finds the uid in a body that is nested too deeply, or is not JSON. */
 function uidOfInvalid(body: string): string {
   try {
-    return textOf(asRecord(asRecord(JSON.parse(shallowText(body)))?.['request']), 'uid');
+    return textOf(asRecord(JSON.parse(shallowText(body)))?.['request'], 'uid');
   } catch {
     return uidByPattern(body);
   }
@@ -54,13 +55,9 @@ function shallowText(text: string): string {
   let kept = '';
   let from = 0;
   let depth = 0;
-  let inString = false;
   for (let at = 0; at < text.length; at++) {
     const character = text[at];
-    if (inString) {
-      if (character === '\\') at++;
-      else if (character === '"') inString = false;
-    } else if (character === '"') inString = true;
+    if (character === '"') at = endOfString(text, at) - 1;
     else if (character === '{' || character === '[') {
       if (depth++ === UID_LEVEL) kept += `${text.slice(from, at)}null`;
     } else if ((character === '}' || character === ']') && --depth === UID_LEVEL) from = at + 1;
@@ -72,8 +69,8 @@ function uidByPattern(body: string): string {
   return /"uid"\s*:\s*"([\w.:-]{1,128})"/.exec(body.slice(0, 8192))?.[1] ?? '';
 }
 
-function malformed(uid: string, apiVersion: string, message: string): DecodedReview {
-  return { kind: 'malformed', uid, apiVersion, message };
+function malformed(uid: string, message: string): DecodedReview {
+  return { kind: 'malformed', uid, apiVersion: API_VERSION, message };
 }
 
 function decodeDocument(document: unknown): DecodedReview {
@@ -81,7 +78,7 @@ function decodeDocument(document: unknown): DecodedReview {
   const request = asRecord(review?.['request']);
   const uid = textOf(request, 'uid');
   if (review === undefined || review['kind'] !== 'AdmissionReview') {
-    return malformed(uid, API_VERSION, 'the body is not an AdmissionReview; kind must be AdmissionReview');
+    return malformed(uid, 'the body is not an AdmissionReview; kind must be AdmissionReview');
   }
   if (review['apiVersion'] !== API_VERSION) {
     const sent = textOf(review, 'apiVersion')
@@ -89,24 +86,22 @@ function decodeDocument(document: unknown): DecodedReview {
       .replace(/[^\w./-]/g, '?');
     return malformed(
       uid,
-      API_VERSION,
       `the AdmissionReview version "${sent}" is not supported; send ${API_VERSION}, the one in admissionReviewVersions`,
     );
   }
-  if (request === undefined) return malformed('', API_VERSION, 'the AdmissionReview has no request');
-  if (uid === '') return malformed('', API_VERSION, 'the AdmissionReview has no request.uid, which is required');
+  if (request === undefined) return malformed('', 'the AdmissionReview has no request');
+  if (uid === '') return malformed('', 'the AdmissionReview has no request.uid, which is required');
   return { kind: 'request', request: decodeRequest(request, uid) };
 }
 
 function decodeRequest(request: Readonly<Record<string, unknown>>, uid: string): AdmissionRequest {
-  const kind = asRecord(request['kind']);
+  const kind = request['kind'];
   return {
     apiVersion: API_VERSION,
     uid,
     group: textOf(kind, 'group'),
-    version: textOf(kind, 'version'),
     kind: textOf(kind, 'kind'),
-    resource: textOf(asRecord(request['resource']), 'resource'),
+    resource: textOf(request['resource'], 'resource'),
     subResource: textOf(request, 'subResource'),
     namespace: textOf(request, 'namespace'),
     name: textOf(request, 'name'),
@@ -118,13 +113,5 @@ function decodeRequest(request: Readonly<Record<string, unknown>>, uid: string):
 }
 
 export function asRecord(value: unknown): Readonly<Record<string, unknown>> | undefined {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
-    ? (value as Record<string, unknown>)
-    : undefined;
-}
-
-/** Reads own properties only, because a key can be `__proto__`. */
-export function textOf(owner: Readonly<Record<string, unknown>> | undefined, key: string): string {
-  const value = owner !== undefined && Object.hasOwn(owner, key) ? owner[key] : undefined;
-  return typeof value === 'string' ? value : '';
+  return isRecord(value) ? value : undefined;
 }

@@ -1,4 +1,4 @@
-import { objectLabel, refKey } from '../render/protocol/keys.js';
+import { refKey, refLabel } from '../render/protocol/keys.js';
 import { newFaults } from '../render/protocol/known-faults.js';
 import type { LatentFaults, ReviewReply, TracedFault } from '../render/protocol/messages.js';
 import type { QuarantineEntry } from '../render/protocol/objects.js';
@@ -64,8 +64,7 @@ export function ownFaults(faults: readonly TracedFault[], { change }: ReviewedCh
 function breaksWarning(fault: TracedFault): string {
   const cause = oneLine(fault.text) || 'the checker refuses it';
   if (fault.object === undefined) return `the checker refuses the configuration after this deletion: ${cause}`;
-  const { alias, namespace, name } = fault.object;
-  return `${objectLabel(alias, namespace, name)} will not be served any more: ${cause}`;
+  return `${refLabel(fault.object)} will not be served any more: ${cause}`;
 }
 
 function oneLine(text: string): string {

@@ -4,7 +4,8 @@ import type { RenderConfig, WatchedResource } from '../config/render-config.js';
 import { selectionOf, type Selects } from '../config/selection.js';
 import { objectLabel } from '../render/protocol/keys.js';
 import type { ObjectChange } from '../render/protocol/objects.js';
-import { type AdmissionRequest, asRecord, textOf } from './decode-review.js';
+import { type AdmissionRequest, asRecord } from './decode-review.js';
+import { textOf } from '../store/canonical.js';
 
 export type Scope =
   /** No render can see the change, so it is allowed without work. */

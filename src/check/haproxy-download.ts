@@ -3,6 +3,7 @@ import { chmodSync, existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync,
 import { dirname, join } from 'node:path';
 import { findProgram } from './find-program.js';
 import { haproxyCache, haproxyInstallCommand, systemIds } from './haproxy-location.js';
+import { messageOf } from '../util/system-error.js';
 
 const STEP_TIMEOUT_MS = 300_000;
 
@@ -27,7 +28,7 @@ export function ensureHaproxy(report: (line: string) => void): boolean {
       install(haproxyCache());
       return true;
     } catch (error) {
-      report(`That failed: ${error instanceof Error ? error.message.trim() : String(error)}`);
+      report(`That failed: ${messageOf(error).trim()}`);
     }
   }
   report(`HAProxy 2.6 or newer is required. Install it, then run this command again:\n  ${haproxyInstallCommand()}`);

@@ -19,6 +19,7 @@ import { type CheckFile, NO_TIMEOUT } from './checker.js';
 import { type HaproxyChecker, LanedChecker } from './laned-checker.js';
 import { RemoteWatch } from './remote-watch.js';
 import { errorCode } from './run-program.js';
+import { limitOf } from '../util/limited-signal.js';
 
 export interface RemoteCheckerOptions {
   readonly settings: CheckSettings;
@@ -74,11 +75,8 @@ class RemoteRunner implements CheckRunner {
     const limits = transferLimits(largestMemoryMiB(settings));
     if (bytes > limits.bytes) return none('failed', tooLarge(`${bytes} bytes`, limits.bytes));
     if (files.length > limits.files) return none('failed', tooLarge(`${files.length} files`, limits.files));
-    const call = new AbortController();
-    const abort = (): void => call.abort();
     const withinMs = Math.min((timeoutMs ?? settings.timeoutMs) + graceMs, NO_TIMEOUT);
-    const timer = setTimeout(abort, withinMs);
-    signal.addEventListener('abort', abort, { once: true });
+    const call = limitOf(signal, withinMs);
     try {
       const headers = {
         'content-length': bytes,
@@ -90,8 +88,7 @@ class RemoteRunner implements CheckRunner {
       if (signal.aborted) return { kind: 'aborted' };
       return call.signal.aborted ? none('timeout', late(withinMs)) : this.lost(error);
     } finally {
-      clearTimeout(timer);
-      signal.removeEventListener('abort', abort);
+      call.lift();
     }
   }
 

@@ -1,5 +1,6 @@
 import type { Checker, CheckOutcome } from './checker.js';
 import type { PlannedCheck } from './scope-policy.js';
+import { setLast } from '../util/set-last.js';
 
 /** A verdict is a few hundred bytes; this many cover all reviews that retry or repeat within minutes. */
 const MOST_VERDICTS = 256;
@@ -14,18 +15,12 @@ export class VerdictCache {
 
   get(key: string): CheckOutcome | undefined {
     const known = this.#verdicts.get(key);
-    if (known === undefined) return undefined;
-    this.#verdicts.delete(key);
-    this.#verdicts.set(key, known);
+    if (known !== undefined) setLast(this.#verdicts, key, known);
     return known;
   }
 
   put(key: string, outcome: CheckOutcome): void {
-    if (outcome.kind === 'unavailable') return;
-    this.#verdicts.delete(key);
-    this.#verdicts.set(key, outcome);
-    const oldest = this.#verdicts.keys().next().value;
-    if (this.#verdicts.size > MOST_VERDICTS && oldest !== undefined) this.#verdicts.delete(oldest);
+    if (outcome.kind !== 'unavailable') setLast(this.#verdicts, key, outcome, MOST_VERDICTS);
   }
 }
 

@@ -3,6 +3,7 @@ import { refKey } from '../render/protocol/keys.js';
 import type { ThreadApi } from '../render/protocol/messages.js';
 import type { HttpAnswer } from '../render/protocol/need.js';
 import { isIn, type ListedPart, type ObjectChange } from '../render/protocol/objects.js';
+import { setLast } from '../util/set-last.js';
 
 type StoreRequest = ThreadApi['store'][0];
 
@@ -57,12 +58,6 @@ export class InputBuffer {
     for (const changes of portions(drain(this.#changes))) this.sink.store({ changes });
     if (this.#contents.size > 0) this.sink.supply(drain(this.#contents));
   }
-}
-
-/** Keeps the entries in the order of their last update. */
-function setLast<T>(map: Map<string, T>, key: string, value: T): void {
-  map.delete(key);
-  map.set(key, value);
 }
 
 function drain<T>(map: Map<string, T>): readonly T[] {

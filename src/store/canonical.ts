@@ -2,6 +2,7 @@ import { hash } from 'node:crypto';
 import { endOfString } from '../util/json-string.js';
 import { setOwn, sortedKeys } from './json-value.js';
 import { ANY, parsePath, type Path } from './json-path.js';
+import { isRecord } from '../util/is-record.js';
 
 /** A Kubernetes object as the stores hold it: deep-frozen, keys sorted, bookkeeping fields gone (docs/internals/architecture.md#stores). */
 export interface StoredObject {
@@ -58,8 +59,8 @@ const VERSION = '$version';
  * server has given it one, its digest. Throws IngestError as `ingest` does.
  */
 export function ingestReference(text: string, dropped: Dropped): StoredObject {
-  const { apiVersion, kind, metadata } = parsedObject(text) as Readonly<Record<string, unknown>>;
-  const given = textOf(Object(metadata) as Record<string, unknown>, 'resourceVersion');
+  const { apiVersion, kind, metadata } = parsedObject(text);
+  const given = textOf(metadata, 'resourceVersion');
   const reference = { [VERSION]: given || hash('sha256', text), apiVersion, kind, metadata };
   return canonicalCopy(reference, dropped, { left: MAX_MEMBERS }) as StoredObject;
 }
@@ -76,7 +77,7 @@ export function isOlder(left: StoredObject | undefined, right: StoredObject): bo
   return NUMBER.test(one) && NUMBER.test(other) && BigInt(one) < BigInt(other);
 }
 
-function parsedObject(text: string): object {
+function parsedObject(text: string): StoredObject {
   refuseDeepNesting(text);
   let value: unknown;
   try {
@@ -84,8 +85,7 @@ function parsedObject(text: string): object {
   } catch (error) {
     throw new IngestError(`is not JSON: ${error instanceof Error ? error.message : String(error)}`);
   }
-  if (typeof value !== 'object' || value === null || Array.isArray(value))
-    throw new IngestError('is not a JSON object');
+  if (!isRecord(value)) throw new IngestError('is not a JSON object');
   return value;
 }
 
@@ -117,18 +117,17 @@ function canonicalCopy(value: unknown, dropped: Dropped | undefined, budget: { l
 /** `namespace` and `name` of an object; '' where the object has none. */
 export function identityOf(object: StoredObject): { readonly namespace: string; readonly name: string } {
   const metadata = object['metadata'];
-  const own = typeof metadata === 'object' && metadata !== null ? (metadata as Record<string, unknown>) : {};
-  return { namespace: textOf(own, 'namespace'), name: textOf(own, 'name') };
+
+  return { namespace: textOf(metadata, 'namespace'), name: textOf(metadata, 'name') };
 }
 
 /** Undefined for an object that no API server has stored. */
 export function uidOf(object: StoredObject | undefined): string | undefined {
-  const metadata = object?.['metadata'];
-  if (typeof metadata !== 'object' || metadata === null) return undefined;
-  return textOf(metadata as Record<string, unknown>, 'uid') || undefined;
+  return textOf(object?.['metadata'], 'uid') || undefined;
 }
 
-function textOf(owner: Record<string, unknown>, key: string): string {
-  const value = Object.hasOwn(owner, key) ? owner[key] : undefined;
+/** A string field, or ''. Reads own properties only, because a key can be `__proto__`. */
+export function textOf(owner: unknown, key: string): string {
+  const value = isRecord(owner) && Object.hasOwn(owner, key) ? owner[key] : undefined;
   return typeof value === 'string' ? value : '';
 }

@@ -1,3 +1,5 @@
+import { setLast } from '../util/set-last.js';
+
 /** The response from a URL. */
 export interface HttpContent {
   /** Undefined: there is nothing (404), or nobody has answered yet. */
@@ -41,17 +43,12 @@ export class HttpStore {
     const before = this.#contents.get(key);
     this.#contents.set(key, content);
     // Compares identity, not text: the URL may have had another content in between.
-    if (before !== undefined && before !== content) this.#note(key);
+    if (before !== undefined && before !== content) setLast(this.#journal, key, ++this.#revision);
   }
 
   /** Nobody reads it any more. */
   evict(key: string): void {
-    if (this.#contents.delete(key)) this.#note(key);
-  }
-
-  #note(key: string): void {
-    this.#journal.delete(key);
-    this.#journal.set(key, ++this.#revision);
+    if (this.#contents.delete(key)) setLast(this.#journal, key, ++this.#revision);
   }
 
   changesSince(revision: number): readonly string[] {

@@ -79,9 +79,9 @@ export class ObjectStore {
     this.#root = { ...(this.#isPinned ? copyOf(this.#root) : this.#root), revision };
     this.#isPinned = false;
     applyEdit(this.#root, this.#paths, edit);
-    const change = { alias: this.alias, ...identity(edit), before, after: edit.object };
+    const change = { alias: this.alias, namespace: edit.namespace, name: edit.name, before, after: edit.object };
     this.#journal.push({ revision: this.#root.revision, change });
-    if (this.#journal.length > 2 * this.journalLength) this.#trim();
+    if (this.#journal.length > 2 * this.journalLength) this.#drop(this.#journal.length - this.journalLength);
     return change;
   }
 
@@ -105,10 +105,6 @@ export class ObjectStore {
   /** Nobody asks any more for changes since an older revision: their objects need not be held. */
   forget(revision: number): void {
     this.#drop(revision - this.#journalStart);
-  }
-
-  #trim(): void {
-    this.#drop(this.#journal.length - this.journalLength);
   }
 
   /** The oldest. */
@@ -159,10 +155,6 @@ function indexKeys(
 /** Both sides have sorted keys. */
 export function sameContent(left: StoredObject | undefined, right: StoredObject | undefined): boolean {
   return sameJson(left, right);
-}
-
-function identity(edit: ObjectEdit): { namespace: string; name: string } {
-  return { namespace: edit.namespace, name: edit.name };
 }
 
 const CONTROL = /[\u0000-\u001f\u007f-\u009f\u2028\u2029]/;

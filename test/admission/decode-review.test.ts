@@ -33,7 +33,6 @@ describe('the body of a review', () => {
         apiVersion: API_VERSION,
         uid: 'u-1',
         group: 'networking.k8s.io',
-        version: 'v1',
         kind: 'Ingress',
         resource: 'ingresses',
         subResource: '',

@@ -1,3 +1,6 @@
+import { groupOf } from '../client/api-group.js';
+import { objectPath } from '../client/object-path.js';
+
 export interface ObjectKey {
   readonly apiVersion: string;
   /** Plural of the REST path. */
@@ -21,11 +24,14 @@ export interface LiveObject {
   };
 }
 
-interface ManagedFields {
+export interface ManagedFields {
   readonly manager?: string;
   readonly operation?: string;
   readonly subresource?: string;
-  readonly fieldsV1?: { readonly 'f:metadata'?: { readonly 'f:labels'?: Readonly<Record<string, unknown>> } };
+  readonly fieldsV1?: {
+    readonly 'f:metadata'?: { readonly 'f:labels'?: Readonly<Record<string, unknown>> };
+    readonly 'f:status'?: unknown;
+  };
 }
 
 export const FIELD_MANAGER = 'rendergate';
@@ -39,9 +45,8 @@ export function keyText({ apiVersion, resource, namespace, name }: ObjectKey): s
 }
 
 /** Identifies an object across the versions of its API group. */
-export function identityOf({ apiVersion, resource, namespace, name }: ObjectKey): string {
-  const group = apiVersion.includes('/') ? apiVersion.split('/')[0] : '';
-  return `${group} ${resource} ${namespace} ${name}`;
+export function identityOf(key: ObjectKey): string {
+  return `${groupOf(key)} ${key.resource} ${key.namespace} ${key.name}`;
 }
 
 export function keyOf(text: string): ObjectKey {
@@ -49,9 +54,8 @@ export function keyOf(text: string): ObjectKey {
   return { apiVersion, resource, namespace, name };
 }
 
-export function pathOf({ apiVersion, resource, namespace, name }: ObjectKey): string {
-  const root = apiVersion.includes('/') ? `/apis/${apiVersion}` : `/api/${apiVersion}`;
-  return `${root}/namespaces/${encodeURIComponent(namespace)}/${resource}/${encodeURIComponent(name)}`;
+export function pathOf(key: ObjectKey): string {
+  return objectPath(key, encodeURIComponent(key.namespace), key.name);
 }
 
 /** `configmaps edge/web`, for logs and messages. */

@@ -1,5 +1,5 @@
 import type { AppliedKind, WatchedResource } from '../../config/render-config.js';
-import type { ListedPart, ObjectChange } from '../../render/protocol/objects.js';
+import { isIn, type ListedPart, type ObjectChange, type ObjectRef } from '../../render/protocol/objects.js';
 import type { ClusterSink } from '../cluster.js';
 import { identityOf, LINEAGE_LABEL, type LiveObject, type ObjectKey } from './applied-object.js';
 
@@ -18,7 +18,7 @@ interface LastApply {
   readonly at: number;
 }
 
-interface Observation extends ListedPart {
+interface Observation extends ObjectRef {
   readonly version: string | undefined;
 }
 
@@ -39,10 +39,8 @@ export class ApplyCache implements ClusterSink {
     this.#resyncMs = apply.resyncMs;
   }
 
-  listed({ alias, namespace }: ListedPart, changes: readonly ObjectChange[]): void {
-    for (const [identity, seen] of this.#observed)
-      if (seen.alias === alias && (namespace === undefined || seen.namespace === namespace))
-        this.#observed.delete(identity);
+  listed(part: ListedPart, changes: readonly ObjectChange[]): void {
+    for (const [identity, seen] of this.#observed) if (isIn(part, seen)) this.#observed.delete(identity);
     this.changed(changes);
   }
 
@@ -54,7 +52,7 @@ export class ApplyCache implements ClusterSink {
       // Most watched objects are not applied ones, and need no parsing.
       if (text?.includes(LINEAGE_LABEL) === true) {
         const version = (JSON.parse(text) as LiveObject).metadata.resourceVersion;
-        this.#observed.set(identity, { alias, namespace, version });
+        this.#observed.set(identity, { alias, namespace, name, version });
       } else this.#observed.delete(identity);
     }
   }

@@ -7,7 +7,7 @@ import type { ApiClient } from '../client/api-client.js';
 import { ApiError } from '../client/api-error.js';
 import { followObject } from '../watch/follow-object.js';
 import { issueCertificate } from './issue-certificate.js';
-import { OWN_LABEL, ownerOf, type TlsSecret } from './tls-secret.js';
+import { ownerOf, type TlsSecret, writeTlsSecret } from './tls-secret.js';
 
 export interface DefaultCertificateOptions {
   readonly client: ApiClient;
@@ -40,7 +40,7 @@ export async function keepDefaultCertificate(options: DefaultCertificateOptions,
   });
   const sync = async (): Promise<number> => {
     if (!reflector.isListed || !needsCertificate(stored)) return RECHECK_MS;
-    await write(options, stored, term);
+    await writeTlsSecret(options, stored, await generatedData(), term);
     logged.clear('write');
     log.info({ secret }, 'default certificate generated');
     return RECHECK_MS;
@@ -63,26 +63,11 @@ function needsCertificate(stored: TlsSecret | undefined): boolean {
   return stored === undefined || (ownerOf(stored) === 'rendergate' && !stored.data?.['tls.crt']);
 }
 
-async function write(
-  { client, namespace, secret: name }: DefaultCertificateOptions,
-  stored: TlsSecret | undefined,
-  signal: AbortSignal,
-): Promise<void> {
+async function generatedData(): Promise<Record<string, string>> {
   const { cert, key } = await issueCertificate({
     names: ['ingress.invalid'],
     authority: 'rendergate default certificate',
     lifetimeMs: LIFETIME_MS,
   });
-  const data = { 'tls.crt': Buffer.from(cert).toString('base64'), 'tls.key': Buffer.from(key).toString('base64') };
-  const path = `/api/v1/namespaces/${namespace}/secrets`;
-  const common = { query: { fieldManager: 'rendergate' }, signal };
-  if (stored === undefined) {
-    const metadata = { name, namespace, labels: OWN_LABEL };
-    const body = { apiVersion: 'v1', kind: 'Secret', type: 'kubernetes.io/tls', metadata, data };
-    await client.json({ ...common, method: 'POST', path, body });
-    return;
-  }
-  const body = { metadata: { resourceVersion: stored.metadata.resourceVersion }, data };
-  const contentType = 'application/merge-patch+json';
-  await client.json({ ...common, method: 'PATCH', path: `${path}/${name}`, body, contentType });
+  return { 'tls.crt': Buffer.from(cert).toString('base64'), 'tls.key': Buffer.from(key).toString('base64') };
 }

@@ -1,4 +1,5 @@
 import { X509Certificate } from 'node:crypto';
+import type { ApiClient } from '../client/api-client.js';
 import { type CertificatePair, checkPair } from './certificate-pair.js';
 import { endLine } from './issue-certificate.js';
 
@@ -87,4 +88,29 @@ function parsed(pem: string): X509Certificate | undefined {
   } catch {
     return undefined;
   }
+}
+
+/** Creates the Secret, or patches the stored one. Its resourceVersion prevents overwriting a concurrent change. */
+export async function writeTlsSecret(
+  {
+    client,
+    namespace,
+    secret: name,
+  }: { readonly client: ApiClient; readonly namespace: string; readonly secret: string },
+  stored: TlsSecret | undefined,
+  patch: Readonly<Record<string, string | null>>,
+  signal: AbortSignal,
+): Promise<void> {
+  const path = `/api/v1/namespaces/${namespace}/secrets`;
+  const query = { fieldManager: 'rendergate' };
+  if (stored === undefined) {
+    const data = Object.fromEntries(Object.entries(patch).filter(([, value]) => value !== null));
+    const metadata = { name, namespace, labels: OWN_LABEL };
+    const body = { apiVersion: 'v1', kind: 'Secret', type: 'kubernetes.io/tls', metadata, data };
+    await client.json({ method: 'POST', path, query, body, signal });
+    return;
+  }
+  const body = { metadata: { resourceVersion: stored.metadata.resourceVersion }, data: patch };
+  const contentType = 'application/merge-patch+json';
+  await client.json({ method: 'PATCH', path: `${path}/${name}`, query, body, contentType, signal });
 }

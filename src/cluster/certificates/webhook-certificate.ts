@@ -15,10 +15,10 @@ import {
   contentOf,
   dataOf,
   expiryOf,
-  OWN_LABEL,
   ownerOf,
   type TlsContent,
   type TlsSecret,
+  writeTlsSecret,
 } from './tls-secret.js';
 import { readRegisteredBundle } from '../webhook/webhook-configuration.js';
 
@@ -224,7 +224,7 @@ export class WebhookCertificate {
     });
     if (step.kind === 'wait') return this.#logWait(step);
     signal.throwIfAborted();
-    await this.#write(stored, step.content, signal);
+    await writeTlsSecret(this.#options, stored, dataOf(step.content), signal);
     this.#logged.clear('write');
     this.#options.log.info({ secret: this.#secretName, step: step.what }, 'TLS Secret written');
     // The watch event for this write triggers the next step.
@@ -250,23 +250,6 @@ export class WebhookCertificate {
     else if (this.#logged.isNew('untrusted', 'yes'))
       log.info({ configuration }, 'the new certificate is used when the webhook configuration trusts its CA');
     return ms;
-  }
-
-  /** The resourceVersion prevents overwriting a concurrent change. */
-  async #write(stored: TlsSecret | undefined, content: TlsContent, signal: AbortSignal): Promise<void> {
-    const { client, namespace, secret: name } = this.#options;
-    const path = `/api/v1/namespaces/${namespace}/secrets`;
-    const query = { fieldManager: 'rendergate' };
-    if (stored === undefined) {
-      const data = Object.fromEntries(Object.entries(dataOf(content)).filter(([, value]) => value !== null));
-      const metadata = { name, namespace, labels: OWN_LABEL };
-      const body = { apiVersion: 'v1', kind: 'Secret', type: 'kubernetes.io/tls', metadata, data };
-      await client.json({ method: 'POST', path, query, body, signal });
-      return;
-    }
-    const body = { metadata: { resourceVersion: stored.metadata.resourceVersion }, data: dataOf(content) };
-    const contentType = 'application/merge-patch+json';
-    await client.json({ method: 'PATCH', path: `${path}/${name}`, query, body, contentType, signal });
   }
 
   #logFailure(error: unknown): void {

@@ -7,6 +7,6 @@ export function objectPath(
   namespace: string,
   name: string,
 ): string {
-  const target = namespace === '' ? { apiVersion, resource } : { apiVersion, resource, namespace };
+  const target = { apiVersion, resource, namespace: namespace || undefined };
   return `${resourcePath(target)}/${encodeURIComponent(name)}`;
 }

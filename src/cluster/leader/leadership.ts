@@ -1,6 +1,6 @@
 import type { Logger } from 'pino';
 import type { ApiCall, ApiClient } from '../client/api-client.js';
-import { ApiError, hasStatus } from '../client/api-error.js';
+import { ApiError, hasStatus, ignoreMissing } from '../client/api-error.js';
 import { microTime } from '../client/micro-time.js';
 import { messageOf } from '../../util/system-error.js';
 import { Notifier } from '../../util/notifier.js';
@@ -192,13 +192,9 @@ export class Leadership {
 
   /** Returns false if the Lease does not exist. */
   async #read(signal: AbortSignal): Promise<boolean> {
-    try {
-      this.#observe(await this.#call({ path: this.#path, signal }));
-      return true;
-    } catch (error) {
-      if (hasStatus(error, 404)) return false;
-      throw error;
-    }
+    const lease = await this.options.client.json<Lease>({ path: this.#path, signal }).catch(ignoreMissing);
+    if (lease !== undefined) this.#observe(lease);
+    return lease !== undefined;
   }
 
   /** Keeps the Lease's other fields. Returns false on a conflict. */
@@ -220,17 +216,13 @@ export class Leadership {
   /** A PUT to a deleted Lease also returns false. The next attempt creates it. */
   async #unlessConflict(call: ApiCall): Promise<boolean> {
     try {
-      this.#observe(await this.#call(call));
+      this.#observe(await this.options.client.json<Lease>(call));
       return true;
     } catch (error) {
       const isGone = hasStatus(error, 404) && call.method === 'PUT';
       if (isGone || hasStatus(error, 409)) return false;
       throw error;
     }
-  }
-
-  #call(call: ApiCall): Promise<Lease> {
-    return this.options.client.json<Lease>(call);
   }
 
   /** Any write counts as a renewal. It is timed from when it was observed, which is never too early. */

@@ -11,6 +11,7 @@ import { microTime } from '../client/micro-time.js';
 import { objectPath } from '../client/object-path.js';
 import { LogDeduplicator } from '../../util/log-deduplicator.js';
 import { messageOf } from '../../util/system-error.js';
+import { setLast } from '../../util/set-last.js';
 
 export type EventResult = 'written' | 'counted' | 'dropped' | 'failed';
 
@@ -207,17 +208,13 @@ export class EventWriter {
   }
 
   #remember(name: string, count: number | undefined): void {
-    this.#known.delete(name);
-    this.#known.set(name, count);
-    dropOldest(this.#known, MAX_KNOWN);
+    setLast(this.#known, name, count, MAX_KNOWN);
   }
 
   #bucketOf({ regarding: { apiVersion, kind, namespace, name } }: ClusterEvent): TokenBucket {
     const key = [apiVersion, kind, namespace, name].join('\0');
     const bucket = this.#objectBuckets.get(key) ?? fullBucket(OBJECT_RATE);
-    this.#objectBuckets.delete(key);
-    this.#objectBuckets.set(key, bucket);
-    dropOldest(this.#objectBuckets, MAX_KNOWN);
+    setLast(this.#objectBuckets, key, bucket, MAX_KNOWN);
     return bucket;
   }
 
@@ -246,8 +243,3 @@ export class EventWriter {
 const IDLE_MS = 600_000;
 /** The API requires an action. */
 const ACTION = 'Reconcile';
-
-function dropOldest<V>(map: Map<string, V>, max: number): void {
-  const [oldest] = map.keys();
-  if (map.size > max && oldest !== undefined) map.delete(oldest);
-}

@@ -1,7 +1,8 @@
 import { refKey } from '../../render/protocol/keys.js';
-import type { ListedPart, ObjectChange, ObjectRef } from '../../render/protocol/objects.js';
+import { isIn, type ListedPart, type ObjectChange, type ObjectRef } from '../../render/protocol/objects.js';
 import { isRecord } from '../../util/is-record.js';
-import { type Fields, ownedNames } from './status-fields.js';
+import { ownedNames } from './status-fields.js';
+import type { ManagedFields } from '../apply/applied-object.js';
 
 /** The last known status of an object on the API server. */
 export interface LiveStatus {
@@ -30,13 +31,6 @@ interface ApiObject {
   readonly status?: unknown;
 }
 
-interface ManagedFields {
-  readonly manager?: string;
-  readonly operation?: string;
-  readonly subresource?: string;
-  readonly fieldsV1?: Fields;
-}
-
 /**
  * The current statuses of the resources whose status rendergate writes. The stores omit them, since renders do not read
  * them.
@@ -61,11 +55,9 @@ export class LiveStatuses {
    * Replaces all objects of this part, even with older revisions: the server may have been restored from a backup.
    * Returns the keys that may have changed.
    */
-  listed({ alias, namespace }: ListedPart, changes: readonly ObjectChange[]): readonly string[] {
-    if (!this.aliases.has(alias)) return [];
-    const before = [...this.#statuses]
-      .filter(([, { ref }]) => ref.alias === alias && (namespace === undefined || ref.namespace === namespace))
-      .map(([key]) => key);
+  listed(part: ListedPart, changes: readonly ObjectChange[]): readonly string[] {
+    if (!this.aliases.has(part.alias)) return [];
+    const before = [...this.#statuses].filter(([, { ref }]) => isIn(part, ref)).map(([key]) => key);
     for (const key of before) this.#statuses.delete(key);
     return [...before, ...this.changed(changes)];
   }

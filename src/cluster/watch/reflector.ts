@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Logger } from 'pino';
-import type { ListedPart, ObjectChange } from '../../render/protocol/objects.js';
+import type { ObjectChange } from '../../render/protocol/objects.js';
 import type { ApiClient } from '../client/api-client.js';
 import { ApiError, apiError, hasStatus } from '../client/api-error.js';
 import { Backoff } from '../../util/backoff.js';
@@ -17,17 +17,12 @@ import {
 import { messageOf, systemErrorCode } from '../../util/system-error.js';
 import { servedVersion } from './absence.js';
 import { linesOf } from './watch-lines.js';
-
-export interface ReflectorSink {
-  /** Replaces all objects of this part. */
-  listed(part: ListedPart, changes: readonly ObjectChange[]): void;
-  changed(changes: readonly ObjectChange[]): void;
-}
+import type { ClusterSink } from '../cluster.js';
 
 export interface ReflectorOptions {
   readonly resource: ListTarget;
   readonly client: ApiClient;
-  readonly sink: ReflectorSink;
+  readonly sink: ClusterSink;
   readonly log: Logger;
   /** A watch that is silent for this long is reopened. The default is the client's. */
   readonly silenceMs?: number;

@@ -1,14 +1,13 @@
 import { type OutputSpec, type TemplateSource } from '../../config/render-config.js';
 import { TemplateFault } from '../../template/faults.js';
 import type { TracePiece } from '../../template/template-io.js';
-import { instanceCall } from '../stages/instance-call.js';
 import { OutputIo } from './output-io.js';
 import type { ReadableRender } from '../session/tracked-reads.js';
 import type { InstanceResult } from '../stages/instance-result.js';
 import type { PlannedInstance } from '../stages/planned-instance.js';
 import type { RenderContext } from '../session/render-context.js';
 import { readDocuments, ResourceFault } from './resource-documents.js';
-import { blamedPiece, ownPiecesOfLine, piecesOfLine } from './tracer.js';
+import { blamedPiece, ownPiecesOfLine, piecesOfLine, tracedInstance } from './tracer.js';
 
 const NO_READER = { input: () => undefined };
 
@@ -22,17 +21,14 @@ export function checkInstanceResources(
   instance: PlannedInstance,
   result: InstanceResult,
 ): void {
-  const { plan, host } = context;
   for (const { text } of result.uniques) {
     const fault = faultIn(text, context);
     if (fault !== undefined) throw new TemplateFault(fault.reason, undefined, fault.value);
   }
   const fault = faultIn(result.text, context);
   if (fault === undefined) return;
-  const { spec } = instance;
-  const { io, call } = instanceCall(render, NO_READER, plan, instance);
-  const pieces = piecesOfLine(host.trace(spec.template, spec.kind, call, io).pieces, fault.line);
-  throw placed(fault, spec.template, pieces, `line ${fault.line + 1} of its resources`);
+  const pieces = piecesOfLine(tracedInstance(context, render, instance).trace.pieces, fault.line);
+  throw placed(fault, instance.spec.template, pieces, `line ${fault.line + 1} of its resources`);
 }
 
 /** Validates an output's own text. `line` is where the text starts in the template's own output, counted from 0. */

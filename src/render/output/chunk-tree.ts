@@ -193,15 +193,16 @@ export function collectText(tree: ChunkTree, into: string[]): void {
 
 function joined(tree: ChunkNode): string {
   const texts: string[] = [];
-  collectEach(tree, texts);
+  eachChunk(tree, (node) => texts.push(node.text));
   return texts.join('');
 }
 
-function collectEach(tree: ChunkTree, into: string[]): void {
+/** Visits the chunks in key order. */
+export function eachChunk(tree: ChunkTree, see: (node: ChunkNode) => void): void {
   if (tree === undefined) return;
-  collectEach(tree.left, into);
-  into.push(tree.text);
-  collectEach(tree.right, into);
+  eachChunk(tree.left, see);
+  see(tree);
+  eachChunk(tree.right, see);
 }
 
 /** The chunk that contains a line, and the line's number within it. Both count from 0. */

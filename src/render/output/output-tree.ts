@@ -1,6 +1,6 @@
 import { createHash, hash } from 'node:crypto';
 import type { OutputSpec } from '../../config/render-config.js';
-import { chunkAtLine, chunkOf, type ChunkTree, collectText, ownerOf, treeDigest } from './chunk-tree.js';
+import { chunkAtLine, chunkOf, type ChunkTree, collectText, eachChunk, ownerOf, treeDigest } from './chunk-tree.js';
 import type { FlatFile } from '../protocol/outputs.js';
 
 /** A part of an output: text of its own template with its SHA-256, or a mounted group or part of the backend plan. */
@@ -81,13 +81,6 @@ export function flatDigest(outputs: Outputs): string {
     for (const text of texts) digest.update(text);
   }
   return digest.digest('hex');
-}
-
-function eachChunk(tree: ChunkTree, see: (node: NonNullable<ChunkTree>) => void): void {
-  if (tree === undefined) return;
-  eachChunk(tree.left, see);
-  see(tree);
-  eachChunk(tree.right, see);
 }
 
 function isResources({ spec }: OutputTree): boolean {

@@ -1,6 +1,6 @@
 import type { ApplySettings } from '../../config/render-config.js';
-import type { ChunkNode, ChunkTree } from './chunk-tree.js';
-import { objectLabel, parseInstanceKey } from '../protocol/keys.js';
+import { type ChunkNode, eachChunk } from './chunk-tree.js';
+import { objectOfInstance, parseInstanceKey, refLabel } from '../protocol/keys.js';
 import type { Outputs } from './output-tree.js';
 import { readDocuments } from './resource-documents.js';
 import type { ResourceDocument, RenderedResource } from '../protocol/outputs.js';
@@ -21,17 +21,10 @@ export function renderedResources(outputs: Outputs, allowed: ApplySettings): rea
     };
     for (const piece of tree.pieces) {
       if (piece.kind === 'text') take(readDocuments(piece.text, allowed), { from: `output ${name}` });
-      else eachNode(piece.tree, (node) => take(documentsOf(node, allowed), writerOf(node)));
+      else eachChunk(piece.tree, (node) => take(documentsOf(node, allowed), writerOf(node)));
     }
   }
   return resources;
-}
-
-function eachNode(tree: ChunkTree, see: (node: ChunkNode) => void): void {
-  if (tree === undefined) return;
-  eachNode(tree.left, see);
-  see(tree);
-  eachNode(tree.right, see);
 }
 
 function documentsOf(node: ChunkNode, allowed: ApplySettings): readonly ResourceDocument[] {
@@ -43,9 +36,7 @@ function documentsOf(node: ChunkNode, allowed: ApplySettings): readonly Resource
 }
 
 function writerOf(node: ChunkNode): Writer {
-  const { component, source, namespace, name } = parseInstanceKey(node.owner);
-  return {
-    from: `${objectLabel(source, namespace, name)}, component ${component}`,
-    source: { alias: source, namespace, name },
-  };
+  const id = parseInstanceKey(node.owner);
+  const source = objectOfInstance(id);
+  return { from: `${refLabel(source)}, component ${id.component}`, source };
 }

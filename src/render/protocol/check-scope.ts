@@ -11,7 +11,6 @@ export type ScopeReason =
   | 'independent'
   | 'configured'
   | 'custom-command'
-  | 'requested'
   | 'no-accepted-root'
   | 'shared-section'
   | 'raw-lines'

@@ -254,8 +254,8 @@ export interface ThreadApi extends AuditApi, InspectionApi, ProfileApi, RetryApi
   acceptedFiles: [null, readonly FlatFile[]];
   /** What the newest committed render knows of an object; nothing is rendered. */
   explain: [{ readonly object: ObjectRef }, Explanation];
-  /** The narrowest sound check of the render, or a full one on request. A render's plan does not change. */
-  checkPlan: [{ readonly render: number; readonly full?: boolean | undefined }, CheckPlan];
+  /** The narrowest sound check of the render. A render's plan does not change. */
+  checkPlan: [{ readonly render: number }, CheckPlan];
   /** The files to check. `scope` is that of the render's plan, or `full`. */
   checkFiles: [{ readonly render: number; readonly scope: CheckScope }, readonly FlatFile[]];
   /** `scope` is that of the files which the findings are about. Default: `full`. */

@@ -19,8 +19,6 @@ export interface RenderFault extends FaultDetails {
   readonly excerpt?: string | undefined;
   /** The component that derived the field, whose stored value differs. */
   readonly derivedBy?: string;
-  /** The limit that ended the render. */
-  readonly bound?: 'time' | 'heap' | 'size';
 }
 
 export const TIMEOUT_FAULT = 'timeout ';

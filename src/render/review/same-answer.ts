@@ -1,10 +1,10 @@
 import { sameContent } from '../../store/object-store.js';
-import type { StoredObject } from '../../store/canonical.js';
 import { sameHttpContent } from '../../store/http-store.js';
 import { isRanked, sameText, sameWinner } from '../effects/contribution.js';
 import { BACKENDS } from '../effects/declared-plan.js';
 import type { PlannedRender } from '../effects/backend-plan.js';
 import { parseInputKey } from '../protocol/keys.js';
+import { sameList } from '../stages/instance-result.js';
 
 /** Whether two renders give the same value for an input. */
 export function sameAnswer(input: string, left: PlannedRender, right: PlannedRender): boolean {
@@ -15,15 +15,15 @@ export function sameAnswer(input: string, left: PlannedRender, right: PlannedRen
     case 'find':
       return sameContent(...both((render) => render.snapshot(first).find(second, third)));
     case 'list':
-      return sameLists(...both((render) => render.snapshot(first).list()));
+      return sameList(...both((render) => render.snapshot(first).list()), sameContent);
     case 'get':
-      return sameLists(...both((render) => render.snapshot(first).get(rest)));
+      return sameList(...both((render) => render.snapshot(first).get(rest)), sameContent);
     case 'select':
       return sameText(...both((render) => render.winner(first, second, third)));
     case 'ranking':
       return isRanked(left.winner(first, second, third)) === isRanked(right.winner(first, second, third));
     case 'values':
-      return sameEach(...both((render) => render.winners(first, second)), sameText);
+      return sameList(...both((render) => render.winners(first, second)), sameText);
     case 'count':
       return left.count(first, second) === right.count(first, second);
     case 'http':
@@ -39,12 +39,4 @@ export function sameAnswer(input: string, left: PlannedRender, right: PlannedRen
     default:
       throw new Error(`no input is called ${JSON.stringify(input)}`);
   }
-}
-
-function sameLists(left: readonly StoredObject[], right: readonly StoredObject[]): boolean {
-  return sameEach(left, right, sameContent);
-}
-
-function sameEach<T>(left: readonly T[], right: readonly T[], same: (a: T, b: T) => boolean): boolean {
-  return left.length === right.length && left.every((one, at) => same(one, right[at] as T));
 }

@@ -54,8 +54,7 @@ export class CheckPlanner {
     if (base !== undefined) this.#admitted = advance(base, render.outputs);
   }
 
-  plan(render: CheckedRender, full = false): CheckPlan {
-    if (full) return { scope: 'full', reason: this.#alwaysFull ?? 'requested' };
+  plan(render: CheckedRender): CheckPlan {
     const { scope, reason, digest } = this.#planned(render);
     return digest === undefined ? { scope, reason } : { scope, reason, digest };
   }

@@ -59,7 +59,7 @@ function samePlan(left: DeclaredPlan | undefined, right: DeclaredPlan | undefine
   );
 }
 
-function sameList<T>(left: readonly T[], right: readonly T[], same: (a: T, b: T) => boolean): boolean {
+export function sameList<T>(left: readonly T[], right: readonly T[], same: (a: T, b: T) => boolean): boolean {
   return left === right || (left.length === right.length && left.every((entry, at) => same(entry, right[at] as T)));
 }
 

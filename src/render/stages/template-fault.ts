@@ -101,13 +101,11 @@ function ofTemplateFault(
     tag !== undefined && field === undefined && tag.code !== '' ? `<%= ${oneLine(tag.code).slice(0, 80)} %>: ` : '';
   const hides = isPrivate && error.value !== undefined && field === undefined;
   const reason = hides ? error.reason.replace(shown(error.value), '(not shown)') : error.reason;
-  const bound = /render\.maxInstanceBytes/.test(error.reason) ? { bound: 'size' as const } : {};
   return {
     instance,
     reason: oneLine(expression + reason),
     ...(field === undefined ? {} : { field }),
     ...placedAt(error.place?.source ?? compiled?.source, place),
-    ...bound,
   };
 }
 

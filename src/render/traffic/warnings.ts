@@ -1,6 +1,6 @@
 // The impacts that an author or another object's owner has to hear about (docs/concepts/traffic-impact.md#warnings).
 import type { ObjectEvent } from '../protocol/messages.js';
-import type { ObjectRef } from '../protocol/objects.js';
+import { type ObjectRef, refOf } from '../protocol/objects.js';
 import type { NamedObject } from '../protocol/traffic.js';
 import { type Kinds, objectOf } from './answer.js';
 import { compareServedTraffic, type TrafficChange } from './compare.js';
@@ -44,17 +44,8 @@ export function lossEvents(
   uidOf: (object: ObjectRef) => string | undefined,
 ): readonly ObjectEvent[] {
   return lossesOf(kinds, compareServedTraffic(kinds, before, after)).map(({ object, message }) => {
-    const { alias, namespace, name } = object;
     const uid = uidOf(object);
-    return {
-      alias,
-      namespace,
-      name,
-      ...(uid !== undefined && { uid }),
-      type: 'Warning',
-      reason: 'TrafficTaken',
-      message,
-    };
+    return { ...refOf(object), ...(uid !== undefined && { uid }), type: 'Warning', reason: 'TrafficTaken', message };
   });
 }
 

@@ -202,10 +202,9 @@ describe('widening', () => {
     expect(plan).toMatchObject({ scope: 'text', entries: 'a', certificates: 'a.pem c.pem' });
   });
 
-  it('checks the text for raw lines, and everything on request', () => {
+  it('checks the text for raw lines', () => {
     const { planner, render } = planned({}, {});
     expect(planner.plan({ ...render, hasRawLines: true })).toMatchObject({ scope: 'text', reason: 'raw-lines' });
-    expect(planner.plan(render, true)).toEqual({ scope: 'full', reason: 'requested' });
   });
 });
 
