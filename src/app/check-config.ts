@@ -2,7 +2,7 @@ import pino from 'pino';
 import type { ConfigVerdict } from '../admission/config-review.js';
 import type { Checker } from '../check/checker.js';
 import type { RenderConfig } from '../config/render-config.js';
-import { OfflineCluster } from '../input/offline-cluster.js';
+import { OfflineCluster } from '../manifests/offline-cluster.js';
 import { type ReconcileReport, STAYS } from '../reconcile/coordinator.js';
 import { unlessAborted } from '../util/limited-signal.js';
 import { createRuntime } from './runtime.js';

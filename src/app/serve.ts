@@ -12,14 +12,16 @@ import { tuneHeap } from '../util/heap-tuning.js';
 import { startHealthServer, startServer, type RunningServer } from '../server/https-server.js';
 import { createMetrics, type Metrics } from '../server/metrics.js';
 import { installShutdown } from '../server/shutdown.js';
+import { orClose } from '../util/or-close.js';
+import { round } from '../util/statistics.js';
 import { openAcceptedConfig } from './accepted/accepted-config.js';
 import { openConfigEvents } from './accepted/config-events.js';
 import { loadWithSource, type SourcedConfig } from './accepted/config-source.js';
 import { configCheck } from './config-check.js';
+import type { FollowedConfig } from './iterations/followed-config.js';
 import { mountedConfig } from './mounted-config.js';
 import { type LeaderTasks, type LeaderFlags, openLeaderTasks, registrationName } from './leader-tasks.js';
 import type { Iteration } from './iterations/iteration.js';
-import type { Iterations } from './iterations/iterations.js';
 import { parseCheckedObject } from './load.js';
 import { watchMemory } from './memory-watch.js';
 import { watchFailurePolicies } from './outage/failure-policies.js';
@@ -121,19 +123,9 @@ export function startService(
 
 type FirstConfig = SourcedConfig | ConfigError | undefined;
 
-async function startFrom(
-  first: FirstConfig,
-  options: ServeOptions,
-  log: Logger,
-  extra: ServiceExtra,
-): Promise<Service> {
+function startFrom(first: FirstConfig, options: ServeOptions, log: Logger, extra: ServiceExtra): Promise<Service> {
   const { opened = { watches: [] } } = extra;
-  try {
-    return await openService(first, options, log, { ...extra, opened });
-  } catch (error) {
-    await closeOpened(opened);
-    throw error;
-  }
+  return orClose({ close: () => closeOpened(opened) }, () => openService(first, options, log, { ...extra, opened }));
 }
 
 async function openService(
@@ -283,7 +275,7 @@ function partsOf(iteration: Iteration | undefined, siblings: Siblings | undefine
   return iteration === undefined ? undefined : { ...iteration.runtime, cluster: iteration.cluster, siblings };
 }
 
-function leadIn(term: AbortSignal, iterations: Iterations, metrics: Metrics): void {
+function leadIn(term: AbortSignal, iterations: FollowedConfig, metrics: Metrics): void {
   metrics.setLevels({ isLeader: true });
   term.addEventListener('abort', () => metrics.setLevels({ isLeader: false }), { once: true });
   iterations.lead(term);
@@ -318,8 +310,4 @@ function logReview(log: Logger, record: ReviewRecord): void {
     },
     'review',
   );
-}
-
-function round(ms: number): number {
-  return Math.round(ms * 100) / 100;
 }

@@ -1,45 +1,43 @@
 import { InvalidArgumentError } from 'commander';
 import type { NamespacedName } from '../app/startup/open-publishing.js';
+import { DNS_LABEL } from '../input/names.js';
 
-export function port(text: string): number {
-  const value = Number(text);
-  if (!Number.isInteger(value) || value < 0 || value > 65_535)
-    throw new InvalidArgumentError('Expected a port from 0 to 65535.');
-  return value;
+/** A parser of a number in a range. `what` names it in the error. */
+export function numberIn(
+  what: string,
+  min: number,
+  max: number,
+  isValid: (value: number) => boolean = Number.isInteger,
+): (text: string) => number {
+  return (text) => {
+    const value = Number(text);
+    if (isValid(value) && value >= min && value <= max) return value;
+    throw new InvalidArgumentError(`Expected ${what} from ${min} to ${max}.`);
+  };
 }
 
-export function seconds(text: string): number {
-  const value = Number(text);
-  if (!(value >= 0 && value <= 3_600)) throw new InvalidArgumentError('Expected seconds from 0 to 3600.');
-  return value;
+export function matching(pattern: RegExp, what: string): (text: string) => string {
+  return (text) => {
+    if (pattern.test(text)) return text;
+    throw new InvalidArgumentError(`Expected ${what}.`);
+  };
 }
 
-export function apiSeconds(text: string): number {
-  const value = Number(text);
-  if (!(value >= 1 && value <= 600)) throw new InvalidArgumentError('Expected seconds from 1 to 600.');
-  return value;
-}
+export const port = numberIn('a port', 0, 65_535);
+export const seconds = numberIn('seconds', 0, 3_600, Number.isFinite);
+export const apiSeconds = numberIn('seconds', 1, 600, Number.isFinite);
+/** Kubernetes counts leases in whole seconds. */
+export const leaseSeconds = numberIn('whole seconds', 2, 3_600);
 
 /** Goes into paths, selectors and host names. */
-export function dnsLabel(text: string): string {
-  if (!/^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/.test(text))
-    throw new InvalidArgumentError('Expected a name of lowercase letters, digits and "-", at most 63 characters.');
-  return text;
-}
-
-/** Kubernetes counts leases in whole seconds. */
-export function leaseSeconds(text: string): number {
-  const value = Number(text);
-  if (!Number.isInteger(value) || value < 2 || value > 3_600)
-    throw new InvalidArgumentError('Expected whole seconds from 2 to 3600.');
-  return value;
-}
-
-export function objectName(text: string): string {
-  if (!/^[a-z0-9]([-.a-z0-9]{0,61}[a-z0-9])?$/.test(text))
-    throw new InvalidArgumentError('Expected a name of lowercase letters, digits, "-" and ".", at most 63 characters.');
-  return text;
-}
+export const dnsLabel = matching(
+  DNS_LABEL.pattern,
+  'a name of lowercase letters, digits and "-", at most 63 characters',
+);
+export const objectName = matching(
+  /^[a-z0-9]([-.a-z0-9]{0,61}[a-z0-9])?$/,
+  'a name of lowercase letters, digits, "-" and ".", at most 63 characters',
+);
 
 /** `NAME` in rendergate's namespace, or `NAMESPACE/NAME`. */
 export function objectPlace(text: string): NamespacedName {

@@ -109,7 +109,7 @@ function isRelated(left: FieldPath, right: FieldPath): boolean {
   return left.slice(0, length).every((step, at) => step === right[at]);
 }
 
-function stepInto(node: unknown, step: PropertyKey): { key: number; node: unknown } | undefined {
+export function stepInto(node: unknown, step: PropertyKey): { key: number; node: unknown } | undefined {
   if (isSeq(node)) {
     const item = typeof step === 'number' ? node.items[step] : undefined;
     return item === undefined ? undefined : { key: startOf(item), node: item };

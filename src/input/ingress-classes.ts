@@ -1,6 +1,6 @@
 import { type OwnedResource, ownerName, watchOf } from '../cluster/webhook/owner-references.js';
+import type { OfflineCluster } from '../manifests/offline-cluster.js';
 import { UsageError } from '../util/usage-error.js';
-import type { OfflineCluster } from './offline-cluster.js';
 import type { ManifestObject } from '../manifests/manifest.js';
 import type { RenderConfig } from '../config/render-config.js';
 import type { ObjectChange } from '../render/protocol/objects.js';

@@ -1,4 +1,5 @@
 import { resolve } from 'node:path';
+import { OfflineCluster } from '../manifests/offline-cluster.js';
 import { UsageError } from '../util/usage-error.js';
 import type { InputOptions, ValidationMode } from './options.js';
 import { ownNamespace } from '../util/own-namespace.js';
@@ -13,7 +14,6 @@ import { configForInput, isExcluded, warnNotChecked } from './gateway/opt-in.js'
 import { referencedBy } from './gateway/references.js';
 import { IngressClasses } from './ingress-classes.js';
 import { DNS_SUBDOMAIN } from './names.js';
-import { OfflineCluster } from './offline-cluster.js';
 import { type InputObject, readInput, withDefaultNamespace } from './read-input.js';
 import { examples, type Skip, Summary, titleOf, warn } from './summary.js';
 import { fieldErrors, typeError } from './validate.js';

@@ -61,9 +61,9 @@ export class Summary {
   }
 }
 
-export function examples(subjects: readonly string[]): string {
-  const more = subjects.length - MAX_EXAMPLES;
-  return subjects.slice(0, MAX_EXAMPLES).join(', ') + (more > 0 ? ` and ${more} more` : '');
+export function examples(subjects: readonly string[], max: number = MAX_EXAMPLES): string {
+  const more = subjects.length - max;
+  return subjects.slice(0, max).join(', ') + (more > 0 ? ` and ${more} more` : '');
 }
 
 export function titleOf({ kind, namespace, name }: Pick<ManifestObject, 'kind' | 'namespace' | 'name'>): string {

@@ -1,4 +1,5 @@
-import type { Json, RenderConfig } from '../config/render-config.js';
+import type { RenderConfig } from '../config/render-config.js';
+import { valueAt } from '../config/schema-issues.js';
 import { namespacedAccess, READ_SECRETS, serviceAccount } from './access.js';
 import { autoscaler } from './autoscaler.js';
 import { chartFile } from './chart-files.js';
@@ -31,7 +32,7 @@ import {
   tokenVolume,
 } from './pod.js';
 import { HAPROXY_PORTS, HEALTH_PORT } from './ports.js';
-import { trafficServices } from './services.js';
+import { headlessService, trafficServices } from './services.js';
 import { tcpPorts } from './tcp-ports.js';
 
 const CONFIG = '/var/run/haproxy-config';
@@ -54,7 +55,8 @@ export function haproxy(config: RenderConfig, options: InstallOptions): Manifest
     serviceAccount(HAPROXY_NAME, namespace),
     ...namespacedAccess(HAPROXY_NAME, publishedNamespace(namespace), [READ_SECRETS], { name: HAPROXY_NAME, namespace }),
     ...trafficServices(options),
-    followers(metadata(FOLLOWERS_NAME, namespace, 'haproxy')),
+    // The server reads this Service's EndpointSlices, which include unready Pods, to ask each follower what its HAProxy runs.
+    headlessService(FOLLOWERS_NAME, namespace, 'haproxy', { follow: HEALTH_PORT }),
     ...disruptionBudget(own, 'haproxy', values),
     workload(own, config, options),
     ...autoscaler(own, values),
@@ -76,20 +78,6 @@ function workload(own: Manifest['metadata'], config: RenderConfig, options: Inst
       selector: { matchLabels: selectorOf('haproxy') },
       template: { metadata: podMetadata('haproxy', values), spec: podSpec(config, options) },
     },
-  };
-}
-
-/**
- * The server reads this Service's EndpointSlices, which include unready Pods, to ask each follower what its HAProxy runs.
- * It is separate so that the port is not exposed on the public Service.
- */
-function followers(own: Manifest['metadata']): Manifest {
-  const ports = [{ name: 'follow', port: HEALTH_PORT, targetPort: 'follow', protocol: 'TCP' }];
-  return {
-    apiVersion: 'v1',
-    kind: 'Service',
-    metadata: own,
-    spec: { clusterIP: 'None', selector: selectorOf('haproxy'), ports },
   };
 }
 
@@ -181,25 +169,15 @@ function follower(name: string, { namespace, image, values }: InstallOptions, mo
 
 /** The ports of the first bind addresses in extraContext (deploy/haproxy/rendergate.yaml). */
 function listening({ extraContext }: RenderConfig): Readonly<Record<'http' | 'https' | 'status', number>> {
-  const { bind, status } = extraContext;
   return {
-    http: portOf(first(field(bind, 'http'))) ?? HAPROXY_PORTS.http,
-    https: portOf(first(field(bind, 'https'))) ?? HAPROXY_PORTS.https,
-    status: portOf(field(status, 'bind')) ?? HAPROXY_PORTS.status,
+    http: portOf(valueAt(extraContext, ['bind', 'http', 0])) ?? HAPROXY_PORTS.http,
+    https: portOf(valueAt(extraContext, ['bind', 'https', 0])) ?? HAPROXY_PORTS.https,
+    status: portOf(valueAt(extraContext, ['status', 'bind'])) ?? HAPROXY_PORTS.status,
   };
 }
 
-function field(value: Json | undefined, name: string): Json | undefined {
-  const isMapping = typeof value === 'object' && value !== null && !Array.isArray(value);
-  return isMapping && Object.hasOwn(value, name) ? (value as { readonly [key: string]: Json })[name] : undefined;
-}
-
-function first(value: Json | undefined): Json | undefined {
-  return Array.isArray(value) ? (value as readonly Json[])[0] : undefined;
-}
-
 /** 8080 of `*:8080` or `:::8080`. */
-function portOf(address: Json | undefined): number | undefined {
+function portOf(address: unknown): number | undefined {
   const port = typeof address === 'string' ? Number(/:(\d{1,5})$/.exec(address)?.[1]) : Number.NaN;
   return Number.isInteger(port) ? port : undefined;
 }

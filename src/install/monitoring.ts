@@ -1,16 +1,9 @@
 import { parse } from 'yaml';
 import type { RenderConfig } from '../config/render-config.js';
 import { chartFile } from './chart-files.js';
-import {
-  type Component,
-  HAPROXY_NAME,
-  type InstallOptions,
-  type Manifest,
-  metadata,
-  NAME,
-  selectorOf,
-} from './manifest.js';
+import { HAPROXY_NAME, type InstallOptions, type Manifest, metadata, NAME } from './manifest.js';
 import { HAPROXY_PORTS, HEALTH_PORT } from './ports.js';
+import { headlessService } from './services.js';
 
 const OPERATOR = 'monitoring.coreos.com/v1';
 const SCRAPED = { 'rendergate.dev/metrics': 'true' };
@@ -30,9 +23,10 @@ export function monitoring(_config: RenderConfig, options: InstallOptions): Mani
 function serviceMonitor({ namespace, values }: InstallOptions): Manifest[] {
   const { labels, interval } = values.serviceMonitor;
   const endpoint = (port: string): object => ({ port, path: '/metrics', interval });
+  const haproxyPorts = { status: HAPROXY_PORTS.status, follow: HEALTH_PORT };
   return [
-    metricsService(NAME, namespace, 'server', { health: HEALTH_PORT }),
-    metricsService(HAPROXY_NAME, namespace, 'haproxy', { status: HAPROXY_PORTS.status, follow: HEALTH_PORT }),
+    headlessService(`${NAME}-metrics`, namespace, 'server', { health: HEALTH_PORT }, SCRAPED),
+    headlessService(`${HAPROXY_NAME}-metrics`, namespace, 'haproxy', haproxyPorts, SCRAPED),
     {
       apiVersion: OPERATOR,
       kind: 'ServiceMonitor',
@@ -43,25 +37,6 @@ function serviceMonitor({ namespace, values }: InstallOptions): Manifest[] {
       },
     },
   ];
-}
-
-/** A Service of its own keeps the metrics ports off the load balancer. */
-function metricsService(
-  prefix: string,
-  namespace: string,
-  component: Component,
-  ports: Readonly<Record<string, number>>,
-): Manifest {
-  return {
-    apiVersion: 'v1',
-    kind: 'Service',
-    metadata: metadata(`${prefix}-metrics`, namespace, component, SCRAPED),
-    spec: {
-      clusterIP: 'None',
-      selector: selectorOf(component),
-      ports: Object.entries(ports).map(([name, port]) => ({ name, port, targetPort: name, protocol: 'TCP' })),
-    },
-  };
 }
 
 function prometheusRule({ namespace, values }: InstallOptions): Manifest {

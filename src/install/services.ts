@@ -1,4 +1,5 @@
 import {
+  type Component,
   HAPROXY_NAME,
   type InstallOptions,
   type Manifest,
@@ -64,6 +65,26 @@ function service(name: string, settings: ServiceValues, { namespace, values }: I
         // With a number as its target, a new port needs no new Pods.
         ...tcpPorts(values).map(({ port, podPort }) => portOf(`${port}-tcp`, port, podPort, nodePorts.tcp?.[port])),
       ],
+    },
+  };
+}
+
+/** A Service of its own keeps internal ports off the load balancer. */
+export function headlessService(
+  name: string,
+  namespace: string,
+  component: Component,
+  ports: Readonly<Record<string, number>>,
+  labels?: object,
+): Manifest {
+  return {
+    apiVersion: 'v1',
+    kind: 'Service',
+    metadata: metadata(name, namespace, component, labels),
+    spec: {
+      clusterIP: 'None',
+      selector: selectorOf(component),
+      ports: Object.entries(ports).map(([name, port]) => ({ name, port, targetPort: name, protocol: 'TCP' })),
     },
   };
 }

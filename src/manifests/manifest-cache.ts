@@ -1,20 +1,11 @@
-import { fingerprint, readManifestFile, type FileReading } from './manifest-files.js';
+import type { Logger } from 'pino';
+import { fingerprint, readManifestFile } from './manifest-files.js';
+import { logNotice } from './manifest-notice.js';
 import { type Accepts, type Settlement, ManifestSet } from './manifest-set.js';
 import { parseManifests, type ManifestResult } from './manifest.js';
 import type { ManifestProblem } from './manifest-problem.js';
 
-/** News of a file as a whole, told once for each state. */
-export type FileEvent =
-  | {
-      readonly kind: 'broken';
-      readonly file: string;
-      /** At least one. */
-      readonly problems: readonly ManifestProblem[];
-      /** Objects of its last good state, which stay; 0 when it never had one. */
-      readonly kept: number;
-    }
-  | { readonly kind: 'encrypted'; readonly file: string }
-  | { readonly kind: 'repaired'; readonly file: string; readonly objects: number };
+const ENCRYPTED = { message: 'is encrypted with SOPS', effect: 'its encrypted objects are unavailable' };
 
 /**
  * The manifest files of one directory: reads them one by one and keeps, for each, the last good state. A file counts
@@ -29,7 +20,7 @@ export class ManifestCache {
   constructor(
     private readonly root: string,
     private readonly accepts: Accepts,
-    private readonly tell: (news: FileEvent) => void,
+    private readonly log: Logger,
   ) {
     this.#set = new ManifestSet(accepts);
   }
@@ -54,21 +45,16 @@ export class ManifestCache {
     // This precedes the read, so that a change during the read makes the file stale.
     const print = fingerprint(this.root, path);
     const reading = readManifestFile(this.root, path);
-    this.take(path, reading);
-    // An error such as too many open files can end without a change of the file, so the file stays stale.
-    if (this.knows(path)) this.#fingerprints.set(path, reading.kind === 'unreadable' ? '' : print);
-  }
-
-  /** Takes over a reading done elsewhere. */
-  take(path: string, reading: FileReading): void {
     if (reading.kind === 'gone') return this.#forget(path);
-    if (!this.knows(path)) this.#fingerprints.set(path, '');
+    // An error such as too many open files can end without a change of the file, so the file stays stale.
+    this.#fingerprints.set(path, reading.kind === 'unreadable' ? '' : print);
     const { objects, problems } = reading.kind === 'text' ? this.#parse(path, reading.text) : refused(reading.message);
-    if (problems.length > 0) return this.#keep(path, problems);
+    if (problems[0] !== undefined) return this.#keep(path, problems[0], problems);
     const available = objects.filter((object) => object.encrypted !== true);
-    if (available.length < objects.length) this.tell({ kind: 'encrypted', file: path });
+    if (available.length < objects.length) logNotice(this.log, { file: path, ...ENCRYPTED });
     this.#set.put(path, available);
-    if (this.#broken.delete(path)) this.tell({ kind: 'repaired', file: path, objects: this.#set.size(path) });
+    if (this.#broken.delete(path))
+      this.log.info({ file: path, objects: this.#set.size(path) }, 'Manifest file can be read again');
   }
 
   /** What all that was read since the last settlement comes to. */
@@ -84,11 +70,15 @@ export class ManifestCache {
     });
   }
 
-  #keep(path: string, problems: readonly ManifestProblem[]): void {
+  /** Logs one line for a file, however many problems it has. */
+  #keep(path: string, first: ManifestProblem, problems: readonly ManifestProblem[]): void {
     const told = JSON.stringify(problems);
     if (this.#broken.get(path) === told) return;
     this.#broken.set(path, told);
-    this.tell({ kind: 'broken', file: path, problems, kept: this.#set.size(path) });
+    const kept = this.#set.size(path);
+    const stays = `its last good state stays (${kept === 1 ? '1 object' : `${kept} objects`}) until it can be read again`;
+    const effect = kept > 0 ? stays : 'none of its objects is loaded';
+    logNotice(this.log, { file: path, ...first, effect }, problems.length - 1);
   }
 
   #forget(path: string): void {

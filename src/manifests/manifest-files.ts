@@ -10,7 +10,7 @@ import {
   statSync,
 } from 'node:fs';
 import { join, relative, sep } from 'node:path';
-import { MAX_FILE_BYTES } from './manifest.js';
+import { MAX_FILE_BYTES, TOO_LARGE } from './manifest.js';
 import { systemErrorCode } from '../util/system-error.js';
 
 /** Paths here are relative to the directory, with `/`, so that path order is the same everywhere. */
@@ -136,25 +136,16 @@ function readLinked(root: string, path: string): FileReading {
 }
 
 /** Opens without waiting, since a pipe may stand there, and judges what was opened and not what the name meant before. */
-export function readText(file: string): FileReading {
+function readText(file: string): FileReading {
   const descriptor = openSync(file, constants.O_RDONLY | constants.O_NONBLOCK);
   try {
-    const { size, ...stats } = describeOpened(descriptor);
-    if (!stats.isFile) return { kind: 'gone' };
-    if (size > MAX_FILE_BYTES) return tooLarge();
-    return decode(readUpTo(descriptor, size));
+    const stats = fstatSync(descriptor);
+    if (!stats.isFile()) return { kind: 'gone' };
+    if (stats.size > MAX_FILE_BYTES) return { kind: 'unreadable', message: TOO_LARGE };
+    return decode(readUpTo(descriptor, stats.size));
   } finally {
     closeSync(descriptor);
   }
-}
-
-function describeOpened(descriptor: number): { readonly isFile: boolean; readonly size: number } {
-  const stats = fstatSync(descriptor);
-  return { isFile: stats.isFile(), size: stats.size };
-}
-
-function tooLarge(): FileReading {
-  return { kind: 'unreadable', message: `is larger than ${MAX_FILE_BYTES / 1024 / 1024} MiB: split the file` };
 }
 
 /** A file that grows meanwhile is read to the size it had; the change is met again. */

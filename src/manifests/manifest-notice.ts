@@ -1,25 +1,13 @@
 import type { Logger } from 'pino';
-import type { FileEvent } from './manifest-cache.js';
 import type { WalkEntry } from './manifest-files.js';
+import type { ManifestProblem } from './manifest-problem.js';
 import type { Conflict } from './manifest-set.js';
 
 /** Something about the manifest files that a person should know. Never carries a value of a file. */
-export interface ManifestNotice {
+interface ManifestNotice extends ManifestProblem {
   readonly file: string;
-  /** Counted from 1; missing when the problem has no place. */
-  readonly line?: number;
-  readonly message: string;
   /** What follows for the objects of the file. */
   readonly effect: string;
-}
-
-/** One notice for each problem of a file that does not parse. */
-export function noticesOfBroken(news: Extract<FileEvent, { kind: 'broken' }>): readonly ManifestNotice[] {
-  const effect =
-    news.kept > 0
-      ? `its last good state stays (${count(news.kept)}) until it can be read again`
-      : 'none of its objects is loaded';
-  return news.problems.map((problem) => ({ file: news.file, ...problem, effect }));
 }
 
 export function noticeOfConflict({ holds, ignored, objects }: Conflict): ManifestNotice {
@@ -37,24 +25,6 @@ export function noticeOfEntry({ kind, path }: WalkEntry): ManifestNotice {
   return { file: path || '.', message, effect: 'nothing in it is loaded' };
 }
 
-/** One line for a file, however many problems it has. */
-export function logFileEvent(log: Logger, news: FileEvent): void {
-  if (news.kind === 'repaired') {
-    log.info({ file: news.file, objects: news.objects }, 'Manifest file can be read again');
-    return;
-  }
-  if (news.kind === 'encrypted') {
-    logNotice(log, {
-      file: news.file,
-      message: 'is encrypted with SOPS',
-      effect: 'its encrypted objects are unavailable',
-    });
-    return;
-  }
-  const [first, ...others] = noticesOfBroken(news);
-  if (first !== undefined) logNotice(log, first, others.length);
-}
-
 export function logNotice(log: Logger, notice: ManifestNotice, furtherProblems = 0): void {
   const { file, line, message, effect } = notice;
   const more = furtherProblems > 0 ? { furtherProblems } : {};
@@ -65,8 +35,4 @@ export function logNotice(log: Logger, notice: ManifestNotice, furtherProblems =
 /** Messages begin with a verb or name the thing that is wrong; both read well after the place. */
 function verbal(message: string): string {
   return /^(?:is|has|nests|cannot) /.test(message) ? message : `is not valid: ${message}`;
-}
-
-function count(objects: number): string {
-  return objects === 1 ? '1 object' : `${objects} objects`;
 }

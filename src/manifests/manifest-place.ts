@@ -1,4 +1,5 @@
-import { isAlias, isMap, isNode, isScalar, isSeq, LineCounter, parseDocument, type Document, type Node } from 'yaml';
+import { isAlias, isSeq, LineCounter, parseDocument, type Document } from 'yaml';
+import { stepInto } from '../config/diagnostics.js';
 import type { DocumentText } from './manifest-text.js';
 import type { FieldPath } from './manifest-problem.js';
 
@@ -37,32 +38,16 @@ function readPositions(text: string): Positions {
 }
 
 function offsetOf(document: Document, path: FieldPath): number | undefined {
-  let node: Node | null | undefined = document.contents;
+  let node: unknown = document.contents;
   let offset: number | undefined;
   for (const step of path) {
-    const found: Found | undefined = child(isAlias(node) ? node.resolve(document) : node, step);
+    const parent = isAlias(node) ? node.resolve(document) : node;
+    const found = stepInto(parent, isSeq(parent) ? Number(step) : step);
     if (found === undefined) break;
-    offset = found.offset ?? offset;
+    offset = found.key;
     node = found.node;
   }
   return offset;
-}
-
-interface Found {
-  readonly offset: number | undefined;
-  readonly node: Node | undefined;
-}
-
-function child(node: Node | null | undefined, step: string | number): Found | undefined {
-  if (isSeq(node)) return nodeFound(node.items[Number(step)]);
-  if (!isMap(node)) return undefined;
-  const pair = node.items.find(({ key }) => (isScalar(key) ? String(key.value) : undefined) === step);
-  if (pair === undefined) return undefined;
-  return { offset: nodeFound(pair.key)?.offset, node: isNode(pair.value) ? pair.value : undefined };
-}
-
-function nodeFound(node: unknown): Found | undefined {
-  return isNode(node) ? { offset: node.range?.[0], node } : undefined;
 }
 
 /** The first line that is neither blank, nor a comment, nor a bare document mark; 1 when there is none. */

@@ -1,11 +1,8 @@
 import { refLabel } from '../render/protocol/keys.js';
-import type { ObjectRef } from '../render/protocol/objects.js';
+import type { ObjectChange, ObjectRef } from '../render/protocol/objects.js';
 import type { Selects } from '../config/selection.js';
 import { comparePaths } from './manifest-files.js';
 import type { ManifestObject } from './manifest.js';
-
-/** What happened to one object, after files were put together. */
-export type ObjectChange = (PlacedObject & { readonly op: 'upsert' }) | (ObjectRef & { readonly op: 'remove' });
 
 export interface AcceptedKind {
   readonly alias: string;
@@ -99,11 +96,11 @@ export class ManifestSet {
     const now = holder === undefined ? undefined : this.#files.get(holder)?.get(key);
     if (now !== undefined) {
       this.#delivered.set(key, now);
-      return before?.text === now.text ? undefined : { op: 'upsert', ...now };
+      return before?.text === now.text ? undefined : now;
     }
     if (before === undefined) return undefined;
     this.#delivered.delete(key);
-    return { op: 'remove', alias: before.alias, namespace: before.namespace, name: before.name };
+    return { ...before, text: undefined };
   }
 
   /** One entry for each pair of files, since a copied file repeats all its objects. */

@@ -1,10 +1,11 @@
 import { basename, dirname } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import type { Logger } from 'pino';
+import type { ObjectChange } from '../render/protocol/objects.js';
 import { ManifestCache } from './manifest-cache.js';
 import { comparePaths, exists, isLink, isManifestName, type WalkEntry } from './manifest-files.js';
-import { logFileEvent, logNotice, noticeOfConflict, noticeOfEntry } from './manifest-notice.js';
-import type { Accepts, ObjectChange } from './manifest-set.js';
+import { logNotice, noticeOfConflict, noticeOfEntry } from './manifest-notice.js';
+import type { Accepts } from './manifest-set.js';
 import { identityOf, TreeWatch } from './tree-watch.js';
 
 /** Milliseconds. */
@@ -22,8 +23,6 @@ export interface WatchTimes {
 export interface WatcherOptions extends WatchTimes {
   /** Called with real changes only, in path order; the first call has all objects that are there. Never empty. */
   onChanges(batch: readonly ObjectChange[]): void;
-  /** Called once, after the first batch. */
-  onReady(): void;
   readonly log: Logger;
   readonly accepts: Accepts;
 }
@@ -65,7 +64,7 @@ export class ManifestWatcher {
     private readonly root: string,
     private readonly options: WatcherOptions,
   ) {
-    this.#cache = new ManifestCache(root, options.accepts, (news) => logFileEvent(options.log, news));
+    this.#cache = new ManifestCache(root, options.accepts, options.log);
     this.#tree = new TreeWatch(root, {
       onEntry: (path) => this.#onEntry(path),
       onHidden: (directory) => this.#onHidden(directory),
@@ -75,13 +74,12 @@ export class ManifestWatcher {
     });
   }
 
-  /** Resolves when the first batch and `onReady` have been told. */
+  /** Resolves when the first batch has been delivered. */
   async start(): Promise<void> {
     this.#directories.add('');
     this.#work = this.#readAll();
     await this.#work;
     this.#working = false;
-    this.options.onReady();
     this.#planRescan();
   }
 

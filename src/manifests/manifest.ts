@@ -54,6 +54,7 @@ export interface ManifestOptions {
  * parser (a quoted string of line breaks) takes 5 s for this much.
  */
 export const MAX_FILE_BYTES = 32 * 1024 * 1024;
+export const TOO_LARGE = `is larger than ${MAX_FILE_BYTES / 1024 / 1024} MiB: split the file`;
 
 /** Enough to see what is wrong; a list of a million bad items has to end somewhere. */
 const MAX_PROBLEMS = 20;
@@ -71,12 +72,7 @@ interface ObjectPlace {
  * and keys such as `__proto__` are data.
  */
 export function parseManifests(text: string, file: string, options: ManifestOptions = {}): ManifestResult {
-  if (Buffer.byteLength(text) > MAX_FILE_BYTES) {
-    return {
-      objects: [],
-      problems: [{ message: `is larger than ${MAX_FILE_BYTES / 1024 / 1024} MiB: split the file` }],
-    };
-  }
+  if (Buffer.byteLength(text) > MAX_FILE_BYTES) return { objects: [], problems: [{ message: TOO_LARGE }] };
   const reader = new ManifestReader(options);
   for (const document of documentsOf(text)) reader.read(document, file);
   return { objects: reader.objects, problems: reader.problems };

@@ -69,9 +69,7 @@ function message(which: string, file: string, problem: string): string {
 }
 
 export interface CertificateWatchOptions {
-  /**
-   * The pair in use, so that a change before the watch starts is not missed. The default is the files' current content.
-   */
+  /** The pair in use, so that a change before the watch starts is not missed. */
   readonly served?: LoadedCertificate;
   readonly rereadMs?: number;
 }
@@ -86,7 +84,6 @@ export function watchCertificate(
   return watchFiles({
     files: [files.certFile, files.keyFile, ...(files.caFile === undefined ? [] : [files.caFile])],
     load: () => loadCertificate(files),
-    isSame: (one, other) => one.cert === other.cert && one.key === other.key && one.ca === other.ca,
     ...{ onChange, log, served, rereadMs, what: 'TLS certificate' },
   });
 }

@@ -18,7 +18,7 @@ import { Lanes } from '../check/lanes.js';
 import type { LocalRunner } from '../check/local-runner.js';
 import type { CheckSettings } from '../config/render-config.js';
 import { createDrain, type Drain } from './drain.js';
-import { BodyBudget, readBytes } from './request-body.js';
+import { BodyBudget, readBody } from './request-body.js';
 import { refuse, sendText } from './status-reply.js';
 import { listenOnSocket } from '../util/unix-socket.js';
 
@@ -150,7 +150,7 @@ class CheckService {
   async #checkInSlot(req: IncomingMessage, res: ServerResponse, gone: AbortSignal, pool: CheckPool): Promise<void> {
     const { runner, log } = this.options;
     const timer = setTimeout(() => req.destroy(), this.limits.bodyMs);
-    const body = await readBytes(req, this.limits.bodyBytes, this.#budget);
+    const body = await readBody(req, this.limits.bodyBytes, this.#budget);
     clearTimeout(timer);
     if (body.kind !== 'read') return void res.destroy();
     try {

@@ -60,9 +60,8 @@ export function watchClientCa(
   log: Logger,
   { served, rereadMs }: { readonly served?: string; readonly rereadMs?: number } = {},
 ): FileWatch {
-  const isSame = (one: string, other: string): boolean => one === other;
   const load = (): string => loadClientCa(file);
-  return watchFiles({ files: [file], load, isSame, onChange, served, log, rereadMs, what: 'client CA' });
+  return watchFiles({ files: [file], load, onChange, served, log, rereadMs, what: 'client CA' });
 }
 
 /**

@@ -7,6 +7,13 @@ import type { Logger } from 'pino';
 
 import type { ConnectionErrorKind, Metrics } from './metrics.js';
 
+/** The other kinds get no response. */
+const STATUS_LINES: Partial<Record<ConnectionErrorKind, string>> = {
+  malformed: '400 Bad Request',
+  timeout: '408 Request Timeout',
+  'headers-too-large': '431 Request Header Fields Too Large',
+};
+
 /**
  * Counts connection-level errors (failed handshakes, malformed HTTP, slow senders) and responds where possible. They
  * are logged at debug level, so that a client cannot fill the log.
@@ -27,7 +34,7 @@ export function handleConnectionErrors(server: HttpServer | HttpsServer, metrics
     const kind = established.has(socket) ? kindOf(error.code) : 'tls';
     metrics.recordConnectionError(kind);
     log.debug({ kind, code: error.code }, 'connection failed');
-    end(socket, statusLineOf(kind), answers.get(socket));
+    end(socket, STATUS_LINES[kind], answers.get(socket));
   });
 }
 
@@ -35,20 +42,6 @@ function kindOf(code: string | undefined): ConnectionErrorKind {
   if (code === 'HPE_HEADER_OVERFLOW') return 'headers-too-large';
   if (code === 'ERR_HTTP_REQUEST_TIMEOUT') return 'timeout';
   return code?.startsWith('HPE_') === true ? 'malformed' : 'reset';
-}
-
-function statusLineOf(kind: ConnectionErrorKind): string | undefined {
-  switch (kind) {
-    case 'malformed':
-      return '400 Bad Request';
-    case 'timeout':
-      return '408 Request Timeout';
-    case 'headers-too-large':
-      return '431 Request Header Fields Too Large';
-    case 'tls':
-    case 'reset':
-      return undefined;
-  }
 }
 
 function end(socket: Duplex, statusLine: string | undefined, answer: ServerResponse | undefined): void {

@@ -1,5 +1,5 @@
 import { X509Certificate, randomBytes } from 'node:crypto';
-import { open, readFile, rename, rm } from 'node:fs/promises';
+import { readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { checkPair, covers } from '../cluster/certificates/certificate-pair.js';
@@ -63,13 +63,7 @@ async function writeAtomically(path: string, text: string, mode: number): Promis
   const temporary = `${path}.${randomBytes(4).toString('hex')}.tmp`;
   try {
     // `wx`, because the mode applies only to a new file.
-    const file = await open(temporary, 'wx', mode);
-    try {
-      await file.writeFile(text);
-      await file.sync();
-    } finally {
-      await file.close();
-    }
+    await writeFile(temporary, text, { flag: 'wx', mode, flush: true });
     await rename(temporary, path);
   } catch (error) {
     await rm(temporary, { force: true });

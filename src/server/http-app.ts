@@ -87,14 +87,14 @@ async function answerReview(
   if (body.kind !== 'read') return;
   try {
     const reply = await validate.review({
-      body: body.text,
-      timeout: firstOf(req.query['timeout']),
+      body: body.bytes.toString('utf8'),
+      timeout: strings(req.query['timeout'])[0],
       receivedAt: validate.receivedAt(req),
       signal: goneSignal(res),
     });
     sendText(res, reply.status, JSON_TYPE, reply.body);
   } finally {
-    budget.give(body.bytes);
+    budget.give(body.bytes.length);
   }
 }
 
@@ -103,11 +103,6 @@ function isJson(req: Request): boolean {
   const type = req.headers['content-type']?.split(';', 1)[0]?.trim().toLowerCase();
   const encoding = req.headers['content-encoding'] ?? 'identity';
   return type === JSON_TYPE && encoding === 'identity';
-}
-
-function firstOf(value: unknown): string | undefined {
-  const first: unknown = Array.isArray(value) ? value[0] : value;
-  return typeof first === 'string' ? first : undefined;
 }
 
 function goneSignal(res: Response): AbortSignal {

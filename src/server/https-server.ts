@@ -1,9 +1,11 @@
 import { constants } from 'node:crypto';
+import { once } from 'node:events';
 import { createServer as createHttpServer } from 'node:http';
 import type { IncomingMessage, RequestListener, Server as HttpServer, ServerResponse } from 'node:http';
 import { createServer as createHttpsServer } from 'node:https';
 import type { Server as HttpsServer } from 'node:https';
-import { Server as TcpServer, type Socket } from 'node:net';
+import { type AddressInfo, Server as TcpServer, type Socket } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { createSecureContext, type SecureContextOptions } from 'node:tls';
 
 import type { CertificatePair } from '../cluster/certificates/certificate-pair.js';
@@ -83,7 +85,7 @@ export interface HealthServer {
 export async function startServer(options: ServerOptions): Promise<RunningServer> {
   const { health } = options;
   const { drain } = health;
-  const main = createMainServer(options, { ...options, ready: [...options.ready, drain.check] }, drain);
+  const main = createMainServer(options, drain);
   const port = await listen(main.server, options.host, options.port);
   health.setReady(options.ready);
 
@@ -104,8 +106,7 @@ export async function startHealthServer(
   const drain = createDrain();
   let ready = [...options.ready, drain.check];
   const probes: AppOptions = {
-    ...pickProbes(options),
-    occurrence: options.occurrence,
+    ...options,
     get ready() {
       return ready;
     },
@@ -139,12 +140,13 @@ interface MainListener extends Listener<HttpsServer> {
   renew(next: Partial<Secrets>): void;
 }
 
-function createMainServer(options: ServerOptions, probes: Probes, drain: Drain): MainListener {
+function createMainServer(options: ServerOptions, drain: Drain): MainListener {
   const arrivals = new WeakMap<IncomingMessage, number>();
   const { clients } = options;
   const gate = clients === undefined ? undefined : new CallerGate(clients.names, HANDSHAKE_TIMEOUT_MS);
   const app = createApp({
-    ...pickProbes(probes),
+    ...options,
+    ready: [...options.ready, drain.check],
     validate: {
       review: options.review,
       // It may change with the configuration.
@@ -197,10 +199,6 @@ function prepare<S extends HttpServer>(server: S, onRequest: RequestListener, { 
   return { server, sockets };
 }
 
-function pickProbes({ live, ready, metrics, log }: Probes): Probes {
-  return { live, ready, metrics, log };
-}
-
 function timeoutOptions({ keepAliveMs, headersMs, requestMs }: ServerTimeouts) {
   return {
     keepAliveTimeout: keepAliveMs,
@@ -229,22 +227,13 @@ function setContext(server: HttpsServer, secrets: Secrets): void {
   server.setSecureContext(contextOptions(secrets));
 }
 
-function listen(server: HttpServer, host: string | undefined, port: number): Promise<number> {
-  return new Promise((resolve, reject) => {
-    const onError = (error: NodeJS.ErrnoException): void =>
-      reject(new Error(listenFailure(host, port, error), { cause: error }));
-    server.once('error', onError);
-    server.listen({ host, port }, () => {
-      server.off('error', onError);
-      const address = server.address();
-      resolve(typeof address === 'object' && address !== null ? address.port : port);
-    });
+async function listen(server: HttpServer, host: string | undefined, port: number): Promise<number> {
+  await once(server.listen({ host, port }), 'listening').catch((cause: NodeJS.ErrnoException) => {
+    const why = cause.code === 'EADDRINUSE' ? 'the port is in use' : cause.message;
+    const message = `cannot listen on ${host ?? 'any address'} port ${port}: ${why}; nothing is served; choose another address or stop the process that uses it`;
+    throw new Error(message, { cause });
   });
-}
-
-function listenFailure(host = 'any address', port: number, error: NodeJS.ErrnoException): string {
-  const why = error.code === 'EADDRINUSE' ? 'the port is in use' : error.message;
-  return `cannot listen on ${host} port ${port}: ${why}; nothing is served; choose another address or stop the process that uses it`;
+  return (server.address() as AddressInfo).port;
 }
 
 /** The plain port stays open until the reviews have finished. */
@@ -264,10 +253,6 @@ async function closeBoth(main: Listener<HttpServer>, health: HealthServer, drain
 
 function stopListening(server: HttpServer): Promise<void> {
   return new Promise((resolve) => server.close(() => resolve()));
-}
-
-function sleep(ms: number): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, ms));
 }
 
 function destroyAll(sockets: ReadonlySet<Socket>): void {

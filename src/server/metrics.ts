@@ -1,9 +1,10 @@
-import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from 'prom-client';
+import { collectDefaultMetrics, type Gauge, Registry } from 'prom-client';
 import type { Expiry } from '../render/protocol/messages.js';
 
-import type { PhaseTimes, ReviewRecord } from '../admission/review-record.js';
+import type { ReviewRecord } from '../admission/review-record.js';
 import type { CheckLane, CheckOutcome } from '../check/checker.js';
 import type { PlannedCheck } from '../check/scope-policy.js';
+import { MetricFactory } from './metric-factory.js';
 
 export interface ReconcileRun {
   readonly kind: 'cold' | 'warm';
@@ -80,6 +81,7 @@ const SECONDS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5
 const RECONCILE_SECONDS = [0.01, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 180, 600];
 const INSTANCES = [0, 1, 2, 5, 10, 25, 100, 1000];
 
+const PHASES = ['queue', 'overlay', 'render', 'check'] as const;
 const OPERATIONS: ReadonlySet<string> = new Set(['CREATE', 'UPDATE', 'DELETE', 'CONNECT']);
 
 /** Bounds the time series for each label. rendergate uses far fewer words. */
@@ -89,97 +91,74 @@ const MAX_WORDS = 64;
 export function createMetrics(): Metrics {
   const registry = new Registry();
   collectDefaultMetrics({ register: registry });
+  const define = new MetricFactory(registry);
   return {
     registry,
-    recordReview: reviewRecorder(registry),
-    recordReconcile: reconcileRecorder(registry),
-    recordApply: applyRecorder(registry),
-    recordCheckerRun: checkerRecorder(registry),
-    recordRequest: requestRecorder(registry),
-    recordConnectionError: connectionErrorRecorder(registry),
-    recordClusterWrite: clusterWriteRecorder(registry),
-    recordFetch: fetchRecorder(registry),
-    setLevels: levelSetter(registry),
-    addCondition: (name, holds) => {
-      const collect = (): void => gauge.set(Number(holds()));
-      const gauge = new Gauge({ name, help: CONDITIONS[name], registers: [registry], collect });
-    },
+    recordReview: reviewRecorder(define),
+    recordReconcile: reconcileRecorder(define),
+    recordApply: applyRecorder(define),
+    recordCheckerRun: checkerRecorder(define),
+    recordRequest: requestRecorder(define),
+    recordConnectionError: connectionErrorRecorder(define),
+    recordClusterWrite: clusterWriteRecorder(define),
+    recordFetch: fetchRecorder(define),
+    setLevels: levelSetter(define),
+    addCondition: (name, holds) => define.condition(name, CONDITIONS[name], holds),
   };
 }
 
-function reviewRecorder(registry: Registry): Metrics['recordReview'] {
-  const registers = [registry];
-  const phases = new Histogram({
-    name: 'rendergate_review_phase_seconds',
-    help: 'Time of a review by phase.',
-    labelNames: ['phase', 'verdict'] as const,
-    buckets: SECONDS,
-    registers,
-  });
-  const whole = new Histogram({
-    name: 'rendergate_review_seconds',
-    help: 'Time of a review from its headers to its answer.',
-    labelNames: ['verdict', 'reason'] as const,
-    buckets: SECONDS,
-    registers,
-  });
-  const executed = new Histogram({
-    name: 'rendergate_review_executed_instances',
-    help: 'Component instances executed for a review.',
-    buckets: INSTANCES,
-    registers,
-  });
-  const count = new Counter({
-    name: 'rendergate_reviews_total',
-    help: 'Reviews answered.',
-    labelNames: ['operation', 'verdict', 'reason'] as const,
-    registers,
-  });
+function reviewRecorder(define: MetricFactory): Metrics['recordReview'] {
+  const phases = define.histogram(
+    'rendergate_review_phase_seconds',
+    'Time of a review by phase.',
+    SECONDS,
+    'phase',
+    'verdict',
+  );
+  const whole = define.histogram(
+    'rendergate_review_seconds',
+    'Time of a review from its headers to its answer.',
+    SECONDS,
+    'verdict',
+    'reason',
+  );
+  const executed = define.histogram(
+    'rendergate_review_executed_instances',
+    'Component instances executed for a review.',
+    INSTANCES,
+  );
+  const count = define.counter('rendergate_reviews_total', 'Reviews answered.', 'operation', 'verdict', 'reason');
   // Without labels it starts at 0, so that rate() sees the first failure too.
-  const unjudged = new Counter({
-    name: 'rendergate_unjudged_reviews_total',
-    help: 'Reviews rejected because they could not be judged.',
-    registers,
-  });
+  const unjudged = define.counter(
+    'rendergate_unjudged_reviews_total',
+    'Reviews rejected because they could not be judged.',
+  );
   const word = boundedWords();
   return (record) => {
     const { verdict } = record;
     const reason = word(record.reason);
-    for (const [phase, ms] of phaseEntries(record.phasesMs)) phases.observe({ phase, verdict }, seconds(ms));
+    for (const phase of PHASES) phases.observe({ phase, verdict }, seconds(record.phasesMs[phase]));
     whole.observe({ verdict, reason }, seconds(record.totalMs));
     if (verdict === 'unjudged') unjudged.inc();
     executed.observe(record.executed);
-    count.inc({ operation: operationLabel(record.operation), verdict, reason });
+    count.inc({ operation: OPERATIONS.has(record.operation) ? record.operation : 'other', verdict, reason });
   };
 }
 
-function phaseEntries(phases: PhaseTimes): readonly (readonly [keyof PhaseTimes, number])[] {
-  return [
-    ['queue', phases.queue],
-    ['overlay', phases.overlay],
-    ['render', phases.render],
-    ['check', phases.check],
-  ];
-}
-
-function operationLabel(operation: string): string {
-  return OPERATIONS.has(operation) ? operation : 'other';
-}
-
-function reconcileRecorder(registry: Registry): Metrics['recordReconcile'] {
-  const renders = new Counter({
-    name: 'rendergate_reconcile_renders_total',
-    help: 'Reconcile renders by kind and result.',
-    labelNames: ['kind', 'result'] as const,
-    registers: [registry],
-  });
-  const time = new Histogram({
-    name: 'rendergate_reconcile_seconds',
-    help: 'Time of a reconcile cycle, checker and publication included.',
-    labelNames: ['kind', 'result'] as const,
-    buckets: RECONCILE_SECONDS,
-    registers: [registry],
-  });
+function reconcileRecorder(define: MetricFactory): Metrics['recordReconcile'] {
+  const renders = define.counter(
+    'rendergate_reconcile_renders_total',
+    'Reconcile renders by kind and result.',
+    'kind',
+    'result',
+  );
+  const time = define.histogram(
+    'rendergate_reconcile_seconds',
+    'Time of a reconcile cycle, checker and publication included.',
+    RECONCILE_SECONDS,
+    'kind',
+    'result',
+  );
   const word = boundedWords();
   return (run) => {
     const labels = { kind: run.kind, result: word(run.result) };
@@ -188,24 +167,26 @@ function reconcileRecorder(registry: Registry): Metrics['recordReconcile'] {
   };
 }
 
-function applyRecorder(registry: Registry): Metrics['recordApply'] {
-  const registers = [registry];
-  const counter = (name: string, help: string): Counter => new Counter({ name, help, registers });
-  const applied = counter('rendergate_resources_applied_total', 'Rendered resources applied, unchanged ones included.');
-  const pruned = counter('rendergate_resources_pruned_total', 'Objects deleted because they are no longer rendered.');
-  const failures = new Counter({
-    name: 'rendergate_resource_failures_total',
-    help: 'Rendered resources that could not be applied or pruned, by reason.',
-    labelNames: ['reason'] as const,
-    registers,
-  });
-  const wait = new Histogram({
-    name: 'rendergate_resource_wait_seconds',
-    help: 'Time from the publication of a render to the receipt of its resources; the next render waits for it.',
-    labelNames: ['outcome'] as const,
-    buckets: RECONCILE_SECONDS,
-    registers,
-  });
+function applyRecorder(define: MetricFactory): Metrics['recordApply'] {
+  const applied = define.counter(
+    'rendergate_resources_applied_total',
+    'Rendered resources applied, unchanged ones included.',
+  );
+  const pruned = define.counter(
+    'rendergate_resources_pruned_total',
+    'Objects deleted because they are no longer rendered.',
+  );
+  const failures = define.counter(
+    'rendergate_resource_failures_total',
+    'Rendered resources that could not be applied or pruned, by reason.',
+    'reason',
+  );
+  const wait = define.histogram(
+    'rendergate_resource_wait_seconds',
+    'Time from the publication of a render to the receipt of its resources; the next render waits for it.',
+    RECONCILE_SECONDS,
+    'outcome',
+  );
   const word = boundedWords();
   return (run) => {
     applied.inc(run.applied);
@@ -215,31 +196,25 @@ function applyRecorder(registry: Registry): Metrics['recordApply'] {
   };
 }
 
-function checkerRecorder(registry: Registry): Metrics['recordCheckerRun'] {
-  const runs = new Counter({
-    name: 'rendergate_checker_runs_total',
-    help: 'Checker processes by lane and outcome.',
-    labelNames: ['lane', 'outcome'] as const,
-    registers: [registry],
-  });
-  const time = new Histogram({
-    name: 'rendergate_checker_seconds',
-    help: 'Time of a checker process.',
-    labelNames: ['lane'] as const,
-    buckets: SECONDS,
-    registers: [registry],
-  });
-  const scopes = new Counter({
-    name: 'rendergate_check_scopes_total',
-    help: 'Checker processes by lane, scope and the reason for the scope.',
-    labelNames: ['lane', 'scope', 'reason'] as const,
-    registers: [registry],
-  });
-  const disagreements = new Counter({
-    name: 'rendergate_audit_disagreements_total',
-    help: 'Audits in which a full check refused an accepted output.',
-    registers: [registry],
-  });
+function checkerRecorder(define: MetricFactory): Metrics['recordCheckerRun'] {
+  const runs = define.counter(
+    'rendergate_checker_runs_total',
+    'Checker processes by lane and outcome.',
+    'lane',
+    'outcome',
+  );
+  const time = define.histogram('rendergate_checker_seconds', 'Time of a checker process.', SECONDS, 'lane');
+  const scopes = define.counter(
+    'rendergate_check_scopes_total',
+    'Checker processes by lane, scope and the reason for the scope.',
+    'lane',
+    'scope',
+    'reason',
+  );
+  const disagreements = define.counter(
+    'rendergate_audit_disagreements_total',
+    'Audits in which a full check refused an accepted output.',
+  );
   return (lane, outcome, plan) => {
     if (plan !== undefined) scopes.inc({ lane, scope: plan.scope, reason: plan.reason });
     if (lane === 'audit' && outcome.kind === 'refused') disagreements.inc();
@@ -248,69 +223,69 @@ function checkerRecorder(registry: Registry): Metrics['recordCheckerRun'] {
   };
 }
 
-function requestRecorder(registry: Registry): Metrics['recordRequest'] {
-  const requests = new Counter({
-    name: 'rendergate_http_requests_total',
-    help: 'HTTP answers by route and status code.',
-    labelNames: ['route', 'code'] as const,
-    registers: [registry],
-  });
+function requestRecorder(define: MetricFactory): Metrics['recordRequest'] {
+  const requests = define.counter(
+    'rendergate_http_requests_total',
+    'HTTP answers by route and status code.',
+    'route',
+    'code',
+  );
   return (route, status) => requests.inc({ route, code: String(status) });
 }
 
-function connectionErrorRecorder(registry: Registry): Metrics['recordConnectionError'] {
-  const errors = new Counter({
-    name: 'rendergate_connection_errors_total',
-    help: 'Connections that failed before or between requests, by kind.',
-    labelNames: ['kind'] as const,
-    registers: [registry],
-  });
+function connectionErrorRecorder(define: MetricFactory): Metrics['recordConnectionError'] {
+  const errors = define.counter(
+    'rendergate_connection_errors_total',
+    'Connections that failed before or between requests, by kind.',
+    'kind',
+  );
   return (kind) => errors.inc({ kind });
 }
 
-function clusterWriteRecorder(registry: Registry): Metrics['recordClusterWrite'] {
-  const writes = new Counter({
-    name: 'rendergate_cluster_writes_total',
-    help: 'Statuses and Events written to the cluster, by result.',
-    labelNames: ['what', 'result'] as const,
-    registers: [registry],
-  });
+function clusterWriteRecorder(define: MetricFactory): Metrics['recordClusterWrite'] {
+  const writes = define.counter(
+    'rendergate_cluster_writes_total',
+    'Statuses and Events written to the cluster, by result.',
+    'what',
+    'result',
+  );
   const word = boundedWords();
   return (what, result) => writes.inc({ what, result: word(result) });
 }
 
-function fetchRecorder(registry: Registry): Metrics['recordFetch'] {
-  const fetches = new Counter({
-    name: 'rendergate_url_requests_total',
-    help: 'Requests for URLs that templates read, by result; failed ones keep the last content in use.',
-    labelNames: ['result'] as const,
-    registers: [registry],
-  });
+function fetchRecorder(define: MetricFactory): Metrics['recordFetch'] {
+  const fetches = define.counter(
+    'rendergate_url_requests_total',
+    'Requests for URLs that templates read, by result; failed ones keep the last content in use.',
+    'result',
+  );
   return (result) => fetches.inc({ result });
 }
 
-function levelSetter(registry: Registry): Metrics['setLevels'] {
-  const gauge = (name: string, help: string): Gauge => new Gauge({ name, help, registers: [registry] });
-  const quarantined = gauge('rendergate_quarantined_objects', 'Stored objects that are kept out of the output.');
-  const expiry = new Gauge({
-    name: 'rendergate_expiry_timestamp_seconds',
-    help: 'When something in an object expires, such as the certificate in a TLS Secret.',
-    labelNames: ['alias', 'object_namespace', 'object_name', 'reason'],
-    registers: [registry],
-  });
-  const instances = gauge('rendergate_instances', 'Component instances of the committed graph.');
-  const nodes = gauge('rendergate_graph_nodes', 'Nodes of the committed graph.');
-  const ledger = gauge('rendergate_ledger_entries', 'Admitted objects that the watch has not shown yet.');
-  const queue = gauge('rendergate_review_queue_length', 'Reviews waiting in the queue.');
-  const leader = gauge('rendergate_leader', '1 while this replica leads, and publishes; else 0.');
-  const done = gauge('rendergate_cold_render_instances_done', 'Instances that the running cold render has executed.');
-  const known = gauge('rendergate_cold_render_instances_known', 'Instances that the running cold render knows of.');
-  const stored = new Gauge({
-    name: 'rendergate_stored_objects',
-    help: 'Watched objects by alias.',
-    labelNames: ['alias'] as const,
-    registers: [registry],
-  });
+function levelSetter(define: MetricFactory): Metrics['setLevels'] {
+  const quarantined = define.gauge('rendergate_quarantined_objects', 'Stored objects that are kept out of the output.');
+  const expiry = define.gauge(
+    'rendergate_expiry_timestamp_seconds',
+    'When something in an object expires, such as the certificate in a TLS Secret.',
+    'alias',
+    'object_namespace',
+    'object_name',
+    'reason',
+  );
+  const instances = define.gauge('rendergate_instances', 'Component instances of the committed graph.');
+  const nodes = define.gauge('rendergate_graph_nodes', 'Nodes of the committed graph.');
+  const ledger = define.gauge('rendergate_ledger_entries', 'Admitted objects that the watch has not shown yet.');
+  const queue = define.gauge('rendergate_review_queue_length', 'Reviews waiting in the queue.');
+  const leader = define.gauge('rendergate_leader', '1 while this replica leads, and publishes; else 0.');
+  const done = define.gauge(
+    'rendergate_cold_render_instances_done',
+    'Instances that the running cold render has executed.',
+  );
+  const known = define.gauge(
+    'rendergate_cold_render_instances_known',
+    'Instances that the running cold render knows of.',
+  );
+  const stored = define.gauge('rendergate_stored_objects', 'Watched objects by alias.', 'alias');
   return (levels) => {
     setIfGiven(quarantined, levels.quarantinedObjects);
     setIfGiven(instances, levels.instances);

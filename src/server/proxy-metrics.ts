@@ -1,35 +1,32 @@
-import { Counter, Gauge, Histogram, type Registry } from 'prom-client';
+import type { Registry } from 'prom-client';
 import type { FallbackMarker } from '../dataplane/fallback/fallback-marker.js';
 import type { ProxyMetrics } from '../dataplane/reload/proxy-updater.js';
+import { MetricFactory } from './metric-factory.js';
 
 /** Metrics of the process that updates a local HAProxy. */
 export function createProxyMetrics(registry: Registry, marker?: FallbackMarker): ProxyMetrics {
-  const registers = [registry];
-  const counter = (name: string, help: string, ...labelNames: string[]): Counter =>
-    new Counter({ name, help, labelNames, registers });
-  const reloads = counter('rendergate_reloads_total', 'HAProxy reloads by cause and result.', 'cause', 'result');
-  const updates = counter('rendergate_runtime_updates_total', 'Publications that led to Runtime API commands.');
-  const commands = counter('rendergate_runtime_commands_total', 'Runtime API commands of those updates.');
-  const cut = counter('rendergate_cut_connections_total', 'Connections closed when an old worker ended.', 'cause');
+  const define = new MetricFactory(registry);
+  const reloads = define.counter('rendergate_reloads_total', 'HAProxy reloads by cause and result.', 'cause', 'result');
+  const updates = define.counter('rendergate_runtime_updates_total', 'Publications that led to Runtime API commands.');
+  const commands = define.counter('rendergate_runtime_commands_total', 'Runtime API commands of those updates.');
+  const cut = define.counter(
+    'rendergate_cut_connections_total',
+    'Connections closed when an old worker ended.',
+    'cause',
+  );
   // Start at 0, so that rate() sees the first cut.
   for (const cause of ['old-worker-limit', 'hard-stop-after']) cut.inc({ cause }, 0);
-  const duration = new Histogram({
-    name: 'rendergate_reload_seconds',
-    help: 'Duration of an HAProxy reload.',
-    buckets: [0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 180],
-    registers,
-  });
-  const pending = new Gauge({
-    name: 'rendergate_reload_pending',
-    help: '1 while a published change waits for a reload.',
-    registers,
-  });
-  const fallback: Gauge = new Gauge({
-    name: 'rendergate_proxy_fallback',
-    help: '1 from a start of HAProxy on the fallback configuration until a reload succeeds.',
-    registers,
-    collect: () => fallback.set(Number(marker?.exists() ?? false)),
-  });
+  const duration = define.histogram(
+    'rendergate_reload_seconds',
+    'Duration of an HAProxy reload.',
+    [0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 180],
+  );
+  const pending = define.gauge('rendergate_reload_pending', '1 while a published change waits for a reload.');
+  define.condition(
+    'rendergate_proxy_fallback',
+    '1 from a start of HAProxy on the fallback configuration until a reload succeeds.',
+    () => marker?.exists() ?? false,
+  );
   return {
     recordReload: (cause, result, seconds) => {
       reloads.inc({ cause, result });

@@ -4,13 +4,8 @@ import type { IncomingMessage } from 'node:http';
  * `too-large`: reading stopped at the size limit. `crowded`: the budget for all bodies is used up. `aborted`: the
  * client disconnected.
  */
-export type BodyOutcome = { readonly kind: 'read'; readonly text: string; readonly bytes: number } | Unread;
-
-export type BytesOutcome = { readonly kind: 'read'; readonly bytes: Buffer } | Unread;
-
-interface Unread {
-  readonly kind: 'too-large' | 'crowded' | 'aborted';
-}
+export type BodyOutcome =
+  { readonly kind: 'read'; readonly bytes: Buffer } | { readonly kind: 'too-large' | 'crowded' | 'aborted' };
 
 /** Nearly all reviews are below this. */
 const SMALL_BODY_BYTES = 256 * 1024;
@@ -45,23 +40,16 @@ export function declaresTooMuch(req: IncomingMessage, maxBytes: number): boolean
   return Number(req.headers['content-length'] ?? 0) > maxBytes;
 }
 
-/** Like `readBytes`, but decodes UTF-8. A malformed byte becomes U+FFFD. */
-export async function readBody(req: IncomingMessage, maxBytes: number, budget: BodyBudget): Promise<BodyOutcome> {
-  const outcome = await readBytes(req, maxBytes, budget);
-  if (outcome.kind !== 'read') return outcome;
-  return { kind: 'read', text: outcome.bytes.toString('utf8'), bytes: outcome.bytes.length };
-}
-
 /**
  * Reads a body of at most `maxBytes`. The caller must give its size back to the budget. Never rejects. Express's own
  * parsers would read an oversized body to its end before responding.
  */
-export function readBytes(req: IncomingMessage, maxBytes: number, budget: BodyBudget): Promise<BytesOutcome> {
+export function readBody(req: IncomingMessage, maxBytes: number, budget: BodyBudget): Promise<BodyOutcome> {
   return new Promise((resolve) => {
     const chunks: Buffer[] = [];
     let size = 0;
     let taken = 0;
-    const finish = (outcome: BytesOutcome): void => {
+    const finish = (outcome: BodyOutcome): void => {
       req.off('data', onData);
       req.off('end', onEnd);
       req.off('close', onGone);

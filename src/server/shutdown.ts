@@ -28,10 +28,9 @@ export function endAtSignals(): void {
 
 /**
  * Shuts down gracefully on SIGTERM or SIGINT: fails readiness, serves for the propagation time, drains, and exits with
- * 0, or with 1 if `close` rejects. A second signal exits at once with 128 plus its number. Returns a function that
- * removes the handlers.
+ * 0, or with 1 if `close` rejects. A second signal exits at once with 128 plus its number.
  */
-export function installShutdown(steps: ShutdownSteps, log: Logger): () => void {
+export function installShutdown(steps: ShutdownSteps, log: Logger): void {
   let begun = false;
   const onSignal = (signal: Signal): void => {
     if (begun) {
@@ -44,10 +43,6 @@ export function installShutdown(steps: ShutdownSteps, log: Logger): () => void {
   };
   process.on('SIGTERM', onSignal);
   process.on('SIGINT', onSignal);
-  return () => {
-    process.off('SIGTERM', onSignal);
-    process.off('SIGINT', onSignal);
-  };
 }
 
 /** Returns the exit code. Never rejects. */

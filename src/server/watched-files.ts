@@ -1,5 +1,6 @@
 import { watch } from 'node:fs';
 import { dirname } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import type { Logger } from 'pino';
 import { messageOf } from '../util/system-error.js';
 
@@ -7,13 +8,9 @@ export interface WatchedFiles<T> {
   readonly files: readonly string[];
   /** Throws if the content is invalid. */
   readonly load: () => T;
-  readonly isSame: (one: T, other: T) => boolean;
   /** Puts a new value into use, or throws if that is not possible. */
   readonly onChange: (next: T) => void;
-  /**
-   * The value in use, so that a change before the watch starts is not missed. The default is the files' current
-   * content.
-   */
+  /** The value in use, so that a change before the watch starts is not missed. */
   readonly served?: T | undefined;
   /** The subject of the log messages, such as `TLS certificate`. */
   readonly what: string;
@@ -63,13 +60,13 @@ export function rereadFiles({
   };
 }
 
-function createReread<T>({ files, load, isSame, onChange, served, what, log }: WatchedFiles<T>): () => void {
-  let current = served ?? loadOrUndefined(load);
+function createReread<T>({ files, load, onChange, served, what, log }: WatchedFiles<T>): () => void {
+  let current = served;
   let known: string | undefined;
   return () => {
     try {
       const next = load();
-      if (current === undefined || !isSame(next, current)) {
+      if (!isDeepStrictEqual(next, current)) {
         onChange(next);
         current = next;
         log.info({ file: files[0] }, `${what} reloaded`);
@@ -81,14 +78,6 @@ function createReread<T>({ files, load, isSame, onChange, served, what, log }: W
       known = reason;
     }
   };
-}
-
-function loadOrUndefined<T>(load: () => T): T | undefined {
-  try {
-    return load();
-  } catch {
-    return undefined;
-  }
 }
 
 /** Polling covers a directory that cannot be watched, because it is missing or inotify is exhausted. */

@@ -6,8 +6,12 @@ import { objectPath } from '../cluster/client/object-path.js';
 import { servedVersion } from '../cluster/watch/absence.js';
 import { inNamespace } from '../config/controller-resources.js';
 import type { RenderConfig, WatchedResource } from '../config/render-config.js';
-import { OfflineCluster } from '../input/offline-cluster.js';
+import { Gateways } from '../input/gateway/gateways.js';
+import { IngressClasses } from '../input/ingress-classes.js';
+import type { InputOptions } from '../input/options.js';
+import { loadServedResources, type Resources } from '../input/resources.js';
 import { warn } from '../input/summary.js';
+import { OfflineCluster } from '../manifests/offline-cluster.js';
 import { objectLabel } from '../render/protocol/keys.js';
 import type { ObjectChange, ObjectRef } from '../render/protocol/objects.js';
 import { ownNamespace } from '../util/own-namespace.js';
@@ -16,30 +20,46 @@ import { UsageError } from '../util/usage-error.js';
 
 export type KubeOptions = Omit<ClusterOptions, 'resources'>;
 
-export function readsCluster({ kube, kubeconfig, context }: KubeOptions): boolean {
-  return (kube ?? kubeconfig ?? context) !== undefined;
+export interface WorkResult<T> {
+  readonly result: T;
+  /** False if some objects could not be read. */
+  readonly isComplete: boolean;
+  /** Undefined if the objects came from a cluster. */
+  readonly resources?: Resources;
 }
 
-/** Runs `work` on a copy of the cluster, then warns about the objects that could not be read. */
-export async function withClusterCopy<T>(
-  options: KubeOptions,
+/**
+ * Runs `work` on a copy of the cluster if an option names one, and otherwise on the manifests that `load` reads. Then
+ * reports what could not be read.
+ */
+export async function withObjects<T>(
+  options: InputOptions & KubeOptions,
   config: RenderConfig,
-  work: (cluster: ClusterCopy, client: ApiClient) => Promise<T>,
-): Promise<T> {
+  work: (cluster: OfflineCluster, client?: ApiClient) => Promise<T>,
+  load: () => Resources = () => loadServedResources(options, config),
+): Promise<WorkResult<T>> {
+  if ((options.kube ?? options.kubeconfig ?? options.context) === undefined) {
+    const resources = load();
+    const result = await work(resources.cluster);
+    resources.summary.print();
+    return { result, resources, isComplete: !resources.summary.has('unreadable', 'omitted', 'link') };
+  }
   const client = await apiClient(options);
   try {
     const cluster = new ClusterCopy(client, inNamespace(ownNamespace(undefined), config.watchedResources));
     await cluster.load();
+    const classes = new IngressClasses(config, options.ingressClass);
+    cluster.apply([...classes.assumed(), ...new Gateways(config, cluster, options).assumed([])]);
     const result = await work(cluster, client);
     for (const error of cluster.errors) warn(error);
-    return result;
+    return { result, isComplete: cluster.errors.size === 0 };
   } finally {
     await client.close();
   }
 }
 
 /** A local copy of a cluster's objects. It sends only GET requests, and `apply` changes only the copy. */
-export class ClusterCopy extends OfflineCluster {
+class ClusterCopy extends OfflineCluster {
   override readonly absent: string[] = [];
   /** Errors from on-demand reads. Templates see those objects as missing. */
   readonly errors = new Set<string>();

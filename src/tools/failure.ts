@@ -1,4 +1,3 @@
-import { ManifestPathError } from '../manifests/manifest-directory.js';
 import { ConfigError } from '../config/render-config.js';
 
 /** Codes of errors whose message is written for a person; of any other the name is given too, where it has one of its own. */
@@ -19,14 +18,11 @@ export function reportFailure(error: unknown, exitCode: number): number {
     process.stderr.write(`error: the configuration has ${count} mistake${count === 1 ? '' : 's'}\n${error.message}\n`);
     return 2;
   }
-  if (error instanceof ManifestPathError) {
-    process.stderr.write(`error: ${error.message}\n`);
-    return 2;
-  }
+
   const { message, code } =
     error instanceof Error ? (error as Error & { code?: string }) : { message: String(error), code: undefined };
   const name = error instanceof Error ? error.name : 'unexpected';
   const isNamed = name !== 'Error' && (code === undefined || !KNOWN_CODES.has(code));
   process.stderr.write(`error: ${isNamed ? `${name}: ` : ''}${message}\n`);
-  return code === 'TEMPLATE_INVALID' || code === 'RENDER_THREAD_LOST' ? 2 : exitCode;
+  return ['MANIFESTS_UNREADABLE', 'TEMPLATE_INVALID', 'RENDER_THREAD_LOST'].includes(code ?? '') ? 2 : exitCode;
 }

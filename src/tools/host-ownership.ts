@@ -1,16 +1,11 @@
 import { HOST_OWNERSHIP } from '../config/shipped-contract.js';
 import { loadCheckedConfig } from '../app/load.js';
-import type { RenderConfig } from '../config/render-config.js';
 import { valueAt } from '../config/schema-issues.js';
-import { Gateways } from '../input/gateway/gateways.js';
-import { IngressClasses } from '../input/ingress-classes.js';
-import type { OfflineCluster } from '../input/offline-cluster.js';
 import type { InputOptions } from '../input/options.js';
-import { loadServedResources } from '../input/resources.js';
 import { warn } from '../input/summary.js';
-import { objectLabel } from '../render/protocol/keys.js';
+import { refLabel } from '../render/protocol/keys.js';
 import { UsageError } from '../util/usage-error.js';
-import { type KubeOptions, readsCluster, withClusterCopy } from './cluster-copy.js';
+import { type KubeOptions, withObjects } from './cluster-copy.js';
 import { loadCommandConfig } from './command-config.js';
 import type { Engine } from './offline/engine.js';
 import { withEngine } from './offline/with-engine.js';
@@ -32,7 +27,6 @@ interface Report {
   readonly violations: readonly Violation[];
   /** The objects that are invalid, so that their hosts are not known. */
   readonly unchecked: readonly string[];
-  readonly isComplete: boolean;
 }
 
 export async function listViolations(options: HostOwnershipOptions): Promise<void> {
@@ -42,10 +36,15 @@ export async function listViolations(options: HostOwnershipOptions): Promise<voi
     throw new UsageError('host-ownership needs the shipped configuration or one that extends it; leave out --config');
   const mode = options.mode ?? (valueAt(setting, ['mode']) === 'grants' ? 'grants' : 'first');
   const config = loadCheckedConfig(options.config, { [HOST_OWNERSHIP.setting]: { mode } });
-  const { violations, unchecked, isComplete } = await (readsCluster(options) ? fromCluster : fromManifests)(
-    options,
-    config,
+  const run = await withObjects(options, config, (cluster) =>
+    withEngine({ ...options, config, cluster, muted: ['object quarantined'] }, reportOn),
   );
+  const { violations, unchecked } = run.result;
+  const isComplete = run.isComplete && unchecked.length === 0;
+  if (violations.length > 0 && run.resources?.objects.every(({ text }) => !text.includes('"creationTimestamp":"')))
+    warn(
+      'the manifests have no creation times, so names decide which namespace came first; use --kube for the real order',
+    );
 
   if (options.output === 'json') process.stdout.write(`${JSON.stringify({ mode, violations, unchecked }, null, 2)}\n`);
   else process.stdout.write(reportText(mode, violations));
@@ -55,39 +54,10 @@ export async function listViolations(options: HostOwnershipOptions): Promise<voi
   process.exitCode = isComplete ? Number(violations.length > 0) : 2;
 }
 
-async function fromManifests(options: HostOwnershipOptions, config: RenderConfig): Promise<Report> {
-  const { cluster, summary, objects } = loadServedResources(options, config);
-  const report = await reportOn(options, config, cluster, !summary.has('unreadable', 'omitted', 'link'));
-  summary.print();
-  if (report.violations.length > 0 && !objects.some(({ text }) => text.includes('"creationTimestamp":"')))
-    warn(
-      'the manifests have no creation times, so names decide which namespace came first; use --kube for the real order',
-    );
-  return report;
-}
-
-function fromCluster(options: HostOwnershipOptions, config: RenderConfig): Promise<Report> {
-  return withClusterCopy(options, config, async (cluster) => {
-    const classes = new IngressClasses(config, options.ingressClass);
-    cluster.apply([...classes.assumed(), ...new Gateways(config, cluster, options).assumed([])]);
-    const report = await reportOn(options, config, cluster, true);
-    return { ...report, isComplete: report.isComplete && cluster.errors.size === 0 };
-  });
-}
-
-function reportOn(
-  options: HostOwnershipOptions,
-  config: RenderConfig,
-  cluster: OfflineCluster,
-  isRead: boolean,
-): Promise<Report> {
-  return withEngine({ ...options, config, cluster, muted: ['object quarantined'] }, (engine) => {
-    if (engine.problem !== undefined) throw new UsageError(`cannot check the objects: ${engine.problem}`);
-    const unchecked = engine.runtime.coordinator.quarantined.map(
-      ({ alias, namespace, name, reason }) => `${objectLabel(alias, namespace, name)}: ${reason}`,
-    );
-    return { violations: violationsOf(engine), unchecked, isComplete: isRead && unchecked.length === 0 };
-  });
+function reportOn(engine: Engine): Report {
+  if (engine.problem !== undefined) throw new UsageError(`cannot check the objects: ${engine.problem}`);
+  const unchecked = engine.runtime.coordinator.quarantined.map((entry) => `${refLabel(entry)}: ${entry.reason}`);
+  return { violations: violationsOf(engine), unchecked };
 }
 
 function violationsOf({ events, config }: Engine): Violation[] {

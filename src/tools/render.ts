@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { makeFolder } from '../util/make-folder.js';
 import { loadServedResources } from '../input/resources.js';
 import { warn } from '../input/summary.js';
-import { objectLabel } from '../render/protocol/keys.js';
+import { refLabel } from '../render/protocol/keys.js';
 import type { FlatFile } from '../render/protocol/outputs.js';
 import type { InputOptions } from '../input/options.js';
 import { loadCommandConfig } from './command-config.js';
@@ -42,9 +42,8 @@ async function writeRender(directory: string, engine: Engine): Promise<number> {
   process.stdout.write(`${files.length} files written to ${directory}\n`);
   const { events } = result === 'refused' ? await host.request('effects', { render: reply.render }) : engine;
   for (const { type, message } of events) if (type === 'Warning') warn(message);
-  for (const { alias, namespace, name, reason } of reply.quarantined) {
-    process.stderr.write(`warning: ${objectLabel(alias, namespace, name)} is left out: ${reason}\n`);
-  }
+  for (const entry of reply.quarantined)
+    process.stderr.write(`warning: ${refLabel(entry)} is left out: ${entry.reason}\n`);
   if (result === 'refused') {
     process.stderr.write(`error: the files can't be used: ${problem}\n`);
     return 1;

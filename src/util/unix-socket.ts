@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { chmodSync, lstatSync, rmSync } from 'node:fs';
 import { connect, type Server } from 'node:net';
 
@@ -21,18 +22,10 @@ export async function listenOnSocket(server: Server, path: string): Promise<() =
   if (Buffer.byteLength(path) > LONGEST_PATH)
     throw new SocketPathError(`the socket ${path} has a path of more than ${LONGEST_PATH} bytes: use a shorter one`);
   await removeAbandonedSocket(path);
-  await new Promise<void>((resolve, reject) => {
-    const onError = (error: NodeJS.ErrnoException): void =>
-      reject(
-        new SocketPathError(
-          `cannot listen on the socket ${path} (${error.code}): its directory must exist and be writable`,
-        ),
-      );
-    server.once('error', onError);
-    server.listen(path, () => {
-      server.off('error', onError);
-      resolve();
-    });
+  await once(server.listen(path), 'listening').catch(({ code }: NodeJS.ErrnoException) => {
+    throw new SocketPathError(
+      `cannot listen on the socket ${path} (${code}): its directory must exist and be writable`,
+    );
   });
   chmodSync(path, MODE);
   const { ino } = lstatSync(path);

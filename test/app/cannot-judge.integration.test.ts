@@ -4,7 +4,7 @@ import { ReviewRouter } from '../../src/admission/review-router.js';
 import { parseCheckedObject } from '../../src/app/load.js';
 import { readyChecks } from '../../src/app/ready-checks.js';
 import { createRuntime, type Runtime } from '../../src/app/runtime.js';
-import { OfflineCluster } from '../../src/input/offline-cluster.js';
+import { OfflineCluster } from '../../src/manifests/offline-cluster.js';
 import { component, type ConfigParts, output, renderConfig, site, siteObject } from '../support/render-config.js';
 import { byLine, Held, ScriptedChecker, unavailable } from '../support/scripted-checker.js';
 import { until } from '../support/until.js';

@@ -1,13 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
+import { OfflineCluster } from '../../src/manifests/offline-cluster.js';
 import { routeCluster } from '../../src/tools/bench/generate/routes.js';
 import { loadConfig } from '../../src/config/load-config.js';
 import { assumedListeners } from '../../src/input/gateway/assumed-listeners.js';
 import { compileRule, gatewayCrds } from '../../src/input/gateway/crds.js';
 import { Gateways } from '../../src/input/gateway/gateways.js';
 import { referencedBy } from '../../src/input/gateway/references.js';
-import { OfflineCluster } from '../../src/input/offline-cluster.js';
 import type { InputObject } from '../../src/input/read-input.js';
 import { fieldErrors, typeError } from '../../src/input/validate.js';
 import { acceptsOf } from '../../src/manifests/embedded-cluster.js';

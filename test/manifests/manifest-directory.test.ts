@@ -12,8 +12,8 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { pino } from 'pino';
-import { loadManifests, watchManifests } from '../../src/manifests/manifest-directory.js';
-import { accepts, eventually, freshLoad, service, WatchedFolder } from './manifest-fixture.js';
+import { watchManifests } from '../../src/manifests/manifest-directory.js';
+import { accepts, eventually, service, WatchedFolder } from './manifest-fixture.js';
 
 const opened: WatchedFolder[] = [];
 
@@ -62,13 +62,12 @@ describe('the first load', () => {
   });
 
   it('is refused with a clear error when there is no such directory', async () => {
-    const options = { accepts, log: pino({ level: 'silent' }), onChanges: () => undefined, onReady: () => undefined };
+    const options = { accepts, log: pino({ level: 'silent' }), onChanges: () => undefined };
     const watched = folder({ 'a.yaml': service('a') });
     await expect(watchManifests(watched.path('nowhere'), options)).rejects.toThrow(
       /nowhere does not exist: give a dir/,
     );
     await expect(watchManifests(watched.path('a.yaml'), options)).rejects.toThrow(/a.yaml is not a directory/);
-    expect(() => loadManifests(watched.path('nowhere'), accepts)).toThrow(/nowhere does not exist/);
   });
 });
 
@@ -356,26 +355,5 @@ describe('the directory itself', () => {
     watched.write('b.yaml', service('b'));
     await watched.equalsDisk();
     expect(watched.objects.get('services shop/a')).toContain('two');
-  });
-});
-
-describe('loadManifests', () => {
-  it('reads one file, whatever its name, and lists problems with line and effect', () => {
-    const made = folder({
-      'change.txt': service('a'),
-      'dir/bad.yaml': `${service('a')}spec: {}\n`,
-      'dir/ok.yaml': service('b'),
-    });
-    expect([...freshLoad(made.path('change.txt')).keys()]).toEqual(['services shop/a']);
-    const { changes, problems } = loadManifests(made.path('dir'), accepts);
-    expect(changes.map(({ name }) => name)).toEqual(['b']);
-    expect(problems).toEqual([
-      {
-        file: 'bad.yaml',
-        line: 9,
-        message: 'the same key twice in one mapping',
-        effect: 'none of its objects is loaded',
-      },
-    ]);
   });
 });

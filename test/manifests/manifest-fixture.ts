@@ -3,14 +3,12 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { pino } from 'pino';
-import {
-  loadManifests,
-  watchManifests,
-  type Accepts,
-  type ManifestWatch,
-  type ObjectChange,
-} from '../../src/manifests/manifest-directory.js';
+import { ManifestCache } from '../../src/manifests/manifest-cache.js';
+import { type ManifestWatch, watchManifests } from '../../src/manifests/manifest-directory.js';
+import { walk } from '../../src/manifests/manifest-files.js';
+import type { Accepts } from '../../src/manifests/manifest-set.js';
 import type { WatchTimes } from '../../src/manifests/manifest-watcher.js';
+import type { ObjectChange } from '../../src/render/protocol/objects.js';
 
 /** Services and ConfigMaps are wanted, and IngressClasses, which have no namespace. */
 export const accepts: Accepts = (apiVersion, kind) => {
@@ -32,14 +30,16 @@ export type Objects = ReadonlyMap<string, string>;
 export function apply(objects: Map<string, string>, changes: readonly ObjectChange[]): void {
   for (const change of changes) {
     const key = `${change.alias} ${change.namespace}/${change.name}`;
-    if (change.op === 'upsert') objects.set(key, change.text);
+    if (change.text !== undefined) objects.set(key, change.text);
     else objects.delete(key);
   }
 }
 
 export function freshLoad(path: string): Objects {
   const objects = new Map<string, string>();
-  apply(objects, loadManifests(path, accepts).changes);
+  const cache = new ManifestCache(path, accepts, pino({ enabled: false }));
+  for (const entry of walk(path)) if (entry.kind === 'file' || entry.kind === 'link') cache.read(entry.path);
+  apply(objects, cache.settle().changes);
   return objects;
 }
 
@@ -86,7 +86,7 @@ export class WatchedFolder extends ManifestFolder {
   readonly batches: (readonly ObjectChange[])[] = [];
   readonly objects = new Map<string, string>();
   readonly log: LogLine[] = [];
-  /** Batches told before `onReady`. */
+  /** Batches told before the watch had started. */
   batchesBeforeReady = -1;
   #watch: ManifestWatch | undefined;
 
@@ -99,10 +99,8 @@ export class WatchedFolder extends ManifestFolder {
         this.batches.push(batch);
         apply(this.objects, batch);
       },
-      onReady: () => {
-        this.batchesBeforeReady = this.batches.length;
-      },
     });
+    this.batchesBeforeReady = this.batches.length;
     return this;
   }
 
@@ -111,7 +109,7 @@ export class WatchedFolder extends ManifestFolder {
     return this.batches
       .slice(this.batchesBeforeReady)
       .flat()
-      .map(({ op, alias, namespace, name }) => `${op === 'upsert' ? '+' : '-'} ${alias} ${namespace}/${name}`);
+      .map(({ text, alias, namespace, name }) => `${text !== undefined ? '+' : '-'} ${alias} ${namespace}/${name}`);
   }
 
   warnings(): string[] {

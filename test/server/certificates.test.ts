@@ -198,7 +198,10 @@ describe('watchCertificate', () => {
     const second = await freshCertificate();
     const seen: CertificatePair[] = [];
     const files = mountFirst(await freshCertificate());
-    const watching = watchCertificate(files, (pair) => seen.push(pair), recordingLog([]), never);
+    const watching = watchCertificate(files, (pair) => seen.push(pair), recordingLog([]), {
+      ...never,
+      served: loadCertificate(files),
+    });
     mount(second, 'v2');
     await until(() => seen.length > 0);
     watching.close();
@@ -210,7 +213,10 @@ describe('watchCertificate', () => {
     const seen: CertificatePair[] = [];
     const log: Record<string, unknown>[] = [];
     const files = mountFirst(await freshCertificate());
-    const watching = watchCertificate(files, (pair) => seen.push(pair), recordingLog(log), { rereadMs: 5 });
+    const watching = watchCertificate(files, (pair) => seen.push(pair), recordingLog(log), {
+      served: loadCertificate(files),
+      rereadMs: 5,
+    });
     mount({ cert: second.cert, key: 'half a k' }, 'v2');
     await until(() => log.length > 0);
     expect(log).toEqual([expect.objectContaining({ level: 40, reason: expect.stringContaining(files.keyFile) })]);
@@ -256,7 +262,10 @@ describe('watchCertificate', () => {
       calls += 1;
       throw new Error('not this one');
     };
-    const watching = watchCertificate(files, failing, recordingLog(log), { rereadMs: 5 });
+    const watching = watchCertificate(files, failing, recordingLog(log), {
+      served: loadCertificate(files),
+      rereadMs: 5,
+    });
     mount(await freshCertificate(), 'v2');
     await until(() => calls > 1);
     chmodSync(scratch.path, 0o700);

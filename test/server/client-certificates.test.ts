@@ -222,7 +222,10 @@ describe('the file of the CAs', () => {
     mount('v1', one.cert);
     symlinkSync('..data/ca.crt', path('ca.crt'));
     const [seen, log]: [string[], Record<string, unknown>[]] = [[], []];
-    const watching = watchClientCa(path('ca.crt'), (ca) => seen.push(ca), recordingLog(log), { rereadMs: 5 });
+    const watching = watchClientCa(path('ca.crt'), (ca) => seen.push(ca), recordingLog(log), {
+      served: loadClientCa(path('ca.crt')),
+      rereadMs: 5,
+    });
     mount('v2', two.cert.slice(0, 100));
     await until(() => log.some(({ msg }) => String(msg).startsWith('client CA not reloaded')));
     expect(seen).toEqual([]);

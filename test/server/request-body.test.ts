@@ -18,7 +18,7 @@ describe('the budget of all bodies', () => {
     const [first, second, third] = [request(), request(), request()];
     const read = readBody(first, 8, budget);
     first.end('12345678');
-    expect(await read).toEqual({ kind: 'read', text: '12345678', bytes: 8 });
+    expect(await read).toEqual({ kind: 'read', bytes: Buffer.from('12345678') });
 
     const crowded = readBody(second, 8, budget);
     second.write('123');

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { OfflineCluster } from '../../src/input/offline-cluster.js';
+import { OfflineCluster } from '../../src/manifests/offline-cluster.js';
 import type { ObjectChange } from '../../src/render/protocol/objects.js';
 import type { ImpactReport } from '../../src/render/protocol/traffic.js';
 import { parseRequest } from '../../src/tools/explain/parse-request.js';

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { OfflineCluster } from '../../src/input/offline-cluster.js';
+import { OfflineCluster } from '../../src/manifests/offline-cluster.js';
 import { parseRequest } from '../../src/tools/explain/parse-request.js';
 import { explainRequest } from '../../src/tools/explain/request.js';
 import { Engine } from '../../src/tools/offline/engine.js';

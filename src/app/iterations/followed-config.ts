@@ -5,7 +5,6 @@ import type { HealthCheck, HealthResult } from '../../server/contract.js';
 import type { AcceptedConfig } from '../accepted/accepted-config.js';
 import type { Iteration } from './iteration.js';
 import { type Candidate, FALLBACK, IterationSwap, type Outcome } from './iteration-swap.js';
-import type { Iterations } from './iterations.js';
 import type { Cause } from './trial.js';
 
 export interface FollowOptions {
@@ -31,7 +30,7 @@ export interface Problem {
  * Follows a RenderConfig from any source. Each change is tried beside the iteration in use. If it fails, that iteration
  * stays, and the log and /readyz report the problem.
  */
-export abstract class FollowedConfig implements Iterations {
+export abstract class FollowedConfig {
   protected readonly swap: IterationSwap;
   protected readonly logged = new LogDeduplicator();
   /**
@@ -40,6 +39,7 @@ export abstract class FollowedConfig implements Iterations {
   protected unusable: Problem | undefined;
   #problem: Problem | undefined;
   protected markElectable: () => void = () => undefined;
+  /** Resolves when this replica may join the election: it has listed its objects, or has a problem to report. */
   readonly electable = new Promise<void>((resolve) => (this.markElectable = resolve));
 
   constructor(
@@ -59,10 +59,12 @@ export abstract class FollowedConfig implements Iterations {
     });
   }
 
+  /** The iteration that answers reviews, if any. */
   get current(): Iteration | undefined {
     return this.swap.current;
   }
 
+  /** Why no configuration is in use. */
   get whyNone(): string {
     return `${this.title}: ${firstLine(this.newestProblem?.message ?? 'its first render has not begun')}`;
   }
@@ -72,16 +74,20 @@ export abstract class FollowedConfig implements Iterations {
     return this.newestProblem !== undefined && isRejection(this.newestProblem);
   }
 
+  /** False while no configuration is in use and none is about to be. */
   get isUsable(): boolean {
     return this.#health().ok;
   }
 
+  /** Entries of /readyz. */
   get checks(): readonly HealthCheck[] {
     return [{ name: 'render-config', check: () => this.#health() }];
   }
 
+  /** Starts the first trial and watches the source of the configuration. */
   abstract start(): void;
 
+  /** The iteration in use publishes until the term ends. */
   lead(term: AbortSignal): void {
     this.swap.lead(term);
   }

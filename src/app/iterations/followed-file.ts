@@ -1,5 +1,5 @@
-import { statSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
+import { fingerprint } from '../../manifests/manifest-files.js';
 import { messageOf } from '../../util/system-error.js';
 import { configFileOf } from '../../config/load-config.js';
 import type { RenderConfig } from '../../config/render-config.js';
@@ -59,7 +59,7 @@ export class FollowedFile extends FollowedConfig {
 
   /** Loading takes as long as several reviews, so it happens only after a change or while the files are invalid. */
   #reread(): void {
-    const stamps = watchedPaths(configFileOf(this.path), this.#newest?.config).map(stampOf);
+    const stamps = watchedPaths(configFileOf(this.path), this.#newest?.config).map((file) => fingerprint('', file));
     if (isDeepStrictEqual(stamps, this.#stamps)) return;
     this.#stamps = undefined;
     try {
@@ -90,15 +90,5 @@ export class FollowedFile extends FollowedConfig {
     this.#newest = { config, source, generation: this.#nextGeneration, wasRefused: false };
     this.#follow(config);
     this.swap.offer(this.#newest);
-  }
-}
-
-/** Changes when the file is modified or replaced. Empty if it is missing. */
-function stampOf(file: string): string {
-  try {
-    const { ino, size, ctimeMs } = statSync(file);
-    return `${ino} ${size} ${ctimeMs}`;
-  } catch {
-    return '';
   }
 }

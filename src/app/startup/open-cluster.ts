@@ -61,7 +61,11 @@ function kubeCluster(client: ApiClient, config: RenderConfig, own: string): Clus
 }
 
 /** Throws UsageError where there is no usable kubeconfig. */
-export async function apiClient({ kubeconfig, context, apiTimeout }: ClusterOptions): Promise<ApiClient> {
+export async function apiClient({
+  kubeconfig,
+  context,
+  apiTimeout,
+}: Omit<ClusterOptions, 'resources'>): Promise<ApiClient> {
   // Loaded only here: Kubernetes' client takes half a second and 130 MB, which a directory of manifests need not pay.
   const { ApiClient } = await import('../../cluster/client/api-client.js');
   try {

@@ -10,7 +10,6 @@ import type { SourcedConfig } from '../accepted/config-source.js';
 import type { FollowedConfig, FollowOptions } from '../iterations/followed-config.js';
 import { FollowedFile } from '../iterations/followed-file.js';
 import { Iteration } from '../iterations/iteration.js';
-import type { Iterations } from '../iterations/iterations.js';
 import type { OpenedCluster } from './open-cluster.js';
 import { ownNamespace } from '../../util/own-namespace.js';
 import { resourceApplier } from './open-applier.js';
@@ -45,7 +44,7 @@ export async function openIterations(
   first: SourcedConfig | Error | undefined,
   flags: ConfigFlags,
   { clusterFor, client, leaderTasks, log, shared, metrics, accepted, onRejected, onOpen }: IterationParts,
-): Promise<Iterations> {
+): Promise<FollowedConfig> {
   const open = async (of: RenderConfig, ofLog: Logger): Promise<Iteration> => {
     const cluster = clusterFor(of);
     const applier = await resourceApplier(of, flags, client, ofLog, () => cluster.absent);
@@ -85,7 +84,7 @@ export async function openIterations(
   return monitored(new FollowedObject({ ...options, ...followed, client }), metrics);
 }
 
-function monitored(followed: FollowedConfig, metrics: Metrics): Iterations {
+function monitored(followed: FollowedConfig, metrics: Metrics): FollowedConfig {
   metrics.addCondition('rendergate_cold', () => {
     const host = followed.current?.runtime.host;
     return host?.rooted !== true || host.rendersCold;

@@ -2,8 +2,8 @@ import type { ApiClient } from '../../cluster/client/api-client.js';
 import type { Siblings } from '../../cluster/leader/siblings.js';
 import type { HealthCheck } from '../../server/contract.js';
 import type { HealthServer, RunningServer } from '../../server/https-server.js';
+import type { FollowedConfig } from '../iterations/followed-config.js';
 import type { LeaderTasks } from '../leader-tasks.js';
-import type { Iterations } from '../iterations/iterations.js';
 import type { ReviewReports } from '../review-reports.js';
 
 /** The parts of a service that are open so far. Startup can wait indefinitely for a certificate. */
@@ -12,7 +12,7 @@ export interface Opened {
   leaderTasks?: LeaderTasks;
   siblings?: Siblings | undefined;
   health?: HealthServer;
-  iterations?: Iterations;
+  iterations?: FollowedConfig;
   server?: RunningServer;
   reports?: ReviewReports;
   /** Timers and watches of files. */
@@ -39,7 +39,7 @@ export const STARTING: readonly HealthCheck[] = [
 ];
 
 /** The entries of /readyz until HTTPS is served: the missing certificate and its possible causes. */
-export function startChecks(iterations: Iterations, leaderTasks: LeaderTasks): readonly HealthCheck[] {
+export function startChecks(iterations: FollowedConfig, leaderTasks: LeaderTasks): readonly HealthCheck[] {
   const problems = (): readonly string[] => iterations.current?.cluster.problems ?? [];
   const certificate = (): string => leaderTasks.certificate?.whyNone ?? 'it is being loaded';
   return [

@@ -24,11 +24,10 @@ export function addBenchCommand(root: Command): void {
     .description(
       'Measure a configuration on your objects or generated ones, and suggest memory settings. Exit codes: 0 measured, 2 not measured or usage error.',
     )
-    .addOption(
-      new Option(
-        '--ingresses <count>',
-        'generate this many Ingresses, each with a Service and an EndpointSlice',
-      ).argParser(countUpTo(50_000)),
+    .option(
+      '--ingresses <count>',
+      'generate this many Ingresses, each with a Service and an EndpointSlice',
+      countUpTo(50_000),
     )
     .option('--tls', 'give each generated Ingress its own certificate')
     .option(

@@ -1,7 +1,8 @@
-import { type Command, InvalidArgumentError } from 'commander';
+import type { Command } from 'commander';
 import type { ManifestsOptions } from '../../tools/manifests.js';
 import { examples } from '../examples.js';
-import { objectName } from '../arguments.js';
+import { matching, numberIn, objectName } from '../arguments.js';
+import { repeatable } from '../input-options.js';
 import { withConfig } from '../options.js';
 
 const EXAMPLES = examples(
@@ -9,15 +10,14 @@ const EXAMPLES = examples(
   ['Uninstall', 'manifests --uninstall | kubectl delete -f -'],
 );
 
+const replicas = numberIn('a whole number', 1, 100);
+const image = matching(/^[A-Za-z0-9][\w./:@-]*$/, 'an image such as example.com/name:tag');
+
 export function addManifestsCommand(root: Command): void {
   withConfig(root.command('manifests'))
     .summary('Print the install manifests')
     .description('Print the Kubernetes manifests that install rendergate and HAProxy.')
-    .option(
-      '-f, --values <file>',
-      'Helm values file, or - for stdin; repeatable; flags take precedence',
-      (file: string, earlier: string[] = []) => [...earlier, file],
-    )
+    .option('-f, --values <file>', 'Helm values file, or - for stdin; repeatable; flags take precedence', repeatable)
     .option('-n, --namespace <name>', 'namespace to create; uninstalling deletes it with its contents', 'rendergate')
     .option('--existing-namespace', 'do not create, label or delete the namespace')
     .option(
@@ -34,17 +34,4 @@ export function addManifestsCommand(root: Command): void {
     .option('--uninstall', 'print the objects to pass to `kubectl delete -f -`', false)
     .addHelpText('after', EXAMPLES)
     .action(async (options: ManifestsOptions) => (await import('../../tools/manifests.js')).printManifests(options));
-}
-
-function replicas(text: string): number {
-  const value = Number(text);
-  if (!Number.isInteger(value) || value < 1 || value > 100)
-    throw new InvalidArgumentError('Expected a whole number from 1 to 100.');
-  return value;
-}
-
-function image(text: string): string {
-  if (!/^[A-Za-z0-9][\w./:@-]*$/.test(text))
-    throw new InvalidArgumentError('Expected an image such as example.com/name:tag.');
-  return text;
 }

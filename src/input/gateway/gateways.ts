@@ -2,10 +2,10 @@ import { type OwnedResource, ownerName, ownersOf, watchOf } from '../../cluster/
 import type { RenderConfig } from '../../config/render-config.js';
 import { GATEWAY_GROUP, gatewayFamily, gatewayKindOf } from '../../manifests/gateway-kinds.js';
 import type { ManifestObject } from '../../manifests/manifest.js';
+import type { OfflineCluster } from '../../manifests/offline-cluster.js';
 import type { ObjectChange } from '../../render/protocol/objects.js';
 import { UsageError } from '../../util/usage-error.js';
 import { isIngress, isIngressClass } from '../ingress-classes.js';
-import type { OfflineCluster } from '../offline-cluster.js';
 import type { GatewayOptions } from '../options.js';
 import { singleLine } from '../summary.js';
 import { ALL_NAMESPACES, assumedListeners } from './assumed-listeners.js';

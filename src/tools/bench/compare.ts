@@ -1,9 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { singleLine } from '../../input/summary.js';
 import { decode } from '../../manifests/manifest-files.js';
+import { round } from '../../util/statistics.js';
 import { messageOf } from '../../util/system-error.js';
 import { UsageError } from '../../util/usage-error.js';
-import { type Baseline, baselineSchema, MEMORY, round, TIMINGS } from './report.js';
+import { type Baseline, baselineSchema, MEMORY, TIMINGS } from './report.js';
 
 export interface Difference {
   readonly metric: string;

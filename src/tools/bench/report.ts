@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import type { SharedRead } from '../../render/protocol/profile.js';
-import { median, percentile } from '../../util/statistics.js';
+import { median, percentile, round } from '../../util/statistics.js';
 
 export const TIMINGS = ['cold', 'unchanged', 'oneChange', 'review', 'scopedCheck', 'fullCheck'] as const;
 export const MEMORY = ['heapMiB', 'residentMiB', 'peakResidentMiB', 'outputMiB', 'haproxyWorkerMiB'] as const;
@@ -52,8 +52,4 @@ export function summarize(samples: readonly Sample[]): Timing | null {
     samples: samples.length,
     ...(counts.length > 0 && { executed: Math.max(...counts) }),
   };
-}
-
-export function round(value: number): number {
-  return Math.round(value * 100) / 100;
 }

@@ -1,10 +1,10 @@
 import type { RenderConfig } from '../../config/render-config.js';
-import type { OfflineCluster } from '../../input/offline-cluster.js';
 import type { InputOptions } from '../../input/options.js';
 import { loadServedResources } from '../../input/resources.js';
 import { acceptsOf } from '../../manifests/embedded-cluster.js';
 import { placesOf } from '../../manifests/manifest-set.js';
 import { parseManifests } from '../../manifests/manifest.js';
+import type { OfflineCluster } from '../../manifests/offline-cluster.js';
 import { valuesAt } from '../../store/json-path.js';
 import { UsageError } from '../../util/usage-error.js';
 import { cluster as plainCluster, type Manifest } from './generate/objects.js';

@@ -43,7 +43,7 @@ function ms(value: number): string {
 }
 
 function kubectlText(change: DemoChange, answer: DemoAnswer): string[] {
-  const warnings = answer.warnings.map((warning) => `Warning: ${warning}`);
+  const warnings = (answer.warnings ?? []).map((warning) => `Warning: ${warning}`);
   const group = change.apiVersion.includes('/') ? `.${change.apiVersion.split('/')[0] ?? ''}` : '';
   const name = `${change.kind.toLowerCase()}${group}/${change.name}`;
   if (answer.allowed)

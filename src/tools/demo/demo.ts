@@ -2,11 +2,12 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import pino from 'pino';
+import { Agent } from 'undici';
 import type { ReviewRecord } from '../../admission/review-record.js';
 import { ensureHaproxy } from '../../check/haproxy-download.js';
 import type { ComponentSpec, RenderConfig } from '../../config/render-config.js';
 import { developmentCertificate } from '../../server/certificates.js';
-import { createDemoClient, type DemoAnswer, type DemoChange, readChange, reviewBody } from './demo-client.js';
+import { type DemoChange, postReview, readChange } from './demo-client.js';
 import { printDemoReview } from './demo-print.js';
 import { loadCheckedConfig } from '../../app/load.js';
 import { orClose } from '../../util/or-close.js';
@@ -87,13 +88,12 @@ async function prepareCluster(folder: string): Promise<string> {
   cpSync(join(DEMO, 'manifests'), manifests, { recursive: true });
   mkdirSync(join(folder, 'shop-tls'));
   const pair = await developmentCertificate(join(folder, 'shop-tls'), ['shop.example.com']);
-  const base64 = (text: string): string => Buffer.from(text).toString('base64');
   const secret = {
     apiVersion: 'v1',
     kind: 'Secret',
     metadata: { name: 'shop-tls', namespace: 'shop' },
     type: 'kubernetes.io/tls',
-    data: { 'tls.crt': base64(pair.cert), 'tls.key': base64(pair.key) },
+    data: { 'tls.crt': btoa(pair.cert), 'tls.key': btoa(pair.key) },
   };
   writeFileSync(join(manifests, 'shop-tls.json'), JSON.stringify(secret));
   return manifests;
@@ -127,28 +127,28 @@ async function runReviews(
   records: ReadonlyMap<string, ReviewRecord>,
   manifests: string,
 ): Promise<void> {
-  const client = createDemoClient(service.server.port, readFileSync(service.ca ?? '', 'utf8'));
-  const show = (number: number, change: DemoChange, answer: DemoAnswer): void =>
+  const agent = new Agent({ connect: { ca: readFileSync(service.ca ?? '', 'utf8') } });
+  const review = async (number: number, change: DemoChange, timeout: string): Promise<boolean> => {
+    const answer = await postReview(agent, service.server.port, change, timeout);
     printDemoReview(number, change, answer, records.get(answer.uid));
+    return answer.allowed;
+  };
   try {
-    const early = readChange(join(DEMO, 'changes'), EARLY, manifests);
-    show(1, early, await client.post(early, '1s'));
+    await review(1, readChange(join(DEMO, 'changes'), EARLY, manifests), '1s');
     await service.runtime.host.waitForRoot(120_000, new AbortController().signal);
     for (const [at, entry] of CHANGES.entries()) {
       const change = readChange(join(DEMO, 'changes'), entry, manifests);
-      const answer = await client.post(change, '10s');
-      show(at + 2, change, answer);
-      if (answer.allowed) await store(service, change);
+      if (await review(at + 2, change, '10s')) await store(service, change);
     }
   } finally {
-    await client.close();
+    await agent.close();
   }
 }
 
 /** What the API server and the watch would do: the object is stored, and the reconcile loop takes it in. */
 async function store(service: Service, change: DemoChange): Promise<void> {
   const alias = `${change.kind.toLowerCase()}${change.kind === 'Ingress' ? 'es' : 's'}`;
-  const text = change.operation === 'DELETE' ? undefined : JSON.stringify(change.object);
+  const text = change.operation === 'DELETE' ? undefined : change.text;
   const stored = [{ alias, namespace: change.namespace, name: change.name, text }];
   const { admission, coordinator } = service.runtime;
   admission.shown(stored, coordinator.change(stored));
@@ -157,7 +157,7 @@ async function store(service: Service, change: DemoChange): Promise<void> {
 
 function printCurl(folder: string, service: Service): void {
   const body = join(folder, 'review.json');
-  writeFileSync(body, reviewBody(readChange(join(DEMO, 'changes'), CHANGES[1], join(folder, 'manifests'))).body);
+  writeFileSync(body, readChange(join(DEMO, 'changes'), CHANGES[1], join(folder, 'manifests')).body);
   process.stdout.write(
     [
       'Still serving; Ctrl-C ends it. In another terminal:',

@@ -3,12 +3,12 @@ import { inNamespace } from '../../config/controller-resources.js';
 import type { RenderConfig } from '../../config/render-config.js';
 import { valueAt } from '../../config/schema-issues.js';
 import type { ChangedObject } from '../../input/changed-objects.js';
-import type { OfflineCluster } from '../../input/offline-cluster.js';
 import type { InputObject } from '../../input/read-input.js';
 import type { Resources } from '../../input/resources.js';
 import { type Skip, titleOf } from '../../input/summary.js';
 import { acceptsOf } from '../../manifests/embedded-cluster.js';
 import { placesOf } from '../../manifests/manifest-set.js';
+import { type OfflineCluster, removal } from '../../manifests/offline-cluster.js';
 import { refKey } from '../../render/protocol/keys.js';
 import type { ObjectChange } from '../../render/protocol/objects.js';
 import { ownNamespace } from '../../util/own-namespace.js';
@@ -104,10 +104,6 @@ function inApplyOrder([left, a]: [string, ChangedObject], [right, b]: [string, C
 
 function replace(before: readonly ObjectChange[], after: readonly ObjectChange[]): readonly ObjectChange[] {
   return [...new Map([...before.map(removal), ...after].map((place) => [refKey(place), place])).values()];
-}
-
-function removal(place: ObjectChange): ObjectChange {
-  return { ...place, text: undefined };
 }
 
 function creationTimeOf(place: ObjectChange | undefined): string | undefined {

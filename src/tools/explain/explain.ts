@@ -1,10 +1,8 @@
 import type { RenderConfig } from '../../config/render-config.js';
-import { IngressClasses } from '../../input/ingress-classes.js';
-import type { OfflineCluster } from '../../input/offline-cluster.js';
 import type { InputOptions } from '../../input/options.js';
-import { loadServedResources } from '../../input/resources.js';
+import type { OfflineCluster } from '../../manifests/offline-cluster.js';
 import { UsageError } from '../../util/usage-error.js';
-import { type KubeOptions, readsCluster, withClusterCopy } from '../cluster-copy.js';
+import { type KubeOptions, withObjects } from '../cluster-copy.js';
 import { loadCommandConfig } from '../command-config.js';
 import type { Engine } from '../offline/engine.js';
 import { withEngine } from '../offline/with-engine.js';
@@ -25,16 +23,7 @@ export async function explain(object: string | undefined, options: ExplainOption
   const reporter = reporterFor(object, options, config);
   const run = (cluster: OfflineCluster): Promise<number> =>
     withEngine({ ...options, config, cluster }, (engine) => print(engine, reporter, options.output));
-  if (readsCluster(options)) {
-    process.exitCode = await withClusterCopy(options, config, (cluster) => {
-      cluster.apply(new IngressClasses(config, options.ingressClass).assumed());
-      return run(cluster);
-    });
-  } else {
-    const { cluster, summary } = loadServedResources(options, config);
-    process.exitCode = await run(cluster);
-    summary.print();
-  }
+  process.exitCode = (await withObjects(options, config, run)).result;
 }
 
 /** Throws UsageError. */

@@ -1,3 +1,4 @@
+import { examples } from '../../input/summary.js';
 import type { AccessRule, Match, NamedObject } from '../../render/protocol/traffic.js';
 import type { Engine } from '../offline/engine.js';
 import type { Outcome } from './outcomes.js';
@@ -50,10 +51,10 @@ function rowsOf({ listener, certificate, answer, nearest, ...rest }: ExplainedEn
     ...(answer?.actions ?? []).flatMap(({ description }) => row('action', description)),
     ...outcomes.flatMap((outcome) => [
       ...row('result', outcomeText(outcome)),
-      ...row('endpoints', outcome.type === 'forward' ? listed(outcome.endpoints ?? []) : undefined),
+      ...row('endpoints', outcome.type === 'forward' ? examples(outcome.endpoints ?? [], MAX_LISTED) : undefined),
     ]),
     ...row('canary', answer?.canary && `Service ${answer.canary.service} for ${answer.canary.when}`),
-    ...row('endpoints', canaryEndpoints.length > 0 ? listed(canaryEndpoints) : undefined),
+    ...row('endpoints', canaryEndpoints.length > 0 ? examples(canaryEndpoints, MAX_LISTED) : undefined),
     ...warnings.slice(0, MAX_LISTED).flatMap((message) => row('event', message)),
     ...row('nearest', nearest && `${fieldOf(nearest.object, nearest.rule)}: ${nearest.reason}`),
     ...quarantined.flatMap(({ object, reason, effect }) =>
@@ -77,7 +78,7 @@ function matchText({ host, path, pathType, method, headers = [], query = [] }: M
 }
 
 function accessText({ type, values = [], sources, status }: AccessRule, isUnevaluated: boolean): string {
-  const rule = values.length === 0 ? type : `${type} ${listed(values)}`;
+  const rule = values.length === 0 ? type : `${type} ${examples(values, MAX_LISTED)}`;
   if (!isUnevaluated) return rule;
   const clients =
     sources === undefined ? 'clients that fail it' : sources === 'allow' ? 'other clients' : 'these clients';
@@ -89,9 +90,4 @@ function outcomeText({ type, share, status, cause = '', service, backend = '' }:
   if (type === 'redirect') return `${part}${status} redirect`;
   if (type === 'failure') return `${part}${status ?? 'connection refused'}: ${cause}`;
   return `${part}forwarded to ${service === undefined ? `backend ${backend}` : `Service ${service}`}`;
-}
-
-function listed(items: readonly string[]): string {
-  const more = items.length - MAX_LISTED;
-  return `${items.slice(0, MAX_LISTED).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
 }

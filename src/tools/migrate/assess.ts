@@ -3,7 +3,8 @@ import type { RenderConfig } from '../../config/render-config.js';
 import { classNameOf, type IngressClasses, isIngress, isIngressClass } from '../../input/ingress-classes.js';
 import { warn } from '../../input/summary.js';
 import { overlay } from '../../install/values.js';
-import { objectLabel, refKey } from '../../render/protocol/keys.js';
+import { removal } from '../../manifests/offline-cluster.js';
+import { refKey, refLabel } from '../../render/protocol/keys.js';
 import type { ObjectEvent } from '../../render/protocol/messages.js';
 import type { ObjectChange } from '../../render/protocol/objects.js';
 import { valuesAt } from '../../store/json-path.js';
@@ -40,7 +41,7 @@ export async function assess(
     );
   const installations = installationsOf(controllers, foreign, cluster.objectsOf(trial.alias));
   const ingresses: IngressReport[] = [];
-  cluster.apply([trial, ...foreign.map(removed)]);
+  cluster.apply([trial, ...foreign.map(removal)]);
   for (const { groups, trialSettings } of installations) {
     for (const group of groups) {
       const report = { migrationReport: true, migratedClass: factsOf(group), unsupportedAccessRules: 'deny' };
@@ -52,7 +53,7 @@ export async function assess(
       const run = { ...options, config: { ...config, extraContext }, muted: ['object quarantined'] };
       cluster.apply(group.ingresses.map(inTrialClass));
       ingresses.push(...(await withEngine(run, (engine) => reportsOf(group, engine))));
-      cluster.apply(group.ingresses.map(removed));
+      cluster.apply(group.ingresses.map(removal));
     }
   }
   ingresses.sort((a, b) => a.namespace.localeCompare(b.namespace, 'en') || a.name.localeCompare(b.name, 'en'));
@@ -86,14 +87,12 @@ async function reportsOf(group: ClassGroup, engine: Engine): Promise<IngressRepo
   if (engine.problem !== undefined) throw new UsageError(`cannot check the Ingresses: ${engine.problem}`);
   const attempts = attemptsOf(group, engine.config);
   const tried = new Set(group.ingresses.map(refKey));
-  for (const entry of engine.runtime.coordinator.quarantined) {
-    const { alias, namespace, name, reason } = entry;
-    if (!tried.has(refKey(entry))) warn(`${objectLabel(alias, namespace, name)} is left out: ${reason}`);
-  }
+  for (const entry of engine.runtime.coordinator.quarantined)
+    if (!tried.has(refKey(entry))) warn(`${refLabel(entry)} is left out: ${entry.reason}`);
   let open = collect(attempts, engine.events, engine);
   for (let round = 1; open.length > 0 && round < MAX_ROUNDS; round++) {
     // Deleting first discards the accepted revision, which quarantine would serve.
-    await engine.store(open.map(({ revision }) => removed(revision)));
+    await engine.store(open.map(({ revision }) => removal(revision)));
     engine.events.length = 0;
     await engine.store(open.map(({ revision }) => revision));
     open = collect(open, engine.events, engine);
@@ -155,8 +154,4 @@ function trialClass({ watchedResources, extraContext }: RenderConfig): ObjectCha
 function inTrialClass(ingress: ObjectChange): ObjectChange {
   const object = JSON.parse(ingress.text ?? '{}') as { spec?: object };
   return { ...ingress, text: JSON.stringify({ ...object, spec: { ...object.spec, ingressClassName: TRIAL_CLASS } }) };
-}
-
-function removed(object: ObjectChange): ObjectChange {
-  return { ...object, text: undefined };
 }

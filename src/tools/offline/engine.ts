@@ -4,7 +4,7 @@ import type { ReviewedChange } from '../../admission/reviewed-change.js';
 import { createRuntime, type Runtime, type RuntimeOptions } from '../../app/runtime.js';
 import type { CheckOutcome } from '../../check/checker.js';
 import type { RenderConfig } from '../../config/render-config.js';
-import type { OfflineCluster } from '../../input/offline-cluster.js';
+import type { OfflineCluster } from '../../manifests/offline-cluster.js';
 import { type ReconcileReport, STAYS } from '../../reconcile/coordinator.js';
 import { RenderHandles } from '../../render/host/render-handles.js';
 import type { RenderHost } from '../../render/host/render-host.js';

@@ -1,6 +1,6 @@
 import type { Checker } from '../../check/checker.js';
 import type { RenderConfig } from '../../config/render-config.js';
-import { OfflineCluster } from '../../input/offline-cluster.js';
+import { OfflineCluster } from '../../manifests/offline-cluster.js';
 import { blameByLine } from '../../reconcile/blame.js';
 import { refKey } from '../../render/protocol/keys.js';
 import { describeNeed, type HttpAnswer, type HttpNeed } from '../../render/protocol/need.js';

@@ -8,6 +8,7 @@ import { placesOf } from '../../manifests/manifest-set.js';
 import { type ManifestObject, parseManifests } from '../../manifests/manifest.js';
 import { refKey } from '../../render/protocol/keys.js';
 import type { ObjectChange } from '../../render/protocol/objects.js';
+import { fieldSteps } from '../../util/field-path.js';
 import { ownNamespace } from '../../util/own-namespace.js';
 import type { Diagnostic, ObjectSource, Position } from './api.js';
 
@@ -77,8 +78,5 @@ export function readEditor(
 
 /** The line of a field such as `spec.rules[0].host` or `metadata.annotations["a.b/c"]`. */
 export function fieldPosition({ range, source }: EditorObject, field: string = 'metadata.name'): Position {
-  const path = [...field.matchAll(/\[(\d+)\]|\[["'](.*?)["']\]|[^.[\]]+/g)].map(([name, index, quoted]) =>
-    index === undefined ? (quoted ?? name) : Number(index),
-  );
-  return { editor: range.editor, line: source?.lineOf(path) ?? range.line };
+  return { editor: range.editor, line: source?.lineOf(fieldSteps(field)) ?? range.line };
 }

@@ -1,7 +1,7 @@
 import type { Cluster } from '../cluster/cluster.js';
 import type { ObjectChange, ObjectRef } from '../render/protocol/objects.js';
 
-/** The objects that an offline command uses in place of a cluster. */
+/** Objects in memory, which offline commands and embedded mode use in place of a cluster. */
 export class OfflineCluster implements Pick<Cluster, 'objects' | 'absent' | 'read'> {
   readonly absent: readonly string[] = [];
   readonly #byAlias = new Map<string, Map<string, ObjectChange>>();
@@ -19,7 +19,7 @@ export class OfflineCluster implements Pick<Cluster, 'objects' | 'absent' | 'rea
   }
 
   read(refs: readonly ObjectRef[]): Promise<readonly ObjectChange[]> {
-    return Promise.resolve(refs.map((ref) => this.get(ref) ?? { ...ref, text: undefined }));
+    return Promise.resolve(refs.map((ref) => this.get(ref) ?? removal(ref)));
   }
 
   apply(changes: readonly ObjectChange[]): void {
@@ -34,4 +34,9 @@ export class OfflineCluster implements Pick<Cluster, 'objects' | 'absent' | 'rea
 
 function keyOf({ namespace, name }: ObjectRef): string {
   return `${namespace}/${name}`;
+}
+
+/** The change that deletes an object. */
+export function removal(object: ObjectRef): ObjectChange {
+  return { ...object, text: undefined };
 }

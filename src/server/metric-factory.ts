@@ -1,0 +1,29 @@
+import { Counter, Gauge, Histogram, type Registry } from 'prom-client';
+
+/** Declares metrics in one registry. */
+export class MetricFactory {
+  constructor(private readonly registry: Registry) {}
+
+  counter<Label extends string>(name: string, help: string, ...labelNames: Label[]): Counter<Label> {
+    return new Counter({ name, help, labelNames, registers: [this.registry] });
+  }
+
+  gauge<Label extends string>(name: string, help: string, ...labelNames: Label[]): Gauge<Label> {
+    return new Gauge({ name, help, labelNames, registers: [this.registry] });
+  }
+
+  histogram<Label extends string>(
+    name: string,
+    help: string,
+    buckets: number[],
+    ...labelNames: Label[]
+  ): Histogram<Label> {
+    return new Histogram({ name, help, buckets, labelNames, registers: [this.registry] });
+  }
+
+  /** A gauge that is 1 while `holds`, which is called at each scrape, returns true. */
+  condition(name: string, help: string, holds: () => boolean): void {
+    const collect = (): void => gauge.set(Number(holds()));
+    const gauge = new Gauge({ name, help, registers: [this.registry], collect });
+  }
+}
