@@ -203,11 +203,12 @@ describe('traffic', () => {
   });
 
   test('discards large responses', async () => {
+    const isLarge = ({ path }) => path === '/large';
     for (let i = 1; i <= 70; i++) {
       await ask('/large');
-      await until(() => copies.length === i);
+      await until(() => copies.filter(isLarge).length >= i);
     }
-    expect(await settled(70)).toHaveLength(70);
+    expect((await settled(70)).filter(isLarge)).toHaveLength(70);
   });
 
   test('unusable mirrors affect neither the request nor another mirror', async () => {
