@@ -12,7 +12,7 @@ const NAME = 'shipped-0.1';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
-/** Security fixes. They keep every interface of the release. */
+/** Security fixes, and fields that the engine needs. They keep every interface of the release. */
 const patches = parsePatch(readFileSync(`${root}scripts/${NAME}.patch`, 'utf8'));
 
 function released(path) {

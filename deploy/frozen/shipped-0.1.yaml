@@ -6120,7 +6120,10 @@ shipped-0.1/modules/instance.js: |
    * @param {string} message
    */
   export function warn(instance, reason, message) {
-    instance.event('Warning', reason, `${objectKey(instance)}: ${message}`);
+    // A message about an annotation starts with its key, which `rendergate migrate` needs as a field.
+    const annotation = Object.keys(instance.item?.metadata.annotations ?? {}).find((key) => message.split(/:? /)[0] === key);
+    const options = annotation && { compatibility: { differs: true, annotation } };
+    instance.event('Warning', reason, `${objectKey(instance)}: ${message}`, options);
   }
 
   /**

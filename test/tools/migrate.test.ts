@@ -1,3 +1,5 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 
 import type { IngressReport, Report } from '../../src/tools/migrate/report.js';
@@ -6,6 +8,7 @@ import { ALL_ROWS, ANNOTATION_ROWS } from '../../scripts/generate/annotations-pa
 import { annotated, NGINX } from '../deploy/foreign-objects.js';
 import { policy, target } from '../deploy/foreign-policy-objects.js';
 import { ingressClass, rule, service } from '../support/objects.js';
+import { makeScratch } from '../support/scratch.js';
 import { documents, rendergate } from '../cli/run-cli.js';
 
 const nginx = (name: string, annotations: Record<string, string>, spec = {}): object =>
@@ -16,9 +19,9 @@ const nginx = (name: string, annotations: Record<string, string>, spec = {}): ob
     spec,
   );
 
-async function migrate(objects: readonly object[]) {
+async function migrate(objects: readonly object[], ...flags) {
   const input = documents([ingressClass, ...service('shop', 'web'), ...service('shop', 'api'), ...objects]);
-  const { code, stdout } = await rendergate(['migrate', '--resources', '-', '--output', 'json'], { input });
+  const { code, stdout } = await rendergate(['migrate', '--resources', '-', '--output', 'json', ...flags], { input });
   return { code, ...(JSON.parse(stdout) as Report & { summary: object; causes: object[] }) };
 }
 
@@ -53,6 +56,14 @@ it('reports on each Ingress of another class, and counts the causes', async () =
     summary: { works: 2, differs: 1, blocked: 2 },
     controllers: [],
   });
+});
+
+it('names an ignored annotation with the templates of 0.1 too', async () => {
+  const config = join(makeScratch().path, 'config.json');
+  const head = { apiVersion: 'rendergate.dev/v1alpha1', kind: 'RenderConfig', metadata: { name: 'frozen' } };
+  writeFileSync(config, JSON.stringify({ ...head, spec: { extends: 'shipped-0.1' } }));
+  const { ingresses } = await migrate([nginx('differs', { 'limit-rate': '5' })], '--config', config);
+  expect(ingresses).toMatchObject([{ status: 'differs', findings: [{ annotation: `${NGINX}limit-rate` }] }]);
 });
 
 it('lists every blocker in one run, and invents none', async () => {
