@@ -77,6 +77,15 @@ export class PlanDeclarations {
     return { name, call };
   }
 
+  /** Returns a function that removes all later declarations. */
+  checkpoint(): () => void {
+    const [backends, profiles] = [this.#backends.length, this.#profiles.length];
+    return () => {
+      this.#backends.length = backends;
+      this.#profiles.length = profiles;
+    };
+  }
+
   /** Throws TemplateFault if a backend depends on a publication that the instance does not make. */
   all(publications: readonly Contribution[]): DeclaredPlan {
     const used = new Set(this.#backends.map((backend) => declaredBackend(backend).profile));

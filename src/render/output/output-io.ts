@@ -42,6 +42,12 @@ export class OutputIo extends TrackedReads implements TemplateIo {
     return safeText(`${MARK}${this.mounted.length - 1}${MARK}`);
   }
 
+  /** Returns a function that removes all later mounts. */
+  checkpoint(): () => void {
+    const { length } = this.mounted;
+    return () => void this.mounted.splice(length);
+  }
+
   publish(): never {
     throw new TemplateFault('an output publishes nothing; shared.publish belongs in a component');
   }

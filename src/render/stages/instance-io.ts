@@ -198,6 +198,27 @@ export class InstanceIo extends TrackedReads implements TemplateIo {
     return (this.#declarations ??= new PlanDeclarations(this.owner));
   }
 
+  /** Returns a function that undoes all later effects. Reads stay tracked, because the result depends on them. */
+  checkpoint(): () => void {
+    const lengths = [this.#uniques?.length, this.#publications?.length, this.#events?.length];
+    const counts = [this.#moreEvents, this.#scheduledEvents, this.#fileLength, this.#sectionLength] as const;
+    const [status, files, budget] = [
+      this.#status,
+      this.#files && new Map(this.#files),
+      this.#budget && { ...this.#budget },
+    ];
+    const [declarations, undoDeclarations] = [this.#declarations, this.#declarations?.checkpoint()];
+    const [traffic, undoTraffic] = [this.#traffic, this.#traffic?.checkpoint()];
+    return () => {
+      [this.#uniques, this.#publications, this.#events].forEach((list, at) => list?.splice(lengths[at] ?? 0));
+      [this.#moreEvents, this.#scheduledEvents, this.#fileLength, this.#sectionLength] = counts;
+      [this.#status, this.#files, this.#budget] = [status, files, budget];
+      [this.#declarations, this.#traffic] = [declarations, traffic];
+      undoDeclarations?.();
+      undoTraffic?.();
+    };
+  }
+
   /** Always throws. A component that declares the effect gets an OwnerIo instead. */
   derive(_patch: unknown): unknown {
     return this.#requireEffect('deriveResource', 'derive');

@@ -64,6 +64,14 @@ export class OwnerIo extends InstanceIo {
     return after;
   }
 
+  override checkpoint(): () => void {
+    const [undo, derived] = [super.checkpoint(), this.#derived];
+    return () => {
+      undo();
+      this.#derived = derived;
+    };
+  }
+
   override result(written: string): InstanceResult {
     return { ...super.result(written), derived: this.#derived };
   }

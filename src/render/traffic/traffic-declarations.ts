@@ -30,6 +30,15 @@ export class TrafficDeclarations {
     }
   }
 
+  /** Returns a function that removes all later declarations. */
+  checkpoint(): () => void {
+    const [length, left] = [this.#list.length, this.#budget.left];
+    return () => {
+      this.#list.length = length;
+      this.#budget.left = left;
+    };
+  }
+
   /** A copy, because an array that has grown keeps spare capacity. */
   get all(): readonly Declaration[] {
     return this.#list.slice();
