@@ -137,6 +137,12 @@ declare module 'rendergate' {
 
   type EventOptions = (EventSchedule & { compatibility?: Compatibility }) | { deny: Denial };
 
+  /**
+   * Returns the text of `make`, or undefined if that exceeds a size limit. Then everything that `make` has published,
+   * declared or recorded is undone. With `dryRun`, it is undone in any case.
+   */
+  type IfFits = (make: () => SafeText, options?: { readonly dryRun?: boolean }) => SafeText | undefined;
+
   /** Tells `rendergate migrate` whether a warning is a difference from the controller that is being replaced. */
   interface Compatibility {
     readonly differs: boolean;

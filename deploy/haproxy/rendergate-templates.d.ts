@@ -42,9 +42,10 @@ declare function capture(write: () => void): SafeText;
 declare function snippet(name: string, args?: { readonly [name: string]: unknown }): SafeText;
 /**
  * Counts the text that the function returns against a second `render.maxInstanceBytes`. Use it for text whose size other
- * objects decide, and write the result directly in the component's template.
+ * objects decide.
  */
 declare function separateLimit(make: () => SafeText): SafeText;
+declare const ifFits: import('rendergate').IfFits;
 
 declare const fail: typeof import('rendergate').fail;
 declare const fmt: typeof import('rendergate').fmt;

@@ -520,7 +520,7 @@ spec:
         - $.metadata.annotations['nginx.ingress.kubernetes.io/ssl-passthrough']
       templateFile: proxy/passthrough-backends.eta
       consumes: [routing, passthrough]
-      effects: [declareTraffic]
+      effects: [recordEvent, declareTraffic]
     crt-list:
       sources: [ingresses]
       group: crt-list

@@ -4,7 +4,7 @@ import { BOUND_GLOBALS } from './allowed-globals.js';
 import { type CompiledTemplate, type CompiledTemplates, placeInStack, type TemplateTag } from './compiled-template.js';
 import type { TemplateCompartment } from './compartment.js';
 import { eventOptions } from './event-options.js';
-import { FieldFault, shown, TemplateFault } from './faults.js';
+import { FieldFault, shown, SizeFault, TemplateFault } from './faults.js';
 import { HELPERS } from './helpers.js';
 import { httpRequest } from './http-request.js';
 import { formatWord, interpolate, type TemplateKind } from './interpolate.js';
@@ -28,6 +28,7 @@ export const BOUND_NAMES: readonly string[] = [
     'lines',
     'snippet',
     'separateLimit',
+    'ifFits',
     'extraContext',
     'resources',
     'controller',
@@ -202,13 +203,29 @@ export class TemplateHost {
   }
 
   #making(run: () => string): SafeText {
-    const make = (): SafeText => safeText(this.#meter.nested(run));
+    const make = (): SafeText => this.#meter.nested(run);
     return this.#trace === undefined ? make() : this.#trace.making(make);
   }
 
   #joined(parts: readonly unknown[]): SafeText {
     const made = safeText(parts.map((part) => textOf(part) ?? part).join(''));
+    this.#meter.joined(made, parts);
     this.#trace?.joined(made, parts);
+    return made;
+  }
+
+  /** Returns the text of `make`, or undefined if it exceeds a size limit. Then, and in a dry run, its effects are undone. */
+  #ifFits(make: () => SafeText, isDryRun: boolean): SafeText | undefined {
+    const undos = [this.#now.checkpoint?.(), this.#meter.checkpoint(), this.#trace?.checkpoint()];
+    let made: SafeText | undefined;
+    try {
+      made = make();
+      this.#meter.reserve(made, rawText(made));
+    } catch (error) {
+      if (!(error instanceof SizeFault)) throw error;
+      made = undefined;
+    }
+    if (made === undefined || isDryRun) for (const undo of undos) undo?.();
     return made;
   }
 
@@ -261,6 +278,8 @@ export class TemplateHost {
       extraContext: this.#extraContext,
       fmt: (value: unknown) => safeText(formatWord(value)),
       separateLimit: (make: () => SafeText) => this.#meter.separately(make),
+      ifFits: (make: () => SafeText, options?: { readonly dryRun?: unknown }) =>
+        this.#ifFits(make, options?.dryRun === true),
       lines: (texts: readonly unknown[]) =>
         this.#joined(texts.flatMap((text, at) => [at === 0 ? '' : '\n', checkedText(text)])),
       rawLines: (field: unknown, value: unknown) => {

@@ -28,6 +28,8 @@ export interface TemplateIo {
   derive(patch: unknown): unknown;
   /** Text at a URL; undefined where there is none. */
   fetch(request: HttpRequest): string | undefined;
+  /** Returns a function that undoes all later effects. */
+  checkpoint?(): () => void;
   /** What has abandoned the run, if anything: nothing that the template made of it counts. */
   readonly suspension?: Error | undefined;
   /** Mounts a group in an output: the text that stands for it until the output is put together. */

@@ -65,12 +65,19 @@ export class TextTrace {
 
   /** The template writes a piece; a raw one may have writers of its own. */
   write(isRaw: boolean, piece: TracePiece): void {
-    this.#pieces.push(...(isRaw ? this.#placed(this.raw, piece) : [piece]));
+    // A text can have more pieces than a call can have arguments.
+    for (const one of isRaw ? this.#placed(this.raw, piece) : [piece]) this.#pieces.push(one);
   }
 
   /** The template has given the value to a call of ours, at this place of its text. */
   give(call: TextCall, value: unknown, place: TracePiece | undefined): void {
     this.#given[call].push(place && { call: place, pieces: this.#piecesOf(value, place) });
+  }
+
+  /** Returns a function that forgets all later calls. */
+  checkpoint(): () => void {
+    const lengths = Object.values(this.#given).map((calls) => [calls, calls.length] as const);
+    return () => lengths.forEach(([calls, length]) => calls.splice(length));
   }
 
   /** Of a plain string, which publications take, only what a snippet or `capture` wrote is known. */

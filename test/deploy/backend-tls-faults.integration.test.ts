@@ -6,7 +6,7 @@ import { closeAtEnd } from '../support/cleanup.js';
 import { makeCa, sign } from '../support/client-pairs.js';
 import { PASSED, ScriptedChecker } from '../support/scripted-checker.js';
 import { caBundle, clientCertificate, reasonsOf, tlsPolicy } from './backend-tls-objects.js';
-import { withCheckedCluster } from './checked-cluster.js';
+import { backendLines, withCheckedCluster } from './checked-cluster.js';
 import {
   backendRef,
   gateway,
@@ -73,6 +73,32 @@ it('keeps the matches of a route that is too large for the certificates of all i
     const config = await cluster.file('haproxy.cfg');
     expect(config.match(/^ {2}server 127.*/gm)).toEqual(Array(256).fill(expect.stringContaining(' crt secrets/')));
     expect(reasonsOf(cluster, large)).toEqual(names.map((name) => `${name} Accepted InvalidClientCertificateRef`));
+  });
+}, 120_000);
+
+it('closes the copies of a route whose source ranges do not fit again', async () => {
+  const names = ['a', 'b'];
+  const pair = await sign(ca);
+  const ranges = Array.from({ length: 13_000 }, (_, i) => `10.${i >> 8}.${i & 255}.0/24`).join();
+  const open = httpRoute('shop', 'r', { parentRefs: names.map((name) => ({ name })), rules: [prefixRule('/', 'api')] });
+  const { metadata } = open as { metadata: object };
+  const objects = [
+    ...[...BASE, caBundle('ca', ca.cert)],
+    { ...open, metadata: { ...metadata, annotations: { 'rendergate.dev/allow-source-range': ranges } } },
+    ...names.flatMap((name) => [
+      gateway('shop', name, undefined, clientCertificate({ name })),
+      tlsSecret(`shop/${name}`, pair),
+    ]),
+  ];
+  await withCheckedCluster(objects, async (cluster) => {
+    expect(await cluster.admit(tlsPolicy('api'))).toContain('requests with 1 of the client certificates');
+    const config = await cluster.file('haproxy.cfg');
+    expect(config.match(/acl rendergate_source/g)).toHaveLength(13_000);
+    const closed = (config.match(/(?<=^backend )route:\S+/gm) ?? []).filter((name) =>
+      /deny_status 403$/m.test(backendLines(config, name) ?? ''),
+    );
+    expect(closed).toHaveLength(1);
+    expect(config.match(/^ {2}server 127.*/gm)).toHaveLength(1);
   });
 }, 120_000);
 

@@ -124,7 +124,7 @@ describe('annotations on Gateway API objects', () => {
     });
     const backendRefs = Array.from({ length: 16 }, (_, i) => ({ name: `missing-${i}`, port: 80 }));
     expect((await cluster.review(route(ranges(10_000)))).allowed).toBe(true);
-    expect((await cluster.review(route(ranges(1000), { rules: [{ backendRefs }] }))).message).toContain(
+    expect((await cluster.review(route(ranges(2000), { rules: [{ backendRefs }] }))).message).toContain(
       'too large for 16 backends',
     );
   });

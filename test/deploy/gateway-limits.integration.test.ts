@@ -93,16 +93,34 @@ describe('the largest HTTPRoute', () => {
       requestHeaderModifier: { set: [{ name: 'a', value: 'x'.repeat(900) }] },
     };
     await withCheckedCluster([gatewayClass, certificate, largestGrant, largestGateway(0)], async (cluster) => {
-      for (const filter of [header, cors]) {
-        const { message } = await cluster.review(largestRoute(1, () => ({ filters: [filter] })));
-        expect(message).toMatch(/spec\.rules: the .*filters are too large/);
-      }
+      const { message } = await cluster.review(largestRoute(1, () => ({ filters: [header] })));
+      expect(message).toContain('spec.rules: the matches and filters are too large');
     });
   });
 
-  it('with as many CORS backends as are admitted is served when its Services appear', async () => {
+  it('is denied for rules that would be too large with its Services, and answers 403 if it is stored', async () => {
+    // Each separator in the name becomes a class in the expression that removes its other spellings.
+    const set = [{ name: `${'a-'.repeat(80)}a`, value: "'".repeat(60) }];
+    const filters = [cors, { type: 'RequestHeaderModifier', requestHeaderModifier: { set } }];
+    const rules = times(16, (rule) => ({
+      matches: [{ path: { value: `/${rule}` } }],
+      backendRefs: times(16, (ref) => backendRef(`s${16 * rule + ref}`)),
+      filters,
+      sessionPersistence: {},
+    }));
+    const route = httpRoute('a', 'r', { rules });
+    await withCheckedCluster([gatewayClass, withListeners(1)], async (cluster) => {
+      expect((await cluster.review(route)).message).toContain('spec.rules: the filters are too large');
+      await cluster.store(route, ...times(256, (index) => service('a', `s${index}`, 8000)).flat());
+      const config = await cluster.file('haproxy.cfg');
+      expect(config.match(/^backend route:.* from profile-403$/gm)).toHaveLength(256);
+      expect(serversByBackend(config)).toEqual([]);
+    });
+  });
+
+  it('with CORS on every backend is served when its Services appear', async () => {
     await withCheckedCluster([gatewayClass, certificate, largestGrant, largestGateway(0)], async (cluster) => {
-      await cluster.admit(largestRoute(1, (index) => (index < 6 ? { filters: [cors] } : {})));
+      await cluster.admit(largestRoute(1, () => ({ filters: [cors] })));
       await cluster.store(...services);
       expect(serversByBackend(await cluster.file('haproxy.cfg'))).toHaveLength(256);
     });

@@ -73,7 +73,7 @@ test.each<[string, object, number, number]>([
   ['timeouts and retries', {}, 16, 1],
   ['sessions', session({ sessionName: 'n'.repeat(128), idleTimeout: '1m' }), 5, 1],
   ['sessions with many paths', session({}), 2, 32],
-])('serves a large route with %s', async (_, more, count, paths) => {
+])('serves a large route with %s', async (_, more, atLeast, paths) => {
   const large = (length: number): object =>
     httpRoute('shop', 'large', {
       rules: Array.from({ length }, (_, rule) => ({
@@ -84,8 +84,12 @@ test.each<[string, object, number, number]>([
         ...more,
       })),
     });
+  let count = atLeast;
+  expect((await cluster.review(large(count))).allowed).toBe(true);
+  while (count < 16 && (await cluster.review(large(count + 1))).allowed) count++;
   await cluster.store(large(count));
   expect(cluster.world.runtime.coordinator.quarantined).toEqual([]);
-  expect((await cluster.files()).get('haproxy.cfg')?.match(/^backend route:shop_large/gm)).toHaveLength(16 * count);
+  const config = (await cluster.files()).get('haproxy.cfg');
+  expect(config?.match(/^backend route:shop_large(?!.* from profile-403)/gm)).toHaveLength(16 * count);
   if (count < 16) expect(JSON.stringify(await cluster.review(large(count + 1)))).toContain('split the route');
 });

@@ -120,13 +120,15 @@ describe('an Ingress stays served', () => {
     );
   });
 
-  it('when a canary would add a rule for each of its 6,000 paths', async () => {
+  it('when a canary would add a rule for each of its 4,000 long paths', async () => {
     const canary = ingress('a', 'canary', onHost([['Prefix', '/1', 'next']]), {
       canary: 'true',
       'canary-weight': '10',
     });
     await withCheckedCluster([ingressClass, ...service('a', 'web', 8000)], async (cluster) => {
-      await cluster.admit(ingress('a', 'web', onHost(pathsTo(6000, () => 'web'))));
+      // Each dot is escaped in the rule.
+      const paths = times(4000, (index): Path => ['Prefix', `/${index}${'.'.repeat(100)}x`, 'web']);
+      await cluster.admit(ingress('a', 'web', onHost([['Prefix', '/1', 'web'], ...paths])));
       expect(await cluster.admit(canary)).toContain('their canaries get no requests');
       expect(serversByBackend(await cluster.file('haproxy.cfg'))).toEqual([['  server 127.0.0.1:8000 127.0.0.1:8000']]);
     });
@@ -182,11 +184,11 @@ describe('the regular expressions of a host', () => {
 
 describe('a denial for size', () => {
   it.each<[string, object, Record<string, string>]>([
-    ['metadata.annotations["rendergate.dev/allow-source-range"]', ROOT, { 'allow-source-range': ranges(20_000) }],
+    ['metadata.annotations["rendergate.dev/allow-source-range"]', ROOT, { 'allow-source-range': ranges(25_000) }],
     [
       'metadata.annotations["rendergate.dev/deny-source-range"]',
       onHost(pathsTo(100, (i) => `web-${i}`)),
-      { 'deny-source-range': ranges(200) },
+      { 'deny-source-range': ranges(300) },
     ],
     [
       'metadata.annotations["rendergate.dev/server-alias"]',
@@ -218,11 +220,25 @@ describe('a denial for size', () => {
     await withCheckedCluster(
       [ingressClass, ingress('a', 'web', ROOT), ...service('a', 'web', 8000)],
       async (cluster) => {
-        await cluster.store(ingress('a', 'web', ROOT, { 'allow-source-range': ranges(20_000) }));
+        await cluster.store(ingress('a', 'web', ROOT, { 'allow-source-range': ranges(25_000) }));
         const config = await cluster.file('haproxy.cfg');
         expect(backendLines(config, 'a_web_web_80')).toMatch(/^.*\n {2}http-request deny deny_status 403\n/);
         expect(config).not.toContain(':8000');
       },
+    );
+  });
+
+  it('rejects the connections that a stored Ingress passes through', async () => {
+    const annotations = { 'allow-source-range': ranges(25_000), 'ssl-passthrough': 'true' };
+    await withCheckedCluster(
+      [ingressClass, ...service('a', 'web', 8000)],
+      async (cluster) => {
+        await cluster.store(ingress('a', 'web', ROOT, annotations));
+        const config = await cluster.file('haproxy.cfg');
+        expect(config).not.toContain('rendergate_source');
+        expect(config).toMatch(/ 0\.0\.0\.0\/0\n.* ::\/0\n {2}tcp-request content reject if rendergate_denied\n/);
+      },
+      { allowSslPassthrough: true },
     );
   });
 });

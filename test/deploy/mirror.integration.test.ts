@@ -306,7 +306,7 @@ describe('status and admission', () => {
       const config = await cluster.file('haproxy.cfg');
       expect(config.match(/^backend .*:mirror$/gm)).toHaveLength(256);
       expect(config.match(/^ +server 198/gm)?.length).toBeLessThanOrEqual(5000);
-      await expect(cluster.admit(withRefs(2))).rejects.toThrow('split the route');
+      await expect(cluster.admit(withRefs(8))).rejects.toThrow('split the route');
     });
   });
 

@@ -30,6 +30,30 @@ const WRITTEN = {
     "<% const part = separateLimit(() => capture(() => { %><%= 'y'.repeat(900) %><% })); %><%= 'x'.repeat(900) %><%~ part %>\n",
     `${'x'.repeat(900)}${'y'.repeat(900)}\n`,
   ],
+  'a value up to the limit through nested snippets': [
+    "<%~ text`${snippet('outer', { name: 'x'.repeat(980) })}` %>\n",
+    `[${'x'.repeat(980)}!@one case]\n`,
+  ],
+  'separate text through a capture': [
+    "<% const all = capture(() => { %><%= 'x'.repeat(900) %><%~ separateLimit(() => text`${'y'.repeat(900)}`) %><% }); %><%~ all %>\n",
+    `${'x'.repeat(900)}${'y'.repeat(900)}\n`,
+  ],
+  'the pieces that fit': [
+    "<% for (const n of [600, 600, 300, 300]) { %><%~ ifFits(() => snippet('entry', { name: 'x'.repeat(n) })) ?? text`-` %><% } %>\n",
+    `${'x'.repeat(600)}@one case-${'x'.repeat(300)}@one case-\n`,
+  ],
+  'the pieces that fit the separate limit': [
+    "<% for (const n of [600, 600, 400]) { %><%~ ifFits(() => separateLimit(() => text`${'x'.repeat(n)}`)) ?? text`-` %><% } %>\n",
+    `${'x'.repeat(600)}-${'x'.repeat(400)}\n`,
+  ],
+  'nothing of literal text that does not fit': [
+    '<% const part = ifFits(() => capture(() => { for (let i = 0; i < 300; i++) { %>xxxxxx<% } })); %><%~ part ?? text`-` %>\n',
+    '-\n',
+  ],
+  'as much after a dry run as without it': [
+    "<% const make = () => text`${'x'.repeat(900)}`; %><%= String(ifFits(make, { dryRun: true })).length %><%~ make() %>\n",
+    `900${'x'.repeat(900)}\n`,
+  ],
   'lines([...])': ['<%~ lines(item.spec.list.map((entry) => text`- ${entry}`)) %>\n', '- b\n- a\n'],
   'rawLines() that the allow-list lets through': [
     "<%~ rawLines('spec.raw', 'timeout server 5s\\n# note\\n') %>\n",
@@ -101,6 +125,15 @@ const FAULTS = {
     "<% const part = separateLimit(() => text`${'x'.repeat(600)}`); %><%~ part %><%~ part %><%~ part %>",
     /the limit is render\.maxInstanceBytes/,
   ],
+  'snippets that it never writes': [
+    "<% for (;;) snippet('entry', { name: 'x' }); %>",
+    /the limit is render\.maxInstanceBytes/,
+  ],
+  'a snippet that is written again and again': [
+    "<% const part = snippet('entry', { name: 'x' }); for (;;) { %><%~ part %><% } %>",
+    /the limit is render\.maxInstanceBytes/,
+  ],
+  'fail() inside ifFits()': ["<% ifFits(() => fail('spec.line', 'is wrong')); %>", /^spec\.line: is wrong$/],
   'much text of its own': [
     '<% for (let i = 0; i < 300; i++) { %>xxxxxx<% } %>',
     /the limit is render\.maxInstanceBytes/,

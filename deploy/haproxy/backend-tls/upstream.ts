@@ -1,6 +1,7 @@
 // What every route, mirror and authentication check needs to reach a Service port that may have a BackendTLSPolicy.
-import type { BackendTls, ClientIdentity, Server, ServiceRef, Upstream } from '../backend/model.js';
-import { findTcpPort } from '../backend/servers.js';
+import type { BackendTls, ClientIdentity, ServiceRef, Target, Upstream } from '../backend/model.js';
+import type { ServerBudget } from '../backend/server-budget.js';
+import { findTcpPort, serversOf } from '../backend/servers.js';
 import { emptyUpstream, type Protocol, upstreamOf } from '../backend/upstream.js';
 import { ownerOf } from '../common/claims.js';
 import { isName } from '../common/fields.js';
@@ -31,6 +32,10 @@ export function hasPolicy({ shared }: Instance, namespace: string, name: string)
   return shared.select('gateways', 'backend-tls-service', targetKey(namespace, name)) !== undefined;
 }
 
+export function targetOf({ namespace, name, port }: ServiceRef): Target {
+  return { namespace, service: name, port };
+}
+
 /**
  * Like `upstreamOf`, with the TLS that `resolveBackendRef` has found for the Service port.
  * @param protocol The one to use without a policy. A policy adds TLS to it.
@@ -38,20 +43,21 @@ export function hasPolicy({ shared }: Instance, namespace: string, name: string)
  */
 export function routeUpstream(
   instance: Instance,
-  { namespace, name, port, tls }: ServiceRef,
-  servers: Server[],
+  service: ServiceRef,
+  budget: ServerBudget,
   protocol: Protocol,
   identity?: ClientIdentity,
 ): Upstream {
-  const target = { namespace, service: name, port };
-  if (!tls) return upstreamOf(instance, target, servers, protocol);
+  const [target, tls] = [targetOf(service), service.tls];
+  const servers = serversOf(budget.reader(), target);
+  if (!tls) return budget.add(upstreamOf(instance, target, servers, protocol));
   if (identity === UNUSABLE_IDENTITY) {
     return { ...emptyUpstream(target), problem: "the Gateway's client certificate cannot be used" };
   }
   const clientFile = identity && `secrets/${identityFile(identity)}`;
   const secure = protocol === 'h2' || protocol === 'h2-tls' ? 'h2-tls' : 'https';
-  return {
+  return budget.add({
     ...upstreamOf(instance, target, servers, secure, { ...tls, clientFile, sni: true }),
     verifiedName: tls.name,
-  };
+  });
 }

@@ -94,10 +94,7 @@ export interface FeatureSnippets {}
 
 type SnippetCall = { [Name in keyof FeatureSnippets]: { snippet: Name; args: FeatureSnippets[Name] } };
 
-/**
- * A part of a backend's section: a template, the action of one `http-request` rule, or whole lines. Features return these
- * instead of text, because text counts toward the size limit again in each template that it passes through.
- */
+/** A part of a backend's section: a template, the action of one `http-request` rule, or whole lines. */
 export type Rule =
   /** With `isSeparate`, other objects decide its size, so it counts toward the separate limit. */
   (SnippetCall[keyof FeatureSnippets] & { isSeparate?: boolean }) | { request: SafeText } | { lines: SafeText };

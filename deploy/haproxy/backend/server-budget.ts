@@ -3,50 +3,53 @@ import { sortBy } from 'rendergate';
 import { listOf } from '../common/fields.js';
 import { type Instance, warn } from '../common/instance.js';
 import type { EndpointSlice } from '../common/kubernetes.js';
-import type { Upstream } from './model.js';
+import { largest } from '../common/search.js';
+import type { Server, Upstream } from './model.js';
 import { MAX_SERVERS } from './servers.js';
 
-/** What the servers of one object can take of `separateLimit`. */
-export const SERVERS_LENGTH = 950000;
-/** The words of a server line besides its name, address and options. */
-const LINE_OVERHEAD = 32;
 // Each port of a Service repeats its endpoints. After this many, a backend reads only its first EndpointSlices.
 const MAX_EXAMINED = 100000;
 const ENDPOINTS_AFTERWARDS = 500;
 
-interface ServerBudget<I> {
+export interface ServerBudget {
   /** The instance to look up the next servers with. */
-  reader(): I;
-  add(upstream: Upstream): void;
-  /** `maxLength` is the number of characters that are left for server lines. */
-  finish(maxLength?: number): void;
+  reader(): Instance;
+  /** Returns its argument. */
+  add(upstream: Upstream): Upstream;
+  /** Leaves the upstreams at most `total` servers, and warns if they had more. A later call can raise the limit. */
+  limit(total: number): void;
 }
 
 /** Shares the servers that one object can have among its backends. It replaces the `servers` of what it is given. */
-export function serverBudget<I extends Instance>(instance: I): ServerBudget<I> {
-  const upstreams: Upstream[] = [];
+export function serverBudget(instance: Instance): ServerBudget {
+  const candidates = new Map<Upstream, Server[]>();
   let examined = 0;
   let held = 0;
-  let share = Infinity;
+  let maxShare = Infinity;
 
-  const trim = (maxLength: number) => {
-    share = Math.min(share, fairShare(upstreams, maxLength));
-    for (const upstream of upstreams) upstream.servers = stableSubset(upstream.servers, share);
-    held = upstreams.reduce((sum, { servers }) => sum + servers.length, 0);
+  const trim = (total: number): number => {
+    const share = Math.min(maxShare, fairShare([...candidates.values()], total));
+    for (const [upstream, servers] of candidates) upstream.servers = stableSubset(servers, share);
+    return share;
   };
 
   return {
     reader: () => (examined > MAX_EXAMINED ? withFirstSlices(instance) : instance),
 
     add(upstream) {
-      upstreams.push(upstream);
+      candidates.set(upstream, upstream.servers);
       examined += upstream.servers.length;
       held += upstream.servers.length;
-      if (held > 4 * MAX_SERVERS) trim(Infinity);
+      if (held <= 4 * MAX_SERVERS) return upstream;
+      // This bounds the memory.
+      maxShare = trim(MAX_SERVERS);
+      for (const one of candidates.keys()) candidates.set(one, one.servers);
+      held = [...candidates.values()].flat().length;
+      return upstream;
     },
 
-    finish(maxLength = SERVERS_LENGTH) {
-      trim(maxLength);
+    limit(total) {
+      const share = trim(total);
       if (share === Infinity) return;
       warn(instance, 'TooManyEndpoints', `too many endpoints, so each backend uses ${share} at most; split the object`);
     },
@@ -54,25 +57,9 @@ export function serverBudget<I extends Instance>(instance: I): ServerBudget<I> {
 }
 
 /** The most servers that each backend can keep, and at least one. Backends with fewer leave the rest to the others. */
-function fairShare(upstreams: Upstream[], maxLength: number): number {
-  const sizes = upstreams.map(({ servers, options }) => ({
-    count: servers.length,
-    line:
-      servers.reduce((longest, { name, address }) => Math.max(longest, name.length + address.length), 0) +
-      String(options).length +
-      LINE_OVERHEAD,
-  }));
-  const fits = (share: number) =>
-    sizes.reduce((sum, { count }) => sum + Math.min(count, share), 0) <= MAX_SERVERS &&
-    sizes.reduce((sum, { count, line }) => sum + Math.min(count, share) * line, 0) <= maxLength;
-  if (fits(Infinity)) return Infinity;
-  let [low, high] = [1, MAX_SERVERS];
-  while (low < high) {
-    const middle = Math.ceil((low + high) / 2);
-    if (fits(middle)) low = middle;
-    else high = middle - 1;
-  }
-  return low;
+function fairShare(lists: Server[][], total: number): number {
+  const fits = (share: number): boolean => lists.reduce((sum, { length }) => sum + Math.min(length, share), 0) <= total;
+  return fits(Infinity) ? Infinity : largest(1, total, fits);
 }
 
 /**
@@ -93,7 +80,7 @@ function hashOf(text: string): number {
   return hash >>> 0;
 }
 
-function withFirstSlices<I extends Instance>(instance: I): I {
+function withFirstSlices(instance: Instance): Instance {
   const { endpointslices } = instance.resources;
   const get = (...key: string[]) => firstSlices(endpointslices.get(...key));
   return { ...instance, resources: { ...instance.resources, endpointslices: { ...endpointslices, get } } };

@@ -63,11 +63,6 @@ export function settingRemovals(changes: HeaderChange[], extraContext: ExtraCont
   return removals(replacedBy(changes), [...ALWAYS_READ, ...requestIdHeader(extraContext)]);
 }
 
-/** An upper bound of what `backendRemovals` counts toward the size limit for these names. */
-export function removalsLength(names: string[]): number {
-  return names.reduce((sum, name) => sum + 150 + 4 * (name.length + spellingsOf(name).pattern.length), 0);
-}
-
 /** del-header runs its expression once for each header. The ACL tests all names in one run. */
 export function removals(names: Names[], kept: string[]): Removal[] {
   const groups: Names[][] = [];

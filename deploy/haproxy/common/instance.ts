@@ -76,6 +76,11 @@ export function objectKey({ renderSubject }: Pick<Instance, 'renderSubject'>): s
   return `${renderSubject.namespace}/${renderSubject.name}`;
 }
 
+/** The instance without Events, for work whose problems are reported elsewhere. */
+export function silenced<I extends Pick<Instance, 'event'>>(instance: I): I {
+  return { ...instance, event: () => undefined };
+}
+
 /** For a warning about something that ingress-nginx does too. `rendergate migrate` calls any other a difference. */
 export const SAME_IN_NGINX: Compatibility = { differs: false };
 /** For a warning that an annotation is ignored without another one, as in ingress-nginx. */

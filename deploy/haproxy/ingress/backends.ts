@@ -1,10 +1,12 @@
 // Translates an Ingress into the backend model: one backend for each Service port, and one for each redirected host.
-import { text } from 'rendergate';
+import { type SafeText, text } from 'rendergate';
 import { withDefaultAnnotations } from '../annotations/defaults.js';
 import { readAnnotations } from '../annotations/read.js';
 import type { Settings } from '../annotations/table.js';
 import type { Backend, LogFormat } from '../backend/model.js';
-import { serverBudget, SERVERS_LENGTH } from '../backend/server-budget.js';
+import type { ServerBudget } from '../backend/server-budget.js';
+import { backendWriter, type Printer } from '../backend/writer.js';
+import { type Instance, silenced } from '../common/instance.js';
 import { errorPagesBackend } from '../features/error-pages/feature.js';
 import type { Redirect } from '../features/redirects/model.js';
 import { usesCaptures } from '../features/rewrites/policy.js';
@@ -18,18 +20,28 @@ import { errorPagesUpstream } from './error-pages.js';
 import { hostRedirects } from './host-aliases.js';
 import { httpsRedirects } from './https-redirects.js';
 import { withMessageRules } from './messages.js';
+import { writeReduced } from './oversize.js';
 import { policyOf } from './policy.js';
 import { routesTo } from './route-patterns.js';
-import { fitRules } from './rule-budget.js';
 import type { IngressInstance, IngressPlan } from './types.js';
 
-export function ingressBackends(instance: IngressInstance): Backend[] {
+export function writeIngressBackends(instance: Instance, printer: Printer<Backend>): SafeText {
   const plan = ingressPlanOf(instance);
-  if (!plan) return [];
+  if (!plan) return text``;
   // The component `ingress` has already recorded the Events.
-  const silent = { ...withDefaultAnnotations(instance, plan.nginx), event: () => undefined };
-  const annotated = readAnnotations(silent, plan.nginx);
-  const drafts = draftsOf(instance, plan, annotated);
+  const annotated = readAnnotations(silenced(withDefaultAnnotations(instance, plan.nginx)), plan.nginx);
+  const writer = backendWriter(instance, printer);
+  const drafts = draftsOf(instance, plan, annotated, writer.budget);
+  const build = (from: BackendDraft[]): Backend[] => backendsOf(instance, plan, annotated, from);
+  return writer.tryWrite(() => build(drafts)) ?? writeReduced(instance, plan, annotated, writer, drafts, build);
+}
+
+function backendsOf(
+  instance: IngressInstance,
+  plan: IngressPlan,
+  annotated: Settings,
+  drafts: BackendDraft[],
+): Backend[] {
   // All backends but solvers have the same settings.
   const settings = drafts.find(({ solver }) => !solver)?.settings;
   const access = settings && objectPolicyOf(instance, settings);
@@ -57,17 +69,21 @@ function wwwRedirect(from: string, to: string): Redirect {
   return { code: 308, url: urlOf(to), genericUrl: urlOf(computed) };
 }
 
-function draftsOf(instance: IngressInstance, plan: IngressPlan, annotated: Settings): BackendDraft[] {
+function draftsOf(
+  instance: IngressInstance,
+  plan: IngressPlan,
+  annotated: Settings,
+  budget: ServerBudget,
+): BackendDraft[] {
   if (plan.backends.length === 0) return [];
   if (plan.blocked) annotated.blocked = true;
   const toHttps = httpsRedirects(instance, plan, annotated);
   const clientAuth = clientAuthRules(instance, annotated);
   const withCanary = hasCanary(instance, plan);
   const fallback = defaultBackendOf(instance, annotated);
-  const budget = serverBudget(instance);
   const errorPages = errorPagesUpstream(instance, annotated, fallback);
   if (errorPages) budget.add(errorPages);
-  const drafts = plan.backends.map((ref, index): BackendDraft => {
+  return plan.backends.map((ref, index): BackendDraft => {
     const { name, solver = false } = ref;
     const settings = solver ? {} : annotated;
     const { upstream, marker } = upstreamOrDefault(budget.reader(), ref, settings, solver ? undefined : fallback);
@@ -78,7 +94,4 @@ function draftsOf(instance: IngressInstance, plan: IngressPlan, annotated: Setti
     const rules = solver ? { clientAuth: [], toHttps: [] } : { clientAuth, toHttps, errorPages };
     return { name, settings, solver, upstream, marker, canaries, routes, ...rules };
   });
-  // A blocked Ingress has none of these rules.
-  budget.finish(SERVERS_LENGTH - (annotated.blocked ? 0 : fitRules(instance, plan, drafts)));
-  return drafts;
 }

@@ -9,7 +9,7 @@ import { MAX_SERVERS, serversOf, withStableIds } from '../backend/servers.js';
 import { serviceTitle } from '../backend/service-refs.js';
 import { type Rank, winnerOf } from '../common/cells.js';
 import { isOtherNamespace, ownerOf, parseRank } from '../common/claims.js';
-import { objectKey, SAME_IN_NGINX, warn } from '../common/instance.js';
+import { objectKey, SAME_IN_NGINX, silenced, warn } from '../common/instance.js';
 import { INGRESS_ENTRY_POINT } from '../common/traffic.js';
 import { WEIGHT_SCALE } from '../features/canary/feature.js';
 import { NGINX_PREFIX, PREFIX } from '../values/prefixes.js';
@@ -114,7 +114,7 @@ export function canariesOf(
   return [...canaries.values()].map((canary) => {
     // The canary reports the problems of its Service itself.
     const own = { ...settings, serviceUpstream: canary.backend.serviceUpstream ?? false };
-    const upstream = ingressUpstream({ ...instance, event: () => undefined }, canary.backend, own);
+    const upstream = ingressUpstream(silenced(instance), canary.backend, own);
     const { servers } = upstream;
     const first = all.length;
     all = [...all, ...servers.map((server) => ({ ...server, name: serverName(canary.backend, server) }))];

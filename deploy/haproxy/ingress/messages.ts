@@ -5,10 +5,10 @@ import type { Backend, HeaderChange, Policy, Target } from '../backend/model.js'
 import { filterSpace } from '../common/buffers.js';
 import { ownerOf } from '../common/claims.js';
 import { rejectAccessRule, SAME_IN_NGINX, warn } from '../common/instance.js';
-import { denialsAfterRewrite, isDenial, withRouteCase } from '../features/fixed-responses/denials.js';
+import { isDenial, withRouteCase } from '../features/fixed-responses/denials.js';
 import { type FixedResponse, isRefusal } from '../features/fixed-responses/model.js';
 import type { Snippet } from '../features/nginx-snippets/directives.js';
-import { formatterOf, headerChanges, type MessageRules, messageRulesOf, rulesLength } from '../policy/message-rules.js';
+import { formatterOf, headerChanges, type MessageRules, messageRulesOf } from '../policy/message-rules.js';
 import { byteLength } from '../values/headers.js';
 import { routeMatch, shadowing } from './locations.js';
 import { warnAboutOpenPaths } from './open-paths.js';
@@ -29,8 +29,10 @@ const SETTINGS = [
   'denyPaths',
   'fixedResponses',
 ] as const;
-/** For all backends of an Ingress, as `rulesLength` counts. It leaves a third of the size limit to other rules. */
-const MAX_LENGTH = 660000;
+// For all backends of an Ingress. These bound the work before the rules are printed and measured.
+const MAX_RULES = 2500;
+const MAX_VALUES_LENGTH = 1000000;
+const TOO_LARGE = 'the header changes and fixed responses are too large for so many Services';
 
 /** @param backends They start with those of `plan.backends`. */
 export function withMessageRules(
@@ -41,17 +43,15 @@ export function withMessageRules(
 ): Backend[] {
   warnAboutOpenPaths(instance, plan, settings);
   const servers = serverSnippetsOf(instance, plan, settings);
-  const setting = SETTINGS.find((name) => settings[name]);
-  if (!setting && servers.size === 0) return backends;
+  if (!SETTINGS.some((name) => settings[name]) && servers.size === 0) return backends;
 
   const expressions = plan.hosts
     .filter(({ host }) => usesRegex(instance, plan.rank, host))
     .flatMap(({ routes }) => routes.filter(({ regex }) => regex !== undefined));
   const prefixes = settings.rewriteTarget ? unique(expressions.flatMap((route) => prefixesOf(route) ?? [])) : [];
-  const field = setting ? annotationField(instance, setting) : 'spec.rules';
   const space = filterSpace(instance.extraContext);
   let problem: string | undefined;
-  let length = 0;
+  const isTooLarge = ruleCounter();
   const changed = backends.map((backend, index): Backend => {
     const { policy, upstream } = backend;
     if (problem || !upstream || policy.blocked || !isApplication(plan, index)) return backend;
@@ -59,20 +59,38 @@ export function withMessageRules(
     const rules = rulesOf(instance, settings, groups, upstream.target);
     const responses = [...rules.fixedResponses, ...denialsWithoutSlash(rules.fixedResponses, prefixes)];
     rules.fixedResponses = withRouteCase(responses, expressions.length > 0);
-    const result = merged(policy, rules);
-    length += rulesLength({ ...rules, fixedResponses: [...rules.fixedResponses, ...denialsAfterRewrite(result)] });
-    if (length > MAX_LENGTH) problem = 'the header changes and fixed responses are too large for so many Services';
+    if (isTooLarge(rules)) problem = TOO_LARGE;
     if (headerBytes(rules) > space) problem = `the annotations and snippets add more than ${space} bytes of headers`;
-    return { ...backend, policy: result };
+    return { ...backend, policy: merged(policy, rules) };
   });
   const policies = changed.map(({ policy }) => policy);
   if (instance.extraContext.migrationReport) reportDifferences(instance, plan, settings, servers, policies);
-  if (problem)
-    rejectAccessRule(instance, field, problem, { fix: 'shorten them, or move some paths to another Ingress' });
+  if (problem) rejectMessageRules(instance, settings, problem);
   const served = problem
     ? backends.map((one, index) => (isApplication(plan, index) ? { ...one, policy: { blocked: true } } : one))
     : changed;
   return [...served, ...unrouted(instance, plan, settings)];
+}
+
+/** The caller must close the backends. Without an annotation, the rules come from another Ingress's server-snippet. */
+export function rejectMessageRules(instance: IngressInstance, settings: Settings, reason = TOO_LARGE): void {
+  const setting = SETTINGS.find((name) => settings[name]);
+  const field = setting ? annotationField(instance, setting) : 'spec.rules';
+  rejectAccessRule(instance, field, reason, { fix: 'shorten them, or move some paths to another Ingress' });
+}
+
+/** Returns a function that adds up rules, and tells whether they exceed a limit. */
+function ruleCounter(): (rules: Partial<MessageRules>) => boolean {
+  let [count, length] = [0, 0];
+  return ({ fixedResponses = [], requestHeaders = [], responseHeaders = [] }) => {
+    const values = [
+      ...fixedResponses.map(({ body, location }) => body ?? location),
+      ...[...requestHeaders, ...responseHeaders].map(({ value }) => value),
+    ];
+    count += values.length;
+    length += values.join('').length;
+    return count > MAX_RULES || length > MAX_VALUES_LENGTH;
+  };
 }
 
 /**
@@ -167,14 +185,15 @@ function rulesOf(
   const { proxy = [], grpc = [] } = settings.configurationSnippet ?? {};
   const requestHeaders = headerChanges(settings.backendProtocol?.startsWith('h2') ? grpc : proxy, format);
   const rules: MessageRules = { fixedResponses: own.fixedResponses, requestHeaders, responseHeaders: [] };
-  let length = 0;
+  const isTooLarge = ruleCounter();
   for (const group of groups) {
     // Without host names, backends can share a profile.
     const hosts = groups.length > 1 ? group.hosts : undefined;
     const added = snippetRules(group, format, rules.fixedResponses.length);
     rules.fixedResponses.push(...added.fixedResponses.map((response) => ({ ...response, hosts })));
     rules.responseHeaders.push(...added.responseHeaders.map((change) => ({ ...change, hosts })));
-    if ((length += rulesLength({ ...added, requestHeaders: [] })) > MAX_LENGTH) break;
+    // The caller then finds them too large as well.
+    if (isTooLarge(added)) break;
   }
   rules.requestHeaders.push(...own.requestHeaders);
   rules.responseHeaders.push(...own.responseHeaders);

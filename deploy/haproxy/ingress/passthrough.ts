@@ -1,14 +1,14 @@
 // ssl-passthrough. A connection that is passed through skips the paths and rules of every Ingress of its host. If that
 // is not acceptable, HAProxy terminates TLS for the host as usual, so that all rules stay in force.
-import { text } from 'rendergate';
+import { type SafeText, text } from 'rendergate';
 import { accessSettings } from '../annotations/access.js';
 import { withDefaultAnnotations } from '../annotations/defaults.js';
 import { readAnnotations } from '../annotations/read.js';
 import { annotationField, type Settings } from '../annotations/table.js';
-import { serverBudget } from '../backend/server-budget.js';
+import { backendWriter, type Printer } from '../backend/writer.js';
 import { type Rank, winnerOf } from '../common/cells.js';
 import { isOtherNamespace, ownerOf, parseRank } from '../common/claims.js';
-import { objectKey, rejectAccessRule, SAME_IN_NGINX, warn } from '../common/instance.js';
+import { objectKey, rejectAccessRule, SAME_IN_NGINX, silenced, warn } from '../common/instance.js';
 import { externalAuthOf } from '../features/external-auth/policy.js';
 import { declarePassthroughHost, type PassthroughBackend } from '../policy/connection-backends.js';
 import { restrictionsOf } from '../policy/restrictions.js';
@@ -49,24 +49,23 @@ export function passthroughHostsOf(instance: Pick<IngressInstance, 'renderSubjec
   return instance.shared.select('passthrough', 'passthrough-hosts', objectKey(instance)) ?? [];
 }
 
-export function passthroughBackends(instance: IngressInstance): PassthroughBackend[] {
+export function writePassthroughBackends(instance: IngressInstance, printer: Printer<PassthroughBackend>): SafeText {
   const refs = new Map(passthroughHostsOf(instance).map(({ backend }) => [backend.name, backend]));
   const plan = refs.size > 0 && ingressPlanOf(instance);
-  if (!plan) return [];
+  if (!plan) return text``;
   const { allowSourceRange: allow, denySourceRange: deny } = settingsOf(instance, plan);
-  const budget = serverBudget(silenced(instance));
+  // The Ingress's other components record the Events about its Services.
+  const { budget, tryWrite, write } = backendWriter(silenced(instance), printer);
   const backends = [...refs.values()].map((ref) => {
-    const upstream = { ...ingressUpstream(budget.reader(), ref, {}), options: text`` };
-    budget.add(upstream);
+    const upstream = budget.add({ ...ingressUpstream(budget.reader(), ref, {}), options: text`` });
     return { name: ref.name, policy: { sourceRanges: { allow, deny } }, upstream };
   });
-  budget.finish();
-  return backends;
-}
-
-/** The Ingress's other components record the Events about its annotations and Services. */
-function silenced(instance: IngressInstance): IngressInstance {
-  return { ...instance, event: () => undefined };
+  const written = tryWrite(() => backends);
+  if (written) return written;
+  // The HTTP backends have the same ranges, and their component denies the change.
+  warn(instance, 'LimitExceeded', 'too many source ranges, so connections are rejected; merge them');
+  const closed = { sourceRanges: { deny: ['0.0.0.0/0', '::/0'] } };
+  return write(() => backends.map((backend) => ({ ...backend, policy: closed })));
 }
 
 function settingsOf(instance: IngressInstance, plan: IngressPlan): Settings {

@@ -10,13 +10,13 @@ import { isChallengePath, MAX_KEY_LENGTH, parsePath } from '../common/url-paths.
 import { separateChallenges } from './acme.js';
 import { addBackend } from './backend-refs.js';
 import { routeKey } from './claims.js';
-import { checkIngressSize } from './limits.js';
+import { checkPathsLength } from './limits.js';
 import { matchOf, parsePathType, pathMatchingOf } from './path-types.js';
 import type { BackendRef, IngressInstance, IngressPlan, IngressRules, PathRule } from './types.js';
 
 /**
  * Validates spec.rules and spec.defaultBackend.
- * @param settings `blocked` is set if a restricted path cannot be matched, or the source ranges do not fit.
+ * @param settings `blocked` is set if a restricted path cannot be matched.
  */
 export function readRules(instance: IngressInstance, settings: Settings = {}): IngressRules {
   const { rules, defaultBackend = null } = instance.item.spec ?? {};
@@ -69,7 +69,7 @@ export function readRules(instance: IngressInstance, settings: Settings = {}): I
     hosts: [...hosts].map(([host, routes]) => ({ host, routes })),
   });
   if (settings.appRoot && !settings.canary) addRootRoutes(read);
-  checkIngressSize(instance, settings, read);
+  if (!settings.canary) checkPathsLength(read);
   return read;
 }
 

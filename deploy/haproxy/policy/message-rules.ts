@@ -55,20 +55,3 @@ export function headerChanges(edits: HeaderEdit[], format: Formatter): HeaderCha
     return change.name.toLowerCase() === 'host' ? [saved] : [...removal, { ...saved, action: 'add' }];
   });
 }
-
-/** An upper bound of what the rules count toward the size limit. Text counts again in each step that writes it. */
-export function rulesLength({ fixedResponses, requestHeaders, responseHeaders }: MessageRules): number {
-  let length = 0;
-  for (const { body = '', location = '', contentType = '', path, except = [] } of fixedResponses) {
-    length +=
-      500 +
-      4 * (String(body) + String(location) + contentType).length +
-      (path?.type === 'regex' ? 32 : 4) * (path?.value.length ?? 0);
-    for (const { value } of except) length += 150 + 4 * value.length;
-  }
-  const changes = [...requestHeaders, ...responseHeaders];
-  for (const { name, value = '' } of changes) length += 300 + 4 * (name + String(value)).length;
-  for (const hosts of new Set([...fixedResponses, ...changes].map((rule) => rule.hosts)))
-    for (const host of hosts ?? []) length += 150 + 3 * host.length;
-  return length;
-}

@@ -7,19 +7,9 @@ import { type Instance, rejectAccessRule } from '../common/instance.js';
 import { attempt, type RouteProblem } from '../common/problems.js';
 import { routeKindOf } from '../common/route-kinds.js';
 import { checkUsers, type UsersSource } from '../features/basic-auth/userlists.js';
-import type { ExternalAuth } from '../features/external-auth/model.js';
 import { externalAuthOf, publishExternalAuth } from '../features/external-auth/policy.js';
 import { checkRoutePolicies } from '../foreign-policies/check.js';
 import { checkAnnotations } from '../gateway/annotations.js';
-import { formatterOf, messageRulesOf, rulesLength } from '../policy/message-rules.js';
-
-/** What each annotation adds to a backend at most, besides its value. */
-const RULES_LENGTH = 1500;
-/** The text of an acl line besides its range. */
-const ACL_LENGTH = 32;
-/** The rules of external authentication, and those for each header that it copies. */
-const EXTERNAL_AUTH_LENGTH = 4000;
-const HEADER_LENGTH = 200;
 
 const CONSEQUENCE = 'requests get a 403';
 
@@ -35,20 +25,20 @@ export interface RouteAccess {
   /** The Secret of basic authentication cannot be used. */
   unresolved?: RouteProblem;
   users?: UsersSource | undefined;
-  /** An upper bound of what the annotations add to each backend, as the size limit counts it. */
-  length: number;
 }
 
 function appliesToRoutes(key: string): boolean {
   return ownRow(key)?.appliesToRoutes === true;
 }
 
-/** The instance with only the annotations that apply to routes. */
-function withRouteAnnotations(instance: Instance, event: Instance['event']): Instance {
+/** The instance with only the annotations that apply to its kind of route. */
+export function withRouteAnnotations(
+  instance: Instance,
+  event: Instance['event'],
+  applies = appliesToRoutes,
+): Instance {
   const { metadata } = instance.item;
-  const annotations = Object.fromEntries(
-    Object.entries(metadata.annotations ?? {}).filter(([key]) => appliesToRoutes(key)),
-  );
+  const annotations = Object.fromEntries(Object.entries(metadata.annotations ?? {}).filter(([key]) => applies(key)));
   return { ...instance, event, item: { ...instance.item, metadata: { ...metadata, annotations } } };
 }
 
@@ -79,31 +69,13 @@ export function checkRouteAccess(given: Instance): RouteAccess {
   const externalAuth = attempt(faults, () => externalAuthOf({ ...instance, event: denyOnly }, settings).externalAuth);
   for (const { deny } of faults) if (deny) rejectAccessRule(instance, deny.field, deny.reason, deny);
   const [denial] = denials;
-  if (denial)
-    return { blocked: true, restricts: true, restriction: { ...denial, reason: 'UnsupportedValue' }, length: 0 };
+  if (denial) return { blocked: true, restricts: true, restriction: { ...denial, reason: 'UnsupportedValue' } };
   // Quarantine writes this list. Blocked backends have a profile that is always loaded.
   if (['0.0.0.0/0', '::/0'].every((all) => settings.denySourceRange?.includes(all)))
-    return { blocked: true, restricts: true, length: 0 };
+    return { blocked: true, restricts: true };
 
   if (externalAuth) publishExternalAuth(instance, settings);
   const { users, problem } = checkUsers(instance, settings);
   const restricts = externalAuth !== undefined || accessAnnotationKeys(instance.item.metadata.annotations).length > 0;
-  const access = { restricts, users, length: lengthOf(instance, settings, externalAuth) };
-  return problem ? { ...access, unresolved: { ...problem, reason: INVALID_AUTH_SECRET } } : access;
-}
-
-function lengthOf(
-  { item, renderSubject }: Instance,
-  settings: Settings,
-  externalAuth: ExternalAuth | undefined,
-): number {
-  const { allowSourceRange = [], denySourceRange = [], limitExemptRange = [] } = settings;
-  const ranges = allowSourceRange.length + denySourceRange.length + limitExemptRange.length;
-  const values = Object.values(item.metadata.annotations ?? {});
-  return (
-    ranges * ACL_LENGTH +
-    rulesLength(messageRulesOf(settings, formatterOf(renderSubject))) +
-    (externalAuth ? EXTERNAL_AUTH_LENGTH + externalAuth.copiedHeaders.length * HEADER_LENGTH : 0) +
-    values.reduce((sum, value) => sum + RULES_LENGTH + 4 * String(value).length, 0)
-  );
+  return { restricts, users, ...(problem && { unresolved: { ...problem, reason: INVALID_AUTH_SECRET } }) };
 }

@@ -12,7 +12,6 @@ import type { RouteProblem } from '../common/problems.js';
 import { isGranted } from '../common/reference-grants.js';
 import { UNUSABLE_IDENTITY } from '../gateway/client-certificate.js';
 import { GATEWAY_GROUP } from '../gateway/conditions.js';
-import { filterLength, MAX_FILTER_LENGTH } from './limits.js';
 import type { Attachment, RouteParent, RoutePlan, RouteSite } from './types.js';
 
 type BackendRef = ObjectReference & Unchecked<{ port: number }>;
@@ -57,19 +56,17 @@ export function attachPolicies(
 }
 
 /**
- * Keeps as many identities as the size limits allow copies of the backends. The other sites share one copy in which the
+ * Keeps as many identities as there can be copies of the backends. The other sites share one copy in which the
  * Services with a policy are closed. Without these sites, a broader route would take their requests.
  */
 export function sitesWithinCopies(
   sites: RouteSite[],
   { backends }: RoutePlan,
-  accessLength: number,
   unresolved: RouteProblem[],
 ): RouteSite[] {
   const identities = identitiesOf(sites);
   if (identities.length < 2) return sites;
-  const length = backends.reduce((sum, { filters }) => sum + filterLength(filters) + accessLength, 0);
-  const copies = Math.max(Math.floor(Math.min(MAX_FILTER_LENGTH / length, MAX_BACKENDS / backends.length)), 1);
+  const copies = Math.max(Math.floor(MAX_BACKENDS / backends.length), 1);
   if (identities.length <= copies) return sites;
   const kept = identities.slice(0, copies - 1);
   const cause = `the route is too large for the ${identities.length} client certificates of its Gateways`;

@@ -1,44 +1,72 @@
 // Translates a route into the backend model: one backend for each combination of Service port and filters.
+import { type SafeText, text } from 'rendergate';
 import { backendCopies } from '../backend-tls/identities.js';
-import { routeUpstream } from '../backend-tls/upstream.js';
-import type { Backend } from '../backend/model.js';
-import { serverBudget } from '../backend/server-budget.js';
-import { serversOf } from '../backend/servers.js';
+import { routeUpstream, targetOf } from '../backend-tls/upstream.js';
+import type { Backend, Policy, ServiceRef } from '../backend/model.js';
+import type { ServerBudget } from '../backend/server-budget.js';
 import { protocolOf } from '../backend/upstream.js';
-import type { Instance } from '../common/instance.js';
+import { backendWriter, type Printer } from '../backend/writer.js';
+import { type Instance, silenced } from '../common/instance.js';
 import { withRouteCase } from '../features/fixed-responses/denials.js';
 import { addToPolicy, filterPolicyOf, objectPolicyOf } from '../policy/from-features.js';
 import { formatterOf, messageRulesOf } from '../policy/message-rules.js';
 import { routeSettings } from './access.js';
+import { resolveBackendRef } from './backend-refs.js';
 import { routePlanOf } from './cells.js';
 import { withFilterBackends } from './filter-backends.js';
 import { forwardingPolicy } from './forwarding.js';
 import { isGrpcRoute, routeProtocol } from './grpc.js';
+import { denyIfTooLarge, hasMissingService, type Translate, writeFittingCopies } from './oversize.js';
+import type { RouteBackend, RoutePlan } from './types.js';
 
-export function routeBackends(instance: Instance): Backend[] {
+export function writeRouteBackends(instance: Instance, printer: Printer<Backend>): SafeText {
   const plan = routePlanOf(instance);
-  if (!plan) return [];
-  const settings = plan.blocked ? undefined : routeSettings(instance);
-  const ignoresCase = plan.rules.some(({ matches }) => matches.some(({ regex }) => regex?.source.includes('(?i)')));
-  const access = settings && {
-    ...objectPolicyOf(instance, settings),
-    fixedResponses: withRouteCase(
-      messageRulesOf(settings, formatterOf(instance.renderSubject)).fixedResponses,
-      ignoresCase,
-    ),
+  if (!plan) return text``;
+  const access = accessOf(instance, plan);
+  const { budget, tryWrite } = backendWriter(instance, printer);
+  const backends = backendsOf(instance, backendCopies(plan), access, budget);
+  const written = tryWrite(() => backends);
+  if (written && !hasMissingService(instance, plan)) return written;
+
+  const translate: Translate = (planned, { isResolved, omitsAnnotations } = {}) => {
+    const writer = backendWriter(silenced(instance), printer);
+    const made = backendsOf(
+      silenced(instance),
+      planned,
+      omitsAnnotations ? undefined : access,
+      writer.budget,
+      isResolved,
+    );
+    return { writer, make: () => made };
   };
-  const budget = serverBudget(instance);
-  const backends = backendCopies(plan).map(({ name, service, filters = {}, identity }): Backend => {
+  denyIfTooLarge(instance, plan, translate);
+  return written ?? writeFittingCopies(instance, plan, translate);
+}
+
+function accessOf(instance: Instance, plan: RoutePlan): Policy | undefined {
+  if (plan.blocked) return undefined;
+  const settings = routeSettings(instance);
+  const ignoresCase = plan.rules.some(({ matches }) => matches.some(({ regex }) => regex?.source.includes('(?i)')));
+  const { fixedResponses } = messageRulesOf(settings, formatterOf(instance.renderSubject));
+  return { ...objectPolicyOf(instance, settings), fixedResponses: withRouteCase(fixedResponses, ignoresCase) };
+}
+
+function backendsOf(
+  instance: Instance,
+  copies: RouteBackend[],
+  access: Policy | undefined,
+  budget: ServerBudget,
+  isResolved = false,
+): Backend[] {
+  const backends = copies.map(({ name, service, filters = {}, identity }): Backend => {
     const policy = addToPolicy(filterPolicyOf(filters), access);
     if (!service && !policy.blocked && isGrpcRoute(instance.renderSubject)) policy.isGrpc = true;
     if (!service || filters.redirect) return { name, policy };
-    const target = { namespace: service.namespace, service: service.name, port: service.port };
-    const protocol = routeProtocol(instance.renderSubject, protocolOf(instance, target));
-    const upstream = routeUpstream(instance, service, serversOf(budget.reader(), target), protocol, identity);
-    budget.add(upstream);
+    const protocol = routeProtocol(instance.renderSubject, protocolOf(instance, targetOf(service)));
+    const upstream = routeUpstream(instance, service, budget, protocol, identity);
     return { name, policy: addToPolicy(policy, forwardingPolicy(instance, name, filters)), upstream };
   });
-  const all = withFilterBackends(instance, backends, backendCopies(plan), budget);
-  budget.finish();
-  return all;
+  const resolve = (named: ServiceRef): ServiceRef | undefined =>
+    resolveBackendRef(instance, named, '', []) ?? (isResolved ? named : undefined);
+  return withFilterBackends(instance, backends, copies, budget, resolve);
 }

@@ -1,15 +1,14 @@
 // The backends that the filters RequestMirror and ExternalAuth send their own requests to.
 import { backendNameFor } from '../backend-tls/identities.js';
-import { routeUpstream } from '../backend-tls/upstream.js';
-import type { Backend, ClientIdentity, Policy, ServiceRef, Target } from '../backend/model.js';
-import type { serverBudget } from '../backend/server-budget.js';
-import { serversOf } from '../backend/servers.js';
+import { routeUpstream, targetOf } from '../backend-tls/upstream.js';
+import type { Backend, Policy, ServiceRef } from '../backend/model.js';
+import type { ServerBudget } from '../backend/server-budget.js';
 import { protocolOf } from '../backend/upstream.js';
 import { authCheckOf } from '../features/external-auth/filter.js';
 import { DEFAULT_TIMEOUT_SECONDS } from '../features/external-auth/values.js';
 import type { Filters } from '../features/filter.js';
 import { MIRROR_SUFFIX, MIRROR_TIMEOUT_SECONDS } from '../features/mirror/model.js';
-import { resolveBackendRef, routeBackend } from './backend-refs.js';
+import { routeBackend } from './backend-refs.js';
 import { routeProtocol } from './grpc.js';
 import type { RouteBackend, RouteInstance } from './types.js';
 
@@ -22,42 +21,31 @@ const PURPOSES = {
 };
 const CONNECT_TIMEOUT = '3s';
 
-// What the rules and the backend of one filter count toward the size limit, and the rules for each copied header.
-const AUTH_LENGTH = 4000;
-const MIRROR_LENGTH = 2000;
-const HEADER_LENGTH = 300;
-
-/** An upper bound of what these filters add to the configuration, besides their values. */
-export function filterBackendsLength({ auth = [], mirrors = [] }: Filters): number {
-  const headers = auth.reduce((sum, { copied }) => sum + copied.length, 0);
-  return auth.length * AUTH_LENGTH + headers * HEADER_LENGTH + mirrors.length * MIRROR_LENGTH;
-}
-
 /**
  * Adds checks and mirrors to the policies of a route's backends, and appends the backends that those need.
  * @param planned One for each of `backends`.
+ * @param resolve Returns undefined for a Service port that the route cannot use.
  */
 export function withFilterBackends(
   instance: RouteInstance,
   backends: Backend[],
-  planned: (RouteBackend & { identity: ClientIdentity | undefined })[],
-  budget: ReturnType<typeof serverBudget<RouteInstance>>,
+  planned: RouteBackend[],
+  budget: ServerBudget,
+  resolve: (named: ServiceRef) => ServiceRef | undefined,
 ): Backend[] {
   const { renderSubject: route } = instance;
   const added = new Map<string, Backend>();
   const changed = backends.map((backend, index) => {
     const { filters = {}, identity } = planned[index] ?? {};
     const backendFor: BackendFor = (named, purpose) => {
-      const service = named && resolveBackendRef(instance, named, '', []);
+      const service = named && resolve(named);
       if (!service) return undefined;
       const { suffix, seconds } = PURPOSES[purpose];
       const name = backendNameFor(routeBackend(route, service).name, service.tls && identity) + suffix;
       if (added.has(name)) return name;
-      const target = targetOf(service);
-      const ofService = protocolOf(instance, target);
+      const ofService = protocolOf(instance, targetOf(service));
       const protocol = purpose === 'mirror' ? routeProtocol(route, ofService) : ofService;
-      const upstream = routeUpstream(instance, service, serversOf(budget.reader(), target), protocol, identity);
-      budget.add(upstream);
+      const upstream = routeUpstream(instance, service, budget, protocol, identity);
       added.set(name, { name, policy: { timeouts: { server: `${seconds}s`, connect: CONNECT_TIMEOUT } }, upstream });
       return name;
     };
@@ -94,8 +82,4 @@ function withMirrors(instance: RouteInstance, backend: Backend, filters: Filters
   if (mirrors.length === 0) return backend;
   const mirroring = { namespace: route.namespace, owner: routeBackend(route).name, mirrors };
   return { ...backend, policy: { ...backend.policy, mirroring } };
-}
-
-function targetOf({ namespace, name, port }: ServiceRef): Target {
-  return { namespace, service: name, port };
 }

@@ -1,6 +1,5 @@
 // The parts of a policy that apply only to forwarded requests: timeouts, retries, sessions and request headers.
 import type { Policy } from '../backend/model.js';
-import { removalsLength } from '../backend/trusted-headers.js';
 import type { Instance } from '../common/instance.js';
 import { requireScript } from '../common/lua.js';
 import type { ExtraContext } from '../common/settings.js';
@@ -33,12 +32,4 @@ export function publishForwarding({ shared, extraContext }: Instance, { backends
   const all = backends.flatMap(({ filters }) => filters ?? []);
   if (all.some((filters) => needsDeadlineScript(extraContext, filters))) requireScript(shared, DEADLINE_SCRIPT);
   if (all.some(({ session }) => session)) shared.publish('session', 'any', true);
-}
-
-/** What these policies count toward the size limit, besides the values in `filters`. */
-export function forwardingLength({ timeout, retry, session, requestHeaders = [], auth = [] }: Filters): number {
-  const removed = [...requestHeaders.map(({ name }) => name), ...auth.flatMap(({ copied }) => copied)];
-  const ofHeaders = removalsLength(removed) + (changesForwardedFor(requestHeaders) ? 700 : 0);
-  const ofSession = session ? 7000 + session.paths.reduce((sum, path) => sum + 250 + 4 * path.length, 0) : 0;
-  return (timeout ? 1500 : 0) + (retry ? 1000 : 0) + ofSession + ofHeaders;
 }

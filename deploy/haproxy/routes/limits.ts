@@ -1,16 +1,12 @@
 // A route's size also depends on other objects: the listeners that it attaches to, and the Services that exist.
 // So the limits that deny a route are far below what can be served, and they assume that every reference resolves.
 import { fail, toJson } from 'rendergate';
-import type { Filters } from '../features/filter.js';
-import { filterBackendsLength } from './filter-backends.js';
-import { forwardingLength } from './forwarding.js';
 import { checkMapEntries, claimedMarkers, mapEntryLengths, MAX_LINE_LENGTH } from './map.js';
 import type { RoutePlan, RouteSite } from './types.js';
 
 // These deny a change of the route. They keep it within the render time of a review.
 const MAX_COMBINATIONS = 1024;
 const MAX_PLAN_LENGTH = 200000;
-export const MAX_FILTER_LENGTH = 1000000;
 
 // These keep each instance of a stored route within render.maxInstanceBytes.
 const MAX_SERVED_COMBINATIONS = 8192;
@@ -23,9 +19,8 @@ const SHORT_PLAN_LENGTH = 1000;
 /**
  * Fails if the route is too large to be admitted.
  * @param plan With every reference resolved.
- * @param accessLength What the annotations add to each backend.
  */
-export function checkAdmissionLimits(plan: RoutePlan, accessLength: number): void {
+export function checkAdmissionLimits(plan: RoutePlan): void {
   const combinations = plan.sites.length * matchCount(plan);
   if (combinations > MAX_COMBINATIONS) {
     fail('spec', `has ${combinations} combinations of listener, hostname and match`, {
@@ -34,20 +29,6 @@ export function checkAdmissionLimits(plan: RoutePlan, accessLength: number): voi
     });
   }
   const planLength = checkPlanLength(plan);
-  const filtersLength = plan.backends.reduce((sum, { filters }) => sum + filterLength(filters), 0);
-  if (filtersLength > MAX_FILTER_LENGTH) {
-    fail('spec.rules', 'the filters are too large for this many backends', {
-      expected: `at most ${MAX_FILTER_LENGTH} characters of configuration, which is about 100 backends with CORS`,
-      fix: 'split the route',
-    });
-  }
-  if (filtersLength + plan.backends.length * accessLength > MAX_FILTER_LENGTH) {
-    fail('metadata.annotations', `the access rules and limits are too large for ${plan.backends.length} backends`, {
-      value: `${accessLength} characters of configuration for each`,
-      expected: `at most ${MAX_FILTER_LENGTH} characters with the filters, or about 10000 IPv4 ranges for one backend`,
-      fix: 'merge source ranges into larger networks, or split the route',
-    });
-  }
   checkMapEntries(plan);
   const longestSite = { listener: '.'.repeat(121), hostname: `*${'.a'.repeat(126)}` };
   if (planLength > SHORT_PLAN_LENGTH && fittingSites({ ...plan, sites: [longestSite] }).length === 0) {
@@ -92,12 +73,4 @@ export function fittingSites(plan: RoutePlan): RouteSite[] {
 
 function matchCount({ rules }: RoutePlan): number {
   return rules.reduce((sum, { matches }) => sum + matches.length, 0);
-}
-
-/** An upper bound of what the filters of one backend count toward the size limit, escaped and through nested snippets. */
-export function filterLength(filters: Filters | undefined): number {
-  if (!filters) return 0;
-  const { cors, path, redirect, ...rest } = filters;
-  const fixed = (cors ? 8000 : 0) + (path || redirect ? 1500 : 0) + forwardingLength(filters);
-  return fixed + filterBackendsLength(filters) + 8 * toJson([cors, path, redirect]).length + 4 * toJson(rest).length;
 }

@@ -55,10 +55,10 @@ export function publishRoute(
     const plan = { rank: routeRank(instance), sites, ...rules, ...(users && { users }), ...(blocked && { blocked }) };
     if (rules.rules.length === 0) return true;
     const largest = { ...plan, ...ifResolved };
-    attempt(excess, () => checkAdmissionLimits(largest, access.length));
+    attempt(excess, () => checkAdmissionLimits(largest));
     if (findings.rejection.length > 0 && !isRestricted) return true;
     if (excess.length > 0) checkPlanLength(plan);
-    const served = sitesWithinCopies(fittingSites(largest), largest, access.length, findings.unresolved);
+    const served = sitesWithinCopies(fittingSites(largest), largest, findings.unresolved);
     if (served.length > 0) {
       findings.isHeld = findings.rejection.length > 0 || restriction !== undefined;
       publishPlan(instance, parents, { ...plan, sites: served }, findings);

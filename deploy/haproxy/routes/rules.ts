@@ -73,7 +73,16 @@ export function readRouteRules(
     ...rule,
     shares: rule.shares.map(({ backend, weight, ifResolved }) => ({ backend: ifResolved ?? backend, weight })),
   }));
-  return { ...indexBackends(served), ifResolved: indexBackends(resolved) };
+  const planned = indexBackends(served);
+  const shares = served.flatMap((rule) => rule.shares);
+  const backends = planned.backends.map((backend) => withMissing(backend, shares));
+  return { ...planned, backends, ifResolved: indexBackends(resolved) };
+}
+
+function withMissing(backend: RouteBackend, shares: Share[]): RouteBackend {
+  const resolved = shares.flatMap((share) => (share.backend.name === backend.name && share.ifResolved) || []);
+  const missing = [...new Map(resolved.map(({ name, service }) => [name, service])).values()];
+  return missing.length > 0 ? { ...backend, missing: missing.filter((service) => service !== undefined) } : backend;
 }
 
 /** A route without rules, like a rule without matches, has one entry with all defaults. */

@@ -61,8 +61,12 @@ export type RouteBackend = {
   name: string;
   /** The route may use this Service, and it exists. Without it, the backend redirects or answers 500. */
   service?: ServiceRef;
+  /** The Services that it stands in for, because they are missing or not granted. */
+  missing?: ServiceRef[];
   /** What `readFilters` returned. */
   filters?: Filters;
+  /** Only in the result of `backendCopies`. */
+  identity?: ClientIdentity | undefined;
 };
 
 export type RouteFindings = {

@@ -7,6 +7,7 @@ import { routeKindOf } from '../common/route-kinds.js';
 import type { SourceRanges } from '../features/source-ranges/feature.js';
 import { checkRoutePolicies } from '../foreign-policies/check.js';
 import { checkAnnotations } from '../gateway/annotations.js';
+import { withRouteAnnotations } from '../routes/access.js';
 import { PREFIX } from '../values/prefixes.js';
 import { MAX_SOURCE_RANGES } from './limits.js';
 
@@ -17,11 +18,7 @@ function appliesToStreams(key: string): boolean {
 }
 
 function settingsOf(instance: Instance, event: Instance['event']): Settings {
-  const { metadata } = instance.item;
-  const annotations = Object.fromEntries(
-    Object.entries(metadata.annotations ?? {}).filter(([key]) => appliesToStreams(key)),
-  );
-  return readAnnotations({ ...instance, event, item: { ...instance.item, metadata: { ...metadata, annotations } } });
+  return readAnnotations(withRouteAnnotations(instance, event, appliesToStreams));
 }
 
 /** Those of a route that `checkStreamAccess` has accepted. */

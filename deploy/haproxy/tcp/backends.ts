@@ -1,25 +1,22 @@
-import { text } from 'rendergate';
+import { type SafeText, text } from 'rendergate';
 import type { Upstream } from '../backend/model.js';
-import { serverBudget } from '../backend/server-budget.js';
 import { serversOf } from '../backend/servers.js';
+import { backendWriter, type Printer } from '../backend/writer.js';
 import { type Instance, objectKey } from '../common/instance.js';
 import { tcpServices } from '../sockets/tcp-services.js';
 
 /** The backends of the TCP ports that lead to this Service. */
-export function tcpBackends(instance: Instance): { name: string; upstream: Upstream }[] {
+export function writeTcpBackends(instance: Instance, printer: Printer<{ name: string; upstream: Upstream }>): SafeText {
   const { extraContext, renderSubject } = instance;
   // This runs for every Service in the cluster, so the others skip the validation.
   const prefix = `${objectKey(instance)}:`;
-  if (!Object.values(extraContext.tcpServices ?? {}).some((value) => String(value).startsWith(prefix))) return [];
-  const budget = serverBudget(instance);
+  if (!Object.values(extraContext.tcpServices ?? {}).some((value) => String(value).startsWith(prefix))) return text``;
+  const { budget, write } = backendWriter(instance, printer);
   const backends = tcpServices(extraContext)
     .filter(({ target }) => target.namespace === renderSubject.namespace && target.service === renderSubject.name)
     .map(({ backend, target, sendsProxy }) => {
       const options = sendsProxy ? text` send-proxy` : text``;
-      const upstream = { target, servers: serversOf(budget.reader(), target), options };
-      budget.add(upstream);
-      return { name: backend, upstream };
+      return { name: backend, upstream: budget.add({ target, servers: serversOf(budget.reader(), target), options }) };
     });
-  budget.finish();
-  return backends;
+  return write(() => backends);
 }

@@ -4,7 +4,7 @@ import type { Policy } from '../../backend/model.js';
 import { listOf } from '../../common/fields.js';
 import type { HttpRoute } from '../../common/gateway-api.js';
 import { includesHost } from '../../common/hostnames.js';
-import { type Instance, rejectAccessRule, SAME_IN_NGINX, warn } from '../../common/instance.js';
+import { type Instance, rejectAccessRule, SAME_IN_NGINX, silenced, warn } from '../../common/instance.js';
 import { isInNetwork } from '../../common/ip-address.js';
 import type { Ingress } from '../../common/kubernetes.js';
 import { requireScript } from '../../common/lua.js';
@@ -20,7 +20,7 @@ import { DEFAULT_TIMEOUT_SECONDS } from './values.js';
 /** Part of planning an object: has the script and the internal proxy written if its backends need them. */
 export function publishExternalAuth(instance: Instance, settings: Settings): void {
   // The component that writes the backends records the Events.
-  const { externalAuth } = externalAuthOf({ ...instance, event: () => undefined }, settings);
+  const { externalAuth } = externalAuthOf(silenced(instance), settings);
   if (externalAuth) requireScript(instance.shared, SCRIPT);
 }
 
