@@ -80,7 +80,8 @@ export function endpointServers(slices: readonly EndpointSlice[], portName: stri
       if (!isServerIp(ip)) continue;
       const address = addressOf(ip, port);
       if (endpoint?.conditions?.ready !== false) ready.add(address);
-      else if (endpoint.conditions.serving === true) terminating.add(address);
+      // A missing `serving` means true, and a missing `terminating` false.
+      else if ((endpoint.conditions.serving ?? endpoint.conditions.terminating) === true) terminating.add(address);
     }
   }
   return [...(ready.size > 0 ? ready : terminating)].sort().map(serverAt);

@@ -61,7 +61,7 @@ export type Service = ObjectWith<{
 export type EndpointSlice = ObjectWith<{
   addressType: string;
   ports: { name: string; port: number }[];
-  endpoints: { addresses: string[]; conditions: { ready: boolean; serving: boolean } }[];
+  endpoints: { addresses: string[]; conditions: { ready: boolean; serving: boolean; terminating: boolean } }[];
 }>;
 
 /** The values are base64. */
