@@ -1,5 +1,6 @@
 import type { Logger } from 'pino';
 import type { ApiClient } from '../../cluster/client/api-client.js';
+import { honorRetryAfter } from '../../cluster/client/retry-after.js';
 import { Backoff } from '../../util/backoff.js';
 import { Notifier } from '../../util/notifier.js';
 import { followObject } from '../../cluster/watch/follow-object.js';
@@ -39,12 +40,14 @@ export class OccurrenceFollower {
   readonly #newer = new Notifier();
   readonly #closing = new AbortController();
   readonly #reflector: Reflector;
+  readonly #client: Pick<ApiClient, 'json'>;
   #resolveTaken: () => void = () => undefined;
   /** Resolves once the first occurrence is applied. */
   readonly taken = new Promise<void>((resolve) => (this.#resolveTaken = resolve));
 
   constructor(private readonly options: OccurrenceFollowerOptions) {
     const { client, namespace, secret, log } = options;
+    this.#client = honorRetryAfter(client);
     this.#reflector = followObject<IndexSecret>({
       ...{ client, log, untilListed: 'there is no configuration yet' },
       object: { apiVersion: 'v1', kind: 'Secret', resource: 'secrets', name: secret, namespace },
@@ -114,9 +117,9 @@ export class OccurrenceFollower {
   }
 
   async #part(digest: string, signal: AbortSignal): Promise<Buffer> {
-    const { client, namespace, secret } = this.options;
+    const { namespace, secret } = this.options;
     const path = `/api/v1/namespaces/${namespace}/secrets/${partName(secret, digest)}`;
-    const { data } = await client.json<{ readonly data?: Readonly<Record<string, string>> }>({ path, signal });
+    const { data } = await this.#client.json<{ readonly data?: Readonly<Record<string, string>> }>({ path, signal });
     return unpackPart(decoded(data?.['part']), digest);
   }
 

@@ -1,6 +1,7 @@
 import type { Logger } from 'pino';
 import type { ApiCall, ApiClient } from '../../cluster/client/api-client.js';
 import { ApiError, hasStatus, ignoreMissing } from '../../cluster/client/api-error.js';
+import { honorRetryAfter } from '../../cluster/client/retry-after.js';
 import { type EncodedOccurrence, OccurrenceEncoder } from './occurrence-encoder.js';
 import type { Publication } from './publication.js';
 import { indexText, type OccurrenceIndex, packPart, parseIndex, partName } from './published-occurrence.js';
@@ -47,11 +48,14 @@ const RELIST_MS = 60_000;
  */
 export class SecretPublisher {
   readonly #encoder = new OccurrenceEncoder();
+  readonly #client: SecretPublisherOptions['client'];
   #index: OccurrenceIndex | undefined;
   #inventory: Inventory | undefined;
   #queue: Promise<unknown> = Promise.resolve();
 
-  constructor(private readonly options: SecretPublisherOptions) {}
+  constructor(private readonly options: SecretPublisherOptions) {
+    this.#client = honorRetryAfter(options.client);
+  }
 
   /** The digest of the last published occurrence. */
   get digest(): string | undefined {
@@ -191,7 +195,7 @@ export class SecretPublisher {
   }
 
   #call<T>(call: ApiCall, signal: AbortSignal | undefined): Promise<T> {
-    return this.options.client.json<T>({ ...call, ...(signal === undefined ? {} : { signal }) });
+    return this.#client.json<T>({ ...call, ...(signal === undefined ? {} : { signal }) });
   }
 
   #secret(metadata: Metadata): object {

@@ -3,6 +3,7 @@ import type { ServerResponse } from 'node:http';
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import pino from 'pino';
 import { ApiClient } from '../../../src/cluster/client/api-client.js';
+import { OccurrenceDecoder } from '../../../src/dataplane/follow/occurrence-decoder.js';
 import { OccurrenceFollower } from '../../../src/dataplane/follow/occurrence-follower.js';
 import { indexText, packPart, partName } from '../../../src/dataplane/publish/published-occurrence.js';
 import { cutOccurrence } from '../../support/encode-occurrence.js';
@@ -70,7 +71,8 @@ describe('a follower', () => {
     await until(() => watch !== undefined);
   }
 
-  const change = (index: string): void => void watch?.write(event('MODIFIED', indexSecret(index, 2)));
+  let version = 1;
+  const change = (index: string): void => void watch?.write(event('MODIFIED', indexSecret(index, ++version)));
 
   it('takes a newer occurrence at once while it waits after a failure', async () => {
     await follow(JSON.stringify({ occurrence: 'lost', parts: ['f'.repeat(64)] }));
@@ -78,6 +80,18 @@ describe('a follower', () => {
     change(await publish('newer'));
     await until(() => taken.length > 0, 20_000, 'the newer occurrence');
     expect(taken).toEqual(['newer: 0']);
+  });
+
+  it('fetches no part until a Retry-After has passed', async () => {
+    await follow(await publish('one'));
+    await until(() => taken.length === 1);
+    fake.lists.unshift(refusal(429, { 'retry-after': '60' }));
+    const json = jest.spyOn(client, 'json');
+    const decode = jest.spyOn(OccurrenceDecoder.prototype, 'decode');
+    // A new index also ends the back-off after the first failure.
+    change(await publish('two', 'a'));
+    await until(() => decode.mock.calls.length === 2);
+    expect([json.mock.calls.length, follower.problem]).toEqual([1, expect.stringContaining('429')]);
   });
 
   it('fetches only what has changed', async () => {

@@ -45,6 +45,19 @@ describe('published Secrets', () => {
     expect(heldParts().sort()).toEqual((await partsOf('two', 'three')).sort());
   });
 
+  it('are not asked for until a Retry-After has passed', async () => {
+    const publisher = await publish('one');
+    const attempt = (signal?: AbortSignal) => publisher.publish(publicationOf(filesOf('two')), 'two', signal);
+    let calls = 0;
+    api.before = () => {
+      calls++;
+      throw new ApiError(429, 'too many requests', 60_000);
+    };
+    await expect(attempt()).rejects.toThrow('too many requests');
+    await expect(attempt(AbortSignal.timeout(20))).rejects.toThrow('aborted');
+    expect(calls).toBe(1);
+  });
+
   it('are not written again where they are the same', async () => {
     const lines = Array.from({ length: 40_000 }, (_, line) => hash('sha256', String(line)));
     let bytes = 0;
