@@ -2,7 +2,7 @@ import { promisify } from 'node:util';
 import { gunzip, gzip } from 'node:zlib';
 import type { Logger } from 'pino';
 import type { ApiClient } from '../client/api-client.js';
-import { hasStatus } from '../client/api-error.js';
+import { hasStatus, ignoreMissing } from '../client/api-error.js';
 import { FIELD_MANAGER } from '../apply/applied-object.js';
 import { Notifier } from '../../util/notifier.js';
 import { retriedCall } from '../client/retried-call.js';
@@ -24,10 +24,17 @@ export interface SharedRecordOptions<T = unknown> {
   /** Writes with `update` and `create`, for a Role that lacks `patch`. */
   readonly replaces?: boolean;
   readonly log: Pick<Logger, 'info' | 'warn'>;
+  /** How often the leader verifies that the Secret still exists. */
+  readonly verifyMs?: number;
   /** Returns a smaller value to store if this one does not fit, or undefined if there is none. */
   readonly shrink?: (value: T) => T | undefined;
 }
 
+interface Secret {
+  readonly metadata: { readonly name: string; readonly namespace: string };
+}
+
+const VERIFY_MS = 30_000;
 const FIELD = 'record.json.gz';
 /** The API server takes 1 MiB of decoded data. */
 const MAX_BYTES = 1024 * 1024 - 4096;
@@ -40,6 +47,7 @@ export class SharedRecord<T> {
   #value: T | undefined;
   /** The JSON in the Secret, if known. */
   #stored: string | undefined;
+  #verifiedAt = Number.NEGATIVE_INFINITY;
   readonly #changed = new Notifier();
   readonly #logged = new LogDeduplicator();
 
@@ -76,7 +84,7 @@ export class SharedRecord<T> {
     if (isLeader) this.#changed.notify();
   }
 
-  /** Writes each new value until the term ends. Never rejects. */
+  /** Writes each new value, and restores a deleted Secret, until the term ends. Never rejects. */
   async lead(term: AbortSignal): Promise<void> {
     // Another leader may have written since the last term.
     this.#stored = undefined;
@@ -84,33 +92,36 @@ export class SharedRecord<T> {
     const sync = async (): Promise<number> => {
       await this.#write(term);
       this.#logged.clear('failure');
-      return MAX_TIMER_MS;
+      return this.options.verifyMs ?? VERIFY_MS;
     };
     await runSyncLoop({ changed: this.#changed, sync, onError: (error) => this.#failed(messageOf(error)) }, term);
   }
 
   async #write(signal: AbortSignal): Promise<void> {
     const text = JSON.stringify(this.#value);
-    if (text === this.#stored) return;
+    const { client, namespace, name, replaces } = this.options;
+    if (text === this.#stored && (await this.#exists(signal))) return;
     const packed = await this.#pack(text);
     if (packed === undefined) return this.#failed('it is larger than 1 MiB');
-    const { client, namespace, name, replaces } = this.options;
-    const labels = { 'app.kubernetes.io/managed-by': 'rendergate' };
-    const metadata = { name, namespace, labels };
-    const body = {
-      apiVersion: 'v1',
-      kind: 'Secret',
-      metadata,
-      type: 'Opaque',
-      data: { [FIELD]: packed.toString('base64') },
-    };
-    if (replaces === true) await this.#replace(body, signal);
+    const body = secretOf(namespace, name, FIELD, packed);
+    if (replaces === true) await replaceSecret(client, body, signal);
     else
       await client.json({
         ...{ method: 'PATCH', path: this.#path, contentType: 'application/apply-patch+yaml', body, signal },
         query: { fieldManager: FIELD_MANAGER, force: 'true' },
       });
     this.#stored = text;
+    this.#verifiedAt = performance.now();
+  }
+
+  /** Asks at most once in each interval, because every reconcile cycle can set the same value again. */
+  async #exists(signal: AbortSignal): Promise<boolean> {
+    const { client, verifyMs = VERIFY_MS } = this.options;
+    if (performance.now() < this.#verifiedAt + verifyMs) return true;
+    const accept = 'application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1';
+    if ((await client.json({ path: this.#path, accept, signal }).catch(ignoreMissing)) === undefined) return false;
+    this.#verifiedAt = performance.now();
+    return true;
   }
 
   async #pack(text: string): Promise<Buffer | undefined> {
@@ -125,16 +136,6 @@ export class SharedRecord<T> {
     return undefined;
   }
 
-  async #replace(body: object, signal: AbortSignal): Promise<void> {
-    const { client, namespace } = this.options;
-    try {
-      await client.json({ method: 'PUT', path: this.#path, body, signal });
-    } catch (error) {
-      if (!hasStatus(error, 404)) throw error;
-      await client.json({ method: 'POST', path: `/api/v1/namespaces/${namespace}/secrets`, body, signal });
-    }
-  }
-
   #failed(problem: string): void {
     const { title, name, log } = this.options;
     if (!this.#logged.isNew('failure', problem)) return;
@@ -144,5 +145,24 @@ export class SharedRecord<T> {
 
   get #path(): string {
     return `/api/v1/namespaces/${this.options.namespace}/secrets/${this.options.name}`;
+  }
+}
+
+export function secretOf(namespace: string, name: string, field: string, value: Buffer): Secret {
+  const metadata = { name, namespace, labels: { 'app.kubernetes.io/managed-by': 'rendergate' } };
+  return {
+    ...{ apiVersion: 'v1', kind: 'Secret', type: 'Opaque', data: { [field]: value.toString('base64') } },
+    metadata,
+  };
+}
+
+/** Needs only `update` and `create`. */
+export async function replaceSecret(client: Pick<ApiClient, 'json'>, body: Secret, signal: AbortSignal): Promise<void> {
+  const path = `/api/v1/namespaces/${body.metadata.namespace}/secrets`;
+  try {
+    await client.json({ method: 'PUT', path: `${path}/${body.metadata.name}`, body, signal });
+  } catch (error) {
+    if (!hasStatus(error, 404)) throw error;
+    await client.json({ method: 'POST', path, body, signal });
   }
 }

@@ -17,7 +17,11 @@ export function fallbackSecret(secret: string): string {
 export interface FallbackStore {
   save(files: readonly FlatFile[], occurrence: string, signal: AbortSignal): Promise<unknown>;
   clear(signal: AbortSignal): Promise<unknown>;
+  /** For a store that others can delete from. Never rejects. */
+  isIntact?(signal: AbortSignal): Promise<boolean>;
 }
+
+const VERIFY_MS = 60_000;
 
 interface Update {
   /** Undefined removes the fallback. */
@@ -27,7 +31,8 @@ interface Update {
 
 /**
  * Keeps the last output that passed a full check, for a starting proxy that cannot load the newest one. It is a
- * publication of its own, written in the background. Only the newest update is written, and failures are retried.
+ * publication of its own, written in the background. Only the newest update is written, failures are retried, and
+ * deleted Secrets are restored.
  */
 export class Fallback {
   readonly #backoff = new Backoff();
@@ -40,6 +45,7 @@ export class Fallback {
   constructor(
     private readonly stores: readonly FallbackStore[],
     private readonly log: Pick<Logger, 'warn'>,
+    private readonly verifyMs = VERIFY_MS,
   ) {}
 
   /** `term` aborts when this replica stops leading. */
@@ -71,9 +77,22 @@ export class Fallback {
         await (files === undefined ? store.clear(term) : store.save(files, `${Date.now()}-verified`, term));
       this.#problem = undefined;
       this.#backoff.reset();
+      if (files !== undefined && this.stores.some((store) => 'isIntact' in store)) this.#verifyLater(update);
     } catch (error) {
       if (!term.aborted) this.#failed(update, messageOf(error));
     }
+  }
+
+  #verifyLater(update: Update): void {
+    if (this.#pending !== undefined || update.term.aborted) return;
+    const verify = async (): Promise<void> => {
+      for (const store of this.stores)
+        if ((await store.isIntact?.(update.term)) === false && this.#pending === undefined)
+          return this.#enqueue(update);
+      this.#verifyLater(update);
+    };
+    // It joins the queue of the writes, so that it never restores an older output over a newer one.
+    this.#retry = setTimeout(() => void (this.#work = this.#work.then(verify)), this.verifyMs).unref();
   }
 
   #failed(update: Update, problem: string): void {

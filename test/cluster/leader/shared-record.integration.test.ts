@@ -16,13 +16,21 @@ class Store {
   readonly log: Readonly<Record<string, unknown>>[] = [];
   readonly #term = new AbortController();
 
-  open(shrink?: (value: Value) => Value): SharedRecord<Value> {
+  open(shrink?: (value: Value) => Value, verifyMs?: number): SharedRecord<Value> {
     const log = pino({}, { write: (line: string) => void this.log.push(JSON.parse(line) as Record<string, unknown>) });
     const client = {
       answer: (call: ApiCall) => this.#answer(call).then((value) => ({ status: 200, value })),
       json: (call: ApiCall) => this.#answer(call),
     } as unknown as ApiClient;
-    return new SharedRecord<Value>({ client, namespace: 'gate', name: 'record', title: 'things', log, shrink });
+    return new SharedRecord<Value>({
+      client,
+      namespace: 'gate',
+      name: 'record',
+      title: 'things',
+      log,
+      shrink,
+      verifyMs,
+    });
   }
 
   lead(record: SharedRecord<Value>): void {
@@ -71,6 +79,18 @@ describe('a record that replicas share', () => {
     next.set({ entries: ['b'] }, true);
     await until(() => store.writes === 2);
     expect(store.log).toEqual([]);
+  });
+
+  it('is written again when its Secret is deleted', async () => {
+    store = new Store();
+    const leader = store.open(undefined, 5);
+    store.lead(leader);
+    leader.set({ entries: ['a'] }, true);
+    await until(() => store.writes === 1);
+    const { data } = store;
+    store.data = undefined;
+    await until(() => store.writes === 2);
+    expect(store.data).toEqual(data);
   });
 
   it('is not written by a follower, who has its own value all the same', async () => {

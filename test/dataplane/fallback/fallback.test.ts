@@ -32,6 +32,18 @@ describe('the fallback', () => {
     expect(warn.mock.calls).toEqual([[expect.objectContaining({ problem: 'disk full' }), expect.any(String)]]);
   });
 
+  it('restores the newest output when it is deleted', async () => {
+    const { term, save, clear, saved, warn } = setUp();
+    const isIntact = jest.fn(async () => true);
+    const fallback = new Fallback([{ save, clear, isIntact }], { warn }, 1);
+    for (const text of ['a', 'b']) fallback.save(files(text), term.signal);
+    await until(() => isIntact.mock.calls.length > 1);
+    isIntact.mockResolvedValueOnce(false);
+    await until(() => saved().length === 2);
+    term.abort();
+    expect(saved()).toEqual(['b', 'b']);
+  });
+
   it('is cleared once per term', async () => {
     const { fallback, term, clear } = setUp();
     for (const { signal } of [term, term, new AbortController()]) {
