@@ -1,11 +1,15 @@
 import type { IncomingMessage } from 'node:http';
+import { pipeline } from 'node:stream/promises';
+import { constants, createGzip } from 'node:zlib';
 
 import express from 'express';
 import type { Express, NextFunction, Request, Response } from 'express';
 import type { Logger } from 'pino';
 
+import { systemErrorCode } from '../util/system-error.js';
 import type { CallerRefusal } from './client-certificates.js';
 import type { HealthCheck, ReviewHandler } from './contract.js';
+import { exposition } from './exposition.js';
 import { rootReport, singleReport } from './health.js';
 import type { HealthReport } from './health.js';
 import { type Metrics, type Route, ROUTES } from './metrics.js';
@@ -140,8 +144,16 @@ function sendReport(res: Response, report: HealthReport): void {
 }
 
 function mountMetrics(app: Express, metrics: Metrics): void {
-  app.get('/metrics', async (_req, res) => {
-    sendText(res, 200, metrics.registry.contentType, await metrics.registry.metrics());
+  app.get('/metrics', async (req, res) => {
+    const text = exposition(metrics.registry);
+    res.setHeader('Content-Type', metrics.registry.contentType).setHeader('X-Content-Type-Options', 'nosniff');
+    try {
+      if (req.acceptsEncodings('gzip') === false) await pipeline(text, res);
+      else
+        await pipeline(text, createGzip({ level: constants.Z_BEST_SPEED }), res.setHeader('Content-Encoding', 'gzip'));
+    } catch (error) {
+      if (systemErrorCode(error) !== 'ERR_STREAM_PREMATURE_CLOSE') throw error;
+    }
   });
   app.all('/metrics', getOnly);
 }

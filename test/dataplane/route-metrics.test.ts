@@ -3,6 +3,7 @@ import { Registry } from 'prom-client';
 import type * as Metrics from '../../deploy/haproxy/logs/metrics.js';
 import { loadModule } from '../../scripts/generate/load-module.js';
 import { readSamples } from '../../src/dataplane/route-metrics/latency-samples.js';
+import { exposition } from '../../src/server/exposition.js';
 import { RouteSeries } from '../../src/dataplane/route-metrics/route-series.js';
 
 const frame = (data: string, rest = 'GET /'): string => {
@@ -47,6 +48,19 @@ it('leaves room for other namespaces, and sums the routes that do not fit', asyn
 
   series.retain(new Set(routes('small', 1)));
   expect(await counted()).toEqual(['small/r0 1']);
+});
+
+it('writes a large scrape in small pieces, with the same lines', async () => {
+  const registry = new Registry();
+  const series = new RouteSeries(registry, () => Promise.resolve());
+  for (let at = 0; at < 200; at++) {
+    series.count(`shop/Ingress/r${at}/shop/web`, [0, at]);
+    series.observe(`shop/Ingress/r${at}/shop/web`, at);
+  }
+  const pieces: string[] = [];
+  for await (const piece of exposition(registry)) pieces.push(piece);
+  expect(pieces.join('')).toBe((await registry.metrics()).replaceAll('\n\n', '\n'));
+  expect(Math.max(...pieces.map((piece) => piece.split('\n').length))).toBeLessThan(600);
 });
 
 it.each<[object, string]>([

@@ -1,9 +1,10 @@
 import { existsSync } from 'node:fs';
 import { createServer, type ServerResponse } from 'node:http';
-import { expect, it } from '@jest/globals';
+import { expect, it, jest } from '@jest/globals';
 import { Registry } from 'prom-client';
 import { unsafeLines } from '../../src/check/check-guard.js';
 import { RouteMetrics } from '../../src/dataplane/route-metrics/route-metrics.js';
+import { WorkerConnection } from '../../src/dataplane/route-metrics/worker-connection.js';
 import { closeAtEnd } from '../support/cleanup.js';
 import { listen } from '../support/listen.js';
 import { until } from '../support/until.js';
@@ -144,6 +145,24 @@ it('needs no reload to name a new object, and removes the series with the object
   await site.deploy(without);
 
   expect(await site.registry.metrics()).not.toContain('brief');
+});
+
+it('counts from zero when a backend is deleted and created again between two scrapes', async () => {
+  const [present, absent] = [await render(ON, [web('again')]), await render(ON)];
+  await site.deploy(present);
+  await requests(2, 'again');
+  await expectTotal('requests_total', { object_name: 'again' }, 2);
+
+  const { mock } = jest.spyOn(WorkerConnection.prototype, 'hasBackend');
+  const isDeleted = async (): Promise<boolean> =>
+    (await Promise.all(mock.results.map(({ value }) => value))).includes(false);
+  // Before 3.4, HAProxy reloads instead.
+  if (await site.publish(absent)) await site.deploy(absent);
+  else await until(isDeleted, 30_000, 'a poll after the deletion');
+  await site.deploy(present);
+  await requests(3, 'again');
+
+  await until(async () => (await total('requests_total', { object_name: 'again' })) >= 3, 20_000);
 });
 
 it('samples the given share, also with the JSON log', async () => {

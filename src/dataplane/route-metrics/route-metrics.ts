@@ -15,7 +15,9 @@ const MAX_UNNAMED = 1000;
 interface Worker {
   readonly connection: WorkerConnection;
   info: WorkerInfo;
-  counted: ReadonlyMap<string, BackendCounters>;
+  counted: Map<string, BackendCounters>;
+  /** Backends that have left the output, and that the worker may delete at any time. */
+  readonly removed: Set<string>;
 }
 
 /**
@@ -85,6 +87,7 @@ export class RouteMetrics {
     const unnamed = this.#unnamed.splice(0);
     const change = await this.#names.refresh();
     if (change !== undefined) this.#series.retain(change.routes);
+    for (const { removed } of this.#workers.values()) for (const name of change?.removed ?? []) removed.add(name);
     for (const [backend, seconds] of unnamed) this.#observe(backend, seconds);
     return change?.hasRenamed ?? false;
   }
@@ -95,7 +98,7 @@ export class RouteMetrics {
       const connection = await WorkerConnection.open(this.target.socket + SUFFIXES.statsSocket);
       const info = await connection.info();
       if (this.#workers.has(info.identity)) return void connection.close();
-      const worker: Worker = { connection, info, counted: new Map() };
+      const worker: Worker = { connection, info, counted: new Map(), removed: new Set() };
       if (this.#lost?.info.identity === info.identity) worker.counted = this.#lost.counted;
       // An earlier process has exported the requests of an older worker. Prometheus would count them twice.
       else if (info.uptimeMs > performance.now() - this.#createdAt) worker.counted = await connection.counters();
@@ -112,7 +115,9 @@ export class RouteMetrics {
     try {
       const { isStopping, connections } = (worker.info = await connection.info());
       const hasEnded = isStopping && connections === 0;
-      if (needsCounts || hasEnded || isStopping !== before.isStopping) this.#count(worker, await connection.counters());
+      const hasReturned = !isStopping && (await this.#forgetDeleted(worker));
+      if (needsCounts || hasReturned || hasEnded || isStopping !== before.isStopping)
+        this.#count(worker, await connection.counters());
       if (!hasEnded) return;
     } catch {
       this.#lost = worker;
@@ -121,7 +126,22 @@ export class RouteMetrics {
     this.#workers.delete(before.identity);
   }
 
-  #count(worker: Worker, backends: ReadonlyMap<string, BackendCounters>): void {
+  /**
+   * A backend that is created again counts from zero, often under its old id. Returns true if one is back whose deletion
+   * was not seen. Its counters have to be read at once, while they are lower than the old ones.
+   */
+  async #forgetDeleted({ connection, counted, removed }: Worker): Promise<boolean> {
+    let hasReturned = false;
+    for (const name of removed) {
+      if (this.#names.isListed(name)) hasReturned = true;
+      else if (await connection.hasBackend(name)) continue;
+      else counted.delete(name);
+      removed.delete(name);
+    }
+    return hasReturned;
+  }
+
+  #count(worker: Worker, backends: Map<string, BackendCounters>): void {
     for (const [name, { id, responses }] of backends) {
       const before = worker.counted.get(name);
       const route = this.#names.routeOf(name);

@@ -13,7 +13,7 @@ export interface WorkerInfo {
 }
 
 export interface BackendCounters {
-  /** Changes if the backend is deleted and added again. */
+  /** Can change if the backend is deleted and added again. HAProxy reuses the highest id. */
   readonly id: string;
   /** By status class. */
   readonly responses: readonly number[];
@@ -68,6 +68,10 @@ export class WorkerConnection {
       if (responses.some((count) => count > 0)) backends.set(columns[0] ?? '', { id: columns[id] ?? '', responses });
     }
     return backends;
+  }
+
+  async hasBackend(name: string): Promise<boolean> {
+    return !(await this.#ask(`show stat ${name} 2 -1`)).includes('No such proxy');
   }
 
   close(): void {
