@@ -8,7 +8,7 @@ import { CONTAINER_SECURITY, imageFields, memoryVolume } from './pod.js';
 export const CHECKER_USER = 65_533;
 
 /** The same as the image's entry point (deploy/Dockerfile). */
-const PROGRAM = ['node', '/app/dist/bin/rendergate.js'];
+export const PROGRAM = ['node', '/app/dist/bin/rendergate.js'];
 
 const SOCKET_FOLDER = '/var/run/rendergate-checker';
 export const CHECKER_SOCKET = `${SOCKET_FOLDER}/checker.sock`;

@@ -3,6 +3,7 @@ import { valueAt } from '../config/schema-issues.js';
 import { namespacedAccess, READ_SECRETS, serviceAccount } from './access.js';
 import { autoscaler } from './autoscaler.js';
 import { chartFile } from './chart-files.js';
+import { PROGRAM } from './checker.js';
 import { hostPortOf, usesNodePorts } from './haproxy-node.js';
 import {
   FOLLOWERS_NAME,
@@ -100,6 +101,7 @@ function podSpec(config: RenderConfig, options: InstallOptions): object {
       haproxyContainer(config, options),
       {
         ...follower('follow', options, ['--reload-socket', SOCKET, '--health-port', String(HEALTH_PORT), ...interval]),
+        command: ['sh', '-c', chartFile('files/restart-follower.sh'), 'restart-follower', '/tmp/starts', ...PROGRAM],
         ports: [{ name: 'follow', containerPort: HEALTH_PORT, protocol: 'TCP' }],
         env: [{ name: 'HAPROXY_MEMORY', valueFrom: { resourceFieldRef: HAPROXY_MEMORY } }],
         lifecycle: lifecycle(options),

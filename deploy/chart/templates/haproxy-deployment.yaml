@@ -71,6 +71,15 @@ spec:
             {{- include "rendergate.items" (list .Values.haproxy.extraVolumeMounts 12) }}
         - name: follow
           {{- include "rendergate.follower" (dict "root" . "args" $follow) | nindent 10 }}
+          command:
+            - sh
+            - -c
+            - |
+              {{- .Files.Get "files/restart-follower.sh" | trim | nindent 14 }}
+            - restart-follower
+            - /tmp/starts
+            - node
+            - /app/dist/bin/rendergate.js
           ports:
             - { name: follow, containerPort: {{ .Install.ports.health }}, protocol: TCP }
           env:
