@@ -647,6 +647,7 @@ spec:
         - routing
         - passthrough
       effects:
+        - recordEvent
         - declareTraffic
     crt-list:
       sources:
