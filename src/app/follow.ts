@@ -6,6 +6,7 @@ import { createPublisher } from '../dataplane/publish/publish-directory.js';
 import { ReloadLoop } from '../dataplane/reload/reload-loop.js';
 import type { HealthResult } from '../server/contract.js';
 import { startHealthServer } from '../server/https-server.js';
+import { MetricFactory } from '../server/metric-factory.js';
 import { createMetrics } from '../server/metrics.js';
 import { installShutdown } from '../server/shutdown.js';
 import { watchFollowerMemory } from './memory-watch.js';
@@ -33,6 +34,7 @@ export async function follow(options: FollowOptions): Promise<void> {
   const log = pino({ level: options.logLevel, base: null });
   const { OccurrenceFollower } = await import('../dataplane/follow/occurrence-follower.js');
   const { FallbackFollower } = await import('../dataplane/fallback/fallback-follower.js');
+  const { LeaderWatch } = await import('../dataplane/follow/leader-watch.js');
   const { secret, once, output } = options;
   const namespace = ownNamespace(options.namespace);
   let version: string | undefined;
@@ -59,28 +61,38 @@ export async function follow(options: FollowOptions): Promise<void> {
   };
   const follower = new OccurrenceFollower({ client, namespace, secret, log, apply });
   const fallback = new FallbackFollower({ client, namespace, secret, output, log });
+  const leader = new LeaderWatch({ client, namespace, secret, log });
   const memory = watchFollowerMemory(log);
   const close = async (): Promise<void> => {
     closing.abort();
     memory.close();
     reloads?.reset();
     reloader?.close();
-    await Promise.all([follower.close(), fallback.close()]);
+    await Promise.all([follower.close(), fallback.close(), leader.reflector.close()]);
     await client.close();
   };
   follower.start();
   fallback.start();
   log.info({ secret: `${namespace}/${secret}`, output, server: client.server }, 'following');
   if (once) return follower.taken.then(() => fallback.settled()).then(close);
-  const problem = (): string | undefined => follower.problem ?? reloads?.problem;
+  leader.reflector.start();
+  const problem = (): string | undefined => follower.problem ?? reloads?.problem ?? leader.problem;
   const check = (): HealthResult => readiness(follower.running, problem());
+  new MetricFactory(metrics.registry).reading(
+    'rendergate_leader_seen_seconds',
+    'Seconds since this proxy saw a heartbeat of a leader.',
+    () => leader.secondsSinceSeen,
+  );
   metrics.addCondition('rendergate_proxy_stale', () => problem() !== undefined);
   const health = await orClose({ close }, () =>
     startHealthServer({
       host: options.host,
       healthPort: options.healthPort,
       live: [{ name: 'ping', check: () => ({ ok: true }) }],
-      ready: [{ name: 'configuration', check }],
+      ready: [
+        { name: 'configuration', check },
+        { name: 'leader', check: () => leaderNote(leader.secondsSinceSeen) },
+      ],
       occurrence: () => ({ ...progress.report, version }),
       metrics,
       log,
@@ -96,4 +108,9 @@ function readiness(running: OccurrenceIndex | undefined, problem: string | undef
   if (running === undefined) return { ok: false, reason: problem ?? 'loading the first published configuration' };
   const inForce = `${running.occurrence} (${running.digest.slice(0, 16)})`;
   return { ok: true, note: problem === undefined ? inForce : `${inForce}; ${problem}` };
+}
+
+function leaderNote(seconds: number | undefined): HealthResult {
+  const unknown = 'unknown: no heartbeat was read; the server may be down or of an earlier release';
+  return { ok: true, note: seconds === undefined ? unknown : `seen ${Math.floor(seconds)} s ago` };
 }

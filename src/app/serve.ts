@@ -165,6 +165,7 @@ async function openService(
   const versions = new VersionWatch(() => checkerVersion(iterations.current), log);
   const publishing = await openPublishing(options, client, log, {
     registry: metrics.registry,
+    eachTerm: (listener) => leaderTasks.eachTerm(listener),
     onRunning: (version, pod) => void versions.compare(version, pod),
   });
   opened.watches.push({ close: () => publishing.reloader?.close?.() });

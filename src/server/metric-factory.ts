@@ -23,7 +23,16 @@ export class MetricFactory {
 
   /** A gauge that is 1 while `holds`, which is called at each scrape, returns true. */
   condition(name: string, help: string, holds: () => boolean): void {
-    const collect = (): void => gauge.set(Number(holds()));
+    this.reading(name, help, () => Number(holds()));
+  }
+
+  /** A gauge whose value is read at each scrape. It has no sample while that is undefined. */
+  reading(name: string, help: string, read: () => number | undefined): void {
+    const collect = (): void => {
+      const value = read();
+      if (value === undefined) gauge.remove();
+      else gauge.set(value);
+    };
     const gauge = new Gauge({ name, help, registers: [this.registry], collect });
   }
 }

@@ -51,7 +51,7 @@ const CONDITIONS = {
   rendergate_cold: '1 while this replica has no accepted render and cannot judge reviews.',
   rendergate_config_rejected: '1 while the newest RenderConfig is invalid, refused or missing.',
   rendergate_reconcile_failing: '1 while the newest state cannot be watched, rendered, checked or deployed.',
-  rendergate_proxy_stale: '1 while this proxy cannot fetch or load the published configuration.',
+  rendergate_proxy_stale: '1 while this proxy cannot fetch or load the published configuration, or sees no leader.',
   rendergate_watch_forbidden: '1 while RBAC forbids listing an optional kind that the cluster has, such as a policy.',
   rendergate_webhook_unarmed: '1 while the webhook is not registered or has no rules, so nothing is reviewed.',
 } as const;

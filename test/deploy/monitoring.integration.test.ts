@@ -89,8 +89,8 @@ describe('a running server and proxy', () => {
         samples.some((line) => line.split(/[{ ]/)[0] === name && own.every((label) => line.includes(label)));
       return !query.match(/\b(rendergate|haproxy|process)_\w+/g)?.every(exists);
     });
-    // The route metrics need traffic. test/e2e/operations.test.ts runs their queries.
-    expect(unanswered.filter((query) => !query.includes('rendergate_route_'))).toEqual([]);
+    // These need traffic or a heartbeat. test/e2e/operations.test.ts runs their queries.
+    expect(unanswered.filter((query) => !/rendergate_(route|leader_seen)_/.test(query))).toEqual([]);
   });
 
   it('keep HAProxy metrics from clients', async () => {
@@ -129,9 +129,12 @@ describe('a running server and proxy', () => {
       ['RendergateWatchForbidden', 'rendergate_watch_forbidden'],
       ['RendergateObjectsQuarantined', 'rendergate_quarantined_objects'],
       ['RendergateProxyStale', 'rendergate_proxy_stale'],
+      ['RendergateFollowerDown', 'up', '0x20', '0 0 1x18', ', pod="proxy"'],
       ['RendergateProxyOnFallback', 'rendergate_proxy_fallback'],
       ['RendergateReconcileFailing', 'rendergate_reconcile_failing'],
       ['RendergateNoLeader', 'rendergate_leader', '0x20', '0 0 1x18'],
+      ['RendergateLeaderNotSeen', 'rendergate_leader_seen_seconds', '0+60x20', '0 60 100 5x17'],
+      ['RendergateNoServer', 'rendergate_cold', '0 0 stale', '0 stale _ 0x17', ', pod="server"'],
       ['RendergateConfigRejected', 'rendergate_config_rejected'],
       // One disagreement is enough.
       ['RendergateAuditFailed', 'rendergate_audit_disagreements_total', '0 1x19', '0x20'],
@@ -144,6 +147,12 @@ describe('a running server and proxy', () => {
       input_series: [
         { series: `${metric}{namespace="lasting"${labels}}`, values: lasting },
         { series: `${metric}{namespace="brief"${labels}}`, values: brief },
+        // A healthy proxy and server, unless the case is about them.
+        ...['lasting', 'brief'].flatMap((namespace) =>
+          ['rendergate_proxy_stale', 'rendergate_cold']
+            .filter((name) => name !== metric)
+            .map((name) => ({ series: `${name}{namespace="${namespace}", pod="proxy"}`, values: '0x20' })),
+        ),
       ],
       promql_expr_test: [
         {

@@ -159,7 +159,7 @@ describe('a follower of published Secrets', () => {
     await until(() => !holds('next.example.com'));
     await eventually(() => {
       const left = plane.mustKubectl(['get', 'secrets', '-n', NAMESPACE, '-o', 'name']).trim().split('\n');
-      expect(left.filter((name) => !name.includes('-verified')).length).toBeLessThanOrEqual(3);
+      expect(left.filter((name) => !/-verified|-heartbeat/.test(name)).length).toBeLessThanOrEqual(3);
     });
   });
 

@@ -20,7 +20,11 @@ let address = '';
 
 async function upgrade(cluster: TestCluster, ...values: string[]): Promise<void> {
   const image = 'image.repository=registry.example/rendergate,image.tag=e2e';
-  const base = [image, 'server.replicas=1,haproxy.replicas=1,haproxy.drainSeconds=3', 'extraContext.routeMetrics=true'];
+  const base = [
+    image,
+    'server.replicas=1,server.drainSeconds=1,haproxy.replicas=1,haproxy.drainSeconds=3',
+    'extraContext.routeMetrics=true',
+  ];
   const all = [...base, ...values].map((value) => `--set=${value}`);
   const chart = join(PROJECT_ROOT, 'deploy/chart');
   await cluster.helm(['upgrade', '--install', 'rendergate', chart, ...OWN, '--create-namespace', ...all]);
@@ -44,15 +48,20 @@ async function startPrometheus(cluster: TestCluster): Promise<void> {
   }));
   const params = { scope: ['global', 'frontend', 'backend', 'sticktable'] };
   const job = { job_name: 'rendergate', scrape_interval: '1s', params, static_configs };
-  writeFileSync(join(cluster.directory, 'prometheus.yaml'), JSON.stringify({ scrape_configs: [job] }));
+  const rule_files = [join(PROJECT_ROOT, 'deploy/chart/files/alerts.yaml')];
+  const config = { global: { evaluation_interval: '1s' }, rule_files, scrape_configs: [job] };
+  writeFileSync(join(cluster.directory, 'prometheus.yaml'), JSON.stringify(config));
   const args = ['--config.file=prometheus.yaml', '--storage.tsdb.path=tsdb', `--web.listen-address=${PROMETHEUS}`];
   cluster.spawn(prometheus, args).stderr.resume();
 }
 
 /** The labels of the series that a panel shows. */
-async function shown(cluster: TestCluster, title: string): Promise<Record<string, string>[]> {
+function shown(cluster: TestCluster, title: string): Promise<Record<string, string>[]> {
   const expr = panels.find((panel) => panel.title === title)?.targets[0]?.expr ?? '';
-  const query = expr.replaceAll('$namespace', 'rendergate').replaceAll('$__rate_interval', '5m');
+  return series(cluster, expr.replaceAll('$namespace', 'rendergate').replaceAll('$__rate_interval', '5m'));
+}
+
+async function series(cluster: TestCluster, query: string): Promise<Record<string, string>[]> {
   const answer = await cluster.curl(
     '127.0.0.1',
     `http://${PROMETHEUS}/api/v1/query`,
@@ -99,6 +108,37 @@ scenario('operating an install', (step) => {
       for (const { title } of panels) if ((await shown(cluster, title)).length === 0) empty.push(title);
       expect(empty).toEqual([]);
     });
+  });
+
+  step('serves with no server Pod, and alerts', async (cluster) => {
+    const scale = (replicas: number): Promise<string> =>
+      cluster.kubectl(['scale', 'deployment/rendergate', ...OWN, `--replicas=${replicas}`]);
+    const holds = (query: string): Promise<void> =>
+      cluster.eventually(async () => expect(await series(cluster, query)).toHaveLength(1));
+    await holds('rendergate_leader_seen_seconds < 60 and rendergate_proxy_stale == 0');
+
+    await scale(0);
+    const servers = ['get', 'pods', ...OWN, '-l', 'app.kubernetes.io/component=server', '-o', 'name'];
+    await cluster.eventually(async () => expect(await cluster.kubectl(servers)).toBe(''));
+    await cluster.eventually(async () => expect(await cluster.curl(address, WEB_URL)).toMatch(/^web-/));
+
+    // Dating the last heartbeat back saves the two minutes that the rule waits.
+    const patch = JSON.stringify({ stringData: { time: new Date(Date.now() - 120_000).toISOString() } });
+    await cluster.kubectl([
+      'patch',
+      'secret/rendergate-published-heartbeat',
+      '-n',
+      'rendergate-published',
+      '-p',
+      patch,
+    ]);
+    await holds('ALERTS{alertname="RendergateLeaderNotSeen", alertstate="firing"}');
+    await holds('ALERTS{alertname="RendergateNoServer"}');
+    await holds('rendergate_proxy_stale == 1');
+
+    await scale(1);
+    await holds('rendergate_proxy_stale == 0');
+    await cluster.kubectl(['rollout', 'status', 'deployment', ...OWN, TIMEOUT]);
   });
 
   step('drops no request while bind.http changes', async (cluster) => {

@@ -57,10 +57,22 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: A proxy cannot fetch or load the published configuration.
+          summary: A proxy cannot fetch or load the published configuration, or sees no leader.
           description: >-
-            {{ $labels.namespace }}/{{ $labels.pod }} may route to Pods that no longer exist. The log of its follow
-            container gives the cause.
+            {{ $labels.namespace }}/{{ $labels.pod }} may route to Pods that no longer exist. /readyz?verbose of its
+            follow container gives the cause.
+      - alert: RendergateFollowerDown
+        # The follower is restarted inside its container, so Kubernetes reports no crash loop.
+        expr: >-
+          avg_over_time(up[5m]) < 0.8 and on (namespace, pod, instance) max_over_time(rendergate_proxy_stale[1d])
+        for: 10m
+        labels:
+          severity: critical
+        annotations:
+          summary: The follower of a proxy is down or keeps crashing.
+          description: >-
+            {{ $labels.namespace }}/{{ $labels.pod }} serves without updates. The log of its follow container gives the
+            cause.
       - alert: RendergateProxyOnFallback
         expr: rendergate_proxy_fallback == 1
         for: 2m
@@ -89,6 +101,26 @@ groups:
         annotations:
           summary: No replica publishes the configuration.
           description: Check the server Pods and the Lease rendergate in {{ $labels.namespace }}.
+      - alert: RendergateLeaderNotSeen
+        expr: min by (namespace) (rendergate_leader_seen_seconds) > 120
+        labels:
+          severity: critical
+        annotations:
+          summary: No proxy has seen a leader for two minutes.
+          description: >-
+            The routes, endpoints and certificates of the proxies in {{ $labels.namespace }} are frozen. Check the server
+            Pods and the API server.
+      - alert: RendergateNoServer
+        # Only followers export the first metric, and only servers the second.
+        expr: count by (namespace) (rendergate_proxy_stale) unless count by (namespace) (rendergate_cold)
+        for: 3m
+        labels:
+          severity: critical
+        annotations:
+          summary: No server Pod is up.
+          description: >-
+            Reviewed writes fail, and the proxies in {{ $labels.namespace }} get no updates. Check the Deployment
+            rendergate.
       - alert: RendergateConfigRejected
         expr: max by (namespace) (rendergate_config_rejected) == 1
         for: 5m

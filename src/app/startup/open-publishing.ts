@@ -4,6 +4,7 @@ import { FollowersReloader } from '../../dataplane/reload/reload-followers.js';
 import { UsageError } from '../../util/usage-error.js';
 import { openReloader, type ReloadFlags, type ReloadObservers } from './open-reloader.js';
 import { ownNamespace } from '../../util/own-namespace.js';
+import type { LeaderTasks } from '../leader-tasks.js';
 import type { RuntimeOptions } from '../runtime.js';
 
 export interface PublishFlags extends ReloadFlags {
@@ -28,7 +29,7 @@ export async function openPublishing(
   flags: PublishFlags,
   client: ApiClient | undefined,
   log: Logger,
-  observers: ReloadObservers,
+  observers: ReloadObservers & Pick<LeaderTasks, 'eachTerm'>,
 ): Promise<Pick<RuntimeOptions, 'publishTo' | 'reloader'>> {
   const { publishSecret, followers } = flags;
   const reloader = openReloader(flags, log, observers);
@@ -37,9 +38,12 @@ export async function openPublishing(
   if (publishSecret === undefined) return { reloader };
   if (client === undefined) throw new UsageError('--publish-secret needs a cluster: pass --kube or --kubeconfig');
   const { SecretPublisher } = await import('../../dataplane/publish/secret-publisher.js');
+  const { sendHeartbeats } = await import('../../dataplane/publish/heartbeat.js');
   const own = ownNamespace(flags.namespace);
   const { namespace: place = own, name: secret } = publishSecret;
-  const publisher = new SecretPublisher({ client, namespace: place, secret, log });
+  const target = { client, namespace: place, secret, log };
+  const publisher = new SecretPublisher(target);
+  observers.eachTerm((term) => void sendHeartbeats(target, term));
   const publishTo = [publisher];
   if (followers === undefined) return { publishTo, reloader };
   const { Followers } = await import('../../dataplane/follow/followers.js');
