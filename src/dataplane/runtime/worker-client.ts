@@ -11,6 +11,7 @@ const ANSWER_LIMIT_BYTES = 64 * 1024 * 1024;
 const CHECKPOINT = 'proc.rendergate_checkpoint';
 /** Set by deploy/chart/files/start-haproxy.sh. */
 const FIRST_RELEASE = 'RENDERGATE_FIRST_RELEASE';
+const NO_ANSWER = "HAProxy's worker does not answer";
 const SENDABLE_CHECKPOINT = /^[\w./-]{1,8000}$/;
 
 /** Sends commands to one worker through the master socket. Every failure is a ReloadRequired. */
@@ -28,21 +29,29 @@ export class WorkerClient {
   static async connect(socket: string, signal: AbortSignal): Promise<WorkerClient> {
     const master = parseProcesses(await ask(socket, 'show proc', signal));
     if (master?.workers.length !== 1) throw new ReloadRequired('command-failed', 'HAProxy reports no running worker');
-    const [pid] = master.workers;
-    // A restarted container has the same process ids, so the start time is part of the identity.
-    const started = /^Start_time_sec: (\S+)/m.exec(await ask(socket, `@!${pid} show info float`, signal))?.[1];
-    if (started === undefined) throw new ReloadRequired('command-failed', "HAProxy's worker does not answer");
-    return new WorkerClient(socket, master, `${pid} ${started}`);
+    const { identity } = await describeWorker(socket, master.workers[0] ?? 0, signal);
+    if (identity === undefined) throw new ReloadRequired('command-failed', NO_ANSWER);
+    return new WorkerClient(socket, master, identity);
   }
 
   get version(): string {
     return this.master.version ?? '2.6';
   }
 
-  /** Throws unless this worker still takes the new connections. An old worker accepts commands too. */
+  /**
+   * Throws unless this worker still takes the new connections. It does while the next one loads, although the master
+   * lists it as old. Never ask the loading worker: the master can leak a connection when it cannot find a worker, and
+   * after ten it accepts no more, not even the one on which the new worker reports that it is ready.
+   */
   async assertCurrent(signal: AbortSignal): Promise<void> {
-    const now = await WorkerClient.connect(this.socket, signal);
-    if (now.identity !== this.identity)
+    const [pid = 0] = this.master.workers;
+    const master = parseProcesses(await ask(this.socket, 'show proc', signal));
+    if (master === undefined) throw new ReloadRequired('command-failed', 'HAProxy reports no running worker');
+    const isOld = master.oldWorkers[0] === pid;
+    const now = isOld || master.workers.includes(pid) ? await describeWorker(this.socket, pid, signal) : undefined;
+    if (now !== undefined && now.identity === undefined && !isOld)
+      throw new ReloadRequired('command-failed', NO_ANSWER);
+    if (now?.identity !== this.identity || (isOld && now.isStopping))
       throw new ReloadRequired('worker-changed', 'HAProxy was restarted or reloaded by another process');
   }
 
@@ -121,6 +130,18 @@ export class WorkerClient {
   #send(command: Command, signal: AbortSignal): Promise<string> {
     return ask(this.socket, `@!${this.master.workers[0]} ${formatCommand(command, this.#mapVersion)}`, signal);
   }
+}
+
+/** The identity is undefined if the worker does not answer, as when it has just exited. */
+async function describeWorker(
+  socket: string,
+  pid: number,
+  signal: AbortSignal,
+): Promise<{ identity: string | undefined; isStopping: boolean }> {
+  const info = await ask(socket, `@!${pid} show info float`, signal);
+  // A restarted container has the same process ids, so the start time is part of the identity.
+  const started = /^Start_time_sec: (\S+)/m.exec(info)?.[1];
+  return { identity: started && `${pid} ${started}`, isStopping: /^Stopping: 1/m.test(info) };
 }
 
 async function ask(socket: string, command: string, signal: AbortSignal): Promise<string> {
