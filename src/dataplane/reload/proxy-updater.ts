@@ -1,9 +1,9 @@
-import { realpath } from 'node:fs/promises';
 import type { Logger } from 'pino';
 import { Notifier } from '../../util/notifier.js';
 import type { Change } from '../runtime/plan-update.js';
 import type { RuntimeUpdater } from '../runtime/runtime-updater.js';
-import type { Reloader, WrittenRelease } from './reload.js';
+import { LoadingRelease } from './loading-release.js';
+import type { LoadHooks, Reloader, WrittenRelease } from './reload.js';
 
 export interface ProxyMetrics {
   recordReload(cause: string, result: 'succeeded' | 'failed', seconds?: number): void;
@@ -41,18 +41,22 @@ const NO_RUNTIME: ReloadReason = { cause: 'runtime-updates-off', reason: 'Runtim
 
 /**
  * Brings a local HAProxy to each published release: through the Runtime API at once, and with a rate-limited reload for
- * what remains. Writes and reloads never overlap, so HAProxy loads a known release that stays on disk while it is read.
+ * what remains. Writes pause only until HAProxy has entered a known release. While it loads that one, the serving worker
+ * gets the newer ones, and the new worker gets them as soon as it serves. Calls of `reload` must not overlap.
  */
 export class ProxyUpdater implements Reloader {
   #published: string | undefined;
   #running: string | undefined;
   #pending: ReloadReason | undefined = START;
+  /** What the last update left for a reload. */
+  #remaining: ReloadReason | undefined;
   /** False until a reload succeeds or the worker is taken over, and after a reload fails. Only a reload clears `#pending` then. */
   #isLoaded = false;
   /** A publication failed, possibly after it had switched the directory. */
   #missedChanges = false;
   #nextReloadAt = 0;
   #loading: Promise<unknown> | undefined;
+  #loadingRelease: LoadingRelease | undefined;
   #queue: Promise<unknown> = Promise.resolve();
   readonly #updated = new Notifier();
 
@@ -78,8 +82,10 @@ export class ProxyUpdater implements Reloader {
       this.#missedChanges = false;
       const resumed = this.#published === undefined ? await this.#resume(signal) : undefined;
       this.#published = occurrence;
-      const needed = await this.#update(resumed ?? (missedChanges ? undefined : written.changes), signal);
-      this.#setPending(this.#isLoaded ? needed : this.#pending);
+      const changes = missedChanges ? undefined : written.changes;
+      this.#loadingRelease?.published(changes);
+      this.#remaining = await this.#update(resumed ?? changes, signal);
+      this.#setPending(this.#isLoaded ? this.#remaining : this.#pending);
       this.#updated.notify();
       return written;
     });
@@ -99,12 +105,10 @@ export class ProxyUpdater implements Reloader {
       // An HAProxy that has started in the meantime may have loaded all that is needed.
       const resumed = this.#pending && (await this.#resume(signal));
       if (resumed !== undefined) this.#setPending(await this.#update(resumed, signal));
-      if (this.#pending === undefined) return;
-      signal.throwIfAborted();
-      const load = this.#load(this.#pending, signal).finally(() => (this.#loading = undefined));
-      this.#loading = load.catch(() => undefined);
-      await load;
     });
+    if (this.#pending === undefined) return;
+    signal.throwIfAborted();
+    await this.#load(this.#pending, signal);
   }
 
   needsReload(signal: AbortSignal): Promise<boolean> {
@@ -149,21 +153,50 @@ export class ProxyUpdater implements Reloader {
   }
 
   async #load(pending: ReloadReason, signal: AbortSignal): Promise<void> {
-    const { current, reloader, runtime, intervalMs, metrics, log } = this.options;
+    const { current, reloader, intervalMs, metrics, log } = this.options;
     const started = performance.now();
     log.info(pending, 'reloading HAProxy');
     this.#isLoaded = false;
+    let caughtUp: Promise<void> | undefined;
+    const hooks: LoadHooks = {
+      withRelease: (enter) => this.#exclusive(() => this.#withRelease(enter)),
+      onLoaded: () => void (caughtUp = this.#exclusive(() => this.#catchUp(signal))),
+    };
     try {
-      await reloader.reload(signal);
-      await runtime?.loaded(await realpath(current));
-      this.#isLoaded = true;
-      this.#setPending(undefined);
+      await reloader.reload(signal, hooks).finally(async () => {
+        await caughtUp;
+        // A link that stays only keeps one more release on disk.
+        await LoadingRelease.unpin(current).catch(() => undefined);
+      });
+      await this.#exclusive(() => Promise.resolve(this.#confirmLoad()));
     } finally {
-      // Failures count too: the master takes no commands while it tries to load.
+      this.#loadingRelease = undefined;
+      // Failures count too: an attempt costs as much as a reload.
       this.#nextReloadAt = performance.now() + intervalMs;
       if (this.#isLoaded || !signal.aborted)
         metrics.recordReload(pending.cause, this.#isLoaded ? 'succeeded' : 'failed', secondsSince(started));
     }
+  }
+
+  async #withRelease<T>(enter: () => Promise<T>): Promise<T> {
+    this.#loadingRelease = await LoadingRelease.pin(this.options.current, this.#published);
+    const entered = enter().finally(() => (this.#loading = undefined));
+    this.#loading = entered.catch(() => undefined);
+    return entered;
+  }
+
+  /** Gives the new worker what was published while it loaded. Until then it serves with older endpoints. */
+  async #catchUp(signal: AbortSignal): Promise<void> {
+    const release = this.#loadingRelease;
+    if (release === undefined) return;
+    await this.options.runtime?.loaded(release.path);
+    this.#remaining = release.occurrence === this.#published ? undefined : await this.#update(release.changes, signal);
+  }
+
+  #confirmLoad(): void {
+    this.#isLoaded = true;
+    this.#running = this.#loadingRelease?.occurrence;
+    this.#setPending(this.#remaining);
   }
 
   #setPending(pending: ReloadReason | undefined): void {

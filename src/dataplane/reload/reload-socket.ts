@@ -4,12 +4,15 @@ import { filterMessage } from '../../check/message-filter.js';
 import { systemErrorCode } from '../../util/system-error.js';
 import { finishReload, prepareReload } from '../handover/prepare-reload.js';
 import { startHandover } from '../handover/request-handover.js';
+import type { LoadHooks } from './reload.js';
 import { askMaster, type MasterState, type MasterTarget, parseProcesses } from './master-socket.js';
 import { type CutConnections, endOldWorkers } from './old-workers.js';
 import { ReloadError, ReloadTimeoutError, UNKNOWN_EFFECT, unreachable } from './reload-error.js';
 
 /** A loading master queues the command, so polling matters only while the master is away. */
 const POLL_MS = 50;
+/** Endpoint changes wait until the master is back. */
+const RETURN_POLL_MS = 10;
 
 /** From 3.1 on, a master answers while it is loading, for example just after its start. */
 const IS_LOADING = /^Success=0\s+--\s+Another reload is still in progress/;
@@ -19,6 +22,7 @@ const DENIED = 'Permission denied';
 const SEE_LOG = "see HAProxy's own log for the cause";
 
 export interface ReloadListeners {
+  readonly hooks?: LoadHooks | undefined;
   readonly onRunning?: ((version: string) => void) | undefined;
   /** A reload succeeded. These workers served until then and still have connections. */
   readonly onReplaced?: (workers: readonly number[]) => Promise<void> | undefined;
@@ -82,12 +86,13 @@ class MasterReload {
       const before = await this.#stateBefore();
       const problem = await prepareReload(this.target, this.signal);
       this.#isRequested = true;
-      const answer = await askMaster(this.#path, 'reload', this.signal);
+      const answer = await this.#request(before);
       if (!IS_LOADING.test(printableText(answer))) {
         if (problem !== undefined) this.listeners.onWarning?.(problem);
         refuseFailure(answer);
         const after = await this.#outcome(before);
         if (hasRestarted(before, after)) continue;
+        this.listeners.hooks?.onLoaded();
         const { oldWorkers, version } = after;
         const warning = await startHandover(this.#path, oldWorkers, this.signal);
         if (warning !== undefined) this.listeners.onWarning?.(warning);
@@ -96,6 +101,38 @@ class MasterReload {
         return version;
       }
       await delay(POLL_MS, undefined, { signal: this.signal });
+    }
+  }
+
+  /** Sends `reload`, and resolves with the answer. */
+  async #request(before: MasterState): Promise<Buffer> {
+    const { hooks } = this.listeners;
+    const send = (): Promise<Buffer> => askMaster(this.#path, 'reload', this.signal);
+    if (hooks === undefined) return send();
+    const { answer } = await hooks.withRelease(async () => {
+      const sent = send();
+      await this.#untilBack(before, sent);
+      return { answer: sent };
+    });
+    return answer;
+  }
+
+  /**
+   * A master that answers again has re-executed itself and entered the release. From 3.1 on, its new worker is then
+   * still loading. An older master first loads the configuration itself.
+   */
+  async #untilBack(before: MasterState, answer: Promise<Buffer>): Promise<void> {
+    // HAProxy 2.6 closes the connection as the reload begins, so an empty answer tells nothing.
+    let hasEnded = false;
+    answer.then(
+      (text) => (hasEnded = text.length > 0),
+      () => (hasEnded = true),
+    );
+    for (;;) {
+      await delay(RETURN_POLL_MS, undefined, { signal: this.signal });
+      if (hasEnded) return;
+      const state = await this.#stateAfter();
+      if (state !== undefined && (state.reloads > before.reloads || hasRestarted(before, state))) return;
     }
   }
 

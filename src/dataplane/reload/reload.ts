@@ -30,27 +30,35 @@ export interface WrittenRelease {
   readonly changes?: readonly FileChange[] | undefined;
 }
 
+/** Lets publications go on during a reload. */
+export interface LoadHooks {
+  /** Runs `enter` while `current` does not change. It resolves when HAProxy no longer reads through that link. */
+  withRelease<T>(enter: () => Promise<T>): Promise<T>;
+  /** The new worker has begun to serve the release of the last `withRelease`. */
+  onLoaded(): void;
+}
+
 /** Brings HAProxy to what is published. The optional members allow further publications in the meantime. */
 export interface Reloader {
   /**
    * Resolves when HAProxy runs what is published now, or something newer. Rejects with an error that gives the cause, the
    * effect and the fix on one line.
    */
-  reload(signal?: AbortSignal): Promise<void>;
+  reload(signal?: AbortSignal, hooks?: LoadHooks): Promise<void>;
   /** Wraps each publication: calls `write` when that is safe, then applies what needs no reload. */
   publish?<T extends WrittenRelease>(occurrence: string, write: () => Promise<T>, signal: AbortSignal): Promise<T>;
   /** Whether the next publication should go ahead without waiting for `reload`. */
   readonly isAsynchronous?: boolean;
   /** The newest occurrence passed to `publish` that is known to have taken full effect. */
   readonly running?: string | undefined;
-  /** Set while HAProxy reads the output directory, which blocks `publish`. Resolves afterwards. */
+  /** Set while HAProxy reads through the link `current`, which blocks `publish`. Resolves afterwards. */
   readonly loading?: Promise<unknown> | undefined;
   /** Whether HAProxy has stopped matching the files, for example after a restart. Never rejects. */
   needsReload?(signal: AbortSignal): Promise<boolean>;
   close?(): void;
 }
 
-/** Reloads on every call, one at a time. Calls made during a reload share one more, with the signal of the first. */
+/** Reloads on every call, one at a time. Calls made during a reload share one more, with the arguments of the first. */
 export function createReloader(options: ReloaderOptions): Reloader {
   return new SerialReloader(options);
 }
@@ -69,25 +77,25 @@ class SerialReloader implements Reloader {
     this.#hardStops = 'socket' in target && onCut !== undefined ? new HardStopWatch(target, onCut) : undefined;
   }
 
-  reload(signal: AbortSignal = new AbortController().signal): Promise<void> {
-    if (this.#running === undefined && this.#next === undefined) return this.#start(signal);
+  reload(signal: AbortSignal = new AbortController().signal, hooks?: LoadHooks): Promise<void> {
+    if (this.#running === undefined && this.#next === undefined) return this.#start(signal, hooks);
     this.#next ??= Promise.allSettled([this.#running]).then(() => {
       this.#next = undefined;
-      return this.#start(signal);
+      return this.#start(signal, hooks);
     });
     return this.#next;
   }
 
-  #start(signal: AbortSignal): Promise<void> {
-    this.#running = this.#timed(signal).finally(() => {
+  #start(signal: AbortSignal, hooks: LoadHooks | undefined): Promise<void> {
+    this.#running = this.#timed(signal, hooks).finally(() => {
       this.#running = undefined;
     });
     return this.#running;
   }
 
-  async #timed(signal: AbortSignal): Promise<void> {
+  async #timed(signal: AbortSignal, hooks: LoadHooks | undefined): Promise<void> {
     const started = performance.now();
-    const version = await this.#reload(signal).catch((error: unknown) => {
+    const version = await this.#reload(signal, hooks).catch((error: unknown) => {
       if (error instanceof ReloadTimeoutError) this.#timeout.expired();
       throw error;
     });
@@ -97,13 +105,15 @@ class SerialReloader implements Reloader {
     this.options.log.info({ seconds, version }, 'HAProxy reloaded');
   }
 
-  async #reload(signal: AbortSignal): Promise<string | undefined> {
+  async #reload(signal: AbortSignal, hooks: LoadHooks | undefined): Promise<string | undefined> {
     const { target, onRunning, onCut, onWarning } = this.options;
     const onReplaced = (workers: readonly number[]) => this.#hardStops?.replaced(workers);
     const timeoutMs = this.#timeout.ms;
     if ('socket' in target)
-      return reloadBySocket(target, timeoutMs, signal, { onRunning, onReplaced, onCut, onWarning });
-    await reloadByCommand(target.command, timeoutMs, signal);
+      return reloadBySocket(target, timeoutMs, signal, { hooks, onRunning, onReplaced, onCut, onWarning });
+    const run = (): Promise<void> => reloadByCommand(target.command, timeoutMs, signal);
+    await (hooks?.withRelease(run) ?? run());
+    hooks?.onLoaded();
     return undefined;
   }
 }

@@ -56,7 +56,7 @@ export class OutputPublisher {
     if (last.isCurrent && isSame && (await publisher.current()) !== undefined) return { occurrence: last.occurrence };
     last.isCurrent = false;
     if (reloader?.loading === undefined) return this.#write(rendered, term);
-    // A loading HAProxy takes no update. Renders are still accepted, and a cycle after the reload publishes the newest.
+    // The link `current` must not change now. Renders are still accepted, and a later cycle publishes the newest.
     void reloader.loading.then(() => term.aborted || onStale());
     return undefined;
   }
