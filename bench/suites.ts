@@ -110,6 +110,11 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     isolated: true,
     run: async () => (await import('./creation/traefik-rows.js')).traefikRows(TRAEFIK_ROWS),
   },
+  reload: {
+    rows: ['endpoint-during-reload'],
+    isolated: true,
+    run: async () => (await import('./creation/reload-rows.js')).reloadRows(),
+  },
   'create-10000': {
     rows: ['create-10000-to-300'],
     isolated: true,
