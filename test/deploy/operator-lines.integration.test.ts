@@ -55,3 +55,8 @@ it.each([
   const [global] = await sections(lines, {}, nbthread);
   expect(global.match(/(nbthread|thread-hard-limit) .*/g)).toEqual(expected);
 });
+
+it('binds no thread to a CPU, unless the operator has chosen the threads', async () => {
+  expect((await sections({}))[0]).toContain('\n.if version_atleast(3.2)\n  cpu-policy none\n.endif\n');
+  expect((await sections({ nbthread: 1 }))[0]).not.toContain('cpu-policy');
+});
