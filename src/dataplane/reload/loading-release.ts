@@ -2,6 +2,14 @@ import { readlink, realpath, rm, symlink } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { type FileChange, mergeChanges } from '../publish/file-change.js';
 
+/** Lets publications go on during a reload. */
+export interface LoadHooks {
+  /** Runs `enter` while `current` does not change. It resolves when HAProxy no longer reads through that link. */
+  withRelease<T>(enter: () => Promise<T>): Promise<T>;
+  /** The new worker has begun to serve the release of the last `withRelease`. */
+  onLoaded(): void;
+}
+
 /** The release that HAProxy is loading. A link beside `current` keeps it on disk while newer ones are published. */
 export class LoadingRelease {
   #changes: readonly FileChange[] | undefined = [];

@@ -2,8 +2,8 @@ import type { Logger } from 'pino';
 import { Notifier } from '../../util/notifier.js';
 import type { Change } from '../runtime/plan-update.js';
 import type { RuntimeUpdater } from '../runtime/runtime-updater.js';
-import { LoadingRelease } from './loading-release.js';
-import type { LoadHooks, Reloader, WrittenRelease } from './reload.js';
+import { type LoadHooks, LoadingRelease } from './loading-release.js';
+import type { Reloader, WrittenRelease } from './reload.js';
 
 export interface ProxyMetrics {
   recordReload(cause: string, result: 'succeeded' | 'failed', seconds?: number): void;

@@ -4,7 +4,7 @@ import { filterMessage } from '../../check/message-filter.js';
 import { systemErrorCode } from '../../util/system-error.js';
 import { finishReload, prepareReload } from '../handover/prepare-reload.js';
 import { startHandover } from '../handover/request-handover.js';
-import type { LoadHooks } from './reload.js';
+import type { LoadHooks } from './loading-release.js';
 import { askMaster, type MasterState, type MasterTarget, parseProcesses } from './master-socket.js';
 import { type CutConnections, endOldWorkers } from './old-workers.js';
 import { ReloadError, ReloadTimeoutError, UNKNOWN_EFFECT, unreachable } from './reload-error.js';

@@ -4,6 +4,7 @@ import type { FileChange } from '../publish/file-change.js';
 import { HardStopWatch } from './hard-stop-watch.js';
 import type { MasterTarget } from './master-socket.js';
 import type { CutConnections } from './old-workers.js';
+import type { LoadHooks } from './loading-release.js';
 import { reloadByCommand } from './reload-command.js';
 import { ReloadTimeoutError } from './reload-error.js';
 import { reloadBySocket } from './reload-socket.js';
@@ -28,14 +29,6 @@ export interface ReloaderOptions {
 export interface WrittenRelease {
   /** Against the previous release; undefined if unknown. */
   readonly changes?: readonly FileChange[] | undefined;
-}
-
-/** Lets publications go on during a reload. */
-export interface LoadHooks {
-  /** Runs `enter` while `current` does not change. It resolves when HAProxy no longer reads through that link. */
-  withRelease<T>(enter: () => Promise<T>): Promise<T>;
-  /** The new worker has begun to serve the release of the last `withRelease`. */
-  onLoaded(): void;
 }
 
 /** Brings HAProxy to what is published. The optional members allow further publications in the meantime. */
