@@ -1,4 +1,4 @@
-import type { ComponentSpec, OutputSpec, RenderConfig } from '../src/config/render-config.js';
+import { type ComponentSpec, MAIN_FILE, type OutputSpec, type RenderConfig } from '../src/config/render-config.js';
 import type { RenderPlan } from '../src/render/session/plan.js';
 import { indexVectors } from '../src/store/key-index.js';
 import { parsePath, pathExists } from '../src/store/json-path.js';
@@ -64,7 +64,11 @@ export function renderPlain(
       if (plan.groups.get(component.group)?.wave === wave) runComponent(host, component, stores, groups);
     }
   }
-  return plan.config.outputs.flatMap((output) => renderOutput(host, output, stores, groups));
+  const { outputs } = plan.config;
+  const files = outputs.flatMap((output) => renderOutput(host, output, stores, groups));
+  const main = files.find(({ name }) => name === MAIN_FILE)?.text ?? '';
+  const unused = outputs.filter(({ name, onlyIfReferenced }) => onlyIfReferenced === true && !main.includes(name));
+  return files.filter((file) => !unused.some(({ name }) => name === file.name));
 }
 
 /** Runs one component over all its objects, again and again: what its template alone takes. */
