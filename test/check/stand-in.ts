@@ -1,9 +1,10 @@
-import { chmodSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { CheckFile, CheckLane, CheckOutcome, CheckRequest } from '../../src/check/checker.js';
 import { createHaproxyChecker, type HaproxyChecker } from '../../src/check/haproxy-checker.js';
 import type { CheckSettings } from '../../src/config/render-config.js';
+import { removeDirectory } from '../support/scratch.js';
 
 export const HAPROXY_CHECK: readonly string[] = ['haproxy', '-c', '-C', '{dir}', '-f', 'haproxy.cfg'];
 
@@ -49,7 +50,7 @@ export class Workshop {
 
   async close(): Promise<void> {
     await Promise.all(this.checkers.map((checker) => checker.close()));
-    rmSync(this.folder, { recursive: true, force: true });
+    removeDirectory(this.folder);
   }
 }
 

@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
@@ -12,6 +12,7 @@ import { post } from '../admission/posting.js';
 import { component, gone, output, renderConfig, site } from '../support/render-config.js';
 import { openRooted, type World } from '../support/runtime-world.js';
 import { Held, unavailable } from '../support/scripted-checker.js';
+import { removeDirectory } from '../support/scratch.js';
 
 const MAIN = `defaults
   mode http
@@ -89,7 +90,7 @@ beforeEach(async () => {
 
 afterEach(async () => {
   await world.close();
-  rmSync(directory, { recursive: true, force: true });
+  removeDirectory(directory);
 });
 
 const store = (name: string, timeout: string): Promise<void> => world.store(site(name, { timeout }));

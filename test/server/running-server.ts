@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync } from 'node:fs';
 import { request as httpsRequest, Agent } from 'node:https';
 import type { IncomingHttpHeaders } from 'node:http';
 import type { Socket } from 'node:net';
@@ -17,6 +17,7 @@ import { startHealthServer, startServer } from '../../src/server/https-server.js
 import type { HealthServer, RunningServer, ServerOptions } from '../../src/server/https-server.js';
 import { createMetrics } from '../../src/server/metrics.js';
 import type { Metrics } from '../../src/server/metrics.js';
+import { removeDirectory } from '../support/scratch.js';
 
 export const MAX_BODY_BYTES = 7 * 1024 * 1024;
 export const REPLY: ReviewReply = {
@@ -43,7 +44,7 @@ export interface TestServer extends Endpoint {
 
 export function scratchDirectory(): { readonly path: string; remove(): void } {
   const path = mkdtempSync(join(tmpdir(), 'rendergate-server-'));
-  return { path, remove: () => rmSync(path, { recursive: true, force: true }) };
+  return { path, remove: () => removeDirectory(path) };
 }
 
 export function recordingLog(lines: Record<string, unknown>[]): Logger {

@@ -20,8 +20,21 @@ export function makeScratch(prefix = 'rg-'): Scratch {
   return {
     path,
     folder: (name, mode = 0o755) => makeFolder(join(path, name), mode),
-    remove: closeAfterFile(() => rmSync(path, { recursive: true, force: true, maxRetries: 5 })),
+    remove: closeAfterFile(() => removeDirectory(path)),
   };
+}
+
+/**
+ * A write that began before its owner was stopped can add a file during the removal. The `maxRetries` option of
+ * `rmSync` does not help, because it does not list the directory again.
+ */
+export function removeDirectory(path: string, attempts = 10): void {
+  try {
+    rmSync(path, { recursive: true, force: true });
+  } catch (error) {
+    if (attempts === 1 || (error as NodeJS.ErrnoException).code !== 'ENOTEMPTY') throw error;
+    removeDirectory(path, attempts - 1);
+  }
 }
 
 function makeFolder(path: string, mode: number): string {

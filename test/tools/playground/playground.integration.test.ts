@@ -1,6 +1,6 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -9,6 +9,7 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import request from 'supertest';
 import type { Evaluation, ExportedTest, Session, SourceMap, Workspace } from '../../../src/tools/playground/api.js';
 import { packageRoot } from '../../../src/util/package-root.js';
+import { removeDirectory } from '../../support/scratch.js';
 
 const ON_DISK = 'secret-value-on-disk';
 const ENCODED = Buffer.from(ON_DISK).toString('base64');
@@ -120,7 +121,7 @@ spec:
 
 afterAll(() => {
   child.kill();
-  rmSync(directory, { recursive: true });
+  removeDirectory(directory);
 });
 
 describe('evaluation', () => {
