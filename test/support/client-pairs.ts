@@ -15,13 +15,17 @@ export interface Pair {
 const DAY_MS = 24 * 60 * 60 * 1000;
 const EC = { keyType: 'ec', curve: 'P-256', algorithm: 'sha256' } as const;
 
-/** A CA that signs certificates of callers. */
-export async function makeCa(name: string): Promise<Pair> {
+/** A CA that signs certificates of callers. With `ca`, it is an intermediate one. */
+export async function makeCa(name: string, ca?: Pair): Promise<Pair> {
   const extensions = [
     { name: 'basicConstraints', cA: true, critical: true },
     { name: 'keyUsage', keyCertSign: true, cRLSign: true, critical: true },
   ] as const;
-  const made = await generate([{ name: 'commonName', value: name }], { ...EC, extensions: [...extensions] });
+  const made = await generate([{ name: 'commonName', value: name }], {
+    ...EC,
+    ...(ca && { ca }),
+    extensions: [...extensions],
+  });
   return { cert: endLine(made.cert), key: made.private };
 }
 

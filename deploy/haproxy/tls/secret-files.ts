@@ -1,12 +1,16 @@
 // secrets/: the CA bundles and client certificates that objects refer to. Messages must never include Secret data.
 import { base64Decode, type Fault, identifier, inspectPem, sha256 } from 'rendergate';
-import { type Instance, objectKey, type Resources } from '../common/instance.js';
+import { type Instance, objectKey, type Resources, SAME_IN_NGINX, warn } from '../common/instance.js';
 import type { Secret } from '../common/kubernetes.js';
 import { pemBundle, problemOf, RECREATE } from './secret.js';
 import { securityLevel } from './security-level.js';
+import { withTrustAnchors } from './trust-anchors.js';
 
 /** The problem of a Secret that does not exist. */
 export const SECRET_MISSING = 'is missing';
+const INCOMPLETE_CHAIN =
+  'has ca.crl and an intermediate CA without its root, so the clients of that CA are refused; ' +
+  'add the root to ca.crt and its revocation list to ca.crl';
 
 /** `ca` is ca.crt; `crl` is ca.crl; `client` is tls.crt with tls.key. */
 type FileKind = 'ca' | 'crl' | 'client';
@@ -59,6 +63,11 @@ export function publishCrlFile(
 ): SecretFile {
   const found = findSecret(instance.resources, namespace, name);
   if (!found?.data['ca.crl']) return {};
+  // HAProxy checks the revocation of every certificate in the chain, for which OpenSSL needs its issuer.
+  const { pem } = readCaBundle(instance.resources, { kind: 'Secret', namespace, name });
+  if (pem?.includes('TRUSTED CERTIFICATE')) {
+    warn(instance, 'ClientCaIncomplete', `Secret ${namespace}/${name} ${INCOMPLETE_CHAIN}`, SAME_IN_NGINX);
+  }
   return publish(instance, 'crl', readBundle(base64Decode(found.data['ca.crl']), 'ca.crl', found.source));
 }
 
@@ -129,7 +138,9 @@ function readBundle(text: string, key: keyof typeof BUNDLES, source: FileSource)
   if (!blocks) return { problem: `has no PEM ${title} in ${key}` };
   const statuses = blocks.map((block) => inspectPem(block).status);
   const invalid = statuses.findIndex((status) => status === 'invalid' || status === 'unreadable');
-  if (invalid === -1 && statuses.includes('valid')) return { pem: `${blocks.join('\n')}\n`, source };
+  if (invalid === -1 && statuses.includes('valid')) {
+    return { pem: `${(key === 'ca.crt' ? withTrustAnchors(blocks) : blocks).join('\n')}\n`, source };
+  }
   const position = blocks.length > 1 && invalid !== -1 ? ` (number ${invalid + 1})` : '';
   return {
     problem: `has an invalid ${title}${position} in ${key}`,
