@@ -383,6 +383,7 @@ spec:
     backend-https: { templateFile: features/https/backend-https.eta }
     backend-mirroring: { templateFile: features/mirror/backend-mirroring.eta }
     mirror-frontend: { templateFile: features/mirror/mirror-frontend.eta }
+    frontend-client-hello: { templateFile: features/passthrough/frontend-client-hello.eta }
     backend-proxy-headers: { templateFile: features/proxy-headers/backend-proxy-headers.eta }
     backend-redirect: { templateFile: features/redirects/backend-redirect.eta }
     backend-response-rewrite: { templateFile: features/response-rewrites/backend-response-rewrite.eta }
@@ -777,6 +778,7 @@ spec:
     external-auth.lua: { kind: text, onlyIfReferenced: true, templateFile: features/external-auth/check.lua }
     mirror.lua: { kind: text, onlyIfReferenced: true, templateFile: features/mirror/mirror.lua }
     basic-auth.lua: { kind: text, onlyIfReferenced: true, templateFile: features/basic-auth/basic-auth.lua }
+    client-hello.lua: { kind: text, onlyIfReferenced: true, templateFile: features/passthrough/client-hello.lua }
     deadline.lua: { kind: text, onlyIfReferenced: true, templateFile: features/timeouts/deadline.lua }
     gateway-services.yaml: { kind: resources, requires: [gateways], templateFile: gateway/services.yaml.eta }
     certs/: { kind: text, sensitive: true, cell: { group: certificates, name: file } }

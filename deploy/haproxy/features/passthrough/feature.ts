@@ -4,6 +4,12 @@ import { isNginxTrue, parseBoolean } from '../../values/basic.js';
 import { hasSourceRanges } from '../../values/migration.js';
 import type { Feature } from '../feature.js';
 
+declare module '../../backend/model.js' {
+  interface FeatureSnippets {
+    'frontend-client-hello': undefined;
+  }
+}
+
 const ANNOTATIONS = {
   sslPassthrough: {
     name: 'ssl-passthrough',
