@@ -98,6 +98,7 @@ declare module 'rendergate' {
     service?: string | undefined;
     access?: AccessRule[] | undefined;
     actions?: TrafficAction[] | undefined;
+    answersPreflights?: boolean | undefined;
     failure?: TrafficFailure | undefined;
   }
 

@@ -139,7 +139,7 @@ describe('annotations on Gateway API objects', () => {
     expect(conditions()).toMatchObject([{ status: 'True' }, { status: 'True' }]);
   });
 
-  it.each([`${OWN}timeout-server`, `${OWN}unknown`, `${NGINX}rewrite-target`])('warns about %s', async (key) => {
+  it.each([`${OWN}timeout-connect`, `${OWN}unknown`, `${NGINX}rewrite-target`])('warns about %s', async (key) => {
     for (const object of [route({ [key]: 'x' }), annotatedGateway({ [key]: 'x' })]) {
       const { allowed, warnings } = await cluster.review(object);
       expect(allowed).toBe(true);

@@ -20,6 +20,7 @@ export function declareBackends(traffic: Traffic, backends: Backend[]): void {
       access: access.length > 0 ? access : undefined,
       actions: actions.length > 0 ? actions : undefined,
       failure: failureOf(backend),
+      answersPreflights: policy.blocked ? undefined : policy.cors?.isExclusive || undefined,
     });
   }
 }

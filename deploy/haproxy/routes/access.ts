@@ -8,6 +8,8 @@ import { attempt, type RouteProblem } from '../common/problems.js';
 import { routeKindOf } from '../common/route-kinds.js';
 import { checkUsers, type UsersSource } from '../features/basic-auth/userlists.js';
 import { externalAuthOf, publishExternalAuth } from '../features/external-auth/policy.js';
+import { idleTimeout } from '../features/timeouts/annotations.js';
+import { millisecondsOf } from '../features/timeouts/model.js';
 import { checkRoutePolicies } from '../foreign-policies/check.js';
 import { checkAnnotations } from '../gateway/annotations.js';
 
@@ -25,6 +27,8 @@ export interface RouteAccess {
   /** The Secret of basic authentication cannot be used. */
   unresolved?: RouteProblem;
   users?: UsersSource | undefined;
+  /** How long the annotations let a server be silent. */
+  idleMilliseconds?: number | undefined;
 }
 
 function appliesToRoutes(key: string): boolean {
@@ -77,5 +81,11 @@ export function checkRouteAccess(given: Instance): RouteAccess {
   if (externalAuth) publishExternalAuth(instance, settings);
   const { users, problem } = checkUsers(instance, settings);
   const restricts = externalAuth !== undefined || accessAnnotationKeys(instance.item.metadata.annotations).length > 0;
-  return { restricts, users, ...(problem && { unresolved: { ...problem, reason: INVALID_AUTH_SECRET } }) };
+  const idleMilliseconds = millisecondsOf(settings.timeoutServer ?? idleTimeout(settings));
+  return {
+    restricts,
+    users,
+    idleMilliseconds,
+    ...(problem && { unresolved: { ...problem, reason: INVALID_AUTH_SECRET } }),
+  };
 }

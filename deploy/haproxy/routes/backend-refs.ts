@@ -11,7 +11,10 @@ import type { RouteProblem } from '../common/problems.js';
 import { isGranted } from '../common/reference-grants.js';
 import { routeKindOf } from '../common/route-kinds.js';
 import { sessionSuffix } from '../features/affinity/filter.js';
+import { CORS_MARKER } from '../features/cors/model.js';
 import type { Filters } from '../features/filter.js';
+import { MAX_TIMEOUT } from '../features/timeouts/filter.js';
+import { IDLE_MARKER } from '../features/timeouts/model.js';
 import { GATEWAY_GROUP } from '../gateway/conditions.js';
 import type { RouteBackend, RouteInstance } from './types.js';
 
@@ -96,8 +99,14 @@ export function routeBackend(route: Subject, service?: ServiceRef, filters?: Fil
   const digest = filters || readable !== full ? `:${sha256(toJson([full, filters])).slice(0, 16)}` : '';
   const prefix = routeKindOf(route).backendPrefix;
   return {
-    name: `${prefix}:${readable}${digest}${sessionSuffix(full, filters)}`,
+    name: `${prefix}:${readable}${digest}${filters?.cors ? CORS_MARKER : ''}${sessionSuffix(full, filters)}`,
     ...(service && { service }),
     ...(filters && { filters }),
   };
+}
+
+/** Tells the frontend the timeout of the route's annotations. That of a rule takes precedence. */
+export function withIdleTimeout(backend: RouteBackend, milliseconds: number | undefined): RouteBackend {
+  if (!milliseconds || !backend.service || backend.filters?.timeout) return backend;
+  return { ...backend, name: `${backend.name}${IDLE_MARKER}${Math.min(Math.ceil(milliseconds), MAX_TIMEOUT)}` };
 }

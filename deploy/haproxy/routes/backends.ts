@@ -8,6 +8,8 @@ import { protocolOf } from '../backend/upstream.js';
 import { backendWriter, type Printer } from '../backend/writer.js';
 import { type Instance, silenced } from '../common/instance.js';
 import { withRouteCase } from '../features/fixed-responses/denials.js';
+import { idleTimeout } from '../features/timeouts/annotations.js';
+import { withHttp1WebSockets } from '../features/upstream/feature.js';
 import { addToPolicy, filterPolicyOf, objectPolicyOf } from '../policy/from-features.js';
 import { formatterOf, messageRulesOf } from '../policy/message-rules.js';
 import { routeSettings } from './access.js';
@@ -48,23 +50,33 @@ function accessOf(instance: Instance, plan: RoutePlan): Policy | undefined {
   const settings = routeSettings(instance);
   const ignoresCase = plan.rules.some(({ matches }) => matches.some(({ regex }) => regex?.source.includes('(?i)')));
   const { fixedResponses } = messageRulesOf(settings, formatterOf(instance.renderSubject));
-  return { ...objectPolicyOf(instance, settings), fixedResponses: withRouteCase(fixedResponses, ignoresCase) };
+  const idle = idleTimeout(settings);
+  return {
+    ...objectPolicyOf(instance, settings),
+    fixedResponses: withRouteCase(fixedResponses, ignoresCase),
+    timeouts: { server: settings.timeoutServer ?? idle, tunnel: idle },
+  };
 }
 
 function backendsOf(
   instance: Instance,
   copies: RouteBackend[],
-  access: Policy | undefined,
+  ofAnnotations: Policy | undefined,
   budget: ServerBudget,
   isResolved = false,
 ): Backend[] {
+  const { timeouts, ...access } = ofAnnotations ?? {};
   const backends = copies.map(({ name, service, filters = {}, identity }): Backend => {
     const policy = addToPolicy(filterPolicyOf(filters), access);
     if (!service && !policy.blocked && isGrpcRoute(instance.renderSubject)) policy.isGrpc = true;
     if (!service || filters.redirect) return { name, policy };
     const protocol = routeProtocol(instance.renderSubject, protocolOf(instance, targetOf(service)));
     const upstream = routeUpstream(instance, service, budget, protocol, identity);
-    return { name, policy: addToPolicy(policy, forwardingPolicy(instance, name, filters)), upstream };
+    const forwarding = forwardingPolicy(instance, name, filters);
+    forwarding.timeouts = { ...timeouts, ...forwarding.timeouts };
+    const backend = { name, policy: addToPolicy(policy, forwarding), upstream };
+    const isHttp2OverTls = protocol === 'h2-tls' || (protocol === 'h2' && service.tls !== undefined);
+    return isHttp2OverTls && !isGrpcRoute(instance.renderSubject) ? withHttp1WebSockets(backend) : backend;
   });
   const resolve = (named: ServiceRef): ServiceRef | undefined =>
     resolveBackendRef(instance, named, '', []) ?? (isResolved ? named : undefined);

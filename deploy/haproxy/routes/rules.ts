@@ -8,7 +8,7 @@ import { attempt, type RouteProblem } from '../common/problems.js';
 import { hasAccessFilter } from '../policy/filter-table.js';
 import { readFilters } from '../policy/filters.js';
 import type { RouteAccess } from './access.js';
-import { parseWeight, resolveBackendRef, routeBackend } from './backend-refs.js';
+import { parseWeight, resolveBackendRef, routeBackend, withIdleTimeout } from './backend-refs.js';
 import { checkFilterServices } from './filter-services.js';
 import { failureAnswer } from './grpc.js';
 import { MAX_TARGETS } from './map.js';
@@ -47,7 +47,7 @@ const MAX_MATCHES = 64;
 export function readRouteRules(
   instance: RouteInstance,
   findings: RouteFindings,
-  { blocked, restricts }: RouteAccess,
+  { blocked, restricts, idleMilliseconds: idle }: RouteAccess,
 ): PlannedRules & { ifResolved?: PlannedRules } {
   const given = orDefault(instance.item.spec?.rules);
   const budget = regexBudget();
@@ -55,6 +55,7 @@ export function readRouteRules(
     readRule(instance, rule, field, findings, restricts, budget),
   );
   warnAboutRepeatedNames(instance, listOf(given));
+  warnAboutPreflights(instance, rules);
   const invalid = rules.filter(({ problems }) => problems.length > 0);
   findings.dropped = invalid.map(({ label }) => label);
   findings.invalid = invalid.flatMap(({ problems }) => problems);
@@ -68,15 +69,15 @@ export function readRouteRules(
   const served = [...rules, ...invalid.map((rule) => ({ ...rule, matches: rule.wider }))].filter(
     ({ matches }) => matches.length > 0,
   );
-  if (!served.some(({ shares }) => shares.some(({ ifResolved }) => ifResolved))) return indexBackends(served);
+  if (!served.some(({ shares }) => shares.some(({ ifResolved }) => ifResolved))) return indexBackends(served, idle);
   const resolved = served.map((rule) => ({
     ...rule,
     shares: rule.shares.map(({ backend, weight, ifResolved }) => ({ backend: ifResolved ?? backend, weight })),
   }));
-  const planned = indexBackends(served);
+  const planned = indexBackends(served, idle);
   const shares = served.flatMap((rule) => rule.shares);
   const backends = planned.backends.map((backend) => withMissing(backend, shares));
-  return { ...planned, backends, ifResolved: indexBackends(resolved) };
+  return { ...planned, backends, ifResolved: indexBackends(resolved, idle) };
 }
 
 function withMissing(backend: RouteBackend, shares: Share[]): RouteBackend {
@@ -179,6 +180,17 @@ function warnAboutRepeatedNames(instance: RouteInstance, rules: readonly Optiona
   });
 }
 
+/** A browser sends none of a request's own headers in its preflight. */
+function warnAboutPreflights(instance: RouteInstance, rules: Rule[]): void {
+  const withCors = rules.filter(({ shares }) => shares.some(({ backend }) => backend.filters?.cors));
+  const isMatched = ({ headers = [] }: RouteMatch): boolean =>
+    headers.every(({ name }) => /^(host|origin|access-control-request-.*)$/.test(name));
+  const [first] = withCors;
+  if (!first?.matches.length || withCors.some(({ matches }) => matches.some(isMatched))) return;
+  const fix = 'add a match with the method OPTIONS and no headers';
+  warn(instance, 'PreflightNotMatched', `${first.field}.matches: a CORS preflight lacks these headers; ${fix}`);
+}
+
 /** Paths are compared without their parameters, so such a match is broader than it looks. */
 function warnAboutPathParameters(
   instance: RouteInstance,
@@ -195,7 +207,7 @@ function warnAboutPathParameters(
 }
 
 /** Lists each backend once. One with the weight 0 stays in the list, so that raising the weight needs no reload. */
-function indexBackends(rules: Rule[]): PlannedRules {
+function indexBackends(rules: Rule[], idleMilliseconds: number | undefined): PlannedRules {
   const byName = new Map(rules.flatMap(({ shares }) => shares).map(({ backend }) => [backend.name, backend]));
   const backends = sortBy([...byName.values()], ({ name }) => name);
   const targetsOf = (shares: Share[]) =>
@@ -205,7 +217,7 @@ function indexBackends(rules: Rule[]): PlannedRules {
       return weight > 0 || keepsSessions ? [{ backend, weight }] : [];
     });
   return {
-    backends,
+    backends: backends.map((backend) => withIdleTimeout(backend, idleMilliseconds)),
     rules: rules.map(({ field, matches, shares }) => ({ field, matches, targets: targetsOf(shares) })),
   };
 }

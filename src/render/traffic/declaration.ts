@@ -78,6 +78,8 @@ export interface BackendRecord {
   readonly access?: readonly (AccessRule & { readonly hosts?: readonly string[] })[];
   /** With `skipsDefaultRoute`, an action applies only to the routes of the other path types. */
   readonly actions?: readonly (Action & { readonly skipsDefaultRoute?: boolean })[];
+  /** It answers CORS preflights, also those that no route matches and that ask about the method of one of its routes. */
+  readonly answersPreflights?: boolean;
   readonly failure?: Failure;
 }
 
@@ -165,7 +167,7 @@ const TYPES: Readonly<Record<TrafficKind, Type>> = {
     backends: [{ name: key, 'weight?': number, 'failure?': failure }],
   },
   backend: {
-    ...{ name: key, 'service?': text, 'access?': access, 'failure?': failure },
+    ...{ name: key, 'service?': text, 'access?': access, 'failure?': failure, 'answersPreflights?': flag },
     'actions?': [
       {
         ...{ description: text, 'status?': number, 'scheme?': scheme, 'hosts?': [text], 'path?': text },

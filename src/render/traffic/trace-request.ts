@@ -2,6 +2,7 @@ import { pathKey } from '../../template/helpers.js';
 import type { Action, Failure, NearMiss, RequestTrace, TrafficRequest } from '../protocol/traffic.js';
 import { answerOf, type Kinds, matchOf, objectOf } from './answer.js';
 import type { Condition } from './declaration.js';
+import { preflightAnswer } from './preflight.js';
 import { byPrecedence, type Listener, patternsOf, type Requests, type Route } from './router.js';
 import { Router } from './router.js';
 import { entryPointsOf, first, scan, type TrafficIndex } from './traffic-index.js';
@@ -39,7 +40,7 @@ function traceAt(kinds: Kinds, router: Router, entryPoint: string, request: Traf
     certificate,
   };
   const refuse = (refusal: Failure): RequestTrace => ({ ...trace, refusal });
-  const answer = answerOf(kinds, router, requests, resolution);
+  const answer = preflightAnswer(kinds, router, requests, resolution) ?? answerOf(kinds, router, requests, resolution);
   const closed = whyClosed(router, entryPoint);
   if (closed !== undefined) return answer === undefined ? { ...trace, refusal: closed } : { ...trace, answer };
   if (listener?.record.isStream === true)

@@ -87,7 +87,7 @@ function accessText({ type, values = [], sources, status }: AccessRule, isUneval
 
 function outcomeText({ type, share, status, cause = '', service, backend = '' }: Outcome): string {
   const part = share === 1 ? '' : `${Number((share * 100).toPrecision(3))}%: `;
-  if (type === 'redirect') return `${part}${status} redirect`;
+  if (type === 'redirect') return `${part}${status} ${(status ?? 0) < 300 ? cause : 'redirect'}`;
   if (type === 'failure') return `${part}${status ?? 'connection refused'}: ${cause}`;
   return `${part}forwarded to ${service === undefined ? `backend ${backend}` : `Service ${service}`}`;
 }

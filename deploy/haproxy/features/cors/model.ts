@@ -28,6 +28,9 @@ declare module '../../backend/model.js' {
   }
 }
 
+/** Follows the digest in the name of a route's backend that has a CORS filter, and so never forwards a preflight. */
+export const CORS_MARKER = ':cors';
+
 const WILDCARDS = { label: '[a-z0-9-]{1,63}', labels: '[a-z0-9_.-]+' };
 
 /** The regular expression for an origin whose host starts with "*". */

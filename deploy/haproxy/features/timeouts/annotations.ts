@@ -9,6 +9,7 @@ const DURATION = 'a whole number with the unit us, ms, s, m, h or d';
 export const ANNOTATIONS = {
   timeoutServer: {
     name: 'timeout-server',
+    appliesToRoutes: true,
     parse: parseTimeout,
     expected: DURATION,
     description: 'Sets how long HAProxy waits for data from a server. A number without a unit means milliseconds.',
@@ -31,6 +32,7 @@ export const ANNOTATIONS = {
   },
   proxyReadTimeout: {
     name: 'proxy-read-timeout',
+    appliesToRoutes: true,
     parse: parseTimeoutSeconds,
     expected: SECONDS,
     description:
@@ -47,6 +49,7 @@ export const ANNOTATIONS = {
   },
   proxySendTimeout: {
     name: 'proxy-send-timeout',
+    appliesToRoutes: true,
     parse: parseTimeoutSeconds,
     expected: SECONDS,
     description: 'Raises the idle timeout to this value if `proxy-read-timeout` (60 if unset) is shorter.',

@@ -17,12 +17,18 @@ export interface Deadline {
 
 const UNITS: Record<string, number> = { us: 0.001, ms: 1, s: 1000, m: 60000, h: 3600000, d: 86400000 };
 
+/** In the name of a route's backend, it precedes the milliseconds for which a gRPC client may be silent. */
+export const IDLE_MARKER = ':idle:';
+
+/** Undefined unless the value is one of HAProxy's durations. */
+export function millisecondsOf(duration: unknown): number | undefined {
+  const [, count, unit = 'ms'] = /^(\d+)(us|ms|s|m|h|d)?$/.exec(String(duration)) ?? [];
+  return count === undefined ? undefined : Number(count) * (UNITS[unit] ?? 1);
+}
+
 /** The values of `defaults common`, with the operator's changes. Timeouts are in milliseconds. */
 export function proxyDefaults({ defaults = {} }: ExtraContext): { retries: number; connect: number; queue: number } {
-  const read = (name: string, shipped: number): number => {
-    const [, count, unit = 'ms'] = /^(\d+)(us|ms|s|m|h|d)?$/.exec(String(defaults?.[name])) ?? [];
-    return count === undefined ? shipped : Number(count) * (UNITS[unit] ?? 1);
-  };
+  const read = (name: string, shipped: number): number => millisecondsOf(defaults?.[name]) ?? shipped;
   return { retries: read('retries', 3), connect: read('timeout connect', 5000), queue: read('timeout queue', 10000) };
 }
 
