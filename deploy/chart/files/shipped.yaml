@@ -1099,6 +1099,9 @@ spec:
     basic-auth.lua:
       kind: text
       onlyIfReferenced: true
+    client-hello.lua:
+      kind: text
+      onlyIfReferenced: true
     deadline.lua:
       kind: text
       onlyIfReferenced: true
