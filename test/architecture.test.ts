@@ -55,7 +55,9 @@ it('lets only the listed modules know the shipped templates', () => {
     'dataplane/route-metrics/latency-samples.ts',
     'dataplane/route-metrics/route-metrics.ts',
     'dataplane/runtime/held-backends.ts',
+    'dataplane/runtime/plan-servers.ts',
     'template/raw-directives.ts',
+    'tools/explain/endpoints.ts',
     'tools/host-ownership.ts',
   ]);
 });

@@ -64,6 +64,9 @@ export const LATENCY_SAMPLE = /^<\d+>1(?: \S+){5} \[latency backend="([^"]+)" st
 /** A backend NAMESPACE_NAME:PURPOSE, to which a script copies requests of that object's other backends. */
 export const AUXILIARY_BACKEND = /^[^:_]+_[^:_]+:/;
 
+/** The name of a backup server that can lead to Pods which the backend does not list. */
+export const LAST_RESORT = /^last-resort_/;
+
 /** Lines that the playground's guard would refuse. Their variables are harmless in the checker's empty environment. */
 export const TRUSTED_LINES: ReadonlySet<string> = new Set([
   'server-state-file "${RENDERGATE_MASTER_SOCKET}.servers"',

@@ -27,6 +27,8 @@ export interface Upstream {
   options: SafeText;
   /** The name that a BackendTLSPolicy verifies. */
   verifiedName?: string;
+  /** The Service's cluster IP and port. It takes the requests while all servers are ejected. */
+  clusterAddress?: string | undefined;
   /** Why it cannot have servers. A Service without endpoints is no such problem. */
   problem?: string | undefined;
 }

@@ -8,6 +8,8 @@ import type { Server, Target, Upstream } from './model.js';
 const DNS_NAME = /^[A-Za-z0-9_]([A-Za-z0-9_.-]{0,251}[A-Za-z0-9_])?\.?$/;
 // EndpointSlices are not reviewed. Without a limit, one object could make every check run out of memory.
 export const MAX_SERVERS = 5000;
+/** src/config/shipped-contract.ts has it too. */
+export const LAST_RESORT_PREFIX = 'last-resort_';
 
 /** The servers of a backend. Warns and returns none if its Service or port cannot be used. */
 export function serversOf(instance: Instance, target: Target, viaClusterIp = false): Server[] {
@@ -58,6 +60,24 @@ export function lookUpServers(
   if (isIp(host)) return unusable('ExternalNameAddress', 'has an IP address as its externalName');
   // HAProxy prefers IPv6 by default, which few clusters can reach.
   return { servers: [{ name: host, address, resolvePrefer: clusterIpFamily(resources) }] };
+}
+
+/** Undefined if it does not lead to all endpoints of the Service. */
+export function clusterAddressOf(
+  { resources }: Instance,
+  { service: name, port, namespace }: Target,
+): string | undefined {
+  const service = resources.services.find(namespace, name);
+  const [ip, number] = [service?.spec?.clusterIP, service && findTcpPort(service, port)?.port];
+  if (service?.spec?.internalTrafficPolicy === 'Local') return undefined;
+  return isServerIp(ip) && isPort(number) ? addressOf(ip, number) : undefined;
+}
+
+/** Without a cluster address it repeats an endpoint, so that requests are still tried while all servers are ejected. */
+export function lastResortOf({ servers: [first], clusterAddress }: Upstream): Server | undefined {
+  if (!first || first.resolvePrefer) return undefined;
+  const { name, address } = serverAt(clusterAddress ?? first.address);
+  return { name: LAST_RESORT_PREFIX + name, address };
 }
 
 export function appProtocolOf({ resources }: Instance, { service: name, port, namespace }: Target): string | undefined {

@@ -2,7 +2,7 @@ import { text } from 'rendergate';
 import type { Instance } from '../common/instance.js';
 import type { ExtraContext } from '../common/settings.js';
 import type { Server, Target, Upstream } from './model.js';
-import { appProtocolOf } from './servers.js';
+import { appProtocolOf, clusterAddressOf } from './servers.js';
 
 export type Protocol = 'http' | 'h2' | 'https' | 'h2-tls';
 
@@ -41,13 +41,15 @@ export function usesTls(protocol: Protocol): boolean {
 
 /** `tls` applies only if the protocol uses TLS. */
 export function upstreamOf(
-  { extraContext }: Instance,
+  instance: Instance,
   target: Target,
   servers: Server[],
   protocol: Protocol,
   tls: UpstreamTls = {},
 ): Upstream {
-  if (!usesTls(protocol)) return { target, servers, options: protocol === 'h2' ? text` proto h2` : text`` };
+  const { extraContext } = instance;
+  const reached = { target, servers, clusterAddress: clusterAddressOf(instance, target) };
+  if (!usesTls(protocol)) return { ...reached, options: protocol === 'h2' ? text` proto h2` : text`` };
   const externalName = servers[0]?.resolvePrefer && servers[0].name;
   const { caFile, clientFile, sni = externalName !== undefined } = tls;
   const name = tls.name ?? externalName ?? `${target.service}.${target.namespace}.svc`;
@@ -59,7 +61,7 @@ export function upstreamOf(
   if (sni || caFile) options = text`${options} check-sni ${name}`;
   if (sni) options = text`${options} sni str(${name})`;
   else if (caFile || !setsDefaultSni(extraContext)) options = text`${options} sni var(txn.no_sni)`;
-  return { target, servers, options: protocol === 'h2-tls' ? text`${options} alpn h2 proto h2` : options };
+  return { ...reached, options: protocol === 'h2-tls' ? text`${options} alpn h2 proto h2` : options };
 }
 
 /** An upstream that forwards nothing, so that requests get a 503. */

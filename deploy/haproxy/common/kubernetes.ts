@@ -50,6 +50,7 @@ export type Service = ObjectWith<{
     ports: ServicePort[];
     clusterIP: string;
     clusterIPs: string[];
+    internalTrafficPolicy: string;
     externalIPs: string[];
     externalName: string;
     ipFamilies: string[];

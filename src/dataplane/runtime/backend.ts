@@ -65,7 +65,7 @@ export function optionsOf({ words }: Server): ServerOptions | undefined {
   for (const word of rest) {
     const negated = NEGATIONS.get(word);
     if (negated !== undefined) options.delete(negated);
-    else if (FLAGS.has(word)) options.set(word, undefined);
+    else if (FLAGS.has(word) || word === 'backup') options.set(word, undefined);
     else if (WITH_ARGUMENT.has(word)) options.set(word, rest.next().value);
     else if (DNS_OPTIONS.has(word)) rest.next();
     else return undefined;

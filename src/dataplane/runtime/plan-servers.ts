@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { LAST_RESORT } from '../../config/shipped-contract.js';
 import { type Backend, endpointOf, optionsOf, parseBackend, type Server, type ServerOptions } from './backend.js';
 import { type Command, ReloadRequired } from './command.js';
 import type { Features } from './features.js';
@@ -59,7 +60,10 @@ export function planServers(change: ServerChange): ServerPlan {
   for (const [name, server] of live.servers) {
     if (desired.has(name)) continue;
     // Unlike the drain state, maintenance also turns away persistent sessions. Both keep open connections.
-    removals.push({ verb: 'disable server', subject: asDynamic(`${backend}/${name}`, server).subject });
+    const command = { verb: 'disable server', subject: asDynamic(`${backend}/${name}`, server).subject };
+    // The last resort would take the requests of the servers that are disabled before it.
+    if (LAST_RESORT.test(name)) removals.unshift(command);
+    else removals.push(command);
     draining.set(name, server);
   }
   assertDistinctIds(backend, [...desired.values(), ...draining.values()]);
@@ -69,7 +73,7 @@ export function planServers(change: ServerChange): ServerPlan {
   return { tlsFiles, additions: [...definitions, ...activations], removals, draining };
 }
 
-/** The section without the servers that would get their first requests: added, moved and enabled ones. */
+/** The section without the servers that would get their first requests: added, moved and enabled ones, and the last resort. */
 export function withoutNewServers(section: Section, running: Section): Section {
   const [before, after] = [parseBackend(running, []).servers, parseBackend(section, []).servers];
   const isIdle = (server: Server): boolean => {
@@ -80,6 +84,7 @@ export function withoutNewServers(section: Section, running: Section): Section {
     const [keyword, name = ''] = linesOf({ ...section, text })[0]?.words ?? [];
     const [old, now] = [before.get(name), after.get(name)];
     if (keyword !== 'server' || now === undefined) return false;
+    if (LAST_RESORT.test(name)) return true;
     return old?.address !== now.address || (isIdle(old) && !isDeepStrictEqual(old, now));
   };
   const lines = section.text.split('\n');
@@ -89,11 +94,12 @@ export function withoutNewServers(section: Section, running: Section): Section {
 
 /** Throws if the updated backend could choose other servers than a freshly started one. */
 function assertSameSelection({ name, live, desired }: ServerChange): void {
-  if (isDeepStrictEqual([...live.servers], [...desired])) return;
+  const lists = [live.servers, desired].map((servers) => [...servers].filter(([key]) => !LAST_RESORT.test(key)));
+  if (isDeepStrictEqual(lists[0], lists[1])) return;
   if (live.isStatic) throw new ReloadRequired('server', `backend ${name} uses a static load-balancing algorithm`);
   const moved = (matters: (server: Server) => boolean, byPosition: boolean): boolean => {
-    const [before, after] = [live.servers, desired].map((servers) =>
-      [...servers].flatMap(([key, server], at) => (matters(server) ? [byPosition ? `${at} ${key}` : key] : [])),
+    const [before, after] = lists.map((servers) =>
+      servers.flatMap(([key, server], at) => (matters(server) ? [byPosition ? `${at} ${key}` : key] : [])),
     );
     return !isDeepStrictEqual(before, after);
   };

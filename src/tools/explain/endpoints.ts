@@ -1,3 +1,4 @@
+import { LAST_RESORT } from '../../config/shipped-contract.js';
 import { splitWords } from '../../haproxy/tokenize.js';
 
 export interface Endpoints {
@@ -19,7 +20,7 @@ export function readEndpoints(config: string, backends: ReadonlySet<string>): Ma
     } else if (keyword === 'peers' || keyword === 'ring') {
       // These sections have server lines too.
       section = undefined;
-    } else if (keyword === 'server' && address !== undefined) {
+    } else if (keyword === 'server' && address !== undefined && !LAST_RESORT.test(name)) {
       const isCanary = options.some((word, at) => word === 'weight' && options[at + 1] === '0');
       section?.[isCanary ? 'canary' : 'main'].push(address);
     }
