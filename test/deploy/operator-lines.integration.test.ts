@@ -31,18 +31,18 @@ it('takes lines for global and defaults as the manual of HAProxy has them', asyn
     },
     { 'log-format': log, 'option httplog': false, 'option http-server-close': true },
   );
-  expect(global).toContain('\n  maxconn 2000\n  stats socket /run/s.sock mode 600 level admin\n');
+  expect(global).toContain('\n  stats socket /run/s.sock mode 600 level admin\n');
   expect(global).not.toMatch(/^ {2}log /m);
   expect(global.match(/initial-window-size.*/g)).toEqual(['initial-window-size 65535']);
-  // HAProxy passes the check with both, and does not start if the first needs more files than the second allows.
-  expect(global).not.toContain('fd-hard-limit');
+  expect(global.match(/maxconn.*/g)).toEqual(['maxconn 2000']);
   expect(defaults).toContain(`\n  log-format ${log}\n  option http-server-close\n`);
   expect(defaults).not.toContain('httplog');
 });
 
 it('bounds what HAProxy holds for open files and after a reload, and what a client may send ahead', async () => {
   const [global] = await sections({});
-  expect(global).toContain('\n  fd-hard-limit 50000\n  hard-stop-after 30m\n');
+  expect(global).toContain('\n  maxconn 25000\n  no strict-limits\n  max-spread-checks 60s\n  hard-stop-after 30m\n');
+  expect((await sections({ 'fd-hard-limit': 4000 }))[0]).not.toContain('maxconn');
   // Of an upload over HTTP/2: the default of 64 kB is 5 Mbit/s at a round trip of 100 ms.
   expect(global).toContain('\n  tune.h2.initial-window-size 1048576\n');
 });

@@ -1,6 +1,11 @@
 import { type ExtraContext, invalidSetting } from '../common/settings.js';
 import { proxyProtocol } from './proxy-protocol.js';
 
+export const DEFAULT_MAXCONN = 25000;
+
+/** A line of `global` that sets the connection limit, or from which HAProxy derives it. */
+export const FILE_LIMIT = /^\s*(maxconn|ulimit-n|fd-hard-limit)\b/m;
+
 interface ProxySettings {
   nbthread: number | string | null;
   /** The operator has chosen the number of threads, or the limit on open files. */
@@ -57,7 +62,7 @@ export function proxySettings(extraContext: ExtraContext): ProxySettings {
   return {
     nbthread,
     setsThreads: nbthread !== null || global.some((line) => /^(nbthread|thread-|cpu-)/.test(line)),
-    setsFileLimit: global.some((line) => /^(maxconn|ulimit-n)\b/.test(line)),
+    setsFileLimit: global.some((line) => FILE_LIMIT.test(line)),
     bind: addsOption ? { ...bind, options: [...bind.options, 'accept-proxy'] } : bind,
     status,
     nameservers: extraContext.nameservers ?? [],

@@ -1,6 +1,7 @@
 import { toJson } from 'rendergate';
 import type { Rank } from '../common/cells.js';
 import type { ExtraContext } from '../common/settings.js';
+import { DEFAULT_MAXCONN } from '../settings/proxy.js';
 import type { Split, StreamListener } from './types.js';
 
 // The limits of the CRDs.
@@ -13,9 +14,6 @@ export const MAX_WILDCARD_LABELS = 10;
 
 /** Leaves room for the servers in the size limit for backends. */
 export const MAX_SOURCE_RANGES = 10000;
-
-/** What HAProxy derives from the shipped `fd-hard-limit`. */
-const DEFAULT_MAXCONN = 25000;
 
 /** The open connections of all TLSRoutes and TCPRoutes of a namespace: half of `maxconn`. */
 export function maxNamespaceConnections({ global }: ExtraContext): number {

@@ -160,7 +160,8 @@ function isLocal([keyword = '', ...values]: readonly string[], section: string):
   if (section === 'peers') return keyword === 'peer' && values.length === 2;
   if (section === 'ring') return RING_SETTINGS.has(keyword);
   const isPlainSocket = keyword === 'stats' && /^socket \S+( (mode|level) \w+)*$/.test(values.join(' '));
-  return section === 'global' && (LOCAL_SETTINGS.has(keyword) || isPlainSocket);
+  const setting = keyword === 'no' ? (values[0] ?? '') : keyword;
+  return section === 'global' && (LOCAL_SETTINGS.has(setting) || isPlainSocket);
 }
 
 function affectsTls([keyword = '']: readonly string[], section: string | undefined, line: References): boolean {
