@@ -55,6 +55,7 @@ it('lets only the listed modules know the shipped templates', () => {
     'dataplane/route-metrics/latency-samples.ts',
     'dataplane/route-metrics/route-metrics.ts',
     'dataplane/runtime/held-backends.ts',
+    'dataplane/runtime/last-resort.ts',
     'dataplane/runtime/plan-servers.ts',
     'template/raw-directives.ts',
     'tools/explain/endpoints.ts',

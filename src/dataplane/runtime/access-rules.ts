@@ -9,8 +9,8 @@ interface OwnRules {
   readonly userlists: readonly string[];
 }
 
-const NEUTRAL_KEYWORDS = wordSet(`server mode timeout balance hash-type retries retry-on cookie dynamic-cookie-key
-  compression http-check http-error errorfile log log-format load-server-state-from-file`);
+const NEUTRAL_KEYWORDS = wordSet(`server default-server mode timeout balance hash-type retries retry-on cookie
+  dynamic-cookie-key compression http-check http-error errorfile log log-format load-server-state-from-file`);
 const NEUTRAL_OPTIONS = wordSet(`httplog tcplog dontlognull httpchk redispatch forwardfor idle-close-on-response
   use-small-buffers`);
 const RESPONSE_HEADER = /^http-(after-)?response \w+-header /;

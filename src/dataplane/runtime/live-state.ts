@@ -31,6 +31,8 @@ export interface LiveState {
   readonly draining: PersistentMap<string, ReadonlyMap<string, Server>>;
   /** Servers, as `backend/name`, that count as disabled but stay enabled because a running rule still selects them. */
   readonly retained: ReadonlySet<string>;
+  /** Last resorts, as `backend/name`, that count as in service but are disabled because their backend is held. */
+  readonly suspended: ReadonlySet<string>;
   /** The text of each map, in the order of first use in the configuration. */
   readonly maps: ReadonlyMap<string, string>;
   readonly crtLists: ReadonlyMap<string, CrtList>;
@@ -80,6 +82,7 @@ export function initialState(read: ReadFile, version?: string): LiveState {
     backends: PersistentMap(),
     draining: PersistentMap(),
     retained: new Set(),
+    suspended: new Set(),
     maps,
     crtLists,
     tlsStore: PersistentSet(tlsFiles.map(storeKey)),

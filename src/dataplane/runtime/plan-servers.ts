@@ -73,7 +73,7 @@ export function planServers(change: ServerChange): ServerPlan {
   return { tlsFiles, additions: [...definitions, ...activations], removals, draining };
 }
 
-/** The section without the servers that would get their first requests: added, moved and enabled ones, and the last resort. */
+/** The section without the servers that would get their first requests: added, moved and enabled ones. */
 export function withoutNewServers(section: Section, running: Section): Section {
   const [before, after] = [parseBackend(running, []).servers, parseBackend(section, []).servers];
   const isIdle = (server: Server): boolean => {
@@ -84,7 +84,6 @@ export function withoutNewServers(section: Section, running: Section): Section {
     const [keyword, name = ''] = linesOf({ ...section, text })[0]?.words ?? [];
     const [old, now] = [before.get(name), after.get(name)];
     if (keyword !== 'server' || now === undefined) return false;
-    if (LAST_RESORT.test(name)) return true;
     return old?.address !== now.address || (isIdle(old) && !isDeepStrictEqual(old, now));
   };
   const lines = section.text.split('\n');

@@ -8,6 +8,7 @@ import { filesOf, planCrtList } from './crt-list.js';
 import { changedItems } from './difference.js';
 import type { TlsFile } from './file-uses.js';
 import { heldBackends } from './held-backends.js';
+import { suspendLastResorts } from './last-resort.js';
 import {
   definitionOf,
   digestOf,
@@ -74,6 +75,7 @@ class Planner {
   #reload: ReloadRequired | undefined;
   #renewalConflicts: ReadonlyMap<string, ReloadRequired> | undefined;
   #titles: ReadonlySet<string> | undefined;
+  #held: ReadonlySet<string> | undefined;
 
   constructor(
     private state: LiveState,
@@ -90,7 +92,7 @@ class Planner {
       return loaded === undefined || this.state.backends.get(loaded, loaded) === section ? [] : { loaded, section };
     });
     const hasOnlyServerChanges = this.#reload === undefined && this.state.pending.isEmpty();
-    const held = updates.length === 0 || hasOnlyServerChanges ? new Set<string>() : heldBackends(this.state);
+    const held = updates.length === 0 || hasOnlyServerChanges ? new Set<string>() : this.#heldBackends();
     this.state = { ...this.state, pendingBackends: this.#pendingBackends };
     for (const update of updates) if (!held.has(update.section.name)) this.#updateBackend(update, false);
     // A new route can depend on anything that waits for the reload: its backend, or the rules that protect it.
@@ -112,7 +114,18 @@ class Planner {
     }
     const planned = [...this.#commands, ...this.#removals];
     const { commands, retained } = retainSelected(this.state, planned, isReloadPending, held);
-    return { commands, reload: this.#reload, conflicts, state: { ...this.state, retained } };
+    const stillHeld = isReloadPending && !hasOnlyServerChanges ? this.#heldBackends() : new Set<string>();
+    const { disabling, enabling, suspended } = suspendLastResorts(this.state, stillHeld);
+    return {
+      commands: [...disabling, ...commands, ...enabling],
+      reload: this.#reload,
+      conflicts,
+      state: { ...this.state, retained, suspended },
+    };
+  }
+
+  #heldBackends(): ReadonlySet<string> {
+    return (this.#held ??= heldBackends(this.state));
   }
 
   /** Plans a step completely or not at all, and tells which. */
