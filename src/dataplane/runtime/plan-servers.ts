@@ -133,6 +133,11 @@ function create({ subject, address, options }: DynamicServer, features: Features
   // The defaults of a server in the file. Without them, HAProxy 2.6 reuses no connection to a dynamic server.
   const all: ServerOptions = new Map([['pool-max-conn', '-1'], ['pool-purge-delay', '5s'], ...options]);
   if (all.has('maxconn') && !all.has('minconn')) all.set('minconn', all.get('maxconn'));
+  // A server in the file is probed as it gets requests, unless the probe has its own address or port.
+  if (all.has('check') && !all.has('addr') && !all.has('port')) {
+    if (all.has('ssl')) all.set('check-ssl', undefined);
+    if ([...all.keys()].some((keyword) => keyword.startsWith('send-proxy'))) all.set('check-send-proxy', undefined);
+  }
   // A dynamic server always starts in maintenance.
   all.delete('disabled');
   return [

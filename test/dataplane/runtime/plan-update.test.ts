@@ -57,6 +57,18 @@ test.each<[string, Files, Files, string[]]>([
     [`${ADD_S2} check weight 3`, 'enable health web/s2', 'enable server web/s2'],
   ],
   [
+    'a check with the transport of the requests',
+    web(''),
+    web(`${S2} check ssl send-proxy-v2`),
+    [`${ADD_S2} check ssl send-proxy-v2 check-ssl check-send-proxy`, 'enable health web/s2', 'enable server web/s2'],
+  ],
+  [
+    'a check on another port',
+    web(''),
+    web(`${S2} check ssl port 81`),
+    [`${ADD_S2} check ssl port 81`, 'enable health web/s2', 'enable server web/s2'],
+  ],
+  [
     'a server slot',
     web(`${S1} disabled`),
     web('server s1 [fd00::1]:81'),
