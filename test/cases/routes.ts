@@ -13,6 +13,9 @@ import type { Route } from './case-schema.js';
 /** Addresses that stand for the case's servers. */
 const SERVER_ADDRESS = /\b192\.0\.2\.\d{1,3}:\d{1,5}\b/g;
 
+/** A server with an IP address outside this machine, such as a cluster IP. */
+const REMOTE_SERVER = /^\s*server \S+ (?!127\.)['"]?[\d[][\da-f.:\]]+['"]?(?=\s)/gm;
+
 /** Directives of the global section that need another user, another place or a terminal. */
 const NOT_HERE = /^\s*(?:daemon|master-worker|chroot|user|group|uid|gid|pidfile|log|stats socket)\b.*$/gm;
 
@@ -67,7 +70,8 @@ async function startProxy(release: string, scratch: Scratch, backends: Map<strin
 function rewrite(text: string, backends: ReadonlyMap<string, Server>, folder: string, entrances: Entrance[]): string {
   const local = withoutPrivateSockets(text)
     .replace(NOT_HERE, '')
-    .replace(SERVER_ADDRESS, (address) => localAddress(backends, address));
+    .replace(SERVER_ADDRESS, (address) => localAddress(backends, address))
+    .replace(REMOTE_SERVER, '$& disabled');
   return local.replace(/^(\s*bind\s+)(?:'[^']*'|"[^"]*"|\S+)(.*)$/gm, (line, start: string, options: string) => {
     // These sockets exist only in a Pod.
     if (line.includes('${RENDERGATE_')) return line;

@@ -7,7 +7,7 @@ import { createMetrics } from '../../src/server/metrics.js';
 import { LOOPBACK_NAMESERVER } from '../cases/config-copy.js';
 import { manifests } from '../cli/run-cli.js';
 import { findAssets } from '../e2e/setup/assets.js';
-import { ingress, reviewOf, shopObjects } from '../e2e/shop.js';
+import { ingress, NO_PROBES, reviewOf, shopObjects } from '../e2e/shop.js';
 import { freePorts } from '../support/free-ports.js';
 import { type Haproxy, startHaproxy } from '../support/haproxy.js';
 import { SHIPPED_CONFIG } from '../support/project.js';
@@ -38,7 +38,7 @@ describe('a running server and proxy', () => {
   function configure(settings: object): void {
     const nameservers = [LOOPBACK_NAMESERVER];
     const extraContext = { bind: { http: [http], https: [] }, status: { bind: status }, nameservers, ...settings };
-    const spec = { extends: 'shipped', extraContext };
+    const spec = { extends: 'shipped', extraContext: { defaults: NO_PROBES, ...extraContext } };
     writeFileSync(config, JSON.stringify({ apiVersion: 'rendergate.dev/v1alpha1', kind: 'RenderConfig', spec }));
   }
   const scrape = async (): Promise<string> => (await server.get('/metrics')).text;

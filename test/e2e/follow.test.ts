@@ -19,7 +19,7 @@ import { requireAssets } from './setup/assets.js';
 import { type ControlPlane, startControlPlane } from './setup/control-plane.js';
 import { createShop } from './setup/create-shop.js';
 import { poll } from './setup/poll.js';
-import { ingress, shopObjects } from './shop.js';
+import { ingress, NO_PROBES, shopObjects } from './shop.js';
 
 /** Of what is published, and nothing else. */
 const NAMESPACE = 'rendergate-published';
@@ -114,6 +114,7 @@ describe('a follower of published Secrets', () => {
       bind: { http: [http], https: [https] },
       status: { bind: status },
       nameservers: [LOOPBACK_NAMESERVER],
+      defaults: NO_PROBES,
     };
     const config = join(scratch.folder('loopback'), 'rendergate.yaml');
     const spec = { extends: 'shipped', extraContext };

@@ -16,7 +16,7 @@ import { requireAssets } from './setup/assets.js';
 import { type ControlPlane, startControlPlane } from './setup/control-plane.js';
 import { createShop } from './setup/create-shop.js';
 import { poll } from './setup/poll.js';
-import { ingress } from './shop.js';
+import { ingress, NO_PROBES } from './shop.js';
 
 const NAMESPACE = 'rendergate';
 const SERVICE = 'rendergate-haproxy-followers';
@@ -49,6 +49,7 @@ describe('a leader that publishes to HAProxies in other Pods', () => {
       values: [
         [['extraContext', 'bind'], { http: [`127.0.0.1:${http}`], https: [`127.0.0.1:${https}`] }],
         [['extraContext', 'status', 'bind'], `127.0.0.1:${status}`],
+        [['extraContext', 'defaults'], NO_PROBES],
         [['components', 'mark'], { source: 'ingresses', group: 'marks', kind: 'resources', template: MARK }],
         [['outputs', 'marks.yaml'], { kind: 'resources', template: "<%~ group('marks') %>\n" }],
         [['apply'], { kinds: [{ apiVersion: 'v1', kind: 'ConfigMap', resource: 'configmaps' }] }],

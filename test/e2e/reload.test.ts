@@ -44,6 +44,7 @@ describe('a HAProxy that serve keeps up to date', () => {
     mkdirSync(resources);
     const objects = JSON.stringify(shopObjects())
       .replace('"192.0.2.10"', '"127.0.0.1"')
+      .replace('"203.0.113.200"', '"None"')
       .replaceAll('"port":8080', `"port":${origin.port}`)
       .replace('"targetPort":8080', `"targetPort":${origin.port}`);
     put('shop.json', { apiVersion: 'v1', kind: 'List', items: JSON.parse(objects) as object });

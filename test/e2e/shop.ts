@@ -54,6 +54,9 @@ export function shopObjects(): KubernetesObject[] {
   ];
 }
 
+/** For `extraContext.defaults`. The shop's addresses are not on this machine, so an HAProxy that loads them must not probe them. */
+export const NO_PROBES = { 'default-server': 'no-check' };
+
 export function base64(text: string): string {
   return Buffer.from(text).toString('base64');
 }
