@@ -6,6 +6,7 @@ import { CLIENT_CERTIFICATES } from './client-certificates/feature.js';
 import { CLIENT_LIMITS } from './client-limits/feature.js';
 import { CORS } from './cors/feature.js';
 import { DEFAULT_BACKEND } from './default-backend/feature.js';
+import { ENDPOINTS } from './endpoints/feature.js';
 import { ERROR_PAGE_REQUEST, ERROR_PAGES } from './error-pages/feature.js';
 import { EXTERNAL_AUTH, EXTERNAL_AUTH_FILTER } from './external-auth/feature.js';
 import type { Feature } from './feature.js';
@@ -57,6 +58,7 @@ const TABLE = [
   REDIRECTS,
   UPSTREAM,
   AFFINITY,
+  ENDPOINTS,
   RESPONSE_REWRITES,
   ERROR_PAGE_REQUEST,
   DEFAULT_BACKEND,

@@ -9,6 +9,7 @@ import { backendWriter, type Printer } from '../backend/writer.js';
 import { type Rank, winnerOf } from '../common/cells.js';
 import { isOtherNamespace, ownerOf, parseRank } from '../common/claims.js';
 import { objectKey, rejectAccessRule, SAME_IN_NGINX, silenced, warn } from '../common/instance.js';
+import { endpointOptionsOf } from '../features/endpoints/feature.js';
 import { externalAuthOf } from '../features/external-auth/policy.js';
 import { declarePassthroughHost, type PassthroughBackend } from '../policy/connection-backends.js';
 import { restrictionsOf } from '../policy/restrictions.js';
@@ -53,12 +54,13 @@ export function writePassthroughBackends(instance: IngressInstance, printer: Pri
   const refs = new Map(passthroughHostsOf(instance).map(({ backend }) => [backend.name, backend]));
   const plan = refs.size > 0 && ingressPlanOf(instance);
   if (!plan) return text``;
-  const { allowSourceRange: allow, denySourceRange: deny } = settingsOf(instance, plan);
+  const settings = settingsOf(instance, plan);
+  const sourceRanges = { allow: settings.allowSourceRange, deny: settings.denySourceRange };
   // The Ingress's other components record the Events about its Services.
   const { budget, tryWrite, write } = backendWriter(silenced(instance), printer);
   const backends = [...refs.values()].map((ref) => {
     const upstream = budget.add({ ...ingressUpstream(budget.reader(), ref, {}), options: text`` });
-    return { name: ref.name, policy: { sourceRanges: { allow, deny } }, upstream };
+    return { name: ref.name, policy: { sourceRanges, endpoints: endpointOptionsOf(settings, false) }, upstream };
   });
   const written = tryWrite(() => backends);
   if (written) return written;

@@ -8,7 +8,7 @@ import { upstreamActions } from './traffic.js';
 /** HAProxy sees no requests, so only the rules for connections apply. */
 export interface PassthroughBackend {
   name: string;
-  policy: Pick<Policy, 'sourceRanges'>;
+  policy: Pick<Policy, 'sourceRanges' | 'endpoints'>;
   upstream: Upstream;
 }
 

@@ -4,9 +4,10 @@ import { annotationField, ownRow, rowOf, type Settings } from '../annotations/ta
 import { annotationPath, type Instance, rejectAccessRule } from '../common/instance.js';
 import type { RouteProblem } from '../common/problems.js';
 import { routeKindOf } from '../common/route-kinds.js';
-import type { SourceRanges } from '../features/source-ranges/feature.js';
+import { endpointOptionsOf } from '../features/endpoints/feature.js';
 import { checkRoutePolicies } from '../foreign-policies/check.js';
 import { checkAnnotations } from '../gateway/annotations.js';
+import type { PassthroughBackend } from '../policy/connection-backends.js';
 import { withRouteAnnotations } from '../routes/access.js';
 import { PREFIX } from '../values/prefixes.js';
 import { MAX_SOURCE_RANGES } from './limits.js';
@@ -21,10 +22,11 @@ function settingsOf(instance: Instance, event: Instance['event']): Settings {
   return readAnnotations(withRouteAnnotations(instance, event, appliesToStreams));
 }
 
-/** Those of a route that `checkStreamAccess` has accepted. */
-export function sourceRangesOf(instance: Instance): SourceRanges | undefined {
-  const { allowSourceRange: allow, denySourceRange: deny } = settingsOf(instance, () => undefined);
-  return allow || deny ? { allow, deny } : undefined;
+/** That of a route that `checkStreamAccess` has accepted. */
+export function streamPolicyOf(instance: Instance): PassthroughBackend['policy'] {
+  const settings = settingsOf(instance, () => undefined);
+  const { allowSourceRange: allow, denySourceRange: deny } = settings;
+  return { sourceRanges: allow || deny ? { allow, deny } : undefined, endpoints: endpointOptionsOf(settings, false) };
 }
 
 export interface StreamAccess {
