@@ -1,4 +1,5 @@
 import { type SafeText, text } from 'rendergate';
+import { ejectionLines } from '../backend/ejection.js';
 import type { ExtraContext } from '../common/settings.js';
 import { directiveLines } from './directives.js';
 
@@ -6,7 +7,8 @@ const FOR_CONNECTIONS =
   /^(log|retries|maxconn|option (srv|cli)?tcpka|timeout (connect|client|server|queue|tunnel)(-fin)?)(\s|$)/;
 
 /** The lines of a `defaults` section in TCP mode. It cannot inherit from "common", which has options for HTTP. */
-export function connectionDefaults({ defaults }: ExtraContext): SafeText {
+export function connectionDefaults(extraContext: ExtraContext): SafeText {
+  const { defaults } = extraContext;
   const directives = directiveLines({
     mode: 'tcp',
     log: 'global',
@@ -22,5 +24,6 @@ export function connectionDefaults({ defaults }: ExtraContext): SafeText {
     'timeout tunnel': '1h',
     ...Object.fromEntries(Object.entries(defaults ?? {}).filter(([key]) => FOR_CONNECTIONS.test(key))),
   });
-  return text`${directives}\n.if defined(RENDERGATE_MASTER_SOCKET)\n  load-server-state-from-file global\n.endif`;
+  const state = text`.if defined(RENDERGATE_MASTER_SOCKET)\n  load-server-state-from-file global\n.endif`;
+  return text`${directives}\n${ejectionLines(extraContext)}${state}`;
 }
