@@ -110,7 +110,7 @@ scenario('operating an install', (step) => {
     });
   });
 
-  step('serves with no server Pod, and alerts', async (cluster) => {
+  step('serves an application that is rolled with no server Pod, and alerts', async (cluster) => {
     const scale = (replicas: number): Promise<string> =>
       cluster.kubectl(['scale', 'deployment/rendergate', ...OWN, `--replicas=${replicas}`]);
     const holds = (query: string): Promise<void> =>
@@ -120,7 +120,15 @@ scenario('operating an install', (step) => {
     await scale(0);
     const servers = ['get', 'pods', ...OWN, '-l', 'app.kubernetes.io/component=server', '-o', 'name'];
     await cluster.eventually(async () => expect(await cluster.kubectl(servers)).toBe(''));
-    await cluster.eventually(async () => expect(await cluster.curl(address, WEB_URL)).toMatch(/^web-/));
+    const before = (await cluster.curl(address, WEB_URL)).trim();
+    await cluster.kubectl(['rollout', 'restart', 'deployment/web', '-n', 'shop']);
+    await cluster.kubectl(['rollout', 'status', 'deployment/web', '-n', 'shop', TIMEOUT]);
+    await cluster.eventually(async () => {
+      expect(await cluster.kubectl(['get', 'pods', '-n', 'shop', '-o', 'name'])).toMatch(/^pod\/web-\S+\n$/);
+      const answer = await cluster.curl(address, WEB_URL);
+      expect(answer).toMatch(/^web-/);
+      expect(answer).not.toContain(before);
+    });
 
     // Dating the last heartbeat back saves the two minutes that the rule waits.
     const patch = JSON.stringify({ stringData: { time: new Date(Date.now() - 120_000).toISOString() } });
