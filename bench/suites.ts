@@ -69,6 +69,10 @@ const THROUGHPUT_ROWS = [
   'throughput-header-to-ingress',
 ];
 
+const FAILOVER_ROWS = ['failover-failed', 'failover-slow', 'failover-failed-open-connections'];
+
+const EJECTION_ROWS = ['ejection-throughput', 'ejection-idle-cpu'];
+
 const EXTERNAL_AUTH_ROWS = ['external-auth-to-nginx', 'external-auth-to-nginx-keepalive', 'external-auth-to-open'];
 
 async function downloadGatewayCrds(): Promise<void> {
@@ -163,6 +167,16 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     rows: THROUGHPUT_ROWS,
     isolated: true,
     run: async () => (await import('./throughput-rows.js')).throughputRows(THROUGHPUT_ROWS),
+  },
+  failover: {
+    rows: FAILOVER_ROWS,
+    isolated: true,
+    run: async () => (await import('./failover-rows.js')).failoverRows(FAILOVER_ROWS),
+  },
+  ejection: {
+    rows: EJECTION_ROWS,
+    isolated: true,
+    run: async () => (await import('./throughput-rows.js')).ejectionRows(EJECTION_ROWS),
   },
   'external-auth': {
     rows: EXTERNAL_AUTH_ROWS,

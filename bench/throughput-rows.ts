@@ -1,6 +1,7 @@
 import { execFile, execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { Registry } from 'prom-client';
 import { findProgram } from '../src/check/find-program.js';
@@ -9,16 +10,18 @@ import { routeCluster } from '../src/tools/bench/generate/routes.js';
 import { startHaproxy } from '../test/support/haproxy.js';
 import { CLI } from '../test/support/project.js';
 import { withAnnotationMix } from './annotation-mix.js';
+import { usageOf } from './creation/process-usage.js';
 import { cluster, type Manifest, placeOf } from './data.js';
 import { answeringApplication, gatewayPort } from './routes/traffic.js';
 import { median, medianRatio } from './statistics.js';
-import { atLeast, reported, type Row, skipped } from './table.js';
+import { atLeast, atMost, reported, type Row, skipped } from './table.js';
 import { trafficConfig } from './tls/live-cluster.js';
 import { manifestDirectory, temporaryDirectory } from './tls/server.js';
 import { HTTP_PORT, POD_PORT } from './tls/traffic.js';
 
 const ROUNDS = 5;
 const ACTIVE_HOSTS = 30;
+const IDLE_MS = 10_000;
 const DEFAULTS = 'defaults\n  mode http\n  timeout connect 5s\n  timeout client 60s\n  timeout server 60s\n';
 const PODS = `global\n  nbthread 1\n${DEFAULTS}frontend pods\n  bind :${POD_PORT}
   http-request return status 200 content-type text/plain lf-string %[dst] if { path /v0/address }
@@ -103,6 +106,43 @@ export async function throughputRows(names: readonly string[], size = 3_000): Pr
   }
 }
 
+/** What passive ejection costs under load, and while `size` applications with three endpoints each are idle. */
+export async function ejectionRows(names: readonly string[], size = 3_000): Promise<readonly Row[]> {
+  if (findProgram('wrk', process.env['PATH']).kind === 'missing')
+    return names.map((name) => skipped(name, 'needs wrk'));
+  const pods = await startHaproxy(directoryWith('haproxy.cfg', PODS));
+  try {
+    const load = (extraContext: object): Load => ({
+      output: rendered(cluster(ACTIVE_HOSTS), extraContext),
+      port: HTTP_PORT,
+      applications: Array.from({ length: ACTIVE_HOSTS }, (_, number) => number),
+    });
+    const named = { on: load({}), off: load({ defaults: { 'default-server': 'no-check' } }) };
+    const { on, off } = await interleavedRates(named, 2 * ROUNDS + 1);
+    const rates = `${Math.round(median(on))} against ${Math.round(median(off))} requests/s without ejection`;
+    const idle = `${3 * size} endpoints, in the first minute after loading, when each gets its one probe`;
+    return [
+      atLeast('ejection-throughput', medianRatio(on, off), 0.97, 'x', rates),
+      atMost('ejection-idle-cpu', await idleCpuPercent(rendered(cluster(size))), 2, '% of a core', idle),
+    ];
+  } finally {
+    await pods.stop();
+  }
+}
+
+async function idleCpuPercent(output: string): Promise<number> {
+  const proxy = await startHaproxy(output, { socket: join(temporaryDirectory().path, 'master.sock') });
+  try {
+    await setTimeout(2_000);
+    const cpuMs = async (): Promise<number> => (await usageOf([proxy.pid])).all.cpuMs;
+    const before = await cpuMs();
+    await setTimeout(IDLE_MS);
+    return (100 * ((await cpuMs()) - before)) / IDLE_MS;
+  } finally {
+    await proxy.stop();
+  }
+}
+
 function loads(size: number): Record<LoadName, Load> {
   const numbers = (length: number): number[] => Array.from({ length }, (_, number) => number);
   const lastHosts = (output: string, hosts: number): Load => ({
@@ -146,14 +186,17 @@ function lastHeaderMatch(output: string): number {
   return Number(number);
 }
 
-async function interleavedRates<Name extends string>(named: Record<Name, Load>): Promise<Record<Name, number[]>> {
+async function interleavedRates<Name extends string>(
+  named: Record<Name, Load>,
+  rounds = ROUNDS,
+): Promise<Record<Name, number[]>> {
   const rates = {} as Record<Name, number[]>;
-  for (let round = 0; round < ROUNDS; round++)
+  for (let round = 0; round < rounds; round++)
     for (const name of Object.keys(named) as Name[]) (rates[name] ??= []).push(await requestRate(named[name]));
   return rates;
 }
 
-function rendered(objects: readonly Manifest[], extraContext: object = {}): string {
+export function rendered(objects: readonly Manifest[], extraContext: object = {}): string {
   const { path } = temporaryDirectory();
   const [output, resources] = [join(path, 'output'), manifestDirectory(objects)];
   execFileSync(
@@ -204,7 +247,7 @@ end
 `;
 }
 
-function directoryWith(name: string, text: string): string {
+export function directoryWith(name: string, text: string): string {
   const { path } = temporaryDirectory();
   writeFileSync(join(path, name), text);
   return path;

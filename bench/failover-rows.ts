@@ -1,0 +1,123 @@
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { createServer, get, type IncomingMessage } from 'node:http';
+import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
+import { startHaproxy } from '../test/support/haproxy.js';
+import { until } from '../test/support/until.js';
+import { findTraefik, NO_TRAEFIK } from './creation/controllers.js';
+import { cluster, placeOf } from './data.js';
+import { atMost, reported, type Row, skipped } from './table.js';
+import { directoryWith, rendered } from './throughput-rows.js';
+import { HTTP_PORT, POD_PORT } from './tls/traffic.js';
+
+const TRAEFIK_PORT = 8100;
+/** The Pods of the first application close each connection, and those of the second keep them open. */
+const [CLOSING, KEEPING] = [0, 1];
+const PAUSE_MS = 20;
+const SETTLE_MS = 5_000;
+const LOAD_MS = 20_000;
+const SLOW_MS = 1_000;
+const GIVE_UP_MS = 20_000;
+
+interface Request {
+  readonly startMs: number;
+  /** Infinite if it failed. */
+  readonly ms: number;
+}
+
+/** One of three endpoints drops all packets, while both proxies get requests at a fixed rate. */
+export async function failoverRows(names: readonly string[]): Promise<readonly Row[]> {
+  const program = findTraefik();
+  if (program === undefined) return names.map((name) => skipped(name, NO_TRAEFIK));
+  const pods = createServer({ keepAliveTimeout: 600_000 }, ({ headers }, response) => {
+    response.shouldKeepAlive = headers.host === placeOf(KEEPING).host;
+    response.end();
+  });
+  await once(pods.listen(POD_PORT, '0.0.0.0'), 'listening');
+  const haproxy = await startHaproxy(rendered(cluster(2)));
+  const traefik = spawn(program, traefikArguments(), { stdio: ['ignore', 'ignore', 2] });
+  try {
+    await until(async () => Number.isFinite(await timeRequest(TRAEFIK_PORT, KEEPING)), 60_000, 'Traefik');
+    const loadAll = (ms: number): Promise<Request[][]> =>
+      Promise.all([HTTP_PORT, TRAEFIK_PORT].flatMap((port) => [CLOSING, KEEPING].map((one) => load(port, one, ms))));
+    await loadAll(1_000);
+    dropPackets([CLOSING, KEEPING].map((number) => `10.0.${number}.1`));
+    const [ours = [], oursOpen = [], theirs = [], theirsOpen = []] = await loadAll(LOAD_MS);
+    const slow = `over ${SLOW_MS} ms, from ${SETTLE_MS} ms after the failure`;
+    return [
+      atMost('failover-failed', failed(ours), 0, 'requests', `of ${ours.length}; Traefik ${failed(theirs)}`),
+      atMost('failover-slow', slowPercent(ours), 1, '%', `${slow}; Traefik ${slowPercent(theirs).toFixed(1)}%`),
+      reported(
+        'failover-failed-open-connections',
+        failed(oursOpen),
+        'requests',
+        `of ${oursOpen.length}, if the Pod had idle connections; Traefik ${failed(theirsOpen)}`,
+      ),
+    ];
+  } finally {
+    traefik.kill('SIGKILL');
+    await haproxy.stop();
+    pods.close().closeAllConnections();
+  }
+}
+
+/** The same routers and servers as Traefik makes of these Ingresses. */
+function traefikArguments(): string[] {
+  const each = (make: (number: number) => object): object =>
+    Object.fromEntries([CLOSING, KEEPING].map((number) => [`app${number}`, make(number)]));
+  const http = {
+    routers: each((number) => ({ rule: `Host(\`${placeOf(number).host}\`)`, service: `app${number}` })),
+    services: each((number) => ({
+      loadBalancer: { servers: [1, 2, 3].map((pod) => ({ url: `http://10.0.${number}.${pod}:${POD_PORT}` })) },
+    })),
+  };
+  return [
+    `--entrypoints.http.address=:${TRAEFIK_PORT}`,
+    `--providers.file.filename=${join(directoryWith('routes.yaml', JSON.stringify({ http })), 'routes.yaml')}`,
+    '--global.checknewversion=false',
+    '--global.sendanonymoususage=false',
+  ];
+}
+
+/** Routes the addresses to a link on which nothing answers. Both its ends are in this network namespace. */
+function dropPackets(addresses: readonly string[]): void {
+  const commands = [
+    'link add name sink type veth peer name sink-end',
+    'link set sink arp off up',
+    'link set sink-end up',
+    'address add 10.255.0.1/32 dev sink',
+    ...addresses.map((address) => `route add ${address}/32 dev sink table local`),
+  ];
+  execFileSync('ip', ['-batch', '-'], { input: `${commands.join('\n')}\n` });
+}
+
+async function load(port: number, application: number, durationMs: number): Promise<Request[]> {
+  const requests: Promise<Request>[] = [];
+  for (const began = performance.now(); performance.now() - began < durationMs; await setTimeout(PAUSE_MS)) {
+    const startMs = performance.now() - began;
+    requests.push(timeRequest(port, application).then((ms) => ({ startMs, ms })));
+  }
+  return Promise.all(requests);
+}
+
+async function timeRequest(port: number, application: number): Promise<number> {
+  const began = performance.now();
+  const [headers, signal] = [{ host: placeOf(application).host }, AbortSignal.timeout(GIVE_UP_MS)];
+  try {
+    const request = get({ host: '127.0.0.1', port, path: '/v0', headers, agent: false, signal });
+    const [response] = (await once(request.on('error', String), 'response')) as [IncomingMessage];
+    return response.resume().statusCode === 200 ? performance.now() - began : Infinity;
+  } catch {
+    return Infinity;
+  }
+}
+
+function failed(requests: readonly Request[]): number {
+  return requests.filter(({ ms }) => ms === Infinity).length;
+}
+
+function slowPercent(requests: readonly Request[]): number {
+  const late = requests.filter(({ startMs }) => startMs >= SETTLE_MS);
+  return (100 * late.filter(({ ms }) => ms > SLOW_MS).length) / late.length;
+}
