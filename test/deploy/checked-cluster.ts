@@ -62,12 +62,12 @@ export function serviceWithEndpoints(
   return [{ apiVersion: 'v1', kind: 'Service', metadata: { namespace, name }, spec: { ports: named } }, ...slices];
 }
 
-/** The server lines of each backend of an Ingress or route that has some. */
+/** The lines of the endpoints of each backend of an Ingress or route that has some. */
 export function serversByBackend(config: string): string[][] {
   return config
     .split(/^backend /m)
     .filter((section) => /^\S+_/.test(section))
-    .map((section) => [...(section.match(/^ {2}server .*/gm) ?? [])])
+    .map((section) => [...(section.match(/^ {2}server (?!last-resort_).*/gm) ?? [])])
     .filter((lines) => lines.length > 0);
 }
 

@@ -54,6 +54,12 @@ export class LiveSite {
   async start(output: Output, variables: Readonly<Record<string, string>> = {}): Promise<void> {
     await this.#write(output);
     this.#master = await startHaproxy(this.current, { socket: this.socket, variables });
+    await this.takeOver(output);
+  }
+
+  /** Starts an updater, as after a restart of rendergate. */
+  async takeOver(output: Output): Promise<void> {
+    this.#updater?.close();
     const log = pino({ level: 'warn' }, { write: (line) => void this.warnings.push(line) });
     const flags = { output: this.#output, reloadSocket: this.socket, reloadInterval: 0 };
     this.#updater = openReloader(flags, log, { registry: this.registry, onRunning: () => undefined });

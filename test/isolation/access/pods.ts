@@ -74,6 +74,8 @@ export class Pods {
   ): void {
     const observer = this.#observers.get(socket.localAddress);
     if (observer === undefined) return void response.destroy();
+    // HAProxy's probes for `health-check-path`. No client asks for this path.
+    if (url === '/healthz') return void response.end();
     const all = times(rawHeaders.length / 2, (at): Header => [
       `${rawHeaders[2 * at]}`.toLowerCase(),
       `${rawHeaders[2 * at + 1]}`,
