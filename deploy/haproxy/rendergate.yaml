@@ -373,6 +373,7 @@ spec:
     backend-client-limits: { templateFile: features/client-limits/backend-client-limits.eta }
     backend-cors: { templateFile: features/cors/backend-cors.eta }
     backend-fallback: { templateFile: features/default-backend/backend-fallback.eta }
+    backend-endpoints: { templateFile: features/endpoints/backend-endpoints.eta }
     backend-error-pages: { templateFile: features/error-pages/backend-error-pages.eta }
     error-pages-frontend: { templateFile: features/error-pages/error-pages-frontend.eta }
     backend-external-auth: { templateFile: features/external-auth/backend-external-auth.eta }
