@@ -60,6 +60,7 @@ export class LiveSite {
   /** Starts an updater, as after a restart of rendergate. */
   async takeOver(output: Output): Promise<void> {
     this.#updater?.close();
+    this.registry.clear();
     const log = pino({ level: 'warn' }, { write: (line) => void this.warnings.push(line) });
     const flags = { output: this.#output, reloadSocket: this.socket, reloadInterval: 0 };
     this.#updater = openReloader(flags, log, { registry: this.registry, onRunning: () => undefined });

@@ -1,6 +1,6 @@
 import { type SafeText, text } from 'rendergate';
 import type { Upstream } from '../backend/model.js';
-import { serversOf } from '../backend/servers.js';
+import { clusterAddressOf, serversOf } from '../backend/servers.js';
 import { backendWriter, type Printer } from '../backend/writer.js';
 import { type Instance, objectKey } from '../common/instance.js';
 import { tcpServices } from '../sockets/tcp-services.js';
@@ -16,7 +16,8 @@ export function writeTcpBackends(instance: Instance, printer: Printer<{ name: st
     .filter(({ target }) => target.namespace === renderSubject.namespace && target.service === renderSubject.name)
     .map(({ backend, target, sendsProxy }) => {
       const options = sendsProxy ? text` send-proxy` : text``;
-      return { name: backend, upstream: budget.add({ target, servers: serversOf(budget.reader(), target), options }) };
+      const [servers, clusterAddress] = [serversOf(budget.reader(), target), clusterAddressOf(instance, target)];
+      return { name: backend, upstream: budget.add({ target, servers, clusterAddress, options }) };
     });
   return write(() => backends);
 }
