@@ -271,7 +271,8 @@ describe('after a reload', () => {
       await site.start(await version(1, [gateway('shop', 'second', [https(port)]), route('second')]), withScript());
       const next = await version(2, change(port));
       const ask = await idle('route.test', port, { isTls: true });
-      const onConnection = jest.fn();
+      const connections = [];
+      const onConnection = (socket) => connections.push(socket);
       const pod = (await pods)[1].on('connection', onConnection);
       await site.deploy(next);
       // With TLS 1.3, the old worker may learn of a refused handshake only after it has sent the request. It then
@@ -282,7 +283,8 @@ describe('after a reload', () => {
       );
       expect(name === 'client validation' ? [307, 502, 'ECONNRESET'] : [307]).toContain(outcome);
       pod.off('connection', onConnection);
-      expect(onConnection).not.toHaveBeenCalled();
+      // A probe connects and sends nothing.
+      expect(connections.filter(({ bytesRead }) => bytesRead > 0)).toHaveLength(0);
       expect(site.master.said()).not.toMatch(/WARNING.*config : parsing/);
     });
   });

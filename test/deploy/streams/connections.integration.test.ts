@@ -100,7 +100,8 @@ const OBJECTS = [
   ]),
 ];
 
-const SETTINGS = { global: { maxconn: 400 } };
+// A probe of the Service that leads back to the listener would add to the counted connections.
+const SETTINGS = { global: { maxconn: 400 }, defaults: { 'default-server': 'no-check' } };
 
 describe.each([
   ['directly', [], '', CLIENT],
