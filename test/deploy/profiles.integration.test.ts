@@ -60,8 +60,10 @@ describe('a profile', () => {
     const split = await sectionsOf(await open(objects));
     const whole = await sectionsOf(await open(objects, { backendProfiles: false }));
     const backends = [...split].filter(([name]) => name.startsWith('a_'));
-    for (const [name, { from = '', lines }] of backends)
-      expect([name, ...(split.get(from)?.lines ?? []), ...lines]).toEqual([name, ...(whole.get(name)?.lines ?? [])]);
+    for (const [name, { from = '', lines }] of backends) {
+      const inherited = [split.get(from)?.from ?? '', from].flatMap((one) => split.get(one)?.lines ?? []);
+      expect([name, ...inherited, ...lines]).toEqual([name, ...(whole.get(name)?.lines ?? [])]);
+    }
     expect(backends.map(([, { from }]) => from)).toEqual(
       expect.arrayContaining(['plain', 'redirect', 'hsts', 'redirect-hsts', 'acme', '403'].map((n) => `profile-${n}`)),
     );

@@ -38,7 +38,8 @@ test('the shipped configuration needs no reload for new endpoints, hosts and cer
   expect(reload).toBeUndefined();
   const verbs = ['add server', 'add ssl crt-list', 'commit ssl cert', 'add map', 'commit map'];
   const counts = verbs.map((verb) => commands.filter((command) => command.verb === verb).length);
-  expect(counts).toEqual([ANNOTATIONS.length, ANNOTATIONS.length, 1, 2 * ANNOTATIONS.length, 0]);
+  // Without a cluster IP, the last resort moves with the endpoint.
+  expect(counts).toEqual([2 * ANNOTATIONS.length, ANNOTATIONS.length, 1, 2 * ANNOTATIONS.length, 0]);
 });
 
 test('creating or deleting an Ingress reloads only before HAProxy 3.4', async () => {
