@@ -1,6 +1,6 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { createServer, get, type IncomingMessage } from 'node:http';
+import { Agent, createServer, get, type IncomingMessage } from 'node:http';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { startHaproxy } from '../test/support/haproxy.js';
@@ -19,6 +19,8 @@ const SETTLE_MS = 5_000;
 const LOAD_MS = 20_000;
 const SLOW_MS = 1_000;
 const GIVE_UP_MS = 20_000;
+/** HAProxy reuses a connection to a Pod only for a client that has sent a request before. */
+const agent = new Agent({ keepAlive: true });
 
 interface Request {
   readonly startMs: number;
@@ -105,7 +107,7 @@ async function timeRequest(port: number, application: number): Promise<number> {
   const began = performance.now();
   const [headers, signal] = [{ host: placeOf(application).host }, AbortSignal.timeout(GIVE_UP_MS)];
   try {
-    const request = get({ host: '127.0.0.1', port, path: '/v0', headers, agent: false, signal });
+    const request = get({ host: '127.0.0.1', port, path: '/v0', headers, agent, signal });
     const [response] = (await once(request.on('error', String), 'response')) as [IncomingMessage];
     return response.resume().statusCode === 200 ? performance.now() - began : Infinity;
   } catch {
