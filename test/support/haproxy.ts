@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 
@@ -41,6 +41,7 @@ export interface Haproxy {
  */
 export async function startHaproxy(directory: string, options: HaproxyOptions = {}): Promise<Haproxy> {
   const { socket, variables, moreFiles = [] } = options;
+  refuseRemoteProbes(readFileSync(join(directory, 'haproxy.cfg'), 'utf8'));
   const files = ['haproxy.cfg', ...moreFiles].flatMap((file) => ['-f', file]);
   const args = ['-W', '-db', ...(socket === undefined ? [] : ['-S', socket]), '-C', directory, ...files];
   const program = findProgram('haproxy', process.env['PATH']);
@@ -85,6 +86,19 @@ export async function startHaproxy(directory: string, options: HaproxyOptions = 
     throw error;
   }
   return { pid: child.pid ?? 0, state, said: () => said, printed: () => printed, stop };
+}
+
+/** HAProxy probes its servers without a request. A network namespace without a default route may have any address. */
+function refuseRemoteProbes(config: string): void {
+  const remote = probedRemoteServer(config);
+  if (remote === undefined || !/^\S+\t0{8}\t/m.test(readFileSync('/proc/self/net/route', 'utf8'))) return;
+  throw new Error(`HAProxy would probe "${remote}"; use a loopback address, or NO_PROBES of test/e2e/shop.ts`);
+}
+
+/** The first enabled server with an IP address outside loopback, if the configuration has any health check. */
+export function probedRemoteServer(config: string): string | undefined {
+  if (!/^ *(default-)?server( .*)? check( |$)/m.test(config)) return undefined;
+  return /^ *server \S+ ['"]?(?!127\.|\[::1\])([\d.]+|\[[\da-f:.]+\]):\d+(?!.* disabled\b)/m.exec(config)?.[0].trim();
 }
 
 /** Starts HAProxy with these files, in a temporary directory that `stop` removes. */
