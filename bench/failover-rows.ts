@@ -7,11 +7,12 @@ import { startHaproxy } from '../test/support/haproxy.js';
 import { until } from '../test/support/until.js';
 import { findTraefik, NO_TRAEFIK } from './creation/controllers.js';
 import { cluster, placeOf } from './data.js';
-import { atMost, reported, type Row, skipped } from './table.js';
+import { atMost, type Row, skipped } from './table.js';
 import { directoryWith, rendered } from './throughput-rows.js';
 import { HTTP_PORT, POD_PORT } from './tls/traffic.js';
 
 const TRAEFIK_PORT = 8100;
+const PROXY_ADDRESS = '10.255.0.1';
 /** The Pods of the first application close each connection, and those of the second keep them open. */
 const [CLOSING, KEEPING] = [0, 1];
 const PAUSE_MS = 20;
@@ -37,6 +38,7 @@ export async function failoverRows(names: readonly string[]): Promise<readonly R
     response.end();
   });
   await once(pods.listen(POD_PORT, '0.0.0.0'), 'listening');
+  addSink();
   const haproxy = await startHaproxy(rendered(cluster(2)));
   const traefik = spawn(program, traefikArguments(), { stdio: ['ignore', 'ignore', 2] });
   try {
@@ -44,15 +46,22 @@ export async function failoverRows(names: readonly string[]): Promise<readonly R
     const loadAll = (ms: number): Promise<Request[][]> =>
       Promise.all([HTTP_PORT, TRAEFIK_PORT].flatMap((port) => [CLOSING, KEEPING].map((one) => load(port, one, ms))));
     await loadAll(1_000);
-    dropPackets([CLOSING, KEEPING].map((number) => `10.0.${number}.1`));
+    runIp([CLOSING, KEEPING].map((number) => `route add 10.0.${number}.1/32 dev sink table local`));
     const [ours = [], oursOpen = [], theirs = [], theirsOpen = []] = await loadAll(LOAD_MS);
     const slow = `over ${SLOW_MS} ms, from ${SETTLE_MS} ms after the failure`;
     return [
       atMost('failover-failed', failed(ours), 0, 'requests', `of ${ours.length}; Traefik ${failed(theirs)}`),
-      atMost('failover-slow', slowPercent(ours), 1, '%', `${slow}; Traefik ${slowPercent(theirs).toFixed(1)}%`),
-      reported(
+      atMost(
+        'failover-slow',
+        Math.max(slowPercent(ours), slowPercent(oursOpen)),
+        1,
+        '%',
+        `${slow}, with or without open connections; Traefik ${slowPercent([...theirs, ...theirsOpen]).toFixed(1)}%`,
+      ),
+      atMost(
         'failover-failed-open-connections',
         failed(oursOpen),
+        0,
         'requests',
         `of ${oursOpen.length}, if the Pod had idle connections; Traefik ${failed(theirsOpen)}`,
       ),
@@ -82,15 +91,21 @@ function traefikArguments(): string[] {
   ];
 }
 
-/** Routes the addresses to a link on which nothing answers. Both its ends are in this network namespace. */
-function dropPackets(addresses: readonly string[]): void {
-  const commands = [
+/**
+ * Adds a link on which nothing answers. Both its ends are in this network namespace. The proxies connect from its
+ * address: from the Pod's own, an open connection would fail to send instead of losing packets.
+ */
+function addSink(): void {
+  runIp([
     'link add name sink type veth peer name sink-end',
     'link set sink arp off up',
     'link set sink-end up',
-    'address add 10.255.0.1/32 dev sink',
-    ...addresses.map((address) => `route add ${address}/32 dev sink table local`),
-  ];
+    `address add ${PROXY_ADDRESS}/32 dev sink`,
+    `route replace local 10.0.0.0/8 dev lo src ${PROXY_ADDRESS}`,
+  ]);
+}
+
+function runIp(commands: readonly string[]): void {
   execFileSync('ip', ['-batch', '-'], { input: `${commands.join('\n')}\n` });
 }
 

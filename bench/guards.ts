@@ -18,6 +18,8 @@ export const GUARDS: Readonly<Record<string, number>> = {
   'traefik-start-3000': 5.5,
   'first-verdict-to-0.2': 1.1,
   'traefik-create-3000': 0.15,
+  'failover-failed-open-connections': 10,
+  'ejection-idle-cpu': 5,
   'external-auth-to-nginx': 0.55,
   'burst-time': 25,
   'burst-livez-p99': 135,

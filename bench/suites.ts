@@ -71,7 +71,7 @@ const THROUGHPUT_ROWS = [
 
 const FAILOVER_ROWS = ['failover-failed', 'failover-slow', 'failover-failed-open-connections'];
 
-const EJECTION_ROWS = ['ejection-throughput', 'ejection-idle-cpu'];
+const EJECTION_ROWS = ['ejection-throughput', 'ejection-idle-cpu', 'ejection-idle-cpu-probed'];
 
 const EXTERNAL_AUTH_ROWS = ['external-auth-to-nginx', 'external-auth-to-nginx-keepalive', 'external-auth-to-open'];
 

@@ -121,23 +121,28 @@ export async function ejectionRows(names: readonly string[], size = 3_000): Prom
     const { on, off } = await interleavedRates(named, 2 * ROUNDS + 1);
     const rates = `${Math.round(median(on))} against ${Math.round(median(off))} requests/s without ejection`;
     const idle = `${3 * size} endpoints, in the first minute after loading, when each gets its one probe`;
+    const output = rendered(cluster(size));
+    const probing = await idleCpuPercent(output, IDLE_MS);
+    const probedAtOnce = join(directoryWith('spread.cfg', 'global\n  max-spread-checks 1500ms\n'), 'spread.cfg');
+    const probed = await idleCpuPercent(output, IDLE_MS / 2, [probedAtOnce]);
     return [
       atLeast('ejection-throughput', medianRatio(on, off), 0.97, 'x', rates),
-      atMost('ejection-idle-cpu', await idleCpuPercent(rendered(cluster(size))), 2, '% of a core', idle),
+      atMost('ejection-idle-cpu', probing, 2, '% of a core', idle),
+      atMost('ejection-idle-cpu-probed', probed, 2, '% of a core', 'the same after these probes, made in 1.5 seconds'),
     ];
   } finally {
     await pods.stop();
   }
 }
 
-async function idleCpuPercent(output: string): Promise<number> {
-  const proxy = await startHaproxy(output, { socket: join(temporaryDirectory().path, 'master.sock') });
+async function idleCpuPercent(output: string, durationMs: number, moreFiles: string[] = []): Promise<number> {
+  const proxy = await startHaproxy(output, { socket: join(temporaryDirectory().path, 'master.sock'), moreFiles });
   try {
     await setTimeout(2_000);
     const cpuMs = async (): Promise<number> => (await usageOf([proxy.pid])).all.cpuMs;
     const before = await cpuMs();
-    await setTimeout(IDLE_MS);
-    return (100 * ((await cpuMs()) - before)) / IDLE_MS;
+    await setTimeout(durationMs);
+    return (100 * ((await cpuMs()) - before)) / durationMs;
   } finally {
     await proxy.stop();
   }
