@@ -9,7 +9,7 @@ import { parseRequest } from '../../src/tools/explain/parse-request.js';
 import { explainRequest } from '../../src/tools/explain/request.js';
 import { Engine } from '../../src/tools/offline/engine.js';
 import { closeAtEnd } from '../support/cleanup.js';
-import { makeCa, revoke, sign } from '../support/client-pairs.js';
+import { makeCa, sign } from '../support/client-pairs.js';
 import { freePorts } from '../support/free-ports.js';
 import { serveFiles } from '../support/haproxy.js';
 import { listen } from '../support/listen.js';
@@ -38,7 +38,7 @@ const root = await makeCa('root');
 const [team, otherTeam] = [await makeCa('team', root), await makeCa('other-team', root)];
 const pod = await sign(team, { names: [HOSTNAME], usage: 'serverAuth' });
 const edge = await sign(root, { names: ['edge'], usage: 'serverAuth' });
-const [member, stranger] = [await sign(team), await sign(otherTeam)];
+const member = await sign(team);
 
 const plain = createServer((_request, response) => response.end('plain'));
 const secure = createSecureServer({ ...pod, allowHTTP1: true }, ({ httpVersion }, response) =>
@@ -75,9 +75,9 @@ const verified = (name: string) => ({
   'proxy-ssl-verify': 'on',
   'proxy-ssl-name': HOSTNAME,
 });
-const clientCa = { default: { validation: { caCertificateRefs: [caRef('ca')] } } };
+const clientCa = (...names: string[]) => ({ validation: { caCertificateRefs: names.map((name) => caRef(name)) } });
 
-const edgeOn = (port: number, shared: number) =>
+const edgeOn = (port: number, shared: number, cas = ['ca', 'root']) =>
   gateway(
     'shop',
     'edge',
@@ -87,7 +87,7 @@ const edgeOn = (port: number, shared: number) =>
       passthroughListener('any', shared),
       terminatingListener('terminate', shared, 'db.test'),
     ],
-    { tls: { frontend: clientCa } },
+    { tls: { frontend: { default: clientCa(...cas) } } },
   );
 const objects = [
   ...[gatewayClass, ingressClass, tlsSecret('shop/tls', edge)],
@@ -95,6 +95,7 @@ const objects = [
   ...[...service('shop', 'pod', securePort), ...service('shop', 'sibling', securePort), ...h2Endpoints],
   { ...h2, spec: { ports: [{ name: 'http', port: 80, appProtocol: 'kubernetes.io/h2c' }] } },
   ...[caBundle('ca', team.cert), caBundle('other', otherTeam.cert), secret('shop/team', { 'ca.crt': team.cert })],
+  ...[caBundle('root', root.cert), secret('shop/chain', { 'ca.crt': team.cert + root.cert })],
   ...[tlsPolicy('h2'), tlsPolicy('sibling', { caCertificateRefs: [caRef('other')] })],
   ...[route('h2', only('h2')), route('ws', only('h2')), route('sibling', only('sibling')), route('staff', only('web'))],
   tlsRoute('any', ['*.test'], { on: ['any'], to: ['pod'] }),
@@ -102,8 +103,10 @@ const objects = [
   ingress('shop', 'verified', { rules: [rule('verified.test', ['Prefix', '/', 'pod'])] }, verified('team')),
   ingress('shop', 'vault', { rules: [rule('vault.test', ['Prefix', '/', 'pod'])] }, { 'ssl-passthrough': 'true' }),
   tlsIngress('shop/staff', ['staff.test'], [{ secretName: 'tls', hosts: ['staff.test'] }], {
-    'auth-tls-secret': 'team',
+    'auth-tls-secret': 'chain',
   }),
+  tlsIngress('shop/team', ['team.test'], [{ secretName: 'tls', hosts: ['team.test'] }], { 'auth-tls-secret': 'team' }),
+  ingress('shop', 'ws', { rules: [rule('ws.test', ['Prefix', '/', 'pod'])] }, { 'backend-protocol': 'h2-tls' }),
   route('api', [
     on('/items', 'PUT', cors),
     on('/items/private', 'PUT'),
@@ -121,9 +124,9 @@ const objects = [
   route('hasty', only('grpc'), { 'rendergate.dev/timeout-server': '1500ms' }, grpcRoute),
 ];
 
-async function open(settings = {}, edit = (config: string) => config) {
+async function open(settings = {}, edit = (config: string) => config, cas?: string[]) {
   const [http, https, status, plain, shared] = await freePorts(5);
-  const files = await renderCluster([...objects, edgeOn(plain, shared)], {
+  const files = await renderCluster([...objects, edgeOn(plain, shared, cas)], {
     bind: { http: [`127.0.0.1:${http}`], https: [`127.0.0.1:${https}`] },
     status: { bind: `127.0.0.1:${status}` },
     gateway: { useListenerPorts: true, bindAddresses: ['127.0.0.1'] },
@@ -175,33 +178,49 @@ describe('an intermediate CA without its root', () => {
     expect((await send({ host: 'sibling.test' }, site.plain)).status).toBe(503);
   });
 
-  it('verifies its own clients, and not those of another CA of the root', async () => {
-    const outsider = { ...stranger, cert: stranger.cert + otherTeam.cert + root.cert };
-    for (const port of [site.https, site.shared]) {
-      expect((await visit(port, { servername: 'staff.test', ...member })).body).toBe('plain');
-      expect((await visit(port, { servername: 'staff.test', ...outsider })).body).not.toBe('plain');
-    }
-  });
+  it('verifies no client, even if its Secret verifies a server', async () => {
+    const rootless = await open({}, undefined, ['ca']);
+    expect((await visit(site.https, { servername: 'staff.test', ...member })).body).toBe('plain');
+    expect((await visit(site.shared, { servername: 'staff.test', ...member })).body).toBe('plain');
+    expect((await visit(rootless.https, { servername: 'team.test', ...member })).body).not.toBe('plain');
+    expect((await visit(rootless.shared, { servername: 'staff.test', ...member })).body).not.toBe('plain');
+  }, 60_000);
 });
 
-it('warns about a revocation list without the root, and about header matches that no preflight has', async () => {
-  const revoking = secret('shop/revoking', { 'ca.crt': team.cert, 'ca.crl': revoke(team, member) });
-  const cluster = await openCluster([...objects, edgeOn(80, 443), revoking]);
+it.each([
+  ['an intermediate CA', team.cert, 'an intermediate CA without its root', undefined],
+  ['a leaf', pod.cert, 'no CA in ca.crt', 'no CA in ca.crt'],
+  ['a whole chain', pod.cert + team.cert + root.cert, undefined, undefined],
+])('warns about what ca.crt with %s cannot verify', async (_title, pem, ofClients, ofServers) => {
+  const cas = [secret('shop/tested', { 'ca.crt': pem }), caBundle('tested', pem)];
+  const cluster = await openCluster([...objects, edgeOn(80, 443), ...cas]);
+  const warning = async (object: object) =>
+    /has (.*?), so (it verifies nobody|clients of that CA)/.exec((await cluster.review(object)).warnings.join())?.[1];
+  const backend = { rules: [rule('new.test', ['Prefix', '/', 'pod'])] };
+  expect(await warning(tlsIngress('shop/new', ['new.test'], ['tls'], { 'auth-tls-secret': 'tested' }))).toBe(ofClients);
+  expect(await warning(edgeOn(80, 443, ['tested']))).toBe(ofClients);
+  expect(await warning(ingress('shop', 'new', backend, verified('tested')))).toBe(ofServers);
+  expect(await warning(tlsPolicy('h2', { caCertificateRefs: [caRef('tested')] }))).toBe(ofServers);
+});
+
+it('warns about header matches that no preflight has', async () => {
+  const cluster = await openCluster([...objects, edgeOn(80, 443)]);
   const warnings = async (object: object) => (await cluster.review(object)).warnings.join(' ');
-  const site = tlsIngress('shop/crl', ['crl.test'], ['tls'], { 'auth-tls-secret': 'revoking' });
-  expect(await warnings(site)).toContain('an intermediate CA without its root');
   const byHeader = { ...on('/', 'PUT', cors), matches: [{ headers: [{ name: 'x-version', value: '2' }] }] };
   expect(await warnings(route('new', [byHeader]))).toContain('a CORS preflight lacks these headers');
   expect(await warnings(route('new', [byHeader, on('/', 'OPTIONS', cors)]))).not.toContain('preflight');
 });
 
-describe('a WebSocket to a TLS server with HTTP/2', () => {
+describe.each([
+  ['a route', 'plain'],
+  ['an Ingress', 'http'],
+])('a WebSocket to the TLS server with HTTP/2 of %s', (_title, port) => {
   function upgrade(path: string) {
     const key = { 'sec-websocket-version': '13', 'sec-websocket-key': 'dGhlIHNhbXBsZSBub25jZQ==' };
     const headers = { host: 'ws.test', connection: 'upgrade', upgrade: 'websocket', ...key };
     return new Promise((resolve, reject) => {
       const done = (response) => resolve(response.destroy().statusCode);
-      const options = { host: '127.0.0.1', port: site.plain, path, headers, agent: false };
+      const options = { host: '127.0.0.1', port: site[port], path, headers, agent: false };
       request(options, done).on('upgrade', done).on('error', reject).end();
     });
   }
@@ -209,7 +228,7 @@ describe('a WebSocket to a TLS server with HTTP/2', () => {
   // No other test uses this backend, so it has no idle HTTP/2 connection.
   it('uses HTTP/1.1, and other requests keep HTTP/2 even after a refused upgrade', async () => {
     expect([await upgrade('/'), await upgrade('/refused')]).toEqual([101, 400]);
-    const answers = await Promise.all([1, 2, 3].map(() => send({ host: 'ws.test' }, site.plain)));
+    const answers = await Promise.all([1, 2, 3].map(() => send({ host: 'ws.test' }, site[port])));
     expect(answers.map(({ text }) => text)).toEqual(['2.0', '2.0', '2.0']);
   });
 });

@@ -22,7 +22,8 @@ export function withPlaceholders(text: string): string {
 function issue(label: string): void {
   const [subject = '', variant] = label.split(' ');
   const keys = variant === 'rsa' ? rsa(2048) : derivedKeys(label);
-  pemByPlaceholder.set(`<certificate ${label}>`, certificate(keys, { subject }));
+  const issuer = subject.startsWith('ca.') ? subject : 'issuer';
+  pemByPlaceholder.set(`<certificate ${label}>`, certificate(keys, { subject, issuer }));
   pemByPlaceholder.set(`<key ${label}>`, privateKey(keys));
 }
 

@@ -5,6 +5,7 @@ import type { ObjectReference } from '../common/gateway-api.js';
 import type { Optional } from '../common/kubernetes.js';
 import type { Problem } from '../gateway/types.js';
 import { type FileSource, readCaBundle } from '../tls/secret-files.js';
+import { chainProblem, withTrustAnchors } from '../tls/trust-anchors.js';
 import type { PolicyInstance } from './types.js';
 
 export const SYSTEM_CA = '@system-ca';
@@ -17,6 +18,7 @@ export interface TrustedCas {
   path?: string;
   file?: { name: string; pem: string; source: FileSource | undefined };
   unresolved: Problem[];
+  warning?: string | undefined;
 }
 
 /** Fails if the policy does not say whom to trust. The usable references are trusted even if others are not. */
@@ -35,8 +37,9 @@ export function readTrustedCas(instance: PolicyInstance): TrustedCas {
   if (bundles.length === 0) return { unresolved };
   // Named by its sources, so that policies share the file and a new CA changes no route.
   const name = `${sha256(toJson(bundles.map(({ source }) => source)))}.pem`;
-  const file = { name, pem: bundles.map(({ pem }) => pem).join(''), source: bundles.at(-1)?.source };
-  return { path: `backend-cas/${name}`, file, unresolved };
+  const pem = bundles.map((bundle) => bundle.pem).join('');
+  const file = { name, pem: withTrustAnchors(pem), source: bundles.at(-1)?.source };
+  return { path: `backend-cas/${name}`, file, unresolved, warning: chainProblem(pem, 'servers') };
 }
 
 function readCa(

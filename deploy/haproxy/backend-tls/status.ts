@@ -24,7 +24,7 @@ export function reportPolicy(instance: PolicyInstance): StatusVariants | undefin
   const ancestors = ancestorsOf(instance);
   if (ancestors.length === 0) return undefined;
   const policy = checkPolicy(instance);
-  const { file, unresolved = [] } = policy.cas ?? {};
+  const { file, unresolved = [], warning } = policy.cas ?? {};
   if (file) instance.shared.publish('ca-file', file.name, file.pem);
   if (file?.source) instance.shared.publish('ca-file source', file.name, file.source);
 
@@ -38,6 +38,7 @@ export function reportPolicy(instance: PolicyInstance): StatusVariants | undefin
     warn(instance, reason, message);
   }
   for (const { field, message } of unresolved) if (field) declareFault(instance.traffic, message, { field });
+  if (warning) warn(instance, 'CaIncomplete', `spec.validation.caCertificateRefs ${warning}`);
   for (const note of notes) warn(instance, 'FieldIgnored', note);
   notes.push(...warnAboutUnknownFields(instance).map((path) => `${path} has no effect`));
   if (ancestors.length > MAX_ANCESTORS) {

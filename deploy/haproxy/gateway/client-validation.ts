@@ -5,6 +5,7 @@ import type { ObjectReference } from '../common/gateway-api.js';
 import { warn } from '../common/instance.js';
 import type { Optional } from '../common/kubernetes.js';
 import { type FileSource, publishCaBundle, readCaBundle } from '../tls/secret-files.js';
+import { chainProblem } from '../tls/trust-anchors.js';
 import { resolveReference } from './tls.js';
 import type { GatewayInstance, GatewaySpec, ListenerSpec, Problem } from './types.js';
 
@@ -50,6 +51,8 @@ function readValidation(
   const [problem] = listeners.length === 0 ? problems : [];
   if (problem) warn(instance, problem.reason, `spec.tls.frontend: ${problem.message}`);
   if (!pem) return 'unusable';
+  const warning = chainProblem(pem, 'clients');
+  if (warning) warn(instance, 'CaIncomplete', `spec.tls.frontend: caCertificateRefs ${warning}`);
   const isOptional = validation.mode === 'AllowInsecureFallback';
   if (isOptional && port !== 'default') {
     warn(instance, 'InsecureFrontendValidationMode', `port ${port} accepts clients without a valid certificate`);

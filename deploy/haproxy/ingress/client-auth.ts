@@ -5,7 +5,7 @@ import { type Rank, winnerOf } from '../common/cells.js';
 import { isOtherNamespace, ownerOf } from '../common/claims.js';
 import { listOf } from '../common/fields.js';
 import { wildcardOf } from '../common/hostnames.js';
-import { rejectAccessRule, warn } from '../common/instance.js';
+import { rejectAccessRule, SAME_IN_NGINX, warn } from '../common/instance.js';
 import { isGranted } from '../common/reference-grants.js';
 import type { ClientCertificateRule } from '../features/client-certificates/feature.js';
 import { aliasRank } from '../tls/certificate-choice.js';
@@ -82,6 +82,7 @@ function publishFiles(
     });
   } else {
     const [ca, crl] = [publishCaFile(instance, name, namespace), publishCrlFile(instance, name, namespace)];
+    if (ca.warning) warn(instance, 'CaIncomplete', `Secret ${secret} ${ca.warning}`, SAME_IN_NGINX);
     const problem = ca.problem ?? crl.problem;
     if (!problem) return { ca: ca.path ?? null, crl: crl.path ?? null };
     warn(instance, 'ClientCaUnusable', `Secret ${secret} ${problem}; requests get 403`, {

@@ -4,6 +4,7 @@ import type { Target, Upstream } from '../backend/model.js';
 import { lookUpServers, withStableIds } from '../backend/servers.js';
 import { emptyUpstream, protocolOf, upstreamOf, type UpstreamTls, usesTls } from '../backend/upstream.js';
 import { type Instance, SAME_IN_NGINX, warn } from '../common/instance.js';
+import { withHttp1WebSockets } from '../features/upstream/feature.js';
 import {
   denyDamagedFile,
   publishCaFile,
@@ -39,7 +40,8 @@ export function ingressUpstream(instance: Instance, ref: BackendRef, settings: S
   }
   const files = tlsFilesOf(instance, settings);
   if (!files) return { ...emptyUpstream(target), problem: 'the Secret of proxy-ssl-secret cannot be used' };
-  return { ...upstreamOf(instance, target, servers, protocol, { ...files, name, sni }), problem };
+  const upstream = { ...upstreamOf(instance, target, servers, protocol, { ...files, name, sni }), problem };
+  return settings.backendProtocol === 'h2-tls' ? withHttp1WebSockets(upstream) : upstream;
 }
 
 /** Publishes the files of the Secret that proxy-ssl-secret names. */
@@ -52,7 +54,8 @@ export function publishUpstreamTls(instance: IngressInstance, { proxySslSecret: 
       fix: `copy the Secret to ${namespace} and name the copy`,
     });
   }
-  const files = { ca: publishCaFile(instance, secret.name), client: publishClientFile(instance, secret.name) };
+  const ca = publishCaFile(instance, secret.name, namespace, 'servers');
+  const files = { ca, client: publishClientFile(instance, secret.name) };
   instance.shared.publish('upstream-tls', `${namespace}/${secret.name}`, files);
 }
 
@@ -77,6 +80,7 @@ function tlsFilesOf(
     });
     return undefined;
   }
+  if (verify && files.ca.warning) warn(instance, 'CaIncomplete', `Secret ${key} ${files.ca.warning}`, SAME_IN_NGINX);
   if (!verify && !files.client.path) {
     warn(
       instance,

@@ -74,9 +74,10 @@ function backendsOf(
     const upstream = routeUpstream(instance, service, budget, protocol, identity);
     const forwarding = forwardingPolicy(instance, name, filters);
     forwarding.timeouts = { ...timeouts, ...forwarding.timeouts };
-    const backend = { name, policy: addToPolicy(policy, forwarding), upstream };
     const isHttp2OverTls = protocol === 'h2-tls' || (protocol === 'h2' && service.tls !== undefined);
-    return isHttp2OverTls && !isGrpcRoute(instance.renderSubject) ? withHttp1WebSockets(backend) : backend;
+    const backend = { name, policy: addToPolicy(policy, forwarding), upstream };
+    if (!isHttp2OverTls || isGrpcRoute(instance.renderSubject)) return backend;
+    return { name, policy: { ...backend.policy, closesUpgrades: true }, upstream: withHttp1WebSockets(upstream) };
   });
   const resolve = (named: ServiceRef): ServiceRef | undefined =>
     resolveBackendRef(instance, named, '', []) ?? (isResolved ? named : undefined);

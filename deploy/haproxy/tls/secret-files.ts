@@ -1,19 +1,16 @@
 // secrets/: the CA bundles and client certificates that objects refer to. Messages must never include Secret data.
 import { base64Decode, type Fault, identifier, inspectPem, sha256 } from 'rendergate';
-import { type Instance, objectKey, type Resources, SAME_IN_NGINX, warn } from '../common/instance.js';
+import { type Instance, objectKey, type Resources } from '../common/instance.js';
 import type { Secret } from '../common/kubernetes.js';
 import { pemBundle, problemOf, RECREATE } from './secret.js';
 import { securityLevel } from './security-level.js';
-import { withTrustAnchors } from './trust-anchors.js';
+import { chainProblem, withTrustAnchors } from './trust-anchors.js';
 
 /** The problem of a Secret that does not exist. */
 export const SECRET_MISSING = 'is missing';
-const INCOMPLETE_CHAIN =
-  'has ca.crl and an intermediate CA without its root, so the clients of that CA are refused; ' +
-  'add the root to ca.crt and its revocation list to ca.crl';
 
-/** `ca` is ca.crt; `crl` is ca.crl; `client` is tls.crt with tls.key. */
-type FileKind = 'ca' | 'crl' | 'client';
+/** `ca` is ca.crt, and `anchors` its copy with trust settings; `crl` is ca.crl; `client` is tls.crt with tls.key. */
+type FileKind = 'ca' | 'anchors' | 'crl' | 'client';
 
 /** The object that a file's content comes from. */
 export interface FileSource {
@@ -31,7 +28,7 @@ interface FileContent {
   fix?: string;
 }
 
-export type SecretFile = Pick<FileContent, 'problem' | 'fix'> & { path?: string };
+export type SecretFile = Pick<FileContent, 'problem' | 'fix'> & { path?: string; warning?: string };
 
 interface FoundData {
   data: NonNullable<Secret['data']>;
@@ -51,8 +48,13 @@ export function publishCaFile(
   instance: Instance,
   name: string,
   namespace = instance.renderSubject.namespace,
+  peers: 'clients' | 'servers' = 'clients',
 ): SecretFile {
-  return publish(instance, 'ca', readCaBundle(instance.resources, { kind: 'Secret', namespace, name }));
+  const { pem = '', ...content } = readCaBundle(instance.resources, { kind: 'Secret', namespace, name });
+  const trusted = peers === 'servers' ? withTrustAnchors(pem) : pem;
+  const warning = chainProblem(pem, peers);
+  const file = publish(instance, trusted === pem ? 'ca' : 'anchors', { ...content, pem: trusted });
+  return warning ? { ...file, warning } : file;
 }
 
 /** Like publishCaFile, for the optional revocation lists in ca.crl. */
@@ -63,11 +65,6 @@ export function publishCrlFile(
 ): SecretFile {
   const found = findSecret(instance.resources, namespace, name);
   if (!found?.data['ca.crl']) return {};
-  // HAProxy checks the revocation of every certificate in the chain, for which OpenSSL needs its issuer.
-  const { pem } = readCaBundle(instance.resources, { kind: 'Secret', namespace, name });
-  if (pem?.includes('TRUSTED CERTIFICATE')) {
-    warn(instance, 'ClientCaIncomplete', `Secret ${namespace}/${name} ${INCOMPLETE_CHAIN}`, SAME_IN_NGINX);
-  }
   return publish(instance, 'crl', readBundle(base64Decode(found.data['ca.crl']), 'ca.crl', found.source));
 }
 
@@ -138,9 +135,7 @@ function readBundle(text: string, key: keyof typeof BUNDLES, source: FileSource)
   if (!blocks) return { problem: `has no PEM ${title} in ${key}` };
   const statuses = blocks.map((block) => inspectPem(block).status);
   const invalid = statuses.findIndex((status) => status === 'invalid' || status === 'unreadable');
-  if (invalid === -1 && statuses.includes('valid')) {
-    return { pem: `${(key === 'ca.crt' ? withTrustAnchors(blocks) : blocks).join('\n')}\n`, source };
-  }
+  if (invalid === -1 && statuses.includes('valid')) return { pem: `${blocks.join('\n')}\n`, source };
   const position = blocks.length > 1 && invalid !== -1 ? ` (number ${invalid + 1})` : '';
   return {
     problem: `has an invalid ${title}${position} in ${key}`,

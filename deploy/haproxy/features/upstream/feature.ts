@@ -1,6 +1,6 @@
 // How HAProxy chooses and reaches a server. ingress/upstream.ts looks the servers up.
 import { text } from 'rendergate';
-import type { Backend, LogFormat, Rule, Upstream } from '../../backend/model.js';
+import type { LogFormat, Rule, Upstream } from '../../backend/model.js';
 import { SAME_IN_NGINX, warn } from '../../common/instance.js';
 import type { Feature } from '../feature.js';
 import { ANNOTATIONS, type Settings } from './annotations.js';
@@ -9,20 +9,20 @@ declare module '../../backend/model.js' {
   interface Policy {
     /** Chooses the server by a consistent hash of this value. It takes precedence over `balance`. */
     hashKey?: LogFormat | undefined;
-    /** The connection of an upgrade request is not used again. */
+    /** Otherwise HAProxy would send other requests over the HTTP/1.1 connection of a refused upgrade. */
     closesUpgrades?: true | undefined;
   }
 }
 
 export const UPSTREAM = {
   annotations: ANNOTATIONS,
-  backendPolicy({ upstreamHashBy, loadBalance }: Settings, { instance, format }) {
-    if (!upstreamHashBy) return undefined;
-    if (loadBalance)
+  backendPolicy({ upstreamHashBy, loadBalance, backendProtocol }: Settings, { instance, format }) {
+    if (upstreamHashBy && loadBalance)
       warn(instance, 'AnnotationIgnored', 'load-balance is ignored because upstream-hash-by is set', SAME_IN_NGINX);
-    return { hashKey: format(upstreamHashBy) };
+    const closesUpgrades = backendProtocol === 'h2-tls' || undefined;
+    return { hashKey: upstreamHashBy && format(upstreamHashBy), closesUpgrades };
   },
-  origin: 'upstream-hash-by, appProtocol',
+  origin: 'upstream-hash-by, backend-protocol, appProtocol',
   rules({ hashKey, closesUpgrades }) {
     const rules: Rule[] = [];
     if (hashKey) {
@@ -34,11 +34,7 @@ export const UPSTREAM = {
   },
 } satisfies Feature;
 
-/**
- * Few servers take WebSockets over HTTP/2. After a refused upgrade, HAProxy would send other requests over the
- * HTTP/1.1 connection, so that is closed.
- */
-export function withHttp1WebSockets({ name, policy, upstream }: Backend & { upstream: Upstream }): Backend {
-  const options = text`${upstream.options} ws h1`;
-  return { name, policy: { ...policy, closesUpgrades: true }, upstream: { ...upstream, options } };
+/** Few servers take WebSockets over HTTP/2. The backend needs `closesUpgrades` too. */
+export function withHttp1WebSockets(upstream: Upstream): Upstream {
+  return { ...upstream, options: text`${upstream.options} ws h1` };
 }
