@@ -9,6 +9,7 @@ export interface Aim {
   readonly port?: keyof typeof PORTS | undefined;
   readonly host?: string | undefined;
   readonly path?: string | undefined;
+  readonly method?: string | undefined;
 }
 
 interface Manifest {
@@ -20,7 +21,7 @@ interface Manifest {
     readonly rules?: readonly {
       readonly host?: string;
       readonly http?: { readonly paths: readonly { readonly path: string }[] };
-      readonly matches?: readonly { readonly path: { readonly value: string } }[];
+      readonly matches?: readonly { readonly path: { readonly value: string }; readonly method?: string }[];
     }[];
   };
 }
@@ -51,5 +52,6 @@ export function randomAim(random: Random, initial: readonly ObjectChange[], step
   const listener = any(parent?.spec.listeners);
   const hosts = [any(object?.spec.hostnames), listener?.hostname].filter((host) => host !== undefined);
   const host = hosts.find((one) => !one.startsWith('*')) ?? any(hosts);
-  return { gateway: [namespace, name], port: listener?.port, host, path: any(rule?.matches)?.path.value };
+  const match = any(rule?.matches);
+  return { gateway: [namespace, name], port: listener?.port, host, path: match?.path.value, method: match?.method };
 }

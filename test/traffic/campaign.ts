@@ -12,9 +12,9 @@ import { PASSED, ScriptedChecker } from '../support/scripted-checker.js';
 import { randomAim } from './aims.js';
 import { Changes, type Step } from './changes.js';
 import { type Fixtures, openFixtures } from './fixtures.js';
-import { covers, hasChanged, misprediction, type Sample } from './properties.js';
+import { covers, hasChanged, isAdopted, misprediction, preflightFault, type Sample } from './properties.js';
 import { observe, PROXY_SETTINGS } from './proxy.js';
-import { entryPointOf, randomRequest, type TestRequest, urlOf } from './requests.js';
+import { companionsOf, entryPointOf, randomRequest, type TestRequest, urlOf } from './requests.js';
 
 export interface CampaignOptions {
   /** That of the first history. The others count up from it. */
@@ -126,14 +126,17 @@ class History {
   }
 
   async #sample(): Promise<Sample[]> {
-    const observations = await observe(await this.engine.host.request('acceptedFiles', null), this.#requests);
+    const sent = this.#requests.flatMap((request) => [request, ...companionsOf(request)]);
+    const observations = await observe(await this.engine.host.request('acceptedFiles', null), sent);
     const samples: Sample[] = [];
-    for (const [index, request] of this.#requests.entries()) {
+    for (const request of this.#requests) {
       const header = Object.entries(request.headers).map(([name, value]) => `${name}: ${value}`);
       const entryPoints = await explainRequest(this.engine, parseRequest({ ...request, url: urlOf(request), header }));
       const explained = entryPoints.find(({ entryPoint }) => entryPoint === entryPointOf(request));
-      const observed = observations[index] ?? {};
-      samples.push({ request, observed, explained });
+      const [observed = {}, ...companions] = observations.splice(0, 1 + companionsOf(request).length);
+      const sample = { request, observed, companions, explained };
+      samples.push(sample);
+      if (isAdopted(sample)) this.tally.add(`preflights for a method with status ${observed.status}`);
       this.tally.add('requests');
       this.tally.add(`status ${observed.status ?? 'none'}`);
     }
@@ -143,7 +146,8 @@ class History {
   #uncovered(samples: readonly Sample[], later: readonly Sample[], { impacts }: ImpactReport): Finding | undefined {
     for (const [index, before] of samples.entries()) {
       const after = later[index];
-      if (after === undefined || !hasChanged(before, after)) continue;
+      // A CORS filter has no impact, and decides what a preflight gets.
+      if (after === undefined || before.companions.length > 0 || !hasChanged(before, after)) continue;
       this.tally.add('changed answers');
       if (!impacts.some((impact) => covers(impact, before.request))) {
         const reported = impacts.map(({ entryPoint, route, summary }) => `${entryPoint}: ${route}: ${summary}`);
@@ -155,6 +159,8 @@ class History {
 }
 
 function mispredicted(samples: readonly Sample[]): Finding | undefined {
+  const preflight = samples.find((one) => preflightFault(one) !== undefined);
+  if (preflight) return { property: 'preflight', evidence: { wrong: preflightFault(preflight), ...preflight } };
   const sample = samples.find((one) => misprediction(one) !== undefined);
   return sample && { property: 'explain', evidence: { wrong: misprediction(sample), ...sample } };
 }

@@ -21,6 +21,7 @@ export const METHODS = ['GET', 'POST'];
 export const HEADERS = ['x-a', 'X-B'];
 export const PARAMETERS = ['q', 'r'];
 export const VALUES = ['1', '2', '12'];
+export const ORIGIN = 'https://app.test';
 const CHALLENGE = '/.well-known/acme-challenge/token';
 
 const HOSTS = [...NAMES, 'a.shop.test', '*.shop.test', '*.shop.test', '*.a.shop.test', '*.test'];
@@ -145,8 +146,9 @@ function randomRoute(random: Random): object {
     return { namespace, name, sectionName: maybe(random, 20, () => `l${random.int(3)}`) };
   });
   const hostnames = [...new Set(times(random, 0, 2, () => random.pick(HOSTS)))];
-  const rules = times(random, 1, 3, () => randomRule(random));
-  const annotations = maybe(random, 25, () =>
+  const isApi = random.chance(35);
+  const rules = times(random, 1, 3, () => randomRule(random, isApi));
+  const access = maybe(random, isApi ? 70 : 25, () =>
     random.pick([
       { 'rendergate.dev/allow-source-range': random.pick([...NETWORKS, 'invalid']) },
       { 'rendergate.dev/deny-source-range': random.pick(NETWORKS) },
@@ -154,6 +156,7 @@ function randomRoute(random: Random): object {
       { 'rendergate.dev/auth-secret': random.pick(['staff', 'staff', 'gone']) },
     ]),
   );
+  const annotations = { ...access, ...maybe(random, 15, () => ({ 'rendergate.dev/timeout-server': '90s' })) };
   return httpRoute(
     random.pick(NAMESPACES),
     `route-${random.int(3)}`,
@@ -162,7 +165,11 @@ function randomRoute(random: Random): object {
   );
 }
 
-function randomRule(random: Random): object {
+/** Most rules of an API match a method and have a CORS filter, on the rule or on some of its backends. */
+function randomRule(random: Random, isApi: boolean): object {
+  const cors = (percent: number): object[] =>
+    random.chance(isApi ? percent : 3) ? [{ type: 'CORS', cors: { allowOrigins: [ORIGIN] } }] : [];
+  const ruleCors = cors(60);
   const conditions = (names: readonly string[]): object[] =>
     random.some(names, 15).map((name) => ({
       name,
@@ -174,7 +181,7 @@ function randomRule(random: Random): object {
     path: random.chance(20)
       ? { type: 'RegularExpression', value: random.pick(WHOLE_PATHS) }
       : { type: random.pick(['PathPrefix', 'PathPrefix', 'Exact']), value: random.pick(PATHS) },
-    method: maybe(random, 15, () => random.pick(METHODS)),
+    method: maybe(random, isApi ? 90 : 15, () => (random.chance(10) ? 'OPTIONS' : random.pick(METHODS))),
     headers: conditions(HEADERS),
     queryParams: conditions(PARAMETERS),
   }));
@@ -182,12 +189,13 @@ function randomRule(random: Random): object {
     backendRef(serviceName(random), {
       weight: maybe(random, 25, () => random.int(4)),
       namespace: maybe(random, 10, () => random.pick(NAMESPACES)),
+      filters: ruleCors.length === 0 ? cors(50) : undefined,
     }),
   );
   const requestRedirect = { hostname: random.pick(NAMES), statusCode: random.pick([301, 302]) };
   const urlRewrite = { path: { type: 'ReplaceFullPath', replaceFullPath: random.pick(['/one', '/two']) } };
   const extensionRef = { group: 'example.test', kind: 'Filter', name: 'unknown' };
-  const variants = {
+  const variants: Record<string, { filters?: object[]; backendRefs?: object[]; retry?: object }> = {
     plain: {},
     redirect: { filters: [{ type: 'RequestRedirect', requestRedirect }], backendRefs: [] },
     rewrite: { filters: [{ type: 'URLRewrite', urlRewrite }] },
@@ -195,7 +203,8 @@ function randomRule(random: Random): object {
     extension: { filters: [{ type: 'ExtensionRef', extensionRef }] },
   };
   const variant = random.weighted({ plain: 36, redirect: 4, rewrite: 4, retry: 2, extension: 1 });
-  return { matches, backendRefs, ...variants[variant] };
+  const { filters = [], ...rest } = variants[variant] ?? {};
+  return { matches, backendRefs, filters: [...filters, ...ruleCors], ...rest };
 }
 
 function randomGrant(random: Random): object {

@@ -9,6 +9,8 @@ import { entryPointOf, type TestRequest } from './requests.js';
 export interface Sample {
   readonly request: TestRequest;
   readonly observed: Observation;
+  /** The answers to `companionsOf(request)`. */
+  readonly companions: readonly Observation[];
   /** Undefined if `explain` does not know the entry point. */
   readonly explained: ExplainedEntryPoint | undefined;
 }
@@ -22,8 +24,10 @@ export function misprediction({ request, observed, explained }: Sample): string 
   }
   const { answer, outcomes, unevaluated, certificate } = explained;
   if (observed.status !== undefined && observed.certificate !== certificate) return 'certificate';
-  // The client has no credentials, so it fails the first rule that needs some.
-  if (unevaluated[0] !== undefined) return observed.status === unevaluated[0].status ? undefined : 'access rule';
+  // The client has no credentials, so it fails the first rule that needs some. A CORS filter answers before those.
+  const isFiltered = outcomes.some(({ status, backend }) => status === 204 && backend === observed.backend);
+  if (unevaluated[0] !== undefined && !isFiltered)
+    return observed.status === unevaluated[0].status ? undefined : 'access rule';
   if (observed.target !== undefined && observed.target !== request.target && answer?.actions.length === 0)
     return 'rewrite';
   const isCanary = answer?.canary !== undefined && observed.service === answer.canary.service;
@@ -34,6 +38,20 @@ export function misprediction({ request, observed, explained }: Sample): string 
     return service === observed.service && endpoints.includes(observed.endpoint ?? '');
   });
   return matches ? undefined : 'outcome';
+}
+
+/** Whether the request is a preflight that got a rule only because of the method that it asks about. */
+export function isAdopted({ observed, companions: [plain] }: Sample): boolean {
+  return plain !== undefined && plain.backend === undefined && observed.backend !== undefined;
+}
+
+/** Judges such a preflight by HAProxy's answers alone. A browser sends it without credentials, so a 401 is no refusal. */
+export function preflightFault(sample: Sample): string | undefined {
+  if (!isAdopted(sample)) return undefined;
+  const { observed, companions } = sample;
+  if (observed.service !== undefined) return 'it reached a Pod';
+  if (companions[1]?.backend === undefined) return 'no rule takes its request';
+  return observed.status === (companions[1].status === 403 ? 403 : 204) ? undefined : 'its access rules differ';
 }
 
 export function hasChanged(before: Sample, after: Sample): boolean {

@@ -1,6 +1,6 @@
 import type { Random } from '../fuzz/random.js';
 import type { Aim } from './aims.js';
-import { HEADERS, METHODS, NAMES, PARAMETERS, PATHS, PORTS, SOURCES, VALUES } from './objects.js';
+import { HEADERS, METHODS, NAMES, ORIGIN, PARAMETERS, PATHS, PORTS, SOURCES, VALUES } from './objects.js';
 
 export interface TestRequest {
   /** Undefined for the entry point of the Ingresses. */
@@ -18,6 +18,7 @@ export interface TestRequest {
   readonly source: string;
 }
 
+const REQUESTED_METHOD = 'access-control-request-method';
 const HOSTS = [
   ...NAMES,
   ...NAMES,
@@ -53,6 +54,9 @@ export function randomRequest(random: Random, aim: Aim): TestRequest {
   const query = random.shuffled(random.some([...PARAMETERS, 'q'], 30));
   const search = query.map((name) => `${name}=${random.pick(VALUES)}`).join('&');
   const headers = random.some(HEADERS, 45).map((name) => [name, random.pick(VALUES)] as const);
+  const method = near(aim.method, METHODS);
+  const isPreflight = gateway !== undefined && random.chance(aim.method === undefined ? 5 : 50);
+  if (isPreflight) headers.push(['origin', random.pick([ORIGIN, 'https://other.test'])], [REQUESTED_METHOD, method]);
   return {
     gateway,
     port,
@@ -60,11 +64,17 @@ export function randomRequest(random: Random, aim: Aim): TestRequest {
     path: decodeURIComponent(path),
     authority: `${random.chance(10) ? random.pick([host.toUpperCase(), `${host}.`]) : host}:${port}`,
     target: `${spelled}${random.chance(2) ? random.pick(MALFORMED) : ''}${search && `?${search}`}`,
-    method: random.pick(METHODS),
+    method: isPreflight ? 'OPTIONS' : method,
     headers: { ...Object.fromEntries(headers), ...(random.chance(10) ? { 'x-canary': 'always' } : {}) },
     query,
     source: random.pick(SOURCES),
   };
+}
+
+/** For a CORS preflight: the same OPTIONS request without its question, and the request that it asks about. */
+export function companionsOf(request: TestRequest): TestRequest[] {
+  const { [REQUESTED_METHOD]: method, ...headers } = request.headers;
+  return method === undefined ? [] : ['OPTIONS', method].map((one) => ({ ...request, method: one, headers }));
 }
 
 export function entryPointOf({ gateway, port }: TestRequest): string {

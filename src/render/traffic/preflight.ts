@@ -1,9 +1,11 @@
-import type { Answer } from '../protocol/traffic.js';
+import type { Answer, AnswerBackend } from '../protocol/traffic.js';
 import { answerOf, type Kinds } from './answer.js';
 import type { Requests, Resolution, Router } from './router.js';
 import { first } from './traffic-index.js';
 
-/** Undefined unless the request is a CORS preflight that the proxy answers itself. */
+const CAUSE = 'answer to a CORS preflight';
+
+/** Undefined unless the request is a CORS preflight that gets a route. */
 export function preflightAnswer(kinds: Kinds, router: Router, request: Requests, own: Resolution): Answer | undefined {
   const header = (wanted: string): string | undefined =>
     request.headers?.findLast(({ name }) => name === wanted)?.value;
@@ -11,10 +13,14 @@ export function preflightAnswer(kinds: Kinds, router: Router, request: Requests,
   if (request.method !== 'OPTIONS' || method === undefined || header('origin') === undefined) return undefined;
   const resolution = own.route ? own : router.resolve({ ...request, method });
   const answer = resolution.route && answerOf(kinds, router, request, resolution);
-  if (!answer?.backends.every(({ name }) => first(router.index, 'backend', [name])?.record.answersPreflights))
-    return undefined;
+  if (answer === undefined) return undefined;
+  const answers = ({ name }: AnswerBackend): boolean =>
+    first(router.index, 'backend', [name])?.record.answersPreflights === true;
+  const failure = { status: 204, cause: CAUSE };
+  const backends = answer.backends.map((one) => (answers(one) ? { ...one, failure } : one));
+  if (!backends.every(answers)) return own.route && { ...answer, backends };
   // Only source ranges and the rules for single paths come before it.
   const access = answer.access.filter(({ sources, pathRegex }) => sources ?? pathRegex);
   const actions = answer.actions.filter(({ path, pathRegex }) => path ?? pathRegex);
-  return { ...answer, access, actions: [...actions, { description: 'answer to a CORS preflight', status: 204 }] };
+  return { ...answer, access, actions: [...actions, { description: CAUSE, status: 204 }] };
 }

@@ -85,12 +85,8 @@ function serviceObjects(state: State, route: Route, { addressOf }: Fixtures): ob
 
 /** The Ingress and its canary, or the route and its ListenerSet. */
 export function routeObjects(state: State, route: Route, fixtures: Fixtures): object[] {
-  const annotations = annotationsOf(
-    state,
-    route,
-    fixtures,
-    route.features.filter((name) => !isCanary(name)),
-  );
+  const own = [...route.features.filter((name) => !isCanary(name)), ...timeoutsOf(route)];
+  const annotations = annotationsOf(state, route, fixtures, own);
   if (route.flaw === 'invalid range') annotations['rendergate.dev/allow-source-range'] = 'the office';
   if (route.flaw === 'foreign annotation') annotations['haproxy.org/allow-list'] = '192.0.2.0/24';
   if (!isIngress(route)) return gatewayRoute(state, route, annotations);
@@ -98,6 +94,12 @@ export function routeObjects(state: State, route: Route, fixtures: Fixtures): ob
   if (!has(route, 'canary')) return [main];
   const features = [...route.features.filter(isCanary), ...(usesRegex(route) ? ['use-regex'] : [])];
   return [main, ingressObject(state, route, 'canary', annotationsOf(state, route, fixtures, features))];
+}
+
+/** A timeout changes the names of a route's backends and its way through the frontend, so most routes have one. */
+function timeoutsOf(route: Route): string[] {
+  if (isIngress(route) || isStream(route)) return [];
+  return new Random(route.variant).some(['timeout-server', 'proxy-read-timeout', 'proxy-send-timeout'], 25);
 }
 
 function isCanary(feature: string): boolean {
