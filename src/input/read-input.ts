@@ -17,6 +17,7 @@ import {
 } from './repository-files.js';
 import type { TypeMeta } from './schemas.js';
 import { singleLine, type Skip, titleOf } from './summary.js';
+import type { Unevaluated } from './unevaluated.js';
 import { isSameKind } from '../config/ownership.js';
 
 export interface InputObject extends ManifestObject {
@@ -31,6 +32,9 @@ export interface Input {
   /** Why files are unreadable, as `file:line: problem`. */
   readonly errors: string[];
   readonly warnings: string[];
+  readonly unevaluated: Unevaluated[];
+  /** How the input was built, and what was assumed for that. */
+  readonly notes: string[];
 }
 
 export interface ReadOptions {
@@ -87,7 +91,7 @@ class InputReader {
     private readonly options: ReadOptions,
     isDirectory: boolean,
   ) {
-    this.input = { isDirectory, objects: [], skipped: [], errors: [], warnings: [] };
+    this.input = { isDirectory, objects: [], skipped: [], errors: [], warnings: [], unevaluated: [], notes: [] };
   }
 
   readDirectory(root: string): void {

@@ -1,0 +1,9 @@
+/** Input that may affect traffic, but could not be turned into objects. `diff` compares it between the two trees. */
+export interface Unevaluated {
+  /** Equal in both trees: a path relative to the checkout, or a title such as "HelmRelease shop/web". */
+  readonly subject: string;
+  /** The cause, and the fix if there is one. */
+  readonly reason: string;
+  /** Everything that its result depends on, as a JSON value. Reports show the paths that differ, and never a value. */
+  readonly content: unknown;
+}
