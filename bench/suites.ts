@@ -173,6 +173,11 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     isolated: true,
     run: async () => (await import('./failover-rows.js')).failoverRows(FAILOVER_ROWS),
   },
+  overload: {
+    rows: ['overload-failed-probes', 'overload-failed-requests', 'overload-memory', 'http2-own-connection-cpu'],
+    isolated: true,
+    run: async () => (await import('./overload-rows.js')).overloadRows(),
+  },
   ejection: {
     rows: EJECTION_ROWS,
     isolated: true,

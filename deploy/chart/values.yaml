@@ -183,7 +183,7 @@ haproxy:
   # Empty: the rendergate image. Must have `sh`, `ln`, `mv`, `rm` and `sleep`, and should have the checker's HAProxy
   # version.
   image: ""
-  # 0 is one thread per CPU, at most 4. More threads need a higher memory limit.
+  # 0 is two per requested CPU, at least 4, within the CPU limit. More threads need a higher memory limit.
   nbthread: 0
   # Minimum time between reloads. Endpoint changes do not wait for it.
   reloadIntervalSeconds: 3

@@ -415,7 +415,6 @@ spec:
     # Exists only while some host's TLS is passed through.
     frontend-passthrough: { templateFile: proxy/frontend-passthrough.eta }
     # The parts of haproxy.cfg that exist only while a Gateway is served.
-    gateway-global: { templateFile: gateway/global.eta, requires: [gateways] }
     gateway-frontend: { templateFile: proxy/frontend-gateways.eta, requires: [gateways] }
     gateway-sessions: { templateFile: routes/session.eta, requires: [gatewayclasses, gateways] }
     gateway-handover: { templateFile: gateway/handover.eta, requires: [gateways] }
@@ -866,7 +865,7 @@ spec:
     errorPages: {} # { "404": { body: <h1>Not found</h1>, contentType: text/html } }
     # /healthz for probes, /metrics for Prometheus, and with `page: true` /status. The last two name every backend.
     status: { bind: "*:8404", page: false, metrics: true }
-    # The number of HAProxy threads. Each uses memory for every server. Default: one per CPU, at most 4 (always 4 before 3.0).
+    # The number of HAProxy threads. Each uses memory for every server. Default: two per requested CPU, at least 4, within the CPU limit.
     nbthread: null
     # Writes the access log to stdout as JSON, and HAProxy's notices to stderr. See docs/reference/access-log.md.
     jsonAccessLog: false
@@ -888,6 +887,6 @@ spec:
     lua: true
     # Adds or overrides directives in these sections of proxy/haproxy.cfg.eta. A key is the start of a line and its value
     # is the rest, in HAProxy's syntax (log-format: '"%ci %ST"'). `true` writes the key alone, and `false` removes the line.
-    # Without maxconn, HAProxy accepts 25,000 connections, or fewer if the limit on open files is low.
+    # Without maxconn, the limits on connections and downloads follow the container's memory.
     global: {}
     defaults: { timeout server: 60s, timeout client: 60s }

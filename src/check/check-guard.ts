@@ -1,7 +1,7 @@
 import { isIP } from 'node:net';
 import type { Checker, CheckFile } from './checker.js';
 import { hintFor } from '../config/diagnostics.js';
-import { isTrustedScript, POD_PORT, TRUSTED_LINES, TRUSTED_SOCKET } from '../config/shipped-contract.js';
+import { isTrustedScript, POD_PORT, TRUSTED_LIMIT, TRUSTED_LINES, TRUSTED_SOCKET } from '../config/shipped-contract.js';
 import { MAIN_FILE } from '../config/render-config.js';
 import type { CheckFinding } from '../render/protocol/finding.js';
 import { keywordsOf } from '../haproxy/keywords.js';
@@ -52,7 +52,7 @@ export function unsafeLines(files: readonly CheckFile[]): CheckFinding[] {
   let depth = 0;
   let isInBackend = false;
   mains[0]?.text.split('\n').forEach((line, index) => {
-    if (TRUSTED_LINES.has(line.trim())) return;
+    if (TRUSTED_LINES.has(line.trim()) || TRUSTED_LIMIT.test(line.trim())) return;
     const all = splitWords(line.replace(TRUSTED_SOCKET, '$1 unix@socket').replace(POD_PORT, '0'));
     if (all === undefined) return refuse(index + 1, 'environment variables, unclosed quotes or non-ASCII escapes');
     if (loadsShippedScript(all, files)) return;

@@ -72,7 +72,15 @@ export const TRUSTED_LINES: ReadonlySet<string> = new Set([
   'server-state-file "${RENDERGATE_MASTER_SOCKET}.servers"',
   'server "${HAPROXY_LOCALPEER}"',
   ...['format rfc5424', 'maxlen 1024', 'size 1048576'],
+  'maxconn "${RENDERGATE_MAXCONN}"',
+  'nbthread "${RENDERGATE_THREADS-4}"',
+  'thread-hard-limit "${RENDERGATE_THREADS}"',
+  'tcp-request content reject if { sc1_conn_cur gt "${RENDERGATE_NAMESPACE_CONNECTIONS-6000}" }',
 ]);
+
+/** A line that computes one of the Pod's limits from a number. */
+export const TRUSTED_LIMIT =
+  /^set-var proc\.\w+ int\((?:\d+|"\$\{(?:RENDERGATE_MAXCONN|HAPROXY_MEMORY)-\d+\}")\)(?:,(?:mul|div)\(\d+\))*$/;
 
 /** The start of a line with one of the sockets beside the master socket. */
 export const TRUSTED_SOCKET =

@@ -42,11 +42,10 @@ const SOCKET = `${MASTER}/master.sock`;
 
 const STARTUP_PERIOD = 2;
 
-/**
- * The memory limit in bytes, which bounds the number of old workers. Without an explicit divisor, two ways of applying it
- * would conflict.
- */
-const HAPROXY_MEMORY = { containerName: 'haproxy', resource: 'limits.memory', divisor: '1' };
+/** In bytes or whole CPUs. Without an explicit divisor, two ways of applying the manifest would conflict. */
+function resourceVariable(name: string, resource: string): object {
+  return { name, valueFrom: { resourceFieldRef: { containerName: 'haproxy', resource, divisor: '1' } } };
+}
 
 /** HAProxy, with a `rendergate follow` sidecar that fetches the published configuration and reloads it. */
 export function haproxy(config: RenderConfig, options: InstallOptions): Manifest[] {
@@ -103,7 +102,7 @@ function podSpec(config: RenderConfig, options: InstallOptions): object {
         ...follower('follow', options, ['--reload-socket', SOCKET, '--health-port', String(HEALTH_PORT), ...interval]),
         command: ['sh', '-c', chartFile('files/restart-follower.sh'), 'restart-follower', '/tmp/starts', ...PROGRAM],
         ports: [{ name: 'follow', containerPort: HEALTH_PORT, protocol: 'TCP' }],
-        env: [{ name: 'HAPROXY_MEMORY', valueFrom: { resourceFieldRef: HAPROXY_MEMORY } }],
+        env: [resourceVariable('HAPROXY_MEMORY', 'limits.memory')],
         lifecycle: lifecycle(options),
       },
       ...extraContainers,
@@ -136,6 +135,9 @@ function haproxyContainer(config: RenderConfig, { haproxyImage, values }: Instal
     env: [
       // The Pod keeps listening on its declared ports when the settings change. See deploy/haproxy/sockets/ports.ts.
       ...ports.map(([name, port]) => ({ name: `RENDERGATE_${name.toUpperCase()}_PORT`, value: String(port) })),
+      resourceVariable('HAPROXY_MEMORY', 'limits.memory'),
+      resourceVariable('HAPROXY_CPU_REQUEST', 'requests.cpu'),
+      resourceVariable('HAPROXY_CPU_LIMIT', 'limits.cpu'),
       ...values.haproxy.extraEnv,
     ],
     startupProbe: probe('/healthz', 'status', STARTUP_PERIOD, startupAttempts),

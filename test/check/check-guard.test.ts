@@ -32,6 +32,8 @@ describe('the guard of the playground checker', () => {
     'bind "unix@${RENDERGATE_MASTER_SOCKET}.https",a.invalid:443',
     'ring r\n server s a.invalid:1 init-addr none',
     'bind a.invalid:"${RENDERGATE_HTTP_PORT}"',
+    'set-var proc.a int(1),map(/x)',
+    'maxconn "${OTHER}"',
     'peers p\n server s a.invalid:1 init-addr none',
     'peers p\n.if 0\nbackend c\n.endif\n server s a.invalid:1 init-addr none',
   ])('refuses %j', (lines) => {
@@ -48,6 +50,7 @@ describe('the guard of the playground checker', () => {
     ...['server s [2001:db8::1]:80 ssl ca-file @system-ca', 'server s a.invalid:1 resolvers r init-addr last,none'],
     ...['acl a src 192.0.2.0/24 ::1', 'acl a src -n -f list.txt', 'acl a src,table_conn_cur(t) gt 1', 'acl a path /x'],
     'bind "unix@${RENDERGATE_MASTER_SOCKET}.https",*:8443 ssl crt-list good.txt',
+    'set-var proc.max_clients int("${RENDERGATE_MAXCONN-16000}"),mul(3),div(4)',
     'server shop_edge_80 "unix@${RENDERGATE_MASTER_SOCKET}.20080-0123456789ab" send-proxy-v2',
     '.if defined(RENDERGATE_HTTP_PORT) && !streq("$RENDERGATE_HTTP_PORT",8080)\n bind *:"${RENDERGATE_HTTP_PORT}"\n.endif',
   ])('accepts %j', (lines) => {

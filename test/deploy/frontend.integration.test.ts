@@ -136,10 +136,10 @@ it('takes port 443 in a PROXY header for HTTPS', async () => {
   });
 });
 
-it("keeps HAProxy's buffer size and /healthz unchanged without a compatible class of this controller", async () => {
+it("keeps /healthz unchanged without a compatible class of this controller", async () => {
   const foreign = { ...compatibleClass, spec: { controller: 'example.com/other' } };
   const files = await renderCluster([ingressClass, foreign, native('native')]);
-  expect(files.get('haproxy.cfg')).not.toMatch(/^ *tune\.bufsize |backend healthz/m);
+  expect(files.get('haproxy.cfg')).not.toMatch(/backend healthz/);
 });
 
 it('names a tune.bufsize that is enough for proxy-buffer-size', async () => {

@@ -140,6 +140,8 @@ describe('a running server and proxy', () => {
       ['RendergateAuditFailed', 'rendergate_audit_disagreements_total', '0 1x19', '0x20'],
       ['RendergateAuditStuck', 'rendergate_audit_failing'],
       ['RendergateLimitTableFull', 'haproxy_sticktable_used', '204800x20', '204800 204800 0x18', ', name="limits-10s"'],
+      ['RendergateProxyNearlyFull', 'haproxy_process_current_connections', '61x20', '61 61 60x18', ', pod="proxy"'],
+      ['RendergateDownloadsRefused', 'haproxy_frontend_responses_denied_total', '0+1x20', '0 1x19', ', pod="proxy"'],
     ];
     expect(cases.map(([alert]) => alert)).toEqual(rules.map(({ alert }) => alert));
     const tests = cases.map(([alert, metric, lasting = '1x20', brief = '1 1 0x18', labels = '']) => ({
@@ -147,6 +149,10 @@ describe('a running server and proxy', () => {
       input_series: [
         { series: `${metric}{namespace="lasting"${labels}}`, values: lasting },
         { series: `${metric}{namespace="brief"${labels}}`, values: brief },
+        ...['lasting', 'brief'].map((namespace) => ({
+          series: `haproxy_process_max_connections{namespace="${namespace}", pod="proxy"}`,
+          values: '100x20',
+        })),
         // A healthy proxy and server, unless the case is about them.
         ...['lasting', 'brief'].flatMap((namespace) =>
           ['rendergate_proxy_stale', 'rendergate_cold']

@@ -65,9 +65,7 @@ it('lets fields override a TLS profile', () => {
 });
 
 it("takes the room for its headers neither from clients' nor from tenants' headers", () => {
-  expect(buffers.smallBufferSettings({})).toBeUndefined();
-  expect(buffers.smallBufferSettings(long(991))).toEqual({ 'tune.bufsize': 17384, 'tune.maxrewrite': 2024 });
+  expect(buffers.largeBufferSettings(long(991))).toEqual({ 'tune.bufsize': 50152, 'tune.maxrewrite': 16360 });
   expect(buffers.filterSpace(long(8000))).toBe(buffers.filterSpace({}));
-  for (const isLarge of [false, true])
-    expect(buffers.receivedSpace(long(8000), isLarge)).toBe(buffers.receivedSpace({}, isLarge));
+  expect(buffers.receivedSpace(long(8000))).toBe(buffers.receivedSpace({}));
 });

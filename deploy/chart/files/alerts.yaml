@@ -160,3 +160,28 @@ groups:
           description: >-
             A proxy in {{ $labels.namespace }} drops the counters of idle clients, who then get a new burst. Look for the
             rate-limited backend with the most requests.
+      - alert: RendergateProxyNearlyFull
+        # Clients get three quarters of maxconn, so this is 80% of their limit.
+        expr: >-
+          haproxy_process_current_connections / haproxy_process_max_connections > 0.6
+          and on (namespace, pod) rendergate_proxy_stale
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: A proxy is near its connection limit.
+          description: >-
+            {{ $labels.namespace }}/{{ $labels.pod }} refuses new clients at the limit. Add replicas, or raise
+            haproxy.resources.limits.memory.
+      - alert: RendergateDownloadsRefused
+        expr: >-
+          sum by (namespace, pod) (rate(haproxy_frontend_responses_denied_total[2m])) > 0
+          and on (namespace, pod) rendergate_proxy_stale
+        for: 3m
+        labels:
+          severity: critical
+        annotations:
+          summary: A proxy has no memory for more large responses.
+          description: >-
+            {{ $labels.namespace }}/{{ $labels.pod }} answers some downloads with 503. Add replicas, or raise
+            haproxy.resources.limits.memory.

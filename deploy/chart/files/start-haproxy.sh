@@ -18,6 +18,21 @@ say() { echo "start-haproxy: $*" >&2; }
 # HAProxy accepts a socket path of 97 characters, and a Gateway's private socket adds 19 to this one.
 [ ${#socket} -le 78 ] || say "HAProxy may fail to bind the sockets beside $socket; use a path of at most 78 characters"
 
+# The limits of this container, which haproxy.cfg reads. See docs/guides/sizing.md#connections.
+memory=${HAPROXY_MEMORY:-2147483648} request=${HAPROXY_CPU_REQUEST:-0} cpus=${HAPROXY_CPU_LIMIT:-64}
+case $memory$request$cpus in *[!0-9]*)
+  say 'HAPROXY_MEMORY, HAPROXY_CPU_REQUEST and HAPROXY_CPU_LIMIT must be whole numbers of bytes and CPUs'
+  exit 2
+  ;;
+esac
+min() { echo $(($1 < $2 ? $1 : $2)); }
+# 8,000 connections for each GiB, of which clients get three quarters. Each can need two files.
+maxconn=$(min $((memory / 1048576 * 8000 / 1024)) 160000) files=$(ulimit -Hn)
+[ "$files" = unlimited ] || maxconn=$(min "$maxconn" $((files * 9 / 20)))
+threads=$(min $((request > 2 ? 2 * request : 4)) "$(min "$cpus" 64)")
+export HAPROXY_MEMORY="$memory" RENDERGATE_THREADS="$threads"
+export RENDERGATE_MAXCONN="$maxconn" RENDERGATE_NAMESPACE_CONNECTIONS=$((maxconn * 3 / 8))
+
 # SIGUSR1 lets open requests finish.
 stop() {
   [ -z "$loading" ] || say 'stopped while loading; if the startup probe failed, raise haproxy.startupTimeoutSeconds'

@@ -59,6 +59,15 @@ spec:
             {{- range $name, $port := $ports }}
             - { name: RENDERGATE_{{ upper $name }}_PORT, value: {{ quote $port }} }
             {{- end }}
+            - name: HAPROXY_MEMORY
+              valueFrom:
+                resourceFieldRef: { containerName: haproxy, resource: limits.memory, divisor: "1" }
+            - name: HAPROXY_CPU_REQUEST
+              valueFrom:
+                resourceFieldRef: { containerName: haproxy, resource: requests.cpu, divisor: "1" }
+            - name: HAPROXY_CPU_LIMIT
+              valueFrom:
+                resourceFieldRef: { containerName: haproxy, resource: limits.cpu, divisor: "1" }
             {{- include "rendergate.items" (list .Values.haproxy.extraEnv 12) }}
           {{- include "rendergate.probes" (dict "port" "status" "live" "/healthz" "ready" "/healthz" "startupSeconds" .Values.haproxy.startupTimeoutSeconds) | nindent 10 }}
           # Serve until load balancers have dropped this node.

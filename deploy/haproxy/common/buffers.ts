@@ -16,23 +16,18 @@ const LARGE_RESERVED = 15360;
 
 type BufferSettings = { 'tune.bufsize': number; 'tune.maxrewrite': number };
 
-/** The global settings that make room for the filters of HTTPRoutes, unless the operator has chosen others. */
+/** The least that holds the filters of HTTPRoutes, unless the operator has chosen other settings. */
 export function bufferSettings(extraContext: ExtraContext): BufferSettings {
   return fit(extraContext, RECEIVED, RESERVED + FOR_FILTERS, RESERVED);
 }
 
 /**
- * Like bufferSettings, for 32 kB of headers.
- * @param hasFilters Whether to keep the room for filters even if the operator's buffers then hold less than 32 kB.
+ * The global settings. They depend on no object, so that one tenant cannot change another's limits.
+ * The room for filters is kept even if the operator's buffers then hold less than 32 kB of headers.
  */
-export function largeBufferSettings(extraContext: ExtraContext, hasFilters: boolean): BufferSettings {
-  const least = hasFilters ? bufferSettings(extraContext)['tune.maxrewrite'] - settingSpace(extraContext) : RESERVED;
+export function largeBufferSettings(extraContext: ExtraContext): BufferSettings {
+  const least = bufferSettings(extraContext)['tune.maxrewrite'] - settingSpace(extraContext);
   return fit(extraContext, LARGE_RECEIVED, LARGE_RESERVED, least);
-}
-
-/** Like bufferSettings, without filters. HAProxy's defaults suffice unless the settings add headers. */
-export function smallBufferSettings(extraContext: ExtraContext): BufferSettings | undefined {
-  return settingSpace(extraContext) > 0 ? fit(extraContext, RECEIVED, RESERVED, RESERVED) : undefined;
 }
 
 /** The bytes that requestHeaders or responseHeaders add to a message. They come on top of every reserve. */
@@ -69,9 +64,9 @@ export function filterSpace(extraContext: ExtraContext): number {
   return Math.max(reserve - RESERVED, Math.floor(reserve / 2));
 }
 
-/** The bytes of a received message that one buffer holds, whether or not a Gateway is served. */
-export function receivedSpace(extraContext: ExtraContext, isLarge: boolean): number {
-  const settings = isLarge ? largeBufferSettings(extraContext, true) : bufferSettings(extraContext);
+/** The bytes of a received message that one buffer holds. */
+export function receivedSpace(extraContext: ExtraContext): number {
+  const settings = largeBufferSettings(extraContext);
   return settings['tune.bufsize'] - settings['tune.maxrewrite'];
 }
 

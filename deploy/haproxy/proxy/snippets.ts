@@ -26,7 +26,6 @@ export interface Snippets extends FeatureSnippets {
   'gateway-handover': undefined;
   'gateway-binds': undefined;
   'gateway-frontend': undefined;
-  'gateway-global': undefined;
   'stream-frontend': undefined;
   'gateway-sessions': undefined;
 }

@@ -1,6 +1,7 @@
 import { isCidr, isIp, type SafeText, text } from 'rendergate';
 import { join } from '../backend/words.js';
 import type { ExtraContext } from '../common/settings.js';
+import { connectionLimitRules } from './capacity.js';
 import { BOOLEAN, readFields } from './fields.js';
 
 interface ProxyProtocol {
@@ -27,7 +28,7 @@ export function proxyProtocol({ proxyProtocol: given, bind }: ExtraContext): Pro
 /** Whole lines for a frontend with public sockets. They precede its other rules. HAProxy 2.6 ignores them in `defaults`. */
 export function expectProxyRules(extraContext: ExtraContext): SafeText {
   const { networks } = proxyProtocol(extraContext);
-  if (networks.length === 0) return text``;
+  if (networks.length === 0) return connectionLimitRules();
   const acls = networks.map((network) => text`  acl sends_proxy src -n ${network}\n`);
-  return text`${join(acls, text``)}  tcp-request connection expect-proxy layer4 if sends_proxy\n`;
+  return text`${connectionLimitRules()}${join(acls, text``)}  tcp-request connection expect-proxy layer4 if sends_proxy\n`;
 }

@@ -1,16 +1,10 @@
 import { type ExtraContext, invalidSetting } from '../common/settings.js';
 import { proxyProtocol } from './proxy-protocol.js';
 
-export const DEFAULT_MAXCONN = 25000;
-
-/** A line of `global` that sets the connection limit, or from which HAProxy derives it. */
-export const FILE_LIMIT = /^\s*(maxconn|ulimit-n|fd-hard-limit)\b/m;
-
 interface ProxySettings {
   nbthread: number | string | null;
-  /** The operator has chosen the number of threads, or the limit on open files. */
+  /** The operator has chosen the number of threads. */
   setsThreads: boolean;
-  setsFileLimit: boolean;
   bind: Required<NonNullable<ExtraContext['bind']>>;
   status: Required<NonNullable<ExtraContext['status']>>;
   nameservers: string[];
@@ -62,7 +56,6 @@ export function proxySettings(extraContext: ExtraContext): ProxySettings {
   return {
     nbthread,
     setsThreads: nbthread !== null || global.some((line) => /^(nbthread|thread-|cpu-)/.test(line)),
-    setsFileLimit: global.some((line) => FILE_LIMIT.test(line)),
     bind: addsOption ? { ...bind, options: [...bind.options, 'accept-proxy'] } : bind,
     status,
     nameservers: extraContext.nameservers ?? [],

@@ -1,8 +1,12 @@
+import { availableParallelism } from 'node:os';
 import { quantityToScalar } from '@kubernetes/client-node/dist/util.js';
 import type { V1Container, V1EnvVarSource, V1Pod } from '@kubernetes/client-node';
 import { API_SERVICE_IP } from './network.js';
 
 export type Environment = Readonly<Record<string, string>>;
+
+/** For a missing limit, the kubelet gives what the node can allocate. */
+const UNSET_RESOURCES: Environment = { 'requests.cpu': '0', 'limits.cpu': String(availableParallelism()) };
 
 export function unsupported(what: unknown): never {
   throw new Error(`the test node does not support ${JSON.stringify(what)}`);
@@ -28,7 +32,7 @@ export function downwardValue(pod: V1Pod, source: V1EnvVarSource, ownContainer?:
   if (source.resourceFieldRef !== undefined) {
     const { containerName = ownContainer, resource, divisor = '1' } = source.resourceFieldRef;
     const resources = pod.spec?.containers.find(({ name }) => name === containerName)?.resources;
-    const quantity = textAt(resources, resource) ?? unsupported(source);
+    const quantity = textAt(resources, resource) ?? UNSET_RESOURCES[resource] ?? unsupported(source);
     return String(Math.ceil(Number(quantityToScalar(quantity)) / (Number(quantityToScalar(divisor)) || 1)));
   }
   return textAt(pod, source.fieldRef?.fieldPath ?? '') ?? unsupported(source);

@@ -1,0 +1,157 @@
+import { execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { readFileSync, symlinkSync } from 'node:fs';
+import { Agent, createServer, get, type IncomingMessage } from 'node:http';
+import { connect as connectHttp2, createServer as createHttp2Server } from 'node:http2';
+import { connect, type Socket } from 'node:net';
+import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
+import { promisify } from 'node:util';
+import { killGroup } from '../src/check/run-program.js';
+import { startHaproxy } from '../test/support/haproxy.js';
+import { PROJECT_ROOT } from '../test/support/project.js';
+import { makeScratch } from '../test/support/scratch.js';
+import { until } from '../test/support/until.js';
+import { usageOf } from './creation/process-usage.js';
+import { cluster, type Manifest, placeOf } from './data.js';
+import { atMost, type Row } from './table.js';
+import { rendered } from './throughput-rows.js';
+import { HTTP_PORT, POD_PORT } from './tls/traffic.js';
+
+const STATUS_PORT = 8404;
+const MEMORY_MIB = 512;
+/** What start-haproxy.sh derives from that memory. */
+const CLIENT_LIMIT = 3_000;
+const BATCH = 100;
+const HOLD_MS = 3_000;
+/** The timeout of the chart's probes. */
+const PROBE_MS = 5_000;
+const BODY = Buffer.alloc(4 << 20);
+const CALLS = { concurrent: 50, each: 200, rounds: 3 };
+const { host } = placeOf(0);
+
+export async function overloadRows(): Promise<readonly Row[]> {
+  return [...(await fullProxyRows()), await ownConnectionRow()];
+}
+
+/** Twice the limit of clients start a download and never read it. Then as many open an event stream. */
+async function fullProxyRows(): Promise<Row[]> {
+  const pods = createServer({ keepAliveTimeout: 600_000 }, ({ url }, response) => {
+    if (url === '/v0/events') response.setHeader('content-type', 'text/event-stream').write(':\n');
+    else response.end(url === '/v0/large' ? BODY : '');
+  });
+  await once(pods.listen({ port: POD_PORT, host: '0.0.0.0', backlog: 4_096 }), 'listening');
+  const scratch = makeScratch();
+  const output = scratch.folder('output');
+  symlinkSync(rendered(cluster(1)), join(output, 'current'));
+  const script = [join(PROJECT_ROOT, 'deploy/chart/files/start-haproxy.sh'), output, join(output, 's'), 'haproxy'];
+  const env = { ...process.env, HAPROXY_MEMORY: String(MEMORY_MIB * 2 ** 20) };
+  const { pid = 0 } = spawn('sh', script, { env, stdio: 'ignore', detached: true });
+  const connected = new Agent({ keepAlive: true, maxSockets: 1 });
+  const clients: Socket[] = [];
+  try {
+    await until(() => isServed(HTTP_PORT, '/v0', connected), 60_000, 'HAProxy');
+    const [probes, requests, memory] = [[] as boolean[], [] as boolean[], [] as number[]];
+    const sample = async (): Promise<void> => {
+      probes.push(await isServed(STATUS_PORT, '/healthz', false));
+      requests.push(await isServed(HTTP_PORT, '/v0', connected));
+    };
+    for (const path of ['/v0/large', '/v0/events']) {
+      for (let count = 1; count <= 2 * CLIENT_LIMIT; count++) {
+        clients.push(slowClient(path));
+        if (count % BATCH === 0) await sample();
+      }
+      for (const end = performance.now() + HOLD_MS; performance.now() < end; await setTimeout(500)) {
+        await sample();
+        memory.push((await usageOf([pid])).all.mib + (await socketMiB()));
+      }
+    }
+    const metrics = await (await fetch(`http://127.0.0.1:${STATUS_PORT}/metrics?scope=global`)).text();
+    const open = Number(/^haproxy_process_current_connections (\d+)/m.exec(metrics)?.[1]);
+    if (!(open >= CLIENT_LIMIT)) throw new Error(`the proxy is not full: it has ${open} connections`);
+    const failed = (results: boolean[]): number => results.filter((result) => !result).length;
+    const share = (100 * Math.max(...memory)) / MEMORY_MIB;
+    return [
+      atMost('overload-failed-probes', failed(probes), 0, 'probes', `of ${probes.length}, at ${open} connections`),
+      atMost('overload-failed-requests', failed(requests), 0, 'requests', `of ${requests.length}, already connected`),
+      atMost('overload-memory', share, 100, '% of limit', `processes and socket buffers, of ${MEMORY_MIB} MiB`),
+    ];
+  } finally {
+    killGroup(pid);
+    scratch.remove();
+    for (const client of clients) client.destroy();
+    pods.close().closeAllConnections();
+  }
+}
+
+/** Reads the first bytes, so that it notices a refusal. */
+function slowClient(path: string): Socket {
+  const socket = connect(HTTP_PORT, '127.0.0.1').on('error', String);
+  socket.once('data', (data) => (data.includes('HTTP/1.1 200') ? socket.pause() : socket.destroy()));
+  socket.write(`GET ${path} HTTP/1.1\r\nHost: ${host}\r\n\r\n`);
+  return socket;
+}
+
+async function isServed(port: number, path: string, agent: Agent | false): Promise<boolean> {
+  const signal = AbortSignal.timeout(PROBE_MS);
+  try {
+    const request = get({ host: '127.0.0.1', port, path, headers: { host }, agent, signal });
+    const [response] = (await once(request.on('error', String), 'response')) as [IncomingMessage];
+    await once(response.resume(), 'end');
+    return response.statusCode === 200;
+  } catch {
+    return false;
+  }
+}
+
+/** The kernel charges the buffers of HAProxy's sockets to its container: received, queued and reserved bytes. */
+async function socketMiB(): Promise<number> {
+  const filter = `( sport = :${HTTP_PORT} or dport = :${POD_PORT} )`;
+  const { stdout } = await promisify(execFile)('ss', ['-tmnH', filter], { maxBuffer: 2 ** 26 });
+  const sizes = [...stdout.matchAll(/skmem:\(r(\d+),.*?,f(\d+),w(\d+)/g)].flatMap((match) => match.slice(1));
+  return sizes.reduce((sum, bytes) => sum + Number(bytes), 0) / 2 ** 20;
+}
+
+/** HAProxy's CPU time for concurrent calls of one HTTP/2 client, with and without a server connection for each. */
+async function ownConnectionRow(): Promise<Row> {
+  const pods = createHttp2Server((_request, response) => void response.end('pong'));
+  await once(pods.listen(POD_PORT, '0.0.0.0'), 'listening');
+  const objects = cluster(1).map(withHttp2);
+  const outputs = [{}, { 'tune.h2.be.max-concurrent-streams': 100 }].map((global) => rendered(objects, { global }));
+  if (!readFileSync(join(outputs[0] ?? '', 'haproxy.cfg'), 'utf8').includes('proto h2')) throw new Error('no h2c');
+  let [own, shared] = [0, 0];
+  for (let round = 0; round < CALLS.rounds; round++) {
+    own += await cpuMsOfCalls(outputs[0] ?? '');
+    shared += await cpuMsOfCalls(outputs[1] ?? '');
+  }
+  pods.close();
+  const note = `${own} ms against ${shared} ms with shared connections, ${CALLS.concurrent} calls at once`;
+  return atMost('http2-own-connection-cpu', own / shared, 2.5, 'x', note);
+}
+
+function withHttp2(object: Manifest): Manifest {
+  if (object['kind'] !== 'Service') return object;
+  const spec = object['spec'] as { ports: object[] };
+  const ports = spec.ports.map((port) => ({ ...port, appProtocol: 'kubernetes.io/h2c' }));
+  return { ...object, spec: { ...spec, ports } };
+}
+
+async function cpuMsOfCalls(output: string): Promise<number> {
+  const haproxy = await startHaproxy(output);
+  const client = connectHttp2(`http://127.0.0.1:${HTTP_PORT}`).on('error', String);
+  try {
+    const before = (await usageOf([haproxy.pid])).all.cpuMs;
+    const callInTurn = async (): Promise<void> => {
+      for (let count = 0; count < CALLS.each; count++) {
+        const call = client.request({ ':path': '/v0', ':authority': host }).resume();
+        const [headers] = (await once(call, 'response')) as [Record<string, unknown>];
+        if (headers[':status'] !== 200) throw new Error(`a call got ${String(headers[':status'])}`);
+      }
+    };
+    await Promise.all(Array.from({ length: CALLS.concurrent }, callInTurn));
+    return (await usageOf([haproxy.pid])).all.cpuMs - before;
+  } finally {
+    client.destroy();
+    await haproxy.stop();
+  }
+}

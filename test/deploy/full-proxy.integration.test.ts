@@ -1,0 +1,181 @@
+import { spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { symlinkSync } from 'node:fs';
+import { Agent, createServer, get, type IncomingMessage } from 'node:http';
+import { connect as connectHttp2, createServer as createHttp2Server } from 'node:http2';
+import { connect, createServer as createTcpServer, type Socket } from 'node:net';
+import { join } from 'node:path';
+import { afterEach, beforeAll, describe, expect, it } from '@jest/globals';
+import { freePorts } from '../support/free-ports.js';
+import { listen } from '../support/listen.js';
+import { ingress, ingressClass, rule, service } from '../support/objects.js';
+import { makeScratch } from '../support/scratch.js';
+import { until } from '../support/until.js';
+import { PROJECT_ROOT } from '../support/project.js';
+import { renderChecked } from './cluster.js';
+import { gateway, gatewayClass } from './gateway-objects.js';
+import { LiveSite } from './live-site.js';
+import { send } from './site.js';
+
+const WAIT_MS = 30_000;
+const GIB = 2 ** 30;
+
+describe('start-haproxy.sh', () => {
+  const scratch = makeScratch();
+  const output = scratch.folder('output');
+  symlinkSync(scratch.folder('release'), join(output, 'current'));
+
+  /** Starts a program that prints its limits in place of HAProxy. */
+  function start(memory: number | string, request: number | string, limit: number | string, files: number) {
+    const print = 'echo $RENDERGATE_MAXCONN $RENDERGATE_NAMESPACE_CONNECTIONS $RENDERGATE_THREADS';
+    const script = [join(PROJECT_ROOT, 'deploy/chart/files/start-haproxy.sh'), output, join(scratch.path, 's')];
+    const env = { HAPROXY_MEMORY: `${memory}`, HAPROXY_CPU_REQUEST: `${request}`, HAPROXY_CPU_LIMIT: `${limit}` };
+    const args = ['-c', `ulimit() { echo ${files}; }; script=$1; shift; . "$script"`, 'sh', ...script];
+    return spawnSync('bash', [...args, 'sh', '-c', print], { env: { ...process.env, ...env }, encoding: 'utf8' });
+  }
+
+  it.each([
+    ['', '', '', 1e6, '16000 6000 4'],
+    [2 * GIB, 1, 96, 1e6, '16000 6000 4'],
+    [GIB / 2, 1, 1, 1e6, '4000 1500 1'],
+    [8 * GIB, 6, 96, 1e6, '64000 24000 12'],
+    [512 * GIB, 48, 96, 1e6, '160000 60000 64'],
+    [2 * GIB, 6, 8, 4000, '1800 675 8'],
+  ])('with memory %j, %j of %j CPUs and %i files, exports %s', (memory, request, limit, files, expected) => {
+    expect(start(memory, request, limit, files).stdout).toBe(`${expected}\n`);
+  });
+
+  it('refuses a quantity with a unit', () => {
+    expect(start('2Gi', 1, 1, 1e6)).toMatchObject({ status: 2, stderr: expect.stringContaining('whole numbers') });
+  });
+});
+
+describe('a proxy with little memory', () => {
+  const [CLIENTS, NAMESPACE, DOWNLOADS] = [30, 6, 4];
+  const sockets: { destroy(): unknown }[] = [];
+  let site: LiveSite;
+  let tcpPort: number;
+
+  const web = createServer({ maxHeaderSize: 65_536 }, ({ url }, response) => {
+    if (url === '/events') response.setHeader('content-type', 'text/event-stream');
+    if (url === '/') response.end('small');
+    else response.write('never ends');
+  });
+  const database = createTcpServer((socket) => socket.on('error', String).resume().write('hello'));
+  const streamSessions = new Set<unknown>();
+  const grpc = createHttp2Server().on('stream', (stream, headers) => {
+    streamSessions.add(stream.session);
+    stream.on('error', String).respond({ ':status': 200 });
+    if (headers[':path'] === '/feed') stream.write(Buffer.alloc(32 << 20));
+    else stream.end('pong');
+  });
+
+  beforeAll(async () => {
+    site = await LiveSite.create();
+    [tcpPort = 0] = await freePorts(1);
+    const [api, ...apiEndpoints] = service('shop', 'api', await listen(grpc));
+    const objects = [
+      ingressClass,
+      gatewayClass,
+      ...service('shop', 'web', await listen(web)),
+      ...service('shop', 'db', await listen(database)),
+      { ...api, spec: { ports: [{ name: 'http', port: 80, appProtocol: 'kubernetes.io/h2c' }] } },
+      ...apiEndpoints,
+      ingress('shop', 'web', { rules: ['web', 'api'].map((name) => rule(`${name}.test`, ['Prefix', '/', name])) }),
+      gateway('shop', 'edge', [{ name: 'tcp', protocol: 'TCP', port: site.ports.gateway }]),
+      {
+        apiVersion: 'gateway.networking.k8s.io/v1',
+        kind: 'TCPRoute',
+        metadata: { namespace: 'shop', name: 'db' },
+        spec: { parentRefs: [{ name: 'edge' }], rules: [{ backendRefs: [{ name: 'db', port: 80 }] }] },
+      },
+    ];
+    await site.start(await site.render(objects, { tcpServices: { [tcpPort]: 'shop/db:80' } }), {
+      RENDERGATE_MAXCONN: String((CLIENTS * 4) / 3),
+      RENDERGATE_NAMESPACE_CONNECTIONS: String(NAMESPACE),
+      HAPROXY_MEMORY: String(DOWNLOADS * 950_000),
+    });
+  }, 60_000);
+
+  const connections = async () => Number(/^CurrConns: (\d+)/m.exec(await site.ask('@1 show info'))?.[1]);
+  afterEach(async () => {
+    for (const socket of sockets.splice(0)) socket.destroy();
+    web.closeAllConnections();
+    await until(async () => (await connections()) === 0, WAIT_MS, 'no connections');
+  });
+
+  /** The status, or 0 if the connection is closed. The connection stays open. */
+  async function statusOf(path: string, agent = new Agent({ keepAlive: true }), method = 'GET'): Promise<number> {
+    sockets.push(agent);
+    const headers = { host: 'web.test' };
+    const request = get({ host: '127.0.0.1', port: site.ports.http, path, method, agent, headers }).on('error', String);
+    const [response] = (await once(request, 'response').catch(() => [])) as [IncomingMessage?];
+    response?.on('error', String).resume();
+    if (response && path === '/') await once(response, 'end');
+    return response?.statusCode ?? 0;
+  }
+
+  function isGreeted(port: number): Promise<boolean> {
+    const socket: Socket = connect(port, '127.0.0.1').on('error', String);
+    sockets.push(socket);
+    return new Promise((resolve) => socket.on('data', () => resolve(true)).on('close', () => resolve(false)));
+  }
+
+  it('refuses new clients at the limit, and serves probes and connected clients', async () => {
+    const connected = new Agent({ keepAlive: true });
+    const statuses = [await statusOf('/', connected)];
+    while (statuses.length < 2 * CLIENTS) statuses.push(await statusOf('/events'));
+
+    expect(statuses).toEqual([...Array<number>(CLIENTS).fill(200), ...Array<number>(CLIENTS).fill(0)]);
+    expect((await send({ host: 'pod', path: '/healthz' }, site.ports.status)).status).toBe(200);
+    expect(await statusOf('/', connected)).toBe(200);
+  });
+
+  it('refuses downloads above the limit, first those of new clients, and no other responses', async () => {
+    const connected = [new Agent({ keepAlive: true }), new Agent({ keepAlive: true })];
+    for (const agent of connected) await statusOf('/', agent);
+    for (let count = 0; count < DOWNLOADS; count++) expect(await statusOf('/large')).toBe(200);
+    expect(await statusOf('/large', connected[0])).toBe(200);
+
+    expect(await statusOf('/large')).toBe(503);
+    const others = [await statusOf('/'), await statusOf('/events'), await statusOf('/large', undefined, 'POST')];
+    expect(others).toEqual([200, 200, 200]);
+
+    web.closeAllConnections();
+    await until(async () => (await statusOf('/large')) === 200, WAIT_MS, 'a download');
+  });
+
+  it("counts a namespace's TCP services and TCPRoutes together", async () => {
+    for (let count = 0; count < NAMESPACE; count++)
+      expect(await isGreeted(count % 2 ? tcpPort : site.ports.gateway)).toBe(true);
+
+    expect(await isGreeted(tcpPort)).toBe(false);
+  });
+
+  it('accepts a cookie of 20 kB while no object has external authentication', async () => {
+    const headers = { cookie: 'a='.padEnd(20_000, 'b') };
+    expect((await send({ host: 'web.test', headers }, site.ports.http)).status).toBe(200);
+  });
+
+  it('gives each HTTP/2 stream its own connection to the server, from HAProxy 2.8 on', async () => {
+    const isSupported = !/^Version: 2\.[0-7]\./m.test(await site.ask('@1 show info'));
+    const client = connectHttp2(`http://127.0.0.1:${site.ports.http}`).on('error', String);
+    sockets.push(client);
+    const call = (path: string) => client.request({ ':path': path, ':authority': 'api.test' }).on('error', String);
+    await once(client, 'connect');
+    client.setLocalWindowSize(1 << 30);
+    await once(call('/feed').pause(), 'response');
+
+    const ping = call('/ping');
+
+    // On a shared connection, the request still reaches the server, but its answer can wait behind the feed.
+    await once(isSupported ? ping : grpc, isSupported ? 'data' : 'stream');
+    expect(streamSessions.size).toBe(isSupported ? 2 : 1);
+  });
+});
+
+it('TCP services have their own counters without Gateway API', async () => {
+  const spec = { watchedResources: { gateways: { enabled: false } } };
+  const files = await renderChecked([], { tcpServices: { 5432: 'shop/db:80' } }, spec);
+  expect(files.get('haproxy.cfg')).toContain('track-sc1 so_name,field(2,_),sha1\n');
+});
