@@ -75,7 +75,6 @@ export const TRUSTED_LINES: ReadonlySet<string> = new Set([
   'maxconn "${RENDERGATE_MAXCONN}"',
   'nbthread "${RENDERGATE_THREADS-4}"',
   'thread-hard-limit "${RENDERGATE_THREADS}"',
-  'tcp-request content reject if { sc1_conn_cur gt "${RENDERGATE_NAMESPACE_CONNECTIONS-6000}" }',
 ]);
 
 /** A line that computes one of the Pod's limits from a number. */

@@ -53,7 +53,7 @@ const KEYWORDS = {
     indirect: `ca-base crt-base default-path issuers-chain-path key-base lua-load lua-load-per-thread module-load
       ssl-f-use ssl-load-extra-del-ext`,
     localGlobal: `node server-state-base server-state-file tune.bufsize.small tune.h2.initial-window-size
-      tune.h2.max-concurrent-streams`,
+      tune.h2.be.max-concurrent-streams tune.h2.max-concurrent-streams tune.notsent-lowat.client tune.rcvbuf.server`,
     playground: `.elif .else .endif .if accepted_payload_size acl balance bind capture cpu-map daemon declare
       default-server default_backend error-log-format errorfile errorfiles errorloc errorloc302 errorloc303
       force-persist group guid h1-case-adjust hold http-after-response http-check http-error http-request http-response
@@ -103,7 +103,7 @@ const KEYWORDS = {
       req.cook_val req.fhdr req.fhdr_cnt req.hdr req.hdr_cnt req.hdr_ip req.hdr_names req.hdr_val req.ver res.cook
       res.cook_cnt res.fhdr res.fhdr_cnt res.hdr res.hdr_cnt res.hdr_ip res.hdr_names res.hdr_val res.ver src
       src_is_local src_port srv_id srv_name status str unique-id url url_ip url_param url_port urlp urlp_val uuid var`,
-    local: `base32+src be_id date_us dst_conn dst_is_local env fc_dst fc_dst_port fc_err_str fc_rcvd_proxy fc_src
+    local: `act_conn base32+src be_id date_us dst_conn dst_is_local env fc_dst fc_dst_port fc_err_str fc_rcvd_proxy fc_src
       fc_src_port fe_id fe_name hostname http_auth_bearer http_auth_pass http_auth_type http_auth_user pid req.body
       req.body_param req.hdrs req.len req.proto_http req.ssl_alpn req.ssl_hello_type req.ssl_sni req.ssl_ver
       req_ssl_hello_type req_ssl_sni res.body_size so_id so_name stopping thread wait_end`,

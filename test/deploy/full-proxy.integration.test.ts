@@ -27,7 +27,7 @@ describe('start-haproxy.sh', () => {
 
   /** Starts a program that prints its limits in place of HAProxy. */
   function start(memory: number | string, request: number | string, limit: number | string, files: number) {
-    const print = 'echo $RENDERGATE_MAXCONN $RENDERGATE_NAMESPACE_CONNECTIONS $RENDERGATE_THREADS';
+    const print = 'echo $RENDERGATE_MAXCONN $RENDERGATE_THREADS';
     const script = [join(PROJECT_ROOT, 'deploy/chart/files/start-haproxy.sh'), output, join(scratch.path, 's')];
     const env = { HAPROXY_MEMORY: `${memory}`, HAPROXY_CPU_REQUEST: `${request}`, HAPROXY_CPU_LIMIT: `${limit}` };
     const args = ['-c', `ulimit() { echo ${files}; }; script=$1; shift; . "$script"`, 'sh', ...script];
@@ -35,12 +35,12 @@ describe('start-haproxy.sh', () => {
   }
 
   it.each([
-    ['', '', '', 1e6, '16000 6000 4'],
-    [2 * GIB, 1, 96, 1e6, '16000 6000 4'],
-    [GIB / 2, 1, 1, 1e6, '4000 1500 1'],
-    [8 * GIB, 6, 96, 1e6, '64000 24000 12'],
-    [512 * GIB, 48, 96, 1e6, '160000 60000 64'],
-    [2 * GIB, 6, 8, 4000, '1800 675 8'],
+    ['', '', '', 1e6, '16000 4'],
+    [2 * GIB, 1, 96, 1e6, '16000 4'],
+    [GIB / 2, 1, 1, 1e6, '4000 1'],
+    [8 * GIB, 6, 96, 1e6, '64000 12'],
+    [512 * GIB, 48, 96, 1e6, '160000 64'],
+    [2 * GIB, 6, 8, 4000, '1800 8'],
   ])('with memory %j, %j of %j CPUs and %i files, exports %s', (memory, request, limit, files, expected) => {
     expect(start(memory, request, limit, files).stdout).toBe(`${expected}\n`);
   });
@@ -51,7 +51,7 @@ describe('start-haproxy.sh', () => {
 });
 
 describe('a proxy with little memory', () => {
-  const [CLIENTS, NAMESPACE, DOWNLOADS] = [30, 6, 4];
+  const [CLIENTS, NAMESPACE, DOWNLOADS] = [30, 15, 4];
   const sockets: { destroy(): unknown }[] = [];
   let site: LiveSite;
   let tcpPort: number;
@@ -92,7 +92,6 @@ describe('a proxy with little memory', () => {
     ];
     await site.start(await site.render(objects, { tcpServices: { [tcpPort]: 'shop/db:80' } }), {
       RENDERGATE_MAXCONN: String((CLIENTS * 4) / 3),
-      RENDERGATE_NAMESPACE_CONNECTIONS: String(NAMESPACE),
       HAPROXY_MEMORY: String(DOWNLOADS * 950_000),
     });
   }, 60_000);

@@ -35,7 +35,7 @@ it('takes lines for global and defaults as the manual of HAProxy has them', asyn
   expect(global).not.toMatch(/^ {2}log /m);
   expect(global.match(/initial-window-size.*/g)).toEqual(['initial-window-size 65535']);
   expect(global.match(/maxconn.*/g)).toEqual(['maxconn 2667']);
-  expect(global.match(/set-var .*/g)).toEqual(['set-var proc.max_clients int(2667),mul(3),div(4)']);
+  expect(global.match(/set-var .*/g)).toEqual(['set-var proc.max_clients int(2000)', 'set-var proc.max_per_namespace int(2000),div(2)']);
   expect(defaults).toContain(`\n  log-format ${log}\n  option http-server-close\n`);
   expect(defaults).not.toContain('httplog');
 });
@@ -44,7 +44,7 @@ it('bounds what HAProxy holds for open files and after a reload, and what a clie
   const [global] = await sections({});
   expect(global).toContain('\n  maxconn 16000\n');
   expect(global).toContain('\n  no strict-limits\n  max-spread-checks 60s\n  hard-stop-after 30m\n');
-  expect((await sections({ 'fd-hard-limit': 4000 }))[0]).not.toMatch(/maxconn|set-var/);
+  expect((await sections({ 'fd-hard-limit': 4000 }))[0]).not.toMatch(/maxconn|max_clients|max_downloads/);
   // Of an upload over HTTP/2: the default of 64 kB is 5 Mbit/s at a round trip of 100 ms.
   expect(global).toContain('\n  tune.h2.initial-window-size 1048576\n');
 });

@@ -175,7 +175,7 @@ groups:
             haproxy.resources.limits.memory.
       - alert: RendergateDownloadsRefused
         expr: >-
-          sum by (namespace, pod) (rate(haproxy_frontend_responses_denied_total[2m])) > 0
+          rate(haproxy_frontend_responses_denied_total[2m]) > 0
           and on (namespace, pod) rendergate_proxy_stale
         for: 3m
         labels:

@@ -7,7 +7,6 @@ import { directiveLines } from './directives.js';
 /** The defaults are what start-haproxy.sh derives from 2 GiB. */
 const DEFAULT_MAXCONN = 16000;
 const MAXCONN = `"\${RENDERGATE_MAXCONN-${DEFAULT_MAXCONN}}"`;
-const NAMESPACE_CONNECTIONS = '"${RENDERGATE_NAMESPACE_CONNECTIONS-6000}"';
 const MEMORY = '"${HAPROXY_MEMORY-2147483648}"';
 
 /** A stalled download fills three of HAProxy's buffers, and the kernel's buffers of two sockets. */
@@ -42,29 +41,25 @@ export function maxconnWithReserve({ global }: ExtraContext): { maxconn?: number
  * Whole lines for `global`. A limit is off while its process variable is unset.
  * An automatic maxconn would fall with the number of endpoints, because HAProxy counts one file for each.
  */
-export function limitLines(extraContext: ExtraContext, extraGlobal: SafeText, bufferSize: number): SafeText {
-  const { maxconn } = maxconnWithReserve(extraContext);
-  if (maxconn) return text`  set-var proc.max_clients int(${maxconn}),mul(3),div(4)\n`;
-  const ownLines = operatorLines(extraContext, extraGlobal);
-  if (FILE_LIMIT.test(ownLines)) return text``;
+export function limitLines(extraContext: ExtraContext, ownLines: string, bufferSize: number): SafeText {
+  const isDerived = !FILE_LIMIT.test(ownLines);
+  const own = numberIn(ownLines, 'maxconn');
+  const clients = own ? `int(${own})` : `int(${MAXCONN}),mul(3),div(4)`;
   const downloadBytes = DOWNLOAD_BUFFERS * bufferSize + DOWNLOAD_SOCKET_BYTES;
   const directives = directiveLines({
-    'tune.rcvbuf.server': !ownLines.includes('tune.rcvbuf.server') && SERVER_RECEIVE_BYTES,
-    'set-var proc.max_clients': `int(${MAXCONN}),mul(3),div(4)`,
-    'set-var proc.max_downloads': `int(${MEMORY}),div(2),div(${downloadBytes})`,
+    'tune.rcvbuf.server': isDerived && !ownLines.includes('tune.rcvbuf.server') && SERVER_RECEIVE_BYTES,
+    'set-var proc.max_clients': (isDerived || 'maxconn' in maxconnWithReserve(extraContext)) && clients,
+    // For the TCP services, TLSRoutes and TCPRoutes of one namespace.
+    'set-var proc.max_per_namespace': `${clients},div(2)`,
+    'set-var proc.max_downloads': isDerived && `int(${MEMORY}),div(2),div(${downloadBytes})`,
   });
-  return text`.if defined(RENDERGATE_MAXCONN)
+  const maxconn = text`.if defined(RENDERGATE_MAXCONN)
   maxconn "\${RENDERGATE_MAXCONN}"
 .else
   maxconn ${DEFAULT_MAXCONN}
 .endif
-${directives}\n`;
-}
-
-/** The open connections of all TCP services, TLSRoutes and TCPRoutes of a namespace: half of the limit for clients. */
-export function maxNamespaceConnections(extraContext: ExtraContext): SafeText {
-  const clients = numberIn(operatorLines(extraContext), 'maxconn');
-  return text([clients ? String(Math.ceil(clients / 2)) : NAMESPACE_CONNECTIONS]);
+`;
+  return text`${isDerived ? maxconn : text``}${directives}\n`;
 }
 
 /**

@@ -14,6 +14,8 @@ const PEER_KEYWORDS = wordSet('bind default-server disabled enabled server');
 const SEPARABLE_SECTIONS = keywordsOf('section', 'separable');
 const INDIRECT_KEYWORDS = new Set([...keywordsOf('section', 'indirect'), ...keywordsOf('directive', 'indirect')]);
 const LOCAL_SETTINGS = keywordsOf('directive', 'localGlobal');
+/** The arguments of a `set-var` in `global` that computes a number. */
+const NUMBER_VARIABLE = /^proc\.\w+ int\([^(),]+\)(?:,(?:mul|div)\(\d+\))*$/;
 const CONDITIONAL = /^\.(?:if|elif|else|endif)(?:\s|$)/;
 
 /** What one unit shares with the rest of the configuration. It depends only on the unit's own text. */
@@ -160,8 +162,9 @@ function isLocal([keyword = '', ...values]: readonly string[], section: string):
   if (section === 'peers') return keyword === 'peer' && values.length === 2;
   if (section === 'ring') return RING_SETTINGS.has(keyword);
   const isPlainSocket = keyword === 'stats' && /^socket \S+( (mode|level) \w+)*$/.test(values.join(' '));
+  const isNumber = keyword === 'set-var' && NUMBER_VARIABLE.test(values.join(' '));
   const setting = keyword === 'no' ? (values[0] ?? '') : keyword;
-  return section === 'global' && (LOCAL_SETTINGS.has(setting) || isPlainSocket);
+  return section === 'global' && (LOCAL_SETTINGS.has(setting) || isPlainSocket || isNumber);
 }
 
 function affectsTls([keyword = '']: readonly string[], section: string | undefined, line: References): boolean {
