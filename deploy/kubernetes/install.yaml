@@ -1650,8 +1650,7 @@ spec:
               maxconn=$(min $((memory / 1048576 * 8000 / 1024)) 160000) files=$(ulimit -Hn)
               [ "$files" = unlimited ] || maxconn=$(min "$maxconn" $((files * 9 / 20)))
               threads=$(min $((request > 2 ? 2 * request : 4)) "$(min "$cpus" 64)")
-              export HAPROXY_MEMORY="$memory" RENDERGATE_THREADS="$threads"
-              export RENDERGATE_MAXCONN="$maxconn" RENDERGATE_NAMESPACE_CONNECTIONS=$((maxconn * 3 / 8))
+              export HAPROXY_MEMORY="$memory" RENDERGATE_MAXCONN="$maxconn" RENDERGATE_THREADS="$threads"
 
               # SIGUSR1 lets open requests finish.
               stop() {

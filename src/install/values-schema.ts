@@ -198,7 +198,9 @@ export const valuesSchema = z.strictObject({
       .min(0)
       .max(64)
       .default(0)
-      .describe('0 is two per requested CPU, at least 4, within the CPU limit. More threads need a higher memory limit.'),
+      .describe(
+        '0 is two per requested CPU, at least 4, within the CPU limit. More threads need a higher memory limit.',
+      ),
     reloadIntervalSeconds: z
       .number()
       .min(0)

@@ -35,7 +35,10 @@ it('takes lines for global and defaults as the manual of HAProxy has them', asyn
   expect(global).not.toMatch(/^ {2}log /m);
   expect(global.match(/initial-window-size.*/g)).toEqual(['initial-window-size 65535']);
   expect(global.match(/maxconn.*/g)).toEqual(['maxconn 2667']);
-  expect(global.match(/set-var .*/g)).toEqual(['set-var proc.max_clients int(2000)', 'set-var proc.max_per_namespace int(2000),div(2)']);
+  expect(global.match(/set-var .*/g)).toEqual([
+    'set-var proc.max_clients int(2000)',
+    'set-var proc.max_per_namespace int(2000),div(2)',
+  ]);
   expect(defaults).toContain(`\n  log-format ${log}\n  option http-server-close\n`);
   expect(defaults).not.toContain('httplog');
 });
@@ -50,7 +53,11 @@ it('bounds what HAProxy holds for open files and after a reload, and what a clie
 });
 
 it.each([
-  [{}, null, ['nbthread "${RENDERGATE_THREADS-4}"', 'thread-hard-limit "${RENDERGATE_THREADS}"', 'thread-hard-limit 4']],
+  [
+    {},
+    null,
+    ['nbthread "${RENDERGATE_THREADS-4}"', 'thread-hard-limit "${RENDERGATE_THREADS}"', 'thread-hard-limit 4'],
+  ],
   [{}, 1, ['nbthread 1']],
   [{ nbthread: 1 }, null, ['nbthread 1']],
 ])('limits threads with global %j and nbthread %j', async (lines, nbthread, expected) => {
