@@ -63,7 +63,7 @@ describe('a proxy with little memory', () => {
   });
   const database = createTcpServer((socket) => socket.on('error', String).resume().write('hello'));
   const streamSessions = new Set<unknown>();
-  const grpc = createHttp2Server().on('stream', (stream, headers) => {
+  const grpc = createHttp2Server({ maxSessionMemory: 100 }).on('stream', (stream, headers) => {
     streamSessions.add(stream.session);
     stream.on('error', String).respond({ ':status': 200 });
     if (headers[':path'] === '/feed') stream.write(Buffer.alloc(32 << 20));
@@ -123,7 +123,8 @@ describe('a proxy with little memory', () => {
   it('refuses new clients at the limit, and serves probes and connected clients', async () => {
     const connected = new Agent({ keepAlive: true });
     const statuses = [await statusOf('/', connected)];
-    while (statuses.length < 2 * CLIENTS) statuses.push(await statusOf('/events'));
+    for (const length of [CLIENTS - 1, CLIENTS])
+      statuses.push(...(await Promise.all(Array.from({ length }, () => statusOf('/events')))));
 
     expect(statuses).toEqual([...Array<number>(CLIENTS).fill(200), ...Array<number>(CLIENTS).fill(0)]);
     expect((await send({ host: 'pod', path: '/healthz' }, site.ports.status)).status).toBe(200);
