@@ -48,8 +48,14 @@ it('every example changes its backend or gets a warning, and passes haproxy -c a
   const silent = examples
     .map(([name]) => name)
     .filter((name) => backendOf(name) === backendOf('none') && !stderr.includes(`shop/${name}: `));
-  // The first turns off a setting that is not made here. The others change the maps instead.
-  expect(silent).toEqual(['enable-global-auth', 'from-to-www-redirect', 'ssl-passthrough', 'use-regex']);
+  // The first turns off a setting that is not made here, and 16k fits the buffers. The others change the maps instead.
+  expect(silent).toEqual([
+    'enable-global-auth',
+    'from-to-www-redirect',
+    'proxy-buffer-size',
+    'ssl-passthrough',
+    'use-regex',
+  ]);
   expect(backendOf('all')).toContain('server 127.0.0.1:8080');
 });
 
