@@ -149,7 +149,7 @@ describe('a proxy with little memory', () => {
     for (let count = 0; count < NAMESPACE; count++)
       expect(await isGreeted(count % 2 ? tcpPort : site.ports.gateway)).toBe(true);
 
-    expect(await isGreeted(tcpPort)).toBe(false);
+    expect([await isGreeted(tcpPort), await isGreeted(site.ports.gateway)]).toEqual([false, false]);
   });
 
   it('accepts a cookie of 20 kB while no object has external authentication', async () => {

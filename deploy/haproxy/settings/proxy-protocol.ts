@@ -26,7 +26,7 @@ export function proxyProtocol({ proxyProtocol: given, bind }: ExtraContext): Pro
 }
 
 /** Whole lines for a frontend with public sockets. They precede its other rules. HAProxy 2.6 ignores them in `defaults`. */
-export function expectProxyRules(extraContext: ExtraContext): SafeText {
+export function publicSocketRules(extraContext: ExtraContext): SafeText {
   const { networks } = proxyProtocol(extraContext);
   if (networks.length === 0) return connectionLimitRules();
   const acls = networks.map((network) => text`  acl sends_proxy src -n ${network}\n`);

@@ -1,7 +1,5 @@
 import { toJson } from 'rendergate';
 import type { Rank } from '../common/cells.js';
-import type { ExtraContext } from '../common/settings.js';
-import { numberIn, operatorLines } from '../settings/capacity.js';
 import type { Split, StreamListener } from './types.js';
 
 // The limits of the CRDs.
@@ -14,11 +12,6 @@ export const MAX_WILDCARD_LABELS = 10;
 
 /** Leaves room for the servers in the size limit for backends. */
 export const MAX_SOURCE_RANGES = 10000;
-
-/** The open connections of a namespace: half of `maxconn`, or of the default limit for clients. */
-export function maxNamespaceConnections(extraContext: ExtraContext): number {
-  return Math.ceil((numberIn(operatorLines(extraContext), 'maxconn') ?? 12000) / 2);
-}
 
 /** Keeps the plan, the claims and the map entries of a route within render.maxInstanceBytes. */
 const MAX_LENGTH = 850000;
