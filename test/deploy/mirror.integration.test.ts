@@ -287,7 +287,8 @@ describe('status and admission', () => {
       await cluster.store(...service('shop', 'a', 5));
       const { reload, commands } = planBetween(before, await cluster.files());
       expect(reload).toBeUndefined();
-      expect(commands.filter(({ verb }) => verb === 'add server')).toHaveLength(4);
+      const added = commands.filter(({ verb, subject }) => verb === 'add server' && !subject.includes('/last-resort_'));
+      expect(added).toHaveLength(4);
     });
   });
 
