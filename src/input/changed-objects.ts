@@ -17,7 +17,7 @@ import type { ObjectChange } from '../render/protocol/objects.js';
 import { whyReplaced } from './gateway/gateways.js';
 import { type InputConfig, isExcluded } from './gateway/opt-in.js';
 import { isIngressClass } from './ingress-classes.js';
-import { type InputObject, readInput, type ReadOptions, withDefaultNamespace } from './read-input.js';
+import { type Input, type InputObject, readInput, type ReadOptions, withDefaultNamespace } from './read-input.js';
 import { isSupportingObject } from './resources.js';
 import type { TypeMeta } from './schemas.js';
 import { type Summary, titleOf, warn } from './summary.js';
@@ -32,7 +32,9 @@ export interface ChangedObject extends InputObject {
   readonly rank: number;
 }
 
-export interface Changes {
+export interface Changes extends Readonly<Pick<Input, 'unevaluated' | 'notes'>> {
+  /** The objects of every kind. */
+  readonly all: readonly InputObject[];
   /** The objects that get a verdict. */
   readonly objects: readonly ChangedObject[];
   /** Namespaces and ConfigMaps, which the API server would store without a review. */
@@ -45,8 +47,8 @@ export interface ChangeOptions extends InputOptions {
   readonly filename: readonly string[];
   readonly operation: string;
   readonly flag?: ReadOptions['flag'];
-  /** Accepts a directory without objects. */
-  readonly allowsEmpty?: boolean;
+  /** Accepts a directory without objects, or with unreadable files. The caller reports `unevaluated`. */
+  readonly isTree?: boolean;
 }
 
 const RENDER_CONFIG: TypeMeta = { apiVersion: API_VERSION, kind: KIND };
@@ -61,18 +63,18 @@ export function changedObjects(options: ChangeOptions, config: InputConfig, summ
   const inputs = options.filename.map((path) => {
     const input = readInput(path, { flag: options.flag ?? '-f', watched, namespace: options.namespace });
     // Empty output of a failed `helm template` must not pass because another argument has objects.
-    const mayBeEmpty = options.allowsEmpty === true && (input.isDirectory || path === devNull);
+    const mayBeEmpty = options.isTree === true && (input.isDirectory || path === devNull);
     if (!mayBeEmpty && input.objects.length + input.skipped.length === 0) throw noObjects(path);
     return input;
   });
-  const errors = inputs.flatMap((input) => input.errors);
+  const errors = inputs.flatMap((input) => (options.isTree === true && input.isDirectory ? [] : input.errors));
   if (errors.length > 0) throw new UsageError(errors.join('\n'));
   for (const skip of inputs.flatMap((input) => input.skipped)) summary.skip(skip);
-  if (options.allowsEmpty !== true && inputs.every(({ objects, warnings }) => objects.length + warnings.length === 0)) {
+  if (options.isTree !== true && inputs.every(({ objects, warnings }) => objects.length + warnings.length === 0)) {
     summary.print();
     throw noObjects(options.filename.join(', '));
   }
-  for (const warning of inputs.flatMap((input) => input.warnings)) warn(warning);
+  for (const warning of inputs.flatMap((input) => [...input.errors, ...input.warnings])) warn(warning);
   const reviewed = inputs.flatMap(({ objects, isDirectory }) =>
     objects.flatMap((object) => {
       const changed = {
@@ -89,6 +91,9 @@ export function changedObjects(options: ChangeOptions, config: InputConfig, summ
   );
   const all = inputs.flatMap(({ objects }) => objects);
   return {
+    all,
+    unevaluated: inputs.flatMap((input) => input.unevaluated),
+    notes: inputs.flatMap((input) => input.notes),
     objects: reviewed,
     supporting: options.operation === 'DELETE' ? [] : supportingChanges(all, config, options.namespace),
     gatewayObjects: all.filter((object) => isExcluded(object, config)),

@@ -11,7 +11,7 @@ const EXAMPLES = examples(
   ['Fail if a route loses TLS or an access rule', 'diff old/ new/ --fail-on tls-removed,access-removed'],
 );
 
-const FAIL_ON: readonly FailOn[] = [...IMPACT_TYPES, 'any', 'reload'];
+const FAIL_ON: readonly FailOn[] = [...IMPACT_TYPES, 'unseen', 'any', 'reload'];
 
 function failOn(value: string, previous: readonly FailOn[]): readonly FailOn[] {
   const added = value.split(',').map((word) => {
@@ -37,7 +37,7 @@ export function addDiffCommand(root: Command): void {
     .addOption(
       new Option(
         '--fail-on <types>',
-        `exit with 1 for these impacts, separated by commas: ${IMPACT_TYPES.join(', ')}; any for all of them; reload for a reload; repeatable`,
+        `exit with 1 for these impacts, separated by commas: ${IMPACT_TYPES.join(', ')}, unseen; any for all of them; reload for a reload; repeatable`,
       )
         .argParser(failOn)
         .default([], 'none'),

@@ -16,9 +16,10 @@ import { guardStderr } from '../review/github.js';
 import { countResult, exitCodeOf, type ReviewContext } from '../review/review-object.js';
 import { applyChanges, reviewInFinalState, type Results } from './apply-changes.js';
 import { prepareChanges, type TreeChanges } from './changes.js';
+import { compareUnevaluated, type Coverage } from './coverage.js';
 import { type DiffFormat, formatReport } from './format.js';
 import { type ChangeResult, type DiffReport, type FailOn, failuresOf, verdictOf } from './report.js';
-import { readTree } from './tree.js';
+import { readTree, type Tree } from './tree.js';
 
 export interface DiffOptions extends InputOptions {
   readonly output: DiffFormat;
@@ -51,11 +52,13 @@ export async function diff(oldPath: string, newPath: string, options: DiffOption
   const comparison = await withEngine({ ...options, config, cluster }, (engine) =>
     compare(changes, { engine, inputConfig, classes, gateways, classProblem }),
   );
-  const errors = [...gapsOf(oldSummary), ...gapsOf(summary), ...comparison.errors];
+  const errors = [...gapsOf(oldSummary, old), ...gapsOf(summary, next), ...comparison.errors];
   if (resources.summary.has('unreadable')) errors.push('--resources has unreadable manifests');
   const hasGatewayObjects = old.gatewayObjects.length + next.gatewayObjects.length > 0;
   const notes = hasGatewayObjects ? [`Gateway API objects were not compared: ${NO_GATEWAY_CLASS}`] : [];
-  const report = reportOf({ ...comparison, errors }, notes, options.failOn);
+  const { notes: unevaluated, ...coverage } = compareUnevaluated(old.unevaluated, next.unevaluated);
+  notes.push(...new Set([...old.notes, ...next.notes]), ...unevaluated);
+  const report = reportOf({ ...comparison, errors }, coverage, notes, options.failOn);
   process.stdout.write(formatReport(report, options.output));
 
   for (const result of comparison.results.values()) countResult(result, summary);
@@ -84,13 +87,19 @@ async function compare(changes: TreeChanges, context: ReviewContext): Promise<Co
   return { results, impact, reload, errors, notes };
 }
 
-function gapsOf(summary: Summary): readonly string[] {
+function gapsOf(summary: Summary, { unevaluated }: Tree): readonly string[] {
+  if (unevaluated.length > 0) return [];
   return summary.gaps.map(
     ({ subject, reason }) => `${subject} was skipped (${reason}), so the comparison is incomplete`,
   );
 }
 
-function reportOf(comparison: Comparison, inputNotes: readonly string[], failOn: readonly FailOn[]): DiffReport {
+function reportOf(
+  comparison: Comparison,
+  coverage: Coverage,
+  inputNotes: readonly string[],
+  failOn: readonly FailOn[],
+): DiffReport {
   const { results, impact, reload } = comparison;
   const [errors, notes] = [[...comparison.errors], [...inputNotes, ...comparison.notes]];
   if (!impact.isDeclared && failOn.some((type) => type !== 'reload'))
@@ -104,6 +113,6 @@ function reportOf(comparison: Comparison, inputNotes: readonly string[], failOn:
   const deleted = [...results].flatMap(([{ operation, writes }, { verdict }]) =>
     operation === 'DELETE' && verdict === 'allowed' ? writes.map(refOf) : [],
   );
-  const failedOn = failuresOf(failOn, impact, reload);
-  return { verdict: verdictOf(changes, errors), errors, notes, changes, deleted, impact, reload, failedOn };
+  const failedOn = failuresOf(failOn, { impact, coverage, reload });
+  return { verdict: verdictOf(changes, errors), errors, notes, coverage, changes, deleted, impact, reload, failedOn };
 }

@@ -1,12 +1,14 @@
 import { unicodeEscape } from '../../template/interpolate.js';
-import { singleLine, titleOf } from '../../input/summary.js';
+import { examples, singleLine, titleOf } from '../../input/summary.js';
 import { impactLines, impactSummary } from '../offline/impact.js';
 import { withoutCommands } from '../review/github.js';
+import type { Coverage, CoverageEntry } from './coverage.js';
 import type { ChangeResult, DiffReport } from './report.js';
 
 export type DiffFormat = 'text' | 'json' | 'markdown';
 
 const MAX_IMPACT_LINES = 200;
+const LISTED_PATHS = 6;
 const MAX_LINE_LENGTH = 1000;
 /** A GitHub comment holds 65,536 characters. The rest is for the text of the CI job. */
 const MAX_MARKDOWN_BYTES = 60_000;
@@ -51,22 +53,31 @@ function formatMarkdown(report: DiffReport, maxLines = 2 * MAX_IMPACT_LINES): st
 }
 
 function sectionsOf(report: DiffReport, maxLines: number): readonly Section[] {
-  const { verdict, changes, errors, notes, impact, deleted, reload, failedOn } = report;
+  const { verdict, changes, errors, notes, coverage, impact, deleted, reload, failedOn } = report;
   const isPartial = changes.some((change) => change.verdict !== 'allowed');
   const sections: Section[] = [
     {
       title: 'Verdict',
       summary: `${VERDICTS[verdict]} (${countChanges(changes)}).`,
-      lines: firstLines(
-        [...errors.map((error) => `error: ${error}`), ...notes.map((note) => `note: ${note}`), ...changeLines(changes)],
-        maxLines,
-      ),
+      lines: firstLines([...errors.map((error) => `error: ${error}`), ...changeLines(changes)], maxLines),
     },
     {
       title: isPartial ? 'Traffic, with only the allowed changes' : 'Traffic',
-      summary: impactSummary(impact),
+      summary: trafficSummary(report),
       lines: impactLines(impact, { max: Math.min(maxLines, MAX_IMPACT_LINES), deleted }),
       language: 'diff',
+    },
+    {
+      title: 'Coverage',
+      summary: coverageSummary(coverage),
+      lines: firstLines(
+        [
+          ...coverage.unseen.flatMap((entry) => entryLines('unseen', entry)),
+          ...coverage.otherChanges.flatMap((entry) => entryLines('other', entry)),
+          ...notes.map((note) => `note: ${note}`),
+        ],
+        maxLines,
+      ),
     },
     reload.action === 'reload'
       ? { title: 'Reload', summary: 'yes.', lines: [reload.reason] }
@@ -74,6 +85,22 @@ function sectionsOf(report: DiffReport, maxLines: number): readonly Section[] {
   ];
   if (failedOn.length > 0) sections.push({ title: 'Failed on', summary: `${failedOn.join(', ')}.`, lines: [] });
   return sections.map((one) => ({ ...one, lines: one.lines.map((line) => withoutCommands(singleLine(line))) }));
+}
+
+function trafficSummary({ impact, errors, coverage: { unseen, otherChanges } }: DiffReport): string {
+  if (impact.total > 0 || !impact.isDeclared) return impactSummary(impact);
+  if (unseen.length + errors.length > 0) return 'unknown. No impact was found, but not everything was evaluated.';
+  return otherChanges.length > 0 ? 'no impact was found. Coverage lists the other changes.' : impactSummary(impact);
+}
+
+function coverageSummary({ unseen: { length } }: Coverage): string {
+  if (length === 0) return 'no change is unseen.';
+  return `incomplete. ${length} unseen ${length === 1 ? 'change' : 'changes'} may affect traffic.`;
+}
+
+function entryLines(label: string, { subject, operation, reason, paths }: CoverageEntry): readonly string[] {
+  const title = `${label}: ${subject} (${OPERATIONS[operation]}): ${reason}`;
+  return paths.length === 0 ? [title] : [title, `  at ${examples(paths, LISTED_PATHS)}`];
 }
 
 function countChanges(changes: readonly ChangeResult[]): string {

@@ -3,8 +3,9 @@ import { IMPACT_TYPES, type ImpactReport, type ImpactType } from '../../render/p
 import type { Reload } from '../offline/reload.js';
 import type { ReviewJson } from '../review/output.js';
 import type { TreeChange } from './changes.js';
+import type { Coverage } from './coverage.js';
 
-export type FailOn = ImpactType | 'any' | 'reload';
+export type FailOn = ImpactType | 'unseen' | 'any' | 'reload';
 
 export interface ChangeResult extends Pick<
   ReviewJson,
@@ -21,6 +22,7 @@ export interface DiffReport {
   readonly errors: readonly string[];
   /** What the report does not cover, and the objects that would be quarantined. */
   readonly notes: readonly string[];
+  readonly coverage: Coverage;
   readonly changes: readonly ChangeResult[];
   readonly deleted: readonly ObjectRef[];
   /** These two are the result of the allowed changes. */
@@ -36,7 +38,12 @@ export function verdictOf(changes: readonly ChangeResult[], errors: readonly str
   return has('denied') ? 'denied' : 'allowed';
 }
 
-export function failuresOf(failOn: readonly FailOn[], { counts }: ImpactReport, { action }: Reload): readonly FailOn[] {
-  const types = IMPACT_TYPES.filter((type) => counts[type] && (failOn.includes(type) || failOn.includes('any')));
-  return action === 'reload' && failOn.includes('reload') ? [...types, 'reload'] : types;
+export function failuresOf(
+  failOn: readonly FailOn[],
+  { impact, coverage, reload }: Pick<DiffReport, 'impact' | 'coverage' | 'reload'>,
+): readonly FailOn[] {
+  const found: FailOn[] = IMPACT_TYPES.filter((type) => impact.counts[type]);
+  if (coverage.unseen.length > 0) found.push('unseen');
+  const types = found.filter((type) => failOn.includes(type) || failOn.includes('any'));
+  return reload.action === 'reload' && failOn.includes('reload') ? [...types, 'reload'] : types;
 }

@@ -16,7 +16,7 @@ export interface Tree extends Omit<Changes, 'objects'> {
 /** Reads a tree as `review` reads `-f`. The old one is not validated, because it stands for what the cluster has. */
 export function readTree(side: 'old' | 'new', options: ChangeOptions, config: InputConfig, summary: Summary): Tree {
   const validate = side === 'old' ? 'ignore' : options.validate;
-  const changes = changedObjects({ ...options, validate, allowsEmpty: true }, config, summary);
+  const changes = changedObjects({ ...options, validate, isTree: true }, config, summary);
   const objects = new Map<string, ChangedObject>();
   for (const written of changes.objects) {
     const object = { ...written, ...withDefaultNamespace(written, 'default') };

@@ -14,6 +14,10 @@ function reportOf(impacts, messages = []) {
     verdict: 'denied',
     errors: [],
     notes: [],
+    coverage: {
+      unseen: messages.map((text) => ({ subject: text, operation: 'UPDATE', reason: text, paths: [text] })),
+      otherChanges: [],
+    },
     changes: messages.map((message) => {
       const object = { kind: 'Ingress', namespace: 'shop', name: message };
       return { object, operation: 'UPDATE', verdict: 'denied', message, warnings: [message] };
@@ -46,6 +50,7 @@ describe('the formats of diff', () => {
       '### rendergate diff',
       '**Verdict:** denied (objects: 2 changed).',
       '**Traffic, with only the allowed changes:** 1 route changes (1 added).',
+      '**Coverage:** incomplete. 2 unseen changes may affect traffic.',
       '**Reload:** yes.',
     ]);
   });
@@ -68,7 +73,7 @@ describe('the formats of diff', () => {
     expect(Buffer.byteLength(markdown)).toBeLessThanOrEqual(60_000);
     expect(markdown).toContain('z.example.com/admin');
     expect(markdown).toMatch(/and \d+ more; in all, 501 routes change/);
-    expect(prose(markdown)).toHaveLength(4);
+    expect(prose(markdown)).toHaveLength(5);
   });
 
   it('does not report an undeclared impact as none', () => {
