@@ -1,0 +1,129 @@
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { MAX_FILE_BYTES } from '../../../manifests/manifest.js';
+import { pathInside } from '../inside.js';
+import { runProgram } from '../run-program.js';
+import { temporaryDirectory } from '../temporary.js';
+import { listAt, parseValues, textAt } from './values.js';
+
+export interface ChartOptions {
+  /** Directories with copies of remote charts. */
+  readonly charts?: readonly string[] | undefined;
+  /** Prefixes of the URLs of the repositories that charts may be fetched from. */
+  readonly fetchCharts?: readonly string[] | undefined;
+}
+
+export interface RemoteChart {
+  readonly name: string;
+  /** A version, a range or a digest. */
+  readonly version: string;
+  /** The URL, if it is known. */
+  readonly repository: string;
+}
+
+/** A chart in memory. Helm gets a copy, so that it follows no link and writes nothing into the checkout. */
+export interface Chart {
+  /** By path. A packaged chart is one file with the path ''. */
+  readonly files: Map<string, Buffer>;
+  /** The entries of `dependencies` whose charts are not available. They are removed from Chart.yaml. */
+  readonly missing: { readonly dependency: unknown; readonly reason: string; readonly isNested: boolean }[];
+  /** Why `files` is incomplete. */
+  problem?: string;
+}
+
+const MAX_ENTRIES = 10_000;
+
+/** Reads a chart with its dependencies. Nothing outside the root is read. */
+export function loadChart(root: string, path: string, options: ChartOptions): Chart {
+  const chart: Chart = { files: new Map(), missing: [] };
+  let [entries, bytes] = [0, 0];
+
+  function addFiles(root: string, path: string, name: string): void {
+    const real = pathInside(root, path);
+    if (real === undefined) {
+      chart.problem ??= `${name || 'the chart'} is missing or leads out of the repository`;
+      return;
+    }
+    const stats = statSync(real);
+    bytes += stats.isFile() ? stats.size : 0;
+    if (++entries > MAX_ENTRIES || bytes > MAX_FILE_BYTES || name.length > 1000)
+      chart.problem = 'the chart is too large, or contains itself';
+    else if (stats.isFile()) chart.files.set(name, readFileSync(real));
+    else if (stats.isDirectory())
+      for (const entry of readdirSync(real).sort())
+        if (entry !== '.git') addFiles(root, join(real, entry), join(name, entry));
+  }
+
+  function addChart(root: string, path: string, prefix: string): void {
+    addFiles(root, path, prefix);
+    for (const file of ['Chart.yaml', 'requirements.yaml'].map((name) => join(prefix, name))) {
+      const metadata = parseValues(chart.files.get(file));
+      const declared = listAt(metadata, 'dependencies');
+      const dependencies = declared.filter((dependency) => addDependency(root, path, prefix, dependency));
+      if (dependencies.length < declared.length)
+        chart.files.set(file, Buffer.from(JSON.stringify({ ...metadata, dependencies })));
+    }
+  }
+
+  function addDependency(root: string, path: string, prefix: string, dependency: unknown): boolean {
+    const remote = remoteChartOf(dependency, 'name', 'version', 'repository');
+    const target = join(prefix, 'charts', remote.name.replace(/[^\w-]/g, '_'));
+    const isVendored = (file: string): boolean =>
+      file.startsWith(target) && /^(?:\/Chart\.yaml|(?:-v?\d[^/]*)?\.tgz)$/.test(file.slice(target.length));
+    if ([...chart.files.keys()].some(isVendored)) return true;
+    if (remote.repository.startsWith('file://')) {
+      addChart(root, resolve(root, path, remote.repository.slice('file://'.length)), target);
+      return true;
+    }
+    const found = findChart(remote, options);
+    if ('reason' in found) chart.missing.push({ dependency, reason: found.reason, isNested: prefix !== '' });
+    else addChart(found.path, found.path, found.path.endsWith('.tgz') ? `${target}.tgz` : target);
+    return 'path' in found;
+  }
+
+  addChart(root, path, '');
+  return chart;
+}
+
+export function remoteChartOf(value: unknown, name: string, version: string, repository: string): RemoteChart {
+  return { name: textAt(value, name), version: textAt(value, version), repository: textAt(value, repository) };
+}
+
+type Found = { readonly path: string } | { readonly reason: string };
+
+const fetched = new Map<string, Found>();
+
+/** Looks in the directories of `--charts`, and then in the repository if `--fetch-charts` allows it. */
+export function findChart(chart: RemoteChart, { charts = [], fetchCharts = [] }: ChartOptions): Found {
+  const { name, version, repository } = chart;
+  const title = `the chart ${name} ${version}`.trim();
+  if (!/^\w[\w.-]*$/.test(name) || version.includes('/')) return { reason: `${title} is not in this repository` };
+  const path = charts
+    .flatMap((directory) => [`${name}-${version}.tgz`, `${name}-${version}`, name].map((to) => resolve(directory, to)))
+    .find((path) => (path.endsWith(`/${name}`) ? versionOf(path) === version : existsSync(path)));
+  if (path !== undefined) return { path };
+  const isAllowed = fetchCharts.some((prefix) => `${repository}/`.startsWith(prefix.replace(/\/?$/, '/')));
+  if (!isAllowed || !/^(?:https?|oci):\/\//.test(repository) || /\.\.|%/.test(repository))
+    return { reason: `${title} is not available; supply it with --charts, or allow --fetch-charts` };
+  const key = JSON.stringify(chart);
+  const found = fetched.get(key) ?? fetchChart(chart);
+  fetched.set(key, found);
+  return found;
+}
+
+function versionOf(directory: string): string | undefined {
+  const file = join(directory, 'Chart.yaml');
+  return existsSync(file) ? textAt(parseValues(readFileSync(file)), 'version') : undefined;
+}
+
+function fetchChart({ name, version, repository }: RemoteChart): Found {
+  const cwd = temporaryDirectory();
+  const reference = `${repository.replace(/\/$/, '')}/${name}`;
+  const source = repository.startsWith('oci://') ? [reference] : [name, `--repo=${repository}`];
+  const args = version.startsWith('sha256:') ? [`${reference}@${version}`] : [...source, `--version=${version}`];
+  const isPassed = ([variable]: [string, unknown]): boolean => /_proxy$|^SSL_CERT_|^HELM_REGISTRY_CONFIG$/i.test(variable);
+  const env = Object.fromEntries(Object.entries(process.env).filter(isPassed));
+  const result = runProgram('helm', ['pull', ...args], { cwd, env });
+  if (result.ok) return { path: join(cwd, readdirSync(cwd)[0] ?? '') };
+  return { reason: `the chart ${name} could not be fetched: ${result.problem.replace(/\/\/[^/\s]*@/g, '//')}` };
+}

@@ -1,0 +1,95 @@
+import { mentionedKinds } from '../../repository-files.js';
+import type { Unevaluated } from '../../unevaluated.js';
+import { type Chart, type ChartOptions, findChart, loadChart, type RemoteChart } from './chart.js';
+import { digestOf, template, type TemplateInput } from './template.js';
+import { at, mergeValues, parseValues, textAt, type Values } from './values.js';
+
+export interface Release extends TemplateInput {
+  readonly subject: string;
+  /** A directory of the checkout, or a chart from elsewhere. */
+  readonly chart: string | RemoteChart;
+  /** Why the release cannot be rendered even with its chart. */
+  readonly obstacles: readonly string[];
+  /** Inputs that are not in the other fields. */
+  readonly otherInputs?: Values;
+  /** Merged into every object. */
+  readonly overlay?: Values;
+  /** Nothing in the checkout says which values the chart is installed with. */
+  readonly hasUnknownValues?: boolean;
+  /** Helm's errors can quote values. */
+  readonly hasSecrets?: boolean;
+}
+
+export interface Rendered {
+  /** The objects as YAML documents, with their namespaces. Empty if the release could not be rendered. */
+  readonly text: string;
+  /** The release, or the parts of it that `text` lacks. */
+  readonly unevaluated: Unevaluated[];
+}
+
+export function renderRelease(release: Release, root: string, options: ChartOptions): Rendered {
+  const { subject, releaseName, namespace, values, flags, overlay, obstacles } = release;
+  const remote = typeof release.chart === 'string' ? undefined : release.chart;
+  const inputs = { chart: remote, releaseName, namespace, values, flags, overlay, ...release.otherInputs };
+  const notRendered = (reason: string, more?: Values): Rendered => ({
+    text: '',
+    unevaluated: [{ subject, reason, content: JSON.parse(JSON.stringify({ ...inputs, ...more })) }],
+  });
+  const found = typeof release.chart === 'string' ? { path: release.chart } : findChart(release.chart, options);
+  if ('reason' in found) return notRendered(found.reason);
+  const chart = loadChart(remote ? found.path : root, found.path, options);
+  const defaults = parseValues(chart.files.get('values.yaml'));
+  const allValues = mergeValues(defaults, values);
+  const obstacle = chart.problem ?? obstacles[0];
+  const output = obstacle ? { problem: obstacle } : template(chart, { releaseName, namespace, values, flags });
+  if ('problem' in output) {
+    const problem = release.hasSecrets ? output.problem.replace(/^(helm failed):.*/, '$1') : output.problem;
+    const files = digestsOf(chart, (path) => path !== 'values.yaml' || defaults === undefined);
+    const dependencies = chart.missing.map(({ dependency }) => dependency);
+    return notRendered(obstacle ?? chart.missing[0]?.reason ?? problem, { values: allValues, files, dependencies });
+  }
+  const missing = chart.missing.map(({ dependency, reason, isNested }) => {
+    const key = textAt(dependency, 'alias') || textAt(dependency, 'name');
+    const paths = [key, 'global', 'tags', ...textAt(dependency, 'condition').split(/\s*,\s*/)];
+    const used = isNested ? { values: allValues, files: digestsOf(chart, () => true) } : { values: pick(allValues, paths) };
+    return notRendered(reason, { chart: dependency, ...used }).unevaluated.map((entry) => ({ ...entry, subject: `${subject}, dependency ${key}` }));
+  });
+  return {
+    text: output.objects.map((object) => `---\n${JSON.stringify(mergeValues(object, overlay))}\n`).join(''),
+    unevaluated: [
+      ...missing.flat(),
+      ...(release.hasUnknownValues ? conditionalRoutes(subject, chart, allValues, output.sources) : []),
+    ],
+  };
+}
+
+const ROUTING_KIND = /^(?:Ingress|Gateway|ListenerSet|Middleware|VirtualService|HTTPProxy)|Route$|(?:Security|TLS|Traffic|Authorization)Policy$/;
+
+/** The templates that can produce other routes than they do with the default values. */
+function conditionalRoutes(subject: string, chart: Chart, values: Values, sources: readonly string[]): Unevaluated[] {
+  const helpers = digestsOf(chart, (path) => /(?:^|\/)_[^/]*$|\.tgz$/.test(path));
+  return [...chart.files].flatMap(([path, content]) => {
+    if (!/(?:^|\/)templates\/(?!tests\/|NOTES\.txt)/.test(path)) return [];
+    const text = content.toString();
+    const kinds = mentionedKinds(text);
+    // Without a literal kind, a template can produce anything.
+    const isOpen = !Object.hasOwn(helpers, path) && text.includes('{{') && !/^kind: *["']?\w/m.test(text);
+    if (!isOpen && !kinds.some((kind) => ROUTING_KIND.test(kind))) return [];
+    const isRendered = sources.includes(path);
+    if (isRendered && !/\{\{-?\s*(?:if|with|range)\b/.test(text)) return [];
+    const keys = [...text.matchAll(/\.Values\.(\w+)/g)].map(([, key = '']) => key);
+    return {
+      subject: `${subject}/${path}`,
+      reason: `the template can produce ${isRendered ? 'other routes' : 'routes'} with other values than the defaults`,
+      content: { template: digestOf(content), helpers, ...(!isRendered && { values: pick(values, keys) }) },
+    };
+  });
+}
+
+function pick(values: Values, paths: readonly string[]): Values {
+  return Object.fromEntries(paths.map((path) => [path, at(values, path)] as const).filter(([, value]) => value !== undefined));
+}
+
+function digestsOf({ files }: Chart, isIncluded: (path: string) => boolean): Values {
+  return Object.fromEntries([...files].filter(([path]) => isIncluded(path)).map(([path, content]) => [path, digestOf(content)]));
+}
