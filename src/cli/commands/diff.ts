@@ -2,10 +2,13 @@ import { type Command, InvalidArgumentError, Option } from 'commander';
 import { IMPACT_TYPES } from '../../render/protocol/traffic.js';
 import type { DiffOptions } from '../../tools/diff/diff.js';
 import type { FailOn } from '../../tools/diff/report.js';
+import { UsageError } from '../../util/usage-error.js';
 import { examples } from '../examples.js';
 import { repeatable, withGateways, withInputs } from '../input-options.js';
 
 const EXAMPLES = examples(
+  ['Show what the current branch changes', 'diff --git origin/main'],
+  ['Compare one environment in two revisions', 'diff --git v1.4.0..v1.5.0 clusters/production'],
   ['Compare a branch with a checkout of its target', 'diff ../target/apps apps --ingress-class haproxy'],
   ['Write a comment for a pull request', 'diff old.yaml new.yaml --resources platform/ --output markdown'],
   ['Fail if a route loses TLS or an access rule', 'diff old/ new/ --fail-on tls-removed,access-removed'],
@@ -31,8 +34,12 @@ export function addDiffCommand(root: Command): void {
     .description(
       'Compare two trees of manifests without a cluster: the verdict on the new one, the routes that change, and whether HAProxy would reload. Exit codes: 0 allowed, 1 denied or selected by --fail-on, 2 not judged or usage error.',
     )
-    .argument('<old>', 'file or directory before the change, or - for stdin')
-    .argument('<new>', 'file or directory after the change, or - for stdin')
+    .argument(
+      '[old]',
+      'file or directory before the change, or - for stdin; with --git, the path to compare (default: .)',
+    )
+    .argument('[new]', 'file or directory after the change, or - for stdin')
+    .option('--git <old[..new]>', 'compare a Git revision, or else the working tree, with its merge base with old')
     .addOption(new Option('--output <format>', 'output format').choices(['text', 'json', 'markdown']).default('text'))
     .addOption(
       new Option(
@@ -43,7 +50,18 @@ export function addDiffCommand(root: Command): void {
         .default([], 'none'),
     )
     .addHelpText('after', EXAMPLES)
-    .action(async (oldPath: string, newPath: string, options: DiffOptions) =>
-      (await import('../../tools/diff/diff.js')).diff(oldPath, newPath, options),
-    );
+    .action(runDiff);
+}
+
+async function runDiff(
+  first: string | undefined,
+  second: string | undefined,
+  options: DiffOptions & { readonly git?: string },
+): Promise<void> {
+  const { diff } = await import('../../tools/diff/diff.js');
+  if (options.git === undefined && first !== undefined && second !== undefined) return diff(first, second, options);
+  if (options.git === undefined || second !== undefined)
+    throw new UsageError('diff takes two paths, OLD and NEW, or --git and at most one path');
+  const { withRevisions } = await import('../../tools/diff/git.js');
+  return withRevisions(options.git, first ?? '.', (revisions) => diff(...revisions.paths, { ...options, revisions }));
 }

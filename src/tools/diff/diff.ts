@@ -18,12 +18,15 @@ import { applyChanges, reviewInFinalState, type Results } from './apply-changes.
 import { prepareChanges, type TreeChanges } from './changes.js';
 import { compareUnevaluated, type Coverage } from './coverage.js';
 import { type DiffFormat, formatReport } from './format.js';
+import type { Revisions } from './git.js';
 import { type ChangeResult, type DiffReport, type FailOn, failuresOf, verdictOf } from './report.js';
 import { readTree, type Tree } from './tree.js';
 
 export interface DiffOptions extends InputOptions {
   readonly output: DiffFormat;
   readonly failOn: readonly FailOn[];
+  /** Set if the trees come from `--git`. */
+  readonly revisions?: Revisions;
 }
 
 interface Comparison extends Pick<DiffReport, 'impact' | 'reload' | 'errors' | 'notes'> {
@@ -41,6 +44,8 @@ export async function diff(oldPath: string, newPath: string, options: DiffOption
   const [oldSummary, summary] = [new Summary('Old tree', 'loaded'), new Summary('Review', 'judged')];
   const old = readTree('old', { ...input, filename: [oldPath] }, inputConfig, oldSummary);
   const next = readTree('new', { ...input, filename: [newPath] }, inputConfig, summary);
+  old.unevaluated.push(...(options.revisions?.unevaluated[0] ?? []));
+  next.unevaluated.push(...(options.revisions?.unevaluated[1] ?? []));
   const objects = [...old.objects.values(), ...next.objects.values()];
   const validate = options.validate === 'ignore' ? 'ignore' : 'warn';
   const resources = loadResources({ ...options, validate }, inputConfig, classes, objects);
@@ -58,6 +63,7 @@ export async function diff(oldPath: string, newPath: string, options: DiffOption
   const notes = hasGatewayObjects ? [`Gateway API objects were not compared: ${NO_GATEWAY_CLASS}`] : [];
   const { notes: unevaluated, ...coverage } = compareUnevaluated(old.unevaluated, next.unevaluated);
   notes.push(...new Set([...old.notes, ...next.notes]), ...unevaluated);
+  if (options.revisions !== undefined) notes.unshift(options.revisions.note);
   const report = reportOf({ ...comparison, errors }, coverage, notes, options.failOn);
   process.stdout.write(formatReport(report, options.output));
 

@@ -41,7 +41,10 @@ export function exportFiles(root: string, commit: string | undefined, target: st
   const omitted = entries
     .filter(({ mode }) => mode === SUBMODULE)
     .map(({ path, source }) => ({ subject: path, reason: 'submodules are not read', content: { commit: source } }));
-  const files = withContent(root, entries.filter(({ mode }) => mode !== SUBMODULE));
+  const files = withContent(
+    root,
+    entries.filter(({ mode }) => mode !== SUBMODULE),
+  );
   // Directories come first and nothing is overwritten, so that no write can follow a link.
   for (const directory of new Set(['.git', ...files.map(({ path }) => dirname(path))]))
     fs.mkdirSync(join(target, directory), { recursive: true });
@@ -55,7 +58,10 @@ export function exportFiles(root: string, commit: string | undefined, target: st
 }
 
 function list(root: string, [command = '', ...args]: readonly string[]): string[] {
-  const lines = git(root, [command, '-z', ...args]).toString().split('\0').slice(0, -1);
+  const lines = git(root, [command, '-z', ...args])
+    .toString()
+    .split('\0')
+    .slice(0, -1);
   if (lines.length > MAX_FILES) throw new UsageError(`--git: the repository has more than ${MAX_FILES} files`);
   return lines;
 }

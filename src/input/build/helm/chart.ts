@@ -121,7 +121,8 @@ function fetchChart({ name, version, repository }: RemoteChart): Found {
   const reference = `${repository.replace(/\/$/, '')}/${name}`;
   const source = repository.startsWith('oci://') ? [reference] : [name, `--repo=${repository}`];
   const args = version.startsWith('sha256:') ? [`${reference}@${version}`] : [...source, `--version=${version}`];
-  const isPassed = ([variable]: [string, unknown]): boolean => /_proxy$|^SSL_CERT_|^HELM_REGISTRY_CONFIG$/i.test(variable);
+  const isPassed = ([variable]: [string, unknown]): boolean =>
+    /_proxy$|^SSL_CERT_|^HELM_REGISTRY_CONFIG$/i.test(variable);
   const env = Object.fromEntries(Object.entries(process.env).filter(isPassed));
   const result = runProgram('helm', ['pull', ...args], { cwd, env });
   if (result.ok) return { path: join(cwd, readdirSync(cwd)[0] ?? '') };

@@ -23,7 +23,12 @@ export interface HelmContext extends ChartOptions {
 export function renderChartDirectory(directory: string, context: HelmContext, namespace = ''): Rendered {
   const chart = resolve(context.root, directory);
   const subject = relative(context.root, chart) || '.';
-  const releaseName = basename(subject).toLowerCase().replace(/[^a-z0-9]+/g, '-').slice(0, 53).replace(/^-|-$/g, '') || 'release';
+  const releaseName =
+    basename(subject)
+      .toLowerCase()
+      .replace(/[^a-z0-9]+/g, '-')
+      .slice(0, 53)
+      .replace(/^-|-$/g, '') || 'release';
   const release = { subject, chart, releaseName, namespace, ...new ValueLayers().result(), hasUnknownValues: true };
   return renderRelease(release, context.root, context);
 }
@@ -36,7 +41,8 @@ export function renderHelmRelease(object: ManifestObject, context: HelmContext):
   for (const file of valuesFiles)
     if (typeof chart === 'string') layers.addFile(context.root, '.', String(file));
     else layers.refuse('valuesFiles of a remote chart are not read', valuesFiles);
-  for (const reference of listAt(spec, 'valuesFrom')) addValuesFrom(layers, reference, find(reference, object.namespace, context));
+  for (const reference of listAt(spec, 'valuesFrom'))
+    addValuesFrom(layers, reference, find(reference, object.namespace, context));
   layers.add(at(spec, 'values'));
   const postRenderers = listAt(spec, 'postRenderers').map((one) => mergeValues(at(one, 'kustomize'), { images: null }));
   if (postRenderers.some((one) => Object.keys(one).length > 1))
@@ -67,7 +73,8 @@ function fluxChart(
   namespace: string,
   context: HelmContext,
 ): { chart: string | RemoteChart; source: unknown; valuesFiles: readonly unknown[] } {
-  const specOf = (reference: unknown): unknown => at(JSON.parse(find(reference, namespace, context)?.text ?? '{}'), 'spec');
+  const specOf = (reference: unknown): unknown =>
+    at(JSON.parse(find(reference, namespace, context)?.text ?? '{}'), 'spec');
   const chartRef = at(spec, 'chartRef');
   const chartSpec = at(chartRef, 'kind') === 'HelmChart' ? specOf(chartRef) : at(spec, 'chart.spec');
   const reference = at(chartSpec, 'sourceRef') ?? chartRef;
@@ -142,7 +149,12 @@ export function renderArgoSource(application: ManifestObject, source: unknown, c
 }
 
 /** An entry of `helmCharts` of the parsed kustomization in `directory`. */
-export function renderKustomizeChart(directory: string, kustomization: unknown, entry: unknown, context: HelmContext): Rendered {
+export function renderKustomizeChart(
+  directory: string,
+  kustomization: unknown,
+  entry: unknown,
+  context: HelmContext,
+): Rendered {
   const { root } = context;
   const remote = remoteChartOf(entry, 'name', 'version', 'repo');
   const home = resolve(root, directory, textAt(kustomization, 'helmGlobals.chartHome') || 'charts');
@@ -150,7 +162,8 @@ export function renderKustomizeChart(directory: string, kustomization: unknown, 
   const layers = new ValueLayers();
   const [file, mode] = [textAt(entry, 'valuesFile'), textAt(entry, 'valuesMerge')];
   if (mode === 'merge') layers.add(at(entry, 'valuesInline'));
-  if (file !== '' && (mode !== 'replace' || at(entry, 'valuesInline') === undefined)) layers.addFile(root, directory, file);
+  if (file !== '' && (mode !== 'replace' || at(entry, 'valuesInline') === undefined))
+    layers.addFile(root, directory, file);
   else if (mode === 'merge') layers.addFile(root, local, 'values.yaml');
   if (mode !== 'merge') layers.add(at(entry, 'valuesInline'));
   for (const additional of listAt(entry, 'additionalValuesFiles')) layers.addFile(root, directory, String(additional));
@@ -195,7 +208,8 @@ class ValueLayers {
     const real = pathInside(root, resolve(root, directory, file));
     const stats = real === undefined ? undefined : statSync(real);
     if (real !== undefined && stats?.isFile() && stats.size <= MAX_FILE_BYTES) return readFileSync(real, 'utf8');
-    if (!isOptional || real !== undefined || /[*?[$:]/.test(file)) this.refuse(`${file} is not a file of the repository`, file);
+    if (!isOptional || real !== undefined || /[*?[$:]/.test(file))
+      this.refuse(`${file} is not a file of the repository`, file);
     return '';
   }
 
@@ -206,6 +220,11 @@ class ValueLayers {
 
   result(otherInputs: Values = {}): Pick<Release, 'values' | 'flags' | 'obstacles' | 'otherInputs'> {
     const [values, obstacles] = [mergeValues(...this.#layers), [...this.#unread.keys()]];
-    return { values, flags: this.flags, obstacles, otherInputs: { ...otherInputs, unread: [...this.#unread.values()] } };
+    return {
+      values,
+      flags: this.flags,
+      obstacles,
+      otherInputs: { ...otherInputs, unread: [...this.#unread.values()] },
+    };
   }
 }

@@ -51,8 +51,13 @@ export function renderRelease(release: Release, root: string, options: ChartOpti
   const missing = chart.missing.map(({ dependency, reason, isNested }) => {
     const key = textAt(dependency, 'alias') || textAt(dependency, 'name');
     const paths = [key, 'global', 'tags', ...textAt(dependency, 'condition').split(/\s*,\s*/)];
-    const used = isNested ? { values: allValues, files: digestsOf(chart, () => true) } : { values: pick(allValues, paths) };
-    return notRendered(reason, { chart: dependency, ...used }).unevaluated.map((entry) => ({ ...entry, subject: `${subject}, dependency ${key}` }));
+    const used = isNested
+      ? { values: allValues, files: digestsOf(chart, () => true) }
+      : { values: pick(allValues, paths) };
+    return notRendered(reason, { chart: dependency, ...used }).unevaluated.map((entry) => ({
+      ...entry,
+      subject: `${subject}, dependency ${key}`,
+    }));
   });
   return {
     text: output.objects.map((object) => `---\n${JSON.stringify(mergeValues(object, overlay))}\n`).join(''),
@@ -63,7 +68,8 @@ export function renderRelease(release: Release, root: string, options: ChartOpti
   };
 }
 
-const ROUTING_KIND = /^(?:Ingress|Gateway|ListenerSet|Middleware|VirtualService|HTTPProxy)|Route$|(?:Security|TLS|Traffic|Authorization)Policy$/;
+const ROUTING_KIND =
+  /^(?:Ingress|Gateway|ListenerSet|Middleware|VirtualService|HTTPProxy)|Route$|(?:Security|TLS|Traffic|Authorization)Policy$/;
 
 /** The templates that can produce other routes than they do with the default values. */
 function conditionalRoutes(subject: string, chart: Chart, values: Values, sources: readonly string[]): Unevaluated[] {
@@ -87,9 +93,13 @@ function conditionalRoutes(subject: string, chart: Chart, values: Values, source
 }
 
 function pick(values: Values, paths: readonly string[]): Values {
-  return Object.fromEntries(paths.map((path) => [path, at(values, path)] as const).filter(([, value]) => value !== undefined));
+  return Object.fromEntries(
+    paths.map((path) => [path, at(values, path)] as const).filter(([, value]) => value !== undefined),
+  );
 }
 
 function digestsOf({ files }: Chart, isIncluded: (path: string) => boolean): Values {
-  return Object.fromEntries([...files].filter(([path]) => isIncluded(path)).map(([path, content]) => [path, digestOf(content)]));
+  return Object.fromEntries(
+    [...files].filter(([path]) => isIncluded(path)).map(([path, content]) => [path, digestOf(content)]),
+  );
 }

@@ -75,7 +75,12 @@ function templateCopy(files: Chart['files'], input: TemplateInput): Output {
 }
 
 function runHelm(chart: string, { releaseName, namespace, values, flags }: TemplateInput): Output {
-  const options = [...FLAGS, `--api-versions=${API_VERSIONS.join()}`, `--namespace=${namespace || 'default'}`, ...flags];
+  const options = [
+    ...FLAGS,
+    `--api-versions=${API_VERSIONS.join()}`,
+    `--namespace=${namespace || 'default'}`,
+    ...flags,
+  ];
   const result = runProgram('helm', ['template', ...options, '--', releaseName, chart], {
     input: JSON.stringify(values),
     env: { KUBECONFIG: '/dev/null' },
@@ -90,7 +95,9 @@ function runHelm(chart: string, { releaseName, namespace, values, flags }: Templ
       const isOpen = namespace !== '' && textAt(value, 'metadata.namespace') === '' && !CLUSTER_SCOPED.has(object.kind);
       return isOpen ? mergeValues(value, { metadata: { namespace } }) : value;
     }),
-    sources: [...text.matchAll(/^# Source: [^/]+\/(.+)\n(?:\s*#.*\n|\s*\n)*(?!---)\s*[^#\s]/gm)].map(([, path = '']) => path),
+    sources: [...text.matchAll(/^# Source: [^/]+\/(.+)\n(?:\s*#.*\n|\s*\n)*(?!---)\s*[^#\s]/gm)].map(
+      ([, path = '']) => path,
+    ),
   };
 }
 
