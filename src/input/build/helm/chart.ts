@@ -4,7 +4,7 @@ import { MAX_FILE_BYTES } from '../../../manifests/manifest.js';
 import { pathInside } from '../inside.js';
 import { runProgram } from '../run-program.js';
 import { temporaryDirectory } from '../temporary.js';
-import { listAt, parseValues, textAt } from './values.js';
+import { listAt, mergeValues, parseValues, textAt } from './values.js';
 
 export interface ChartOptions {
   /** Directories with copies of remote charts. */
@@ -25,7 +25,7 @@ export interface RemoteChart {
 export interface Chart {
   /** By path. A packaged chart is one file with the path ''. */
   readonly files: Map<string, Buffer>;
-  /** The entries of `dependencies` whose charts are not available. They are removed from Chart.yaml. */
+  /** The entries of `dependencies` whose charts are uncertain, or not available and removed from Chart.yaml. */
   readonly missing: { readonly dependency: unknown; readonly reason: string; readonly isNested: boolean }[];
   /** Why `files` is incomplete. */
   problem?: string;
@@ -59,7 +59,10 @@ export function loadChart(root: string, path: string, options: ChartOptions): Ch
     for (const file of ['Chart.yaml', 'requirements.yaml'].map((name) => join(prefix, name))) {
       const metadata = parseValues(chart.files.get(file));
       const declared = listAt(metadata, 'dependencies');
-      const dependencies = declared.filter((dependency) => addDependency(root, path, prefix, dependency));
+      const locked = listAt(parseValues(chart.files.get(file.replace(/yaml$/, 'lock'))), 'dependencies');
+      const dependencies = declared.filter((dependency, index) =>
+        addDependency(root, path, prefix, withLockedVersion(dependency, locked[index])),
+      );
       if (dependencies.length < declared.length)
         chart.files.set(file, Buffer.from(JSON.stringify({ ...metadata, dependencies })));
     }
@@ -76,20 +79,32 @@ export function loadChart(root: string, path: string, options: ChartOptions): Ch
       return true;
     }
     const found = findChart(remote, options);
-    if ('reason' in found) chart.missing.push({ dependency, reason: found.reason, isNested: prefix !== '' });
-    else addChart(found.path, found.path, found.path.endsWith('.tgz') ? `${target}.tgz` : target);
-    return 'path' in found;
+    if (found.reason !== undefined) chart.missing.push({ dependency, reason: found.reason, isNested: prefix !== '' });
+    if (found.path !== undefined)
+      addChart(found.path, found.path, found.path.endsWith('.tgz') ? `${target}.tgz` : target);
+    return found.path !== undefined;
   }
 
   addChart(root, path, '');
   return chart;
 }
 
+function withLockedVersion(dependency: unknown, locked: unknown): unknown {
+  const range = textAt(dependency, 'version');
+  if (!isRange(range) || textAt(locked, 'name') !== textAt(dependency, 'name')) return dependency;
+  return mergeValues(dependency, { range, version: textAt(locked, 'version') });
+}
+
+function isRange(version: string): boolean {
+  return !/^(?:v?\d+\.\d+\.\d\S*|sha256:\w+)$/.test(version);
+}
+
 export function remoteChartOf(value: unknown, name: string, version: string, repository: string): RemoteChart {
   return { name: textAt(value, name), version: textAt(value, version), repository: textAt(value, repository) };
 }
 
-type Found = { readonly path: string } | { readonly reason: string };
+/** With both fields, the path is a chart that may not be the right one. */
+export type Found = { readonly path?: string; readonly reason?: string };
 
 const fetched = new Map<string, Found>();
 
@@ -102,6 +117,9 @@ export function findChart(chart: RemoteChart, { charts = [], fetchCharts = [] }:
     .flatMap((directory) => [`${name}-${version}.tgz`, `${name}-${version}`, name].map((to) => resolve(directory, to)))
     .find((path) => (path.endsWith(`/${name}`) ? versionOf(path) === version : existsSync(path)));
   if (path !== undefined) return { path };
+  const anyVersion = charts.map((directory) => resolve(directory, name)).find((path) => existsSync(path));
+  if (isRange(version) && anyVersion !== undefined)
+    return { path: anyVersion, reason: `the supplied chart is assumed to be ${title}` };
   const isAllowed = fetchCharts.some((prefix) => `${repository}/`.startsWith(prefix.replace(/\/?$/, '/')));
   if (!isAllowed || !/^(?:https?|oci):\/\//.test(repository) || /\.\.|%/.test(repository))
     return { reason: `${title} is not available; supply it with --charts, or allow --fetch-charts` };

@@ -1,6 +1,7 @@
+import { groupBy } from '../../../util/group-by.js';
 import { mentionedKinds } from '../../repository-files.js';
 import type { Unevaluated } from '../../unevaluated.js';
-import { type Chart, type ChartOptions, findChart, loadChart, type RemoteChart } from './chart.js';
+import { type Chart, type ChartOptions, findChart, type Found, loadChart, type RemoteChart } from './chart.js';
 import { digestOf, template, type TemplateInput } from './template.js';
 import { at, mergeValues, parseValues, textAt, type Values } from './values.js';
 
@@ -30,13 +31,15 @@ export interface Rendered {
 export function renderRelease(release: Release, root: string, options: ChartOptions): Rendered {
   const { subject, releaseName, namespace, values, flags, overlay, obstacles } = release;
   const remote = typeof release.chart === 'string' ? undefined : release.chart;
-  const inputs = { chart: remote, releaseName, namespace, values, flags, overlay, ...release.otherInputs };
+  const parameters = Object.fromEntries(groupBy(flags, (flag) => flag.split('=')[1] ?? ''));
+  const inputs = { chart: remote, releaseName, namespace, values, parameters, overlay, ...release.otherInputs };
+  const contentOf = (more?: Values): unknown => JSON.parse(JSON.stringify({ ...inputs, ...more }));
   const notRendered = (reason: string, more?: Values): Rendered => ({
     text: '',
-    unevaluated: [{ subject, reason, content: JSON.parse(JSON.stringify({ ...inputs, ...more })) }],
+    unevaluated: [{ subject, reason, content: contentOf(more) }],
   });
-  const found = typeof release.chart === 'string' ? { path: release.chart } : findChart(release.chart, options);
-  if ('reason' in found) return notRendered(found.reason);
+  const found: Found = typeof release.chart === 'string' ? { path: release.chart } : findChart(release.chart, options);
+  if (found.path === undefined) return notRendered(found.reason ?? '');
   const chart = loadChart(remote ? found.path : root, found.path, options);
   const defaults = parseValues(chart.files.get('values.yaml'));
   const allValues = mergeValues(defaults, values);
@@ -54,15 +57,13 @@ export function renderRelease(release: Release, root: string, options: ChartOpti
     const used = isNested
       ? { values: allValues, files: digestsOf(chart, () => true) }
       : { values: pick(allValues, paths) };
-    return notRendered(reason, { chart: dependency, ...used }).unevaluated.map((entry) => ({
-      ...entry,
-      subject: `${subject}, dependency ${key}`,
-    }));
+    return { subject: `${subject}, dependency ${key}`, reason, content: contentOf({ chart: dependency, ...used }) };
   });
   return {
     text: output.objects.map((object) => `---\n${JSON.stringify(mergeValues(object, overlay))}\n`).join(''),
     unevaluated: [
-      ...missing.flat(),
+      ...(found.reason === undefined ? [] : [{ subject, reason: found.reason, content: { chart: remote } }]),
+      ...missing,
       ...(release.hasUnknownValues ? conditionalRoutes(subject, chart, allValues, output.sources) : []),
     ],
   };
@@ -73,7 +74,7 @@ const ROUTING_KIND =
 
 /** The templates that can produce other routes than they do with the default values. */
 function conditionalRoutes(subject: string, chart: Chart, values: Values, sources: readonly string[]): Unevaluated[] {
-  const helpers = digestsOf(chart, (path) => /(?:^|\/)_[^/]*$|\.tgz$/.test(path));
+  const helpers = digestsOf(chart, (path) => /(?:^|\/)_[^/]*$|\.tgz$|\/values\.yaml$/.test(path));
   return [...chart.files].flatMap(([path, content]) => {
     if (!/(?:^|\/)templates\/(?!tests\/|NOTES\.txt)/.test(path)) return [];
     const text = content.toString();
