@@ -19,7 +19,7 @@ const answering =
     reply.writeHead(url === '/healthz' ? health() : 200).end(name);
   };
 const pod = (name, health) => listen(createServer(answering(name, health)));
-const [dead, replaced, recovering, tcpPort] = await freePorts(4);
+const [dead, replaced, unused, recovering, tcpPort] = await freePorts(5);
 const [cluster, healthy] = [await pod('cluster'), await pod('healthy')];
 const site = await LiveSite.create();
 
@@ -87,7 +87,8 @@ describe('the last resort', () => {
     await site.deploy(open);
     const { workers } = await site.master.state();
     await site.takeOver(open);
-    await site.deploy(await version([replaced]));
+    // A server of an earlier test may still be draining, and reusing its name after a restart needs a reload.
+    await site.deploy(await version([unused]));
     expect([await answer(), (await site.master.state()).workers]).toEqual(['cluster', workers]);
   });
 

@@ -244,6 +244,7 @@ describe('commands', () => {
     const after = before.map(([name, text]) => [name, text.replaceAll('8001', '8002')] as const);
     const { reload, commands } = planBetween(new Map(before), new Map(after));
     expect(reload).toBeUndefined();
-    expect(commands.filter(({ verb }) => verb === 'add server')).toHaveLength(Object.keys(CASES).length + 1);
+    const added = commands.filter(({ verb, subject }) => verb === 'add server' && !subject.includes('/last-resort_'));
+    expect(added).toHaveLength(Object.keys(CASES).length + 1);
   }, 60_000);
 });

@@ -34,7 +34,11 @@ export const UPSTREAM = {
   },
 } satisfies Feature;
 
-/** Few servers take WebSockets over HTTP/2. The backend needs `closesUpgrades` too. */
+/**
+ * Few servers take WebSockets over HTTP/2. The backend needs `closesUpgrades` too.
+ * Changes and returns its argument, because the server budget would not limit a copy.
+ */
 export function withHttp1WebSockets(upstream: Upstream): Upstream {
-  return { ...upstream, options: text`${upstream.options} ws h1` };
+  upstream.options = text`${upstream.options} ws h1`;
+  return upstream;
 }
