@@ -1,4 +1,5 @@
 import { devNull } from 'node:os';
+import { relative } from 'node:path';
 import { type Decision, denied, unjudged } from '../admission/decision.js';
 import { UsageError } from '../util/usage-error.js';
 import type { InputOptions } from './options.js';
@@ -35,6 +36,8 @@ export interface ChangedObject extends InputObject {
 export interface Changes extends Readonly<Pick<Input, 'unevaluated' | 'notes'>> {
   /** The objects of every kind. */
   readonly all: readonly InputObject[];
+  /** Relative to the argument that has them. */
+  readonly unreadable: readonly string[];
   /** The objects that get a verdict. */
   readonly objects: readonly ChangedObject[];
   /** Namespaces and ConfigMaps, which the API server would store without a review. */
@@ -49,6 +52,8 @@ export interface ChangeOptions extends InputOptions {
   readonly flag?: ReadOptions['flag'];
   /** Accepts a directory without objects, or with unreadable files. The caller reports `unevaluated`. */
   readonly isTree?: boolean;
+  /** Skips a watched kind in an unknown version, which another controller may support. */
+  readonly skipsOtherVersions?: boolean;
 }
 
 const RENDER_CONFIG: TypeMeta = { apiVersion: API_VERSION, kind: KIND };
@@ -77,6 +82,10 @@ export function changedObjects(options: ChangeOptions, config: InputConfig, summ
   for (const warning of inputs.flatMap((input) => [...input.errors, ...input.warnings])) warn(warning);
   const reviewed = inputs.flatMap(({ objects, isDirectory }) =>
     objects.flatMap((object) => {
+      if (options.skipsOtherVersions === true && isOtherVersion(object, watched)) {
+        summary.skip({ subject: titleOf(object), reason: 'unsupported apiVersion' });
+        return [];
+      }
       const changed = {
         ...object,
         rejection: validate(object, watched, options),
@@ -92,12 +101,21 @@ export function changedObjects(options: ChangeOptions, config: InputConfig, summ
   const all = inputs.flatMap(({ objects }) => objects);
   return {
     all,
+    unreadable: inputs.flatMap(({ skipped }, at) =>
+      skipped.flatMap(({ subject, gap }) =>
+        gap === 'unreadable' ? relative(options.filename[at] ?? '', subject) : [],
+      ),
+    ),
     unevaluated: inputs.flatMap((input) => input.unevaluated),
     notes: inputs.flatMap((input) => input.notes),
     objects: reviewed,
     supporting: options.operation === 'DELETE' ? [] : supportingChanges(all, config, options.namespace),
     gatewayObjects: all.filter((object) => isExcluded(object, config)),
   };
+}
+
+function isOtherVersion(object: InputObject, watched: readonly TypeMeta[]): boolean {
+  return watched.some(({ kind }) => kind === object.kind) && typeError(object, watched) !== undefined;
 }
 
 function rankOf(type: TypeMeta, all: readonly WatchedResource[]): number {

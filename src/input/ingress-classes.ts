@@ -9,7 +9,8 @@ import type { TypeMeta } from './schemas.js';
 import { examples, singleLine } from './summary.js';
 
 const NETWORKING = 'networking.k8s.io/v1';
-const IS_DEFAULT = 'ingressclass.kubernetes.io/is-default-class';
+export const IS_DEFAULT = 'ingressclass.kubernetes.io/is-default-class';
+const COMPATIBILITY = 'rendergate.dev/compatibility';
 
 /** Decides which Ingresses belong to this controller. Without `ownership` by class, every Ingress counts as served. */
 export class IngressClasses {
@@ -32,12 +33,17 @@ export class IngressClasses {
       );
   }
 
-  /** The classes that `--ingress-class` names. */
-  assumed(): readonly ObjectChange[] {
+  /** The classes that `--ingress-class` names. `objects` may contain the classes that they replace. */
+  assumed(objects: readonly ManifestObject[] = []): readonly ObjectChange[] {
     if (this.#own === undefined) return [];
     const { classes, controller } = this.#own;
     return this.assumedNames.map((name) => {
-      const metadata = { name, annotations: { [IS_DEFAULT]: 'true' } };
+      const replaced = objects.filter((one) => isIngressClass(one) && one.name === name);
+      const isNginx = name.includes('nginx') || replaced.some(isForNginx);
+      const metadata = {
+        name,
+        annotations: { [IS_DEFAULT]: 'true', ...(isNginx && { [COMPATIBILITY]: 'ingress-nginx' }) },
+      };
       const text = JSON.stringify({ apiVersion: NETWORKING, kind: 'IngressClass', metadata, spec: { controller } });
       return { alias: classes.alias, namespace: '', name, text };
     });
@@ -91,6 +97,14 @@ export class IngressClasses {
   #isOurs({ text = '{}' }: Pick<ObjectChange, 'text'>): boolean {
     return this.#own !== undefined && ownerName(this.#own.classes, JSON.parse(text)) === this.#own.controller;
   }
+}
+
+function isForNginx(ingressClass: ManifestObject): boolean {
+  const names = [
+    stringAt(ingressClass, 'spec', 'controller'),
+    stringAt(ingressClass, 'metadata', 'annotations', COMPATIBILITY),
+  ];
+  return names.some((name) => name?.includes('ingress-nginx'));
 }
 
 export function isIngressClass({ apiVersion, kind }: TypeMeta): boolean {

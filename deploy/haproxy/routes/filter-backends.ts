@@ -54,7 +54,7 @@ export function withFilterBackends(
   return [...changed, ...added.values()];
 }
 
-/** If a check has no usable Service, the result neither forwards nor redirects. */
+/** If a check has no usable Service, the result neither forwards nor redirects, but still declares its access rule. */
 function withChecks(backend: Backend, { auth, requestHeaders = [] }: Filters, backendFor: BackendFor): Backend {
   if (!auth) return backend;
   const { name, policy } = backend;
@@ -62,7 +62,7 @@ function withChecks(backend: Backend, { auth, requestHeaders = [] }: Filters, ba
   let applied = 0;
   for (const filter of auth) {
     const service = backendFor(filter.service, 'auth');
-    if (!service) return { name, policy: { ...policy, redirects: undefined } };
+    if (!service) return { name, policy: { ...policy, redirects: undefined, furtherAuth: [] } };
     furtherAuth.push({
       requestHeaders: requestHeaders.slice(applied, filter.position),
       check: authCheckOf(filter, service),

@@ -49,6 +49,7 @@ export function addDiffCommand(root: Command): void {
         .argParser(failOn)
         .default([], 'none'),
     )
+    .option('--strict-references', 'do not assume that the Services and Secrets exist which neither tree has')
     .addHelpText('after', EXAMPLES)
     .action(runDiff);
 }

@@ -28,7 +28,7 @@ export function specOf({ text = '{}' }: ObjectText): Mapping {
 }
 
 /** Follows the path through mappings and lists. */
-function mappingsAt(root: unknown, ...path: string[]): readonly Mapping[] {
+export function mappingsAt(root: unknown, ...path: string[]): readonly Mapping[] {
   return path
     .reduce((values, key) => values.flatMap((value) => valuesAt(value, [key]).flat()), [root])
     .filter(isRecord);

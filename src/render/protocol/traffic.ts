@@ -175,13 +175,26 @@ export interface RequestTrace {
   readonly nearest?: NearMiss | undefined;
 }
 
+/** An access rule that an object asks for, and that the templates may not declare. */
+export interface Restriction {
+  readonly object: ObjectRef;
+  /** Of a route or listener. By default, it restricts all routes of the object. */
+  readonly field?: string;
+  readonly rule: AccessRule;
+}
+
 export interface TrafficApi {
   /** The impact of a review's change. */
   reviewImpact: [{ readonly render: number; readonly limit?: number }, ImpactReport];
   /** Remembers what the accepted root serves, for `impactSinceMark`. */
   markTraffic: [null, null];
   /** Compares the accepted root with the mark, or with an empty cluster if there is none. */
-  impactSinceMark: [{ readonly limit?: number }, ImpactReport];
+  impactSinceMark: [
+    { readonly limit?: number; readonly restrictions?: Record<'before' | 'after', readonly Restriction[]> },
+    ImpactReport,
+  ];
+  /** An entry for each object of the accepted root that serves requests, and one for each cause of a `fault`. */
+  declaredObjects: [null, readonly { readonly object: NamedObject; readonly fault?: string }[]];
   /**
    * One trace for each entry point of the accepted root that listens for the request's scheme and port. Those with an answer
    * come first. Null if the configuration declares no traffic.

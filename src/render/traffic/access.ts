@@ -16,7 +16,7 @@ export function lostRules(before: Answer, after: Answer, isSameRoute: boolean): 
 
 /** A Service that is missing counts, because creating it causes no warning. */
 function forwards({ backends, actions, failure }: Answer): boolean {
-  return !actions.some(answersAll) && failure?.status !== 403 && backends.some(({ service }) => service !== undefined);
+  return !actions.some(answersAll) && failure?.status !== 403 && backends.length > 0;
 }
 
 function isAsStrict(rule: AccessRule, other: AccessRule): boolean {

@@ -51,12 +51,14 @@ export function answerOf(
     const own = all.flatMap(({ hosts, ...rule }) => (hosts?.includes(record.host) === false ? [] : [rule as T]));
     return declared.length === 1 ? own : [...new Map(own.map((rule) => [JSON.stringify(rule), rule])).values()];
   };
+  const access = [...(listener?.record.access ?? []), ...rules<AccessRule>((backend) => backend.access)];
+  for (const rule of record.access ?? []) if (!access.some(({ type }) => type === rule.type)) access.push(rule);
   return {
     object: objectOf(kinds, route),
     rule: record.field,
     match: matchOf(record),
     certificate: router.certificate(requests.entryPoint, requests.host),
-    access: [...(listener?.record.access ?? []), ...rules<AccessRule>(({ access }) => access)],
+    access,
     actions: rules<Action>(({ actions = [] }) =>
       actions.flatMap(({ skipsDefaultRoute, ...action }) =>
         skipsDefaultRoute === true && record.pathType === 'default' ? [] : [action],

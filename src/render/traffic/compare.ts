@@ -107,7 +107,7 @@ function changeOf(kinds: Kinds, requests: Requests, former: Resolution, older: R
     backend: !isDeepStrictEqual(targetsOf(was), targetsOf(is)),
     owner: isOtherOwner,
     failing: is.failure !== undefined && !isDeepStrictEqual(failuresOf(was), failuresOf(is)),
-    repaired: was.failure !== undefined && is.failure === undefined,
+    repaired: was.failure !== undefined && is.failure === undefined && lost.length === 0,
     'tls-removed': was.certificate !== undefined && is.certificate === undefined,
     tls: is.certificate !== undefined && is.certificate !== was.certificate,
     'access-removed': lost.length > 0,

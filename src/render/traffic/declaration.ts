@@ -69,6 +69,8 @@ export interface RouteRecord {
   readonly backends: readonly { readonly name: string; readonly weight?: number; readonly failure?: Failure }[];
   /** It is meant to take these requests from other routes, so that causes no warning. */
   readonly isExpected?: boolean;
+  /** Only `withRestrictions` sets it. */
+  readonly access?: readonly AccessRule[];
 }
 
 export interface BackendRecord {

@@ -1,7 +1,9 @@
 import type { ImpactReport, TrafficApi } from '../protocol/traffic.js';
 import type { Reviewer } from '../review/reviewer.js';
+import { objectOf } from '../traffic/answer.js';
 import { compareTraffic } from '../traffic/compare.js';
 import { reportOf } from '../traffic/impact.js';
+import { withRestrictions } from '../traffic/restrictions.js';
 import { traceRequest } from '../traffic/trace-request.js';
 import { NO_TRAFFIC, type TrafficIndex } from '../traffic/traffic-index.js';
 import type { Renderer } from './renderer.js';
@@ -23,7 +25,20 @@ export function trafficHandlers(renderer: Renderer, reviewer: Reviewer): Pick<Ha
       mark = accepted();
       return null;
     },
-    impactSinceMark: ({ limit }) => report(mark, accepted(), limit),
+    impactSinceMark: ({ limit, restrictions }) =>
+      report(withRestrictions(mark, restrictions?.before), withRestrictions(accepted(), restrictions?.after), limit),
+    declaredObjects: () => {
+      const all = accepted().valuesArray();
+      const serving = all.filter(({ kind }) => kind !== 'fault' && kind !== 'backend');
+      return [
+        ...[...new Map(serving.map((one) => [one.owner, one])).values()].map((one) => ({
+          object: objectOf(config, one),
+        })),
+        ...all.flatMap((one) =>
+          one.kind === 'fault' ? { object: objectOf(config, one), fault: one.record.cause } : [],
+        ),
+      ];
+    },
     traceRequest: (request) => (isDeclared ? traceRequest(config, accepted(), request) : null),
   };
 }

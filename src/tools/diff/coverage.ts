@@ -13,6 +13,8 @@ export interface CoverageEntry {
   readonly reason: string;
   /** Of the values that differ, for an update. */
   readonly paths: readonly string[];
+  /** It loses a middleware or a field that restricts access. */
+  readonly removesAccess?: true;
 }
 
 export interface Coverage {
@@ -69,8 +71,6 @@ export function compareUnevaluated(
     else unseen.push(entryOf(subject, reason, was, is));
   }
   const notes = unchanged.length === 0 ? [] : [`not evaluated, but the same in both trees: ${examples(unchanged, 3)}`];
-  if (unseen.some(({ operation }) => operation !== 'UPDATE'))
-    notes.push('if only one tree could evaluate an input, its routes are listed as added or removed');
   return { unseen, otherChanges, notes };
 }
 

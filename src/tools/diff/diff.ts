@@ -1,36 +1,38 @@
+import type { RenderConfig } from '../../config/render-config.js';
 import { KIND } from '../../config/schema.js';
-import { configForInput, NO_GATEWAY_CLASS } from '../../input/gateway/opt-in.js';
-import { IngressClasses } from '../../input/ingress-classes.js';
+import { gatewayController } from '../../input/gateway/gateways.js';
+import { configForInput, hasOwnClass, NO_GATEWAY_CLASS } from '../../input/gateway/opt-in.js';
+import { IngressClasses, isIngress } from '../../input/ingress-classes.js';
 import type { InputOptions } from '../../input/options.js';
 import { assertOneStdin } from '../../input/read-input.js';
-import { loadResources } from '../../input/resources.js';
-import { Summary } from '../../input/summary.js';
-import { objectLabel, refKey } from '../../render/protocol/keys.js';
+import { loadResources, type Resources } from '../../input/resources.js';
+import { examples, Summary } from '../../input/summary.js';
 import { refOf } from '../../render/protocol/objects.js';
-import { UsageError } from '../../util/usage-error.js';
+import type { ImpactType } from '../../render/protocol/traffic.js';
 import { loadCommandConfig } from '../command-config.js';
-import { ALL_IMPACTS } from '../offline/impact.js';
-import { reloadOf } from '../offline/reload.js';
 import { withEngine } from '../offline/with-engine.js';
 import { guardStderr } from '../review/github.js';
-import { countResult, exitCodeOf, type ReviewContext } from '../review/review-object.js';
-import { applyChanges, reviewInFinalState, type Results } from './apply-changes.js';
+import { countResult, exitCodeOf } from '../review/review-object.js';
+import { assumeObjects } from './assumed-objects.js';
 import { prepareChanges, type TreeChanges } from './changes.js';
-import { compareUnevaluated, type Coverage } from './coverage.js';
+import { compareUnevaluated } from './coverage.js';
 import { type DiffFormat, formatReport } from './format.js';
 import type { Revisions } from './git.js';
-import { type ChangeResult, type DiffReport, type FailOn, failuresOf, verdictOf } from './report.js';
+import { withMoves } from './moves.js';
+import { objectCoverage } from './object-coverage.js';
+import { compareForOtherController } from './other-controller.js';
+import { compareForRendergate } from './own-controller.js';
+import { type ChangeResult, type Comparison, type DiffReport, type FailOn, failuresOf, verdictOf } from './report.js';
+import { parseStored } from './stored.js';
 import { readTree, type Tree } from './tree.js';
 
 export interface DiffOptions extends InputOptions {
   readonly output: DiffFormat;
   readonly failOn: readonly FailOn[];
+  /** Assumes no Service or Secret. */
+  readonly strictReferences?: boolean;
   /** Set if the trees come from `--git`. */
   readonly revisions?: Revisions;
-}
-
-interface Comparison extends Pick<DiffReport, 'impact' | 'reload' | 'errors' | 'notes'> {
-  readonly results: Results;
 }
 
 /** Applies the new tree to a cluster that has the old one, and compares what the cluster serves before and after. */
@@ -38,33 +40,33 @@ export async function diff(oldPath: string, newPath: string, options: DiffOption
   guardStderr();
   const config = loadCommandConfig(options.config);
   assertOneStdin([oldPath, newPath, ...options.resources]);
-  const input = { ...options, flag: 'rendergate diff', operation: 'UPDATE' } as const;
+  const both = { ...options, flag: 'rendergate diff', operation: 'UPDATE', filename: [oldPath, newPath] } as const;
   const classes = new IngressClasses(config, options.ingressClass);
-  const inputConfig = configForInput({ ...input, filename: [oldPath, newPath] }, config);
-  const [oldSummary, summary] = [new Summary('Old tree', 'loaded'), new Summary('Review', 'judged')];
-  const old = readTree('old', { ...input, filename: [oldPath] }, inputConfig, oldSummary);
-  const next = readTree('new', { ...input, filename: [newPath] }, inputConfig, summary);
+  const isOwn =
+    (options.ingressClass ?? options.gatewayClass ?? options.gateway) !== undefined ||
+    gatewayController(config) === undefined ||
+    hasOwnClass(both, config, ['IngressClass', 'GatewayClass']);
+  const inputConfig = isOwn ? configForInput(both, config) : config;
+  const input = { ...both, skipsOtherVersions: !isOwn };
+  const summary = new Summary('Review', 'judged');
+  const old = readTree({ ...input, filename: [oldPath] }, inputConfig, new Summary('Old tree', 'loaded'));
+  const next = readTree({ ...input, filename: [newPath] }, inputConfig, summary, old);
   old.unevaluated.push(...(options.revisions?.unevaluated[0] ?? []));
   next.unevaluated.push(...(options.revisions?.unevaluated[1] ?? []));
   const objects = [...old.objects.values(), ...next.objects.values()];
   const validate = options.validate === 'ignore' ? 'ignore' : 'warn';
   const resources = loadResources({ ...options, validate }, inputConfig, classes, objects);
-  const { cluster, gateways } = resources;
-  const classProblem = classes.problem([...resources.objects, ...objects.filter((one) => one.rejection === undefined)]);
-  if (classProblem !== undefined) throw new UsageError(classProblem);
+  resources.cluster.apply(classes.assumed([...resources.objects, ...old.all.values(), ...next.all.values()]));
 
   const changes = prepareChanges(old, next, resources, inputConfig);
-  const comparison = await withEngine({ ...options, config, cluster }, (engine) =>
-    compare(changes, { engine, inputConfig, classes, gateways, classProblem }),
-  );
-  const errors = [...gapsOf(oldSummary, old), ...gapsOf(summary, next), ...comparison.errors];
+  const comparison = isOwn
+    ? await review(changes, resources, classes, { config, inputConfig }, options)
+    : await compareForOtherController(changes, resources.cluster, config, options.strictReferences === true);
+  const errors = [...brokenFiles(old, next), ...comparison.errors];
   if (resources.summary.has('unreadable')) errors.push('--resources has unreadable manifests');
-  const hasGatewayObjects = old.gatewayObjects.length + next.gatewayObjects.length > 0;
-  const notes = hasGatewayObjects ? [`Gateway API objects were not compared: ${NO_GATEWAY_CLASS}`] : [];
-  const { notes: unevaluated, ...coverage } = compareUnevaluated(old.unevaluated, next.unevaluated);
-  notes.push(...new Set([...old.notes, ...next.notes]), ...unevaluated);
-  if (options.revisions !== undefined) notes.unshift(options.revisions.note);
-  const report = reportOf({ ...comparison, errors }, coverage, notes, options.failOn);
+  if (isOwn && changes.reviewed.some(({ object }) => isIngress(object)))
+    errors.push(...[classes.problem([...resources.objects, ...objects]) ?? []].flat());
+  const report = reportOf(old, next, { ...comparison, errors }, isOwn, options);
   process.stdout.write(formatReport(report, options.output));
 
   for (const result of comparison.results.values()) countResult(result, summary);
@@ -74,51 +76,63 @@ export async function diff(oldPath: string, newPath: string, options: DiffOption
   process.exitCode = Math.max(exitCodeOf(report), report.failedOn.length > 0 ? 1 : 0);
 }
 
-async function compare(changes: TreeChanges, context: ReviewContext): Promise<Comparison> {
-  const { engine } = context;
-  const { host, config, runtime } = engine;
-  if (!host.rooted) throw new UsageError(`not judged: the manifests fail even without the change: ${engine.problem}`);
-  await host.request('markTraffic', null);
-  const before = await host.request('acceptedFiles', null);
-  const wasQuarantined = new Set(runtime.coordinator.quarantined.map(refKey));
-  const results = await applyChanges(changes, context);
-  const errors = engine.problem === undefined ? [] : [`the new tree would not be published: ${engine.problem}`];
-  const notes = runtime.coordinator.quarantined
-    .filter((entry) => !wasQuarantined.has(refKey(entry)))
-    .map((entry) => `${objectLabel(entry.alias, entry.namespace, entry.name)} would be quarantined: ${entry.reason}`);
-  const impact = await host.request('impactSinceMark', { limit: ALL_IMPACTS });
-  const after = await host.request('acceptedFiles', null);
-  const reload = reloadOf(before, after, config, await runtime.checker.probeVersion?.());
-  await reviewInFinalState(results, context);
-  return { results, impact, reload, errors, notes };
-}
-
-function gapsOf(summary: Summary, { unevaluated }: Tree): readonly string[] {
-  if (unevaluated.length > 0) return [];
-  return summary.gaps.map(
-    ({ subject, reason }) => `${subject} was skipped (${reason}), so the comparison is incomplete`,
+async function review(
+  changes: TreeChanges,
+  { cluster, gateways }: Resources,
+  classes: IngressClasses,
+  { config, inputConfig }: Record<'config' | 'inputConfig', RenderConfig>,
+  options: DiffOptions,
+): Promise<Comparison> {
+  const all = [...cluster.objects(), ...changes.unreviewed, ...changes.reviewed.flatMap(({ writes }) => writes)];
+  const assumed = await assumeObjects(options.strictReferences === true ? [] : parseStored(all), config);
+  cluster.apply(assumed.objects);
+  return withEngine({ ...options, config, cluster }, (engine) =>
+    compareForRendergate(changes, { engine, inputConfig, classes, gateways, classProblem: undefined }, assumed.titles),
   );
 }
 
-function reportOf(
-  comparison: Comparison,
-  coverage: Coverage,
-  inputNotes: readonly string[],
-  failOn: readonly FailOn[],
-): DiffReport {
-  const { results, impact, reload } = comparison;
-  const [errors, notes] = [[...comparison.errors], [...inputNotes, ...comparison.notes]];
-  if (!impact.isDeclared && failOn.some((type) => type !== 'reload'))
+/** A file that the change makes unreadable would not be applied. */
+function brokenFiles(old: Tree, next: Tree): readonly string[] {
+  const known = new Set(old.unreadable);
+  return next.unreadable.filter((file) => !known.has(file)).map((file) => `${file} is unreadable`);
+}
+
+function reportOf(old: Tree, next: Tree, comparison: Comparison, isOwn: boolean, options: DiffOptions): DiffReport {
+  const { results, isDeclared, reload } = comparison;
+  const errors = [...comparison.errors];
+  if (!isDeclared && options.failOn.some((type) => type !== 'reload'))
     errors.push('--fail-on needs a configuration that declares its traffic');
   const changes = [...results].map(([{ operation }, result]): ChangeResult => {
     const { object, verdict, code, message, warnings, skipped } = result;
     return { object, operation, verdict, code, message, warnings, ...(skipped !== undefined && { skipped }) };
   });
-  if (changes.some(({ object }) => object.kind === KIND))
-    notes.push('a RenderConfig changes, but both trees were rendered with --config, so its impact is not shown');
   const deleted = [...results].flatMap(([{ operation, writes }, { verdict }]) =>
     operation === 'DELETE' && verdict === 'allowed' ? writes.map(refOf) : [],
   );
-  const failedOn = failuresOf(failOn, { impact, coverage, reload });
-  return { verdict: verdictOf(changes, errors), errors, notes, coverage, changes, deleted, impact, reload, failedOn };
+
+  const impacts = withMoves(comparison.impacts);
+  const counts: Partial<Record<ImpactType, number>> = {};
+  for (const type of impacts.flatMap(({ types }) => types)) counts[type] = (counts[type] ?? 0) + 1;
+  const impact = { impacts, total: impacts.length, counts, isDeclared };
+  const ofInput = compareUnevaluated(old.unevaluated, next.unevaluated);
+  const ofObjects = objectCoverage(old, next, comparison, changes, isOwn);
+  const coverage = {
+    unseen: [...ofObjects.unseen, ...ofInput.unseen],
+    otherChanges: [...ofObjects.otherChanges, ...ofInput.otherChanges],
+  };
+
+  const notes = [options.revisions?.note ?? [], comparison.notes, ...new Set([...old.notes, ...next.notes])].flat();
+  if (old.gatewayObjects.length + next.gatewayObjects.length > 0)
+    notes.push(`Gateway API objects were not compared: ${NO_GATEWAY_CLASS}`);
+  if (changes.some(({ object }) => object.kind === KIND))
+    notes.push('a RenderConfig changes, but both trees were rendered with --config, so its impact is not shown');
+  if (comparison.assumed.length > 0) notes.push(`assumed to exist: ${examples(comparison.assumed, 3)}`);
+  notes.push(...ofInput.notes);
+  if ((counts.added ?? counts.removed) && ofInput.unseen.some(({ operation }) => operation !== 'UPDATE'))
+    notes.push('an input that only one tree could evaluate has its routes listed as added or removed');
+
+  const failedOn = failuresOf(options.failOn, { impact, coverage, reload });
+  const controller = isOwn ? 'rendergate' : 'other';
+  const verdict = verdictOf(changes, errors);
+  return { controller, verdict, errors, notes, coverage, changes, deleted, impact, reload, failedOn };
 }

@@ -53,8 +53,10 @@ function formatMarkdown(report: DiffReport, maxLines = 2 * MAX_IMPACT_LINES): st
 }
 
 function sectionsOf(report: DiffReport, maxLines: number): readonly Section[] {
-  const { verdict, changes, errors, notes, coverage, impact, deleted, reload, failedOn } = report;
+  const { controller, verdict, changes, errors, notes, coverage, impact, deleted, reload, failedOn } = report;
   const isPartial = changes.some((change) => change.verdict !== 'allowed');
+  const gateways = new Set(impact.impacts.flatMap(({ entryPoint }) => /^Gateway \S+/.exec(entryPoint) ?? []));
+  const namesEntryPoints = controller === 'other' || gateways.size > 1;
   const sections: Section[] = [
     {
       title: 'Verdict',
@@ -64,7 +66,7 @@ function sectionsOf(report: DiffReport, maxLines: number): readonly Section[] {
     {
       title: isPartial ? 'Traffic, with only the allowed changes' : 'Traffic',
       summary: trafficSummary(report),
-      lines: impactLines(impact, { max: Math.min(maxLines, MAX_IMPACT_LINES), deleted }),
+      lines: impactLines(impact, { max: Math.min(maxLines, MAX_IMPACT_LINES), deleted, namesEntryPoints }),
       language: 'diff',
     },
     {
@@ -79,10 +81,9 @@ function sectionsOf(report: DiffReport, maxLines: number): readonly Section[] {
         maxLines,
       ),
     },
-    reload.action === 'reload'
-      ? { title: 'Reload', summary: 'yes.', lines: [reload.reason] }
-      : { title: 'Reload', summary: `no. ${reload.reason}`, lines: [] },
   ];
+  if (reload.action === 'reload') sections.push({ title: 'Reload', summary: 'yes.', lines: [reload.reason] });
+  else if (controller !== 'other') sections.push({ title: 'Reload', summary: `no. ${reload.reason}`, lines: [] });
   if (failedOn.length > 0) sections.push({ title: 'Failed on', summary: `${failedOn.join(', ')}.`, lines: [] });
   return sections.map((one) => ({ ...one, lines: one.lines.map((line) => withoutCommands(singleLine(line))) }));
 }

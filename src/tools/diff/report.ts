@@ -2,6 +2,7 @@ import type { ObjectRef } from '../../render/protocol/objects.js';
 import { IMPACT_TYPES, type ImpactReport, type ImpactType } from '../../render/protocol/traffic.js';
 import type { Reload } from '../offline/reload.js';
 import type { ReviewJson } from '../review/output.js';
+import type { Results } from './apply-changes.js';
 import type { TreeChange } from './changes.js';
 import type { Coverage } from './coverage.js';
 
@@ -16,6 +17,8 @@ export interface ChangeResult extends Pick<
 
 /** What `--output json` prints. */
 export interface DiffReport {
+  /** With `other`, only the schemas of Kubernetes can deny a change, and there is no reload. */
+  readonly controller: 'rendergate' | 'other';
   /** The worst verdict of the changes, or `unjudged` if there are `errors`. */
   readonly verdict: 'allowed' | 'denied' | 'unjudged';
   /** Why the report may be wrong. */
@@ -32,6 +35,17 @@ export interface DiffReport {
   readonly failedOn: readonly FailOn[];
 }
 
+/** What the changes do to the objects that can be evaluated. Objects are named by their titles. */
+export interface Comparison
+  extends Pick<DiffReport, 'reload' | 'errors' | 'notes'>, Pick<ImpactReport, 'impacts' | 'isDeclared'> {
+  readonly results: Results;
+  /** The objects with a route or a listener in either tree. */
+  readonly served: ReadonlySet<string>;
+  /** Why all or a part of an object could not be evaluated. */
+  readonly problems: ReadonlyMap<string, string>;
+  readonly assumed: readonly string[];
+}
+
 export function verdictOf(changes: readonly ChangeResult[], errors: readonly string[]): DiffReport['verdict'] {
   const has = (verdict: string): boolean => changes.some((change) => change.verdict === verdict);
   if (errors.length > 0 || has('unjudged')) return 'unjudged';
@@ -42,7 +56,10 @@ export function failuresOf(
   failOn: readonly FailOn[],
   { impact, coverage, reload }: Pick<DiffReport, 'impact' | 'coverage' | 'reload'>,
 ): readonly FailOn[] {
-  const found: FailOn[] = IMPACT_TYPES.filter((type) => impact.counts[type]);
+  const removesAccess = coverage.unseen.some((entry) => entry.removesAccess);
+  const found: FailOn[] = IMPACT_TYPES.filter(
+    (type) => impact.counts[type] ?? (type === 'access-removed' && removesAccess),
+  );
   if (coverage.unseen.length > 0) found.push('unseen');
   const types = found.filter((type) => failOn.includes(type) || failOn.includes('any'));
   return reload.action === 'reload' && failOn.includes('reload') ? [...types, 'reload'] : types;

@@ -5,31 +5,50 @@ import { type ChangedObject, changedObjects, type ChangeOptions, type Changes } 
 import type { InputConfig } from '../../input/gateway/opt-in.js';
 import { type InputObject, withDefaultNamespace } from '../../input/read-input.js';
 import { type Summary, titleOf, warn } from '../../input/summary.js';
+import { groupBy } from '../../util/group-by.js';
 import { UsageError } from '../../util/usage-error.js';
+import { mayAffectTraffic } from './traffic-kinds.js';
 
-/** The manifests on one side of a diff. */
-export interface Tree extends Omit<Changes, 'objects'> {
-  /** By identity. */
+/** The manifests on one side of a diff. The keys are identities. */
+export interface Tree extends Omit<Changes, 'objects' | 'all'> {
   readonly objects: ReadonlyMap<string, ChangedObject>;
+  readonly all: ReadonlyMap<string, InputObject>;
+  /** The objects that have different definitions. */
+  readonly ambiguous: ReadonlySet<string>;
 }
 
-/** Reads a tree as `review` reads `-f`. The old one is not validated, because it stands for what the cluster has. */
-export function readTree(side: 'old' | 'new', options: ChangeOptions, config: InputConfig, summary: Summary): Tree {
-  const validate = side === 'old' ? 'ignore' : options.validate;
+/**
+ * Reads a tree as `review` reads `-f`. The old one is not validated, because it stands for what the cluster has.
+ * @param old Given to read the new tree.
+ */
+export function readTree(options: ChangeOptions, config: InputConfig, summary: Summary, old?: Tree): Tree {
+  const validate = old === undefined ? 'ignore' : options.validate;
   const changes = changedObjects({ ...options, validate, isTree: true }, config, summary);
-  const objects = new Map<string, ChangedObject>();
-  for (const written of changes.objects) {
-    const object = { ...written, ...withDefaultNamespace(written, 'default') };
-    const first = objects.get(identityOf(object));
-    if (first === undefined) objects.set(identityOf(object), object);
-    else if (!hasSameContent(first, object)) {
-      const problem = `${object.file}:${object.line}: ${titleOf(object)} is defined differently in ${first.file}`;
-      // The result would depend on the order of the files. In the old tree, the change may be the repair.
-      if (side === 'new') throw new UsageError(`${problem}; remove one, or compare one environment at a time`);
-      warn(`${problem}; the first definition is used`);
-    }
+  const placed = <T extends InputObject>(objects: readonly T[]): Map<string, T[]> =>
+    groupBy(
+      objects.map((written) => ({ ...written, ...withDefaultNamespace(written, options.namespace ?? 'default') })),
+      identityOf,
+    );
+  const [objects, all] = [placed(changes.objects), placed(changes.all)];
+  const ambiguous = new Set<string>();
+  for (const [identity, [first, ...others]] of all) {
+    const other = others.find((one) => !hasSameContent(one, first));
+    if (first === undefined || other === undefined || !(objects.has(identity) || mayAffectTraffic(first))) continue;
+    const problem = `${other.file}:${other.line}: ${titleOf(other)} is defined differently in ${first.file}`;
+    // The result would depend on the order of the files. In the old tree, the change may be the repair.
+    if (objects.has(identity) && old?.ambiguous.has(identity) === false)
+      throw new UsageError(`${problem}; remove one, or compare one environment at a time`);
+    warn(`${problem}; the first definition is used`);
+    ambiguous.add(identity);
+    const content = others.map(({ text }): unknown => JSON.parse(text));
+    const reason = 'only the first is evaluated; compare one environment at a time';
+    changes.unevaluated.push({ subject: `further definitions of ${titleOf(first)}`, reason, content });
   }
-  return { ...changes, objects };
+  return { ...changes, objects: firstOfEach(objects), all: firstOfEach(all), ambiguous };
+}
+
+function firstOfEach<T>(groups: ReadonlyMap<string, readonly T[]>): ReadonlyMap<string, T> {
+  return new Map([...groups].map(([key, [first]]) => [key, first as T]));
 }
 
 /** An object with a generated name has no identity but its content. */

@@ -21,6 +21,8 @@ export interface ImpactRow extends Pick<Impact, 'sign' | 'route'> {
 export interface RowOptions {
   readonly max?: number;
   readonly deleted?: readonly ObjectRef[];
+  /** By default, only a route that changes at several entry points names them. */
+  readonly namesEntryPoints?: boolean;
 }
 
 /** Undefined unless the change is allowed and was rendered. Call it before the change is stored. */
@@ -42,7 +44,8 @@ export function impactSummary({ isDeclared, total, counts }: ImpactReport): stri
 }
 
 /** In the order of the report. No cell has a control character. */
-export function impactRows({ impacts }: ImpactReport, { max = Infinity, deleted = [] }: RowOptions = {}): ImpactRow[] {
+export function impactRows({ impacts }: ImpactReport, options: RowOptions = {}): ImpactRow[] {
+  const { max = Infinity, deleted = [], namesEntryPoints = false } = options;
   const gone = new Set(deleted.map(refKey));
   const kept = new Set(impacts.toSorted((a, b) => priorityOf(a) - priorityOf(b)).slice(0, max));
   const byRoute = new Map<string, Set<string>>();
@@ -52,7 +55,7 @@ export function impactRows({ impacts }: ImpactReport, { max = Infinity, deleted 
     .filter((impact) => kept.has(impact))
     .map(({ sign, route, entryPoint, summary, object }) => ({
       sign,
-      route: singleLine(byRoute.get(route)?.size === 1 ? route : `${route} via ${entryPoint}`),
+      route: singleLine(!namesEntryPoints && byRoute.get(route)?.size === 1 ? route : `${route} via ${entryPoint}`),
       change: singleLine(summary),
       object: `${titleOf(object)}${gone.has(refKey(object)) ? ' deleted' : ''}`,
     }));

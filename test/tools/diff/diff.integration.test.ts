@@ -83,6 +83,7 @@ describe('rendergate diff', () => {
       verdict: 'denied',
       changes: [{ operation: 'UPDATE', message: expect.stringContaining('spec.rules[0].filters[0]') }],
       impact: { total: 0 },
+      coverage: { unseen: [{ subject: 'HTTPRoute shop/pay', reason: expect.stringContaining('refused') }] },
       reload: { action: 'none' },
     });
   });
@@ -128,10 +129,54 @@ describe('rendergate diff', () => {
     expect([same.code, same.stdout]).toEqual([0, expect.stringContaining('Traffic: no route changes.')]);
   });
 
+  it('assumes missing Services and Secrets, and ingress-nginx compatibility for the class nginx', async () => {
+    const nginx = (name, annotations, tls) =>
+      anyIngress(
+        'shop',
+        name,
+        { ingressClassName: 'nginx', tls, rules: [hostRule(`${name}.test`, ['Prefix', '/', name])] },
+        annotations,
+      );
+    const tls = (name) => [{ hosts: [`${name}.test`], secretName: `${name}-tls` }];
+    const auth = {
+      'nginx.ingress.kubernetes.io/auth-secret': 'users',
+      'nginx.ingress.kubernetes.io/auth-tls-secret': 'shop/ca',
+    };
+    const secret = { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'x', namespace: 'shop' } };
+    const before = [nginx('a', {}, tls('a')), nginx('b', {}, tls('b')), nginx('c'), service('c'), secret];
+    const after = [nginx('a'), nginx('b', auth, tls('b')), nginx('c'), secret];
+    const { changes, notes, impact } = await report(before, after, '--ingress-class', 'nginx');
+    expect(impact.impacts.map(({ types }) => types)).toEqual([['tls-removed', 'action'], ['access'], ['failing']]);
+    expect(changes[1]).toMatchObject({ verdict: 'allowed', warnings: [] });
+    expect(notes).toEqual([expect.stringMatching(/^assumed to exist: Secret shop\/a-tls, .* and 3 more$/)]);
+  });
+
+  it('reports lost access rules of a route that fails, with --strict-references', async () => {
+    const backendRefs = [{ name: 'missing', port: 80 }];
+    const named = (name, rule, annotations) => {
+      const { metadata, spec, ...type } = route(rule);
+      return { ...type, metadata: { ...metadata, name, annotations }, spec: { ...spec, hostnames: [`${name}.test`] } };
+    };
+    const filters = [{ type: 'ExtensionRef', extensionRef: { group: 'traefik.io', kind: 'Middleware', name: 'sso' } }];
+    const before = [named('a', { backendRefs }, ALLOW_LIST), named('b', { filters })];
+    const after = [named('a', { backendRefs }), named('b')];
+    const { impact, notes } = await report(before, after, ...GATEWAY, '--strict-references');
+    expect(impact.counts).toEqual({ 'access-removed': 2, backend: 1 });
+    expect(notes).toEqual([]);
+  });
+
+  it('does not vouch for a class that it has not compared', async () => {
+    const after = tree([ingress('web', '/')]);
+    const { code, stdout } = await rendergate(['diff', tree([]), after, ...GATEWAY]);
+    expect([code, stdout]).toEqual([2, expect.stringContaining('pass --ingress-class NAME')]);
+    expect(stdout).toContain('unseen: Ingress shop/web (new): shop.example.com is served in neither tree');
+    const { failedOn, coverage } = await report([], [route()], '--fail-on', 'any');
+    expect([failedOn, coverage.unseen]).toMatchObject([['unseen'], [{ subject: 'HTTPRoute shop/pay' }]]);
+  });
+
   it.each([
     [['missing', common], 'missing does not exist: rendergate diff takes'],
     [[common, '-'], '- holds no object'],
-    [[common, tree([ingress('web', '/')])], 'pass --ingress-class NAME'],
     [[common, tree([endpoints('192.0.2.1'), endpoints('192.0.2.2')])], 'is defined differently in'],
     [[common, common, '--fail-on', 'tls-gone'], 'Allowed choices are added, '],
   ])('exits with 2 for bad input (%#)', async (args, message) => {
