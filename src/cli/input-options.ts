@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { DNS_LABEL, DNS_SUBDOMAIN, type NameFormat } from '../input/names.js';
 import { withConfig, withCredentials, withKubeconfig } from './options.js';
@@ -24,6 +25,17 @@ function clusterResources(): Option {
     .default(DEFAULT_RESOURCES, 'the current directory');
 }
 
+function chartDirectories(value: string, previous?: readonly string[]): readonly string[] {
+  if (!existsSync(`${value}/`)) throw new InvalidArgumentError('It is not a directory.');
+  return repeatable(value, previous);
+}
+
+function chartUrls(value: string, previous?: readonly string[]): readonly string[] {
+  if (!/^(?:https?|oci):\/\//.test(value))
+    throw new InvalidArgumentError('It must start with https://, http:// or oci://.');
+  return repeatable(value, previous);
+}
+
 export function withInputs(command: Command, validate: ValidationMode, resources = clusterResources()): Command {
   return withCredentials(withConfig(command))
     .addOption(resources)
@@ -35,6 +47,8 @@ export function withInputs(command: Command, validate: ValidationMode, resources
       'assume that this IngressClass belongs to rendergate and is the default class; repeatable',
       (value, previous?: readonly string[]) => repeatable(validName(value, DNS_SUBDOMAIN), previous),
     )
+    .option('--charts <directory>', 'directory with copies of remote Helm charts; repeatable', chartDirectories)
+    .option('--fetch-charts <url>', 'download Helm charts from repositories below this URL; repeatable', chartUrls)
     .addOption(
       new Option('--validate <mode>', 'how to treat objects that do not match the Kubernetes schema')
         .choices(['strict', 'warn', 'ignore'])
