@@ -201,14 +201,17 @@ describe('a release without its chart', () => {
   it('reads nothing outside the checkout', () => {
     const linked = tree(chart('web'));
     symlinkSync(join(LOCAL, 'shared.yaml'), join(linked, 'web/extra.yaml'));
+    const intoGit = tree({ ...chart('web'), '.git/config': '' });
+    symlinkSync('../.git/config', join(intoGit, 'web/config'));
     const circular = tree(chart('web'));
     symlinkSync('.', join(circular, 'web/self'));
     const dependent = tree(chart('web', {}, [{ name: 'other', repository: `file://${LOCAL}/web` }]));
-    const results = [linked, dependent, circular].map((root) =>
+    const results = [linked, intoGit, dependent, circular].map((root) =>
       helm.renderChartDirectory('web', { root, objects: [] }),
     );
     expect(results.map(({ text, unevaluated }) => text + unevaluated[0].reason)).toEqual([
       'extra.yaml is missing or leads out of the repository',
+      'config is missing or leads out of the repository',
       'charts/other is missing or leads out of the repository',
       'the chart is too large, or contains itself',
     ]);
