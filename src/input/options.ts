@@ -1,3 +1,5 @@
+import type { ChartOptions } from './build/helm/chart.js';
+
 export type ValidationMode = 'strict' | 'warn' | 'ignore';
 
 export interface GatewayOptions {
@@ -7,7 +9,7 @@ export interface GatewayOptions {
 }
 
 /** Options that `review`, `render` and `explain` share. */
-export interface InputOptions extends GatewayOptions {
+export interface InputOptions extends GatewayOptions, ChartOptions {
   readonly config: string;
   readonly credentials?: string;
   readonly resources: readonly string[];

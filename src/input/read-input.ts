@@ -1,14 +1,25 @@
-import { existsSync, readFileSync, statSync } from 'node:fs';
-import { basename, join, resolve } from 'node:path';
+import { existsSync, readFileSync, readlinkSync, statSync } from 'node:fs';
+import { basename, dirname, join, relative, resolve } from 'node:path';
 import { GATEWAY_GROUP } from '../manifests/gateway-kinds.js';
 import { ManifestPathError } from '../manifests/manifest-directory.js';
 import { comparePaths, decode, type FileReading, readManifestFile, walk } from '../manifests/manifest-files.js';
-import { type ManifestObject, parseManifests } from '../manifests/manifest.js';
+import { parseManifests } from '../manifests/manifest.js';
 import type { ManifestProblem } from '../manifests/manifest-problem.js';
 import { systemErrorCode } from '../util/system-error.js';
 import { UsageError } from '../util/usage-error.js';
-import { CLUSTER_SCOPED } from '../config/cluster-scoped.js';
+import { type Build, mayAffectTraffic, valueOf } from './build/build.js';
+import { Checkout } from './build/checkout.js';
+import { deploy, type Step } from './build/deploy.js';
+import { buildEnvironments } from './build/environment.js';
+import type { ChartOptions } from './build/helm/releases.js';
+import { mergeEnvironments } from './build/merge.js';
+import { Sources } from './build/sources.js';
+import { temporaryDirectory } from './build/temporary.js';
+import { substitute } from './build/variables.js';
+import { type InputObject, withDefaultNamespace } from './input-object.js';
 import {
+  ancestorsOf,
+  chartsAbove,
   isHelmTemplate,
   isNonManifest,
   KUSTOMIZATION_NAMES,
@@ -20,9 +31,7 @@ import { singleLine, type Skip, titleOf } from './summary.js';
 import type { Unevaluated } from './unevaluated.js';
 import { isSameKind } from '../config/ownership.js';
 
-export interface InputObject extends ManifestObject {
-  readonly file: string;
-}
+export { type InputObject, withDefaultNamespace };
 
 /** The content of one `-f` or `--resources` argument. */
 export interface Input {
@@ -37,7 +46,7 @@ export interface Input {
   readonly notes: string[];
 }
 
-export interface ReadOptions {
+export interface ReadOptions extends ChartOptions {
   /** What the path was passed to, for messages. */
   readonly flag: '-f' | '--resources' | '--configmap' | 'rendergate diff';
   readonly watched: readonly TypeMeta[];
@@ -62,9 +71,9 @@ export function assertOneStdin(paths: readonly string[]): void {
 /** Reads a file, a pipe, stdin (`-`) or a directory tree. Throws ManifestPathError if the path cannot be opened. */
 export function readInput(path: string, options: ReadOptions): Input {
   const reading = open(path, options.flag);
-  const reader = new InputReader(options, reading === 'directory');
+  const reader = new InputReader(path, options, reading === 'directory');
   if (reading === 'directory') reader.readDirectory(path);
-  else reader.readFile(path, reading, kustomizePatches([path]));
+  else reader.readSingleFile(path, reading);
   return reader.input;
 }
 
@@ -86,12 +95,20 @@ function open(path: string, flag: string): FileReading | 'directory' {
 
 class InputReader {
   readonly input: Input;
+  /** `diff` must account for every file. The other commands read a file that no build has used as a plain manifest. */
+  readonly #isDiff: boolean;
+  readonly #checkout: Checkout;
 
   constructor(
+    private readonly path: string,
     private readonly options: ReadOptions,
     isDirectory: boolean,
   ) {
     this.input = { isDirectory, objects: [], skipped: [], errors: [], warnings: [], unevaluated: [], notes: [] };
+    this.#isDiff = options.flag === 'rendergate diff';
+    // A stream belongs to no checkout.
+    const directory = isDirectory ? path : streams.has(path) ? temporaryDirectory() : dirname(path);
+    this.#checkout = new Checkout(directory, options, this.#isDiff);
   }
 
   readDirectory(root: string): void {
@@ -99,19 +116,90 @@ class InputReader {
     for (const { kind, path } of walk(root)) {
       const subject = join(root, path);
       if (kind === 'unreadable-directory') this.#unreadable(subject, [{ message: 'the directory cannot be read' }]);
-      else if (kind === 'linked-directory')
-        this.input.skipped.push({ subject, reason: 'symbolic link to a directory', gap: 'link' });
+      else if (kind === 'linked-directory') this.#linked(subject);
       else if (kind === 'directory')
         files.push(
           ...KUSTOMIZATION_NAMES.map((name) => join(path, name)).filter((file) => existsSync(join(root, file))),
         );
       else files.push(path);
     }
+    const real = (file: string): string => join(this.#checkout.directory, file);
+    const used = this.#build(files.sort(comparePaths).map(real));
+    const kustomized = new Set(
+      files.filter((file) => KUSTOMIZATION_NAMES.includes(basename(file))).map((file) => dirname(real(file))),
+    );
     const patches = kustomizePatches(files.map((file) => join(root, file)));
-    for (const file of files.sort(comparePaths)) this.readFile(join(root, file), readManifestFile(root, file), patches);
+    for (const file of files) {
+      if (used.has(real(file)) || chartsAbove(real(file)).some((chart) => used.has(join(chart, 'Chart.yaml'))))
+        continue;
+      const first = this.input.objects.length;
+      this.#readFile(join(root, file), readManifestFile(root, file), patches);
+      if (this.#isDiff && ancestorsOf(real(file)).some((one) => kustomized.has(one)))
+        this.#notIncluded(join(root, file), this.input.objects.splice(first));
+    }
+    this.input.objects.sort((a, b) => comparePaths(a.file, b.file));
   }
 
-  readFile(file: string, reading: FileReading, patches: ReadonlySet<string>): void {
+  readSingleFile(file: string, reading: FileReading): void {
+    this.#readFile(file, reading, kustomizePatches([file]));
+    if (!this.#isDiff) return;
+    const entry = { objects: [...this.input.objects], problems: [], inputs: [], isPlain: true };
+    const steps = deploy(entry, [file], new Sources(this.#checkout));
+    this.#addBuilt(steps, mergeEnvironments([{ directory: file, steps }], this.#checkout));
+  }
+
+  /** Returns the files that the builds have used. */
+  #build(files: readonly string[]): ReadonlySet<string> {
+    const environments = buildEnvironments(this.#checkout, files);
+    const steps = environments.flatMap((one) => one.steps).filter(({ isPlain }) => isPlain !== true);
+    const all = { objects: steps.flatMap(({ objects }) => objects), problems: [] };
+    this.#addBuilt(steps, this.#isDiff ? mergeEnvironments(environments, this.#checkout) : all);
+    return new Set(steps.flatMap(({ inputs, hasFailed }) => (hasFailed === true && !this.#isDiff ? [] : inputs)));
+  }
+
+  #addBuilt(steps: readonly Step[], merged: Build): void {
+    this.input.notes.push(...new Set(steps.flatMap(({ note }) => note ?? [])));
+    for (const { subject, reason, content, error } of [...steps, merged].flatMap(({ problems }) => problems)) {
+      this.input.unevaluated.push({ subject, reason, content });
+      if (error !== undefined) {
+        this.input.errors.push(singleLine(error));
+        this.input.skipped.push({ subject, reason: 'unreadable', gap: 'unreadable' });
+      }
+    }
+    // A release of a remote chart is no news outside of `diff`, which lists what changed.
+    for (const { problems } of steps.filter(({ inputs }) => inputs.length > 0 && !this.#isDiff))
+      for (const { subject, reason, error } of problems)
+        if (error === undefined) this.input.warnings.push(`${subject} was not built: ${reason}`);
+    for (const object of merged.objects) this.#add(object, true);
+  }
+
+  /** Reading the file would hide that a change has taken it off the list of a kustomization. */
+  #notIncluded(file: string, objects: readonly InputObject[]): void {
+    const content = Object.fromEntries(
+      objects.filter(({ kind }) => mayAffectTraffic(kind)).map((one) => [titleOf(one), valueOf(one)]),
+    );
+    if (objects.length > 0) this.input.skipped.push({ subject: file, reason: 'no kustomization includes it' });
+    if (Object.keys(content).length > 0) this.#unevaluated(file, 'no kustomization includes it', content);
+  }
+
+  #linked(link: string): void {
+    const reason = 'symbolic link to a directory';
+    this.input.skipped.push({ subject: link, reason, gap: 'link' });
+    const target = this.#checkout.find('.', link);
+    const files = target === undefined ? [] : [...walk(target)].map(({ path }) => join(target, path));
+    const isReadAnyway = `${target}/`.startsWith(`${this.#checkout.directory}/`);
+    const digests = isReadAnyway ? [] : files.map((file) => this.#checkout.digest(file));
+    this.#unevaluated(link, reason, [readlinkSync(link), ...digests].join());
+  }
+
+  #unevaluated(file: string, reason: string, content: unknown = this.#checkout.digest(resolve(file))): void {
+    const subject = this.input.isDirectory
+      ? this.#checkout.label(join(this.#checkout.directory, relative(this.path, file)))
+      : 'the file';
+    this.input.unevaluated.push({ subject, reason, content });
+  }
+
+  #readFile(file: string, reading: FileReading, patches: ReadonlySet<string>): void {
     if (reading.kind === 'gone') return;
     if (reading.kind === 'unreadable') return this.#unreadable(file, [reading]);
     const { text } = reading;
@@ -123,17 +211,22 @@ class InputReader {
   }
 
   #parse(file: string, text: string): void {
-    const isWatched = (apiVersion: string, kind: string): boolean =>
-      this.options.watched.some((type) => isSameKind(type, { apiVersion, kind }));
+    const isWatched = (apiVersion: string, kind: string): boolean => this.#isWatched({ apiVersion, kind });
     const { objects, problems } = parseManifests(text, file, { nameless: true, offline: true, isWatched });
     if (objects.length === 0 && this.input.isDirectory && isNonManifest(text))
       this.input.skipped.push({ subject: file, reason: 'not a Kubernetes manifest' });
     else if (problems.length > 0) this.#unreadable(file, problems);
-    else for (const object of objects) this.#add({ ...object, file }, isWatched(object.apiVersion, object.kind));
+    else for (const object of objects) this.#add({ ...object, file }, false);
   }
 
-  #add(object: InputObject, isWatched: boolean): void {
-    if (object.encrypted === true) {
+  #isWatched(type: TypeMeta): boolean {
+    return this.options.watched.some((watched) => isSameKind(watched, type));
+  }
+
+  #add(written: InputObject, isBuilt: boolean): void {
+    const isWatched = this.#isWatched(written);
+    const object = isWatched && (isBuilt || this.#isDiff) ? substitute(written) : written;
+    if (object.encrypted === true && !(this.#isDiff && object.kind === 'Secret' && !object.name.includes('ENC['))) {
       // SOPS can encrypt the kind and the name too.
       const what = (object.kind + object.name).includes('ENC[') ? 'the object' : titleOf(object);
       this.input.warnings.push(
@@ -148,6 +241,8 @@ class InputReader {
         reason: 'encrypted with SOPS',
         ...(isOmitted && { gap: 'omitted' }),
       });
+      if (isOmitted || (mayAffectTraffic(object.kind) && !object.kind.includes('ENC[')))
+        this.#unevaluated(object.file, 'encrypted with SOPS', valueOf(object));
     } else this.input.objects.push(isWatched ? withDefaultNamespace(object, this.options.namespace) : object);
   }
 
@@ -158,6 +253,8 @@ class InputReader {
     // A template that only includes others, as with a library chart, can produce any kind.
     const isOmitted = kind !== undefined || (reason === 'Helm template' && kinds.length === 0);
     this.input.skipped.push({ subject: file, reason, ...(isOmitted && { gap: 'omitted' }) });
+    if (isOmitted || kinds.some((one) => !/^(?:Kustomization|Component)$/.test(one) && mayAffectTraffic(one)))
+      this.#unevaluated(file, `${reason} that no build uses`);
     if (!isOmitted && !text.includes(`${GATEWAY_GROUP}/`)) return;
     const what = kind === undefined ? reason : `${reason} for kind ${kind}`;
     this.input.warnings.push(`${file}: ${what} was skipped; pass the output of "${command}" to ${flag}`);
@@ -167,11 +264,7 @@ class InputReader {
     for (const { line, message } of problems)
       this.input.errors.push(singleLine(`${file}${line === undefined ? '' : `:${line}`}: ${message}`));
     this.input.skipped.push({ subject: file, reason: 'unreadable', gap: 'unreadable' });
+    const [{ line, message } = { message: '' }] = problems;
+    this.#unevaluated(file, `unreadable: ${line === undefined ? '' : `line ${line}: `}${message}`);
   }
-}
-
-export function withDefaultNamespace(object: InputObject, namespace: string | undefined): InputObject {
-  if (namespace === undefined || object.namespace !== '' || CLUSTER_SCOPED.has(object.kind)) return object;
-  const value = JSON.parse(object.text) as { metadata: object };
-  return { ...object, namespace, text: JSON.stringify({ ...value, metadata: { ...value.metadata, namespace } }) };
 }

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { dirname, join, resolve, sep } from 'node:path';
+import { basename, dirname, join, resolve, sep } from 'node:path';
 import { readManifestFile } from '../manifests/manifest-files.js';
 import { loadJson, loadYaml } from '../manifests/manifest-text.js';
 import { documentsOf } from '../manifests/manifest.js';
@@ -10,9 +10,16 @@ import { valuesAt } from '../store/json-path.js';
 
 export const KUSTOMIZATION_NAMES: readonly string[] = ['kustomization.yaml', 'kustomization.yml', 'Kustomization'];
 
-function ancestorsOf(path: string): readonly string[] {
+export function ancestorsOf(path: string): readonly string[] {
   const parent = dirname(path);
   return parent === path ? [] : [parent, ...ancestorsOf(parent)];
+}
+
+/** The directories to whose chart the path belongs, if they are charts. */
+export function chartsAbove(path: string): readonly string[] {
+  return ancestorsOf(path)
+    .filter((one) => /^(?:templates|charts|crds)$/.test(basename(one)))
+    .map(dirname);
 }
 
 export function isHelmTemplate(file: string, text: string): boolean {

@@ -102,7 +102,7 @@ class ResourceLoader {
   /** Within a path the first definition of an object wins. A later path overrides an earlier one. */
   load(path: string): void {
     const { namespace } = this.options;
-    const input = readInput(path, { flag: '--resources', watched: this.#watched, namespace });
+    const input = readInput(path, { ...this.options, flag: '--resources', watched: this.#watched, namespace });
     for (const error of input.errors) warn(`${error}; none of its objects is loaded`);
     for (const warning of input.warnings) warn(warning);
     for (const skip of input.skipped) this.summary.skip(skip);

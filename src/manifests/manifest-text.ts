@@ -119,6 +119,8 @@ function yamlProblem(error: unknown, document: DocumentText): ManifestProblem {
   if (error instanceof RangeError)
     return { line: document.firstLine, message: `nests deeper than ${MAX_DEPTH} levels` };
   if (!(error instanceof YAMLException)) return { line: document.firstLine, message: 'is not YAML' };
+  const fence = document.text.split('\n').findIndex((line) => /^(?:```|~~~)/.test(line));
+  if (fence !== -1) return { line: document.firstLine + fence, message: 'is a Markdown code fence; delete the line' };
   const nonBreaking = document.text.split('\n').findIndex((line) => /^[ -]*(?:\w[\w./-]*:)?\u00a0/.test(line));
   if (nonBreaking !== -1 && safeReason(error.reason) !== DUPLICATE_KEY)
     return { line: document.firstLine + nonBreaking, message: 'has a non-breaking space; use a normal space' };

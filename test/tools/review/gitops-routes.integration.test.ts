@@ -79,5 +79,8 @@ it('gives no verdict on routes, Namespaces and ConfigMaps if rendergate serves o
     'review --resources ingress -f ingress --ingress-class edge -n shop --output json',
   );
   expect([code, JSON.parse(stdout)]).toMatchObject([0, { verdict: 'allowed', object: { kind: 'Ingress' } }]);
-  expect(stderr.match(/^warning: .*/gm)).toEqual([expect.stringContaining('were not checked (HTTPRoute shop/web)')]);
+  expect([...new Set(stderr.match(/^warning: .*/gm))]).toEqual([
+    expect.stringContaining('ingress/kustomization.yaml was not built'),
+    expect.stringContaining('were not checked (HTTPRoute shop/web)'),
+  ]);
 });

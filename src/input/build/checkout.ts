@@ -1,0 +1,101 @@
+import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { dirname, join, relative, resolve, sep } from 'node:path';
+import { readManifestFile, walk } from '../../manifests/manifest-files.js';
+import { MAX_FILE_BYTES, parseManifests } from '../../manifests/manifest.js';
+import type { InputObject } from '../input-object.js';
+import { ancestorsOf } from '../repository-files.js';
+import { BuildError, mayAffectTraffic } from './build.js';
+import type { ChartOptions } from './helm/releases.js';
+import { digestOf } from './helm/template.js';
+import { pathInside } from './inside.js';
+import { withoutTemporaryPaths } from './temporary.js';
+
+const REMOTE = /^(?:[\w+]+:|[\w-]+@|github\.com[/:])/i;
+
+/** The files that a build may read. All paths are real and absolute. */
+export class Checkout {
+  /** The directory that was asked for. */
+  readonly directory: string;
+  /** The nearest directory with a `.git`, or else `directory`. */
+  readonly root: string;
+  readonly #objects = new Map<string, readonly InputObject[]>();
+  #directories: readonly string[] | undefined;
+
+  constructor(
+    private readonly path: string,
+    readonly charts: ChartOptions,
+    private readonly isDiff: boolean,
+  ) {
+    this.directory = realpathSync.native(path);
+    const above = [this.directory, ...ancestorsOf(this.directory)];
+    this.root = above.find((one) => existsSync(join(one, '.git'))) ?? this.directory;
+  }
+
+  /** The name of a path, which is equal in both trees of a diff. Only exported revisions are sure to have equal roots. */
+  label(path: string): string {
+    if (!this.isDiff) return this.shown(path);
+    return relative(withoutTemporaryPaths(this.root) === '.' ? this.root : this.directory, path) || '.';
+  }
+
+  /** The path as the user would write it. */
+  shown(path: string): string {
+    return join(this.path, relative(this.directory, path));
+  }
+
+  /** Undefined if the path is missing, outside the checkout or in `.git`, which can hold credentials. */
+  find(directory: string, reference: string): string | undefined {
+    const path = pathInside(this.root, resolve(directory, reference));
+    return path === undefined || relative(this.root, path).split(sep).includes('.git') ? undefined : path;
+  }
+
+  /** Like `find`, but throws BuildError. */
+  resolve(directory: string, reference: string): string {
+    if (REMOTE.test(reference)) throw new BuildError('is remote, and is never fetched');
+    const path = this.find(directory, reference);
+    if (path === undefined) throw new BuildError('does not exist, or is outside the checkout');
+    return path;
+  }
+
+  text(file: string): string {
+    const reading = readManifestFile(file, '');
+    if (reading.kind === 'text') return reading.text;
+    throw new BuildError(reading.kind === 'gone' ? 'is not a file' : reading.message, this.digest(file));
+  }
+
+  /** Changes with the content of a file. Empty for a file that may not be read. */
+  digest(file: string): string {
+    const path = this.find(dirname(file), file);
+    try {
+      const stats = statSync(path ?? '');
+      return digestOf(stats.isFile() && stats.size <= MAX_FILE_BYTES ? readFileSync(file) : String(stats.size));
+    } catch {
+      return '';
+    }
+  }
+
+  /** All directories, relative to the root. */
+  directories(): readonly string[] {
+    return (this.#directories ??= [...walk(this.root)].flatMap(({ kind, path }) =>
+      kind === 'directory' && path !== '' ? [path] : [],
+    ));
+  }
+
+  /** The objects of a file. Throws BuildError. */
+  objects(file: string): readonly InputObject[] {
+    const objects = this.#objects.get(file) ?? this.parse(this.text(file), file);
+    this.#objects.set(file, objects);
+    return objects;
+  }
+
+  /** The objects of a text that is, or was generated from, the file. Throws BuildError. */
+  parse(text: string, file: string): readonly InputObject[] {
+    const isWatched = (apiVersion: string, kind: string): boolean =>
+      kind === 'Secret' || (/^v1$|\.k8s\.io\//.test(apiVersion) && mayAffectTraffic(kind));
+    const { objects, problems } = parseManifests(text, file, { nameless: true, offline: true, isWatched });
+    const [problem] = problems;
+    const shown = this.shown(file);
+    if (problem === undefined) return objects.map((object) => ({ ...object, file: shown }));
+    const line = problem.line ?? 1;
+    throw new BuildError(`line ${line}: ${problem.message}`, digestOf(text), `${shown}:${line}: ${problem.message}`);
+  }
+}

@@ -1,0 +1,105 @@
+import { join, posix } from 'node:path';
+import { entriesOf } from '../../config/schema-issues.js';
+import type { InputObject } from '../input-object.js';
+import { titleOf } from '../summary.js';
+import { type Build, BuildError, type Job, mayAffectTraffic, pick, valueOf, withContext } from './build.js';
+import { at, listAt, textAt } from './helm/values.js';
+import type { Sources } from './sources.js';
+import { kustomizationIn, resourcesBelow } from './stage.js';
+import { substitute } from './variables.js';
+
+/** The objects that `substituteFrom` names, with undefined for a missing one. */
+export function variableSources(object: InputObject, sources: Sources): readonly (InputObject | undefined)[] {
+  return listAt(valueOf(object), 'spec.postBuild.substituteFrom').map((one) => sources.find(one, object));
+}
+
+/** What a Flux Kustomization applies. Throws BuildError. */
+export function fluxJob(object: InputObject, sources: Sources): Job {
+  const spec = at(valueOf(object), 'spec');
+  const { directory, note } = directoryOf(object, sources);
+  const { labels, annotations } = pick(at(spec, 'commonMetadata'), ['labels', 'annotations']);
+  const overlay = {
+    ...pick(spec, ['patches', 'patchesJson6902', 'components', 'namePrefix', 'nameSuffix']),
+    ...(textAt(spec, 'targetNamespace') !== '' && { namespace: textAt(spec, 'targetNamespace') }),
+    patchesStrategicMerge: listAt(spec, 'patchesStrategicMerge').map((patch) => JSON.stringify(patch)),
+    labels: labels === undefined ? [] : [{ pairs: labels }],
+    ...(annotations !== undefined && { commonAnnotations: annotations }),
+  };
+  const resources = kustomizationIn(directory) === undefined ? resourcesBelow(directory) : undefined;
+  const job = sources.kustomize.job(directory, { overlay, resources });
+  if (at(spec, 'postBuild') === undefined) return { ...job, note };
+  return { ...job, note, run: () => postBuild(job.run(), object, sources) };
+}
+
+function directoryOf(object: InputObject, sources: Sources): { directory: string; note: string } {
+  const spec = at(valueOf(object), 'spec');
+  let path = posix.join('.', textAt(spec, 'path'));
+  let reference = at(spec, 'sourceRef');
+  const generator = sources.find({ kind: 'ArtifactGenerator', name: at(reference, 'name') }, object);
+  if (textAt(reference, 'kind') === 'ExternalArtifact' && generator !== undefined)
+    ({ path, reference } = copiedFrom(generator, reference, path) ?? { path, reference });
+  const source = sources.find(reference, object);
+  const sourceSpec = pick(source && at(valueOf(source), 'spec'), ['url', 'ref']);
+  const isPinned = ['tag', 'semver', 'commit', 'digest'].some(
+    (field) => !/^(?:latest)?$/.test(textAt(sourceSpec, `ref.${field}`)),
+  );
+  const isBootstrap = textAt(reference, 'name') === 'flux-system';
+  const url = textAt(sourceSpec, 'url') || `${textAt(reference, 'kind')} ${textAt(reference, 'name')}`;
+  const local = isPinned && !isBootstrap ? undefined : sources.local(url, path, isBootstrap);
+  if (local !== undefined) return local;
+  const applied = pick(spec, [
+    'sourceRef',
+    'path',
+    'targetNamespace',
+    'patches',
+    'components',
+    'postBuild',
+    'commonMetadata',
+  ]);
+  const variables = variableSources(object, sources).map((one) => one?.text ?? null);
+  const reason = 'its path is not in this checkout, or its source is another repository or revision';
+  throw new BuildError(reason, { ...applied, source: sourceSpec, variables });
+}
+
+/** Where an ArtifactGenerator takes a directory of an artifact from. */
+function copiedFrom(
+  generator: InputObject,
+  artifact: unknown,
+  path: string,
+): { path: string; reference: unknown } | undefined {
+  const spec = at(valueOf(generator), 'spec');
+  const named = listAt(spec, 'artifacts').find((one) => at(one, 'name') === at(artifact, 'name'));
+  for (const copy of [...listAt(named, 'copy')].reverse()) {
+    const [, alias, from] = /^@([\w-]+)\/([^*]*)\*\*$/.exec(textAt(copy, 'from')) ?? [];
+    const below = posix.relative(textAt(copy, 'to').replace('@artifact', '/'), `/${path}`);
+    if (from === undefined || below.startsWith('..')) continue;
+    return { path: join(from, below), reference: listAt(spec, 'sources').find((one) => at(one, 'alias') === alias) };
+  }
+  return undefined;
+}
+
+function postBuild(build: Build, object: InputObject, sources: Sources): Build {
+  const variables = new Map<string, string | undefined>();
+  const written = new Map<string, unknown>();
+  const set = (data: unknown, isSecret: boolean): void => {
+    for (const [name, value] of entriesOf(data)) {
+      variables.set(name, isSecret ? undefined : String(value).replaceAll('\n', ''));
+      written.set(name, value);
+    }
+  };
+  // Reports show hosts and paths, so a value from a Secret is never substituted.
+  for (const one of variableSources(object, sources))
+    if (one !== undefined) set(at(JSON.parse(one.text), 'data'), one.kind === 'Secret' || one.encrypted === true);
+  set(at(valueOf(object), 'spec.postBuild.substitute'), false);
+  const objects = build.objects.map((one) => substitute(one, variables));
+  const unknown = objects.flatMap((one) => (mayAffectTraffic(one.kind) ? (one.placeholders ?? []) : []));
+  const problems = [...new Set(unknown)]
+    .filter((name) => written.has(name))
+    .map((name) => ({
+      subject: `${titleOf(object)}, variable ${name}`,
+      reason: 'a placeholder stands for its value, which is secret or is changed by an operation',
+      content: written.get(name),
+    }));
+  const context = { variables: Object.fromEntries(written) };
+  return { ...build, objects, problems: [...build.problems.map((one) => withContext(one, context)), ...problems] };
+}

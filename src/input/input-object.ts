@@ -1,0 +1,14 @@
+import { CLUSTER_SCOPED } from '../config/cluster-scoped.js';
+import type { ManifestObject } from '../manifests/manifest.js';
+
+export interface InputObject extends ManifestObject {
+  readonly file: string;
+  /** The variables that were replaced by placeholders. */
+  readonly placeholders?: readonly string[];
+}
+
+export function withDefaultNamespace(object: InputObject, namespace: string | undefined): InputObject {
+  if (namespace === undefined || object.namespace !== '' || CLUSTER_SCOPED.has(object.kind)) return object;
+  const value = JSON.parse(object.text) as { metadata: object };
+  return { ...object, namespace, text: JSON.stringify({ ...value, metadata: { ...value.metadata, namespace } }) };
+}
