@@ -70,19 +70,22 @@ const CHANGES = [
   [ingress('tls', {}, { tls: [{ hosts: ['tls.test'] }] }), ingress('tls')],
   [ingressRoute([{ name: 'sso' }]), ingressRoute([])],
   [service('ClusterIP'), service('LoadBalancer')],
+  [ingress('gone'), ingress('gone')],
+  [object('v1', 'Service', 'gone', { ports: [{ port: 80 }] }), undefined],
   [deployment(1), deployment(2)],
 ];
 const [before, after] = [0, 1].map((side) => tree(CHANGES.flatMap((pair) => pair[side] ?? [])));
 
 describe('diff for another controller', () => {
   it('evaluates what every controller does, and names the rest', async () => {
-    const { impact, coverage, ...rest } = await report(before, after, '--fail-on', 'failing,unseen');
+    const { impact, coverage, ...rest } = await report(before, after, '--fail-on', 'repaired,unseen');
     expect(rest).toMatchObject({ code: 1, controller: 'other', verdict: 'allowed', failedOn: ['unseen'] });
     expect(impact.impacts.map(({ route, entryPoint, types }) => `${route} ${entryPoint}: ${types}`).sort()).toEqual([
       'backend.test/ Gateway shop/edge port 443: added',
       'class.test/ IngressClass internal: removed,access-removed',
       'class.test/ IngressClass public: added',
       'filter.test/ Gateway shop/edge port 443: access-removed',
+      'gone.test/ IngressClass internal: failing',
       'middleware.test/ IngressClass internal: access-removed',
       'moved.test/ Gateway shop/private: removed',
       'moved.test/ Gateway shop/public: added',
