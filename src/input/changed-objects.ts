@@ -1,5 +1,4 @@
 import { devNull } from 'node:os';
-import { relative } from 'node:path';
 import { type Decision, denied, unjudged } from '../admission/decision.js';
 import { UsageError } from '../util/usage-error.js';
 import type { InputOptions } from './options.js';
@@ -36,7 +35,7 @@ export interface ChangedObject extends InputObject {
 export interface Changes extends Readonly<Pick<Input, 'unevaluated' | 'notes'>> {
   /** The objects of every kind. */
   readonly all: readonly InputObject[];
-  /** Relative to the argument that has them. */
+  /** The subjects in `unevaluated` that are unreadable files. */
   readonly unreadable: readonly string[];
   /** The objects that get a verdict. */
   readonly objects: readonly ChangedObject[];
@@ -101,17 +100,20 @@ export function changedObjects(options: ChangeOptions, config: InputConfig, summ
   const all = inputs.flatMap(({ objects }) => objects);
   return {
     all,
-    unreadable: inputs.flatMap(({ skipped }, at) =>
-      skipped.flatMap(({ subject, gap }) =>
-        gap === 'unreadable' ? relative(options.filename[at] ?? '', subject) : [],
-      ),
-    ),
+    unreadable: inputs.flatMap(unreadableSubjects),
     unevaluated: inputs.flatMap((input) => input.unevaluated),
     notes: inputs.flatMap((input) => input.notes),
     objects: reviewed,
     supporting: options.operation === 'DELETE' ? [] : supportingChanges(all, config, options.namespace),
     gatewayObjects: all.filter((object) => isExcluded(object, config)),
   };
+}
+
+function unreadableSubjects({ skipped, unevaluated }: Input): readonly string[] {
+  const files = new Set(skipped.filter(({ gap }) => gap === 'unreadable').map(({ subject }) => subject));
+  return unevaluated.flatMap(({ subject, reason }) =>
+    files.has(subject) || reason.startsWith('unreadable') ? subject : [],
+  );
 }
 
 function isOtherVersion(object: InputObject, watched: readonly TypeMeta[]): boolean {
@@ -147,6 +149,8 @@ function validate(object: InputObject, watched: readonly TypeMeta[], options: Ch
   if (wrongType !== undefined) return (options.validate === 'strict' ? denied : unjudged)('invalid', wrongType);
   if (!watched.some((type) => isSameKind(type, object))) return undefined;
   checkNamespace(object, options.namespace);
+  // A placeholder may not fit its field, but the real value can.
+  if (options.isTree === true && (object.encrypted ?? object.placeholders)) return undefined;
   const errors = options.validate === 'ignore' || options.operation === 'DELETE' ? [] : fieldErrors(object);
   if (options.validate === 'strict' && errors.length > 0) return denied('invalid', errors.join('\n'));
   for (const error of errors) warn(error);

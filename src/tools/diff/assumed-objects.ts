@@ -2,6 +2,7 @@
 import { entriesOf, ownValue, valueAt } from '../../config/schema-issues.js';
 import type { RenderConfig } from '../../config/render-config.js';
 import { asString, mappingsAt } from '../../input/gateway/references.js';
+import type { InputObject } from '../../input/read-input.js';
 import { titleOf } from '../../input/summary.js';
 import { acceptsOf } from '../../manifests/embedded-cluster.js';
 import { placesOf } from '../../manifests/manifest-set.js';
@@ -11,6 +12,7 @@ import { groupBy } from '../../util/group-by.js';
 import { isRecord } from '../../util/is-record.js';
 import { UNDERSTOOD_ANNOTATION } from './restrictions.js';
 import type { Stored } from './stored.js';
+import type { Tree } from './tree.js';
 
 interface Reference extends Pick<Stored, 'kind' | 'namespace' | 'name'> {
   readonly port?: unknown;
@@ -54,6 +56,26 @@ export async function assumeObjects(objects: readonly Stored[], config: RenderCo
   return { titles: missing.map(([title]) => title).sort(), objects: assumed };
 }
 
+/** Gives a stand-in's content to each Secret that is encrypted or has variables. */
+export async function withUsableSecrets(tree: Tree): Promise<Tree> {
+  const isUnknown = ({ kind, encrypted, placeholders }: InputObject): boolean =>
+    kind === 'Secret' && Boolean(encrypted ?? placeholders);
+  const unknown = [...tree.objects].filter(([, object]) => isUnknown(object));
+  if (unknown.length === 0) return tree;
+  const parsed = [...tree.objects.values()].map((one) => ({ ...one, value: JSON.parse(one.text) as Mapping }));
+  const references = groupBy(parsed.flatMap(referencesOf), titleOf);
+  const objects = new Map(tree.objects);
+  for (const [identity, object] of unknown) {
+    const { apiVersion, kind, namespace, name } = object;
+    const content = await standIn(references.get(titleOf(object)) ?? []);
+    objects.set(identity, {
+      ...object,
+      text: JSON.stringify({ apiVersion, kind, metadata: { namespace, name }, ...content }),
+    });
+  }
+  return { ...tree, objects };
+}
+
 export function referencesOf({ kind, namespace, value }: Omit<Stored, 'alias'>): readonly Reference[] {
   const annotations = entriesOf(valueAt(value, ['metadata', 'annotations']));
   const isUserMap = annotations.some(([key, type]) => key.endsWith('/auth-secret-type') && type === 'auth-map');
@@ -94,7 +116,7 @@ function gatewayReferences(value: unknown): readonly Mapping[] {
   });
 }
 
-/** The content of an object that satisfies all references to it. */
+/** The content of an object that satisfies all references to it. Without any, that of a Secret. */
 export async function standIn(references: readonly Omit<Reference, 'namespace' | 'name'>[]): Promise<Mapping> {
   const kind = references[0]?.kind;
   if (kind === 'Service') {

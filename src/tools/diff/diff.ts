@@ -13,7 +13,7 @@ import { loadCommandConfig } from '../command-config.js';
 import { withEngine } from '../offline/with-engine.js';
 import { guardStderr } from '../review/github.js';
 import { countResult, exitCodeOf } from '../review/review-object.js';
-import { assumeObjects } from './assumed-objects.js';
+import { assumeObjects, withUsableSecrets } from './assumed-objects.js';
 import { prepareChanges, type TreeChanges } from './changes.js';
 import { compareUnevaluated } from './coverage.js';
 import { type DiffFormat, formatReport } from './format.js';
@@ -49,8 +49,10 @@ export async function diff(oldPath: string, newPath: string, options: DiffOption
   const inputConfig = isOwn ? configForInput(both, config) : config;
   const input = { ...both, skipsOtherVersions: !isOwn };
   const summary = new Summary('Review', 'judged');
-  const old = readTree({ ...input, filename: [oldPath] }, inputConfig, new Summary('Old tree', 'loaded'));
-  const next = readTree({ ...input, filename: [newPath] }, inputConfig, summary, old);
+  const old = await withUsableSecrets(
+    readTree({ ...input, filename: [oldPath] }, inputConfig, new Summary('Old tree', 'loaded')),
+  );
+  const next = await withUsableSecrets(readTree({ ...input, filename: [newPath] }, inputConfig, summary, old));
   old.unevaluated.push(...(options.revisions?.unevaluated[0] ?? []));
   next.unevaluated.push(...(options.revisions?.unevaluated[1] ?? []));
   const objects = [...old.objects.values(), ...next.objects.values()];

@@ -31,7 +31,8 @@ const NO_CHECK: Checker = {
 };
 const NO_RELOAD = { action: 'none', reason: 'rendergate does not serve these classes.', commands: [] } as const;
 /** Failures that every controller has. Any other may be a limit of rendergate. */
-const COMMON_FAILURE = /\bService \S+ (not found|is missing|is not permitted|has no)|\bSecret \S+ .*missing|ReferenceGrant/;
+const COMMON_FAILURE =
+  /\bService \S+ (not found|is missing|is not permitted|has no)|\bSecret \S+ .*missing|ReferenceGrant/;
 
 export async function compareForOtherController(
   changes: TreeChanges,
@@ -111,7 +112,7 @@ function resultOf({ object }: TreeChange): ReviewJson {
 
 /** Only the existence of a Secret counts. */
 async function portableTree(objects: readonly Stored[]): Promise<readonly Stored[]> {
-  const content = objects.some(({ kind }) => kind === 'Secret') ? await standIn([{ kind: 'Secret' }]) : {};
+  const content = objects.some(({ kind }) => kind === 'Secret') ? await standIn([]) : {};
   return objects
     .flatMap(portable)
     .map((one) => (one.kind === 'Secret' ? { ...one, value: { ...one.value, data: content['data'] } } : one));
@@ -185,6 +186,7 @@ function withoutOwnLimits(impact: Impact, problems: Map<string, string>): Impact
   problems.set(titleOf(limited.object), limited.failure.cause);
   const isSpurious = (type: string): boolean => type === (limited === impact.after ? 'failing' : 'repaired');
   const types = impact.types.filter((type) => !isSpurious(type));
-  const summary = limited === impact.after ? 'its answer is unknown' : `${impact.summary}; its former answer is unknown`;
+  const summary =
+    limited === impact.after ? 'its answer is unknown' : `${impact.summary}; its former answer is unknown`;
   return { ...impact, types: types.length > 0 ? types : ['backend'], summary };
 }

@@ -142,13 +142,16 @@ describe('rendergate diff', () => {
       'nginx.ingress.kubernetes.io/auth-secret': 'users',
       'nginx.ingress.kubernetes.io/auth-tls-secret': 'shop/ca',
     };
-    const secret = { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'x', namespace: 'shop' } };
+    const secret = {
+      ...{ apiVersion: 'v1', kind: 'Secret', metadata: { name: 'users', namespace: 'shop' } },
+      ...{ data: { auth: 'ENC[AES256_GCM,data:AA==,type:str]' }, sops: { mac: 'ENC[AES256_GCM,data:AA==,type:str]' } },
+    };
     const before = [nginx('a', {}, tls('a')), nginx('b', {}, tls('b')), nginx('c'), service('c'), secret];
     const after = [nginx('a'), nginx('b', auth, tls('b')), nginx('c'), secret];
     const { changes, notes, impact } = await report(before, after, '--ingress-class', 'nginx');
     expect(impact.impacts.map(({ types }) => types)).toEqual([['tls-removed', 'action'], ['access'], ['failing']]);
     expect(changes[1]).toMatchObject({ verdict: 'allowed', warnings: [] });
-    expect(notes).toEqual([expect.stringMatching(/^assumed to exist: Secret shop\/a-tls, .* and 3 more$/)]);
+    expect(notes).toEqual([expect.stringMatching(/^assumed to exist: Secret shop\/a-tls, .* and 2 more$/)]);
   });
 
   it('reports lost access rules of a route that fails, with --strict-references', async () => {

@@ -1,3 +1,4 @@
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { afterAll, describe, expect, it } from '@jest/globals';
@@ -122,5 +123,17 @@ describe('diff for another controller', () => {
     const { code, stdout } = await rendergate(['diff', ...trees, '--fail-on', 'access-removed']);
     expect([code, stdout]).toEqual([1, expect.stringContaining('(changed): middleware sso removed')]);
     expect(stdout).not.toContain('no route changes');
+  });
+
+  it('notes a file that is unreadable in both trees, and fails if the change breaks one', async () => {
+    const [old, same, changed, empty] = ['a: [', 'a: [', 'b: [', ''].map((text) => {
+      const path = tree([]);
+      if (text !== '') writeFileSync(join(path, 'broken.yaml'), `kind: Ingress\napiVersion: v1\n${text}`);
+      return path;
+    });
+    const notes = expect.arrayContaining([expect.stringContaining('the same in both trees: broken.yaml')]);
+    expect(await report(old, same, '--fail-on', 'any')).toMatchObject({ code: 0, notes });
+    expect(await report(old, changed, '--fail-on', 'any')).toMatchObject({ code: 1, failedOn: ['unseen'] });
+    expect(await report(empty, changed)).toMatchObject({ code: 2, errors: ['broken.yaml is unreadable'] });
   });
 });
