@@ -65,7 +65,7 @@ const NOT_WATCHED = 'kind is not watched';
 export function changedObjects(options: ChangeOptions, config: InputConfig, summary: Summary): Changes {
   const watched = [...withoutSupporting(config.watchedResources), RENDER_CONFIG];
   const inputs = options.filename.map((path) => {
-    const input = readInput(path, { flag: options.flag ?? '-f', watched, namespace: options.namespace });
+    const input = readInput(path, { ...options, flag: options.flag ?? '-f', watched, namespace: options.namespace });
     // Empty output of a failed `helm template` must not pass because another argument has objects.
     const mayBeEmpty = options.isTree === true && (input.isDirectory || path === devNull);
     if (!mayBeEmpty && input.objects.length + input.skipped.length === 0) throw noObjects(path);

@@ -38,7 +38,10 @@ export function hasOwnClass(options: InputPaths, config: RenderConfig, kinds: re
   const controller = String(gatewayController(config));
   const hasClass = (flag: ReadOptions['flag'], paths: readonly string[] = []): boolean =>
     paths
-      .flatMap((path) => readInput(path, { flag, watched: [], namespace: undefined, containing: controller }).objects)
+      .flatMap(
+        (path) =>
+          readInput(path, { ...options, flag, watched: [], namespace: undefined, containing: controller }).objects,
+      )
       .some((object) => kinds.includes(object.kind) && namedOwner(object, config) === controller);
   return hasClass(options.flag ?? '-f', options.filename) || hasClass('--resources', options.resources);
 }
