@@ -188,6 +188,10 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     isolated: true,
     run: async () => (await import('./external-auth-rows.js')).externalAuthRows(EXTERNAL_AUTH_ROWS),
   },
+  repository: {
+    rows: ['repository-2000-s', 'repository-2000-to-200'],
+    run: async () => (await import('./repository-rows.js')).repositoryRows(),
+  },
   playground: {
     rows: ['playground-edit-300', 'playground-edit-300-ms'],
     run: async () => (await import('./playground-rows.js')).playgroundRows(),
