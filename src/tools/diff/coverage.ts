@@ -27,29 +27,41 @@ export interface Coverage {
 const MAX_PATHS = 100;
 const ROUTING = /ingress|route|gateway|host|middleware/i;
 /** The settings of a workload, as charts commonly name them. */
-const WORKLOAD = new RegExp(
-  `(^|\\.)(${[
-    '\\w*[iI]mage(s|Tag|PullPolicy|PullSecrets)?',
-    'resources\\.(limits|requests)|(cpu|memory)(Limits|Requests)',
-    '(min|max)?[rR]eplica(s|Count)|autoscaling',
-    'probes|(liveness|readiness|startup)\\w*',
-    '(extra)?[eE]nv(From|Vars)?|environment(?=\\.)',
-    '(pod|container)?[sS]ecurityContext|nodeSelector|tolerations|(node|pod|podAnti)Affinity|topologySpreadConstraints',
-    'persistence|(extra)?[vV]olume(s|Mounts)',
-  ].join('|')})(\\.|$)`,
+const WORKLOAD = pathWith(
+  '\\w*[iI]mage(s|Tag|PullPolicy|PullSecrets)?',
+  'resources\\.(limits|requests)|(cpu|memory)(Limits|Requests)',
+  '(min|max)?[rR]eplica(s|Count)|autoscaling',
+  'probes|(liveness|readiness|startup)\\w*',
+  '(pod|container)?[sS]ecurityContext|nodeSelector|tolerations|(node|pod|podAnti)Affinity|topologySpreadConstraints',
+  'persistence|(extra)?[vV]olume(s|Mounts)',
 );
+/** What a container's process reads. It affects routing only if that process is a proxy. */
+const PROCESS = pathWith(
+  '(extra)?[eE]nv(From|Vars)?|environment(?=\\.)',
+  '(extra)?[aA]rgs|command',
+  'configMaps\\.[^.]+\\.data',
+);
+const PROXY = /ingress|gateway|proxy|nginx|traefik|envoy|istio|contour|kong|apisix|caddy|cilium|cloudflare|tunnel/i;
+
+function pathWith(...steps: readonly string[]): RegExp {
+  return new RegExp(`(^|\\.)(${steps.join('|')})(\\.|$)`);
+}
 
 export function entryOf(subject: string, reason: string, before: unknown, after: unknown): CoverageEntry {
   const operation = before === undefined ? 'CREATE' : after === undefined ? 'DELETE' : 'UPDATE';
-  const paths = operation === 'UPDATE' ? changedPaths(before, after) : [];
-  // A list that is cut must keep the paths that matter.
-  const sorted = [...paths.filter((path) => !isWorkloadPath(path)), ...paths.filter(isWorkloadPath)];
-  return { subject, operation, reason, paths: sorted.slice(0, MAX_PATHS).map(formatPath).filter(Boolean) };
+  return { subject, operation, reason, paths: operation === 'UPDATE' ? listed(changedPaths(before, after)) : [] };
 }
 
-function isWorkloadPath(path: FieldPath): boolean {
+/** A list that is cut must keep the paths that matter. */
+function listed(paths: readonly FieldPath[]): readonly string[] {
+  const rank = (path: string): number => (ROUTING.test(path) ? 0 : WORKLOAD.test(path) || PROCESS.test(path) ? 2 : 1);
+  const texts = paths.map(formatPath).filter(Boolean);
+  return texts.sort((a, b) => rank(a) - rank(b)).slice(0, MAX_PATHS);
+}
+
+function isWorkloadPath(path: FieldPath, subject: string): boolean {
   const text = path.join('.');
-  const match = WORKLOAD.exec(text);
+  const match = WORKLOAD.exec(text) ?? (PROXY.test(subject) ? null : PROCESS.exec(text));
   return match !== null && !ROUTING.test(text.slice(0, match.index));
 }
 
@@ -64,12 +76,15 @@ export function compareUnevaluated(
   const unchanged: string[] = [];
   for (const [subject, reason] of new Map([...old, ...next].map((one) => [one.subject, one.reason]))) {
     const [was, is] = [before.get(subject), after.get(subject)];
-    const paths = was === undefined || is === undefined ? undefined : changedPaths(was, is);
-    if (paths?.length === 0) unchanged.push(subject);
-    else if (paths?.every(isWorkloadPath) === true)
-      otherChanges.push(entryOf(subject, 'not evaluated, but only settings of its workload change', was, is));
-    else unseen.push(entryOf(subject, reason, was, is));
+    const entry = entryOf(subject, reason, was, is);
+    const paths = changedPaths(was, is);
+    if (entry.operation !== 'UPDATE')
+      unseen.push({ ...entry, paths: listed(paths).filter((one) => ROUTING.test(one)) });
+    else if (paths.length === 0) unchanged.push(subject);
+    else if (!paths.every((path) => isWorkloadPath(path, subject))) unseen.push(entry);
+    else otherChanges.push({ ...entry, reason: 'not evaluated, but only settings of its workload change' });
   }
+  unchanged.sort((a, b) => a.length - b.length);
   const notes = unchanged.length === 0 ? [] : [`not evaluated, but the same in both trees: ${examples(unchanged, 3)}`];
   return { unseen, otherChanges, notes };
 }

@@ -8,7 +8,7 @@ import type { ChangeResult, DiffReport } from './report.js';
 export type DiffFormat = 'text' | 'json' | 'markdown';
 
 const MAX_IMPACT_LINES = 200;
-const LISTED_PATHS = 6;
+const LISTED_PATHS = 4;
 const MAX_LINE_LENGTH = 1000;
 /** A GitHub comment holds 65,536 characters. The rest is for the text of the CI job. */
 const MAX_MARKDOWN_BYTES = 60_000;

@@ -22,6 +22,7 @@ it('names the paths that change, and no value', () => {
 it.each([
   [{ containers: { app: { image: { tag: '2' }, env: { HOST: 'a' } } } }, 0],
   [{ replicaCount: 2, resources: { limits: { cpu: 1 } }, livenessProbe: { port: 80 } }, 0],
+  [{ args: ['-v'], configMaps: { app: { data: { 'app.ini': 'a' } } } }, 0],
   [{ ingress: { env: 'prod' } }, 1],
   [{ resources: [{ kind: 'Ingress' }] }, 1],
   [{ environment: 'prod' }, 1],
@@ -31,6 +32,13 @@ it.each([
   expect([unseen.length, otherChanges.length]).toEqual([count, 1 - count]);
 });
 
+it('does not take the arguments of a proxy for harmless', () => {
+  const proxy = (args) => [{ subject: 'HelmRelease edge/traefik', reason: 'no chart', content: { values: { args } } }];
+  expect(compareUnevaluated(proxy(['a']), proxy(['b'])).unseen).toHaveLength(1);
+});
+
 it('counts an input that only one tree has as unseen', () => {
-  expect(compareUnevaluated(release({ image: 'a' }), []).unseen).toMatchObject([{ operation: 'DELETE' }]);
+  expect(compareUnevaluated(release({ image: 'a', ingress: { enabled: true } }), []).unseen).toMatchObject([
+    { operation: 'DELETE', paths: ['values.ingress.enabled'] },
+  ]);
 });
