@@ -41,8 +41,6 @@ export function runProgram(name: string, args: readonly string[], options: RunOp
     killSignal: 'SIGKILL',
   });
   spentSeconds += (performance.now() - started) / 1000;
-  // Signal handlers cannot run before all builds have ended.
-  if (signal === 'SIGINT') process.exit(130);
   const code = error && systemErrorCode(error);
   if (code === 'ETIMEDOUT') return { ok: false, problem: `${name} did not finish within ${MAX_SECONDS} s` };
   if (code === 'ENOBUFS') return { ok: false, problem: `${name} printed more than ${maxBytes / 2 ** 20} MiB` };

@@ -1,21 +1,27 @@
+import { spawn } from 'node:child_process';
 import { mkdtempSync, realpathSync, rmSync } from 'node:fs';
+import type { Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 let parent: string | undefined;
 
-/** A new private directory. It is removed at the latest when the process ends or is interrupted. */
+/** A new private directory. It is removed at the latest when the process ends or is killed. */
 export function temporaryDirectory(): string {
   if (parent === undefined) {
     const created = (parent = realpathSync(mkdtempSync(join(tmpdir(), 'rendergate-build-'))));
     process.once('exit', () => removeDirectory(created));
-    for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
-      process.once(signal, () => {
-        removeDirectory(created);
-        if (process.listenerCount(signal) === 0) process.kill(process.pid, signal);
-      });
+    removeWhenKilled(created);
   }
   return mkdtempSync(`${parent}/`);
+}
+
+/** A signal handler would not run before all builds have ended, so a shell waits for this process to close a pipe. */
+function removeWhenKilled(directory: string): void {
+  const args = ['-c', 'read -r line; rm -rf "$0"', directory];
+  const shell = spawn('/bin/sh', args, { cwd: '/', detached: true, stdio: ['pipe', 'ignore', 'ignore'] });
+  shell.on('error', () => undefined).unref();
+  (shell.stdin as Socket).unref();
 }
 
 export function removeDirectory(directory: string): void {

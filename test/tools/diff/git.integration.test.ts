@@ -6,6 +6,7 @@ import { rendergate } from '../../cli/run-cli.js';
 import { INGRESS, writeTree } from '../../input/repository.js';
 import { commit, git, repository } from '../../support/git.js';
 import { makeScratch } from '../../support/scratch.js';
+import { until } from '../../support/until.js';
 
 const scratch = makeScratch('rg-git-');
 let count = 0;
@@ -109,4 +110,12 @@ it('explains wrong revisions and paths', async () => {
     [folder(), ['main'], 'not a git repository'],
   ] as const)
     expect(await diff(cwd, args)).toMatchObject({ code: 2, stdout: '', stderr: expect.stringContaining(message) });
+});
+
+it('ends at once on a signal, and removes its files', async () => {
+  const [bin, temporary] = [folder(), folder()];
+  writeFileSync(join(bin, 'helm'), '#!/bin/sh\nkill -TERM $PPID\n', { mode: 0o755 });
+  const env = { TMPDIR: temporary, PATH: `${bin}:${process.env['PATH']}` };
+  expect(await diff(shop({ 'web/Chart.yaml': 'name: web' }), ['main'], env)).toMatchObject({ code: null, stdout: '' });
+  await until(() => readdirSync(temporary).length === 0);
 });
