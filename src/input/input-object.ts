@@ -3,6 +3,10 @@ import type { ManifestObject } from '../manifests/manifest.js';
 
 export interface InputObject extends ManifestObject {
   readonly file: string;
+  /** It comes from a kustomization, chart or Application, and `file` is its source. */
+  readonly isBuilt?: true;
+  /** Flux has substituted its variables, so any that are left are text. */
+  readonly isSubstituted?: true;
   /** The variables that were replaced by placeholders. */
   readonly placeholders?: readonly string[];
 }

@@ -7,15 +7,15 @@ import { parseManifests } from '../manifests/manifest.js';
 import type { ManifestProblem } from '../manifests/manifest-problem.js';
 import { systemErrorCode } from '../util/system-error.js';
 import { UsageError } from '../util/usage-error.js';
-import { type Build, mayAffectTraffic, valueOf } from './build/build.js';
+import { type Build, kindAffectsTraffic, valueOf } from './build/build.js';
 import { Checkout } from './build/checkout.js';
 import { deploy, type Step } from './build/deploy.js';
-import { buildEnvironments } from './build/environment.js';
+import { buildEnvironments, forgetEnvironments } from './build/environment.js';
 import type { ChartOptions } from './build/helm/releases.js';
 import { mergeEnvironments } from './build/merge.js';
 import { Sources } from './build/sources.js';
-import { temporaryDirectory } from './build/temporary.js';
-import { substitute } from './build/variables.js';
+import { temporaryDirectory, withoutTemporaryPaths } from './build/temporary.js';
+import { possibleValues, substitute, variablesIn } from './build/variables.js';
 import { type InputObject, withDefaultNamespace } from './input-object.js';
 import {
   ancestorsOf,
@@ -27,7 +27,7 @@ import {
   mentionedKinds,
 } from './repository-files.js';
 import type { TypeMeta } from './schemas.js';
-import { singleLine, type Skip, titleOf } from './summary.js';
+import { examples, singleLine, type Skip, titleOf } from './summary.js';
 import type { Unevaluated } from './unevaluated.js';
 import { isSameKind } from '../config/ownership.js';
 
@@ -62,6 +62,7 @@ const streams = new Map<string, FileReading>();
 /** For a process that runs another command, with another stdin. */
 export function forgetStreams(): void {
   streams.clear();
+  forgetEnvironments();
 }
 
 export function assertOneStdin(paths: readonly string[]): void {
@@ -74,7 +75,7 @@ export function readInput(path: string, options: ReadOptions): Input {
   const reader = new InputReader(path, options, reading === 'directory');
   if (reading === 'directory') reader.readDirectory(path);
   else reader.readSingleFile(path, reading);
-  return reader.input;
+  return reader.result();
 }
 
 function open(path: string, flag: string): FileReading | 'directory' {
@@ -98,6 +99,8 @@ class InputReader {
   /** `diff` must account for every file. The other commands read a file that no build has used as a plain manifest. */
   readonly #isDiff: boolean;
   readonly #checkout: Checkout;
+  /** The variables that no Flux Kustomization has substituted. */
+  readonly #variables = new Set<string>();
 
   constructor(
     private readonly path: string,
@@ -109,6 +112,23 @@ class InputReader {
     // A stream belongs to no checkout.
     const directory = isDirectory ? path : streams.has(path) ? temporaryDirectory() : dirname(path);
     this.#checkout = new Checkout(directory, options, this.#isDiff);
+  }
+
+  /** Paths in an exported revision become relative to its root. */
+  result(): Input {
+    const { objects, skipped, errors, warnings, unevaluated, notes } = this.input;
+    const names = [
+      ...new Set(objects.flatMap((one) => (kindAffectsTraffic(one.kind) && one.placeholders) || [])),
+    ].sort();
+    return {
+      ...this.input,
+      objects: objects.map((object) => ({ ...object, file: withoutTemporaryPaths(object.file) })),
+      skipped: skipped.map((skip) => ({ ...skip, subject: withoutTemporaryPaths(skip.subject) })),
+      errors: errors.map(withoutTemporaryPaths),
+      warnings: warnings.map(withoutTemporaryPaths),
+      unevaluated: [...unevaluated, ...possibleValues(objects, this.#variables)],
+      notes: names.length === 0 ? notes : [...notes, `placeholders stand for the variables ${examples(names)}`],
+    };
   }
 
   readDirectory(root: string): void {
@@ -170,13 +190,13 @@ class InputReader {
     for (const { problems } of steps.filter(({ inputs }) => inputs.length > 0 && !this.#isDiff))
       for (const { subject, reason, error } of problems)
         if (error === undefined) this.input.warnings.push(`${subject} was not built: ${reason}`);
-    for (const object of merged.objects) this.#add(object, true);
+    for (const object of merged.objects) this.#add({ ...object, isBuilt: true });
   }
 
   /** Reading the file would hide that a change has taken it off the list of a kustomization. */
   #notIncluded(file: string, objects: readonly InputObject[]): void {
     const content = Object.fromEntries(
-      objects.filter(({ kind }) => mayAffectTraffic(kind)).map((one) => [titleOf(one), valueOf(one)]),
+      objects.filter(({ kind }) => kindAffectsTraffic(kind)).map((one) => [titleOf(one), valueOf(one)]),
     );
     if (objects.length > 0) this.input.skipped.push({ subject: file, reason: 'no kustomization includes it' });
     if (Object.keys(content).length > 0) this.#unevaluated(file, 'no kustomization includes it', content);
@@ -185,11 +205,8 @@ class InputReader {
   #linked(link: string): void {
     const reason = 'symbolic link to a directory';
     this.input.skipped.push({ subject: link, reason, gap: 'link' });
-    const target = this.#checkout.find('.', link);
-    const files = target === undefined ? [] : [...walk(target)].map(({ path }) => join(target, path));
-    const isReadAnyway = `${target}/`.startsWith(`${this.#checkout.directory}/`);
-    const digests = isReadAnyway ? [] : files.map((file) => this.#checkout.digest(file));
-    this.#unevaluated(link, reason, [readlinkSync(link), ...digests].join());
+    const isReadAnyway = `${this.#checkout.find('.', link)}/`.startsWith(`${this.#checkout.directory}/`);
+    this.#unevaluated(link, reason, readlinkSync(link) + (isReadAnyway ? '' : this.#checkout.digest(link)));
   }
 
   #unevaluated(file: string, reason: string, content: unknown = this.#checkout.digest(resolve(file))): void {
@@ -216,16 +233,17 @@ class InputReader {
     if (objects.length === 0 && this.input.isDirectory && isNonManifest(text))
       this.input.skipped.push({ subject: file, reason: 'not a Kubernetes manifest' });
     else if (problems.length > 0) this.#unreadable(file, problems);
-    else for (const object of objects) this.#add({ ...object, file }, false);
+    else for (const object of objects) this.#add({ ...object, file });
   }
 
   #isWatched(type: TypeMeta): boolean {
     return this.options.watched.some((watched) => isSameKind(watched, type));
   }
 
-  #add(written: InputObject, isBuilt: boolean): void {
+  #add(written: InputObject): void {
     const isWatched = this.#isWatched(written);
-    const object = isWatched && (isBuilt || this.#isDiff) ? substitute(written) : written;
+    if (kindAffectsTraffic(written.kind)) for (const name of variablesIn(written)) this.#variables.add(name);
+    const object = isWatched && (written.isBuilt ?? this.#isDiff) ? substitute(written) : written;
     if (object.encrypted === true && !(this.#isDiff && object.kind === 'Secret' && !object.name.includes('ENC['))) {
       // SOPS can encrypt the kind and the name too.
       const what = (object.kind + object.name).includes('ENC[') ? 'the object' : titleOf(object);
@@ -241,7 +259,7 @@ class InputReader {
         reason: 'encrypted with SOPS',
         ...(isOmitted && { gap: 'omitted' }),
       });
-      if (isOmitted || (mayAffectTraffic(object.kind) && !object.kind.includes('ENC[')))
+      if (isOmitted || (kindAffectsTraffic(object.kind) && !object.kind.includes('ENC[')))
         this.#unevaluated(object.file, 'encrypted with SOPS', valueOf(object));
     } else this.input.objects.push(isWatched ? withDefaultNamespace(object, this.options.namespace) : object);
   }
@@ -253,7 +271,7 @@ class InputReader {
     // A template that only includes others, as with a library chart, can produce any kind.
     const isOmitted = kind !== undefined || (reason === 'Helm template' && kinds.length === 0);
     this.input.skipped.push({ subject: file, reason, ...(isOmitted && { gap: 'omitted' }) });
-    if (isOmitted || kinds.some((one) => !/^(?:Kustomization|Component)$/.test(one) && mayAffectTraffic(one)))
+    if (isOmitted || kinds.some((one) => !/^(?:Kustomization|Component)$/.test(one) && kindAffectsTraffic(one)))
       this.#unevaluated(file, `${reason} that no build uses`);
     if (!isOmitted && !text.includes(`${GATEWAY_GROUP}/`)) return;
     const what = kind === undefined ? reason : `${reason} for kind ${kind}`;

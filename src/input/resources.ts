@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
 import { OfflineCluster } from '../manifests/offline-cluster.js';
+import { groupBy } from '../util/group-by.js';
 import { UsageError } from '../util/usage-error.js';
 import type { InputOptions, ValidationMode } from './options.js';
 import { ownNamespace } from '../util/own-namespace.js';
@@ -64,7 +65,11 @@ export function loadResources(
   classes: Pick<IngressClasses, 'assumed' | 'whyNotServed'>,
   reviewed: readonly InputObject[] = [],
 ): Resources {
-  const loader = new ResourceLoader(options, config, new Set(reviewed.map(({ file }) => resolve(file))));
+  const loader = new ResourceLoader(
+    options,
+    config,
+    groupBy(reviewed, ({ file }) => resolve(file)),
+  );
   for (const path of new Set(options.resources)) loader.load(path);
   loader.reportSupporting(reviewed);
   const { cluster, summary } = loader;
@@ -93,7 +98,8 @@ class ResourceLoader {
   constructor(
     private readonly options: InputOptions,
     private readonly config: RenderConfig,
-    private readonly validated: ReadonlySet<string>,
+    /** By file. */
+    private readonly reviewed: ReadonlyMap<string, readonly InputObject[]>,
   ) {
     this.#watched = withoutSupporting(config.watchedResources);
     this.#accepts = acceptsOf(inNamespace(ownNamespace(undefined), config.watchedResources));
@@ -109,7 +115,9 @@ class ResourceLoader {
     const seen = new Map<string, InputObject>();
     for (const object of input.objects) {
       if (isExcluded(object, this.config)) this.gatewayObjects.push(object);
-      const mode = this.validated.has(resolve(object.file)) ? 'ignore' : this.options.validate;
+      const reviewed = this.reviewed.get(resolve(object.file));
+      if (reviewed !== undefined && isOtherBuild(object, reviewed)) continue;
+      const mode = reviewed === undefined ? this.options.validate : 'ignore';
       const skip = isSupportingObject(object, this.#accepts)
         ? this.#storeSupporting(withDefaultNamespace(object, namespace), seen)
         : (this.#validate(object, mode) ?? this.#store(object, seen));
@@ -172,6 +180,15 @@ class ResourceLoader {
     this.cluster.apply(places);
     return undefined;
   }
+}
+
+/** A manifest under review must not conflict with what an overlay builds from it under another name. */
+function isOtherBuild(object: InputObject, reviewed: readonly InputObject[]): boolean {
+  const idOf = ({ namespace, name }: InputObject): string => `${namespace || 'default'}/${name}`;
+  const sources = object.isBuilt
+    ? reviewed.filter(({ kind, line }) => kind === object.kind && line === object.line)
+    : [];
+  return sources.length > 0 && !sources.some((one) => idOf(one) === idOf(object));
 }
 
 function warnOfDuplicate(object: InputObject, first: InputObject): void {

@@ -66,10 +66,15 @@ export function argoJob(application: InputObject, source: unknown, sources: Sour
     return {
       ...build,
       problems,
-      objects: build.objects.map((one) => withDefaultNamespace(one, namespace || undefined)),
+      objects: build.objects.map((one) => inNamespace(one, namespace)),
     };
   };
   return { ...job, note, run };
+}
+
+function inNamespace(object: InputObject, namespace: string): InputObject {
+  const placed = withDefaultNamespace(object, namespace || undefined);
+  return placed === object ? object : withValue(object, JSON.parse(placed.text));
 }
 
 function filesOf(directory: string, options: unknown): readonly string[] {

@@ -56,7 +56,7 @@ const NO_TRAFFIC =
   /^(?:Deployment|StatefulSet|DaemonSet|(?:Cron)?Job|Pod\w*|ConfigMap|\w*Secret|ServiceAccount|(?:Cluster)?Role(?:Binding)?|PersistentVolume\w*|\w+Autoscaler|CustomResourceDefinition|ServiceMonitor|PrometheusRule|Image\w+)$/;
 
 /** False for the common kinds that are known not to. */
-export function mayAffectTraffic(kind: string): boolean {
+export function kindAffectsTraffic(kind: string): boolean {
   return !NO_TRAFFIC.test(kind);
 }
 

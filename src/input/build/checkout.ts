@@ -1,10 +1,10 @@
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
-import { dirname, join, relative, resolve, sep } from 'node:path';
+import { join, relative, resolve, sep } from 'node:path';
 import { readManifestFile, walk } from '../../manifests/manifest-files.js';
 import { MAX_FILE_BYTES, parseManifests } from '../../manifests/manifest.js';
 import type { InputObject } from '../input-object.js';
 import { ancestorsOf } from '../repository-files.js';
-import { BuildError, mayAffectTraffic } from './build.js';
+import { BuildError, kindAffectsTraffic } from './build.js';
 import type { ChartOptions } from './helm/releases.js';
 import { digestOf } from './helm/template.js';
 import { pathInside } from './inside.js';
@@ -62,11 +62,13 @@ export class Checkout {
     throw new BuildError(reading.kind === 'gone' ? 'is not a file' : reading.message, this.digest(file));
   }
 
-  /** Changes with the content of a file. Empty for a file that may not be read. */
+  /** Changes with the content of a file, or of the manifests in a directory. Empty for what may not be read. */
   digest(file: string): string {
-    const path = this.find(dirname(file), file);
+    const path = this.find('.', file) ?? '';
     try {
-      const stats = statSync(path ?? '');
+      const stats = statSync(path);
+      const below = stats.isDirectory() ? [...walk(path)].filter(({ kind }) => kind === 'file') : undefined;
+      if (below !== undefined) return digestOf(below.map((one) => this.digest(join(path, one.path))).join());
       return digestOf(stats.isFile() && stats.size <= MAX_FILE_BYTES ? readFileSync(file) : String(stats.size));
     } catch {
       return '';
@@ -90,7 +92,7 @@ export class Checkout {
   /** The objects of a text that is, or was generated from, the file. Throws BuildError. */
   parse(text: string, file: string): readonly InputObject[] {
     const isWatched = (apiVersion: string, kind: string): boolean =>
-      kind === 'Secret' || (/^v1$|\.k8s\.io\//.test(apiVersion) && mayAffectTraffic(kind));
+      kind === 'Secret' || (/^v1$|\.k8s\.io\//.test(apiVersion) && kindAffectsTraffic(kind));
     const { objects, problems } = parseManifests(text, file, { nameless: true, offline: true, isWatched });
     const [problem] = problems;
     const shown = this.shown(file);

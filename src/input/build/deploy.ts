@@ -74,8 +74,9 @@ export function deploy(entry: Step, markers: readonly string[], sources: Sources
     sources.add(step.objects);
     for (const object of step.objects) {
       own.add(object);
-      if (followerOf(object) === undefined || followed.has(titleOf(object))) continue;
-      followed.add(titleOf(object));
+      const key = object.kind === 'HelmRelease' ? object.text : titleOf(object);
+      if (followerOf(object) === undefined || followed.has(key)) continue;
+      followed.add(key);
       pending.push(object);
     }
   };

@@ -1,4 +1,5 @@
 import { dirname, join, relative } from 'node:path';
+import { fingerprint } from '../../manifests/manifest-files.js';
 import { groupBy } from '../../util/group-by.js';
 import type { InputObject } from '../input-object.js';
 import { ancestorsOf, chartsAbove, isHelmTemplate, mentionedKinds } from '../repository-files.js';
@@ -24,8 +25,12 @@ interface EntryPoint {
 
 const APPLIES_OTHERS = /kustomize\.toolkit\.fluxcd\.io\/v|^kind: *["']?Application|"kind": *"Application/m;
 
-/** A command reads a path several times in a row. The files may have changed once it has waited for something. */
-const recent = new Map<string, readonly Environment[]>();
+/** By directory, because a command reads its paths several times. */
+const cache = new Map<string, { readonly key: string; readonly environments: readonly Environment[] }>();
+
+export function forgetEnvironments(): void {
+  cache.clear();
+}
 
 /** Builds what is below a directory. `files` are its manifests, kustomizations and the files of its charts. */
 export function buildEnvironments(checkout: Checkout, files: readonly string[]): readonly Environment[] {
@@ -33,13 +38,13 @@ export function buildEnvironments(checkout: Checkout, files: readonly string[]):
   const key = JSON.stringify([
     checkout.shown(checkout.directory),
     checkout.label(checkout.directory),
-    files,
+    files.map((file) => file + fingerprint(file, '')),
     charts,
     fetchCharts,
   ]);
-  if (recent.size === 0) queueMicrotask(() => recent.clear());
-  const environments = recent.get(key) ?? build(checkout, files);
-  recent.set(key, environments);
+  const cached = cache.get(checkout.directory);
+  const environments = cached?.key === key ? cached.environments : build(checkout, files);
+  cache.set(checkout.directory, { key, environments });
   return environments;
 }
 
@@ -55,8 +60,9 @@ function build(checkout: Checkout, files: readonly string[]): readonly Environme
   const loose = outside.filter((file) => !included.has(file) && !ancestorsOf(file).some((one) => built.has(one)));
   const textOf = (file: string): string => attempt(() => checkout.text(checkout.resolve('/', file))) ?? '';
   const objectsOf = (file: string): readonly InputObject[] => attempt(() => checkout.objects(file)) ?? [];
+  const kinds = new Map(loose.map((file) => [file, mentionedKinds(textOf(file))]));
   const mentioning = (kind: RegExp): readonly string[] =>
-    loose.filter((file) => mentionedKinds(textOf(file)).some((one) => kind.test(one)));
+    loose.filter((file) => kinds.get(file)?.some((one) => kind.test(one)));
 
   const withSources = groupBy(mentioning(SOURCE_KIND), dirname);
   const directories = [

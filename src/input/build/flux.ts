@@ -2,7 +2,7 @@ import { join, posix } from 'node:path';
 import { entriesOf } from '../../config/schema-issues.js';
 import type { InputObject } from '../input-object.js';
 import { titleOf } from '../summary.js';
-import { type Build, BuildError, type Job, mayAffectTraffic, pick, valueOf, withContext } from './build.js';
+import { type Build, BuildError, type Job, kindAffectsTraffic, pick, valueOf, withContext } from './build.js';
 import { at, listAt, textAt } from './helm/values.js';
 import type { Sources } from './sources.js';
 import { kustomizationIn, resourcesBelow } from './stage.js';
@@ -91,8 +91,8 @@ function postBuild(build: Build, object: InputObject, sources: Sources): Build {
   for (const one of variableSources(object, sources))
     if (one !== undefined) set(at(JSON.parse(one.text), 'data'), one.kind === 'Secret' || one.encrypted === true);
   set(at(valueOf(object), 'spec.postBuild.substitute'), false);
-  const objects = build.objects.map((one) => substitute(one, variables));
-  const unknown = objects.flatMap((one) => (mayAffectTraffic(one.kind) ? (one.placeholders ?? []) : []));
+  const objects = build.objects.map((one): InputObject => ({ ...substitute(one, variables), isSubstituted: true }));
+  const unknown = objects.flatMap((one) => (kindAffectsTraffic(one.kind) ? (one.placeholders ?? []) : []));
   const problems = [...new Set(unknown)]
     .filter((name) => written.has(name))
     .map((name) => ({

@@ -3,7 +3,7 @@ import { groupOf } from '../../cluster/client/api-group.js';
 import { UsageError } from '../../util/usage-error.js';
 import type { InputObject } from '../input-object.js';
 import { examples, titleOf } from '../summary.js';
-import { type Build, mayAffectTraffic, type Problem, valueOf } from './build.js';
+import { type Build, kindAffectsTraffic, type Problem, valueOf } from './build.js';
 import type { Checkout } from './checkout.js';
 import type { Environment } from './environment.js';
 
@@ -25,7 +25,7 @@ export function mergeEnvironments(environments: readonly Environment[], checkout
         if (first === undefined) {
           seen.set(key, { object, directory });
           if (step.isPlain !== true) objects.push(object);
-        } else if (first.object.text === object.text || !mayAffectTraffic(object.kind)) continue;
+        } else if (first.object.text === object.text || !kindAffectsTraffic(object.kind)) continue;
         else if (first.directory !== directory && PER_CLUSTER.test(object.kind)) {
           clusters.add(first.directory).add(directory);
           example ??= titleOf(object);

@@ -11,7 +11,7 @@ import {
   KUSTOMIZATION_NAMES,
   mentionedKinds,
 } from '../repository-files.js';
-import { BuildError, mayAffectTraffic, pick, type Problem, problemOf, valueOf, withContext } from './build.js';
+import { BuildError, kindAffectsTraffic, pick, type Problem, problemOf, valueOf, withContext } from './build.js';
 import type { Checkout } from './checkout.js';
 import { renderKustomizeChart } from './helm/releases.js';
 import { digestOf } from './helm/template.js';
@@ -176,8 +176,11 @@ class Copy {
     const original: Record<string, unknown> = {};
     for (const [name, value] of Object.entries(parsed)) {
       const field = FIELDS.find((known) => known.toLowerCase() === name.toLowerCase());
-      if (field === undefined) throw new BuildError(`the field "${name.slice(0, 60)}" is not supported`, parsed);
-      original[field] = value;
+      if (field !== undefined) original[field] = value;
+      else {
+        const subject = `${this.#checkout.label(this.#file)}: ${name.slice(0, 60)}`;
+        this.#problems.push({ subject, reason: 'the field is not supported', content: value });
+      }
     }
     for (const [field, value] of Object.entries(overlay))
       original[field] = Array.isArray(value) ? [...listAt(original, field), ...(value as unknown[])] : value;
@@ -227,8 +230,11 @@ class Copy {
       this.#bases.push(base);
       return `../${base.id}`;
     }
-    const text = this.#read(path);
-    if (this.options.resources !== undefined && (isHelmTemplate(path, text) || isNonManifest(text))) return [];
+    const isListed = this.options.resources === undefined;
+    if (isListed) this.#inputs.push(path);
+    const text = this.#checkout.text(path);
+    if (!isListed && (isHelmTemplate(path, text) || isNonManifest(text))) return [];
+    this.#inputs.push(path);
     this.#checkout.objects(path);
     return this.#add(text, path);
   }
@@ -292,15 +298,17 @@ class Copy {
     const isSafe = (plugin: unknown): boolean =>
       at(plugin, 'apiVersion') === 'builtin' && SAFE_PLUGIN.test(textAt(plugin, 'kind'));
     const configs = plugins.filter((plugin) => plugin === undefined || Object.keys(plugin).length > 0);
-    if (!configs.every(isSafe)) throw new BuildError('is a plugin, and is never run', digestOf(text));
-    return configs.map((plugin) => this.#add(JSON.stringify(plugin)));
+    if (configs.every(isSafe)) return configs.map((plugin) => this.#add(JSON.stringify(plugin)));
+    const files = text.split(/[\s"',[\]{}]+/).filter((word) => /\.(?:ya?ml|json)$/.test(word));
+    const digests = [...new Set(files)].map((file) => this.#checkout.digest(join(this.directory, file)));
+    throw new BuildError('is a plugin, and is never run', digestOf([text, ...digests].join()));
   }
 }
 
 function patchesTraffic(patch: Mapping): boolean {
   const target = textAt(patch, 'target.kind');
   const kinds = target === '' ? mentionedKinds(textAt(patch, 'patch')) : [target];
-  return kinds.length === 0 || kinds.some(mayAffectTraffic);
+  return kinds.length === 0 || kinds.some(kindAffectsTraffic);
 }
 
 function withoutEmpty(fields: Mapping): Mapping {

@@ -1,6 +1,8 @@
 import { entriesOf } from '../../config/schema-issues.js';
 import { isRecord } from '../../util/is-record.js';
 import type { InputObject } from '../input-object.js';
+import { titleOf } from '../summary.js';
+import type { Unevaluated } from '../unevaluated.js';
 import { BuildError, valueOf, withValue } from './build.js';
 import { digestOf } from './helm/template.js';
 import { at, parseValues } from './helm/values.js';
@@ -17,7 +19,7 @@ const MAX_GROWTH = 2 ** 22;
  * because NGINX writes its own variables in the same way. Throws BuildError.
  */
 export function substitute(object: InputObject, variables?: Variables): InputObject {
-  if (!object.text.includes('${') || isDisabled(object)) return object;
+  if (!object.text.includes('${') || isDisabled(object) || (object.isSubstituted && !variables)) return object;
   const placeholders = new Set(object.placeholders);
   let growth = 0;
 
@@ -56,6 +58,26 @@ export function substitute(object: InputObject, variables?: Variables): InputObj
   return placeholders.size === 0 ? result : { ...result, placeholders: [...placeholders] };
 }
 
+/** The ConfigMaps and Secrets that may hold the values of placeholders, though nothing in the input says so. */
+export function possibleValues(objects: readonly InputObject[], names: ReadonlySet<string>): readonly Unevaluated[] {
+  return objects
+    .filter(({ kind }) => kind === 'ConfigMap' || kind === 'Secret')
+    .flatMap((object) =>
+      entriesOf(at(JSON.parse(object.text), 'data'))
+        .filter(([name]) => names.has(name))
+        .map(([name, content]) => ({
+          subject: `${titleOf(object)}, key ${name}`,
+          reason: 'it may be the value of a variable; choose a path that has the Flux Kustomization',
+          content,
+        })),
+    );
+}
+
+export function variablesIn({ text, isSubstituted }: InputObject): readonly string[] {
+  if (isSubstituted) return [];
+  return [...text.matchAll(/\$\{([A-Z_][A-Z\d_]*)/g)].map(([, name = '']) => name);
+}
+
 function isDisabled(object: InputObject): boolean {
   return ['labels', 'annotations']
     .flatMap((field) => entriesOf(at(valueOf(object), `metadata.${field}`)))
@@ -72,6 +94,12 @@ function placeholder(name: string, field: string, before: string, after: string)
   if (/(?:^port|Port|^number)$/.test(field) || (before === ':' && /PORT/i.test(name)))
     return String(10_000 + (hash % 20_000));
   if (/weight$|replicas$|timeout|-size$|limit-|max-age$/i.test(field)) return String(1 + (hash % 100));
+  if (/(?:ssl-redirect|use-regex|passthrough|canary|\/enable-[\w-]+)$/.test(field)) return 'true';
   const label = `var-${name.toLowerCase().replaceAll('_', '-')}`.slice(0, 40).replace(/-+$/, '');
-  return field === 'path' && before === '' ? `/${label}` : label;
+  if (before !== '') return label;
+  return /^path$|app-root$|rewrite-target$/.test(field)
+    ? `/${label}`
+    : /(?:url|signin|redirect|origin)$/.test(field)
+      ? `https://${label}`
+      : label;
 }

@@ -43,7 +43,8 @@ export function reviewObject(
   const isJudged = object.rejection === undefined && object.skipped === undefined;
   const notServed = isJudged ? context.gateways.whyNotServed(object) : undefined;
   return context.engine.host.withRenders(async (handles) => {
-    const { judgement, reviewed } = await judge(posted, context, handles, notServed);
+    const { judgement: first, reviewed } = await judge(posted, context, handles, notServed);
+    const judgement = excusePlaceholders(first, object);
     const isAllowed = judgement.decision.kind === 'allowed';
     const warnings = [...judgement.warnings];
     const unchecked = isExcluded(object, context.inputConfig) ? NO_GATEWAY_CLASS : notServed?.message;
@@ -103,6 +104,14 @@ function judgeConfig(request: AdmissionRequest, { config, runtime }: Engine): Pr
   const call = { timeout: undefined, receivedAt: performance.now(), signal: new AbortController().signal };
   // Offline an update has no stored object to differ from.
   return reviewConfig({ ...request, oldObject: undefined }, { parse: parseCheckedObject, followed, check }, call);
+}
+
+/** The real value of a variable may be valid where its placeholder is not. */
+function excusePlaceholders(judgement: Judgement, { placeholders }: ChangedObject): Judgement {
+  const { decision } = judgement;
+  if (decision.kind !== 'denied' || placeholders === undefined) return judgement;
+  const message = `not judged, because ${placeholders.join(', ')} has no known value; with a placeholder: ${decision.message}`;
+  return { ...judgement, decision: unjudged('unknown-variable', message) };
 }
 
 /** Offline there is no later render, so report why the first one was not accepted. */
