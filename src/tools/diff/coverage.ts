@@ -33,14 +33,17 @@ const WORKLOAD = pathWith(
   '(min|max)?[rR]eplica(s|Count)|autoscaling',
   'probes|(liveness|readiness|startup)\\w*',
   '(pod|container)?[sS]ecurityContext|nodeSelector|tolerations|(node|pod|podAnti)Affinity|topologySpreadConstraints',
+  'alerting|dashboards|datasources|(service|pod)Monitor|prometheusRules?',
   'persistence|(extra)?[vV]olume(s|Mounts)',
 );
 /** What a container's process reads. It affects routing only if that process is a proxy. */
 const PROCESS = pathWith(
-  '(extra)?[eE]nv(From|Vars)?|environment(?=\\.)',
+  '(extra)?[eE]nv(From|Vars|ValueFrom)?|environment(?=\\.)',
   '(extra)?[aA]rgs|command',
   'configMaps\\.[^.]+\\.data',
 );
+/** Under any key, because a subchart can have the name of a setting. */
+const ROUTE_VALUES = pathWith('ingress(es)?|(http)?[rR]outes?|service');
 const PROXY = /ingress|gateway|proxy|nginx|traefik|envoy|istio|contour|kong|apisix|caddy|cilium|cloudflare|tunnel/i;
 
 function pathWith(...steps: readonly string[]): RegExp {
@@ -62,7 +65,7 @@ function listed(paths: readonly FieldPath[]): readonly string[] {
 function isWorkloadPath(path: FieldPath, subject: string): boolean {
   const text = path.join('.');
   const match = WORKLOAD.exec(text) ?? (PROXY.test(subject) ? null : PROCESS.exec(text));
-  return match !== null && !ROUTING.test(text.slice(0, match.index));
+  return match !== null && !ROUTING.test(text.slice(0, match.index)) && !ROUTE_VALUES.test(text);
 }
 
 /** Compares what the reader could not turn into objects. */

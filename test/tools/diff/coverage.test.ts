@@ -23,6 +23,7 @@ it.each([
   [{ containers: { app: { image: { tag: '2' }, env: { HOST: 'a' } } } }, 0],
   [{ replicaCount: 2, resources: { limits: { cpu: 1 } }, livenessProbe: { port: 80 } }, 0],
   [{ args: ['-v'], configMaps: { app: { data: { 'app.ini': 'a' } } } }, 0],
+  [{ dashboards: { ingress: { enabled: true } } }, 1],
   [{ ingress: { env: 'prod' } }, 1],
   [{ resources: [{ kind: 'Ingress' }] }, 1],
   [{ environment: 'prod' }, 1],

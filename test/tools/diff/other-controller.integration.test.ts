@@ -125,6 +125,17 @@ describe('diff for another controller', () => {
     expect(stdout).not.toContain('no route changes');
   });
 
+  it('names a values file that no build uses', async () => {
+    const trees = ['false', 'true'].map((enabled) => {
+      const path = tree([]);
+      writeFileSync(join(path, 'wiki.yaml'), `ingress:\n  enabled: ${enabled}\n`);
+      return path;
+    });
+    expect((await report(...trees)).coverage.unseen).toMatchObject([
+      { subject: 'wiki.yaml', paths: ['ingress.enabled'] },
+    ]);
+  });
+
   it('notes a file that is unreadable in both trees, and fails if the change breaks one', async () => {
     const [old, same, changed, empty] = ['a: [', 'a: [', 'b: [', ''].map((text) => {
       const path = tree([]);
