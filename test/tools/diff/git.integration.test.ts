@@ -37,12 +37,13 @@ it('reads the working tree below the current directory, without ignored files', 
   expect(stdout.match(/[+-] \w+(?=\.example)/g)).toEqual(['+ new', '- shop']);
 });
 
-it('takes a path that only one side has', async () => {
+it('takes a path that only one side has, and names files relative to the root', async () => {
   const root = shop();
   commit(root, { 'staging/blog.yaml': site('blog').replace('host:', 'hosts:') });
-  const { code, stdout } = await diff(root, ['HEAD^...HEAD', 'staging']);
+  const { code, stdout, stderr } = await diff(root, ['HEAD^...HEAD', 'staging']);
   expect(code).toBe(1);
-  expect(stdout).toMatch(/staging\/blog\.yaml:\d+/);
+  expect(stdout).toMatch(/ staging\/blog\.yaml:\d+/);
+  expect(stdout + stderr).not.toContain('rendergate-build');
 });
 
 it('does not take the files outside a sparse checkout for deleted', () => {
