@@ -179,6 +179,8 @@ class InputReader {
 
   #addBuilt(steps: readonly Step[], merged: Build): void {
     this.input.notes.push(...new Set(steps.flatMap(({ note }) => note ?? [])));
+    const branches = steps.flatMap(({ branch }) => branch ?? []);
+    this.input.unevaluated.push(...new Map(branches.map((one) => [one.subject, one])).values());
     for (const { subject, reason, content, error } of [...steps, merged].flatMap(({ problems }) => problems)) {
       this.input.unevaluated.push({ subject, reason, content });
       if (error !== undefined) {

@@ -39,17 +39,16 @@ export function argoJob(application: InputObject, source: unknown, sources: Sour
   if (textAt(source, 'chart') !== '') return release('');
   const namespace = textAt(valueOf(application), 'spec.destination.namespace');
   const path = textAt(source, 'path');
-  const local = PINNED.test(textAt(source, 'targetRevision'))
-    ? undefined
-    : sources.local(textAt(source, 'repoURL'), path);
+  const revision = textAt(source, 'targetRevision');
+  const local = PINNED.test(revision) ? undefined : sources.local(textAt(source, 'repoURL'), revision, path);
   if (local === undefined)
     throw new BuildError('its path is not in this checkout, or its source is another repository or revision', {
       source,
       namespace,
     });
-  const { directory, note } = local;
+  const { directory, ...origin } = local;
   const isKustomize = kustomizationIn(directory) !== undefined && at(source, 'helm') === undefined;
-  if (!isKustomize && existsSync(join(directory, 'Chart.yaml'))) return { ...release(path || '.'), note };
+  if (!isKustomize && existsSync(join(directory, 'Chart.yaml'))) return { ...release(path || '.'), ...origin };
   const files = isKustomize ? [] : filesOf(directory, at(source, 'directory'));
   const resources = isKustomize ? undefined : files.filter((file) => /\.(?:ya?ml|json)$/.test(file));
   const job = sources.kustomize.job(directory, { overlay: pick(at(source, 'kustomize'), KUSTOMIZE_FIELDS), resources });
@@ -69,7 +68,7 @@ export function argoJob(application: InputObject, source: unknown, sources: Sour
       objects: build.objects.map((one) => inNamespace(one, namespace)),
     };
   };
-  return { ...job, note, run };
+  return { ...job, ...origin, run };
 }
 
 function inNamespace(object: InputObject, namespace: string): InputObject {

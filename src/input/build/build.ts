@@ -21,6 +21,8 @@ export interface Job {
   /** The files that it reads. The Chart.yaml of a chart stands for all its files. */
   readonly inputs: readonly string[];
   readonly note?: string;
+  /** The branch that the checkout stands in for, unless it is the default one. */
+  readonly branch?: Unevaluated | undefined;
   /** Its objects are plain manifests, which the reader reads by itself. */
   readonly isPlain?: boolean;
   /** Says that the job is about to run, so that it can share a process with others. */

@@ -4,7 +4,7 @@ import type { InputObject } from '../input-object.js';
 import { titleOf } from '../summary.js';
 import { type Build, BuildError, type Job, kindAffectsTraffic, pick, valueOf, withContext } from './build.js';
 import { at, listAt, textAt } from './helm/values.js';
-import type { Sources } from './sources.js';
+import type { LocalSource, Sources } from './sources.js';
 import { kustomizationIn, resourcesBelow } from './stage.js';
 import { substitute } from './variables.js';
 
@@ -16,7 +16,7 @@ export function variableSources(object: InputObject, sources: Sources): readonly
 /** What a Flux Kustomization applies. Throws BuildError. */
 export function fluxJob(object: InputObject, sources: Sources): Job {
   const spec = at(valueOf(object), 'spec');
-  const { directory, note } = directoryOf(object, sources);
+  const { directory, ...origin } = directoryOf(object, sources);
   const { labels, annotations } = pick(at(spec, 'commonMetadata'), ['labels', 'annotations']);
   const overlay = {
     ...pick(spec, ['patches', 'patchesJson6902', 'components', 'namePrefix', 'nameSuffix']),
@@ -27,11 +27,11 @@ export function fluxJob(object: InputObject, sources: Sources): Job {
   };
   const resources = kustomizationIn(directory) === undefined ? resourcesBelow(directory) : undefined;
   const job = sources.kustomize.job(directory, { overlay, resources });
-  if (at(spec, 'postBuild') === undefined) return { ...job, note };
-  return { ...job, note, run: () => postBuild(job.run(), object, sources) };
+  if (at(spec, 'postBuild') === undefined) return { ...job, ...origin };
+  return { ...job, ...origin, run: () => postBuild(job.run(), object, sources) };
 }
 
-function directoryOf(object: InputObject, sources: Sources): { directory: string; note: string } {
+function directoryOf(object: InputObject, sources: Sources): LocalSource {
   const spec = at(valueOf(object), 'spec');
   let path = posix.join('.', textAt(spec, 'path'));
   let reference = at(spec, 'sourceRef');
@@ -45,7 +45,8 @@ function directoryOf(object: InputObject, sources: Sources): { directory: string
   );
   const isBootstrap = textAt(reference, 'name') === 'flux-system';
   const url = textAt(sourceSpec, 'url') || `${textAt(reference, 'kind')} ${textAt(reference, 'name')}`;
-  const local = isPinned && !isBootstrap ? undefined : sources.local(url, path, isBootstrap);
+  const branch = textAt(sourceSpec, 'ref.name') || textAt(sourceSpec, 'ref.branch');
+  const local = isPinned && !isBootstrap ? undefined : sources.local(url, branch, path, isBootstrap);
   if (local !== undefined) return local;
   const applied = pick(spec, [
     'sourceRef',

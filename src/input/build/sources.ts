@@ -9,6 +9,8 @@ import { Kustomize } from './kustomize.js';
 
 export const SOURCE_KIND = /^(?:ConfigMap|Secret|\w+Repository|Bucket|HelmChart|ArtifactGenerator)$/;
 
+export type LocalSource = Pick<Job, 'note' | 'branch'> & { readonly directory: string };
+
 /** What Flux and Argo CD objects refer to: directories of the checkout, charts, and the objects that are known so far. */
 export class Sources {
   readonly kustomize: Kustomize;
@@ -40,13 +42,20 @@ export class Sources {
    * The directory for a path in a repository, if that seems to be this one. URLs cannot tell, because of mirrors and
    * forks, so the path has to exist. Every repository has the root, which therefore needs other evidence.
    */
-  local(url: string, path: string, isKnown = false): { directory: string; note: string } | undefined {
+  local(url: string, branch: string, path: string, isKnown = false): LocalSource | undefined {
     const { root } = this.checkout;
     const directory = this.checkout.find(root, join('.', path));
     if (directory === undefined || !statSync(directory).isDirectory()) return undefined;
     if (directory === root && !isKnown && !this.#localUrls.has(url)) return undefined;
     this.#localUrls.add(url);
-    return { directory, note: `${url.replace(/(?<=\/\/).*@|\?.*/g, '')} is assumed to be this repository` };
+    const name = url.replace(/(?<=\/\/).*@|\?.*/g, '');
+    const other = {
+      subject: `branch ${branch} of ${name}`,
+      reason: 'the checkout is read in its place',
+      content: null,
+    };
+    const isDefault = /^(?:refs\/heads\/)?(?:HEAD|main|master|)$/.test(branch);
+    return { directory, note: `${name} is assumed to be this repository`, branch: isDefault ? undefined : other };
   }
 
   /** The job of a Helm release. `chart` is its directory, if it may be in the checkout. */

@@ -236,6 +236,11 @@ describe('Argo CD', () => {
   it.each([
     ['another repository', (n) => application('a', { path: '.', targetRevision: `branch-${n}` }), 'Application a'],
     ['a plugin', (n) => application('a', { path: 'apps/a', plugin: { name: `plugin-${n}` } }), 'Application a'],
+    [
+      'another branch',
+      (n) => application('a', { path: 'apps/a', targetRevision: n === 1 ? 'HEAD' : 'try' }),
+      'branch try of https://git.example/own',
+    ],
     ['another generator', (n) => set({ clusters: {} }, 'a', `apps/${n}`), 'ApplicationSet all'],
   ])('lists a change to %s', (_, make, subject) => {
     expect(unseen({ ...apps, 'argo/a.yaml': make(1) }, { 'argo/a.yaml': make(2) }, 'argo')).toEqual([subject]);
