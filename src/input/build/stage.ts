@@ -171,6 +171,9 @@ class Copy {
   #original(): Mapping {
     const { resources, overlay = {} } = this.options;
     const text = resources === undefined ? this.#read(this.#kustomizationFile()) : JSON.stringify({ resources });
+    const loaded = documentsOf(text).map((document) => loadYaml(document, '', { duplicateKeys: true }));
+    for (const one of loaded)
+      if (!one.ok) throw new BuildError(`line ${one.problem.line}: ${one.problem.message}`, digestOf(text));
     const parsed = parseValues(text);
     if (parsed === undefined) throw new BuildError('the kustomization is not a YAML mapping', digestOf(text));
     const original: Record<string, unknown> = {};

@@ -73,6 +73,8 @@ describe('files', () => {
   it('names a Markdown fence', () => {
     const { errors } = read(checkout({ 'a.yaml': '```yaml\napiVersion: v1\nkind: Service\n```\n' }), '-f');
     expect(errors).toEqual([expect.stringContaining('a.yaml:1: is a Markdown code fence; delete the line')]);
+    const { unevaluated } = read(checkout({ 'kustomization.yaml': '```yaml\nresources: []\n```\n' }));
+    expect(unevaluated).toMatchObject([{ reason: 'line 1: is a Markdown code fence; delete the line' }]);
   });
 
   it('reads nothing outside the checkout or in .git', () => {
