@@ -36,12 +36,11 @@ export function configForInput(options: InputPaths, config: RenderConfig): Input
 /** Whether the input has a class of one of these kinds that names this controller. */
 export function hasOwnClass(options: InputPaths, config: RenderConfig, kinds: readonly string[]): boolean {
   const controller = String(gatewayController(config));
+  // JSON may escape the slash.
+  const containing = controller.replace(/\/.*/, '');
   const hasClass = (flag: ReadOptions['flag'], paths: readonly string[] = []): boolean =>
     paths
-      .flatMap(
-        (path) =>
-          readInput(path, { ...options, flag, watched: [], namespace: undefined, containing: controller }).objects,
-      )
+      .flatMap((path) => readInput(path, { ...options, flag, watched: [], namespace: undefined, containing }).objects)
       .some((object) => kinds.includes(object.kind) && namedOwner(object, config) === controller);
   return hasClass(options.flag ?? '-f', options.filename) || hasClass('--resources', options.resources);
 }
