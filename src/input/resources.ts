@@ -75,7 +75,7 @@ export function loadResources(
   const { cluster, summary } = loader;
   const objects = [...loader.objects.values()];
   const gateways = new Gateways(config, cluster, options);
-  cluster.apply([...classes.assumed(), ...gateways.assumed([...reviewed, ...objects])]);
+  cluster.apply([...classes.assumed(objects), ...gateways.assumed([...reviewed, ...objects])]);
   for (const object of objects) {
     const reason =
       classes.whyNotServed(object, cluster) ?? whyReplaced(object, options) ?? gateways.whyNotServed(object)?.reason;
