@@ -48,5 +48,8 @@ export function runProgram(name: string, args: readonly string[], options: RunOp
   if (status === null) return { ok: false, problem: `${name} failed (${code ?? signal})` };
   const lines = withoutTemporaryPaths(stderr.toString()).trim().split('\n');
   const message = lines.find((line) => /^(?:error|fatal):/i.test(line)) ?? lines.at(-1) ?? '';
-  return { ok: false, problem: `${name} failed: ${message.replace(/^(?:error|fatal): /i, '').slice(0, 500)}` };
+  const cause = message.replace(/^(?:error|fatal): /i, '');
+  // Kustomize puts the cause last.
+  const short = cause.length > 700 ? `${cause.slice(0, 300)} ... ${cause.slice(-400)}` : cause;
+  return { ok: false, problem: `${name} failed: ${short}` };
 }

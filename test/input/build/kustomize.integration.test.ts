@@ -54,7 +54,7 @@ const component = (fields) => ({ apiVersion: 'kustomize.config.k8s.io/v1alpha1',
     const input = read(root);
     expect(routesOf(input)).toEqual(['shop/a patched.example', 'shop/b component.example', 'shop/c c.example']);
     expect(input.unevaluated).toMatchObject([
-      { subject: 'base/kustomization.yaml', reason: expect.stringContaining('the build failed') },
+      { subject: 'base/kustomization.yaml', reason: expect.stringMatching(/failed \(.*Ingress.*missing/) },
     ]);
   });
 
