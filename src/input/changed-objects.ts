@@ -21,7 +21,6 @@ import { type Input, type InputObject, readInput, type ReadOptions, withDefaultN
 import { isSupportingObject } from './resources.js';
 import type { TypeMeta } from './schemas.js';
 import { type Summary, titleOf, warn } from './summary.js';
-import { unusedValues } from './unused-values.js';
 import { fieldErrors, typeError } from './validate.js';
 
 export interface ChangedObject extends InputObject {
@@ -70,7 +69,6 @@ export function changedObjects(options: ChangeOptions, config: InputConfig, summ
     // Empty output of a failed `helm template` must not pass because another argument has objects.
     const mayBeEmpty = options.isTree === true && (input.isDirectory || path === devNull);
     if (!mayBeEmpty && input.objects.length + input.skipped.length === 0) throw noObjects(path);
-    if (options.isTree === true) return { ...input, unevaluated: [...input.unevaluated, ...unusedValues(path, input)] };
     return input;
   });
   const errors = inputs.flatMap((input) => (options.isTree === true && input.isDirectory ? [] : input.errors));

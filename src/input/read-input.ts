@@ -2,7 +2,14 @@ import { existsSync, readFileSync, readlinkSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { GATEWAY_GROUP } from '../manifests/gateway-kinds.js';
 import { ManifestPathError } from '../manifests/manifest-directory.js';
-import { comparePaths, decode, type FileReading, readManifestFile, walk } from '../manifests/manifest-files.js';
+import {
+  comparePaths,
+  decode,
+  type FileReading,
+  isManifestName,
+  readManifestFile,
+  walk,
+} from '../manifests/manifest-files.js';
 import { parseManifests } from '../manifests/manifest.js';
 import type { ManifestProblem } from '../manifests/manifest-problem.js';
 import { systemErrorCode } from '../util/system-error.js';
@@ -12,11 +19,13 @@ import { Checkout } from './build/checkout.js';
 import { deploy, type Step } from './build/deploy.js';
 import { buildEnvironments, forgetEnvironments } from './build/environment.js';
 import type { ChartOptions } from './build/helm/releases.js';
+import { parseValues } from './build/helm/values.js';
 import { mergeEnvironments } from './build/merge.js';
 import { Sources } from './build/sources.js';
 import { temporaryDirectory, withoutTemporaryPaths } from './build/temporary.js';
 import { possibleValues, substitute, variablesIn } from './build/variables.js';
 import { type InputObject, withDefaultNamespace } from './input-object.js';
+import { isGeneratorName, mayGenerateRoutes, resemblesValues } from './other-tools.js';
 import {
   ancestorsOf,
   chartsAbove,
@@ -133,7 +142,8 @@ class InputReader {
 
   readDirectory(root: string): void {
     const files: string[] = [];
-    for (const { kind, path } of walk(root)) {
+    const generators: string[] = [];
+    for (const { kind, path } of walk(root, '', (name) => isManifestName(name) || isGeneratorName(name))) {
       const subject = join(root, path);
       if (kind === 'unreadable-directory') this.#unreadable(subject, [{ message: 'the directory cannot be read' }]);
       else if (kind === 'linked-directory') this.#linked(subject);
@@ -141,7 +151,7 @@ class InputReader {
         files.push(
           ...KUSTOMIZATION_NAMES.map((name) => join(path, name)).filter((file) => existsSync(join(root, file))),
         );
-      else files.push(path);
+      else (isGeneratorName(path) ? generators : files).push(path);
     }
     const real = (file: string): string => join(this.#checkout.directory, file);
     const used = this.#build(files.sort(comparePaths).map(real));
@@ -149,9 +159,10 @@ class InputReader {
       files.filter((file) => KUSTOMIZATION_NAMES.includes(basename(file))).map((file) => dirname(real(file))),
     );
     const patches = kustomizePatches(files.map((file) => join(root, file)));
-    for (const file of files) {
-      if (used.has(real(file)) || chartsAbove(real(file)).some((chart) => used.has(join(chart, 'Chart.yaml'))))
-        continue;
+    const isUnused = (file: string): boolean =>
+      !used.has(real(file)) && !chartsAbove(real(file)).some((chart) => used.has(join(chart, 'Chart.yaml')));
+    if (this.#isDiff) this.#readGenerators(root, generators.filter(isUnused));
+    for (const file of files.filter(isUnused)) {
       const first = this.input.objects.length;
       this.#readFile(join(root, file), readManifestFile(root, file), patches);
       if (this.#isDiff && ancestorsOf(real(file)).some((one) => kustomized.has(one)))
@@ -178,9 +189,7 @@ class InputReader {
   }
 
   #addBuilt(steps: readonly Step[], merged: Build): void {
-    this.input.notes.push(...new Set(steps.flatMap(({ note }) => note ?? [])));
-    const branches = steps.flatMap(({ branch }) => branch ?? []);
-    this.input.unevaluated.push(...new Map(branches.map((one) => [one.subject, one])).values());
+    this.#addOrigins([...new Set(steps.flatMap(({ origin }) => origin ?? []))]);
     for (const { subject, reason, content, error } of [...steps, merged].flatMap(({ problems }) => problems)) {
       this.input.unevaluated.push({ subject, reason, content });
       if (error !== undefined) {
@@ -202,6 +211,22 @@ class InputReader {
     );
     if (objects.length > 0) this.input.skipped.push({ subject: file, reason: 'no kustomization includes it' });
     if (Object.keys(content).length > 0) this.#unevaluated(file, 'no kustomization includes it', content);
+  }
+
+  #addOrigins(origins: readonly string[]): void {
+    if (origins.length === 0) return;
+    this.input.notes.push(...origins.map((origin) => `${origin} is assumed to be this repository`));
+    const content = Object.fromEntries(origins.map((origin) => [origin, true]));
+    const reason = 'the checkout is read in place of each';
+    this.input.unevaluated.push({ subject: 'the sources of Flux or Argo CD', reason, content, isNoted: true });
+  }
+
+  #readGenerators(root: string, files: readonly string[]): void {
+    for (const file of files) {
+      const reading = readManifestFile(root, file);
+      if (reading.kind === 'gone' || ('text' in reading && !mayGenerateRoutes(file, reading.text))) continue;
+      this.#unevaluated(join(root, file), 'programs and templates are never run; compare their output');
+    }
   }
 
   #linked(link: string): void {
@@ -232,9 +257,11 @@ class InputReader {
   #parse(file: string, text: string): void {
     const isWatched = (apiVersion: string, kind: string): boolean => this.#isWatched({ apiVersion, kind });
     const { objects, problems } = parseManifests(text, file, { nameless: true, offline: true, isWatched });
-    if (objects.length === 0 && this.input.isDirectory && isNonManifest(text))
+    if (objects.length === 0 && this.input.isDirectory && isNonManifest(text)) {
       this.input.skipped.push({ subject: file, reason: 'not a Kubernetes manifest' });
-    else if (problems.length > 0) this.#unreadable(file, problems);
+      if (this.#isDiff && resemblesValues(file, text))
+        this.#unevaluated(file, 'looks like Helm values, but no known build uses it', parseValues(text));
+    } else if (problems.length > 0) this.#unreadable(file, problems);
     else for (const object of objects) this.#add({ ...object, file });
   }
 

@@ -6,4 +6,6 @@ export interface Unevaluated {
   readonly reason: string;
   /** Everything that its result depends on, as a JSON value. Reports show the paths that differ, and never a value. */
   readonly content: unknown;
+  /** A note already describes it, so it is reported only if it changes. */
+  readonly isNoted?: true;
 }

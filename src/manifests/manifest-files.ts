@@ -45,7 +45,7 @@ export function isManifestName(name: string): boolean {
  * Entries of one directory in code unit order; links to directories are not entered. A directory is yielded before it
  * is read, so that who watches it then loses nothing.
  */
-export function* walk(root: string, path = ''): Generator<WalkEntry> {
+export function* walk(root: string, path = '', isWanted = isManifestName): Generator<WalkEntry> {
   yield { kind: 'directory', path };
   let entries;
   try {
@@ -58,10 +58,10 @@ export function* walk(root: string, path = ''): Generator<WalkEntry> {
   for (const entry of entries.sort((a, b) => comparePaths(a.name, b.name))) {
     if (isHidden(entry.name)) continue;
     const below = path === '' ? entry.name : `${path}/${entry.name}`;
-    if (entry.isDirectory()) yield* walk(root, below);
+    if (entry.isDirectory()) yield* walk(root, below, isWanted);
     else if (entry.isSymbolicLink() && isDirectoryLink(join(root, below)))
       yield { kind: 'linked-directory', path: below };
-    else if (isManifestName(entry.name)) yield { kind: entry.isSymbolicLink() ? 'link' : 'file', path: below };
+    else if (isWanted(entry.name)) yield { kind: entry.isSymbolicLink() ? 'link' : 'file', path: below };
   }
 }
 

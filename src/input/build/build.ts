@@ -14,15 +14,16 @@ export interface Build {
   readonly problems: readonly Problem[];
   /** Whether the objects of its inputs are missing. */
   readonly hasFailed?: boolean;
+  /** The files that a release has read besides its chart. */
+  readonly valuesFiles?: readonly string[];
 }
 
 /** A build that has not run yet. */
 export interface Job {
   /** The files that it reads. The Chart.yaml of a chart stands for all its files. */
   readonly inputs: readonly string[];
-  readonly note?: string;
-  /** The branch that the checkout stands in for, unless it is the default one. */
-  readonly branch?: Unevaluated | undefined;
+  /** The repository or branch that the checkout stands in for. */
+  readonly origin?: string;
   /** Its objects are plain manifests, which the reader reads by itself. */
   readonly isPlain?: boolean;
   /** Says that the job is about to run, so that it can share a process with others. */

@@ -38,6 +38,10 @@ function followerOf(object: InputObject): Follow | undefined {
   return object.encrypted === true ? undefined : CONTROLLED[`${groupOf(object)}/${object.kind}`];
 }
 
+export function isFollowed(object: InputObject): boolean {
+  return followerOf(object) !== undefined;
+}
+
 /** A job that reports a BuildError as a problem of the subject, and does not throw it. */
 export function guarded(subject: string, create: () => Job, inputs: readonly string[] = []): Job {
   const failed = (error: unknown): Build => ({ objects: [], problems: [problemOf(subject, error)], hasFailed: true });
@@ -59,7 +63,10 @@ export function guarded(subject: string, create: () => Job, inputs: readonly str
 
 export function runJobs(jobs: readonly Job[]): readonly Step[] {
   for (const job of jobs) job.announce?.();
-  return jobs.map((job) => ({ ...job, ...job.run() }));
+  return jobs.map((job) => {
+    const build = job.run();
+    return { ...job, ...build, inputs: [...job.inputs, ...(build.valuesFiles ?? [])] };
+  });
 }
 
 /** The entry point's step, and those of everything that Flux and Argo CD would apply because of it. */

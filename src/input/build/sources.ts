@@ -9,7 +9,7 @@ import { Kustomize } from './kustomize.js';
 
 export const SOURCE_KIND = /^(?:ConfigMap|Secret|\w+Repository|Bucket|HelmChart|ArtifactGenerator)$/;
 
-export type LocalSource = Pick<Job, 'note' | 'branch'> & { readonly directory: string };
+export type LocalSource = Pick<Job, 'origin'> & { readonly directory: string };
 
 /** What Flux and Argo CD objects refer to: directories of the checkout, charts, and the objects that are known so far. */
 export class Sources {
@@ -49,13 +49,8 @@ export class Sources {
     if (directory === root && !isKnown && !this.#localUrls.has(url)) return undefined;
     this.#localUrls.add(url);
     const name = url.replace(/(?<=\/\/).*@|\?.*/g, '');
-    const other = {
-      subject: `branch ${branch} of ${name}`,
-      reason: 'the checkout is read in its place',
-      content: null,
-    };
     const isDefault = /^(?:refs\/heads\/)?(?:HEAD|main|master|)$/.test(branch);
-    return { directory, note: `${name} is assumed to be this repository`, branch: isDefault ? undefined : other };
+    return { directory, origin: isDefault ? name : `branch ${branch} of ${name}` };
   }
 
   /** The job of a Helm release. `chart` is its directory, if it may be in the checkout. */
@@ -66,13 +61,18 @@ export class Sources {
     const run = (): Build => {
       const direct = owner === undefined ? [] : related(owner);
       const objects = [...direct, ...direct.filter(({ kind }) => kind === 'HelmChart').flatMap(related)];
-      const { text, unevaluated } = render({ ...charts, root, objects });
+      const { text, unevaluated, valuesFiles } = render({ ...charts, root, objects });
       const rendered = this.checkout.parse(text, file ?? root).map((object) => {
         const line = owner?.line ?? 1;
         const source = object.source && { value: object.source.value, lineOf: () => line };
         return { ...object, file: owner?.file ?? object.file, line, ...(source && { source }) };
       });
-      return { objects: rendered, problems: unevaluated, hasFailed: text === '' && unevaluated.length > 0 };
+      return {
+        objects: rendered,
+        problems: unevaluated,
+        valuesFiles,
+        hasFailed: text === '' && unevaluated.length > 0,
+      };
     };
     return { inputs: file === undefined ? [] : [file], run };
   }

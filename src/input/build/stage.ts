@@ -244,7 +244,7 @@ class Copy {
 
   #chart(kustomization: Mapping, entry: unknown): string {
     const { root, charts } = this.#checkout;
-    const { text, unevaluated } = renderKustomizeChart(this.directory, kustomization, entry, {
+    const { text, unevaluated, valuesFiles } = renderKustomizeChart(this.directory, kustomization, entry, {
       ...charts,
       root,
       objects: [],
@@ -252,6 +252,7 @@ class Copy {
     const [name, home] = [textAt(entry, 'name'), textAt(kustomization, 'helmGlobals.chartHome') || 'charts'];
     for (const chart of [name, `${name}-${textAt(entry, 'version')}/${name}`])
       this.#inputs.push(this.#checkout.find(this.directory, join(home, chart, 'Chart.yaml')) ?? this.#file);
+    this.#inputs.push(...valuesFiles);
     this.#problems.push(...unevaluated);
     return this.#add(text);
   }

@@ -38,7 +38,8 @@ const WORKLOAD = pathWith(
 );
 /** What a container's process reads. It affects routing only if that process is a proxy. */
 const PROCESS = pathWith(
-  '(extra)?[eE]nv(From|Vars|ValueFrom)?|environment(?=\\.)',
+  // A single value with such a name is the name of a stage, which hosts often contain.
+  '((extra)?[eE]nv(From|Vars|ValueFrom)?|environment)(?=\\.)',
   '(extra)?[aA]rgs|command',
   'configMaps\\.[^.]+\\.data',
 );
@@ -87,8 +88,9 @@ export function compareUnevaluated(
     else if (!paths.every((path) => isWorkloadPath(path, subject))) unseen.push(entry);
     else otherChanges.push({ ...entry, reason: 'not evaluated, but only settings of its workload change' });
   }
-  unchanged.sort((a, b) => a.length - b.length);
-  const notes = unchanged.length === 0 ? [] : [`not evaluated, but the same in both trees: ${examples(unchanged, 3)}`];
+  const noted = new Set(next.filter(({ isNoted }) => isNoted).map(({ subject }) => subject));
+  const same = unchanged.filter((subject) => !noted.has(subject)).sort((a, b) => a.length - b.length);
+  const notes = same.length === 0 ? [] : [`not evaluated, but the same in both trees: ${examples(same, 3)}`];
   return { unseen, otherChanges, notes };
 }
 

@@ -41,7 +41,7 @@ export function exportFiles(root: string, commit: string | undefined, target: st
   const omitted = entries
     .filter(({ mode }) => mode === SUBMODULE)
     .map(({ path, source }) => ({ subject: path, reason: 'submodules are not read', content: { commit: source } }));
-  const files = withContent(
+  const { files, absent } = readContent(
     root,
     entries.filter(({ mode }) => mode !== SUBMODULE),
   );
@@ -54,7 +54,11 @@ export function exportFiles(root: string, commit: string | undefined, target: st
   const badLinks = files.filter(({ path, mode }) => mode === LINK && pathInside(target, path) === undefined);
   for (const { path } of badLinks) fs.unlinkSync(join(target, path));
   const reason = 'the symbolic link is broken or leads out of the repository';
-  return [...omitted, ...badLinks.map(({ path, content }) => ({ subject: path, reason, content: content.toString() }))];
+  return [
+    ...omitted,
+    ...absent,
+    ...badLinks.map(({ path, content }) => ({ subject: path, reason, content: content.toString() })),
+  ];
 }
 
 function list(root: string, [command = '', ...args]: readonly string[]): string[] {
@@ -96,16 +100,29 @@ function workingTree(root: string): Entry[] {
   return [...entries.values()];
 }
 
-function withContent(root: string, entries: readonly Entry[]): (Entry & { readonly content: Buffer })[] {
+interface Content {
+  readonly files: (Entry & { readonly content: Buffer })[];
+  /** The files that a partial clone has not fetched. */
+  readonly absent: Unevaluated[];
+}
+
+function readContent(root: string, entries: readonly Entry[]): Content {
   const ids = entries.map(({ source }) => (typeof source === 'string' ? `${source}\n` : ''));
   const output = git(root, ['cat-file', '--batch', '--buffer'], ids.join(''));
+  const { files, absent }: Content = { files: [], absent: [] };
   let position = 0;
-  return entries.map((entry) => {
-    if (typeof entry.source !== 'string') return { ...entry, content: entry.source };
+  for (const entry of entries) {
+    const { path, source } = entry;
+    if (typeof source !== 'string') {
+      files.push({ ...entry, content: source });
+      continue;
+    }
     const start = output.indexOf('\n', position) + 1;
     const size = Number(output.toString('latin1', position, start).split(' ')[2]);
-    if (Number.isNaN(size)) throw new UsageError(`--git: the clone lacks ${entry.path}; clone without --filter`);
-    position = start + size + 1;
-    return { ...entry, content: output.subarray(start, start + size) };
-  });
+    if (Number.isNaN(size))
+      absent.push({ subject: path, reason: 'the clone lacks it; clone without --filter', content: source });
+    else files.push({ ...entry, content: output.subarray(start, start + size) });
+    position = Number.isNaN(size) ? start : start + size + 1;
+  }
+  return { files, absent };
 }

@@ -55,6 +55,8 @@ export function objectCoverage(
     else if (kind === 'Service') {
       if (differs(exposureOf))
         unseen.push(entry('traffic to a LoadBalancer, NodePort or ExternalName is not evaluated'));
+      else if (was && is && isReferenced(title) && differs(({ value }) => value['spec']))
+        otherChanges.push(entry('the Pods and ports behind it are not compared'));
     } else if (kind === 'EndpointSlice' || kind === 'Secret') {
       if (!after && (kind !== 'Secret' || (!isOwn && isReferenced(title)))) unseen.push(entry('a route may need it'));
     } else if (!isEvaluated) {

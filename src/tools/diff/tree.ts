@@ -1,8 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
 import { groupOf } from '../../cluster/client/api-group.js';
 import { CLUSTER_SCOPED } from '../../config/cluster-scoped.js';
+import { pick } from '../../input/build/build.js';
 import { type ChangedObject, changedObjects, type ChangeOptions, type Changes } from '../../input/changed-objects.js';
 import type { InputConfig } from '../../input/gateway/opt-in.js';
+import { mayCreateRoutes } from '../../input/other-tools.js';
 import { type InputObject, withDefaultNamespace } from '../../input/read-input.js';
 import { type Summary, titleOf, warn } from '../../input/summary.js';
 import { groupBy } from '../../util/group-by.js';
@@ -43,6 +45,11 @@ export function readTree(options: ChangeOptions, config: InputConfig, summary: S
     const content = others.map(({ text }): unknown => JSON.parse(text));
     const reason = 'only the first is evaluated; compare one environment at a time';
     changes.unevaluated.push({ subject: `further definitions of ${titleOf(first)}`, reason, content });
+  }
+  for (const [first] of all.values()) {
+    if (first === undefined || !mayCreateRoutes(first) || mayAffectTraffic(first)) continue;
+    const content = pick(JSON.parse(first.text), ['spec']);
+    changes.unevaluated.push({ subject: titleOf(first), reason: 'its operator may create routes', content });
   }
   return { ...changes, objects: firstOfEach(objects), all: firstOfEach(all), ambiguous };
 }

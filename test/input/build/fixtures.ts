@@ -23,8 +23,14 @@ export function checkout(files: Record<string, unknown>): string {
   return writeTree(scratch.folder(String(count++)), Object.fromEntries(texts) as Record<string, string>);
 }
 
-export function read(path: string, flag: '-f' | 'rendergate diff' = 'rendergate diff'): Input {
+function readAll(path: string, flag: '-f' | 'rendergate diff' = 'rendergate diff'): Input {
   return readInput(path, { flag, watched: WATCHED, namespace: undefined });
+}
+
+/** Leaves the entries that repeat a note out of `unevaluated`. */
+export function read(path: string, flag?: '-f' | 'rendergate diff'): Input {
+  const input = readAll(path, flag);
+  return { ...input, unevaluated: input.unevaluated.filter(({ isNoted }) => !isNoted) };
 }
 
 /** As `namespace/name host`. */
@@ -37,7 +43,9 @@ export function routesOf({ objects }: Input): string[] {
 
 /** The subjects that `diff` would list as unseen. */
 export function unseen(old: Record<string, unknown>, changes: Record<string, unknown>, path = '.'): string[] {
-  const [before, after] = [old, { ...old, ...changes }].map((files) => read(`${checkout(files)}/${path}`).unevaluated);
+  const [before, after] = [old, { ...old, ...changes }].map(
+    (files) => readAll(`${checkout(files)}/${path}`).unevaluated,
+  );
   return compareUnevaluated(before ?? [], after ?? []).unseen.map(({ subject }) => subject);
 }
 

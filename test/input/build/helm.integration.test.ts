@@ -158,7 +158,7 @@ describe('a release without its chart', () => {
       const own = directory(wrapper(remote, { host: 'b', api: { host: 'a' } }, lock('1.0.0')));
       const other = directory(wrapper(remote, { host: 'a', api: { host: 'b' } }, lock('1.1.0')));
       expect([routesOf(own), unseen(old, own)]).toEqual([['undefined/web b'], []]);
-      expect(unseen(old, other)).toEqual([['web, dependency api', 'chart.version', 'values.api.host']]);
+      expect(unseen(old, other)).toEqual([['web, dependency api', 'values.api.host', 'chart.version']]);
     });
 
     it('takes the dependency from the repository or from --charts', () => {
@@ -175,7 +175,7 @@ describe('a release without its chart', () => {
     const subject = 'web/templates/ingress.yaml';
     const root = tree(disabled({}));
     rmSync(join(root, subject));
-    expect(unseen(old, helm.renderChartDirectory('web', { root, objects: [] }))).toEqual([[subject]]);
+    expect(unseen(old, helm.renderChartDirectory('web', { root, objects: [] }))).toEqual([[subject, 'values.host']]);
     const edited = directory(disabled({ 'templates/ingress.yaml': TEMPLATE.replace('path: /', 'path: /v2') }));
     expect(unseen(old, edited)).toEqual([[subject, 'template']]);
     expect(unseen(old, directory(disabled({ 'values.yaml': 'enabled: false\nhost: b' })))).toEqual([

@@ -241,7 +241,12 @@ describe('Argo CD', () => {
     [
       'another branch',
       (n) => application('a', { path: 'apps/a', targetRevision: n === 1 ? 'HEAD' : 'try' }),
-      'branch try of https://git.example/own',
+      'the sources of Flux or Argo CD',
+    ],
+    [
+      'another URL',
+      (n) => application('a', { path: 'apps/a', repoURL: `https://git.example/${n}` }),
+      'the sources of Flux or Argo CD',
     ],
     ['another generator', (n) => set({ clusters: {} }, 'a', `apps/${n}`), 'ApplicationSet all'],
   ])('lists a change to %s', (_, make, subject) => {

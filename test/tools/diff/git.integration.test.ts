@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
 import { exportFiles } from '../../../src/tools/diff/git-export.js';
@@ -91,6 +91,45 @@ it('reports a changed submodule as unseen', async () => {
   expect(stdout).toContain('vendor/platform (changed): submodules are not read');
   expect(code).toBe(1);
   expect((await diff(root, ['HEAD', '--fail-on=unseen'])).code).toBe(0);
+});
+
+it('names the changed input of tools that it does not run', async () => {
+  const object = (apiVersion, kind, name, spec) => JSON.stringify({ apiVersion, kind, metadata: { name }, spec });
+  const files = (word) => ({
+    'main.jsonnet': `{ host: '${word}' }`,
+    'site.yaml.j2': `kind: Ingress\nhost: ${word}`,
+    'motd.j2': word,
+    'blog/release-values.yaml': `domain: ${word}`,
+    'chart.yaml': object('helm.cattle.io/v1', 'HelmChart', 'wiki', { chart: 'wiki', valuesContent: word }),
+    'grafana.yaml': object('example.com/v1', 'Grafana', 'main', { ingress: { host: word } }),
+    'database.yaml': object('example.com/v1', 'Database', 'main', { owner: word }),
+    'release.yaml': object('helm.toolkit.fluxcd.io/v2', 'HelmRelease', 'docs', { values: { global: { env: word } } }),
+    'service.yaml': object('v1', 'Service', 'web', { selector: { app: word }, ports: [{ port: 80 }] }),
+    'ingress.yaml': object('networking.k8s.io/v1', 'Ingress', 'web', {
+      defaultBackend: { service: { name: 'web', port: { number: 80 } } },
+    }),
+  });
+  const root = repository(folder(), files('one'));
+  commit(root, files('two'));
+  const { stdout } = await rendergate(['diff', '--git', 'HEAD^..HEAD', '--output=json'], { cwd: root });
+  const { unseen, otherChanges } = JSON.parse(stdout).coverage;
+  expect(unseen.map(({ subject }) => subject).sort()).toEqual([
+    'Grafana default/main',
+    'HelmChart default/wiki',
+    'HelmRelease default/docs',
+    'blog/release-values.yaml',
+    'main.jsonnet',
+    'site.yaml.j2',
+  ]);
+  expect(otherChanges).toMatchObject([{ subject: 'Service default/web', paths: ['spec.selector.app'] }]);
+});
+
+it('exports the rest of a commit if the clone lacks a file', () => {
+  const [root, target] = [shop({ 'apps/large.yaml': 'large' }), folder()];
+  const id = git(root, 'rev-parse', 'HEAD:apps/large.yaml');
+  rmSync(join(root, '.git/objects', id.slice(0, 2), id.slice(2)));
+  expect(exportFiles(root, 'HEAD', target)).toMatchObject([{ subject: 'apps/large.yaml', content: id }]);
+  expect(readFileSync(join(target, 'apps/shop.yaml'), 'utf8')).toBe(site('shop'));
 });
 
 it('explains wrong revisions and paths', async () => {

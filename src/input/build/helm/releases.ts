@@ -183,6 +183,7 @@ export function renderKustomizeChart(
 class ValueLayers {
   readonly flags: string[] = [];
   readonly #layers: unknown[] = [];
+  readonly #files: string[] = [];
   readonly #unread = new Map<string, unknown>();
 
   add(values: unknown): void {
@@ -207,7 +208,10 @@ class ValueLayers {
   read(root: string, directory: string, file: string, isOptional = false): string {
     const real = pathInside(root, resolve(root, directory, file));
     const stats = real === undefined ? undefined : statSync(real);
-    if (real !== undefined && stats?.isFile() && stats.size <= MAX_FILE_BYTES) return readFileSync(real, 'utf8');
+    if (real !== undefined && stats?.isFile() && stats.size <= MAX_FILE_BYTES) {
+      this.#files.push(real);
+      return readFileSync(real, 'utf8');
+    }
     if (!isOptional || real !== undefined || /[*?[$:]/.test(file))
       this.refuse(`${file} is not a file of the repository`, file);
     return '';
@@ -218,12 +222,13 @@ class ValueLayers {
     for (const version of listAt(options, 'apiVersions')) this.flags.push(`--api-versions=${String(version)}`);
   }
 
-  result(otherInputs: Values = {}): Pick<Release, 'values' | 'flags' | 'obstacles' | 'otherInputs'> {
+  result(otherInputs: Values = {}): Pick<Release, 'values' | 'flags' | 'obstacles' | 'valuesFiles' | 'otherInputs'> {
     const [values, obstacles] = [mergeValues(...this.#layers), [...this.#unread.keys()]];
     return {
       values,
       flags: this.flags,
       obstacles,
+      valuesFiles: this.#files,
       otherInputs: { ...otherInputs, unread: [...this.#unread.values()] },
     };
   }

@@ -11,6 +11,8 @@ export interface Release extends TemplateInput {
   readonly chart: string | RemoteChart;
   /** Why the release cannot be rendered even with its chart. */
   readonly obstacles: readonly string[];
+  /** The real paths of the files that `values` and `flags` come from. */
+  readonly valuesFiles: readonly string[];
   /** Inputs that are not in the other fields. */
   readonly otherInputs?: Values;
   /** Merged into every object. */
@@ -21,7 +23,7 @@ export interface Release extends TemplateInput {
   readonly hasSecrets?: boolean;
 }
 
-export interface Rendered {
+export interface Rendered extends Pick<Release, 'valuesFiles'> {
   /** The objects as YAML documents, with their namespaces. Empty if the release could not be rendered. */
   readonly text: string;
   /** The release, or the parts of it that `text` lacks. */
@@ -29,13 +31,14 @@ export interface Rendered {
 }
 
 export function renderRelease(release: Release, root: string, options: ChartOptions): Rendered {
-  const { subject, releaseName, namespace, values, flags, overlay, obstacles } = release;
+  const { subject, releaseName, namespace, values, flags, overlay, obstacles, valuesFiles } = release;
   const remote = typeof release.chart === 'string' ? undefined : release.chart;
   const parameters = Object.fromEntries(groupBy(flags, (flag) => flag.split('=')[1] ?? ''));
   const inputs = { chart: remote, releaseName, namespace, values, parameters, overlay, ...release.otherInputs };
   const contentOf = (more?: Values): unknown => JSON.parse(JSON.stringify({ ...inputs, ...more }));
   const notRendered = (reason: string, more?: Values): Rendered => ({
     text: '',
+    valuesFiles,
     unevaluated: [{ subject, reason, content: contentOf(more) }],
   });
   const found: Found = typeof release.chart === 'string' ? { path: release.chart } : findChart(release.chart, options);
@@ -61,6 +64,7 @@ export function renderRelease(release: Release, root: string, options: ChartOpti
   });
   return {
     text: output.objects.map((object) => `---\n${JSON.stringify(mergeValues(object, overlay))}\n`).join(''),
+    valuesFiles,
     unevaluated: [
       ...(found.reason === undefined ? [] : [{ subject, reason: found.reason, content: { chart: remote } }]),
       ...missing,
