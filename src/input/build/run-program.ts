@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { findProgram } from '../../check/find-program.js';
 import { systemErrorCode } from '../../util/system-error.js';
-import { temporaryDirectory, withoutTemporaryPaths } from './temporary.js';
+import { removeDirectory, temporaryDirectory, withoutTemporaryPaths } from './temporary.js';
 
 export interface RunOptions {
   /** By default an empty directory. */
@@ -19,7 +19,6 @@ export type RunResult =
 const MAX_SECONDS = 60;
 const MAX_TOTAL_SECONDS = 900;
 
-let home: string | undefined;
 let spentSeconds = 0;
 
 /** Runs a program from PATH on untrusted input: without a shell or credentials, and with bounded time and output. */
@@ -29,7 +28,7 @@ export function runProgram(name: string, args: readonly string[], options: RunOp
   if (program.kind === 'missing') return { ok: false, problem: `${program.problem}; install it`, isMissing: true };
   if (args.some((arg) => arg.includes('\0'))) return { ok: false, problem: `an argument of ${name} has a NUL byte` };
   if (spentSeconds > MAX_TOTAL_SECONDS) return { ok: false, problem: `builds took over ${MAX_TOTAL_SECONDS} s in all` };
-  home ??= temporaryDirectory();
+  const home = temporaryDirectory();
   const { cwd = home, input = '', env, maxBytes = 32 * 2 ** 20 } = options;
   const started = performance.now();
   const { status, signal, error, stdout, stderr } = spawnSync(program.path, args, {
@@ -41,6 +40,7 @@ export function runProgram(name: string, args: readonly string[], options: RunOp
     killSignal: 'SIGKILL',
   });
   spentSeconds += (performance.now() - started) / 1000;
+  removeDirectory(home);
   const code = error && systemErrorCode(error);
   if (code === 'ETIMEDOUT') return { ok: false, problem: `${name} did not finish within ${MAX_SECONDS} s` };
   if (code === 'ENOBUFS') return { ok: false, problem: `${name} printed more than ${maxBytes / 2 ** 20} MiB` };

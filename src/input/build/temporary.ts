@@ -2,16 +2,18 @@ import { spawn } from 'node:child_process';
 import { mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 
 let parent: string | undefined;
 
 /** A new private directory. It is removed at the latest when the process ends or is killed. */
 export function temporaryDirectory(): string {
-  if (parent === undefined) {
-    const created = (parent = realpathSync(mkdtempSync(join(tmpdir(), 'rendergate-build-'))));
-    process.once('exit', () => removeDirectory(created));
-    removeWhenKilled(created);
+  const base = realpathSync(tmpdir());
+  // TMPDIR can change in a process that runs several commands.
+  if (parent === undefined || dirname(parent) !== base) {
+    if (parent === undefined) process.once('exit', () => parent && removeDirectory(parent));
+    parent = mkdtempSync(join(base, 'rendergate-build-'));
+    removeWhenKilled(parent);
   }
   return mkdtempSync(`${parent}/`);
 }
