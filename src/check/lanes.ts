@@ -29,7 +29,7 @@ export class Lanes {
 
   constructor(
     private readonly concurrency: number,
-    private readonly perLane = Math.max(1, concurrency - 1),
+    private readonly perLane = slotsPerLane(concurrency),
   ) {}
 
   /** Waits for a slot. Undefined if the signal ends the wait. */
@@ -84,6 +84,10 @@ export class Lanes {
   private mayRun(lane: Lane): boolean {
     return lane.waiting.size > 0 && lane.running < this.perLane;
   }
+}
+
+export function slotsPerLane(concurrency: number): number {
+  return Math.max(1, concurrency - 1);
 }
 
 function other(lane: SharedLane): SharedLane {

@@ -2,6 +2,7 @@ import { spawn, type ChildProcess, type ChildProcessByStdio } from 'node:child_p
 import { existsSync } from 'node:fs';
 import type { Readable } from 'node:stream';
 import { BoundedOutput } from './bounded-output.js';
+import { cpuWaitMs } from './cpu-wait.js';
 import { watchDataSize } from './data-size.js';
 import type { RunAs } from './private-directory.js';
 
@@ -39,6 +40,7 @@ const OUTPUT_LIMIT_BYTES = 256 * 1024;
 
 /** A killed process is gone within milliseconds; after this long it hangs in the kernel and is waited for no more. */
 const KILL_GRACE_MS = 2_000;
+const EXIT_GRACE_MS = 10;
 
 /** A process that left the group can hold the pipes open; what the checker itself wrote is read long before. */
 const PIPE_GRACE_MS = 250;
@@ -121,7 +123,7 @@ function supervise(run: ProgramRun, child: Child): Promise<RunEnd> {
   if (pid !== undefined) run.groups.add(pid);
   const dataSize = watchDataSize(pid, run.memoryMiB);
   const ended = new Promise<RunEnd>((resolve) => {
-    const stop = onStop(run, (end) => {
+    const stop = onStop(run, pid, (end) => {
       killGroup(pid);
       setTimeout(() => resolve(end), KILL_GRACE_MS).unref();
     });
@@ -159,8 +161,11 @@ interface Stop {
   readonly disarm: () => void;
 }
 
-/** Calls `kill` once: at the time limit or when the signal is aborted, whichever comes first. */
-function onStop(run: ProgramRun, kill: (end: RunEnd) => void): Stop {
+/**
+ * Calls `kill` once: at the time limit or when the signal is aborted, whichever comes first. Time in which the program waits
+ * for a CPU does not count.
+ */
+function onStop(run: ProgramRun, pid: number | undefined, kill: (end: RunEnd) => void): Stop {
   let end: RunEnd | undefined;
   const stopWith = (cause: RunEnd): void => {
     if (end !== undefined) return;
@@ -168,7 +173,13 @@ function onStop(run: ProgramRun, kill: (end: RunEnd) => void): Stop {
     kill(cause);
   };
   const abort = (): void => stopWith({ kind: 'aborted' });
-  const timer = setTimeout(() => stopWith({ kind: 'timeout' }), run.timeoutMs);
+  const started = performance.now();
+  const onTimer = (): void => {
+    const leftMs = run.timeoutMs - (performance.now() - started - cpuWaitMs(pid));
+    // The last timer lets an exit arrive that happened while this process was paused.
+    timer = leftMs > 0 ? setTimeout(onTimer, leftMs) : setTimeout(() => stopWith({ kind: 'timeout' }), EXIT_GRACE_MS);
+  };
+  let timer = setTimeout(onTimer, run.timeoutMs);
   run.signal.addEventListener('abort', abort, { once: true });
   return {
     end: () => end,

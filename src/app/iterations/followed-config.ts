@@ -26,6 +26,8 @@ export interface Problem {
   readonly cause?: Cause;
 }
 
+const STALLED_FIX = 'wait, or give rendergate more CPU; if it persists, look for an endless loop in that template';
+
 /**
  * Follows a RenderConfig from any source. Each change is tried beside the iteration in use. If it fails, that iteration
  * stays, and the log and /readyz report the problem.
@@ -159,6 +161,12 @@ export abstract class FollowedConfig {
   protected logProblem(problem: Problem): void {
     const { generation, kind, message } = problem;
     if (!this.logged.isNew('problem', `${generation} ${message} ${this.swap.generation === FALLBACK}`)) return;
+    // The render goes on, and may still pass.
+    if (problem.cause === 'stalled')
+      return this.options.log.warn(
+        { object: this.title, generation, problem: message, effect: this.effect, fix: STALLED_FIX },
+        'the RenderConfig is not active yet',
+      );
     if (isRejection(problem)) this.options.onRejected?.(`${this.title} was not activated; ${this.effect}: ${message}`);
     const fix =
       kind === 'failing' ? 'resolve the reported problem, or correct the RenderConfig' : 'correct the RenderConfig';

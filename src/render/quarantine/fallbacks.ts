@@ -1,7 +1,7 @@
 import { identityOf, type StoredObject } from '../../store/canonical.js';
 import type { ObjectRef } from '../protocol/objects.js';
 import type { RenderContext } from '../session/render-context.js';
-import { runBounded } from '../worker/run-bounded.js';
+import { runWithinCpuTime } from '../worker/run-bounded.js';
 import type { StoreSet } from '../worker/store-set.js';
 
 /** An object to render in place of a quarantined one. */
@@ -41,7 +41,7 @@ export function configuredFallbacks({ plan, host }: RenderContext, stores: Store
     const list = (): readonly Fallback[] =>
       (host.callModule(chooser.module, chooser.function, input) as Fallback[]).slice(0, MAX_FALLBACKS).map(parse);
     try {
-      return runBounded(list, render.timeoutMs);
+      return runWithinCpuTime(list, render.timeoutMs);
     } catch {
       // The error is not shown, because it can quote a Secret.
       return [{ object: undefined, effect: `it is not served, because ${chooser.function}() failed` }];

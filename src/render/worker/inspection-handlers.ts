@@ -13,12 +13,12 @@ import { committedReads } from './object-instances.js';
 import { readsOf } from './render-report.js';
 import type { Renderer } from './renderer.js';
 import type { Handlers } from './request-loop.js';
-import { runBounded, TimedOut } from './run-bounded.js';
+import { runWithinCpuTime, TimedOut } from './run-bounded.js';
 
 export function inspectionHandlers(renderer: Renderer, reviewer: Reviewer): Pick<Handlers, keyof InspectionApi> {
   const bounded = <T>(task: () => T, timeoutMs: number): T | null => {
     try {
-      return runBounded(task, timeoutMs);
+      return runWithinCpuTime(task, timeoutMs);
     } catch (error) {
       if (error instanceof TimedOut) return null;
       throw error;

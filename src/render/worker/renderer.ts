@@ -5,6 +5,7 @@ import type { RenderConfig } from '../../config/render-config.js';
 import { nodeCount } from '../../graph/generation.js';
 import { uidOf } from '../../store/canonical.js';
 import { type StoreChange, overlay, type ObjectEdit } from '../../store/object-store.js';
+import { cpuTimeMs } from '../../util/cpu-time.js';
 import { CandidateContents } from './candidate-contents.js';
 import { EventTimeline, expiriesOf } from '../effects/event-timeline.js';
 import { explainObject } from '../output/explain.js';
@@ -52,8 +53,9 @@ interface Committed {
 interface OpenRender extends Omit<Committed, 'state' | 'digest'> {
   readonly render: ReconcileRender;
   readonly cold: boolean;
-  /** The time so far, excluding suspensions. */
+  /** The time so far, excluding suspensions, and the CPU time in it. */
   renderMs: number;
+  cpuMs: number;
 }
 
 /**
@@ -126,11 +128,18 @@ export class Renderer {
    * no timeout unless `boundsCold` is set. A stopped render leaves nothing behind. `number` identifies the render for
    * cancellation.
    */
-  reconcile(
+  reconcile(body: ThreadApi['reconcile'][0], number?: number): ThreadApi['reconcile'][1] {
+    const reply = this.#attempt(body, number);
+    // A cold render that timed out on a slow machine. No review can use a turn before it has ended.
+    const isHeldUp = reply.kind === 'stopped' && reply.again === 'now' && this.#newest === undefined;
+    return isHeldUp ? this.reconcile({ ...body, resumes: false }, number) : reply;
+  }
+
+  #attempt(
     { timeoutMs, boundsCold = false, resumes = false }: ThreadApi['reconcile'][0],
     number?: number,
   ): ThreadApi['reconcile'][1] {
-    const started = performance.now();
+    const [started, cpuBefore] = [performance.now(), cpuTimeMs()];
     this.context.progress.begin(number);
     const open = (resumes ? this.#suspended : undefined) ?? this.#open();
     this.#suspended = undefined;
@@ -143,10 +152,12 @@ export class Renderer {
       open.renderMs += performance.now() - started;
       return this.#commit(open, outputs);
     } catch (error) {
-      if (error instanceof RenderSuspended) return this.#suspend(open, started, error.needs);
+      open.renderMs += performance.now() - started;
+      open.cpuMs += cpuTimeMs() - cpuBefore;
+      if (error instanceof RenderSuspended) return this.#suspend(open, error.needs);
       if (error instanceof RenderFailure) return { kind: 'failed', faults: error.faults };
       if (error instanceof RenderStopped) return { kind: 'stopped', why: error.why, message: error.message };
-      if (error instanceof TimedOut) return this.#timeout.expired(render.session, timeoutMs ?? 0, cold);
+      if (error instanceof TimedOut) return this.#timeout.expired(render.session, open, timeoutMs ?? 0, cold);
       throw error;
     } finally {
       this.context.progress.end();
@@ -154,8 +165,7 @@ export class Renderer {
     }
   }
 
-  #suspend(open: OpenRender, started: number, needs: readonly Need[]): ThreadApi['reconcile'][1] {
-    open.renderMs += performance.now() - started;
+  #suspend(open: OpenRender, needs: readonly Need[]): ThreadApi['reconcile'][1] {
     this.#suspended = open;
     return { kind: 'suspended', needs };
   }
@@ -209,7 +219,7 @@ export class Renderer {
     const cursors = this.stores.cursors();
     const contents = this.context.contents.revision;
     const { session, cold, hasNewInputs } = this.#openSession();
-    return { render: new ReconcileRender(session, hasNewInputs), cursors, contents, cold, renderMs: 0 };
+    return { render: new ReconcileRender(session, hasNewInputs), cursors, contents, cold, renderMs: 0, cpuMs: 0 };
   }
 
   #openSession(): { session: RenderSession; cold: boolean; hasNewInputs: boolean } {

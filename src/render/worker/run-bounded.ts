@@ -1,4 +1,5 @@
 import { Script } from 'node:vm';
+import { cpuTimeMs, hasUsedLimit, wallTimeFor } from '../../util/cpu-time.js';
 
 /** The task was interrupted at an arbitrary point. */
 export class TimedOut extends Error {
@@ -36,6 +37,18 @@ export function runBounded<T>(task: () => T, timeoutMs: number | undefined, late
   } finally {
     stopsAt = outer;
     globalThis.rendergateTask = undefined;
+  }
+}
+
+/** Like `runBounded`, but the limit is CPU time: a task that a slow machine has held up starts again with more wall time. */
+export function runWithinCpuTime<T>(task: () => T, limitMs: number, wallMs = limitMs): T {
+  const cpuBefore = cpuTimeMs();
+  try {
+    return runBounded(task, wallMs);
+  } catch (error) {
+    const cpuMs = cpuTimeMs() - cpuBefore;
+    if (!(error instanceof TimedOut) || hasUsedLimit(cpuMs, limitMs)) throw error;
+    return runWithinCpuTime(task, limitMs, wallTimeFor(limitMs, cpuMs, wallMs));
   }
 }
 

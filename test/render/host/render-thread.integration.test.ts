@@ -266,8 +266,14 @@ describe('the protocol', () => {
     const claims = component('claims', "<% shared.publish('hosts', item.spec.host, item.metadata.name); %>\n", {
       group: 'claims',
     });
+    const wins = "shared.select('claims', 'hosts', item.spec.host) === item.metadata.name";
+    const winner = component(
+      'site',
+      `<% if (${wins}) { %>\n<%= item.spec.host %> <%= item.metadata.name %>\n<% } %>\n`,
+      { consumes: ['claims'] },
+    );
     const main = output('out.txt', "<%~ group('lines') %>\n<%= values('claims', 'hosts').join('+') %>.\n");
-    const running = started({ components: [claims, component('site', '<%= item.spec.host %>\n')], outputs: [main] });
+    const running = started({ components: [claims, winner], outputs: [main] });
     await settled(running);
     const renders: number[] = [];
     for (const [name, host] of [
@@ -280,8 +286,8 @@ describe('the protocol', () => {
     }
     const combined = await running.request('combine', { renders, timeoutMs: 1_000 });
     if (combined.render === undefined) throw new Error('nothing is combined');
-    expect(combined.left).toEqual(renders.slice(2));
-    expect(await running.request('files', { render: combined.render })).toMatchObject([{ text: 'h1\nh2\na+b.\n' }]);
+    expect(combined.members).toEqual(renders.slice(0, 2));
+    expect(await running.request('files', { render: combined.render })).toMatchObject([{ text: 'h1 a\nh2 b\na+b.\n' }]);
   });
 
   it('drops what was known of a store that is replaced', async () => {
