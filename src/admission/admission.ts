@@ -1,4 +1,5 @@
 import type { Checker } from '../check/checker.js';
+import { slotsPerLane } from '../check/lanes.js';
 import type { ScopePolicy } from '../check/scope-policy.js';
 import type { VerdictCache } from '../check/verdict-cache.js';
 import type { RenderConfig } from '../config/render-config.js';
@@ -16,6 +17,8 @@ import { Judge } from './judge.js';
 import type { JudgeCall } from './judge-call.js';
 import { Ledger } from './ledger.js';
 import { coldMessage, noRootMessage, unjudgedMessage, warnModeWarning, warningLine, withBypass } from './messages.js';
+import { OpenReviews } from './open-reviews.js';
+import { queueFull } from './overload.js';
 import type { ReviewRecord } from './review-record.js';
 import { rawLabel, type ReviewedChange, scopeOf } from './reviewed-change.js';
 
@@ -61,13 +64,13 @@ export class Admission {
   readonly backlog: Backlog;
   readonly #judge: Judge;
   readonly #bad = new BadObjects();
-  /** The reviews that are waiting or being judged, oldest first. */
-  readonly #pending = new Set<{ readonly receivedAt: number }>();
+  readonly #pending: OpenReviews;
 
   constructor(private readonly options: AdmissionOptions) {
     const { host, checker, verdicts, policy, config } = options;
-    const batcher = (): CheckBatcher => new CheckBatcher(host, checker, verdicts, policy);
-    const batchers = { regular: batcher(), widened: batcher() };
+    const batcher = (seats: number): CheckBatcher => new CheckBatcher(host, checker, verdicts, policy, seats);
+    const batchers = { regular: batcher(slotsPerLane(config.check.concurrency)), widened: batcher(1) };
+    this.#pending = new OpenReviews(config.admission.queueLength);
     // A new render thread starts with an empty ledger. That is safe, because the ledger only makes reviews stricter.
     this.ledger = new Ledger({
       remember: (body) => host.tell('remember', body),
@@ -111,7 +114,7 @@ export class Admission {
       this.#applyMode(call.failsOpen === true ? admitUnjudged(judgement) : judgement),
       call.registration,
     );
-    this.#report(request, label, call, answered);
+    this.#report(request, label, call, answered, judgement.decision);
     return { status: 200, body: answerReview(request.apiVersion, request.uid, answered) };
   }
 
@@ -125,7 +128,7 @@ export class Admission {
     if (scope.kind === 'refused') return { label, judgement: withoutWork(denied('request', scope.message, 400)) };
     const { host, config, renderProblem } = this.options;
     const isDeletion = request.operation === 'DELETE';
-    const overload = this.#overload(isDeletion);
+    const overload = this.#overload(scope.change.change.namespace, isDeletion);
     if (overload !== undefined) return { label, judgement: overload };
     if (call.failsOpen === true && (!host.rooted || host.rendersCold)) {
       const waitMs =
@@ -137,7 +140,7 @@ export class Admission {
     const maxMs = isDeletion ? config.admission.renderTimeoutMs + FAIL_OPEN_WAIT_MS : Infinity;
     const deadline = call.receivedAt + Math.min(this.#budget(call), maxMs);
     const judgement = await host.withRenders((handles) => this.judge(scope.change, { ...call, deadline, handles }));
-    const isCold = ['late', 'backlog'].includes(judgement.decision.reason) && host.rendersCold;
+    const isCold = ['late', 'overload', 'backlog'].includes(judgement.decision.reason) && host.rendersCold;
     return { label, judgement: isCold ? { ...judgement, decision: this.#whyCold() } : judgement };
   }
 
@@ -146,15 +149,14 @@ export class Admission {
     return Math.min(budgetOf(timeout, admission), admission.budgetMs);
   }
 
-  #overload(isDeletion: boolean): Judgement | undefined {
-    const { size } = this.#pending;
-    const [oldest] = this.#pending;
-    const isFull = size >= this.options.config.admission.queueLength;
+  #overload(namespace: string, isDeletion: boolean): Judgement | undefined {
+    const { size, oldest } = this.#pending;
+    const overload = this.#pending.overloadFor(namespace);
+    if (overload !== undefined) return withoutWork(queueFull(size, namespace, overload));
     const isSlow = isDeletion && oldest !== undefined && performance.now() - oldest.receivedAt > FAIL_OPEN_WAIT_MS;
-    if (!isFull && !isSlow) return undefined;
-    const cause = isFull ? `${size} reviews are already queued (admission.queueLength)` : 'earlier reviews are waiting';
+    if (!isSlow) return undefined;
     const fix = 'retry; give rendergate more CPU if it persists';
-    return withoutWork(unjudged(isFull ? 'queue-full' : 'late', unjudgedMessage(cause, fix)));
+    return withoutWork(unjudged('late', unjudgedMessage('earlier reviews are waiting', fix)));
   }
 
   #whyCold(): Decision {
@@ -176,7 +178,7 @@ export class Admission {
     reviewed: ReviewedChange,
     call: Omit<JudgeCall, 'reviewed' | 'leaveOut' | 'backlog'>,
   ): Promise<Judgement> {
-    const entry = { receivedAt: call.receivedAt };
+    const entry = { namespace: reviewed.change.namespace, receivedAt: call.receivedAt };
     this.#pending.add(entry);
     try {
       return await this.#judge.judge({ reviewed, ...call });
@@ -202,8 +204,16 @@ export class Admission {
     };
   }
 
-  #report(request: Parameters<typeof recordOf>[0], object: string, call: ReviewHttpCall, judgement: Judgement): void {
+  #report(
+    request: Parameters<typeof recordOf>[0],
+    object: string,
+    call: ReviewHttpCall,
+    judgement: Judgement,
+    original = judgement.decision,
+  ): void {
     const totalMs = performance.now() - call.receivedAt;
-    this.options.onReview(recordOf(request, { object, totalMs }, judgement));
+    // A review that was shed counts as such even if it is admitted unchecked.
+    const busyNamespace = original.kind === 'unjudged' ? original.busyNamespace : undefined;
+    this.options.onReview(recordOf(request, { object, totalMs, busyNamespace }, judgement));
   }
 }

@@ -4,11 +4,12 @@ import type { Backlog } from './backlog.js';
 import { ALLOWED_FAULTY, type Judgement, unjudged, withoutWork } from './decision.js';
 import { type JudgeCall, withinDeadline } from './judge-call.js';
 import { unjudgedMessage } from './messages.js';
+import type { RenderQueue, RenderReply } from './render-queue.js';
 
 /** What the judge does for one review. */
 interface ReviewSteps {
-  render(call: JudgeCall, without?: 'all'): Promise<ReviewReply>;
-  review(call: JudgeCall, rendered?: ReviewReply): Promise<Judgement>;
+  readonly renders: RenderQueue;
+  review(call: JudgeCall, rendered?: RenderReply): Promise<Judgement>;
   outcomeOf(call: JudgeCall, reply: ReviewReply): Promise<'passed' | 'refused' | undefined>;
 }
 
@@ -26,7 +27,7 @@ export async function reviewCurrent(
   if (revision === undefined || call.reviewed.operation === 'DELETE' || call.reviewed.dying) return steps.review(call);
   if (!(await withinDeadline(call, (signal) => backlog.render(settings.renderTimeoutMs, signal))))
     return onBacklog(call);
-  const reply = await steps.render({ ...call, backlog: 'compare' });
+  const reply = await steps.renders.render({ ...call, backlog: 'compare' });
   if (reply.backlog === undefined) return steps.review(call, reply);
   const judgement = reply.backlog === 'undecided' ? undefined : await reviewOnBacklog(call, steps);
   if (judgement !== undefined) return judgement;
@@ -37,8 +38,7 @@ export async function reviewCurrent(
 /** Undefined if the verdict depends on what reconcile will quarantine. */
 async function reviewOnBacklog(given: JudgeCall, steps: ReviewSteps): Promise<Judgement | undefined> {
   const call: JudgeCall = { ...given, backlog: 'include' };
-  // Requested together, so that both have the same backlog.
-  const [reply, alone] = await Promise.all([steps.render(call), steps.render({ ...call, backlog: 'alone' }, 'all')]);
+  const { included: reply, alone } = await steps.renders.renderOnBacklog(call);
   if (reply.backlog === 'undecided') return undefined;
   // The review's own check would not see the text that it replaces, which reconcile may quarantine.
   if (reply.backlog === 'rewrites' && (await steps.outcomeOf(call, alone)) !== 'passed') return undefined;

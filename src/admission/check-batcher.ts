@@ -1,3 +1,4 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Checker, CheckOutcome } from '../check/checker.js';
 import type { PlannedCheck, ScopePolicy } from '../check/scope-policy.js';
 import type { CheckFinding } from '../render/protocol/finding.js';
@@ -6,6 +7,7 @@ import type { ObjectRef } from '../render/protocol/objects.js';
 import { type VerdictCache, verdictKey } from '../check/verdict-cache.js';
 import type { RenderHandles } from '../render/host/render-handles.js';
 import type { RenderHost } from '../render/host/render-host.js';
+import { FairQueue, type Overload, type QueuedJob } from './fair-queue.js';
 
 interface PlannedRender {
   readonly render: number;
@@ -17,20 +19,28 @@ export interface CheckJob extends PlannedRender {
   /** The reviewed object. If a shared check blames it, its review is checked alone. */
   readonly object: ObjectRef;
   readonly shareable: boolean;
+  readonly isDryRun: boolean;
+  /** The `performance.now()` at which the signal aborts. */
+  readonly deadline: number;
   readonly signal: AbortSignal;
 }
 
 export interface CheckedJob {
-  readonly outcome: CheckOutcome;
+  readonly outcome: CheckOutcome | ({ readonly kind: 'shed' } & Overload);
   /** Checker processes that this job waited for. */
   readonly runs: number;
 }
 
-interface Waiting extends CheckJob {
+interface Waiting extends CheckJob, QueuedJob {
   runs: number;
-  alone: boolean;
-  finish(outcome: CheckOutcome): void;
+  /** Only jobs of one cohort share a run. */
+  cohort: symbol;
+  isFinished: boolean;
+  finish(outcome: CheckedJob['outcome']): void;
 }
+
+/** The cohort of the jobs that have not tried to share a run yet. */
+const NEWCOMERS = Symbol();
 
 /** A combined render only repeats finished work, so it takes much less than a check. */
 const COMBINE_TIMEOUT_MS = 2_000;
@@ -42,23 +52,30 @@ const ABORTED: CheckOutcome = {
 };
 
 /**
- * Queues rendered reviews for the checker, one run at a time. Independent reviews that are waiting share the next run, and
- * all pass if it does (docs/internals/architecture.md#admission). After a refusal, the blamed reviews are checked alone and the rest
- * together again.
+ * Queues rendered reviews for the checker. Independent reviews that are waiting share the next run, and all pass if it does
+ * (docs/internals/architecture.md#sharing-checks). Otherwise they are divided into smaller cohorts, which no newcomer joins, so
+ * a stream of invalid changes cannot keep a valid one waiting.
  */
 export class CheckBatcher {
-  #waiting: Waiting[] = [];
-  #running: Promise<void> | undefined;
+  readonly #queue: FairQueue<Waiting>;
 
   constructor(
     private readonly host: RenderHost,
     private readonly checker: Checker,
     private readonly verdicts: VerdictCache,
     private readonly policy: Pick<ScopePolicy, 'plan'>,
-  ) {}
+    seats = 1,
+  ) {
+    this.#queue = new FairQueue({
+      seats,
+      serve: (job) => this.#serve(job),
+      shed: (job, overload) => job.finish({ kind: 'shed', ...overload }),
+      turnsOf: (jobs) => new Set(jobs.map(({ cohort }) => cohort)).size,
+    });
+  }
 
   get length(): number {
-    return this.#waiting.length;
+    return this.#queue.waiting.length;
   }
 
   check(job: CheckJob): Promise<CheckedJob> {
@@ -68,18 +85,20 @@ export class CheckBatcher {
     return new Promise((resolve) => {
       const waiting: Waiting = {
         ...job,
+        namespace: job.object.namespace,
         runs: 0,
-        alone: !job.shareable,
+        cohort: job.shareable ? NEWCOMERS : Symbol(),
+        isFinished: false,
         finish: (outcome) => {
+          waiting.isFinished = true;
           job.signal.removeEventListener('abort', leave);
-          this.#waiting = this.#waiting.filter((other) => other !== waiting);
+          this.#queue.remove(waiting);
           resolve({ outcome, runs: waiting.runs });
         },
       };
       const leave = (): void => waiting.finish(ABORTED);
       job.signal.addEventListener('abort', leave);
-      this.#waiting.push(waiting);
-      this.#running ??= this.#work();
+      this.#queue.add(waiting);
     });
   }
 
@@ -99,24 +118,32 @@ export class CheckBatcher {
     return `shared ${this.#key(planned)}`;
   }
 
-  async #work(): Promise<void> {
-    // Lets reviews that arrive in the same turn of the event loop share the first run.
-    await new Promise((resolve) => setImmediate(resolve));
-    while (this.#waiting.length > 0) await this.#round();
-    this.#running = undefined;
-  }
-
-  async #round(): Promise<void> {
-    const [first] = this.#waiting;
-    if (first === undefined) return;
+  /** Returns whether the checker ran. */
+  async #serve(first: Waiting): Promise<boolean> {
+    // Lets reviews that arrive in the same turn of the event loop share the run.
+    await nextTurn();
+    const group = [first, ...this.#queue.waiting.filter(({ cohort }) => cohort === first.cohort)].filter(isOpen);
+    const [job, second] = group;
+    if (job === undefined) return false;
+    const { runs } = job;
+    for (const member of group) this.#queue.remove(member);
     try {
-      const group = this.#waiting.filter((job) => !job.alone);
-      if (first.alone || group.length < 2) await this.#single(first);
+      if (second === undefined) await this.#single(job);
       else await this.host.withRenders((handles) => this.#shared(group, handles));
     } catch (error) {
       // The thread was lost, or this is a bug.
       const message = error instanceof Error ? error.message : String(error);
-      first.finish({ kind: 'unavailable', reason: 'failed', message, durationMs: 0 });
+      for (const member of group) member.finish({ kind: 'unavailable', reason: 'failed', message, durationMs: 0 });
+    }
+    return job.runs > runs;
+  }
+
+  /** Queues the jobs again, each list as a new cohort. */
+  #divide(...cohorts: readonly (readonly Waiting[])[]): void {
+    for (const jobs of cohorts) {
+      const cohort = Symbol();
+      for (const job of jobs) job.cohort = cohort;
+      for (const job of jobs.filter(isOpen)) this.#queue.add(job);
     }
   }
 
@@ -125,7 +152,7 @@ export class CheckBatcher {
     job.finish(outcome);
     // An aborted run is no verdict for other reviews of the same files.
     if (outcome.kind === 'unavailable' && outcome.reason === 'aborted') return;
-    for (const twin of this.#waiting.filter(
+    for (const twin of this.#queue.waiting.filter(
       (other) => other.digest === job.digest && this.#key(other) === this.#key(job),
     ))
       twin.finish(outcome);
@@ -133,21 +160,20 @@ export class CheckBatcher {
 
   async #shared(group: readonly Waiting[], handles: RenderHandles): Promise<void> {
     const renders = group.map((job) => job.render);
-    const combined = await this.host.combine({ renders, timeoutMs: COMBINE_TIMEOUT_MS }, handles);
-    if (combined.render === undefined) {
-      const [first] = group;
-      if (first !== undefined) first.alone = true;
-      return;
-    }
-    const members = group.filter((job) => !combined.left.includes(job.render));
+    const dryRuns = group.filter((job) => job.isDryRun).map((job) => job.render);
+    const combined = await this.host.combine({ renders, dryRuns, timeoutMs: COMBINE_TIMEOUT_MS }, handles);
+    const [alone, sharing] = partition(group, (job) => combined.alone.includes(job.render));
+    this.#divide(...singly(alone));
+    if (combined.render === undefined) return this.#divide(...halves(sharing));
+    const [members, left] = partition(sharing, (job) => combined.members.includes(job.render));
+    this.#divide(left);
     await this.#runCombined({ ...combined, plan: await this.policy.plan(combined.render) }, members);
   }
 
   async #runCombined(combined: PlannedRender, members: readonly Waiting[]): Promise<void> {
     // A narrower check would not cover them, and a wider one can cost more than their own checks together.
-    const mismatched = members.filter(({ plan }) => plan.scope !== combined.plan.scope);
-    for (const member of mismatched) member.alone = true;
-    if (mismatched.length > 0) return;
+    const [matching, mismatched] = partition(members, ({ plan }) => plan.scope === combined.plan.scope);
+    if (mismatched.length > 0) return this.#divide(matching, ...halves(mismatched));
     const outcome = await this.#run(combined, members);
     if (outcome.kind === 'passed') for (const member of members) this.#passed(member, outcome);
     else if (outcome.kind === 'refused') await this.#separate(members, combined, outcome.findings);
@@ -159,7 +185,10 @@ export class CheckBatcher {
     member.finish(outcome);
   }
 
-  /** Has the blamed reviews checked alone, or half of them if the source map blames none. */
+  /**
+   * Has the blamed reviews checked alone, and other namespaces apart from theirs, which may have more faults than the checker
+   * has named. Bisects if the source map blames none.
+   */
   async #separate(
     members: readonly Waiting[],
     { render, plan }: PlannedRender,
@@ -167,9 +196,10 @@ export class CheckBatcher {
   ): Promise<void> {
     const traced = await this.host.request('trace', { render, findings, scope: plan.scope });
     const blamed = new Set(traced.flatMap(({ object }) => (object === undefined ? [] : [refKey(object)])));
-    const culprits = members.filter((member) => blamed.has(refKey(member.object)));
-    const leaving = culprits.length > 0 ? culprits : members.slice(0, Math.ceil(members.length / 2));
-    for (const member of leaving) member.alone = true;
+    const [culprits, rest] = partition(members, (member) => blamed.has(refKey(member.object)));
+    if (culprits.length === 0) return this.#divide(...halves(members));
+    const suspect = new Set(culprits.map(({ namespace }) => namespace));
+    this.#divide(...partition(rest, ({ namespace }) => !suspect.has(namespace)), ...singly(culprits));
   }
 
   async #run(planned: PlannedRender, members: readonly Waiting[]): Promise<CheckOutcome> {
@@ -178,19 +208,44 @@ export class CheckBatcher {
     if (known !== undefined) return known;
     const files = () => this.host.request('checkFiles', { render, scope: plan.scope });
     for (const member of members) member.runs++;
-    const outcome = await this.checker.check({ files, lane: 'admission', plan, signal: allAborted(members) });
+    const outcome = await untilAllAbort(members, (signal) =>
+      this.checker.check({ files, lane: 'admission', plan, signal }),
+    );
     this.verdicts.put(this.#key(planned), outcome);
     return outcome;
   }
 }
 
-/** Aborts when all members have. */
-function allAborted(members: readonly CheckJob[]): AbortSignal {
+function isOpen({ isFinished }: Waiting): boolean {
+  return !isFinished;
+}
+
+function partition(jobs: readonly Waiting[], test: (job: Waiting) => boolean): [Waiting[], Waiting[]] {
+  return [jobs.filter(test), jobs.filter((job) => !test(job))];
+}
+
+function singly(jobs: readonly Waiting[]): Waiting[][] {
+  return jobs.map((job) => [job]);
+}
+
+/** Divides between namespaces first. */
+function halves(jobs: readonly Waiting[]): Waiting[][] {
+  const namespaces = [...new Set(jobs.map(({ namespace }) => namespace))];
+  if (namespaces.length < 2) return partition(jobs, (job) => jobs.indexOf(job) < jobs.length / 2);
+  return partition(jobs, ({ namespace }) => namespaces.indexOf(namespace) < namespaces.length / 2);
+}
+
+/** Gives the work a signal that aborts when all members have. */
+async function untilAllAbort<T>(members: readonly CheckJob[], work: (signal: AbortSignal) => Promise<T>): Promise<T> {
   const controller = new AbortController();
   const stop = (): void => {
     if (members.every((member) => member.signal.aborted)) controller.abort();
   };
   for (const member of members) member.signal.addEventListener('abort', stop);
   stop();
-  return controller.signal;
+  try {
+    return await work(controller.signal);
+  } finally {
+    for (const member of members) member.signal.removeEventListener('abort', stop);
+  }
 }

@@ -18,6 +18,8 @@ export type Decision =
       readonly reason: string;
       readonly message: string;
       readonly retryAfterSeconds: number;
+      /** Set if the review was shed. */
+      readonly busyNamespace?: string;
     };
 
 export interface Judgement {
@@ -60,6 +62,11 @@ export function denied(reason: string, message: string, code = 422): Decision {
 }
 
 /** The default delay is short, because each retry can wait for its whole budget here anyway. */
-export function unjudged(reason: string, message: string, code: 503 | 504 = 503, retryAfterSeconds = 1): Decision {
+export function unjudged(
+  reason: string,
+  message: string,
+  code: 503 | 504 = 503,
+  retryAfterSeconds = 1,
+): Decision & { kind: 'unjudged' } {
   return { kind: 'unjudged', code, reason, message, retryAfterSeconds };
 }

@@ -2,6 +2,7 @@ import PQueue from 'p-queue';
 import type { AdmissionSettings } from '../config/render-config.js';
 import { isWidened, type PlannedCheck, type ScopePolicy } from '../check/scope-policy.js';
 import type { ReviewStats, ReviewRender, ReviewReply } from '../render/protocol/messages.js';
+import { hasUsedLimit } from '../util/cpu-time.js';
 import { limitOf } from '../util/limited-signal.js';
 import { instanceLabel, isInstanceOf } from '../render/protocol/keys.js';
 import { describeNeed } from '../render/protocol/need.js';
@@ -17,6 +18,8 @@ import { ALLOWED_FAULTY, type Decision, type Judgement, type Ruling, unjudged, w
 import { onFaults, onUnrenderable, ownFaults, sameFault } from './fault-verdicts.js';
 import type { Ledger } from './ledger.js';
 import { quarantineWarning, unjudgedMessage, warningLines } from './messages.js';
+import { overloaded } from './overload.js';
+import { RenderQueue, type RenderReply } from './render-queue.js';
 import type { ReviewedChange } from './reviewed-change.js';
 import { reviewCurrent } from './backlog-review.js';
 import { isInTime, type JudgeCall } from './judge-call.js';
@@ -36,7 +39,6 @@ export interface JudgeOptions {
 
 /** Keeps a steady stream of related changes from starving a review. */
 const MAX_RERENDERS = 3;
-const LATE: ReviewReply = { render: { kind: 'late' }, related: [], own: undefined };
 
 /** How a verdict depends on the ledger. */
 type LedgerRelation = 'clashes with' | 'passes only with';
@@ -50,8 +52,11 @@ export class Judge {
   readonly #concurrent = new ConcurrentReviews();
   /** Stale reviews render again one at a time, so that they do not make each other stale again. */
   readonly #rerenders = new PQueue({ concurrency: 1 });
+  readonly #renders: RenderQueue;
 
-  constructor(private readonly options: JudgeOptions) {}
+  constructor(private readonly options: JudgeOptions) {
+    this.#renders = new RenderQueue(options.host, options.ledger, options.settings);
+  }
 
   /** Adds the change to the ledger if it is admitted without a fault. */
   async judge(call: JudgeCall): Promise<Judgement> {
@@ -64,7 +69,7 @@ export class Judge {
     const ticket = this.#concurrent.open();
     try {
       return await reviewCurrent(call, this.options, {
-        render: (asked, without) => this.#render(asked, without),
+        renders: this.#renders,
         review: (asked, rendered) => this.#review(asked, ticket.start, rendered),
         outcomeOf: (asked, reply) => this.#outcomeOf(asked, reply),
       });
@@ -79,8 +84,8 @@ export class Judge {
   }
 
   /** Repeats the review without the objects whose latent faults it meets. Each round leaves out at least one more. */
-  async #review(call: JudgeCall, since: number, rendered?: ReviewReply): Promise<Judgement> {
-    const reply = rendered ?? (await this.#render(call));
+  async #review(call: JudgeCall, since: number, rendered?: RenderReply): Promise<Judgement> {
+    const reply = rendered ?? (await this.#renders.render(call));
     const judgement = await this.#decide(call, reply);
     if (judgement.exposed === undefined) return this.#commit(call, reply.render, judgement, since);
     const next = await this.#review({ ...call, leaveOut: [...(call.leaveOut ?? []), ...judgement.exposed] }, since);
@@ -106,7 +111,9 @@ export class Judge {
   async #rerender(call: JudgeCall, judgement: Judgement, attempt = 1): Promise<Judgement> {
     const { reviewed } = call;
     const { version } = this.#concurrent;
-    const { render, related } = await this.#render(call);
+    const reply = await this.#renders.render(call);
+    const { render, related } = reply;
+    if (render.kind === 'late') return { ...judgement, decision: onLate(call, reply) };
     if (render.kind !== 'rendered')
       return { ...judgement, decision: onLedger(reviewed, render.kind === 'fault' ? 'clashes with' : 'may depend on') };
     const revised = {
@@ -127,22 +134,6 @@ export class Judge {
     this.#concurrent.admit(access);
   }
 
-  /** Returns at the deadline even if the thread is busy with another render. */
-  async #render(call: JudgeCall, without?: 'all'): Promise<ReviewReply> {
-    const { host, ledger, settings } = this.options;
-    const leftMs = Math.max(0, call.deadline - performance.now());
-    const body = {
-      without: without ?? [...ledger.own(call.reviewed), ...(call.backlog === 'include' ? ledger.delivered : [])],
-      change: call.reviewed.change,
-      backlog: call.backlog,
-      leaveOut: call.leaveOut,
-      timeoutMs: settings.renderTimeoutMs,
-      expiresAt: Date.now() + leftMs,
-    };
-    const asked = host.review(body, call.signal, call.handles);
-    return (await isInTime(call, asked)) ? asked : LATE;
-  }
-
   #cold(call: JudgeCall): Judgement {
     return withoutWork(this.options.whyCold(), performance.now() - call.receivedAt);
   }
@@ -158,10 +149,10 @@ export class Judge {
     return unrendered(reviewed, 'too-much', reason);
   }
 
-  async #decide(call: JudgeCall, reply: ReviewReply): Promise<Judgement> {
+  async #decide(call: JudgeCall, reply: RenderReply): Promise<Judgement> {
     const { render } = reply;
     if (render.kind === 'cold') return this.#cold(call);
-    if (render.kind === 'late') return withoutWork(TOO_LATE, performance.now() - call.receivedAt);
+    if (render.kind === 'late') return withoutWork(onLate(call, reply), performance.now() - call.receivedAt);
     if (render.kind === 'suspended') {
       const cause = `${render.needs.map(describeNeed).join(', ')} did not answer in time, and the review depends on it`;
       const fix = 'retry; if it persists, check that rendergate can reach it';
@@ -186,8 +177,7 @@ export class Judge {
   }
 
   /**
-   * A timeout is the object's fault only if its own instance was running and the caller's deadline did not shorten the
-   * render.
+   * A timeout is the object's fault only if its own instance was running, and the render has had the whole limit on a CPU.
    */
   #onTimeout(call: JudgeCall, reply: ReviewReply, render: ReviewRender & { kind: 'timeout' }): Ruling {
     const { settings, bad } = this.options;
@@ -199,11 +189,13 @@ export class Judge {
     }
     const { instance } = render;
     const at = instance === undefined ? 'its outputs' : instanceLabel(instance);
-    const hadFullTime = render.renderMs >= settings.renderTimeoutMs * 0.9;
-    if (!render.own || !hadFullTime) {
-      const fix =
-        'retry; if it persists, raise admission.renderTimeout and CPU, or look at the template of that instance';
-      const message = unjudgedMessage(`the render timed out (at ${at})`, fix);
+    const isSlow = hasUsedLimit(render.cpuMs, settings.renderTimeoutMs);
+    if (!render.own || !isSlow) {
+      const used = `${Math.round(render.cpuMs)} ms of CPU time in ${Math.round(render.renderMs)} ms`;
+      const fix = isSlow
+        ? 'retry; if it persists, raise admission.renderTimeout, or look at the template of that instance'
+        : 'retry; if it persists, give rendergate more CPU, or look at the template of that instance';
+      const message = unjudgedMessage(`the render timed out (at ${at}) after ${used}`, fix);
       return { decision: unjudged('render-timeout', message, 504), warnings: [] };
     }
     if (instance !== undefined && reply.own?.faults.includes(timeoutFault(instance.component)) === true)
@@ -216,7 +208,7 @@ export class Judge {
   async #onRendered(call: JudgeCall, reply: ReviewReply, render: Rendered, work: Work): Promise<Judgement> {
     const warnings = warningLines([...render.warnings, ...reply.related.map(quarantineWarning)]);
     const base = { ...work, warnings, render: render.render };
-    if (render.unchanged) return this.#confirmPass(call, render, allowed(base, 'unchanged'));
+    if (!render.needsCheck) return this.#confirmPass(call, render, allowed(base, 'unchanged'));
     const started = performance.now();
     const result = await this.#check(call, render);
     if (result === undefined) return { ...base, decision: TOO_LATE };
@@ -225,6 +217,8 @@ export class Judge {
     const checked = { ...base, checkerRuns: runs, plan, phasesMs };
     if (outcome.kind === 'passed')
       return this.#confirmPass(call, render, allowed(checked, runs === 0 ? 'known' : 'passed'));
+    if (outcome.kind === 'shed')
+      return { ...checked, decision: overloaded('the checker', call.reviewed.change.namespace, outcome) };
     if (outcome.kind === 'unavailable') return { ...checked, decision: onUnavailable(outcome, plan) };
     const traced = this.options.host.request('trace', {
       render: render.render,
@@ -271,7 +265,7 @@ export class Judge {
     how: LedgerRelation,
   ): Promise<Judgement> {
     const started = performance.now();
-    const alone = await this.#outcomeOf(call, await this.#render(call, 'all'));
+    const alone = await this.#outcomeOf(call, await this.#renders.render(call, 'all'));
     if (alone === expected) return judgement;
     const check = judgement.phasesMs.check + performance.now() - started;
     return {
@@ -295,7 +289,9 @@ export class Judge {
         render: render.render,
         digest: render.digest,
         object: reviewed.change,
-        shareable: render.shareable && !reviewed.dryRun,
+        shareable: render.shareable,
+        isDryRun: reviewed.dryRun,
+        deadline: call.deadline,
         signal: limit.signal,
       });
       return { ...checked, plan };
@@ -308,8 +304,8 @@ export class Judge {
   async #outcomeOf(call: JudgeCall, { render }: ReviewReply): Promise<'passed' | 'refused' | undefined> {
     if (render.kind === 'fault' || render.kind === 'refused') return 'refused';
     if (render.kind !== 'rendered') return undefined;
-    const outcome = render.unchanged ? 'passed' : (await this.#check(call, render))?.outcome.kind;
-    return outcome === 'unavailable' ? undefined : outcome;
+    const outcome = render.needsCheck ? (await this.#check(call, render))?.outcome.kind : 'passed';
+    return outcome === 'passed' || outcome === 'refused' ? outcome : undefined;
   }
 }
 
@@ -327,6 +323,10 @@ const TOO_LATE = unjudged(
 const LOST = withoutWork(
   unjudged('thread-lost', unjudgedMessage('the render thread exited and is restarting', 'retry')),
 );
+
+function onLate({ reviewed }: JudgeCall, { overload }: RenderReply): Decision {
+  return overload === undefined ? TOO_LATE : overloaded('the render thread', reviewed.change.namespace, overload);
+}
 
 function unrendered(reviewed: ReviewedChange, reason: string, detail: string): Judgement {
   const { decision, warnings } = onUnrenderable(reviewed, reason, detail);

@@ -32,6 +32,8 @@ export interface ReviewRecord extends ScopeFields {
   readonly executed: number;
   /** Checker processes this review waited for; a run shared by several reviews counts for each. */
   readonly checkerRuns: number;
+  /** If the review was shed: the namespace with the most waiting reviews. */
+  readonly busyNamespace?: string | undefined;
   readonly phasesMs: PhaseTimes;
   readonly totalMs: number;
 }

@@ -56,7 +56,7 @@ const CONDITIONS = {
   rendergate_webhook_unarmed: '1 while the webhook is not registered or has no rules, so nothing is reviewed.',
 } as const;
 
-/** Labels have bounded values, and unknown words become `other`. Only the expiry gauge names objects. */
+/** Labels have bounded values, and unknown words become `other`. Only the expiry gauge and the count of shed reviews name objects. */
 export interface Metrics {
   readonly registry: Registry;
   recordReview(record: ReviewRecord): void;
@@ -133,13 +133,20 @@ function reviewRecorder(define: MetricFactory): Metrics['recordReview'] {
     'rendergate_unjudged_reviews_total',
     'Reviews rejected because they could not be judged.',
   );
+  const shed = define.counter(
+    'rendergate_shed_reviews_total',
+    'Reviews that overload kept from being judged, by the namespace with the most waiting reviews.',
+    'busy_namespace',
+  );
   const word = boundedWords();
+  const namespace = boundedWords(/^[a-z0-9-]{0,63}$/);
   return (record) => {
     const { verdict } = record;
     const reason = word(record.reason);
     for (const phase of PHASES) phases.observe({ phase, verdict }, seconds(record.phasesMs[phase]));
     whole.observe({ verdict, reason }, seconds(record.totalMs));
     if (verdict === 'unjudged') unjudged.inc();
+    if (record.busyNamespace !== undefined) shed.inc({ busy_namespace: namespace(record.busyNamespace) });
     executed.observe(record.executed);
     count.inc({ operation: OPERATIONS.has(record.operation) ? record.operation : 'other', verdict, reason });
   };
@@ -309,11 +316,11 @@ function setIfGiven(gauge: Gauge, value: number | undefined): void {
 }
 
 /** Keeps machine words, at most `MAX_WORDS` different ones; anything else is `other`. */
-function boundedWords(): (word: string) => string {
+function boundedWords(pattern = /^[a-z][a-z0-9-]{0,39}$/): (word: string) => string {
   const known = new Set<string>();
   return (word) => {
     if (known.has(word)) return word;
-    if (known.size >= MAX_WORDS || !/^[a-z][a-z0-9-]{0,39}$/.test(word)) return 'other';
+    if (known.size >= MAX_WORDS || !pattern.test(word)) return 'other';
     known.add(word);
     return word;
   };

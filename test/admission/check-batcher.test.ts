@@ -52,6 +52,8 @@ async function jobOf(name: string, spec: object, more: Partial<CheckJob> = {}): 
     plan,
     digest,
     shareable,
+    isDryRun: false,
+    deadline: Infinity,
     object: { alias: 'sites', namespace: 'shop', name },
     signal: caller.signal,
     ...more,
@@ -149,12 +151,12 @@ describe('reviews that wait for the checker', () => {
     });
   });
 
-  it('do not share when they write the same key', async () => {
+  it('share when they publish the same key, if the text of each stays', async () => {
     const checker = new ScriptedChecker();
     const batcher = batcherWith(checker);
     const waiting = await jobs(['a', { line: 'one', claim: 'host' }], ['b', { line: 'two', claim: 'host' }]);
     await Promise.all(waiting.map((job) => batcher.check(job)));
-    expect(checker.runs).toBe(2);
+    expect(checker.texts).toEqual(['one\ntwo\nold\n']);
   });
 
   it('do not share when one of them reads what the other changes: it could hide what the checker refuses', async () => {
@@ -177,7 +179,7 @@ describe('reviews that wait for the checker', () => {
     expect(checker.runs).toBe(2);
   });
 
-  it('do not share with raw lines, nor when they say so (a dry run)', async () => {
+  it('do not share with raw lines, nor when they say so', async () => {
     const checker = new ScriptedChecker();
     const batcher = batcherWith(checker);
     const raw = await jobOf('a', { line: 'one', raw: 'timeout server 5s' });

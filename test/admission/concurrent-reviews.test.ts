@@ -7,9 +7,9 @@ import { SHIPPED_CONFIG } from '../support/project.js';
 import { component, renderConfig } from '../support/render-config.js';
 import { openRooted, type World } from '../support/runtime-world.js';
 import { PASSED, ScriptedChecker } from '../support/scripted-checker.js';
+import { until } from '../support/until.js';
 import { post, type Posted, postRequest } from './posting.js';
 
-// Reviews that start in one turn of the event loop are all sent to the render thread before any is admitted.
 describe('concurrent creates of Ingresses', () => {
   let world: World;
   let created = 0;
@@ -46,11 +46,11 @@ describe('concurrent creates of Ingresses', () => {
     ['beta', 'b.test', 'alpha', 'b.test'],
     ['alpha', '*.c.test', 'beta', 'www.c.test'],
     ['beta', 'www.d.test', 'alpha', '*.d.test'],
-  ])('of %s %s and %s %s warn the second author', async (first, firstHost, second, secondHost) => {
-    expect(await Promise.all([create(first, firstHost), create(second, secondHost)])).toEqual([
-      [],
-      expect.arrayContaining([expect.stringContaining(secondHost)]),
-    ]);
+  ])('of %s %s and %s %s warn the author who is admitted second', async (one, oneHost, other, otherHost) => {
+    const admitted: string[] = [];
+    const send = async (namespace, host) => admitted.push((await create(namespace, host)).join());
+    await Promise.all([send(one, oneHost), send(other, otherHost)]);
+    expect(admitted).toEqual(['', expect.stringContaining(oneHost.replace(/^(\*|www)\./, ''))]);
   });
 
   it('warn all but one of many authors of one host', async () => {
@@ -71,7 +71,8 @@ describe('concurrent creates of Ingresses', () => {
 });
 
 it('renders concurrent routes of one Gateway once each and shares their checks, although its status counts them', async () => {
-  const check = jest.fn(() => PASSED);
+  let gate = Promise.resolve();
+  const check = jest.fn(() => gate.then(() => PASSED));
   const objects = [gatewayClass, gateway('shop', 'edge'), ...service('shop', 'web')];
   const { world } = await openCluster(objects, {}, new ScriptedChecker(check));
   const review = jest.spyOn(world.runtime.host, 'review');
@@ -81,12 +82,13 @@ it('renders concurrent routes of one Gateway once each and shares their checks, 
     return postRequest(world, { kind, namespace: 'shop', name, operation: 'CREATE', object });
   };
   await create('first');
+  gate = until(() => review.mock.calls.length === 21).then(() => undefined);
   const replies = await Promise.all(Array.from({ length: 20 }, (_, at) => create(`web-${at}`))).finally(() =>
     world.close(),
   );
   expect(replies.filter(({ reason }) => reason !== 'passed')).toEqual([]);
   expect(review).toHaveBeenCalledTimes(21);
-  expect(check.mock.calls.length).toBeLessThan(20);
+  expect(check.mock.calls.length).toBeLessThan(8);
 });
 
 it('admits only one of two concurrent changes that a template rejects together', async () => {

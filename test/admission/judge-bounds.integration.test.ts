@@ -131,10 +131,10 @@ describe('a change that waits behind such a one', () => {
     expect(other).toMatchObject({ allowed: true });
   });
 
-  it('is answered when its own time is up', async () => {
+  it('is shed when it cannot wait any longer', async () => {
     const blocking = [1, 2, 3].map((at) => post(world, `blocking-${at}`, { line: 'x', loop: true }));
     const other = await post(world, 'late', { line: 'fine' }, { timeout: '1s' });
-    expect(other).toMatchObject({ allowed: false, code: 504, reason: 'late', retryAfterSeconds: 1 });
+    expect(other).toMatchObject({ allowed: false, code: 503, reason: 'overload', retryAfterSeconds: 2 });
     await Promise.all(blocking);
     await expectServing();
   });

@@ -21,18 +21,7 @@ export interface Agreement extends Result {
 
 /** Checks a render in its planned scope and in full. Throws Difference unless verdicts and traced faults are equal. */
 export async function compareChecks(host: RenderHost, checker: Checker, render: number): Promise<Agreement> {
-  const check = async (scope: CheckScope): Promise<Result> => {
-    // The reference files do not pass through the scoping code.
-    const files = await (scope === 'full'
-      ? host.request('files', { render })
-      : host.request('checkFiles', { render, scope }));
-    const { signal } = new AbortController();
-    const outcome = await checker.check({ files: () => Promise.resolve(files), lane: 'admission', signal });
-    if (outcome.kind === 'unavailable') throw new Error(`${outcome.message}\n${files.map(describeFile).join('\n')}`);
-    if (outcome.kind === 'passed') return { files, verdict: 'passed', faults: [] };
-    const findings = outcome.findings.filter(({ severity }) => severity === 'alert');
-    return { files, verdict: 'refused', faults: await host.request('trace', { render, findings, scope }) };
-  };
+  const check = (scope: CheckScope): Promise<Result> => checkIn(scope, host, checker, render);
   const plan = await host.request('checkPlan', { render });
   if (plan.scope === 'full') return { ...(await check('full')), plan, isReduced: false };
   const [scoped, full] = await Promise.all([check(plan.scope), check('full')]);
@@ -42,6 +31,35 @@ export async function compareChecks(host: RenderHost, checker: Checker, render: 
   throw new Difference(
     [`scope ${plan.scope} (${plan.reason}) ${summary}`, describe('scoped', scoped), describe('full', full)].join('\n'),
   );
+}
+
+/** Throws Difference unless each member of a shared check that has passed passes a full check alone. */
+export async function requirePassAlone(
+  host: RenderHost,
+  checker: Checker,
+  shared: { readonly render: number; readonly members: readonly number[] },
+): Promise<void> {
+  for (const render of shared.members) {
+    const alone = await checkIn('full', host, checker, render);
+    if (alone.verdict === 'passed') continue;
+    const together = await checkIn('full', host, checker, shared.render);
+    throw new Difference(
+      ['a shared check hides a fault', describe('alone', alone), describe('shared', together)].join('\n'),
+    );
+  }
+}
+
+async function checkIn(scope: CheckScope, host: RenderHost, checker: Checker, render: number): Promise<Result> {
+  // The reference files do not pass through the scoping code.
+  const files = await (scope === 'full'
+    ? host.request('files', { render })
+    : host.request('checkFiles', { render, scope }));
+  const { signal } = new AbortController();
+  const outcome = await checker.check({ files: () => Promise.resolve(files), lane: 'admission', signal });
+  if (outcome.kind === 'unavailable') throw new Error(`${outcome.message}\n${files.map(describeFile).join('\n')}`);
+  if (outcome.kind === 'passed') return { files, verdict: 'passed', faults: [] };
+  const findings = outcome.findings.filter(({ severity }) => severity === 'alert');
+  return { files, verdict: 'refused', faults: await host.request('trace', { render, findings, scope }) };
 }
 
 /** HAProxy 3.0 can print arbitrary bytes in place of the keyword, which differ between runs. */

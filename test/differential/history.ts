@@ -4,7 +4,7 @@ import { refKey } from '../../src/render/protocol/keys.js';
 import type { ObjectChange } from '../../src/render/protocol/objects.js';
 import type { Random } from '../fuzz/random.js';
 import { renderReview } from '../support/rooted-host.js';
-import { compareChecks } from './comparison.js';
+import { compareChecks, requirePassAlone } from './comparison.js';
 import type { RenderPath, Tally } from './tally.js';
 import type { Workload } from './workload.js';
 
@@ -65,16 +65,20 @@ export class History {
     });
   }
 
+  /** A shared check that passes is the verdict of each of its dry runs, so each must pass a full check alone too. */
   async #reviewCombined(): Promise<void> {
-    const [first, second] = [this.#next(), this.#next()];
-    await this.#withRender(first, (one) =>
-      this.#withRender(second, async (two) => {
-        const { render } = await this.#host.request('combine', { renders: [one, two], timeoutMs: 10_000 });
-        if (render === undefined) return;
-        await this.#passes(render, 'combined', [first, second]);
-        this.#host.tell('release', { render });
-      }),
-    );
+    const changes = Array.from({ length: this.random.pick([2, 3, 4]) }, () => this.#next());
+    const replies = await Promise.all(changes.map((change) => renderReview(this.#host, change)));
+    const rendered = replies.filter((reply) => reply.kind === 'rendered');
+    const renders = rendered.filter(({ shareable, unchanged }) => shareable && !unchanged).map(({ render }) => render);
+    const dryRuns = this.random.chance(75) ? renders : [];
+    const combined = await this.#host.request('combine', { renders, dryRuns, timeoutMs: 10_000 });
+    if (combined.render !== undefined) {
+      const passes = await this.#passes(combined.render, 'combined', changes);
+      if (passes && dryRuns.length > 0) await requirePassAlone(this.#host, this.checker, combined);
+      this.#host.tell('release', { render: combined.render });
+    }
+    for (const { render } of rendered) this.#host.tell('release', { render });
   }
 
   async #reviewStale(): Promise<void> {

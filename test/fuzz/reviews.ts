@@ -114,7 +114,7 @@ export class Reviews {
     const { value: combined } = host.during(() => this.#reviewer.combine({ renders, timeoutMs: 60_000 }));
     if (combined.render === undefined) return;
     this.parts.tally.seen.combined++;
-    const members = rendered.filter(({ render }) => !combined.left.includes(render));
+    const members = rendered.filter(({ render }) => combined.members.includes(render));
     const expected = this.parts.oracle.filesWith([
       ...(members.at(-1)?.ledger ?? []),
       ...members.map(({ change }) => change),

@@ -120,14 +120,6 @@ export class PlanDraft {
     return [...this.#moves.values()].map(({ first, last }) => ({ before: first, after: last }));
   }
 
-  /** Whether the text of an existing profile has changed in this session. */
-  get hasOtherProfiles(): boolean {
-    return [...this.#lastProfileTexts].some(([name, text]) => {
-      const before = firstIn(this.base.profiles.entries, name)?.key;
-      return before !== undefined && text !== undefined && before !== text;
-    });
-  }
-
   readonly isInForce = ({ name, owner, call }: BackendReference): boolean => {
     const winner = this.backends.winner(BACKENDS, name);
     return winner?.owner === owner && winner.call === call;

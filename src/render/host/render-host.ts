@@ -173,11 +173,17 @@ export class RenderHost {
   }
 
   /** Renders a review. If its inputs do not arrive in time, it is abandoned and returned as suspended. Throws ThreadLost. */
-  async review(body: ThreadApi['review'][0], signal: AbortSignal, handles: RenderHandles): Promise<ReviewReply> {
+  async review(
+    body: ThreadApi['review'][0],
+    signal: AbortSignal,
+    handles: RenderHandles,
+    onSuspended?: () => void,
+  ): Promise<ReviewReply> {
     if (this.#loading !== undefined) await this.#loading;
     const thread = this.#thread;
     let reply = await thread.request('review', body);
     while (reply.render.kind === 'suspended') {
+      onSuspended?.();
       const { needs, review } = reply.render;
       const limit = limitOf(signal, body.expiresAt - Date.now());
       const isSupplied = await this.#supply(thread, needs, limit.signal);

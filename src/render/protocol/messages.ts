@@ -31,6 +31,8 @@ import type { ValidationApi } from './validation.js';
  */
 
 export interface ReviewStats {
+  /** The part of `renderMs` that the thread spent on a CPU. */
+  readonly cpuMs: number;
   readonly overlayMs: number;
   readonly renderMs: number;
   /** The render included changes from the ledger, which may have affected the result. */
@@ -136,6 +138,8 @@ export type ReviewRender =
       readonly render: number;
       /** Every output is the accepted one. */
       readonly unchanged: boolean;
+      /** False if the change itself alters no output, although the ledger or the backlog may. */
+      readonly needsCheck: boolean;
       readonly digest: string;
       readonly executed: number;
       /** Warnings of the reviewed object's instances, and new ones of others. */
@@ -235,11 +239,14 @@ export interface ThreadApi extends AuditApi, InspectionApi, ProfileApi, RetryApi
     },
     ReviewReply,
   ];
-  /** Renders several reviewed changes together, or says that they depend on each other. */
+  /**
+   * Renders reviewed changes together. `members` are the renders for which a check of the result vouches. Those in `alone`
+   * cannot share any check.
+   */
   combine: [
-    { readonly renders: readonly number[]; readonly timeoutMs: number },
-    (
-      | { readonly render: number; readonly digest: string; readonly left: readonly number[] }
+    { readonly renders: readonly number[]; readonly dryRuns?: readonly number[]; readonly timeoutMs: number },
+    { readonly alone: readonly number[] } & (
+      | { readonly render: number; readonly digest: string; readonly members: readonly number[] }
       | { readonly render: undefined }
     ),
   ];

@@ -1,3 +1,4 @@
+import { cpuTimeMs } from '../../util/cpu-time.js';
 import type { ReviewStats, ThreadApi } from '../protocol/messages.js';
 import type { RenderSession } from '../session/render-session.js';
 import type { RenderState } from '../session/render-state.js';
@@ -17,6 +18,9 @@ export class OpenReview {
   #startedAt = performance.now();
   #overlaidAt: number | undefined;
   #suspendedAt = 0;
+  /** The thread's CPU time when the overlay was done, and when the review was suspended. */
+  #cpuAtOverlay = 0;
+  #cpuAtSuspension = 0;
 
   constructor(
     readonly body: ThreadApi['review'][0],
@@ -28,16 +32,19 @@ export class OpenReview {
 
   overlaid(): void {
     this.#overlaidAt = performance.now();
+    this.#cpuAtOverlay = cpuTimeMs();
   }
 
   suspend(): void {
     this.#suspendedAt = performance.now();
+    this.#cpuAtSuspension = cpuTimeMs();
   }
 
   /** The time spent suspended does not count toward the timeout. */
   resume(): void {
     const waitedMs = performance.now() - this.#suspendedAt;
     this.#startedAt += waitedMs;
+    this.#cpuAtOverlay += cpuTimeMs() - this.#cpuAtSuspension;
     if (this.#overlaidAt !== undefined) this.#overlaidAt += waitedMs;
   }
 
@@ -51,6 +58,7 @@ export class OpenReview {
     return {
       overlayMs: overlaidAt - this.#startedAt,
       renderMs: now - overlaidAt,
+      cpuMs: Math.min(now - overlaidAt, cpuTimeMs() - this.#cpuAtOverlay),
       includesLedger: this.includesLedger,
     };
   };

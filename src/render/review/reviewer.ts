@@ -1,5 +1,4 @@
 import { IngestError } from '../../store/canonical.js';
-import type { ObjectEdit } from '../../store/object-store.js';
 import { refKey } from '../protocol/keys.js';
 import { BacklogOverlay } from './backlog-overlay.js';
 import { PendingOverlay, type ReviewedSession } from './pending-overlay.js';
@@ -10,7 +9,9 @@ import type { BacklogRelation, ReviewRender, ReviewReply, ThreadApi } from '../p
 import type { ObjectChange, QuarantineEntry } from '../protocol/objects.js';
 import { readsOf } from '../worker/render-report.js';
 import type { Renderer } from '../worker/renderer.js';
-import { accessOf, footprintOf, IndependentReviews, readsOfReview } from './review-footprint.js';
+import { type Candidate, combineReviews } from './combine-reviews.js';
+import { applyChanges, outputsOf } from './overlay-outputs.js';
+import { accessOf, isSmall, readsOfReview } from './review-footprint.js';
 import { isRenderError, reviewFailure } from './review-failure.js';
 import { quarantinedReaders } from '../quarantine/suspects.js';
 import { denialsOf } from './review-denials.js';
@@ -25,26 +26,17 @@ import { trafficWarnings } from '../traffic/warnings.js';
 import { RenderFailure } from '../stages/template-fault.js';
 
 /** What shared checks and the ledger need to know about a review's render. */
-interface ReviewedRender extends ReviewedSession {
-  readonly change: ObjectChange;
-  /** Instances executed and cell keys written; undefined when they are too many to compare. */
-  readonly footprint: ReadonlySet<string> | undefined;
-  /** The inputs that may differ between its parent and its base. */
-  readonly parentTouched: readonly ReadonlySet<string>[];
-  readonly includesBacklog: boolean;
-}
+type ReviewedRender = Omit<Candidate, 'id' | 'isDryRun'>;
 
 type ReviewBody = ThreadApi['review'][0];
 
-interface Finished extends ReviewedSession {
+interface Reviewed extends ReviewedSession {
   readonly outputs: Outputs;
   readonly digest: string;
   readonly unchanged: boolean;
+  readonly needsCheck: boolean;
   /** A tenant's raw lines were rendered. */
   readonly raw: boolean;
-}
-
-interface Reviewed extends Finished {
   readonly trafficWarnings: readonly string[];
 }
 
@@ -213,17 +205,24 @@ export class Reviewer {
 
   #run(review: OpenReview): Reviewed {
     const session = review.session ?? this.#overlaid(review);
-    const done = this.#finish(session, review.parent, review.base);
+    const { parent, base } = review;
     const { change } = review.body;
-    const { config } = this.renderer.context.plan;
+    const { host, plan } = this.renderer.context;
+    const { config } = plan;
+    host.rawLinesUsed = false;
+    session.run();
+    const outputs = session.outputs();
+    const raw = host.rawLinesUsed || review.raw;
+    const unchanged = sameOutputs(base.outputs, outputs);
     const traffic = compareServedTraffic(config, review.parent.traffic, session.traffic);
     // A deletion is never denied. Its author gets the Events as warnings.
     const denials = change.text === undefined ? [] : denialsOf(session, change, traffic);
     if (denials.length > 0) throw new RenderFailure(denials);
     const shadowed = shadowWarnings(config, review.parent.traffic, session.traffic);
     return {
-      ...done,
-      raw: done.raw || review.raw,
+      ...{ session, parent, base, outputs, unchanged, raw },
+      digest: outputsDigest(outputs),
+      needsCheck: !unchanged && !this.#addsNothing(review, session, outputs),
       trafficWarnings: [...trafficWarnings(config, traffic), ...shadowed],
     };
   }
@@ -245,63 +244,42 @@ export class Reviewer {
     }
     const session = (review.session = new RenderSession(this.renderer.context, review.parent));
     const leftOut = (body.leaveOut ?? []).map((ref) => ({ ...ref, text: undefined }));
-    if (body.backlog !== 'alone') this.#apply(session, [...leftOut, body.change]);
+    if (body.backlog !== 'alone') applyChanges(this.renderer, session, [...leftOut, body.change]);
     review.overlaid();
     return session;
   }
 
-  #apply(session: RenderSession, changes: readonly ObjectChange[]): void {
-    const byAlias = new Map<string, Map<string, ObjectEdit>>();
-    for (const change of changes) {
-      const edits = byAlias.get(change.alias) ?? new Map<string, ObjectEdit>();
-      edits.set(`${change.namespace}/${change.name}`, this.renderer.parseEdit(change));
-      byAlias.set(change.alias, edits);
+  /**
+   * Whether the outputs differ from the accepted ones only by the ledger or the backlog. Quarantine may yet remove a part of the
+   * backlog and bring the change to effect, so there the object itself must be unchanged.
+   */
+  #addsNothing({ body, parent, stored, base }: OpenReview, session: RenderSession, outputs: Outputs): boolean {
+    if (body.backlog === 'alone' || parent === base) return false;
+    if (session.touched.size === 0) return true;
+    if (stored !== base || session.changed.size > 0) return false;
+    try {
+      return sameOutputs(outputsOf(this.renderer, parent, base), outputs);
+    } catch (error) {
+      if (error instanceof RenderFailure) return false;
+      throw error;
     }
-    for (const [alias, edits] of byAlias) {
-      session.appear(alias);
-      session.applyEdits(alias, [...edits.values()]);
-    }
-  }
-
-  #finish(session: RenderSession, parent: RenderState, base: RenderState): Finished {
-    const { host } = this.renderer.context;
-    host.rawLinesUsed = false;
-    session.run();
-    const outputs = session.outputs();
-    return {
-      session,
-      parent,
-      base,
-      outputs,
-      digest: outputsDigest(outputs),
-      unchanged: sameOutputs(base.outputs, outputs),
-      raw: host.rawLinesUsed,
-    };
   }
 
   #rendered({ body, stored, parentTouched, includesLedger, stats }: OpenReview, done: Reviewed): ReviewRender {
-    const { session, parent, base, outputs, digest, unchanged, raw } = done;
+    const { session, parent, base, outputs, digest, unchanged, needsCheck, raw } = done;
     const includesBacklog = stored !== base;
     const checked = { outputs, hasRawLines: raw, includesLedger: includesLedger || includesBacklog };
     const render = this.renderer.renders.keep({ ...checked, ...readsOf(session) });
-    const footprint = raw || body.leaveOut !== undefined ? undefined : footprintOf(session);
-    this.#reviewed.set(render, {
-      session,
-      parent,
-      base,
-      change: body.change,
-      footprint,
-      parentTouched,
-      includesBacklog,
-    });
+    this.#reviewed.set(render, { session, parent, base, outputs, change: body.change, includesBacklog });
     return {
       kind: 'rendered',
       render,
       unchanged,
+      needsCheck,
       digest,
       executed: session.executedKeys.length,
       warnings: [...done.trafficWarnings, ...warningsOf(session, body.change)],
-      shareable: footprint !== undefined,
+      shareable: !raw && body.leaveOut === undefined && body.backlog !== 'alone' && isSmall(session),
       access: accessOf(session),
       dependsOnLedger: this.#readsDiffer(session, parent, stored, parentTouched),
       ...stats(),
@@ -334,58 +312,12 @@ export class Reviewer {
     });
   }
 
-  // --- Shared checks
-
-  /**
-   * Renders the changes of several reviews together, for one check (docs/internals/architecture.md#admission). Reviews that depend on
-   * others, or have another root than the first, are left for later. The parent is that of the last review, which has the
-   * most ledger entries, or of the last one that needs the backlog.
-   */
-  combine({ renders, timeoutMs }: ThreadApi['combine'][0]): ThreadApi['combine'][1] {
-    const independent = this.#independent(renders);
-    const latest = independent.findLast(({ includesBacklog }) => includesBacklog) ?? independent.at(-1);
-    if (latest === undefined) return { render: undefined };
-    const members = independent.filter(
-      ({ session, parent, parentTouched }) =>
-        !this.#readsDiffer(session, parent, latest.parent, [...parentTouched, ...latest.parentTouched]),
-    );
-    // The first review has waited longest, so leaving it out could starve it.
-    if (members.length < 2 || members[0]?.id !== renders[0]) return { render: undefined };
-    const session = new RenderSession(this.renderer.context, latest.parent);
-    try {
-      this.#apply(
-        session,
-        members.map((member) => member.change),
-      );
-      const run = (): Finished => this.#finish(session, latest.parent, latest.base);
-      const { outputs, digest } = runBounded(run, timeoutMs);
-      const taken = new Set(members.map(({ id }) => id));
-      return {
-        render: this.renderer.renders.keep({
-          outputs,
-          includesLedger: latest.parent !== latest.base,
-          ...readsOf(session),
-        }),
-        digest,
-        left: renders.filter((id) => !taken.has(id)),
-      };
-    } catch (error) {
-      if (isRenderError(error)) return { render: undefined };
-      throw error;
-    }
-  }
-
-  #independent(renders: readonly number[]): readonly (ReviewedRender & { readonly id: number })[] {
-    const together = new IndependentReviews();
-    let base: RenderState | undefined;
-    return renders.flatMap((id) => {
+  combine({ renders, dryRuns = [], timeoutMs }: ThreadApi['combine'][0]): ThreadApi['combine'][1] {
+    const candidates = renders.flatMap((id) => {
       const reviewed = this.#reviewed.get(id);
-      if (reviewed?.footprint === undefined || (base !== undefined && reviewed.base !== base)) return [];
-      const { session, change, footprint } = reviewed;
-      if (!together.join([...footprint, refKey(change)], readsOfReview(session), [...session.touched])) return [];
-      base = reviewed.base;
-      return [{ id, ...reviewed }];
+      return reviewed === undefined ? [] : [{ ...reviewed, id, isDryRun: dryRuns.includes(id) }];
     });
+    return combineReviews(this.renderer, candidates, timeoutMs);
   }
 }
 

@@ -65,6 +65,17 @@ export class OutputUnits {
       .some(({ kind, tree }) => kind === 'template' && tree?.text.endsWith('\n') === false);
   }
 
+  /** The next unit of the same file. */
+  after({ segment, key }: Unit): Unit | undefined {
+    let next: ChunkNode | undefined;
+    for (let node = segment.tree; node !== undefined; node = node.key > key ? node.left : node.right)
+      if (node.key > key) next = node;
+    if (next !== undefined) return unitOf(segment, next);
+    const segments = this.segmentsOf(segment.spec.name);
+    for (const later of segments.slice(segments.indexOf(segment) + 1)) for (const unit of unitsOf(later)) return unit;
+    return undefined;
+  }
+
   changesSince(before: OutputUnits): UnitChanges {
     const removed: Unit[] = [];
     const added: Unit[] = [];
