@@ -26,7 +26,13 @@ outputs:
 runs:
   using: composite
   steps:
+    # This runs `yarn --version` in the checkout. Yarn would run the file that .yarnrc names, and Corepack the program
+    # that package.json or .corepack.env names.
     - uses: actions/setup-node@v4
+      env:
+        YARN_IGNORE_PATH: '1'
+        COREPACK_ENABLE_PROJECT_SPEC: '0'
+        COREPACK_ENV_FILE: '0'
       with:
         node-version: 22
 

@@ -104,6 +104,11 @@ it('has no expression in a script', () => {
   expect(action.runs.steps.filter(({ run }) => run?.includes('${{'))).toEqual([]);
 });
 
+it('keeps the package managers that setup-node calls from running a program of the checkout', () => {
+  const { env } = action.runs.steps.find(({ uses }) => uses?.startsWith('actions/setup-node@'));
+  expect(env).toEqual({ YARN_IGNORE_PATH: '1', COREPACK_ENABLE_PROJECT_SPEC: '0', COREPACK_ENV_FILE: '0' });
+});
+
 it('comments before it fails the job, and later updates only its own comment', () => {
   const first = runAction({});
   expect(first.codes).toEqual([0, 0, 1]);
