@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
 import { chartFile } from '../../src/install/chart-files.js';
@@ -8,16 +8,16 @@ import { closeAtEnd } from '../support/cleanup.js';
 import { makeScratch } from '../support/scratch.js';
 import { until } from '../support/until.js';
 
-/** The clock is a file, and `sleep` only records its argument, unless it is long. */
-const CLOCK =
-  'date() { cat now; }; sleep() { echo "$1" >>pauses; [ "$1" -lt 600 ] || exec env sleep "$1"; }; echo 1000 >now';
+/** The clock is a file, and `sleep` only records its argument. */
+const CLOCK = 'date() { cat now; }; sleep() { echo "$1" >>pauses; }; echo 1000 >now';
 const SERVES = 'trap "exit 0" TERM; touch serving; while :; do sleep 0.05; done';
+const KILLS_CONTAINER = 'kill -KILL $PPID';
 
-function start(follower: string, state?: string) {
-  const scratch = makeScratch();
+/** Starts a container. Those of one Pod share `scratch`. */
+function start(follower: string, scratch = makeScratch(), clock = CLOCK) {
   const at = (name: string): string => join(scratch.path, name);
-  if (state !== undefined) writeFileSync(at('state'), state);
-  const script = `${CLOCK}\n${chartFile('files/restart-follower.sh')}`;
+  rmSync(at('serving'), { force: true });
+  const script = `${clock}\n${chartFile('files/restart-follower.sh')}`;
   const child = spawn('sh', ['-c', script, 'restart-follower', 'state', 'sh', '-c', follower], { cwd: scratch.path });
   const code = once(child, 'exit').then(([code]) => code);
   const stop = () => (child.kill(), code);
@@ -39,15 +39,28 @@ it('ends if the follower of a new Pod cannot start', async () => {
   expect([await code, has('state')]).toEqual([2, false]);
 });
 
-it('starts the follower soon after one kill of the container', async () => {
-  const { has, pauses } = start(SERVES, '0');
-  await until(() => has('serving'));
-  expect(pauses()[0]).toBeLessThan(30);
+it('starts the follower at once after each clean stop', async () => {
+  const pod = makeScratch();
+  for (let round = 0; round < 3; round++) {
+    const { has, pauses, stop } = start(SERVES, pod);
+    await until(() => has('serving'));
+    expect([await stop(), pauses()]).toEqual([0, []]);
+  }
 });
 
-it("outlasts the kubelet's back-off after a second kill, and can be stopped meanwhile", async () => {
-  const { has, pauses, stop } = start(SERVES, '990');
-  await until(() => pauses().length === 1);
-  expect(pauses()[0]).toBeGreaterThanOrEqual(600);
+it('starts the follower within 30 seconds after each kill of the container', async () => {
+  const pod = makeScratch();
+  for (let round = 0; round < 3; round++) await start(KILLS_CONTAINER, pod).code;
+  const { has, pauses } = start(SERVES, pod);
+  await until(() => has('serving'));
+  expect(pauses()).toHaveLength(3);
+  expect(Math.max(...pauses())).toBeLessThan(30);
+});
+
+it('can be stopped during a pause', async () => {
+  const pod = makeScratch();
+  await start(KILLS_CONTAINER, pod).code;
+  const { has, stop } = start(SERVES, pod, 'sleep() { exec sh -c "touch paused; exec sleep 600"; }');
+  await until(() => has('paused'));
   expect([await stop(), has('serving')]).toEqual([0, false]);
 });

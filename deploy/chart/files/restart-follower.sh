@@ -2,12 +2,12 @@
 # Usage: restart-follower.sh STATE_FILE COMMAND...
 # Runs `rendergate follow` and restarts it when it ends. A Pod is not Ready while one of its containers is down, and
 # the followers of all Pods read the same input, so a crash would otherwise take every HAProxy out of the Service.
-# STATE_FILE must outlive the container. It holds the time of the last start after a kill of the container, or 0.
+# STATE_FILE must outlive the container. It holds "running", or "stopped" after SIGTERM.
 state=$1
 shift
 child=
 stopping=
-trap 'stopping=1; kill -TERM $child 2>/dev/null' TERM INT
+trap 'stopping=1; echo stopped >"$state"; kill -TERM $child 2>/dev/null' TERM INT
 
 # Sets status. A signal interrupts the first wait.
 run() {
@@ -28,18 +28,14 @@ pause() {
   [ -z "$stopping" ] || exit 0
 }
 
+previous=$(cat "$state" 2>/dev/null)
+echo running >"$state"
 is_first=
-if [ -s "$state" ]; then
-  # An OOM kill ends the whole container. The random delay makes the next one hit the Pods at different times, and
-  # the kubelet restarts a container without back-off if it has run for 10 minutes.
-  now=$(date +%s)
+[ -n "$previous" ] || is_first=1
+if [ "$previous" = running ]; then
+  # An OOM kill ends the whole container. The random delay makes the next one hit the Pods at different times.
   delay=$(($(od -An -N1 -tu1 /dev/urandom) % 30))
-  [ $((now - $(cat "$state"))) -ge 600 ] || delay=$((delay * 4 + 600))
-  echo $((now + delay)) >"$state"
-  pause $delay 'the container was killed, probably at haproxy.followerResources.limits.memory'
-else
-  echo 0 >"$state"
-  is_first=1
+  pause $delay 'the container was killed, possibly at haproxy.followerResources.limits.memory'
 fi
 
 delay=1
