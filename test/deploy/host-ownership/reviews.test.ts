@@ -65,6 +65,23 @@ describe('the mode first', () => {
   });
 
   it.each([
+    ['a route for a wildcard', route('blog/solver', 20, ['*.example.com'], CHALLENGE)],
+    ['an Ingress for a wildcard', site('blog/solver', 20, [`*.example.com${CHALLENGE}`])],
+    ['an Ingress without a host', site('blog/solver', 20, [CHALLENGE])],
+  ])("keeps a solver in %s from answering for another namespace's host", async (_, solver) => {
+    expect(await denial(solver)).toMatch(/name the host of the certificate|name your own hosts/);
+    await whileStored(cluster, [solver], async () => {
+      const maps = [...(await cluster.files())].filter(([name]) => name.endsWith('.map'));
+      expect(maps.filter(([, text]) => text.includes(CHALLENGE))).toEqual([]);
+    });
+  });
+
+  it('admits a solver for a wildcard that its namespace owns', () =>
+    whileStored(cluster, [site('apps/any', 20, ['*.apps.test'])], async () => {
+      expect(await denial(route('apps/solver', 30, ['*.apps.test'], CHALLENGE))).toBe('');
+    }));
+
+  it.each([
     ['an HTTPRoute', route('blog/x', 20, [], '/login')],
     ['a TCPRoute', ofKind('TCPRoute', route('blog/x', 20, [], '/', { ...stream, hostnames: undefined }))],
     ['a listener', listenerSet('blog/x', [tcpListener('all', 8443)], 20)],

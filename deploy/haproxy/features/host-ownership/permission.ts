@@ -32,7 +32,9 @@ export function hostProblem(instance: Instance, request: HostRequest): RouteProb
   // The components that publish claims exist only if the configuration itself has the setting.
   if (!claimedHosts(instance)) throw new Error("set hostOwnership in the configuration, not in a test's extraContext");
   // A solver proves control of its host to a certificate authority, so only a host without an owner is free to all.
-  if (isSolver && (!owners || extraContext.hostOwnership?.solverNamespaces?.includes(namespace))) return undefined;
+  // A wildcard or "*" can include hosts that have one.
+  const isFree = !owners && !host.startsWith('*');
+  if (isSolver && (isFree || extraContext.hostOwnership?.solverNamespaces?.includes(namespace))) return undefined;
 
   const delegated = owners && !owners.isOverlap ? delegatedPaths(instance, owners.namespaces, namespace, host) : [];
   const isDelegated = (path: string): boolean => delegated.some((prefix) => path.toLowerCase().startsWith(prefix));
@@ -55,7 +57,10 @@ function withParent(instance: Instance, parentNamespace: string): Owners {
 }
 
 function fixOf({ host, isSolver }: HostRequest, namespace: string, owners: Owners | undefined): string {
-  if (isSolver) return `ask the operator to add ${namespace} to extraContext.hostOwnership.solverNamespaces`;
+  if (isSolver) {
+    const exemption = `ask the operator to add ${namespace} to extraContext.hostOwnership.solverNamespaces`;
+    return host.startsWith('*') ? `name the host of the certificate, or ${exemption}` : exemption;
+  }
   const own = host.startsWith('*') ? 'name your own hosts' : 'use another host';
   const [owner] = owners?.isOverlap ? [] : (owners?.namespaces ?? []).filter((one) => one !== '*');
   return owner
