@@ -97,6 +97,8 @@ function fixOf(reviewed: ReviewedChange, fault: TracedFault): string {
   if (fault.fix !== undefined)
     return isElsewhere(reviewed, fault) ? `in ${titleOf(fault, reviewed)}: ${fault.fix}` : fault.fix;
   if (fault.field !== undefined) return `correct ${fault.field} and apply it again`;
+  if (fault.object === undefined && fault.template === undefined)
+    return 'the error could not be traced to an object: check your change, or send this message to your rendergate administrator';
   if (fault.object === undefined)
     return 'the error is in the template, not in the object: send this message to your rendergate administrator';
   return isElsewhere(reviewed, fault)

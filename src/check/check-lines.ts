@@ -56,6 +56,12 @@ export class CheckLines {
     return [...this.files.keys()].filter((name) => isConfiguration(name) && !this.isSensitive(name));
   }
 
+  /** Whether any file has this text, in any case, and whatever quotes and backslashes stand in it. */
+  spells(text: string): boolean {
+    const wanted = withoutQuoting(text);
+    return [...this.files.values()].some((file) => withoutQuoting(file.text).includes(wanted));
+  }
+
   private tail(path: string): string | undefined {
     if (this.files.has(path)) return path;
     if (!path.startsWith('/')) return undefined;
@@ -79,6 +85,10 @@ export class CheckLines {
     this.split.set(name, known);
     return known;
   }
+}
+
+function withoutQuoting(text: string): string {
+  return text.replace(/['"\\]/g, '').toLowerCase();
 }
 
 function isConfiguration(name: string): boolean {

@@ -3,13 +3,16 @@ import type { CheckEnd, Trouble } from './check-runner.js';
 import type { CheckFile, CheckOutcome } from './checker.js';
 import type { CheckFinding } from '../render/protocol/finding.js';
 import { checkerTrouble } from './checker-trouble.js';
-import { parseFindings } from './findings.js';
+import { parseFindings, parseOtherRefusal } from './findings.js';
 import { UNSAFE_NAME } from './private-directory.js';
 import { haproxyInstallCommand } from './haproxy-location.js';
 import { memoryLimitMiB } from './memory-limit.js';
 import { isCrash } from './run-program.js';
 
 export const ABORTED: Trouble = { reason: 'aborted', message: 'the check was canceled' };
+
+/** HAProxy ends with code 2 and a line without a head when nothing is wrong but no section listens. */
+const NO_LISTENER = /^Configuration file has no error but will not start \(no listener\)/m;
 
 /**
  * Turns the end of a run into an outcome. Exit code 0 is `passed`. Any other is `refused`, unless the checker says that
@@ -28,7 +31,7 @@ export function outcomeOf(
   const message = checkerTrouble(end.output, files, memoryLimitMiB(settings, files));
   if (message !== undefined) return { kind: 'unavailable', reason: 'failed', message, durationMs };
   const findings = parseFindings(end.output, files);
-  return { kind: 'refused', findings: findings.length > 0 ? findings : [silentRefusal(end)], durationMs };
+  return { kind: 'refused', findings: findings.length > 0 ? findings : [otherRefusal(end, files)], durationMs };
 }
 
 function troubleOf(end: Exclude<CheckEnd, { kind: 'exited' | 'crashed' }>, settings: CheckSettings): Trouble {
@@ -75,11 +78,13 @@ function unprepared(code: string): Trouble {
   return { reason: 'failed', message };
 }
 
-/** HAProxy ends with code 2 and a line without a head when nothing is wrong but no section listens. */
-function silentRefusal(end: { readonly code: number; readonly output: Buffer }): CheckFinding {
-  const deaf = /^Configuration file has no error but will not start \(no listener\)/m.test(
-    end.output.toString('latin1'),
-  );
-  const said = deaf ? 'no section has a bind line, so HAProxy would not start' : 'the checker reported no error';
-  return { severity: 'alert', mentions: [], text: `${said} (it exited with code ${end.code})` };
+/** For output that has none of HAProxy's alerts and warnings. */
+function otherRefusal(end: Extract<CheckEnd, { kind: 'exited' }>, files: readonly CheckFile[]): CheckFinding {
+  if (NO_LISTENER.test(end.output.toString('latin1')))
+    return exitedWith(end.code, 'no section has a bind line, so HAProxy would not start');
+  return parseOtherRefusal(end.output, files) ?? exitedWith(end.code, 'the checker reported no error');
+}
+
+function exitedWith(code: number, cause: string): CheckFinding {
+  return { severity: 'alert', mentions: [], text: `${cause} (it exited with code ${code})` };
 }

@@ -41,7 +41,9 @@ export function splitMessages(output: Buffer): readonly CheckerMessage[] {
     if (head !== null) messages.push({ severity: severityOf(head), lines: [head[2] ?? ''] });
     else continueMessage(messages.at(-1)?.lines, line);
   }
-  return messages.flatMap(({ severity, lines }) => (severity === undefined ? [] : [{ severity, text: join(lines) }]));
+  return messages.flatMap(({ severity, lines }) =>
+    severity === undefined ? [] : [{ severity, text: oneLine(lines) }],
+  );
 }
 
 /** Every word that a checker printed, for questions about all of it. */
@@ -53,7 +55,7 @@ function severityOf([, level = '', text = '']: RegExpExecArray): CheckerMessage[
   return NON_FATAL_ALERT.test(text) ? 'warning' : SEVERITIES.get(level);
 }
 
-function printableLines(output: Buffer): string[] {
+export function printableLines(output: Buffer): string[] {
   const text = new TextDecoder('utf-8').decode(output).replace(ESCAPE_SEQUENCE, '');
   return text.split('\n').map((line) => line.replace(UNPRINTABLE, ' ').replaceAll('\t', ' '));
 }
@@ -64,6 +66,6 @@ function continueMessage(lines: string[] | undefined, line: string): void {
   else if (lines.length > 1) lines.pop();
 }
 
-function join(lines: readonly string[]): string {
+export function oneLine(lines: readonly string[]): string {
   return lines.join(' ').slice(0, LONGEST_MESSAGE).replace(/\s+/g, ' ').trim();
 }

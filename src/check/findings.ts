@@ -4,6 +4,7 @@ import type { CheckFinding } from '../render/protocol/finding.js';
 import { splitMessages, type CheckerMessage } from './checker-messages.js';
 import { filterMessage } from './message-filter.js';
 import { placeMessage, type PlacedMessage } from './message-place.js';
+import { otherCheckerMessage } from './other-checker.js';
 
 /** Findings kept of one run: far more than a person reads or a blame needs, and a bound on the work of filtering. */
 const MOST_FINDINGS = 200;
@@ -32,7 +33,16 @@ export function parseFindings(output: Buffer, files: readonly CheckFile[]): Chec
   const messages = splitMessages(output);
   const own = messages.filter((message) => !SUMMARY.test(message.text));
   const told = own.some((message) => message.severity === 'alert') ? own : [...own, ...summaries(messages)];
-  return told.slice(0, MOST_FINDINGS).map((message) => toFinding(message, lines));
+  return told
+    .slice(0, MOST_FINDINGS)
+    .map(({ severity, text }) => toFinding(severity, placeMessage(text, lines), lines));
+}
+
+/** Why a checker that is not HAProxy refused the files, filtered and placed in the same way. */
+export function parseOtherRefusal(output: Buffer, files: readonly CheckFile[]): CheckFinding | undefined {
+  const lines = new CheckLines(files);
+  const message = otherCheckerMessage(output, lines);
+  return message === undefined ? undefined : toFinding('alert', message, lines);
 }
 
 /** One summary is enough where nothing else was said. */
@@ -40,8 +50,7 @@ function summaries(messages: readonly CheckerMessage[]): readonly CheckerMessage
   return messages.filter((message) => SUMMARY.test(message.text)).slice(0, 1);
 }
 
-function toFinding(message: CheckerMessage, lines: CheckLines): CheckFinding {
-  const placed = placeMessage(message.text, lines);
+function toFinding(severity: CheckerMessage['severity'], placed: PlacedMessage, lines: CheckLines): CheckFinding {
   const mentions = mentionsOf(placed, lines);
   const named = [placed.place?.file, ...mentions];
   const text = filterMessage(placed.text, {
@@ -50,7 +59,7 @@ function toFinding(message: CheckerMessage, lines: CheckLines): CheckFinding {
     sensitive: named.some((name) => name !== undefined && lines.isSensitive(name)),
     foreign: placed.foreign || namesForeignFile(placed.text, lines),
   });
-  return { severity: message.severity, ...(placed.place ?? {}), mentions, text };
+  return { severity, ...(placed.place ?? {}), mentions, text };
 }
 
 function shownLines(placed: PlacedMessage, lines: CheckLines): readonly string[] {

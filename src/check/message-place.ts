@@ -81,7 +81,7 @@ function without(text: string, found: RegExpExecArray): string {
   return text.slice(0, found.index) + text.slice(found.index + found[0].length);
 }
 
-function placeOf(path: string | undefined, line: string | undefined, lines: CheckLines): Place | undefined {
+export function placeOf(path: string | undefined, line: string | undefined, lines: CheckLines): Place | undefined {
   const file = lines.named(path ?? '');
   return file === undefined || Number(line) < 1 ? undefined : { file, line: Number(line) };
 }

@@ -112,9 +112,16 @@ within without wno woken won word words work worker working write wrong x509 xfe
 yielded you your zero
 `;
 
-const VOCABULARY: ReadonlySet<string> = new Set(WORDS.trim().split(/\s+/));
+/** The further words of `nginx -t`. */
+const NGINX_WORDS = `
+burst captures charset chown conflicting escaping extension geo inactive inside less letter makes minus mixed mkdir
+nginx override part power probably referer referers regular responder sense slice symbol there together upstream where
+zone
+`;
 
-/** Whether HAProxy's own messages use this word, in any case. */
+const VOCABULARY: ReadonlySet<string> = new Set(`${WORDS} ${NGINX_WORDS}`.trim().split(/\s+/));
+
+/** Whether a checker's own messages use this word, in any case. */
 export function isCheckerWord(word: string): boolean {
   return VOCABULARY.has(word.toLowerCase());
 }

@@ -131,6 +131,11 @@ describe('a deny', () => {
     expect(message).not.toContain('undefined');
   });
 
+  it('does not blame the template for a fault that could not be traced', () => {
+    const message = denyMessage(REVIEWED, [fault({ object: undefined, field: undefined, template: undefined })]);
+    expect(message).toContain('fix:    the error could not be traced to an object');
+  });
+
   it('says that a text is withheld', () => {
     expect(denyMessage(REVIEWED, [fault({ text: '', rendered: undefined, excerpt: undefined })])).toContain('withheld');
   });

@@ -2,6 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
+import { findProgram } from '../../src/check/find-program.js';
 import { rendergate } from '../cli/run-cli.js';
 import { PROJECT_ROOT } from '../support/project.js';
 import { makeScratch, type Scratch } from '../support/scratch.js';
@@ -18,14 +19,19 @@ afterEach(() => scratch.remove());
 
 const WITH_COMMANDS = PAGES.filter((page) => page !== TUTORIAL && read(page).includes('```console'));
 
-it.each(WITH_COMMANDS)('the commands in %s work as printed', (page) =>
-  followPage(page, scratch.path, async (args) => {
-    const env = { ...process.env, NODE_OPTIONS: '', NO_COLOR: '1' };
-    const options = { cwd: scratch.path, env, encoding: 'utf8', timeout: 100_000 } as const;
-    const { status, stdout, stderr } = spawnSync('bash', args, options);
-    return { status, output: stdout + stderr };
-  }),
-);
+const NEEDS_NGINX = 'docs/guides/other-checker.md';
+const hasNginx = findProgram('nginx', process.env['PATH']).kind === 'found';
+
+for (const page of WITH_COMMANDS) {
+  (page !== NEEDS_NGINX || hasNginx ? it : it.skip)(`the commands in ${page} work as printed`, () =>
+    followPage(page, scratch.path, async (args) => {
+      const env = { ...process.env, NODE_OPTIONS: '', NO_COLOR: '1' };
+      const options = { cwd: scratch.path, env, encoding: 'utf8', timeout: 100_000 } as const;
+      const { status, stdout, stderr } = spawnSync('bash', args, options);
+      return { status, output: stdout + stderr };
+    }),
+  );
+}
 
 it.each(yamlExamples('RenderConfig'))('the RenderConfig in $name renders and passes the check', async ({ text }) => {
   save(scratch.path, 'rendergate.yaml', text);
