@@ -16,7 +16,7 @@ const NAMESPACE = 'rendergate';
 const REPLICAS = 3;
 const PER_SECOND = 50;
 
-describe(`three replicas under up to ${PER_SECOND} reviews a second`, () => {
+describe(`three replicas under ${PER_SECOND} reviews a second`, () => {
   const scratch = makeScratch('rg-rolling-');
   let plane: ControlPlane;
   let relay: AddressRelay;

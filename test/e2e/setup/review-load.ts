@@ -7,10 +7,8 @@ const NEW_EVERY = 10;
 const BAD_EVERY = 25;
 /** Together, so that the API server takes several connections. */
 const AT_ONCE = 5;
-/** Without a limit, a busy machine queues checks until they time out, and the test would measure its speed. */
-const MAX_PENDING = 10;
 
-/** Sends dry runs of real API calls at the given rate, or more slowly while earlier calls are pending. */
+/** So many reviews a second, by dry runs of real API calls, whatever becomes of those before. */
 export class ReviewLoad {
   done = 0;
   denied = 0;
@@ -34,7 +32,7 @@ export class ReviewLoad {
   }
 
   #burst(): void {
-    for (let one = 0; one < AT_ONCE && this.#calls.size < MAX_PENDING; one++) {
+    for (let one = 0; one < AT_ONCE; one++) {
       const call = this.#call(this.#count++).finally(() => this.#calls.delete(call));
       this.#calls.add(call);
     }
