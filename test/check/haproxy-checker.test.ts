@@ -98,8 +98,9 @@ describe('the verdict of a checker process', () => {
     expect(outcome).toMatchObject({ reason: 'missing', message: expect.stringContaining('is not executable') });
   });
 
-  it('is none when the program is executable, but not for the user it runs as', async () => {
-    if (process.getuid?.() !== 0) return;
+  const asRoot = process.getuid?.() === 0 ? it : it.skip;
+
+  asRoot('is none when the program is executable, but not for the user it runs as', async () => {
     const outcome = await shop.checker([shop.script('exit 0', 0o700)]).check(request());
     expect(outcome).toMatchObject({
       reason: 'missing',

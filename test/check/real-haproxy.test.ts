@@ -126,8 +126,9 @@ describe('the real checker', () => {
     },
   );
 
-  it('cannot open what only this process may read, when it runs as root', async () => {
-    if (process.getuid?.() !== 0 || !existsSync('/etc/shadow')) return;
+  const asRoot = process.getuid?.() === 0 && existsSync('/etc/shadow') ? it : it.skip;
+
+  asRoot('cannot open what only this process may read, when it runs as root', async () => {
     const outcome = await check(config('global', '  lua-load /etc/shadow'));
     expect(outcome).toMatchObject({ kind: 'refused' });
     expect(JSON.stringify(outcome)).toContain('Permission denied');
