@@ -14,14 +14,42 @@ step() {
   return "$code"
 }
 
-# beside COMMAND...: runs steps in the background. `join` waits for them and prints their output.
-beside() {
-  "$@" >"$state/beside.log" 2>&1 &
+# choose NAME...: chooses among the names in the array `all`, or all of them. The function run_NAME has the steps of NAME.
+choose() {
+  local name
+  for name in "$@"; do
+    [[ " ${all[*]} " == *" $name "* ]] && continue
+    echo "usage: $0 [NAME...]   where NAME is one of: ${all[*]}. By default, all of them run." >&2
+    exit 2
+  done
+  [ $# -gt 0 ] || set -- "${all[@]}"
+  chosen=("$@")
 }
 
-join() {
+is_chosen() {
+  [[ " ${chosen[*]} " == *" $1 "* ]]
+}
+
+# alone NAME...: runs those that were chosen, one after the other.
+alone() {
+  local name
+  for name in "$@"; do
+    if is_chosen "$name"; then "run_$name"; fi
+  done
+}
+
+# together COUNT NAME...: runs those that were chosen, COUNT at a time. Each prints its output when it ends.
+together() {
+  local name running=0
+  for name in "${@:2}"; do
+    is_chosen "$name" || continue
+    if [ "$running" -lt "$1" ]; then running=$((running + 1)); else wait -n; fi
+    {
+      "run_$name" >"$state/$name.log" 2>&1
+      cat "$state/$name.log"
+    } &
+  done
   wait
-  cat "$state/beside.log"
 }
 
 failures() {
@@ -46,9 +74,14 @@ export PATH="$PATH:/usr/sbin:$programs/bin"
 haproxy_34=scripts/with-haproxy-3.4.sh
 node_24=(env "PATH=$programs/node-24/bin:$PATH")
 
-# script NAME ARGUMENT...: a step that runs a script of package.json on HAProxy 3.4.
+# suite NAME COMMAND...: a step on the versions of the image.
+suite() {
+  step "$1" "${node_24[@]}" "$haproxy_34" "${@:2}"
+}
+
+# script NAME ARGUMENT...: such a step for a script of package.json.
 script() {
-  step "$1" "$haproxy_34" npm run --silent "$1" -- "${@:2}"
+  suite "$1" npm run --silent "$1" -- "${@:2}"
 }
 
 # A test or benchmark that lacks a program fails instead of being skipped.

@@ -12,13 +12,23 @@ concurrency:
   cancel-in-progress: true
 
 jobs:
-  run:
+  steps:
+    strategy:
+      fail-fast: false
+      matrix:
+        names:
+          - format types lint workflows
+          - demo test
+          - integration
+          - e2e rate
+          - conformance package traffic-2.6
+          - isolation access differential fuzz
     runs-on: ubuntu-24.04
     container:
       image: node:20-bookworm
       # The test cluster creates network, mount and PID namespaces.
       options: --privileged --init
-    timeout-minutes: 120
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@v4
         with:
@@ -26,4 +36,12 @@ jobs:
           fetch-depth: 0
           persist-credentials: false
       - uses: ./.github/actions/prepare
-      - run: .ci/run
+      - run: .ci/run ${{ matrix.names }}
+
+  # One check for branch protection to require. A skipped job would count as passed.
+  run:
+    needs: steps
+    if: always()
+    runs-on: ubuntu-24.04
+    steps:
+      - run: test ${{ needs.steps.result }} = success

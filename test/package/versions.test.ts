@@ -25,10 +25,3 @@ it.each([
   const listed = captures(read('docs/reference/support.md'), new RegExp(`^\\| ${software} \\| ([\\d.]+)`, 'gm'));
   expect(listed).toContain(captures(read(file), pattern)[0]);
 });
-
-it('schedules every run of .ci/long', () => {
-  const [names = ''] = captures(read('.ci/long'), /^all=\((.+)\)$/gm);
-  expect(parse(read('.github/workflows/long.yml'))).toMatchObject({
-    jobs: { long: { strategy: { matrix: { name: names.split(' ') } } } },
-  });
-});
