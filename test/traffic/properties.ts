@@ -74,15 +74,15 @@ export function isAdopted({ observed, companions: [plain] }: Sample): boolean {
   return plain !== undefined && plain.backend === undefined && observed.backend !== undefined;
 }
 
-/** Judges such a preflight by HAProxy's answers alone. A browser sends it without credentials, so a 401 is no refusal. */
+/** Judges such a preflight by HAProxy's answers alone. A browser sends it without credentials, so no login refuses it. */
 export function preflightFault(sample: Sample): string | undefined {
   if (!isAdopted(sample)) return undefined;
-  const { observed, companions, explained } = sample;
+  const { observed, companions } = sample;
+  const [, asked] = companions;
   if (observed.service !== undefined) return 'it reached a Pod';
-  if (companions[1]?.backend === undefined) return 'no rule takes its request';
-  // Authentication without a Secret answers 403 in place of 401, which hides whether a source range applies too.
-  if (explained?.answer?.failure?.status === 403) return undefined;
-  return observed.status === (companions[1].status === 403 ? 403 : 204) ? undefined : 'its access rules differ';
+  if (asked?.backend === undefined) return 'no rule takes its request';
+  const isExcluded = asked.status === 403 && !asked.reachedClosedLogin;
+  return observed.status === (isExcluded ? 403 : 204) ? undefined : 'its access rules differ';
 }
 
 export function hasChanged(before: Sample, after: Sample): boolean {

@@ -13,6 +13,8 @@ export interface Observation {
   /** The section of haproxy.cfg, if a route took the request. */
   readonly backend?: string | undefined;
   readonly location?: string | undefined;
+  /** It passed the earlier rules, and got the 403 that authentication without a Secret gives in place of a 401. */
+  readonly reachedClosedLogin?: boolean;
   /** The common name, which is the "namespace/name" of the Secret. */
   readonly certificate?: string | undefined;
   /** These three come from the Pod. */
@@ -30,6 +32,8 @@ export const PROXY_SETTINGS = {
   // Spares HAProxy the allocations for 50,000 files at each start.
   global: { maxconn: 100 },
 };
+
+const CLOSED_LOGIN = '# Basic authentication has no usable Secret.';
 
 /** Starts HAProxy on loopback with these files, and sends the requests. */
 export async function observe(
@@ -52,7 +56,7 @@ export async function observe(
   }
 }
 
-/** Moves each socket to a free port, stored under its name or former port, and adds the backend to each response. */
+/** Moves each socket to a free port, stored under its name or former port, and tells in each response how far its request got. */
 async function instrumented(config: string, ports: Map<string, number>): Promise<string> {
   const lines: string[] = [];
   for (const line of config.split('\n')) {
@@ -63,7 +67,11 @@ async function instrumented(config: string, ports: Map<string, number>): Promise
       ports.set(name ?? former, port);
       lines.push(line.replace(/bind \S+/, `bind 127.0.0.1:${port}`));
     }
-    if (line.startsWith('frontend ')) lines.push('  http-after-response set-header x-backend %[be_name]');
+    if (line.startsWith('frontend ')) {
+      lines.push('  http-after-response set-header x-backend %[be_name]');
+      lines.push('  http-after-response set-header x-closed-login 1 if { var(txn.closed_login) -m found }');
+    }
+    if (line.trim() === CLOSED_LOGIN) lines.push('  http-request set-var(txn.closed_login) bool(1)');
   }
   return lines.join('\n');
 }
@@ -87,6 +95,7 @@ function send(
         // The names of the sections that no object owns have no underscore.
         backend: header('x-backend')?.includes('_') ? header('x-backend') : undefined,
         location: header('location'),
+        reachedClosedLogin: header('x-closed-login') !== undefined,
         certificate: isTls ? String((response.socket as TLSSocket).getPeerCertificate().subject.CN) : undefined,
         service: header('x-service'),
         endpoint: header('x-endpoint'),
