@@ -10442,6 +10442,7 @@ shipped-0.1/modules/foreign-policies-check.ts: |
   import { type Instance, rejectAccessRule, warn } from './instance.js';
   import type { Ingress, KubernetesObject, Optional } from './kubernetes.js';
   import { matchesSelector } from './label-selector.js';
+  import type { Prerequisite } from './prerequisites.js';
   import { isGranted } from './reference-grants.js';
   import { ACKNOWLEDGED, acknowledgedIn } from './foreign-policies-acknowledged.js';
 
@@ -10543,8 +10544,12 @@ shipped-0.1/modules/foreign-policies-check.ts: |
       return [];
     }
     const fix = `restrict access in another way, then annotate ${target} with ${ACKNOWLEDGED}: ${policy}`;
+    const prerequisite: Prerequisite = {
+      state: 'blocking',
+      steps: ['add the annotation or delete the policy', 'apply this change'],
+    };
     // The policy itself is admitted. Denying it would leave the object open, here and behind its own controller.
-    rejectAccessRule(instance, field, reason, { value: target, fix, ownChangesOnly: true }, consequence);
+    rejectAccessRule(instance, field, reason, { value: target, fix, ownChangesOnly: true, prerequisite }, consequence);
     return [{ field, message: `${reason}, so ${consequence}; ${fix}`, ...(sectionName && { sectionName }) }];
   }
 shipped-0.1/modules/foreign-policies-kinds.ts: |

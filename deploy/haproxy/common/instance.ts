@@ -1,4 +1,4 @@
-import type { Compatibility, EventOptions, FailDetails, ResourceAccessor, Traffic } from 'rendergate';
+import type { Compatibility, EventOptions, ResourceAccessor, Traffic } from 'rendergate';
 import type { Shared } from './cells.js';
 import type { ForeignPolicy } from './foreign-policy.js';
 import type { BackendTlsPolicy, Gateway, GatewayClass, HttpRoute, ListenerSet, ReferenceGrant } from './gateway-api.js';
@@ -11,6 +11,7 @@ import type {
   Secret,
   Service,
 } from './kubernetes.js';
+import { type ConditionalDenial, denialOptions } from './prerequisites.js';
 import type { ExtraContext } from './settings.js';
 
 /** The watched resources, by alias. */
@@ -99,18 +100,19 @@ export function warn(
 /**
  * Denies a change that adds an access rule that cannot be enforced. Unlike `fail`, it returns, and the caller must refuse
  * the requests. Quarantine would keep serving an older revision without the rule, or leave its paths to another Ingress.
+ * A rule that only lacks a prerequisite gets the Event without the denial.
  */
 export function rejectAccessRule(
   instance: Pick<Instance, 'renderSubject' | 'event'>,
   field: string,
   reason: string,
-  details?: FailDetails & { ownChangesOnly?: boolean },
+  details?: Omit<ConditionalDenial, 'field' | 'reason'>,
   consequence = 'requests get a 403',
 ): void {
   const subject = field.replace(/^metadata\.annotations\["(.*)"\]$/, '$1');
   const message = `${objectKey(instance)}: ${consequence}: ${subject}: ${reason}`;
   const fix = details?.fix ? `; ${details.fix}` : '';
-  instance.event('Warning', 'AccessRuleNotEnforced', message + fix, { deny: { field, reason, ...details } });
+  instance.event('Warning', 'AccessRuleNotEnforced', message + fix, denialOptions({ field, reason, ...details }));
 }
 
 export function annotationPath(key: string): string {

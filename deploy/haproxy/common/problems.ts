@@ -1,12 +1,13 @@
-import type { Denial, Fault } from 'rendergate';
+import type { Fault } from 'rendergate';
 import { objectKey, type PlanReader } from './instance.js';
+import { type ConditionalDenial, denialOptions } from './prerequisites.js';
 
 /** Something that the status and a warning report. `reason` is that of the condition; `message` has the cause and the fix. */
 export type RouteProblem = {
   field: string;
   reason: string;
   message: string;
-  deny?: Denial;
+  deny?: ConditionalDenial;
   /** For a reference: no other object can resolve it. */
   isOwn?: boolean;
 };
@@ -38,5 +39,5 @@ export function withAnswer(problem: RouteProblem, answer: string | undefined): R
 
 export function reportProblem(instance: PlanReader, problem: RouteProblem): void {
   const { reason, deny } = problem;
-  instance.event('Warning', reason, `${objectKey(instance)}: ${describeProblem(problem)}`, deny && { deny });
+  instance.event('Warning', reason, `${objectKey(instance)}: ${describeProblem(problem)}`, deny && denialOptions(deny));
 }

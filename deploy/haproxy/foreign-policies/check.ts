@@ -6,6 +6,7 @@ import type { Gateway, HttpRoute, ListenerSet } from '../common/gateway-api.js';
 import { type Instance, rejectAccessRule, warn } from '../common/instance.js';
 import type { Ingress, KubernetesObject, Optional } from '../common/kubernetes.js';
 import { matchesSelector } from '../common/label-selector.js';
+import type { Prerequisite } from '../common/prerequisites.js';
 import { isGranted } from '../common/reference-grants.js';
 import { ACKNOWLEDGED, acknowledgedIn } from './acknowledged.js';
 
@@ -107,7 +108,11 @@ function report(instance: Instance, match: Match, consequence: string): PolicyPr
     return [];
   }
   const fix = `restrict access in another way, then annotate ${target} with ${ACKNOWLEDGED}: ${policy}`;
+  const prerequisite: Prerequisite = {
+    state: 'blocking',
+    steps: ['add the annotation or delete the policy', 'apply this change'],
+  };
   // The policy itself is admitted. Denying it would leave the object open, here and behind its own controller.
-  rejectAccessRule(instance, field, reason, { value: target, fix, ownChangesOnly: true }, consequence);
+  rejectAccessRule(instance, field, reason, { value: target, fix, ownChangesOnly: true, prerequisite }, consequence);
   return [{ field, message: `${reason}, so ${consequence}; ${fix}`, ...(sectionName && { sectionName }) }];
 }

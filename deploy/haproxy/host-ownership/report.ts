@@ -1,6 +1,7 @@
 // The third stage. Age decides who owns a host, so an old object could take one from its owner by an edit. This prevents it.
 import { quote } from '../common/fields.js';
 import { annotationPath, type Instance, objectKey, warn } from '../common/instance.js';
+import { blocking, denialOptions } from '../common/prerequisites.js';
 import { claimantOf, claimedHosts } from '../features/host-ownership/claims.js';
 import { DELEGATE_HOSTS, MAX_DELEGATIONS, readDelegations } from '../features/host-ownership/delegations.js';
 import { describeOwners, isOwner, ownersOf } from '../features/host-ownership/owners.js';
@@ -22,10 +23,12 @@ function guardHost(instance: Instance, host: string): void {
     field,
     reason: `would take ${host} from the namespace ${own}, which owns it`,
     value: owners.host,
-    fix: `use another host, or ask ${own} to delegate it and then serve it from a new object`,
+    fix: `use another host, or ask ${own} to delegate or release it`,
+    prerequisite: blocking('have that applied', 'serve the host from a new object'),
     takeover: { cell: 'owned', key: host, by: { component: 'host-claims', source: alias, namespace, name } },
   };
-  instance.event('Normal', 'HostOwned', `${objectKey(instance)}: ${host} ${describeOwners(host, owners)}`, { deny });
+  const message = `${objectKey(instance)}: ${host} ${describeOwners(host, owners)}`;
+  instance.event('Normal', 'HostOwned', message, denialOptions(deny));
 }
 
 function checkDelegations(instance: Instance): void {

@@ -6,6 +6,7 @@ import { isOtherNamespace, ownerOf } from '../common/claims.js';
 import { listOf } from '../common/fields.js';
 import { wildcardOf } from '../common/hostnames.js';
 import { rejectAccessRule, SAME_IN_NGINX, warn } from '../common/instance.js';
+import { MISSING } from '../common/prerequisites.js';
 import { isGranted } from '../common/reference-grants.js';
 import type { ClientCertificateRule } from '../features/client-certificates/feature.js';
 import { aliasRank } from '../tls/certificate-choice.js';
@@ -73,12 +74,10 @@ function publishFiles(
     });
   } else if (!name) {
     rejectAccessRule(instance, annotationField(instance, 'authTlsSecret'), 'names a Secret in another namespace', {
-      expected: 'a Secret in the namespace of the Ingress, or one that is shared with it',
       fix:
         `ask the operator to add ${settings.authTlsSecret} to extraContext.sharedClientCas, ` +
         "add a ReferenceGrant in the Secret's namespace, or copy the Secret",
-      // The owner of the Secret can always withdraw a grant.
-      ownChangesOnly: true,
+      prerequisite: MISSING,
     });
   } else {
     const [ca, crl] = [publishCaFile(instance, name, namespace), publishCrlFile(instance, name, namespace)];

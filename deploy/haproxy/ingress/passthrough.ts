@@ -1,6 +1,6 @@
 // ssl-passthrough. A connection that is passed through skips the paths and rules of every Ingress of its host. If that
 // is not acceptable, HAProxy terminates TLS for the host as usual, so that all rules stay in force.
-import { type SafeText, text } from 'rendergate';
+import { type SafeText, text, toJson } from 'rendergate';
 import { accessSettings } from '../annotations/access.js';
 import { withDefaultAnnotations } from '../annotations/defaults.js';
 import { readAnnotations } from '../annotations/read.js';
@@ -9,16 +9,19 @@ import { backendWriter, type Printer } from '../backend/writer.js';
 import { type Rank, winnerOf } from '../common/cells.js';
 import { isOtherNamespace, ownerOf, parseRank } from '../common/claims.js';
 import { objectKey, rejectAccessRule, SAME_IN_NGINX, silenced, warn } from '../common/instance.js';
+import { blocking } from '../common/prerequisites.js';
 import { endpointOptionsOf } from '../features/endpoints/feature.js';
 import { externalAuthOf } from '../features/external-auth/policy.js';
 import { declarePassthroughHost, type PassthroughBackend } from '../policy/connection-backends.js';
 import { restrictionsOf } from '../policy/restrictions.js';
-import { defaultServiceOf, hostCell, ingressPlanOf } from './claims.js';
+import { defaultServiceOf, hostCell, ingressPlanOf, routeKey } from './claims.js';
 import type { BackendRef, IngressInstance, IngressPlan, PathRule } from './types.js';
 import { ingressUpstream } from './upstream.js';
 
 /** The access rules that need only the client's address. */
 const CONNECTION_RULES = ['allowSourceRange', 'denySourceRange'];
+/** The access rules that other Ingresses of the host can inherit. */
+const HOST_RULE = /^(authTls|serverSnippet)/;
 const NOT_PASSED = 'TLS is not passed through';
 
 export type PassthroughHost = { host: string; backend: BackendRef };
@@ -38,7 +41,7 @@ export function publishPassthrough(instance: IngressInstance): void {
   if (plan.hosts.length === 0) warn(instance, 'PassthroughIgnored', `${NOT_PASSED}: no rule has a host`);
   const hosts = plan.hosts.flatMap(({ host, routes }): PassthroughHost[] => {
     const ref = backendFor(instance, plan, host, routes);
-    return ref && othersAllow(instance, plan, host, field)
+    return ref && othersAllow(instance, plan, settings, host)
       ? [{ host, backend: { ...ref, name: `tls:${ref.name}` } }]
       : [];
   });
@@ -106,17 +109,19 @@ function backendFor(
  * Whether the host's other Ingresses allow passthrough. A newcomer from another namespace cannot end it, and its rules
  * protect only its own Services, which the connections do not reach.
  */
-function othersAllow(instance: IngressInstance, { rank }: IngressPlan, host: string, field: string): boolean {
+function othersAllow(instance: IngressInstance, { rank }: IngressPlan, settings: Settings, host: string): boolean {
   const others = instance.shared.selectValues('routing', hostCell(host)).filter((other) => other !== rank);
   const isForeign = (other: Rank): boolean => isOtherNamespace(instance, other);
   const older = others.find((other) => isForeign(other) && other < rank);
   if (older) return Boolean(ignore(instance, host, `${ownerOf(older)} in another namespace served it first`));
-  const restricted = others.filter((other) => isRestricted(instance, other));
+  const restricted = others.filter((other) => wouldBypass(instance, settings, host, other));
   const own = restricted.find((other) => !isForeign(other));
   for (const other of own ? [own] : restricted.slice(0, 1)) {
     const reason = `passthrough for ${host} would bypass the access rules of ${ownerOf(other)}`;
     const fix = 'give the two Ingresses different hosts';
-    rejectAccessRule(instance, field, reason, { fix }, own ? NOT_PASSED : 'another Ingress gets no HTTPS requests');
+    const prerequisite = blocking('remove the passthrough or the access rules', 'add the other');
+    const consequence = own ? NOT_PASSED : 'another Ingress gets no HTTPS requests';
+    rejectAccessRule(instance, annotationField(instance, 'sslPassthrough'), reason, { fix, prerequisite }, consequence);
   }
   if (own) return false;
   if (others[0]) {
@@ -125,13 +130,31 @@ function othersAllow(instance: IngressInstance, { rank }: IngressPlan, host: str
   return true;
 }
 
-function isRestricted(instance: IngressInstance, rank: Rank): boolean {
+/** Whether passed-through connections would skip a rule of the Ingress with this rank. */
+function wouldBypass(instance: IngressInstance, own: Settings, host: string, rank: Rank): boolean {
   const { namespace, name } = parseRank(rank);
   const item = instance.resources.ingresses.find(namespace, name);
   const plan = winnerOf(instance.shared, 'routing', 'plan', ownerOf(rank));
   if (!item || plan.blocked) return true;
   const other = { ...instance, item, renderSubject: { ...instance.renderSubject, namespace, name } };
-  return accessRulesOf(other, settingsOf(other, plan)).length > 0;
+  const settings = settingsOf(other, plan);
+  const rules = accessRulesOf(other, settings);
+  if (rules.length === 0) return false;
+  if (rules.every((rule) => CONNECTION_RULES.includes(rule)) && hasSameRanges(own, settings)) return false;
+  return rules.some((rule) => HOST_RULE.test(rule)) || getsRequests(instance, plan, host);
+}
+
+function hasSameRanges(left: Settings, right: Settings): boolean {
+  const rangesOf = ({ allowSourceRange, denySourceRange }: Settings): string =>
+    toJson([allowSourceRange, denySourceRange].map((ranges) => ranges?.toSorted() ?? null));
+  return rangesOf(left) === rangesOf(right);
+}
+
+/** False for an Ingress whose paths older ones have, such as the new name of a renamed Ingress. */
+function getsRequests({ shared }: IngressInstance, plan: IngressPlan, host: string): boolean {
+  const routes = plan.hosts.find((one) => one.host === host)?.routes ?? [];
+  if (routes.some((route) => shared.select('routing', 'route', routeKey(host, route)) === plan.rank)) return true;
+  return plan.regex === true || (plan.fallback !== null && !shared.select('routing', 'route', `${host}/`));
 }
 
 function ignore(instance: IngressInstance, host: string, cause: string): undefined {

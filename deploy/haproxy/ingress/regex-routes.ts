@@ -7,6 +7,7 @@ import { fail, unique } from 'rendergate';
 import { type Rank, winnerOf } from '../common/cells.js';
 import { namespaceOf, ownerOf } from '../common/claims.js';
 import type { PlanReader } from '../common/instance.js';
+import { blocking, denialOptions } from '../common/prerequisites.js';
 import { literalPrefix, MATCH_LIMIT } from '../common/regex.js';
 import { backendNameAt, hostCell } from './claims.js';
 import { activeRoutes, inRegexOrder, prefixesOf, regexOwner, routePattern } from './route-patterns.js';
@@ -124,7 +125,8 @@ function fitTables(instance: TableReader, tables: Table[], owner: Rank): Table[]
       if (winnerOf(instance.shared, 'routing', 'plan', ownerOf(rank)).restricted) tryToKeep(ranks, 'closed');
       const message = `${ownerOf(owner)}: ${tooMany(host)}, so the paths of ${ownerOf(rank)} are not served`;
       const deny = { field: 'spec.rules', reason: `${tooMany(host)} to add ${ownerOf(rank)}`, ...LIMIT_DETAILS };
-      instance.event?.('Warning', 'LimitExceeded', message, { deny });
+      const prerequisite = blocking('remove other paths of the host', 'add these');
+      instance.event?.('Warning', 'LimitExceeded', message, denialOptions({ ...deny, prerequisite }));
     }
   };
   keepWhatFits([owner]);

@@ -2,6 +2,7 @@
 import { base64Decode, type Fault, identifier, inspectPem, sha256 } from 'rendergate';
 import { type Instance, objectKey, type Resources } from '../common/instance.js';
 import type { Secret } from '../common/kubernetes.js';
+import { blocking, denialOptions } from '../common/prerequisites.js';
 import { chainDefect, pemBundle, problemOf, RECREATE, secretProblem } from './secret.js';
 import { securityLevel } from './security-level.js';
 import { chainProblem, withTrustAnchors } from './trust-anchors.js';
@@ -112,7 +113,8 @@ export function denyDamagedFile(instance: Instance, field: string, name: string,
   if (!fix) return;
   const reason = `Secret ${name} ${problem}`;
   const message = `${objectKey(instance)}: to repair Secret ${name}, ${fix}`;
-  instance.event('Warning', 'SecretDamaged', message, { deny: { field, reason, fix } });
+  const prerequisite = blocking('store a valid Secret', 'refer to it');
+  instance.event('Warning', 'SecretDamaged', message, denialOptions({ field, reason, fix, prerequisite }));
 }
 
 export function readOwnCa({ resources, renderSubject: { namespace } }: Instance, name: string): FileContent {

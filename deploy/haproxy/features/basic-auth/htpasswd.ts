@@ -6,6 +6,7 @@ import type { User } from './model.js';
 interface UsersProblem {
   problem: string;
   fix: string;
+  isEmpty?: true;
 }
 
 const REHASH = 'hash the password again with bcrypt: htpasswd -nB -C 5 USER';
@@ -30,6 +31,7 @@ export function readUsers(data: Record<string, unknown>, format: string, hasLua:
     return {
       problem: 'has no users',
       fix: 'put an htpasswd file in the key "auth", or use auth-map with a key for each user',
+      isEmpty: true,
     };
   }
   if (entries.length > MAX_USERS) return { problem: 'has too many users', fix: `keep at most ${MAX_USERS} users` };

@@ -4,6 +4,7 @@ import { identifier, sha256, sortBy } from 'rendergate';
 import type { Rank } from '../../common/cells.js';
 import { type Instance, rejectAccessRule, SAME_IN_NGINX, warn } from '../../common/instance.js';
 import { requireScript } from '../../common/lua.js';
+import { blocking, MISSING, type Prerequisite } from '../../common/prerequisites.js';
 import { fieldOfRow } from '../../values/annotation.js';
 import { ANNOTATIONS, type Settings } from './annotations.js';
 import { costlyTotal, MAX_COSTLY_TOTAL, readUsers, usersMap } from './htpasswd.js';
@@ -27,6 +28,7 @@ interface UsersProblem {
   reason: string;
   fix: string;
   isMissing?: true;
+  prerequisite?: Prerequisite;
 }
 
 /** Each front end has its own group of cells, and a directory for its files. */
@@ -58,7 +60,10 @@ function readUserlist(instance: Instance, { secret, format }: UsersSource): User
   if (!found) return { reason: `Secret ${secret} of auth-secret is missing`, fix: 'create it', isMissing: true };
   const hasLua = extraContext.lua === true;
   const users = readUsers(found.data ?? {}, format, hasLua);
-  if (!Array.isArray(users)) return { reason: `Secret ${secret} ${users.problem}`, fix: users.fix };
+  if (!Array.isArray(users)) {
+    const prerequisite = users.isEmpty ? MISSING : blocking('update the Secret', 'refer to it');
+    return { reason: `Secret ${secret} ${users.problem}`, fix: users.fix, prerequisite };
+  }
   const { group, directory } = frontEndOf(instance);
   const id = identifier(namespace, secret);
   // A changed map must get a new name. Updated at run time, it would cache the verdicts of the old userlist as its own.
@@ -75,11 +80,11 @@ export function checkUsers(
   const users = sourceOf(instance, settings);
   const result = readUserlist(instance, users);
   if (!('reason' in result)) return { users };
-  const { reason, fix, isMissing } = result;
+  const { reason, fix, isMissing, prerequisite } = result;
   const field = fieldOfRow(instance, settings.authSecret ? ANNOTATIONS.authSecret : ANNOTATIONS.authType);
   const expected = 'a Secret in the same namespace with bcrypt, apr1, SHA-crypt or MD5-crypt hashes';
   if (isMissing) warn(instance, 'AuthSecretMissing', `${reason}, so requests get a 403`, SAME_IN_NGINX);
-  else rejectAccessRule(instance, field, reason, { expected, fix });
+  else rejectAccessRule(instance, field, reason, { expected, fix, prerequisite });
   return { problem: { field, message: `${reason}, so requests get a 403; ${fix}` } };
 }
 
@@ -121,6 +126,7 @@ export function basicAuthOf(instance: Instance, settings: Settings): BasicAuth |
     expected: 'at most 32 users with bcrypt cost 10, or 64 with cost 9, in all Secrets of the namespace',
     fix: 'share a Secret, or hash the passwords again with htpasswd -nB -C 5 USER',
     ownChangesOnly: true,
+    prerequisite: blocking('update or stop using a Secret', 'apply this change'),
   });
   return { realm, userlist: undefined };
 }

@@ -1,5 +1,6 @@
 // Whether an object may serve a host. Every front end asks here, and leaves out the hosts that are refused.
 import type { Instance } from '../../common/instance.js';
+import { blocking } from '../../common/prerequisites.js';
 import type { RouteProblem } from '../../common/problems.js';
 import { literalPrefix } from '../../common/regex.js';
 import { claimedHosts } from './claims.js';
@@ -46,7 +47,9 @@ export function hostProblem(instance: Instance, request: HostRequest): RouteProb
     ? `takes every host of a listener in the namespace ${parent}${partly}`
     : `${host === '*' ? 'a rule without a host' : host} ${owners ? describeOwners(host, owners) : 'has no owner'}${partly}`;
   const fix = fixOf(request, namespace, owners);
-  const deny = { field, reason, value: host, fix, ownChangesOnly: true };
+  // A stored claim would inherit the host when its owner leaves, so it cannot wait for a delegation.
+  const prerequisite = blocking('have the host delegated, granted or released', 'apply this object');
+  const deny = { field, reason, value: host, fix, ownChangesOnly: true, prerequisite };
   return { field, reason: HOST_NOT_OWNED, message: `${reason}, so it is not served here; ${fix}`, deny };
 }
 
