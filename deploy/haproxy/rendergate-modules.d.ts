@@ -26,8 +26,14 @@ declare module 'rendergate' {
     /**
      * Contributes a value to a cell of the component's group (effect publishValue). The smallest rank wins, else the first in
      * the order of component, source, namespace, name and call. All publications of a key have a rank, or none has.
+     * Warnings about a lost ranked key call it by its `title`, or else by cell and key. With `null`, there are none.
      */
-    publish(cell: string, key: string, value: Json, options?: { readonly rank?: string }): void;
+    publish(
+      cell: string,
+      key: string,
+      value: Json,
+      options?: { readonly rank?: string; readonly title?: string | null },
+    ): void;
     /** Line or lines of the component's group that are written once for each key, in the order of cell and key. */
     unique(cell: string, key: string, text: SafeText): void;
     /** The winner's value, or undefined. The group has to be named in `consumes` or `optionalConsumes`. */

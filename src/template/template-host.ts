@@ -15,6 +15,11 @@ import { safeText, textOf, type SafeText } from './safe-text.js';
 import { type TemplateCall, type TemplateIo, type TextCall, type TracePiece, TRAFFIC_KINDS } from './template-io.js';
 import { pieceAt, TextTrace } from './text-trace.js';
 
+interface PublishOptions {
+  readonly rank?: string | number;
+  readonly title?: string | number | null;
+}
+
 type RenderFunction = (call: TemplateCall) => string;
 
 /** Names that a template may use besides its call parameters. */
@@ -344,9 +349,10 @@ export class TemplateHost {
 
   #shared(): object {
     return withFrozenFunctions({
-      publish: (cell: unknown, key: unknown, value: unknown, options?: { readonly rank?: string | number }) => {
+      publish: (cell: unknown, key: unknown, value: unknown, options?: PublishOptions) => {
         const rank = options?.rank === undefined ? undefined : String(options.rank);
-        this.#now.publish(String(cell), String(key), value, rank);
+        const title = options?.title === undefined || options.title === null ? options?.title : String(options.title);
+        this.#now.publish(String(cell), String(key), value, rank, title);
         this.#trace?.give('publish', value, this.#callOf(typeof value === 'string' ? value : ''));
       },
       unique: (cell: unknown, key: unknown, text: unknown) =>

@@ -10,7 +10,7 @@ export interface TemplateIo {
   find(alias: string, namespace: string, name: string): unknown;
   /** Whether the cluster knows the optional resource. */
   isPresent(alias: string): boolean;
-  publish(cell: string, key: string, value: unknown, rank: string | undefined): void;
+  publish(cell: string, key: string, value: unknown, rank: string | undefined, title?: string | null): void;
   unique(cell: string, key: string, text: string): void;
   select(group: string, cell: string, key: string): unknown;
   selectValues(group: string, cell: string): readonly unknown[];

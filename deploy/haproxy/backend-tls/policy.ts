@@ -34,7 +34,7 @@ export function claimTargets(instance: PolicyInstance): void {
   const rank = rankOf(instance);
   for (const { service, section } of targetsOf(item)) {
     const key = targetKey(renderSubject.namespace, service, section);
-    shared.publish('backend-tls', key, { rank, ...(tls && { tls }) }, { rank });
+    shared.publish('backend-tls', key, { rank, ...(tls && { tls }) }, { rank, title: `TLS to Service ${key}` });
     shared.publish('backend-tls-service', targetKey(renderSubject.namespace, service), true);
   }
 }

@@ -33,9 +33,15 @@ type Cell<G extends Group> = keyof Cells[G] & string;
 type AnyCell = { [G in Group]: Cell<G> }[Group];
 type Published<C> = { [G in Group]: C extends keyof Cells[G] ? Cells[G][C] : never }[Group];
 
+interface Claim {
+  rank: string;
+  /** What a review's warning calls the claim if the object loses it. `null` for one that users do not know. */
+  title: string | null;
+}
+
 /** `shared`, with the types of the shipped cells. */
 export interface Shared {
-  publish<C extends AnyCell>(cell: C, key: string, value: Published<C>, options?: { rank: string }): void;
+  publish<C extends AnyCell>(cell: C, key: string, value: Published<C>, options?: Claim): void;
   unique(cell: string, key: string, text: SafeText): void;
   select<G extends Group, C extends Cell<G>>(group: G, cell: C, key: string): Cells[G][C] | undefined;
   selectValues<G extends Group, C extends Cell<G>>(group: G, cell: C): readonly Cells[G][C][];

@@ -32,10 +32,12 @@ export function claimAddresses(instance: GatewayInstance): {
     const isNew = !bitsOf(value) || !addresses.some((other) => bitsOf(other.value) === bitsOf(value));
     if (isNew) addresses.push({ type: 'IPAddress', value });
   }
-  const held = assignedAddresses(instance).map(({ value }) => bitsOf(value));
-  for (const bits of new Set([...held, ...addresses.map(({ value }) => bitsOf(value))])) {
+  const assigned = assignedAddresses(instance);
+  const held = assigned.map(({ value }) => bitsOf(value));
+  for (const [bits, value] of new Map([...assigned, ...addresses].map(({ value }) => [bitsOf(value), value]))) {
     const rank = `${held.includes(bits) ? 0 : 1} ${rankOf(instance)}`;
-    if (bits) instance.shared.publish('gateway-address', bits, objectKey(instance), { rank });
+    if (bits)
+      instance.shared.publish('gateway-address', bits, objectKey(instance), { rank, title: `address ${value}` });
   }
   const message = `spec.addresses[${at}] is not supported; use the type IPAddress with an IP address`;
   return {

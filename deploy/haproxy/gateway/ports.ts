@@ -28,7 +28,10 @@ export function claimPort(instance: GatewayInstance, { name, port }: SocketSpec,
   const current = isAllowed && !reservedPorts(extraContext).has(target) ? target : null;
   const rank = `${current ? 0 : isOwn ? 1 : 2} ${rankOf(instance)} ${port}`;
   const wanted = useListenerPorts ? port : current;
-  if (wanted) shared.publish('gateway-port', String(wanted), { name, gateway: objectKey(instance) }, { rank });
+  const claim = { name, gateway: objectKey(instance) };
+  // Any other port of the Pod is assigned, and is not the listener's.
+  const title = useListenerPorts ? `port ${port}` : null;
+  if (wanted) shared.publish('gateway-port', String(wanted), claim, { rank, title });
   shared.publish('gateway-port-request', name, { name, rank, current, hash: parseInt(sha256(name).slice(0, 8), 16) });
 }
 

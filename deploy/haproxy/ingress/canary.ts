@@ -68,7 +68,7 @@ export function publishCanary(instance: IngressInstance, settings: Settings, rul
       'canary',
       `${namespace} ${key}`,
       { access, backend, cookie, header, pattern, rank, value },
-      { rank },
+      { rank, title: null },
     );
   }
   const threshold = Math.ceil((Math.min(weight, total) * WEIGHT_SCALE) / total);

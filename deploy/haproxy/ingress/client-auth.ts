@@ -54,8 +54,9 @@ export function publishClientAuth(
   const defersErrors = instance.extraContext.deferClientCertificateErrors === true;
   const claim = { aliases, ca: null, crl: null, ...files, policy, rank, defersErrors };
   for (const host of new Set([...hosts, ...aliases])) {
-    for (const key of [host, `${instance.renderSubject.namespace} ${host}`])
-      instance.shared.publish('client-auth', key, claim, { rank: hosts.includes(host) ? rank : aliasRank(rank) });
+    const byAge = { rank: hosts.includes(host) ? rank : aliasRank(rank), title: null };
+    instance.shared.publish('client-auth', host, claim, { ...byAge, title: `the client CA for ${host}` });
+    instance.shared.publish('client-auth', `${instance.renderSubject.namespace} ${host}`, claim, byAge);
     if (wildcardOf(host) !== host) instance.shared.publish(`client-auth-hosts ${wildcardOf(host)}`, host, host);
   }
 }

@@ -29,7 +29,6 @@ import { denyDamagedUpstreamSecret, publishUpstreamTls } from './upstream.js';
 export function publishIngress(instance: IngressInstance): void {
   const { shared } = instance;
   const rank = rankOf(instance);
-  const byAge = { rank };
   const nginx = usesNginx(instance);
   const settings = readAnnotations(withDefaultAnnotations(instance, nginx), nginx);
   if (checkIngressPolicies(instance)) settings.blocked = true;
@@ -54,13 +53,21 @@ export function publishIngress(instance: IngressInstance): void {
   publishServerSnippet(instance, settings, rules, rank);
 
   for (const { host, routes } of [...hosts, ...challenges]) {
-    for (const route of routes) shared.publish('route', routeKey(host, route), rank, byAge);
+    for (const route of routes) {
+      shared.publish('route', routeKey(host, route), rank, { rank, title: `route ${host}${route.path}` });
+    }
   }
-  if (defaultHosts(rules).includes('*')) shared.publish('route', '=*', rank, byAge);
+  if (defaultHosts(rules).includes('*')) shared.publish('route', '=*', rank, { rank, title: 'the default backend' });
   // An Ingress with only a delegated path never comes before the owner's, which decide for the whole host.
-  for (const host of namedHosts)
-    shared.publish('host', host, rank, hasWholeHost(instance, host) ? byAge : { rank: `~~${rank}` });
-  for (const { name, host, redirect } of aliases) shared.publish('alias', name, { host, rank, redirect }, byAge);
+  for (const host of namedHosts) {
+    shared.publish('host', host, rank, {
+      rank: hasWholeHost(instance, host) ? rank : `~~${rank}`,
+      title: `host ${host}`,
+    });
+  }
+  for (const { name, host, redirect } of aliases) {
+    shared.publish('alias', name, { host, rank, redirect }, { rank, title: `alias ${name}` });
+  }
 
   const plan: IngressPlan = { ...rules, certificates, rank };
   if (aliases.length > 0) plan.aliases = aliases;
@@ -77,8 +84,8 @@ export function publishIngress(instance: IngressInstance): void {
   for (const { host, routes } of hosts) {
     shared.publish(hostCell(host), rank, rank);
     if (!routes.some(({ regex }) => useRegex || (rewriteTarget && rewriteTarget !== regex))) continue;
-    shared.publish('regex-host', host, rank, byAge);
-    shared.publish('regex-host', `${instance.renderSubject.namespace} ${host}`, rank, byAge);
+    shared.publish('regex-host', host, rank, { rank, title: null });
+    shared.publish('regex-host', `${instance.renderSubject.namespace} ${host}`, rank, { rank, title: null });
     plan.regex = true;
   }
   shared.publish('plan', objectKey(instance), plan);

@@ -47,7 +47,7 @@ export function publishServerSnippet(
   if (!settings.serverSnippet) claim.isUnknown = true;
   shared.publish('server-snippet', objectKey(instance), serverSnippet);
   for (const host of hostsOf(rules))
-    shared.publish('server-snippet-host', `${renderSubject.namespace} ${host}`, claim, { rank });
+    shared.publish('server-snippet-host', `${renderSubject.namespace} ${host}`, claim, { rank, title: null });
 }
 
 export function hostsOf(rules: IngressRules): string[] {

@@ -16,9 +16,14 @@ export function publishBalancing(instance: IngressInstance, settings: Settings, 
   const { affinity, upstreamHashBy: parts } = settings;
   for (const ref of backends.filter(({ nginx, solver }) => nginx && !solver)) {
     const key = keyOf(instance, ref);
-    if (parts) instance.shared.publish('hash-key', key, { parts, rank }, { rank });
+    if (parts) instance.shared.publish('hash-key', key, { parts, rank }, { rank, title: null });
     if (!affinity) continue;
-    instance.shared.publish('affinity', key, { cookie: cookieIdentity(instance, settings, ref.name), rank }, { rank });
+    instance.shared.publish(
+      'affinity',
+      key,
+      { cookie: cookieIdentity(instance, settings, ref.name), rank },
+      { rank, title: null },
+    );
   }
 }
 

@@ -57,7 +57,7 @@ export function publishTls(
   return entries.map((entry) => {
     const { file, secret, hosts, isDefault } = entry;
     if (isDefault) {
-      for (const host of hosts) shared.publish('default-certificate', host, rank, { rank });
+      for (const host of hosts) shared.publish('default-certificate', host, rank, { rank, title: null });
       warnIfNotCovered(
         instance,
         entry,
@@ -93,7 +93,8 @@ function claimHost(
   const files = chosen.map(({ file }) => file);
   const ecdsa = chosen.some(({ keyType }) => keyType === 'ec');
   const byAge = { rank: isUnlisted ? aliasRank(rank) : rank };
-  shared.publish('certificate', host, { ecdsa, file: files[0] ?? '', files, rank }, byAge);
+  const title = `the certificate for ${host}`;
+  shared.publish('certificate', host, { ecdsa, file: files[0] ?? '', files, rank }, { ...byAge, title });
   for (const { secret } of chosen) traffic.certificate({ entryPoint: INGRESS_ENTRY_POINT, host, secret, ...byAge });
   if (!ecdsa && wildcard !== host) shared.publish(`rsa-hosts ${wildcard}`, host, host);
   return chosen;

@@ -22,7 +22,8 @@ export function withPrecedence(sites: RouteSite[], parents: RouteParent[], hostn
 
 export function claimHostnames({ shared }: Sharing, sites: RouteSite[]): void {
   for (const { listener, routeHostname } of sites) {
-    if (routeHostname) shared.publish('route-hostname', listener, routeHostname, { rank: orderOf(routeHostname) });
+    if (routeHostname)
+      shared.publish('route-hostname', listener, routeHostname, { rank: orderOf(routeHostname), title: null });
   }
 }
 

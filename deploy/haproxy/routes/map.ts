@@ -99,7 +99,10 @@ export function indexEntries(instance: PlanReader): { key: string; value: string
 export function claimMarkers({ shared }: Pick<Instance, 'shared'>, plan: RoutePlan): void {
   for (const [place, [first]] of placesOf(plan)) {
     if (!first || !isOfHost(place)) continue;
-    shared.publish('marker', place, plan.rank, { rank: `${hostnameOrder(first.site)} ${routeOrder(plan)}` });
+    shared.publish('marker', place, plan.rank, {
+      rank: `${hostnameOrder(first.site)} ${routeOrder(plan)}`,
+      title: null,
+    });
   }
 }
 

@@ -8,7 +8,7 @@ import type { Expression } from './regex/expression.js';
 import type { NameValue, RouteMatch, RoutePlan, RouteRule, RouteSite } from './types.js';
 
 /**
- * `id` is the same for identical matches, and is shown when a route loses one.
+ * `id` is the same for identical matches.
  * `position` counts the candidates of one route, in rule order.
  */
 export interface SiteMatch {
@@ -27,8 +27,13 @@ const REGEX_PATH = 4000;
 export const EXACT_HOST_SPECIFICITY = EXACT_HOST * (EXACT_PATH + 1);
 
 export function claimMatches({ shared }: Pick<Instance, 'shared'>, plan: RoutePlan): void {
-  const byAge = { rank: routeOrder(plan) };
-  for (const { id } of candidatesOf(plan)) shared.publish('match', id, plan.rank, byAge);
+  const rank = routeOrder(plan);
+  for (const { id, site, match } of candidatesOf(plan)) {
+    shared.publish('match', id, plan.rank, {
+      rank,
+      title: `route ${site.routeHostname ?? site.hostname}${match.path}`,
+    });
+  }
   claimHostnames({ shared }, plan.sites);
 }
 

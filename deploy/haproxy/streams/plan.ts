@@ -55,7 +55,10 @@ function publishPlan(instance: RouteInstance, parents: RouteParent[], plan: Stre
   const { rank, listeners } = plan;
   declareStreamRoute(instance, parents, plan);
   for (const { id, hostnames } of listeners) {
-    for (const hostname of hostnames) instance.shared.publish('stream-host', hostKey(id, hostname), rank, { rank });
+    for (const hostname of hostnames) {
+      const title = hostname === '*' ? 'the connections of a listener' : `host ${hostname}`;
+      instance.shared.publish('stream-host', hostKey(id, hostname), rank, { rank, title });
+    }
   }
   instance.shared.publish('stream-plan', routeId(instance), plan);
 }

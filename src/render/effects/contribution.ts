@@ -22,6 +22,8 @@ export class Contribution {
     readonly value: unknown,
     /** The text to compare, if the value is not plain JSON. */
     private readonly comparedText?: string,
+    /** What warnings call a ranked key. By default it is the cell and the key, and with `null` they leave it out. */
+    readonly title?: string | null,
   ) {}
 
   /** The input key for reading it. It is cached, so that all readers share one string. */
@@ -30,8 +32,8 @@ export class Contribution {
   }
 
   /** Whether it equals these arguments. If so, the budget is charged as if the value had been copied. */
-  equalsCall(cell: string, key: string, rank: string, value: unknown, budget: JsonBudget): boolean {
-    return this.cell === cell && this.key === key && this.rank === rank && makesJson(value, this.value, budget);
+  equalsCall(call: ContributionCall, budget: JsonBudget): boolean {
+    return sameHeading(this, call) && makesJson(call.value, this.value, budget);
   }
 
   /** The text, or canonical JSON of the value. */
@@ -45,8 +47,15 @@ export class Contribution {
   }
 }
 
+/** The arguments with which a template contributes. */
+export type ContributionCall = Pick<Contribution, 'cell' | 'key' | 'rank' | 'title' | 'value'>;
+
+function sameHeading(a: ContributionCall, b: ContributionCall): boolean {
+  return a.cell === b.cell && a.key === b.key && a.rank === b.rank && a.title === b.title;
+}
+
 export function sameContribution(a: Contribution, b: Contribution): boolean {
-  return a.cell === b.cell && a.key === b.key && a.rank === b.rank && sameText(a, b);
+  return sameHeading(a, b) && sameText(a, b);
 }
 
 /** Whether both have the same value, or both are undefined. */

@@ -34,15 +34,29 @@ function isWarning({ type }: Pick<LogicalEvent, 'type'>): boolean {
  */
 function losses(session: RenderSession, warned: ReadonlySet<string>): readonly string[] {
   const lost = new Map<string, Set<string>>();
-  for (const { cell, key, before, after } of session.winnerChanges) {
-    if (before === undefined || before.rank === '' || after !== undefined || warned.has(objectOf(before.owner)))
-      continue;
+  for (const { what, before, after } of claimChanges(session)) {
+    if (after !== undefined || warned.has(objectOf(before.owner))) continue;
     const title = titleOf(before);
-    lost.set(title, (lost.get(title) ?? new Set()).add(`${cell} ${key}`));
+    lost.set(title, (lost.get(title) ?? new Set()).add(what));
   }
   return [...lost].map(([title, keys]) => {
     const [first = ''] = [...keys].sort();
     return `${title} loses ${first}${keys.size === 1 ? '' : ` and ${keys.size - 1} more`}`;
+  });
+}
+
+interface ClaimChange {
+  /** The name of the key in a warning. */
+  readonly what: string;
+  readonly before: Contribution;
+  readonly after: Contribution | undefined;
+}
+
+/** The ranked keys whose winner has changed, without those that their template keeps internal. */
+function claimChanges(session: RenderSession): readonly ClaimChange[] {
+  return session.winnerChanges.flatMap(({ cell, key, before, after }) => {
+    if (before === undefined || before.rank === '' || before.title === null) return [];
+    return [{ what: before.title ?? `${cell} ${key}`, before, after }];
   });
 }
 
@@ -53,9 +67,7 @@ function objectOf(instance: string): string {
 
 /** Ranked keys and backends that pass from one object to another. */
 function takeovers(session: RenderSession): readonly string[] {
-  const keys = session.winnerChanges.flatMap(({ cell, key, before, after }) =>
-    before === undefined || before.rank === '' ? [] : takeover(`${cell} ${key}`, before, after),
-  );
+  const keys = claimChanges(session).flatMap(({ what, before, after }) => takeover(what, before, after));
   const backends = session.backendPlan.moves.flatMap(({ before, after }) =>
     sameText(before, after) ? [] : takeover(`backend ${after?.key}`, before, after),
   );

@@ -6,7 +6,7 @@ import { shown, SizeFault, TemplateFault } from '../../template/faults.js';
 import type { SafeText } from '../../template/safe-text.js';
 import type { PlanPart, PublishedKeys, TemplateIo, TrafficKind } from '../../template/template-io.js';
 import { backendName, isBackendName, jsonWithNames } from '../../template/backend-name.js';
-import { Contribution } from '../effects/contribution.js';
+import { Contribution, type ContributionCall } from '../effects/contribution.js';
 import { type DeclaredPlan, PlanDeclarations } from '../effects/declared-plan.js';
 import { EMPTY_RESULT, type InstanceResult, type LogicalEvent } from './instance-result.js';
 import { stringsIn } from './largest-field.js';
@@ -27,8 +27,6 @@ const FILE_NAME = /^[A-Za-z0-9][A-Za-z0-9._-]{0,250}$/;
 
 /** The files of one instance can take this many times `render.maxInstanceBytes`. */
 const FILES_FACTOR = 16;
-
-type Given = Pick<Contribution, 'cell' | 'key' | 'rank' | 'value'>;
 
 /** Reads and effects of one component instance. */
 export class InstanceIo extends TrackedReads implements TemplateIo {
@@ -59,13 +57,19 @@ export class InstanceIo extends TrackedReads implements TemplateIo {
     super(render, reader);
   }
 
-  publish(cell: string, key: string, value: unknown, rank: string | undefined): void {
+  publish(cell: string, key: string, value: unknown, rank: string | undefined, title?: string | null): void {
     this.#requireEffect('publishValue', 'shared.publish');
     if (value === undefined || typeof value === 'function')
       throw new TemplateFault(`shared.publish("${cell}", ...) got ${typeof value}; publish null or nothing`);
     const isFile = this.plan.directories.get(this.component.group)?.has(cell) === true;
     if (isFile && typeof value === 'string') this.#exemptFile(key, value);
-    this.#contribute((this.#publications ??= []), this.before.publications, { cell, key, rank: rank ?? '', value });
+    this.#contribute((this.#publications ??= []), this.before.publications, {
+      cell,
+      key,
+      rank: rank ?? '',
+      title,
+      value,
+    });
     if (isFile) checkFile(key, value);
   }
 
@@ -84,24 +88,28 @@ export class InstanceIo extends TrackedReads implements TemplateIo {
   }
 
   /** Reuses the previous run's contribution at the same position if it is equal, which avoids a copy. */
-  #contribute(list: Contribution[], before: readonly Contribution[], given: Given, text?: string): void {
+  #contribute(list: Contribution[], before: readonly Contribution[], given: ContributionCall, text?: string): void {
     const known = before[list.length];
     list.push(
       known !== undefined && this.#isUnchanged(known, given) ? known : this.#newContribution(list.length, given, text),
     );
   }
 
-  #isUnchanged(known: Contribution, { cell, key, rank, value }: Given): boolean {
+  #isUnchanged(known: Contribution, given: ContributionCall): boolean {
     const budget = this.#sizeBudget;
     if (budget.keeps !== undefined) return false;
     try {
-      return known.equalsCall(cell, key, rank, value, budget);
+      return known.equalsCall(given, budget);
     } catch (error) {
-      throw this.#asSizeFault(error, value);
+      throw this.#asSizeFault(error, given.value);
     }
   }
 
-  #newContribution(call: number, { cell, key, rank, value }: Given, text: string | undefined): Contribution {
+  #newContribution(
+    call: number,
+    { cell, key, rank, title, value }: ContributionCall,
+    text: string | undefined,
+  ): Contribution {
     refuseControl(cell);
     refuseControl(key);
     if (rank !== '') refuseControl(rank);
@@ -109,7 +117,7 @@ export class InstanceIo extends TrackedReads implements TemplateIo {
     const budget = this.#sizeBudget;
     const json = budget.kept === true ? jsonWithNames(kept) : text;
     budget.kept = false;
-    return new Contribution(this.owner, call, cell, key, rank, kept, json);
+    return new Contribution(this.owner, call, cell, key, rank, kept, json, title);
   }
 
   /** Makes a frozen canonical copy, and charges it to the instance's size limit. */

@@ -95,8 +95,8 @@ export function claimUserlist(instance: Instance, source: UsersSource, rank: Ran
   const { shared } = instance;
   const { name, namespace, users, file } = userlist;
   const cost = costlyTotal(users);
-  shared.publish('userlist', name, rank, { rank });
-  if (cost > 0) shared.publish(`costly userlists of ${namespace}`, name, { name, cost, rank }, { rank });
+  shared.publish('userlist', name, rank, { rank, title: null });
+  if (cost > 0) shared.publish(`costly userlists of ${namespace}`, name, { name, cost, rank }, { rank, title: null });
   if (!file) return;
   shared.publish('secret-file', file.slice(file.indexOf('/') + 1), usersMap(users));
   requireScript(shared, 'basic-auth.lua');

@@ -37,11 +37,11 @@ export function claimHosts(instance: Instance, given: string[]): void {
   const hosts = sortBy(unique(given));
   const examples = new Map<string, string>();
   for (const host of hosts) {
-    shared.publish('oldest', host, rank, { rank });
+    shared.publish('oldest', host, rank, { rank, title: null });
     for (const wildcard of wildcardsAbove(host)) if (!examples.has(wildcard)) examples.set(wildcard, host);
   }
   for (const [wildcard, host] of examples) {
-    shared.publish(`below ${wildcard}`, renderSubject.namespace, { host, rank }, { rank });
+    shared.publish(`below ${wildcard}`, renderSubject.namespace, { host, rank }, { rank, title: null });
   }
   shared.publish('hosts', rank, hosts);
 }

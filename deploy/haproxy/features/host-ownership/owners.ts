@@ -25,8 +25,8 @@ export function claimWildcards(instance: Instance): void {
   const rank = claimRank(instance);
   for (const wildcard of claimedHosts(instance)?.filter((host) => host.startsWith('*.')) ?? []) {
     const overlap = overlapOf(instance, wildcard, rank);
-    if (overlap) shared.publish('overlap', `${renderSubject.namespace} ${wildcard}`, overlap, { rank });
-    else shared.publish('oldest', wildcard, rank, { rank });
+    if (overlap) shared.publish('overlap', `${renderSubject.namespace} ${wildcard}`, overlap, { rank, title: null });
+    else shared.publish('oldest', wildcard, rank, { rank, title: null });
   }
 }
 
