@@ -101,9 +101,8 @@ describe('a CA in another namespace', () => {
     [['pki/other', 'other/*'], false],
   ])('without Gateway API, sharedClientCas %j allows it: %s', async (sharedClientCas, allowed) => {
     cluster = await openCluster(base, { sharedClientCas }, undefined, undefined, noGateways);
-    const review = await cluster.review(borrowing('shop'));
-    expect(review.allowed).toBe(allowed);
-    if (!allowed) expect(review.message).toMatch(/another namespace[^]*pki\/tls to extraContext.sharedClientCas/);
+    const warnings = (await cluster.review(borrowing('shop'))).warnings.join(' ');
+    expect(/another namespace.*pki\/tls to extraContext.sharedClientCas/.test(warnings)).toBe(!allowed);
     await cluster.store(borrowing('shop'));
     expect((await crtList())?.includes('ca-file secrets/pki_tls.ca.pem')).toBe(allowed);
     expect([...(await cluster.files()).keys()].filter((name) => name.includes('pki_'))).toEqual(
@@ -114,8 +113,8 @@ describe('a CA in another namespace', () => {
   it('needs a grant for Ingresses of that namespace and for that Secret, which its owner can withdraw', async () => {
     cluster = await openCluster(base);
     for (const other of [grant({ namespace: 'other' }), grant({ kind: 'Gateway' }), grant({}, { name: 'other' })]) {
-      await cluster.store(other);
-      expect((await cluster.review(borrowing('shop'))).allowed).toBe(false);
+      await cluster.store(other, borrowing('shop'));
+      expect(await refuses('shop_private')).toBe(true);
     }
     await cluster.store(grant(), borrowing('shop'));
     expect(await crtList()).toContain('ca-file secrets/pki_tls.ca.pem');
