@@ -95,7 +95,7 @@ function fixOf(reviewed: ReviewedChange, fault: TracedFault): string {
   if (fault.field !== undefined && fault.derivedBy !== undefined)
     return `component ${fault.derivedBy} derives ${fault.field}, so the value is not from your manifest: correct the component's input (see rendergate explain), or set the field yourself`;
   if (fault.fix !== undefined)
-    return isElsewhere(reviewed, fault) ? `in ${titleOf(fault, reviewed)}: ${fault.fix}` : fault.fix;
+    return isElsewhere(reviewed, fault) ? fixElsewhere(titleOf(fault, reviewed), fault.fix) : fault.fix;
   if (fault.field !== undefined) return `correct ${fault.field} and apply it again`;
   if (fault.object === undefined && fault.template === undefined)
     return 'the error could not be traced to an object: check your change, or send this message to your rendergate administrator';
@@ -104,6 +104,12 @@ function fixOf(reviewed: ReviewedChange, fault: TracedFault): string {
   return isElsewhere(reviewed, fault)
     ? `correct ${titleOf(fault, reviewed)} first, or leave this change out`
     : 'correct the object and apply it again';
+}
+
+/** Flux dry-runs a whole commit first, so the other object's repair cannot be in the same one. A template may say so itself. */
+function fixElsewhere(title: string, fix: string): string {
+  const steps = fix.includes('two steps') ? '' : `; use two steps: first correct ${title}, then apply this change`;
+  return `in ${title}: ${fix}${steps}`;
 }
 
 /** The cause, the effect and the fix, with the progress and an estimate. */

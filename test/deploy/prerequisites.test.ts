@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { secret } from '../support/objects.js';
+import { secret, tlsSecret } from '../support/objects.js';
 import { backendLines } from './checked-cluster.js';
 import { deleted, openCluster, stored, whileStored } from './cluster.js';
 import { FAMILIES, HOST, PLATFORM } from './end-states.js';
@@ -86,6 +86,12 @@ describe('beside a passthrough Ingress', () => {
     }),
   );
 });
+
+it('the first use of a dummy certificate is denied with two steps', () =>
+  whileStored(cluster, [tlsSecret('shop/tls', { cert: 'replace me', key: 'replace me' })], async () => {
+    const { message } = await cluster.review(FAMILIES.certificates.states.host[0] ?? {});
+    expect(message).toContain('use two steps: first correct shop/tls, then apply this change');
+  }));
 
 it('a delegate before its delegation is denied with two steps', () =>
   whileStored(cluster, [site('shop/web', 1, [HOST])], async () => {
