@@ -41,6 +41,16 @@ const TRAEFIK_ROWS = [
   'traefik-reloads',
 ];
 
+const LOAD_ROWS = [
+  ...['checker', 'render'].flatMap((workload) =>
+    ['goodput-2x', 'quiet-2x', 'goodput-5x', 'quiet-5x', 'not-retried', 'quiet-failed'].map(
+      (figure) => `load-${workload}-${figure}`,
+    ),
+  ),
+  'load-dry-runs-failed',
+  'load-dry-runs-to-writes',
+];
+
 const CHURN_ROWS = ['churn-reloads', 'churn-failed-requests', 'churn-websockets-cut'];
 
 const ROUTES_LIVE_ROWS = [
@@ -110,6 +120,11 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     rows: LIVE_ROWS,
     isolated: true,
     run: async () => (await import('./tls/live-rows.js')).liveRows(LIVE_ROWS),
+  },
+  load: {
+    rows: LOAD_ROWS,
+    isolated: true,
+    run: async () => (await import('./admission/load-rows.js')).loadRows(LOAD_ROWS),
   },
   traefik: {
     rows: TRAEFIK_ROWS,

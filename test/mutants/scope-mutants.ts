@@ -142,4 +142,11 @@ export const SCOPE_MUTANTS: readonly ScopeMutant[] = [
     replace: 'line',
     scenario: 'graph',
   },
+  {
+    what: 'scope: a review shares a check with one that defines what it lacks',
+    file: 'render/scope/interference.js',
+    find: 'risksOf(edit, own).some(isRepairedByOthers)',
+    replace: 'false',
+    scenario: 'tracking',
+  },
 ];

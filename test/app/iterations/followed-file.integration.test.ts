@@ -71,6 +71,17 @@ describe('a configuration of files that changes', () => {
     expect(await server.stop('SIGTERM')).toBe(0);
   });
 
+  it('is not rejected while its first render is only slow', async () => {
+    const folder = configuration('config');
+    await serve(folder);
+    const slow = `{ sources: [ingresses], group: lines, kind: text, templateFile: slow.eta }\n  render: { timeout: 50ms }`;
+    writeFileSync(join(folder, 'slow.eta'), `<% for (let at = 0; at < 4e9; at++); %>slow ${GOOD}`);
+    writeFileSync(join(folder, 'rendergate.yaml'), DOCUMENT.replace(/\{ sources.*/, slow));
+    await server.log.wait(({ msg }) => msg === 'the RenderConfig is not active yet');
+    await until(() => published() === 'slow web\n', 60_000);
+    expect(notTaken()).toEqual([]);
+  }, 90_000);
+
   it('comes into use when only a module has changed', async () => {
     const folder = configuration('config', `<% import { word } from 'words'; %><%= word %> ${GOOD}`);
     writeFileSync(join(folder, 'rendergate.yaml'), `${DOCUMENT}  modules: { words: { file: words.js } }\n`);

@@ -1,0 +1,54 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { ApiClient } from '../../src/cluster/client/api-client.js';
+import { ApiError } from '../../src/cluster/client/api-error.js';
+import type { Manifest } from '../data.js';
+
+export interface Answer {
+  /** 201 if the object was admitted. */
+  readonly status: number;
+  readonly ms: number;
+  /** The `performance.now()` at which it arrived. */
+  readonly endedAt: number;
+}
+
+export type Send = () => Promise<Answer>;
+
+/** One attempt. A retry would hide a review that was shed. */
+export async function createIngress(client: ApiClient, body: Manifest, isDryRun: boolean): Promise<Answer> {
+  const { namespace } = body['metadata'] as { readonly namespace: string };
+  const path = `/apis/networking.k8s.io/v1/namespaces/${namespace}/ingresses`;
+  const started = performance.now();
+  const status = await client.answer({ method: 'POST', path, body, query: isDryRun ? { dryRun: 'All' } : {} }).then(
+    (answer) => answer.status,
+    (error: unknown) => (error instanceof ApiError ? error.status : 0),
+  );
+  const endedAt = performance.now();
+  return { status, ms: endedAt - started, endedAt };
+}
+
+export function isAdmitted({ status }: Answer): boolean {
+  return status === 201;
+}
+
+/** Sends at a fixed rate, however slowly the answers arrive. */
+export async function openLoop(send: Send, perSecond: number, seconds: number): Promise<readonly Answer[]> {
+  const started = performance.now();
+  const answers: Promise<Answer>[] = [];
+  for (let at = 0; at < perSecond * seconds; at++) {
+    const earlyMs = started + (at * 1000) / perSecond - performance.now();
+    if (earlyMs > 0) await sleep(earlyMs);
+    answers.push(send());
+  }
+  return Promise.all(answers);
+}
+
+/** Each client sends its next request when it has an answer. */
+export async function closedLoop(send: Send, clients: number, seconds: number): Promise<readonly Answer[]> {
+  const end = performance.now() + seconds * 1000;
+  const answers: Answer[] = [];
+  const client = async (): Promise<void> => {
+    while (performance.now() < end) answers.push(await send());
+  };
+  await Promise.all(Array.from({ length: clients }, client));
+  return answers;
+}
