@@ -60,6 +60,10 @@ export class FairQueue<Job extends QueuedJob> {
     return [...this.#timers.keys()];
   }
 
+  get hasWaiting(): boolean {
+    return this.#timers.size > 0;
+  }
+
   /** A job that finds a free seat always starts, so an estimate that is too high corrects itself. */
   add(job: Job): void {
     const flow = this.#flowOf(job);

@@ -281,6 +281,7 @@ export class Judge {
     const planned = policy.plan(render.render);
     if (!(await isInTime(call, planned))) return undefined;
     const plan = await planned;
+    if (render.shareable) await this.#renders.awaitOthers(call);
     const limit = limitOf(call.signal, call.deadline - performance.now());
     const { reviewed } = call;
     try {

@@ -2,6 +2,7 @@ import type { AdmissionSettings } from '../config/render-config.js';
 import type { RenderHost } from '../render/host/render-host.js';
 import type { ReviewReply } from '../render/protocol/messages.js';
 import { hasUsedLimit, wallTimeFor } from '../util/cpu-time.js';
+import { BatchWindow } from './batch-window.js';
 import { FairQueue, type Overload, type QueuedJob } from './fair-queue.js';
 import { isInTime, type JudgeCall } from './judge-call.js';
 import type { Ledger } from './ledger.js';
@@ -29,12 +30,14 @@ const LATE: RenderReply = { render: { kind: 'late' }, related: [], own: undefine
 export class RenderQueue {
   readonly #queue = new FairQueue<Turn>({
     seats: 1,
-    serve: (turn) => turn.send(),
+    // A check needs several requests. Each of them would otherwise wait for another render.
+    serve: (turn) => this.host.checksPrepared().then(turn.send),
     shed: (turn, overload) => turn.refuse(overload),
   });
+  readonly #window = new BatchWindow();
 
   constructor(
-    private readonly host: Pick<RenderHost, 'review'>,
+    private readonly host: Pick<RenderHost, 'review' | 'checksPrepared'>,
     private readonly ledger: Ledger,
     private readonly settings: Pick<AdmissionSettings, 'renderTimeoutMs'>,
   ) {}
@@ -65,6 +68,11 @@ export class RenderQueue {
     return { included, alone };
   }
 
+  /** Resolves when a rendered review should wait no longer for others that could share its check. */
+  async awaitOthers(call: JudgeCall): Promise<void> {
+    if (this.#queue.hasWaiting) await this.#window.join(call);
+  }
+
   async #inOneTurn(call: JudgeCall, renders: readonly Render[], timeoutMs: number): Promise<readonly RenderReply[]> {
     let answer: (replies: readonly RenderReply[] | Promise<readonly RenderReply[]>) => void = () => undefined;
     const asked = new Promise<readonly RenderReply[]>((resolve) => (answer = resolve));
@@ -86,6 +94,7 @@ export class RenderQueue {
       return (await isInTime(call, asked)) ? await asked : [];
     } finally {
       this.#queue.remove(turn);
+      if (!this.#queue.hasWaiting) this.#window.flush();
     }
   }
 

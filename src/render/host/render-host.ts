@@ -1,4 +1,4 @@
-import { setTimeout as wait } from 'node:timers/promises';
+import { setImmediate as nextTurn, setTimeout as wait } from 'node:timers/promises';
 import type { RenderConfig } from '../../config/render-config.js';
 import { Backoff } from '../../util/backoff.js';
 import { limitOf, unlessAborted } from '../../util/limited-signal.js';
@@ -49,6 +49,8 @@ const CANCEL_MS = 3_000;
 const CANCELLED: ReconcileReply = { kind: 'stopped', why: 'cancelled', message: 'the render was cancelled' };
 /** Each answer can lead a template to another input. */
 const MAX_RETRY_ROUNDS = 32;
+/** The requests between a render and its check. */
+const PREPARES_CHECK: ReadonlySet<RequestName> = new Set(['checkPlan', 'combine', 'checkFiles']);
 
 /**
  * Owns the render thread and replaces it when it dies. Also implements the cold gate: until a render is accepted,
@@ -67,6 +69,7 @@ export class RenderHost {
   /** Set until a new thread has started and has its objects. Requests wait for it, or they would see empty stores. */
   #loading: Promise<unknown> | undefined;
   readonly #waiters = new Set<() => void>();
+  readonly #preparingChecks = new Set<Promise<unknown>>();
 
   constructor(private readonly options: RenderHostOptions) {
     this.#thread = this.#start();
@@ -117,8 +120,19 @@ export class RenderHost {
   }
 
   #request<Name extends RequestName>(name: Name, body: ThreadApi[Name][0]): Promise<ThreadApi[Name][1]> {
-    if (this.#loading === undefined) return this.#thread.request(name, body);
-    return this.#loading.then(() => this.#request(name, body));
+    if (this.#loading !== undefined) return this.#loading.then(() => this.#request(name, body));
+    const reply = this.#thread.request(name, body);
+    if (!PREPARES_CHECK.has(name)) return reply;
+    this.#preparingChecks.add(reply);
+    return reply.finally(() => this.#preparingChecks.delete(reply));
+  }
+
+  /** Resolves when no check waits for the thread. One reply leads to the next request within a turn of the event loop. */
+  async checksPrepared(): Promise<void> {
+    do {
+      await Promise.allSettled(this.#preparingChecks);
+      await nextTurn();
+    } while (this.#preparingChecks.size > 0);
   }
 
   /** Runs `work`, and releases the renders that were made with its handles when it resolves or rejects. */
