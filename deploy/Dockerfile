@@ -23,6 +23,7 @@ FROM --platform=$BUILDPLATFORM ${HAPROXY_IMAGE} AS accounts
 USER 0:0
 COPY --from=build /usr/local/bin/node /usr/local/bin/
 RUN useradd --uid 65532 --user-group --no-create-home --home-dir /tmp --shell /usr/sbin/nologin rendergate \
+  && mkdir /usr/local/links && ln -s /app/dist/bin/rendergate.js /usr/local/links/rendergate \
   && node --version && haproxy -v
 
 FROM --platform=$TARGETPLATFORM ${NODE_IMAGE} AS node
@@ -34,6 +35,7 @@ LABEL org.opencontainers.image.title="rendergate" \
 USER 0:0
 COPY --from=accounts /etc/passwd /etc/group /etc/
 COPY --from=node /usr/local/bin/node /usr/local/bin/
+COPY --from=accounts /usr/local/links/ /usr/local/bin/
 WORKDIR /app
 COPY --from=build /app/package.json ./
 COPY --from=build /app/dist/bin/ dist/bin/

@@ -8,6 +8,8 @@ import { errorCode } from './run-program.js';
 /** The checker is on this machine, so frequent attempts are cheap. */
 const RECONNECT = { firstMs: 50, maxMs: 1_000 };
 const HELLO_WITHIN_MS = 5_000;
+/** The kubelet starts the server without waiting for the checker to listen. */
+const START_MS = 15_000;
 const LINE_END = 0x0a;
 
 /**
@@ -19,6 +21,8 @@ export class RemoteWatch {
   /** Identity of the checker that is connected, as its newest answer gives it. */
   #identity: string | undefined;
   #disconnections = 0;
+  /** From when on a missing socket is logged. Infinity once this disconnection has been. */
+  #warnsAt = performance.now() + START_MS;
   #problem: string | undefined = 'not connected yet';
   readonly #backoff = new Backoff(RECONNECT);
   #timer: NodeJS.Timeout | undefined;
@@ -96,6 +100,7 @@ export class RemoteWatch {
   #connected(hello: Hello): void {
     this.#hello = hello;
     this.#problem = undefined;
+    this.#warnsAt = 0;
     this.#backoff.reset();
     this.heard(hello.identity);
     this.log.info({ socket: this.socket, version: hello.version ?? 'unknown' }, 'checker connected');
@@ -105,12 +110,14 @@ export class RemoteWatch {
 
   #lost(reason: string): void {
     if (this.#isClosed) return;
-    const wasThere = this.#hello !== undefined || this.#disconnections === 0;
+    const mayBeStarting = /^(ENOENT|ECONNREFUSED)$/.test(reason) && performance.now() < this.#warnsAt;
+    const warns = this.#warnsAt !== Infinity && !mayBeStarting;
+    if (warns) this.#warnsAt = Infinity;
     this.#hello = undefined;
     this.#identity = undefined;
     this.#disconnections += 1;
     this.#problem = `the checker is unavailable (${reason}): nothing is judged until it is back`;
-    if (wasThere)
+    if (warns)
       this.log.warn(
         {
           socket: this.socket,

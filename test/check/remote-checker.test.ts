@@ -1,7 +1,7 @@
 import { chmodSync, existsSync, writeFileSync } from 'node:fs';
 import { createServer, type RequestListener } from 'node:http';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import type { CheckOutcome } from '../../src/check/checker.js';
 import type { HaproxyChecker } from '../../src/check/laned-checker.js';
 import { createRemoteChecker } from '../../src/check/remote-runner.js';
@@ -78,11 +78,21 @@ describe('a checker that is away', () => {
     expect(messageOf(outcome)).toMatch(
       /^the checker is unavailable \(.*c\.sock: there is no such socket\).*check the log/,
     );
-    await until(() => shop.lines.some(({ msg }) => msg === 'checker unavailable'));
     await shop.serve([script]);
     await connected(checker);
     expect(await checker.check(request())).toMatchObject({ kind: 'passed' });
-    // Told once, however often it was looked for.
+    // A checker that starts a moment after the server is normal.
+    expect(shop.lines.filter(({ msg }) => msg === 'checker unavailable')).toEqual([]);
+  });
+
+  it('is reported once if it does not start, however often it is looked for', async () => {
+    const checker = remote(['true']);
+    const now = performance.now.bind(performance);
+    const clock = jest.spyOn(performance, 'now').mockImplementation(() => now() + 20_000);
+    await until(() => shop.lines.some(({ msg }) => msg === 'checker unavailable'));
+    clock.mockRestore();
+    const { identity } = checker;
+    await until(() => checker.identity !== identity);
     expect(shop.lines.filter(({ msg }) => msg === 'checker unavailable')).toHaveLength(1);
   });
 

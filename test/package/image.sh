@@ -15,5 +15,6 @@ expect $user id -u
 expect $user id -g
 expect rendergate id -un
 expect "v$node.*" node --version
+expect '[0-9]*' rendergate --version
 expect "HAProxy version $haproxy.*" haproxy -v
 expect '*allowed (passed*' "${entrypoint[@]}" demo
