@@ -49,6 +49,7 @@ it('lets only the listed modules know the shipped templates', () => {
     'config/frozen-settings.ts',
     'config/inherited-spec.ts',
     'config/internal-uses.ts',
+    'dataplane/follow/without-pod-addresses.ts',
     'dataplane/handover/prepare-reload.ts',
     'dataplane/handover/request-handover.ts',
     'dataplane/route-metrics/backend-names.ts',

@@ -14,6 +14,9 @@ image:
 # Registry credentials, such as `[{ name: registry-login }]`.
 imagePullSecrets: []
 
+# `false` leaves the user and group IDs of the Pods to the cluster, as OpenShift requires.
+fixedUserIds: true
+
 # Name of the cluster-scoped objects (docs/getting-started/install.md#a-second-install), and of the controller.
 # Empty: `rendergate` in the namespace `rendergate`, otherwise `rendergate-NAMESPACE`.
 fullnameOverride: ""
@@ -160,7 +163,7 @@ haproxy:
   hostNetwork: false
   # Host ports for HTTP and HTTPS.
   hostPort:
-    # Forwards two ports of the node to HAProxy.
+    # Forwards ports of the node to HAProxy.
     enabled: false
     # The node's ports.
     ports:
@@ -168,6 +171,11 @@ haproxy:
       http: 80
       # The node's port for HTTPS.
       https: 443
+      # The node's port for health checks (docs/guides/bare-metal.md#updates) and metrics; 0 is none.
+      status: 0
+  # Sends requests to cluster IPs while no leader confirms the endpoints
+  # (docs/concepts/proxy-updates.md#unconfirmed-endpoints).
+  confirmEndpoints: true
   # Writes the nodes' addresses to the Ingress status; `auto` does so with `hostNetwork` or `hostPort`.
   publishNodeAddresses: auto
   # Scales the Deployment with its load. Read Autoscaling (docs/guides/sizing.md#autoscaling) before you turn it on.

@@ -869,7 +869,7 @@ spec:
     tlsProfile: {} # { name: intermediate }; also minVersion, maxVersion, ciphers and cipherSuites
     compression: { enabled: false } # also types
     errorPages: {} # { "404": { body: <h1>Not found</h1>, contentType: text/html } }
-    # /healthz for probes, /metrics for Prometheus, and with `page: true` /status. The last two name every backend.
+    # /healthz for probes, /readyz for load balancers, /metrics for Prometheus, and with `page: true` /status. The last two name every backend.
     status: { bind: "*:8404", page: false, metrics: true }
     # The number of HAProxy threads. Each uses memory for every server. Default: two per requested CPU, at least 4, within the CPU limit.
     nbthread: null

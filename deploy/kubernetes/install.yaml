@@ -932,6 +932,16 @@ rules:
       - watch
       - patch
   - apiGroups:
+      - ""
+    resources:
+      - configmaps
+    resourceNames:
+      - rendergate-config
+    verbs:
+      - get
+      - list
+      - watch
+  - apiGroups:
       - rendergate.dev
     resources:
       - renderconfigs
@@ -1147,11 +1157,11 @@ spec:
       terminationGracePeriodSeconds: 50
       securityContext:
         runAsNonRoot: true
+        seccompProfile:
+          type: RuntimeDefault
         runAsUser: 65532
         runAsGroup: 65532
         fsGroup: 65532
-        seccompProfile:
-          type: RuntimeDefault
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
@@ -1243,6 +1253,8 @@ spec:
             - rendergate-tls
             - --config
             - /etc/rendergate
+            - --config-map
+            - rendergate-config
             - --output
             - /var/run/rendergate/output
             - --certs
@@ -1553,11 +1565,11 @@ spec:
       terminationGracePeriodSeconds: 90
       securityContext:
         runAsNonRoot: true
+        seccompProfile:
+          type: RuntimeDefault
         runAsUser: 65532
         runAsGroup: 65532
         fsGroup: 65532
-        seccompProfile:
-          type: RuntimeDefault
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
@@ -1588,6 +1600,7 @@ spec:
             - rendergate-published
             - --output
             - /var/run/haproxy-config
+            - --confirm-endpoints
             - --once
           resources:
             requests:
@@ -1663,6 +1676,8 @@ spec:
               trap stop TERM INT USR1
 
               echo 1 >"$socket.servers" || exit 1
+              # /readyz is answered through this link, so it fails once the link is removed, also after a reload.
+              ln -sfn "$socket.status" "$socket.serving" && export RENDERGATE_SHOWS_DRAIN=1
               # Pins the release that is being loaded. Where the output is read-only, rendergate creates this link.
               ln -sfn "$socket.config" "$output/starting" 2>/dev/null
               # HAProxy reuses its arguments at each reload, so it reads through a link that this one replaces after the start.
@@ -1754,8 +1769,11 @@ spec:
             failureThreshold: 6
           lifecycle:
             preStop:
-              sleep:
-                seconds: 40
+              exec:
+                command:
+                  - sh
+                  - -c
+                  - rm -f /var/run/haproxy-master/master.sock.serving; sleep 40
           resources:
             requests:
               cpu: 250m
@@ -1785,10 +1803,13 @@ spec:
             - rendergate-published
             - --output
             - /var/run/haproxy-config
+            - --confirm-endpoints
             - --reload-socket
             - /var/run/haproxy-master/master.sock
             - --health-port
             - "8081"
+            - --ready-file
+            - /tmp/ready
             - --reload-interval
             - "3"
           resources:
@@ -1818,15 +1839,15 @@ spec:
             - -c
             - |
               #!/bin/sh
-              # Usage: restart-follower.sh STATE_FILE COMMAND...
-              # Runs `rendergate follow` and restarts it when it ends. A Pod is not Ready while one of its containers is down, and
-              # the followers of all Pods read the same input, so a crash would otherwise take every HAProxy out of the Service.
-              # STATE_FILE must outlive the container. It holds "running", or "stopped" after SIGTERM.
-              state=$1
+              # Usage: restart-follower.sh READY_FILE COMMAND...
+              # Runs `rendergate follow`, which creates READY_FILE once it has worked. Until then its failures are left to the kubelet.
+              # After that this script restarts it. A Pod is not Ready while one of its containers is down, and the followers of all
+              # Pods read the same input, so a crash would otherwise take every HAProxy out of the Service.
+              ready=$1
               shift
               child=
               stopping=
-              trap 'stopping=1; echo stopped >"$state"; kill -TERM $child 2>/dev/null' TERM INT
+              trap 'stopping=1; kill -TERM $child 2>/dev/null' TERM INT
 
               # Sets status. A signal interrupts the first wait.
               run() {
@@ -1841,40 +1862,15 @@ spec:
                 done
               }
 
-              pause() {
-                echo "restart-follower: $2; HAProxy gets no updates until the next start in $1 s" >&2
-                run sleep "$1"
-                [ -z "$stopping" ] || exit 0
-              }
-
-              previous=$(cat "$state" 2>/dev/null)
-              echo running >"$state"
-              is_first=
-              [ -n "$previous" ] || is_first=1
-              if [ "$previous" = running ]; then
-                # An OOM kill ends the whole container. The random delay makes the next one hit the Pods at different times.
-                delay=$(($(od -An -N1 -tu1 /dev/urandom) % 30))
-                pause $delay 'the container was killed, possibly at haproxy.followerResources.limits.memory'
-              fi
-
-              delay=1
               while :; do
-                started=$(date +%s)
                 run "$@"
-                [ -z "$stopping" ] || exit $status
-                seconds=$(($(date +%s) - started))
-                # A new Pod whose follower cannot start must not replace one that works.
-                if [ -n "$is_first" ] && [ $seconds -lt 10 ]; then
-                  rm "$state"
-                  exit $status
-                fi
-                is_first=
-                [ $seconds -lt 60 ] || delay=1
-                pause $delay "the follower ended with status $status"
-                delay=$((delay < 15 ? delay * 2 : 30))
+                [ -z "$stopping" ] && [ -e "$ready" ] || exit $status
+                echo "restart-follower: the follower ended with status $status; HAProxy gets no updates until it has restarted" >&2
+                run sleep 3
+                [ -z "$stopping" ] || exit 0
               done
             - restart-follower
-            - /tmp/starts
+            - /tmp/ready
             - node
             - /app/dist/bin/rendergate.js
           ports:
@@ -1888,6 +1884,15 @@ spec:
                   containerName: haproxy
                   resource: limits.memory
                   divisor: "1"
+          startupProbe:
+            exec:
+              command:
+                - test
+                - -e
+                - /tmp/ready
+            periodSeconds: 2
+            timeoutSeconds: 5
+            failureThreshold: 900
           lifecycle:
             preStop:
               sleep:

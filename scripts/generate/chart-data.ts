@@ -9,7 +9,14 @@ import { entriesOf, valueAt } from '../../src/config/schema-issues.js';
 import { readSource } from '../../src/config/source-document.js';
 import * as access from '../../src/install/access.js';
 import { CHECKER_USER, NODE_MIB } from '../../src/install/checker.js';
-import { CONTAINER_SECURITY, POD_SECURITY, ROLLING, SECONDS_TO_FINISH, STOP_FIRST } from '../../src/install/pod.js';
+import {
+  CONTAINER_SECURITY,
+  POD_SECURITY,
+  POD_USER,
+  ROLLING,
+  SECONDS_TO_FINISH,
+  STOP_FIRST,
+} from '../../src/install/pod.js';
 import { HAPROXY_PORTS, HEALTH_PORT, HTTPS_PORT, SERVICE_PORTS } from '../../src/install/ports.js';
 import { REFUSALS } from '../../src/install/refusals.js';
 import { TCP_RULES } from '../../src/install/tcp-ports.js';
@@ -38,7 +45,7 @@ export function installData(): object {
       readSecrets: sequence([access.READ_SECRETS]),
     },
     webhooks: { renderConfigs: matchOf(RENDER_CONFIGS), probe: matchOf(PROBE) },
-    security: { pod: mapping(POD_SECURITY), container: mapping(CONTAINER_SECURITY) },
+    security: { pod: mapping(POD_SECURITY), user: mapping(POD_USER), container: mapping(CONTAINER_SECURITY) },
     strategies: { rolling: mapping(ROLLING), stopFirst: mapping(STOP_FIRST) },
     secondsToFinish: SECONDS_TO_FINISH,
     checker: { user: CHECKER_USER, checkMiB: DEFAULT_CHECK_MEMORY.memoryMiB, nodeMiB: NODE_MIB },

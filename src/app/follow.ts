@@ -1,9 +1,13 @@
+import { existsSync, writeFileSync } from 'node:fs';
 import pino from 'pino';
+import { fallbackMarker } from '../dataplane/fallback/fallback-marker.js';
+import { EndpointConfirmation } from '../dataplane/follow/endpoint-confirmation.js';
 import { FollowerProgress } from '../dataplane/follow/follower-progress.js';
+import { UNCONFIRMED } from '../dataplane/follow/without-pod-addresses.js';
 import type { OccurrenceIndex } from '../dataplane/publish/published-occurrence.js';
 import type { Publication } from '../dataplane/publish/publication.js';
 import { createPublisher } from '../dataplane/publish/publish-directory.js';
-import { ReloadLoop } from '../dataplane/reload/reload-loop.js';
+import { type ReloadAttempt, ReloadLoop } from '../dataplane/reload/reload-loop.js';
 import type { HealthResult } from '../server/contract.js';
 import { startHealthServer } from '../server/https-server.js';
 import { MetricFactory } from '../server/metric-factory.js';
@@ -20,6 +24,10 @@ export interface FollowOptions extends ReloadFlags {
   readonly namespace?: string;
   readonly secret: string;
   readonly once: boolean;
+  /** Use Pod addresses only while a leader confirms them. */
+  readonly confirmEndpoints?: boolean;
+  /** Created once HAProxy runs a configuration of this follower. */
+  readonly readyFile?: string;
   readonly kubeconfig?: string;
   readonly context?: string;
   readonly apiTimeout?: number;
@@ -35,7 +43,7 @@ export async function follow(options: FollowOptions): Promise<void> {
   const { OccurrenceFollower } = await import('../dataplane/follow/occurrence-follower.js');
   const { FallbackFollower } = await import('../dataplane/fallback/fallback-follower.js');
   const { LeaderWatch } = await import('../dataplane/follow/leader-watch.js');
-  const { secret, once, output } = options;
+  const { secret, once, output, confirmEndpoints, readyFile, reloadSocket } = options;
   const namespace = ownNamespace(options.namespace);
   let version: string | undefined;
   const metrics = createMetrics();
@@ -44,7 +52,13 @@ export async function follow(options: FollowOptions): Promise<void> {
   const client = await apiClient(options);
   const closing = new AbortController();
   const progress = new FollowerProgress();
-  const reloads = reloader && new ReloadLoop(reloader, log, (attempt) => progress.attempted(attempt));
+  const onAttempt = (attempt: ReloadAttempt): void => {
+    progress.attempted(attempt);
+    // If HAProxy has started from the fallback, the publication is at fault, and the Pod must serve all the same.
+    const hasWorked = attempt.problem === undefined || (reloadSocket && fallbackMarker(reloadSocket, log).exists());
+    if (readyFile !== undefined && hasWorked === true && !existsSync(readyFile)) writeFileSync(readyFile, '');
+  };
+  const reloads = reloader && new ReloadLoop(reloader, log, onAttempt);
   const publisher = createPublisher({ directory: output, log });
   const apply = async (publication: Publication, index: OccurrenceIndex): Promise<void> => {
     const { occurrence } = index;
@@ -54,17 +68,30 @@ export async function follow(options: FollowOptions): Promise<void> {
     const { path } = await writing.finally(() => (progress.isWriting = false));
     log.debug({ path }, 'written');
     progress.written(index);
-    if (reloads === undefined) return progress.attempted({ occurrence, problem: undefined });
+    if (reloads === undefined) return onAttempt({ occurrence, problem: undefined });
     const attempted = reloads.reload(occurrence, closing.signal);
     // Readiness and --once wait for the first reload. Later ones must not delay the next endpoint change.
     if (follower.running === undefined) await attempted;
   };
-  const follower = new OccurrenceFollower({ client, namespace, secret, log, apply });
-  const fallback = new FallbackFollower({ client, namespace, secret, output, log });
-  const leader = new LeaderWatch({ client, namespace, secret, log });
+  // A sidecar goes on from what the init container has written. That container may be the first to run after a reboot.
+  const written = once ? undefined : await publisher.current();
+  const confirmation: EndpointConfirmation | undefined =
+    confirmEndpoints === true
+      ? new EndpointConfirmation({
+          initial: written === undefined ? undefined : !written.includes(UNCONFIRMED),
+          probe: () => leader.probe(),
+          onChange: () => follower.refresh(),
+          log,
+        })
+      : undefined;
+  const source = { client, namespace, secret, log };
+  const follower = new OccurrenceFollower({ ...source, apply, confirmation });
+  const fallback = new FallbackFollower({ ...source, output, confirmEndpoints });
+  const leader = new LeaderWatch({ ...source, onHeartbeat: (...heard) => confirmation?.heard(...heard) });
   const memory = watchFollowerMemory(log);
   const close = async (): Promise<void> => {
     closing.abort();
+    confirmation?.close();
     memory.close();
     reloads?.reset();
     reloader?.close();
@@ -73,10 +100,12 @@ export async function follow(options: FollowOptions): Promise<void> {
   };
   follower.start();
   fallback.start();
+  if (!once || confirmation !== undefined) leader.reflector.start();
   log.info({ secret: `${namespace}/${secret}`, output, server: client.server }, 'following');
   if (once) return follower.taken.then(() => fallback.settled()).then(close);
-  leader.reflector.start();
-  const problem = (): string | undefined => follower.problem ?? reloads?.problem ?? leader.problem;
+  const problem = (): string | undefined =>
+    [follower.problem ?? reloads?.problem ?? leader.problem, confirmation?.problem].filter(Boolean).join('; ') ||
+    undefined;
   const check = (): HealthResult => readiness(follower.running, problem());
   new MetricFactory(metrics.registry).reading(
     'rendergate_leader_seen_seconds',

@@ -1,7 +1,7 @@
-import { randomUUID } from 'node:crypto';
 import type { Logger } from 'pino';
 import type { ApiClient } from '../cluster/client/api-client.js';
 import type { CertificatePair } from '../cluster/certificates/certificate-pair.js';
+import { isEarlierProcess, newIdentity } from '../cluster/leader/identity.js';
 import type { Leadership } from '../cluster/leader/leadership.js';
 import type { WebhookCertificate } from '../cluster/certificates/webhook-certificate.js';
 import type { WebhookRegistration } from '../cluster/webhook/webhook-registration.js';
@@ -10,7 +10,7 @@ import { NAME } from '../install/manifest.js';
 import type { HealthCheck } from '../server/contract.js';
 import { checkInstallName } from './check-install-name.js';
 import { UsageError } from '../util/usage-error.js';
-import { ownName, ownNamespace } from '../util/own-namespace.js';
+import { ownNamespace } from '../util/own-namespace.js';
 import { reviewScope } from './review-scope.js';
 
 export interface LeaderFlags {
@@ -79,6 +79,8 @@ export class LeaderTasks {
   start(yields: () => boolean = () => false): void {
     if (this.leadership === undefined) return this.#begin(this.#closing.signal);
     this.leadership.yields = yields;
+    // Before its first render this replica could not publish, and would only keep the Lease from one that can.
+    this.leadership.succeeds = (holder) => isEarlierProcess(holder) && this.canReview();
     this.leadership.start((term) => this.#begin(term));
   }
 
@@ -149,8 +151,14 @@ async function leadershipIn(
   log: Logger,
 ): Promise<Leadership> {
   const { Leadership, leaseTiming } = await import('../cluster/leader/leadership.js');
-  const identity = `${ownName()}_${randomUUID().slice(0, 8)}`;
-  return new Leadership({ client, namespace, name: NAME, identity, log, timing: leaseTiming(leaseDuration) });
+  return new Leadership({
+    client,
+    namespace,
+    name: NAME,
+    identity: newIdentity(),
+    log,
+    timing: leaseTiming(leaseDuration),
+  });
 }
 
 interface RegistrationTarget {

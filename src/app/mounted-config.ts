@@ -1,24 +1,27 @@
 import type { ConfigReviewOptions } from '../admission/config-review.js';
-import { CONFIG_FILE } from '../config/load-config.js';
-import { parseConfig } from '../config/parse-config.js';
+import { CONFIG_FILE, configFileOf } from '../config/load-config.js';
 import { memoryReader, textOfFile } from '../config/read-files.js';
 import { entriesOf } from '../config/schema-issues.js';
 import type { ReadTemplate } from '../config/templates.js';
+import { normalizeLineEnds } from '../config/yaml-text.js';
 import { CONFIG_FOLDER, CONFIG_MAP, pathOf } from '../install/config-map.js';
-import { compileMistakes } from './load.js';
+import { parseWithSource, type SourcedConfig } from './accepted/config-source.js';
 
 /** The ConfigMap of an install, if `path` is where an install mounts it. */
 export function mountedConfig(path: string, namespace: string): ConfigReviewOptions['mounted'] {
   if (path !== CONFIG_FOLDER) return undefined;
-  return {
-    namespace,
-    name: CONFIG_MAP,
-    parse: (object) => {
-      const read = readerOf(object);
-      const document = read(CONFIG_FILE);
-      return parseConfig('text' in document ? document.text : '', CONFIG_FILE, read, compileMistakes);
-    },
-  };
+  return { namespace, name: CONFIG_MAP, parse: (object) => parse(object, CONFIG_FILE).config };
+}
+
+/** What `loadWithSource` gives once the kubelet has written this ConfigMap to `path`. */
+export function loadConfigMap(object: Readonly<Record<string, unknown>>, path: string): SourcedConfig {
+  return parse(object, configFileOf(path));
+}
+
+function parse(object: Readonly<Record<string, unknown>>, file: string): SourcedConfig {
+  const read = readerOf(object);
+  const document = read(CONFIG_FILE);
+  return parseWithSource('text' in document ? normalizeLineEnds(document.text) : '', file, read);
 }
 
 /** Decompresses a file only when the document names it. */

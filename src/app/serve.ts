@@ -169,6 +169,7 @@ async function openService(
   const publishing = await openPublishing(options, client, log, {
     registry: metrics.registry,
     eachTerm: (listener) => leaderTasks.eachTerm(listener),
+    isCurrent: () => opened.iterations?.current?.hasPublishedEndpoints === true,
     onRunning: (version, pod) => void versions.compare(version, pod),
   });
   opened.watches.push({ close: () => publishing.reloader?.close?.() });

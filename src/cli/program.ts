@@ -17,6 +17,7 @@ import { addRoutesCommand } from './commands/routes.js';
 import { addServeCommand } from './commands/serve.js';
 import { addStatusCommand } from './commands/status.js';
 import { addValidateCommand } from './commands/validate.js';
+import { addWaitCommand } from './commands/wait.js';
 import { packageVersion } from '../util/package-root.js';
 
 /** Builds the command tree. Parsing throws a CommanderError instead of exiting the process. */
@@ -33,6 +34,7 @@ export function program(): Command {
   addCheckerCommand(root);
   addFollowCommand(root);
   addStatusCommand(root);
+  addWaitCommand(root);
   addRoutesCommand(root);
   addReviewCommand(root);
   addDiffCommand(root);

@@ -90,6 +90,12 @@ export const AUXILIARY_BACKEND = /^[^:_]+_[^:_]+:/;
 /** The name of a backup server that can lead to Pods which the backend does not list. */
 export const LAST_RESORT = /^last-resort_/;
 
+/** The name of a server of a canary. Its backend may have no last resort. */
+export const CANARY_SERVER = /^canary-[\da-f]{8}_/;
+
+/** Ends the line of a server whose IP address is not that of a Pod. */
+export const FIXED_ADDRESS = ' # fixed address';
+
 /** Lines that the playground's guard would refuse. Their variables are harmless in the checker's empty environment. */
 export const TRUSTED_LINES: ReadonlySet<string> = new Set([
   'server-state-file "${RENDERGATE_MASTER_SOCKET}.servers"',
@@ -106,7 +112,7 @@ export const TRUSTED_LIMIT =
 
 /** The start of a line with one of the sockets beside the master socket. */
 export const TRUSTED_SOCKET =
-  /^(\s*(?:bind|server [\w.:-]+|stats socket)) "unix@\$\{RENDERGATE_MASTER_SOCKET\}\.(?:peers|https?|stats|latency|spans|\d+-[\da-f]{12})"(?=[ ,])/;
+  /^(\s*(?:bind|server [\w.:-]+|stats socket)) "unix@\$\{RENDERGATE_MASTER_SOCKET\}\.(?:peers|https?|status|serving|stats|latency|spans|\d+-[\da-f]{12})"(?=[ ,])/;
 
 /** A port that the Pod declares, in a condition or at the end of an address. */
 export const POD_PORT = /(?<=[(:])"\$\{?RENDERGATE_(?:HTTPS?|STATUS)_PORT\}?"/g;

@@ -3,6 +3,7 @@ import { patchedResources } from '../config/patched-resources.js';
 import type { RenderConfig, WatchedResource } from '../config/render-config.js';
 import { onlyName } from '../config/selection.js';
 import { groupOf } from '../cluster/client/api-group.js';
+import { CONFIG_MAP } from './config-map.js';
 import {
   DEFAULT_TLS_SECRET,
   type InstallOptions,
@@ -118,6 +119,7 @@ export const NAMESPACE_RULES: readonly Rule[] = [
     resourceNames: [TLS_SECRET, DEFAULT_TLS_SECRET, QUARANTINE_SECRET],
     verbs: [...READ, 'patch'],
   },
+  { apiGroups: [''], resources: ['configmaps'], resourceNames: [CONFIG_MAP], verbs: READ },
   { apiGroups: ['rendergate.dev'], resources: ['renderconfigs'], verbs: READ },
   { apiGroups: ['rendergate.dev'], resources: ['renderconfigs/status'], verbs: ['patch'] },
   { apiGroups: ['discovery.k8s.io'], resources: ['endpointslices'], verbs: READ },

@@ -48,7 +48,10 @@ export function checkerContainer({ check }: RenderConfig, { image, values }: Ins
       ...resources,
       limits: { memory: `${checks * (check.memoryMiB + filesMiB) + NODE_MIB}Mi`, ...resources.limits },
     },
-    securityContext: { ...CONTAINER_SECURITY, runAsUser: CHECKER_USER, runAsGroup: CHECKER_USER },
+    securityContext: {
+      ...CONTAINER_SECURITY,
+      ...(values.fixedUserIds && { runAsUser: CHECKER_USER, runAsGroup: CHECKER_USER }),
+    },
     volumeMounts: [
       { name: 'config', mountPath: CONFIG_FOLDER, readOnly: true },
       { name: 'checker-socket', mountPath: SOCKET_FOLDER },

@@ -12,8 +12,9 @@ export function usesNodePorts({ haproxy }: Values): boolean {
 
 /** The port of the node that leads to a port of the HAProxy container, if there is one. */
 export function hostPortOf(name: string, containerPort: number, { haproxy }: Values): number | undefined {
-  if (!haproxy.hostPort.enabled || (name !== 'http' && name !== 'https')) return undefined;
+  if (!haproxy.hostPort.enabled || (name !== 'http' && name !== 'https' && name !== 'status')) return undefined;
   const port = haproxy.hostPort.ports[name];
+  if (port === 0) return undefined;
   if (haproxy.hostNetwork && port !== containerPort)
     throw new UsageError(REFUSALS.hostPortWithHostNetwork(name, port, containerPort));
   return port;

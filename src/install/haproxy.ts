@@ -23,8 +23,8 @@ import {
   gracePeriod,
   imageFields,
   memoryVolume,
-  POD_SECURITY,
   podMetadata,
+  podSecurity,
   podSettings,
   probe,
   ROLLING,
@@ -39,6 +39,9 @@ import { tcpPorts } from './tcp-ports.js';
 const CONFIG = '/var/run/haproxy-config';
 const MASTER = '/var/run/haproxy-master';
 const SOCKET = `${MASTER}/master.sock`;
+
+/** Its volume outlives the follower's container, so a restart does not wait for the API server to become Ready. */
+const READY_FILE = '/tmp/ready';
 
 const STARTUP_PERIOD = 2;
 
@@ -85,6 +88,7 @@ function workload(own: Manifest['metadata'], config: RenderConfig, options: Inst
 function podSpec(config: RenderConfig, options: InstallOptions): object {
   const { hostNetwork, extraContainers, extraVolumes, followerEnv } = options.values.haproxy;
   const interval = ['--reload-interval', String(options.values.haproxy.reloadIntervalSeconds)];
+  const reporting = ['--health-port', String(HEALTH_PORT), '--ready-file', READY_FILE];
   return {
     serviceAccountName: HAPROXY_NAME,
     // Only the containers that need the token mount it. HAProxy faces the internet and has none.
@@ -92,18 +96,24 @@ function podSpec(config: RenderConfig, options: InstallOptions): object {
     enableServiceLinks: false,
     terminationGracePeriodSeconds: gracePeriod('haproxy', options.values),
     ...(hostNetwork && { hostNetwork, dnsPolicy: 'ClusterFirstWithHostNet' }),
-    securityContext: POD_SECURITY,
+    securityContext: podSecurity(options.values),
     ...podSettings('haproxy', options.values),
     // HAProxy cannot start without a configuration. This container exits when the first one has arrived.
     initContainers: [follower('first-configuration', options, ['--once'])],
     containers: [
       haproxyContainer(config, options),
       {
-        ...follower('follow', options, ['--reload-socket', SOCKET, '--health-port', String(HEALTH_PORT), ...interval]),
-        command: ['sh', '-c', chartFile('files/restart-follower.sh'), 'restart-follower', '/tmp/starts', ...PROGRAM],
+        ...follower('follow', options, ['--reload-socket', SOCKET, ...reporting, ...interval]),
+        command: ['sh', '-c', chartFile('files/restart-follower.sh'), 'restart-follower', READY_FILE, ...PROGRAM],
         ports: [{ name: 'follow', containerPort: HEALTH_PORT, protocol: 'TCP' }],
         env: [resourceVariable('HAPROXY_MEMORY', 'limits.memory'), ...followerEnv],
-        lifecycle: lifecycle(options),
+        // A rollout must not replace a working Pod before this one's follower has worked.
+        startupProbe: {
+          exec: { command: ['test', '-e', READY_FILE] },
+          ...{ periodSeconds: STARTUP_PERIOD, timeoutSeconds: 5, failureThreshold: startupAttempts(options.values) },
+        },
+        // The follower runs as long as HAProxy, so that endpoints stay current while connections drain.
+        lifecycle: { preStop: { sleep: { seconds: options.values.haproxy.drainSeconds } } },
       },
       ...extraContainers,
     ],
@@ -111,15 +121,15 @@ function podSpec(config: RenderConfig, options: InstallOptions): object {
   };
 }
 
-/** The follower runs as long as HAProxy, so that endpoints stay current while connections drain. */
-function lifecycle({ values }: Pick<InstallOptions, 'values'>): object {
-  return { preStop: { sleep: { seconds: values.haproxy.drainSeconds } } };
+function startupAttempts({ haproxy }: InstallOptions['values']): number {
+  return Math.ceil(haproxy.startupTimeoutSeconds / STARTUP_PERIOD);
 }
 
 function haproxyContainer(config: RenderConfig, { haproxyImage, values }: InstallOptions): object {
   const ports = Object.entries(listening(config));
   const hostPorts = values.haproxy.hostPort.enabled ? tcpPorts(values) : [];
-  const startupAttempts = Math.ceil(values.haproxy.startupTimeoutSeconds / STARTUP_PERIOD);
+  // Without this link of the start script, /readyz fails.
+  const drain = `rm -f ${SOCKET}.serving; sleep ${values.haproxy.drainSeconds}`;
   return {
     name: 'haproxy',
     ...imageFields(haproxyImage, values),
@@ -140,10 +150,10 @@ function haproxyContainer(config: RenderConfig, { haproxyImage, values }: Instal
       resourceVariable('HAPROXY_CPU_LIMIT', 'limits.cpu'),
       ...values.haproxy.extraEnv,
     ],
-    startupProbe: probe('/healthz', 'status', STARTUP_PERIOD, startupAttempts),
+    startupProbe: probe('/healthz', 'status', STARTUP_PERIOD, startupAttempts(values)),
     readinessProbe: probe('/healthz', 'status', 5, 2),
     livenessProbe: probe('/healthz', 'status', 10, 6),
-    lifecycle: lifecycle({ values }),
+    lifecycle: { preStop: { exec: { command: ['sh', '-c', drain] } } },
     resources: values.haproxy.resources,
     securityContext: CONTAINER_SECURITY,
     volumeMounts: [
@@ -156,10 +166,11 @@ function haproxyContainer(config: RenderConfig, { haproxyImage, values }: Instal
 
 function follower(name: string, { namespace, image, values }: InstallOptions, more: readonly string[]): object {
   const published = ['--namespace', publishedNamespace(namespace), '--secret', PUBLISHED_NAME];
+  const confirm = values.haproxy.confirmEndpoints ? ['--confirm-endpoints'] : [];
   return {
     name,
     ...imageFields(image, values),
-    args: ['follow', '--kube', ...published, '--output', CONFIG, ...more, ...logArguments(values)],
+    args: ['follow', '--kube', ...published, '--output', CONFIG, ...confirm, ...more, ...logArguments(values)],
     resources: values.haproxy.followerResources,
     securityContext: CONTAINER_SECURITY,
     volumeMounts: [

@@ -47,17 +47,29 @@ export const haproxyPodValues = {
     .describe("Opens all of the Pod's ports on the node, including 8404 and 8081, which have no authentication."),
   hostPort: z
     .strictObject({
-      enabled: z.boolean().default(false).describe('Forwards two ports of the node to HAProxy.'),
+      enabled: z.boolean().default(false).describe('Forwards ports of the node to HAProxy.'),
       ports: z
         .strictObject({
           http: port.default(SERVICE_PORTS.http).describe("The node's port for HTTP."),
           https: port.default(SERVICE_PORTS.https).describe("The node's port for HTTPS."),
+          status: z
+            .int()
+            .min(0)
+            .max(65_535)
+            .default(0)
+            .describe("The node's port for [health checks](../guides/bare-metal.md#updates) and metrics; 0 is none."),
         })
         .prefault({})
         .describe("The node's ports."),
     })
     .prefault({})
     .describe('Host ports for HTTP and HTTPS.'),
+  confirmEndpoints: z
+    .boolean()
+    .default(true)
+    .describe(
+      'Sends requests to cluster IPs while [no leader confirms the endpoints](../concepts/proxy-updates.md#unconfirmed-endpoints).',
+    ),
   publishNodeAddresses: z
     .literal([true, false, 'auto'])
     .default('auto')

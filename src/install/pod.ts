@@ -4,13 +4,13 @@ import { REFUSALS } from './refusals.js';
 import type { Values } from './values-schema.js';
 
 /** What the restricted Pod Security Standard requires of a Pod. */
-export const POD_SECURITY = {
-  runAsNonRoot: true,
-  runAsUser: USER,
-  runAsGroup: USER,
-  fsGroup: USER,
-  seccompProfile: { type: 'RuntimeDefault' },
-};
+export const POD_SECURITY = { runAsNonRoot: true, seccompProfile: { type: 'RuntimeDefault' } };
+
+export const POD_USER = { runAsUser: USER, runAsGroup: USER, fsGroup: USER };
+
+export function podSecurity({ fixedUserIds }: Values): object {
+  return { ...POD_SECURITY, ...(fixedUserIds && POD_USER) };
+}
 
 /** What it requires of each container. */
 export const CONTAINER_SECURITY = {

@@ -1,7 +1,7 @@
 import type { RenderConfig } from '../config/render-config.js';
 import { ISSUED_SECRET } from './cert-manager.js';
 import { checkerContainer, CHECKER_SOCKET, CHECKER_SOCKET_MOUNT, CHECKER_VOLUMES } from './checker.js';
-import { checkDigest, CONFIG_FOLDER, configVolume } from './config-map.js';
+import { checkDigest, CONFIG_FOLDER, CONFIG_MAP, configVolume } from './config-map.js';
 import {
   DEFAULT_TLS_SECRET,
   FOLLOWERS_NAME,
@@ -22,8 +22,8 @@ import {
   gracePeriod,
   imageFields,
   memoryVolume,
-  POD_SECURITY,
   podMetadata,
+  podSecurity,
   podSettings,
   probe,
   ROLLING,
@@ -78,7 +78,7 @@ function podSpec(config: RenderConfig, options: InstallOptions): object {
     automountServiceAccountToken: false,
     enableServiceLinks: false,
     terminationGracePeriodSeconds: gracePeriod('server', options.values),
-    securityContext: POD_SECURITY,
+    securityContext: podSecurity(options.values),
     ...podSettings('server', options.values),
     initContainers: [checkerContainer(config, options)],
     containers: [container(config, options), ...options.values.server.extraContainers],
@@ -138,7 +138,9 @@ function serveArguments({ namespace, fullname, renderConfig, values }: InstallOp
       ? ['--tls-cert', `${TLS_FOLDER}/tls.crt`, '--tls-key', `${TLS_FOLDER}/tls.key`]
       : ['--tls-secret', TLS_SECRET]),
     ...(values.ingressClass.compatibility ? ['--generate-certificate', DEFAULT_TLS_SECRET] : []),
-    ...(renderConfig === undefined ? ['--config', CONFIG_FOLDER] : ['--render-config', renderConfig]),
+    ...(renderConfig === undefined
+      ? ['--config', CONFIG_FOLDER, '--config-map', CONFIG_MAP]
+      : ['--render-config', renderConfig]),
     ...['--output', `${RUN_FOLDER}/output`, '--certs', `${RUN_FOLDER}/certs`],
     ...['--port', String(HTTPS_PORT), '--health-port', String(HEALTH_PORT)],
     ...['--propagation', String(values.server.drainSeconds)],

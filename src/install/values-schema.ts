@@ -75,6 +75,10 @@ export const valuesSchema = z.strictObject({
     .array(z.strictObject({ name: z.string() }))
     .default([])
     .describe('Registry credentials, such as `[{ name: registry-login }]`.'),
+  fixedUserIds: z
+    .boolean()
+    .default(true)
+    .describe('`false` leaves the user and group IDs of the Pods to the cluster, as OpenShift requires.'),
   fullnameOverride: name.describe(
     'Name of the [cluster-scoped objects](../getting-started/install.md#a-second-install), and of the controller. Empty: `rendergate` in the namespace `rendergate`, otherwise `rendergate-NAMESPACE`.',
   ),

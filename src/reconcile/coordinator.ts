@@ -57,6 +57,8 @@ export class Coordinator {
   #revision = 0;
   #problem: string | undefined;
   #isStarted = false;
+  /** The term in which a cycle has succeeded, until one fails. */
+  #publishedIn: AbortSignal | undefined;
 
   constructor(private readonly options: CoordinatorOptions) {
     const { host, settings, log } = options;
@@ -84,6 +86,11 @@ export class Coordinator {
   /** Why the newest state is not published or not in use. */
   get problem(): string | undefined {
     return this.#problem ?? this.#rollout.problem;
+  }
+
+  /** Whether this replica leads, and its publication keeps up with the changes. */
+  get hasPublished(): boolean {
+    return this.#publishedIn?.aborted === false;
   }
 
   /** Why the last cycle failed. */
@@ -226,6 +233,7 @@ export class Coordinator {
   #conclude({ succeeded = false, retry, failure, ...report }: CycleResult, role: Role, seconds: number): void {
     const isCancelled = role.signal.aborted;
     const retryMs = this.#cycleRetry.schedule(isCancelled ? {} : { succeeded, retry });
+    if (succeeded && role.leads) this.#publishedIn = role.signal;
     if (failure !== undefined) this.#fail(failure(retryMs));
     const result = isCancelled && report.result !== 'published' ? 'cancelled' : report.result;
     this.options.onReport?.({ ...report, result, seconds });
@@ -248,6 +256,7 @@ export class Coordinator {
   #fail(failure: { readonly problem: string; readonly effect?: string }): void {
     if (this.#cycleRole.signal.aborted) return;
     this.#problem = failure.problem;
+    this.#publishedIn = undefined;
     this.options.log.error({ ...failure, revision: this.#revision }, 'reconcile failed');
   }
 }

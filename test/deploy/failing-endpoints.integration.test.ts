@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
+import { disablePodServers } from '../../src/dataplane/follow/without-pod-addresses.js';
 import { closeAtEnd } from '../support/cleanup.js';
 import { makeCa } from '../support/client-pairs.js';
 import { freePorts } from '../support/free-ports.js';
@@ -58,6 +59,20 @@ const untilEjected = (port, ask = answer) =>
 beforeAll(async () => site.start(await version([dead])));
 
 describe('the last resort', () => {
+  test('answers while the endpoints are unconfirmed, and neither change needs a reload', async () => {
+    const confirmed = await version([healthy]);
+    const unconfirmed = { ...confirmed, 'haproxy.cfg': disablePodServers(confirmed['haproxy.cfg']) };
+    for (const [output, expected] of [
+      [confirmed, 'healthy'],
+      [unconfirmed, 'cluster'],
+      [confirmed, 'healthy'],
+      [await version([dead]), 'cluster'],
+    ]) {
+      expect(await site.publish(output)).toBe(false);
+      expect(await answer()).toBe(expected);
+    }
+  });
+
   test('answers only while the Service has endpoints and all of them fail', async () => {
     expect(await answer()).toBe('cluster');
     for (const [pods, expected] of [

@@ -198,6 +198,15 @@ scenario('operating an install', (step) => {
     expect(cluster.containerFailures()).toBe('');
   });
 
+  step('serves a setting once `wait` returns, without waiting for the mounted files', async (cluster) => {
+    const values = ['tcp.22=shop/web:80', 'extraContext.bind.http={*:9080}'];
+    await upgrade(cluster, ...values, 'extraContext.responseHeaders.set.X-Revision=two');
+
+    expect(await rendergate(cluster, 'wait', '--timeout=40')).toMatchObject({ code: 0 });
+
+    expect(await cluster.curl(address, WEB_URL, '-i')).toMatch(/^x-revision: two/im);
+  });
+
   step('reports a healthy install, its routes, and who was denied', async (cluster) => {
     await cluster.helm(['uninstall', 'down', '-n', 'shop']);
     await expect(cluster.apply(site('shop', 'bad', BAD_ANNOTATION))).rejects.toThrow('parsecs');
@@ -235,5 +244,7 @@ scenario('operating an install', (step) => {
       expect(output).toMatch(/Pod rendergate-\S+: configuration refused\n.*no-port.*\n +fix: +correct the setting/);
       expect(code).toBe(1);
     });
+    const waited = await rendergate(cluster, 'wait', '--install-namespace', 'rendergate');
+    expect(waited).toEqual({ code: 1, output: expect.stringContaining('configuration refused') });
   });
 });

@@ -150,6 +150,7 @@ describe('access rights', () => {
         resourceNames: ['rendergate-tls', 'rendergate-default-tls', 'rendergate-quarantine'],
         verbs: ['get', 'list', 'watch', 'patch'],
       },
+      { resources: ['configmaps'], resourceNames: ['rendergate-config'], verbs: ['get', 'list', 'watch'] },
       { resources: ['configmaps'], resourceNames: ['rendergate-applied'], verbs: ['get', 'update'] },
       { resources: ['configmaps'], resourceNames: ['rendergate-gateways'], verbs: ['get', 'list', 'watch'] },
     ]);

@@ -46,7 +46,9 @@ describe('Gateway API in an extension of the shipped configuration', () => {
   });
 
   it('leaves no RBAC rule or output when it is off', async () => {
-    expect(JSON.stringify(accessOf(OFF))).not.toMatch(/gateway|configmaps|"namespaces"/);
+    expect(JSON.stringify(accessOf(OFF))).not.toMatch(
+      /gateway|configmaps(?!"\],"resourceNames":\["rendergate-config"\])|"namespaces"/,
+    );
     const secret = {
       apiVersion: 'v1',
       kind: 'Secret',

@@ -48,7 +48,7 @@ export interface Container {
   readonly securityContext: { readonly runAsUser?: number };
   readonly env?: readonly object[];
   readonly restartPolicy?: string;
-  readonly lifecycle?: { readonly preStop: { readonly sleep: { readonly seconds: number } } };
+  readonly lifecycle?: object;
   readonly resources: { readonly limits: { readonly memory: string } };
   readonly volumeMounts: readonly { readonly name: string; readonly mountPath: string }[];
 }

@@ -123,7 +123,7 @@ describe('the workloads', () => {
   it('HAProxy sees who asks, and takes connections until balancers have found its node without it', () => {
     expect(service('rendergate-haproxy').externalTrafficPolicy).toBe('Local');
     const { terminationGracePeriodSeconds, containers } = podOf('rendergate-haproxy');
-    const seconds = containers.map(({ lifecycle }) => lifecycle?.preStop.sleep.seconds ?? 0);
+    const seconds = containers.map(({ lifecycle }) => Number(/sleep\D+(\d+)/.exec(JSON.stringify(lifecycle))?.[1]));
     expect(Math.min(...seconds)).toBeGreaterThan(30);
     expect(terminationGracePeriodSeconds).toBeGreaterThan(Math.max(...seconds) + 30);
   });

@@ -5,6 +5,7 @@ fallbacks:
     digest: ""
     pullPolicy: ""
   imagePullSecrets: []
+  fixedUserIds: true
   fullnameOverride: ""
   commonLabels: {}
   logLevel: info
@@ -65,6 +66,8 @@ fallbacks:
       ports:
         http: 80
         https: 443
+        status: 0
+    confirmEndpoints: true
     publishNodeAddresses: auto
     autoscaling:
       enabled: false
@@ -168,6 +171,7 @@ rules:
       resources: [secrets]
       resourceNames: [rendergate-tls, rendergate-default-tls, rendergate-quarantine]
       verbs: [get, list, watch, patch]
+    - { apiGroups: [""], resources: [configmaps], resourceNames: [rendergate-config], verbs: [get, list, watch] }
     - { apiGroups: [rendergate.dev], resources: [renderconfigs], verbs: [get, list, watch] }
     - { apiGroups: [rendergate.dev], resources: [renderconfigs/status], verbs: [patch] }
     - { apiGroups: [discovery.k8s.io], resources: [endpointslices], verbs: [get, list, watch] }
@@ -206,10 +210,11 @@ webhooks:
 security:
   pod: |-
     runAsNonRoot: true
+    seccompProfile: { type: RuntimeDefault }
+  user: |-
     runAsUser: 65532
     runAsGroup: 65532
     fsGroup: 65532
-    seccompProfile: { type: RuntimeDefault }
   container: |-
     allowPrivilegeEscalation: false
     readOnlyRootFilesystem: true

@@ -43,6 +43,8 @@ stop() {
 trap stop TERM INT USR1
 
 echo 1 >"$socket.servers" || exit 1
+# /readyz is answered through this link, so it fails once the link is removed, also after a reload.
+ln -sfn "$socket.status" "$socket.serving" && export RENDERGATE_SHOWS_DRAIN=1
 # Pins the release that is being loaded. Where the output is read-only, rendergate creates this link.
 ln -sfn "$socket.config" "$output/starting" 2>/dev/null
 # HAProxy reuses its arguments at each reload, so it reads through a link that this one replaces after the start.

@@ -83,6 +83,9 @@ automountServiceAccountToken: false
 enableServiceLinks: false
 securityContext:
   {{- .root.Install.security.pod | nindent 2 }}
+  {{- if .root.Values.fixedUserIds }}
+  {{- .root.Install.security.user | nindent 2 }}
+  {{- end }}
 {{- with .root.Values.imagePullSecrets }}
 imagePullSecrets:
   {{- toYaml . | nindent 2 }}
@@ -134,7 +137,7 @@ resources:
   {{- toYaml .resources | nindent 2 }}
 securityContext:
   {{- .root.Install.security.container | nindent 2 }}
-  {{- with .user }}
+  {{- with and .root.Values.fixedUserIds .user }}
   runAsUser: {{ . }}
   runAsGroup: {{ . }}
   {{- end }}
@@ -186,6 +189,9 @@ args:
   - rendergate-published
   - --output
   - /var/run/haproxy-config
+  {{- if .root.Values.haproxy.confirmEndpoints }}
+  - --confirm-endpoints
+  {{- end }}
   {{- toYaml .args | nindent 2 }}
   {{- with include "rendergate.logArguments" .root }}{{ nindent 2 . }}{{ end }}
 volumeMounts:

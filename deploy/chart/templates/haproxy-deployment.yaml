@@ -2,7 +2,7 @@
 {{- $context := (include "rendergate.spec" . | fromJson).extraContext }}
 {{- $haproxy := dict "root" . "name" "rendergate-haproxy" "component" "haproxy" }}
 {{- $socket := "/var/run/haproxy-master/master.sock" }}
-{{- $follow := list "--reload-socket" $socket "--health-port" (toString .Install.ports.health) "--reload-interval" (toString .Values.haproxy.reloadIntervalSeconds) -}}
+{{- $follow := list "--reload-socket" $socket "--health-port" (toString .Install.ports.health) "--ready-file" "/tmp/ready" "--reload-interval" (toString .Values.haproxy.reloadIntervalSeconds) -}}
 apiVersion: apps/v1
 kind: {{ .Values.haproxy.kind }}
 metadata:
@@ -48,6 +48,12 @@ spec:
             {{- end }}
             - name: status
               containerPort: {{ $ports.status }}
+              {{- with and .Values.haproxy.hostPort.enabled (int .Values.haproxy.hostPort.ports.status) }}
+              {{- if and $.Values.haproxy.hostNetwork (ne . $ports.status) }}
+              {{- fail (printf $.Install.refusals.hostPortWithHostNetwork "status" . $ports.status) }}
+              {{- end }}
+              hostPort: {{ . }}
+              {{- end }}
               protocol: TCP
             {{- if .Values.haproxy.hostPort.enabled }}
             {{- range include "rendergate.tcpPorts" . | fromJsonArray }}
@@ -70,10 +76,11 @@ spec:
                 resourceFieldRef: { containerName: haproxy, resource: limits.cpu, divisor: "1" }
             {{- include "rendergate.items" (list .Values.haproxy.extraEnv 12) }}
           {{- include "rendergate.probes" (dict "port" "status" "live" "/healthz" "ready" "/healthz" "startupSeconds" .Values.haproxy.startupTimeoutSeconds) | nindent 10 }}
-          # Serve until load balancers have dropped this node.
+          # Fail /readyz, and serve until load balancers have dropped this node.
           lifecycle:
             preStop:
-              sleep: { seconds: {{ .Values.haproxy.drainSeconds }} }
+              exec:
+                command: [sh, -c, "rm -f {{ $socket }}.serving; sleep {{ .Values.haproxy.drainSeconds }}"]
           volumeMounts:
             - { name: config, mountPath: /var/run/haproxy-config, readOnly: true }
             - { name: master, mountPath: /var/run/haproxy-master }
@@ -86,7 +93,7 @@ spec:
             - |
               {{- .Files.Get "files/restart-follower.sh" | trim | nindent 14 }}
             - restart-follower
-            - /tmp/starts
+            - /tmp/ready
             - node
             - /app/dist/bin/rendergate.js
           ports:
@@ -96,6 +103,13 @@ spec:
               valueFrom:
                 resourceFieldRef: { containerName: haproxy, resource: limits.memory, divisor: "1" }
             {{- include "rendergate.items" (list .Values.haproxy.followerEnv 12) }}
+          # A rollout must not replace a working Pod before this one's follower has worked.
+          startupProbe:
+            exec:
+              command: [test, -e, /tmp/ready]
+            periodSeconds: 2
+            timeoutSeconds: 5
+            failureThreshold: {{ div (add .Values.haproxy.startupTimeoutSeconds 1) 2 }}
           lifecycle:
             preStop:
               sleep: { seconds: {{ .Values.haproxy.drainSeconds }} }

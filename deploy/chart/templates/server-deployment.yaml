@@ -74,6 +74,8 @@ spec:
             {{- else }}
             - --config
             - /etc/rendergate
+            - --config-map
+            - rendergate-config
             {{- end }}
             - --output
             - /var/run/rendergate/output

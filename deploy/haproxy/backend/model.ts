@@ -45,6 +45,8 @@ export interface Server {
   /** Set for an ExternalName Service: the address family to resolve its name to. */
   resolvePrefer?: IpFamily;
   id?: number;
+  /** The IP address is not that of a Pod, so a proxy keeps using it while the endpoints are unconfirmed. */
+  isFixed?: boolean;
 }
 
 /** What a backend does to requests. Each feature adds its own fields, with `declare module`. */

@@ -36,7 +36,7 @@ export function lookUpServers(
     if (!servicePort) return unusable('PortMissing', `has no TCP port ${port}`, SAME_IN_NGINX);
     const clusterIp = service.spec?.clusterIP;
     if (viaClusterIp && isServerIp(clusterIp) && isPort(servicePort.port)) {
-      return { servers: [serverAt(addressOf(clusterIp, servicePort.port))] };
+      return { servers: [{ ...serverAt(addressOf(clusterIp, servicePort.port)), isFixed: true }] };
     }
     if (viaClusterIp)
       warn(
@@ -59,7 +59,7 @@ export function lookUpServers(
   if (/(^|\.)localhost$/i.test(host)) return unusable('ExternalNameLocal', "leads to HAProxy's own host");
   // The API server rejects loopback and link-local addresses in endpoints, but accepts them as an externalName.
   if (isIp(host)) {
-    if (target.allowsAddress) return { servers: [serverAt(address)] };
+    if (target.allowsAddress) return { servers: [{ ...serverAt(address), isFixed: true }] };
     const kind = target.allowsAddress === false ? 'a loopback, link-local or reserved' : 'an IP';
     return unusable('ExternalNameAddress', `has ${kind} address as its externalName`);
   }

@@ -80,6 +80,10 @@ export function bindOptions(extraContext: ExtraContext): { tcp: string[]; tls: s
   return { tcp: options.filter(isForTcp), tls: options.filter((word, at) => !isForTcp(word, at)) };
 }
 
+export function canOpenSocketFiles({ global }: ExtraContext): boolean {
+  return !Object.keys(global ?? {}).some((key) => /^(chroot|user|uid)\b/.test(key));
+}
+
 /**
  * The socket is a file beside the master socket if HAProxy's workers can open one, and an abstract socket otherwise.
  * @param socket Contains no text of a tenant.
@@ -90,7 +94,7 @@ function forEitherAddress(
   line: (address: SafeText, mode: SafeText) => SafeText,
 ): SafeText {
   const abstract = line(text`${abstractSocket(extraContext, socket)}`, text``);
-  if (Object.keys(extraContext.global ?? {}).some((key) => /^(chroot|user|uid)\b/.test(key))) return abstract;
+  if (!canOpenSocketFiles(extraContext)) return abstract;
   const file = line(text([`"unix@\${RENDERGATE_MASTER_SOCKET}.${socket}"`]), text` mode 600`);
   return text`.if defined(RENDERGATE_MASTER_SOCKET)\n${file}\n.else\n${abstract}\n.endif`;
 }

@@ -4,6 +4,7 @@ import { configFileOf } from '../../config/load-config.js';
 import { parseConfig } from '../../config/parse-config.js';
 import { memoryReader, readOrThrow, templateReader } from '../../config/read-files.js';
 import type { RenderConfig } from '../../config/render-config.js';
+import type { ReadTemplate } from '../../config/templates.js';
 import { SHIPPED_CONFIG } from '../../util/package-root.js';
 import { compileMistakes, loadCheckedConfig, parseCheckedObject } from '../load.js';
 
@@ -32,8 +33,10 @@ export interface SourcedConfig {
 export function loadWithSource(path: string): SourcedConfig {
   if (path === SHIPPED_CONFIG) return { config: loadCheckedConfig(path), source: { kind: 'shipped' } };
   const file = configFileOf(path);
-  const text = readOrThrow(file);
-  const read = templateReader(dirname(file));
+  return parseWithSource(readOrThrow(file), file, templateReader(dirname(file)));
+}
+
+export function parseWithSource(text: string, file: string, read: ReadTemplate): SourcedConfig {
   const files = new Map<string, string>();
   const record: typeof read = (name) => {
     const known = files.get(name);

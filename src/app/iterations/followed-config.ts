@@ -3,6 +3,7 @@ import { LogDeduplicator } from '../../util/log-deduplicator.js';
 import type { RenderConfig } from '../../config/render-config.js';
 import type { HealthCheck, HealthResult } from '../../server/contract.js';
 import type { AcceptedConfig } from '../accepted/accepted-config.js';
+import { type ConfigRevision, REVISION_CHECK, revisionNote } from './config-revision.js';
 import type { Iteration } from './iteration.js';
 import { type Candidate, FALLBACK, IterationSwap, type Outcome } from './iteration-swap.js';
 import type { Cause } from './trial.js';
@@ -40,6 +41,7 @@ export abstract class FollowedConfig {
    */
   protected unusable: Problem | undefined;
   #problem: Problem | undefined;
+  #term = AbortSignal.abort();
   protected markElectable: () => void = () => undefined;
   /** Resolves when this replica may join the election: it has listed its objects, or has a problem to report. */
   readonly electable = new Promise<void>((resolve) => (this.markElectable = resolve));
@@ -83,7 +85,25 @@ export abstract class FollowedConfig {
 
   /** Entries of /readyz. */
   get checks(): readonly HealthCheck[] {
-    return [{ name: 'render-config', check: () => this.#health() }];
+    const own = { name: 'render-config', check: () => this.#health() };
+    const note = (): HealthResult => ({ ok: true, ...(this.revision && { note: revisionNote(this.revision) }) });
+    return this.revision === undefined ? [own] : [own, { name: REVISION_CHECK, check: note }];
+  }
+
+  /** Undefined if the source is not in the cluster. */
+  protected get revision(): ConfigRevision | undefined {
+    return undefined;
+  }
+
+  /** @param generation That of the candidate which the revision has led to. */
+  protected revisionOf(source: string, revision: string | undefined, generation: number | undefined): ConfigRevision {
+    if (revision === undefined) return { source, revision: 'unknown', state: 'pending' };
+    const problem = this.newestProblem;
+    const isRefused = this.unusable !== undefined || (problem?.kind === 'refused' && problem.generation === generation);
+    if (isRefused) return { source, revision, state: 'refused' };
+    const isInUse = generation !== undefined && generation === this.swap.generation;
+    const isPublished = this.#term.aborted || this.current?.runtime.coordinator.hasPublished === true;
+    return { source, revision, state: isInUse && isPublished ? 'served' : 'pending' };
   }
 
   /** Starts the first trial and watches the source of the configuration. */
@@ -91,6 +111,7 @@ export abstract class FollowedConfig {
 
   /** The iteration in use publishes until the term ends. */
   lead(term: AbortSignal): void {
+    this.#term = term;
     this.swap.lead(term);
   }
 

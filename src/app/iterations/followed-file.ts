@@ -10,6 +10,8 @@ import type { Iteration } from './iteration.js';
 import type { Candidate, Outcome } from './iteration-swap.js';
 import { loadWithSource, type SourcedConfig } from '../accepted/config-source.js';
 
+export type FirstFile = SourcedConfig & { readonly iteration: Iteration };
+
 /**
  * Follows the configuration file, its templates and its modules. Each valid version is a generation, counted from the
  * start of the process. An invalid version leaves the configuration in use as it is.
@@ -19,11 +21,12 @@ export class FollowedFile extends FollowedConfig {
   /** The stamps of the files at the last successful load. Undefined forces a reload. */
   #stamps: readonly string[] | undefined;
   #watch: FileWatch | undefined;
+  #followsFiles = true;
 
   /** An empty `path` means that there is no file to follow. Without `first`, `start` loads the file. */
   constructor(
     private readonly path: string,
-    first: (SourcedConfig & { readonly iteration: Iteration }) | undefined,
+    first: FirstFile | undefined,
     options: FollowOptions,
   ) {
     super(path, options, first?.iteration);
@@ -50,8 +53,19 @@ export class FollowedFile extends FollowedConfig {
     if (!isBlocked) super.onOutcome(candidate, outcome);
   }
 
+  protected get newestGeneration(): number | undefined {
+    return this.#newest?.generation;
+  }
+
+  /** Another source has newer content from now on. */
+  protected ignoreFiles(): void {
+    this.#followsFiles = false;
+    this.#watch?.close();
+  }
+
   /** Another configuration may name other files. */
   #follow(config: RenderConfig | undefined): void {
+    if (!this.#followsFiles) return;
     const files = watchedPaths(configFileOf(this.path), config);
     this.#watch?.close();
     this.#watch = rereadFiles({ files, reread: () => this.#reread(), log: this.options.log });
@@ -61,10 +75,14 @@ export class FollowedFile extends FollowedConfig {
   #reread(): void {
     const stamps = watchedPaths(configFileOf(this.path), this.#newest?.config).map((file) => fingerprint('', file));
     if (isDeepStrictEqual(stamps, this.#stamps)) return;
-    this.#stamps = undefined;
+    this.#stamps = this.load(() => loadWithSource(this.path)) ? stamps : undefined;
+  }
+
+  /** Offers what `read` returns, or reports its error. Returns whether it is valid. */
+  protected load(read: () => SourcedConfig): boolean {
     try {
-      this.#onConfig(loadWithSource(this.path));
-      this.#stamps = stamps;
+      this.#onConfig(read());
+      return true;
     } catch (error) {
       const message = messageOf(error);
       this.unusable = { generation: this.#nextGeneration, kind: 'invalid', message };
@@ -72,6 +90,7 @@ export class FollowedFile extends FollowedConfig {
       if (this.swap.generation !== undefined) this.swap.withdraw();
       this.swap.fallBack();
       this.logProblem(this.unusable);
+      return false;
     }
   }
 

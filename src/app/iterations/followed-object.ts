@@ -9,6 +9,7 @@ import {
 } from '../../cluster/status/render-config-status.js';
 import { objectMistakes } from '../../config/object-mistakes.js';
 import { ConfigError } from '../../config/render-config.js';
+import type { ConfigRevision } from './config-revision.js';
 import { firstLine, FollowedConfig, type FollowOptions, type Problem } from './followed-config.js';
 import type { Candidate, Outcome } from './iteration-swap.js';
 import { objectSource } from '../accepted/config-source.js';
@@ -27,10 +28,13 @@ export class FollowedObject extends FollowedConfig {
   readonly #watch: Reflector;
   /** The uid and generation that were processed last. */
   #seen = '';
+  #generation: number | undefined;
+  readonly #name: string;
 
   constructor(options: FollowedObjectOptions) {
     const { client, namespace, name, log } = options;
     super(`renderconfigs ${namespace}/${name}`, options);
+    this.#name = name;
     this.#status = new RenderConfigStatus({ client, log, instance: ownName() });
     this.#watch = followObject<RenderConfigObject>({
       ...{ client, log, untilListed: 'nothing is rendered or reviewed until it is read' },
@@ -42,6 +46,11 @@ export class FollowedObject extends FollowedConfig {
   override get whyNone(): string {
     if (this.#watch.isListed) return super.whyNone;
     return `${this.title} is not read yet: ${this.#watch.problem ?? 'it is being listed'}`;
+  }
+
+  protected override get revision(): ConfigRevision {
+    const generation = this.#watch.problem === undefined ? this.#generation : undefined;
+    return this.revisionOf(`renderconfigs/${this.#name}`, generation?.toString(), generation);
   }
 
   start(): void {
@@ -60,6 +69,7 @@ export class FollowedObject extends FollowedConfig {
 
   #onObject(object: RenderConfigObject | undefined): void {
     this.#status.setObject(object);
+    this.#generation = object?.metadata.generation;
     if (object === undefined) return this.#onMissing();
     const { uid, generation } = object.metadata;
     if (this.#seen === `${uid} ${generation}`) return;

@@ -50,6 +50,12 @@ export class Iteration {
     return this.#isSynced && this.cluster.problems.length === 0 ? this.owners.names : {};
   }
 
+  /** Another watch that fails leaves the endpoints current. */
+  get hasPublishedEndpoints(): boolean {
+    const isBlind = this.cluster.problems.some((problem) => /endpointslices/i.test(problem));
+    return this.runtime.coordinator.hasPublished && !isBlind;
+  }
+
   /** Starts the watches and the render thread. Nothing is rendered before `start`, or published before `lead`. */
   static async open(options: IterationOptions): Promise<Iteration> {
     const { config, cluster, log, reports, applyCache } = options;

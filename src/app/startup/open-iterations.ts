@@ -8,7 +8,8 @@ import { UsageError } from '../../util/usage-error.js';
 import type { AcceptedConfig } from '../accepted/accepted-config.js';
 import type { SourcedConfig } from '../accepted/config-source.js';
 import type { FollowedConfig, FollowOptions } from '../iterations/followed-config.js';
-import { FollowedFile } from '../iterations/followed-file.js';
+import { FollowedConfigMap } from '../iterations/followed-config-map.js';
+import { type FirstFile, FollowedFile } from '../iterations/followed-file.js';
 import { Iteration } from '../iterations/iteration.js';
 import type { OpenedCluster } from './open-cluster.js';
 import { ownNamespace } from '../../util/own-namespace.js';
@@ -20,6 +21,8 @@ export interface ConfigFlags {
   readonly config: string;
   /** The name of a RenderConfig in this namespace, to use instead of a file. */
   readonly renderConfig?: string;
+  /** The name of the ConfigMap in this namespace that is mounted at `config`. */
+  readonly configMap?: string;
   readonly namespace?: string;
 }
 
@@ -67,14 +70,21 @@ export async function openIterations(
     open: (of, generation) => open(of, log.child({ generation })),
     onInUse: (next) => leaderTasks.onConfig(next),
   };
+  const { config: path, configMap: name } = flags;
+  if (name !== undefined && client === undefined)
+    throw new UsageError('--config-map needs a cluster: pass --kube or --kubeconfig');
+  const followFiles = (from?: FirstFile): FollowedConfig =>
+    name === undefined || client === undefined
+      ? new FollowedFile(path, from, options)
+      : new FollowedConfigMap(path, from, { ...options, client, name, namespace: ownNamespace(flags.namespace) });
   if (first !== undefined) {
     try {
       if (first instanceof Error) throw first;
       const iteration = await open(first.config, log);
-      return monitored(new FollowedFile(flags.config, { ...first, iteration }, options), metrics);
+      return monitored(followFiles({ ...first, iteration }), metrics);
     } catch (error) {
       if ((await accepted.load(first instanceof Error ? undefined : first.source)) === undefined) throw error;
-      return monitored(new FollowedFile(flags.config, undefined, options), metrics);
+      return monitored(followFiles(), metrics);
     }
   }
   const followed = followedName(flags);

@@ -15,6 +15,11 @@ export interface PublishFlags extends ReloadFlags {
   readonly followers?: NamespacedName;
 }
 
+export interface PublishObservers extends ReloadObservers, Pick<LeaderTasks, 'eachTerm'> {
+  /** Whether this replica has published the cluster's endpoints as they are now. */
+  readonly isCurrent: () => boolean;
+}
+
 export interface NamespacedName {
   /** Default: the namespace of this installation. */
   readonly namespace?: string;
@@ -29,7 +34,7 @@ export async function openPublishing(
   flags: PublishFlags,
   client: ApiClient | undefined,
   log: Logger,
-  observers: ReloadObservers & Pick<LeaderTasks, 'eachTerm'>,
+  observers: PublishObservers,
 ): Promise<Pick<RuntimeOptions, 'publishTo' | 'reloader'>> {
   const { publishSecret, followers } = flags;
   const reloader = openReloader(flags, log, observers);
@@ -43,7 +48,8 @@ export async function openPublishing(
   const { namespace: place = own, name: secret } = publishSecret;
   const target = { client, namespace: place, secret, log };
   const publisher = new SecretPublisher(target);
-  observers.eachTerm((term) => void sendHeartbeats(target, term));
+  const currentDigest = (): string | undefined => (observers.isCurrent() ? publisher.digest : undefined);
+  observers.eachTerm((term) => void sendHeartbeats(target, currentDigest, term));
   const publishTo = [publisher];
   if (followers === undefined) return { publishTo, reloader };
   const { Followers } = await import('../../dataplane/follow/followers.js');

@@ -23,6 +23,14 @@ export function addFollowCommand(root: Command): void {
     )
     .requiredOption('--output <dir>', 'write the configuration to DIR/current')
     .option('--once', 'exit with code 0 after writing the first configuration (for an init container)', false)
+    .option(
+      '--confirm-endpoints',
+      "send requests to the Services' cluster IPs while no leader confirms that the Pod addresses are current",
+    )
+    .option(
+      '--ready-file <file>',
+      'create this file once HAProxy runs the published configuration (for a startup probe)',
+    )
     .option('--secret <name>', 'name of the Secret', 'rendergate-published')
     .option(
       '--namespace <name>',

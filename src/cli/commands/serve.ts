@@ -35,6 +35,11 @@ function addConfigurationOptions(serve: Command): void {
       .argParser(objectName)
       .conflicts(['config', 'resources']),
   );
+  serve.addOption(
+    new Option('--config-map <name>', 'watch this ConfigMap in --namespace, which is mounted at --config, for changes')
+      .argParser(objectName)
+      .conflicts(['renderConfig']),
+  );
   withCredentials(serve).option(
     '--checker-socket <path>',
     'send checks to `rendergate checker` on this Unix socket instead of running them locally',

@@ -79,6 +79,8 @@ export class Leadership {
 
   /** Whether this process would lead without publishing. It then takes only a Lease that the others have left vacant. */
   yields: () => boolean = () => false;
+  /** Whether the holder is known to have ended, so that its Lease need not expire first. */
+  succeeds: (holder: string) => boolean = () => false;
   #vacantSince: number | undefined;
 
   constructor(private readonly options: LeadershipOptions) {
@@ -170,7 +172,8 @@ export class Leadership {
 
   #isTaken(): boolean {
     const { holderIdentity = '', leaseDurationSeconds } = this.#lease?.spec ?? {};
-    if (holderIdentity === '' || holderIdentity === this.options.identity) return false;
+    if (holderIdentity === '' || holderIdentity === this.options.identity || this.succeeds(holderIdentity))
+      return false;
     const leaseMs = leaseDurationSeconds === undefined ? this.#timing.leaseMs : leaseDurationSeconds * 1_000;
     return performance.now() < this.#seenAt + leaseMs;
   }

@@ -103,7 +103,7 @@ export class SharedRecord<T> {
     if (text === this.#stored && (await this.#exists(signal))) return;
     const packed = await this.#pack(text);
     if (packed === undefined) return this.#failed('it is larger than 1 MiB');
-    const body = secretOf(namespace, name, RECORD_FIELD, packed);
+    const body = secretOf(namespace, name, { [RECORD_FIELD]: packed });
     if (replaces === true) await replaceSecret(client, body, signal);
     else
       await client.json({
@@ -148,10 +148,11 @@ export class SharedRecord<T> {
   }
 }
 
-export function secretOf(namespace: string, name: string, field: string, value: Buffer): Secret {
+export function secretOf(namespace: string, name: string, fields: Readonly<Record<string, Buffer>>): Secret {
+  const data = Object.fromEntries(Object.entries(fields).map(([field, value]) => [field, value.toString('base64')]));
   const metadata = { name, namespace, labels: { 'app.kubernetes.io/managed-by': 'rendergate' } };
   return {
-    ...{ apiVersion: 'v1', kind: 'Secret', type: 'Opaque', data: { [field]: value.toString('base64') } },
+    ...{ apiVersion: 'v1', kind: 'Secret', type: 'Opaque', data },
     metadata,
   };
 }

@@ -15,11 +15,15 @@ export interface FallbackFollowerOptions {
   /** The Secret and the directory of the main publication. */
   readonly secret: string;
   readonly output: string;
+  /** Leaves out the Pod addresses, which are those of the last full check. */
+  readonly confirmEndpoints?: boolean | undefined;
   readonly log: Logger;
 }
 
 /** A broken fallback must not hold up a Pod. The sidecar goes on fetching it. */
 const SETTLE_MS = 10_000;
+
+const NEVER_CONFIRMED = { decided: Promise.resolve(), isConfirmed: false, received: (): void => undefined };
 
 /** Mirrors the published fallback to OUTPUT/verified. Its absence is normal: a server that checks in full publishes none. */
 export class FallbackFollower {
@@ -70,6 +74,7 @@ export class FallbackFollower {
       namespace,
       secret: fallbackSecret(secret),
       log: this.#log,
+      confirmation: this.options.confirmEndpoints === true ? NEVER_CONFIRMED : undefined,
       apply: async (publication, { occurrence }) => {
         await publisher.publish(publication, occurrence, this.#closing.signal);
         this.#settle();

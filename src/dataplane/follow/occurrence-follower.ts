@@ -6,8 +6,10 @@ import { Notifier } from '../../util/notifier.js';
 import { followObject } from '../../cluster/watch/follow-object.js';
 import { indexText, type OccurrenceIndex, parseIndex, partName, unpackPart } from '../publish/published-occurrence.js';
 import type { Publication } from '../publish/publication.js';
+import type { EndpointConfirmation } from './endpoint-confirmation.js';
 import { OccurrenceDecoder } from './occurrence-decoder.js';
 import type { Reflector } from '../../cluster/watch/reflector.js';
+import { UNCONFIRMED, withoutPodAddresses } from './without-pod-addresses.js';
 import { messageOf } from '../../util/system-error.js';
 
 export interface OccurrenceFollowerOptions {
@@ -15,6 +17,8 @@ export interface OccurrenceFollowerOptions {
   readonly namespace: string;
   readonly secret: string;
   readonly log: Logger;
+  /** Without it, Pod addresses are always used. */
+  readonly confirmation?: Pick<EndpointConfirmation, 'decided' | 'isConfirmed' | 'received'> | undefined;
   /** Applies a complete occurrence. Calls do not overlap, and a failed one is retried. */
   readonly apply: (publication: Publication, index: OccurrenceIndex) => Promise<void>;
 }
@@ -33,6 +37,7 @@ interface IndexSecret {
 export class OccurrenceFollower {
   #wanted: OccurrenceIndex | undefined;
   #running: OccurrenceIndex | undefined;
+  #runsConfirmed = true;
   readonly #decoder = new OccurrenceDecoder((digest) => this.#part(digest, this.#closing.signal));
   #problem: string | undefined = 'no configuration has been published yet';
   #work: Promise<void> | undefined;
@@ -84,15 +89,29 @@ export class OccurrenceFollower {
       return this.#failed(NO_INDEX);
     }
     if (before !== undefined && indexText(before) !== indexText(this.#wanted)) this.#newer.notify();
+    this.options.confirmation?.received(this.#wanted.digest);
+    this.refresh();
+  }
+
+  /** Call when the confirmation has changed. */
+  refresh(): void {
     this.#work ??= this.#applyNewest().finally(() => (this.#work = undefined));
   }
 
   async #applyNewest(): Promise<void> {
     const { signal } = this.#closing;
-    while (!signal.aborted && this.#wanted !== undefined && this.#wanted.digest !== this.#running?.digest) {
-      const index = this.#wanted;
+    const { confirmation, apply } = this.options;
+    await confirmation?.decided;
+    while (!signal.aborted && this.#wanted !== undefined) {
+      // Read together: a confirmation does not hold for an earlier occurrence.
+      const [index, isConfirmed] = [this.#wanted, confirmation?.isConfirmed ?? true];
+      if (index.digest === this.#running?.digest && isConfirmed === this.#runsConfirmed)
+        return this.#markApplied(index);
       try {
-        await this.options.apply(await this.#decoder.decode(index), index);
+        const publication = await this.#decoder.decode(index);
+        if (isConfirmed) await apply(publication, index);
+        else await apply(withoutPodAddresses(publication), { ...index, occurrence: index.occurrence + UNCONFIRMED });
+        this.#runsConfirmed = isConfirmed;
         this.#markApplied(index);
       } catch (error) {
         if (signal.aborted) return;
@@ -101,7 +120,6 @@ export class OccurrenceFollower {
         await this.#newer.wait(this.#backoff.next(), signal);
       }
     }
-    if (this.#wanted !== undefined && this.#wanted.digest === this.#running?.digest) this.#markApplied(this.#wanted);
   }
 
   #markApplied(index: OccurrenceIndex): void {

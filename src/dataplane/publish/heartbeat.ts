@@ -6,7 +6,27 @@ import { runSyncLoop } from '../../util/sync-loop.js';
 import { messageOf } from '../../util/system-error.js';
 import type { SecretPublisherOptions } from './secret-publisher.js';
 
-export const HEARTBEAT_MS = 15_000;
+export const HEARTBEAT_MS = 5_000;
+/** A leader that cannot vouch for its publication looks this often, so that the proxies learn at once when it can. */
+const RECHECK_MS = 200;
+
+export interface Heartbeat {
+  /** By the leader's clock. */
+  readonly time: number;
+  /** Of the publication, if it has the current endpoints, and otherwise empty. Release 0.3 does not write it. */
+  readonly digest: string | undefined;
+}
+
+export interface HeartbeatSecret {
+  readonly data?: { readonly time?: string; readonly digest?: string };
+}
+
+export function parseHeartbeat(secret: HeartbeatSecret | undefined): Heartbeat | undefined {
+  const decode = (value: string): string => Buffer.from(value, 'base64').toString();
+  const { time = '', digest } = secret?.data ?? {};
+  const written = Date.parse(decode(time));
+  return Number.isNaN(written) ? undefined : { time: written, digest: digest === undefined ? digest : decode(digest) };
+}
 
 export function heartbeatSecret(secret: string): string {
   return `${secret}-heartbeat`;
@@ -18,15 +38,21 @@ export function heartbeatSecret(secret: string): string {
  */
 export function sendHeartbeats(
   { namespace, secret, log, ...options }: SecretPublisherOptions,
+  currentDigest: () => string | undefined,
   term: AbortSignal,
 ): Promise<void> {
   const client = honorRetryAfter(options.client);
   const name = heartbeatSecret(secret);
   const logged = new LogDeduplicator();
+  let sent = { digest: '', at: -Infinity };
   const sync = async (): Promise<number> => {
-    await replaceSecret(client, secretOf(namespace, name, 'time', Buffer.from(new Date().toISOString())), term);
+    const digest = currentDigest() ?? '';
+    if (digest + sent.digest === '' && performance.now() < sent.at + HEARTBEAT_MS) return RECHECK_MS;
+    const fields = { time: Buffer.from(new Date().toISOString()), digest: Buffer.from(digest) };
+    await replaceSecret(client, secretOf(namespace, name, fields), term);
+    sent = { digest, at: performance.now() };
     logged.clear('failure');
-    return HEARTBEAT_MS;
+    return digest === '' ? RECHECK_MS : HEARTBEAT_MS;
   };
   const onError = (error: unknown): void => {
     const [problem, effect] = [messageOf(error), 'the proxies report that there is no leader'];

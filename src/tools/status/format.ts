@@ -1,7 +1,7 @@
 import { columns } from '../columns.js';
 import { printable } from '../explain/report.js';
 import { ROUTE_STATES } from '../routes/route-row.js';
-import type { PodStatus, StatusReport } from './report.js';
+import type { PodStatus, Problem, StatusReport } from './report.js';
 
 /** The text shows this many. JSON has them all. */
 const MAX_PROBLEMS = 30;
@@ -30,13 +30,20 @@ export function statusLines(report: StatusReport): readonly string[] {
       `${time.slice(0, 19)}Z ${user}: ${operation} ${object}${count > 1 ? ` (${count} times)` : ''}`,
       `  ${message}`,
     ]),
+    ...attentionLines(problems, gaps),
+    ...(problems.length + gaps.length === 0 ? ['', 'Nothing needs attention.'] : []),
+  ];
+}
+
+/** Each section starts with an empty line. */
+export function attentionLines(problems: readonly Problem[], gaps: readonly string[]): readonly string[] {
+  return [
     ...section('Could not be seen', gaps, Infinity, (gap) => [gap]),
     ...section('Needs attention', problems, MAX_PROBLEMS, ({ subject, type, cause, fix }) => [
       `${subject}: ${type}`,
       `  cause: ${cause}`,
       `  fix:   ${fix}`,
     ]),
-    ...(problems.length + gaps.length === 0 ? ['', 'Nothing needs attention.'] : []),
   ];
 }
 

@@ -1,3 +1,4 @@
+import { ApiError } from '../../cluster/client/api-error.js';
 import { type Component, selectorOf } from '../../install/manifest.js';
 import { HEALTH_PORT } from '../../install/ports.js';
 import type { Install } from '../live/install.js';
@@ -59,11 +60,23 @@ function podOf({ metadata: { name }, status = {} }: ApiPod): Pod {
 }
 
 /** Asks the Pod's health port through the API server, so the user needs `get` on pods/proxy. */
-export async function askPod(install: Install, pod: Pod, path: string): Promise<string | undefined> {
+function request(install: Install, pod: Pod, path: string): Promise<string> {
   const target = `/api/v1/namespaces/${install.namespace}/pods/${pod.name}:${HEALTH_PORT}/proxy${path}`;
-  const ask = (): Promise<string> => install.client.text({ path: target, signal: AbortSignal.timeout(ANSWER_MS) });
+  return install.client.text({ path: target, signal: AbortSignal.timeout(ANSWER_MS) });
+}
+
+export async function askPod(install: Install, pod: Pod, path: string): Promise<string | undefined> {
+  const ask = (): Promise<string> => request(install, pod, path);
   // A Pod that is not ready is reported anyway.
   return pod.ready ? install.attempt(`the health of Pod ${pod.name}`, ask) : ask().catch(() => undefined);
+}
+
+/** Whether the API server reaches the Pod, and nothing listens on its health port. */
+export function isPortClosed(install: Install, pod: Pod): Promise<boolean> {
+  return request(install, pod, '/livez').then(
+    () => false,
+    (error: unknown) => error instanceof ApiError && error.message.includes('connection refused'),
+  );
 }
 
 export async function readyChecks(install: Install, pod: Pod): Promise<ReadonlyMap<string, ReadyCheck> | undefined> {

@@ -2,8 +2,13 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { type FollowerReport, parseFollowerReport } from '../../dataplane/follow/followers.js';
 import { HAPROXY_NAME } from '../../install/manifest.js';
 import type { Install } from '../live/install.js';
-import { askPod, listPods, notReady, type Pod, readyChecks } from './pods.js';
+import { askPod, isPortClosed, listPods, notReady, type Pod, readyChecks } from './pods.js';
 import type { Findings, Problem, ProxyStatus } from './report.js';
+
+interface Inspected {
+  readonly proxy: ProxyStatus;
+  readonly problem: Problem | undefined;
+}
 
 /** A proxy may wait 3 s between reloads, so it is stale only if it stays behind for longer. */
 const POLLS = 6;
@@ -15,9 +20,24 @@ export async function proxyFindings(install: Install): Promise<Findings<ProxySta
     const fix = `see kubectl -n ${install.namespace} get deployments,daemonsets,pods`;
     return { items: [], problems: [{ subject: HAPROXY_NAME, type: 'no proxy', cause: 'no request is served', fix }] };
   }
-  const { reports, digests } = await awaitCurrent(install, pods ?? []);
-  const inspected = await Promise.all((pods ?? []).map((pod) => inspect(install, pod, reports.get(pod), digests)));
+  const closed = await Promise.all((pods ?? []).map(async (pod) => pod.ready && (await isPortClosed(install, pod))));
+  const following = (pods ?? []).filter((_, at) => closed[at] !== true);
+  const { reports, digests } = await awaitCurrent(install, following);
+  const inspected = await Promise.all(
+    (pods ?? []).map(async (pod) =>
+      following.includes(pod) ? inspect(install, pod, reports.get(pod), digests) : withoutFollower(install, pod),
+    ),
+  );
   return { items: inspected.map(({ proxy }) => proxy), problems: inspected.flatMap(({ problem }) => problem ?? []) };
+}
+
+function withoutFollower({ namespace }: Install, { name, ready, restarts }: Pod): Inspected {
+  const cause = 'its follower is not running, so HAProxy serves without updates';
+  const fix = `see kubectl -n ${namespace} logs ${name} -c follow; if it lacks memory or CPU, raise haproxy.followerResources`;
+  return {
+    proxy: { name, ready, restarts, haproxyVersion: undefined, state: 'stale' },
+    problem: { subject: `Pod ${name}`, type: 'follower down', cause, fix },
+  };
 }
 
 /** Under constant change a proxy may never run the newest output, so any that was published during the wait counts. */
@@ -48,7 +68,7 @@ async function inspect(
   pod: Pod,
   report: FollowerReport | undefined,
   digests: ReadonlySet<string>,
-): Promise<{ readonly proxy: ProxyStatus; readonly problem: Problem | undefined }> {
+): Promise<Inspected> {
   const { name, ready, restarts } = pod;
   const checks = await readyChecks(install, pod);
   const isCurrent = runsOneOf(report, digests);

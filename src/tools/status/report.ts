@@ -1,4 +1,5 @@
 // The JSON of `rendergate status` (docs/guides/status.md).
+import type { ConfigRevision } from '../../app/iterations/config-revision.js';
 import type { Denial } from '../../cluster/status/denial-event.js';
 import type { RouteState } from '../routes/route-row.js';
 
@@ -21,6 +22,8 @@ export interface ServerStatus extends PodStatus {
   readonly leader: boolean;
   /** What the server says about the configuration that it uses. */
   readonly configuration: string | undefined;
+  /** How far it is with the configuration that is stored in the cluster. */
+  readonly newest: ConfigRevision | undefined;
 }
 
 export interface ProxyStatus extends PodStatus {

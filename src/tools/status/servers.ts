@@ -1,3 +1,4 @@
+import { type ConfigRevision, parseRevisionNote, REVISION_CHECK } from '../../app/iterations/config-revision.js';
 import { NAME } from '../../install/manifest.js';
 import { groupBy } from '../../util/group-by.js';
 import type { Install } from '../live/install.js';
@@ -75,13 +76,24 @@ async function inspect(
     const holds = gauge === undefined ? cause !== undefined : metrics?.includes(`\n${gauge} 1\n`) === true;
     return holds ? { subject: `Pod ${name}`, type, cause: cause ?? 'see its log', fix } : [];
   });
+  const newest = parseRevisionNote(checks?.get(REVISION_CHECK)?.note);
+  const isRefused = holding.some(({ type }) => type === 'configuration refused');
+  if (ready && newest?.state === 'pending' && !isRefused) holding.push(pendingProblem(name, newest));
   const inUse = checks?.get('render-config');
   const configuration = inUse && (inUse.passes ? (inUse.note?.split(' is in use;')[0] ?? 'in use') : 'none');
   const isFailing = [...(checks?.values() ?? [])].some(({ passes }) => !passes);
   return {
-    server: { name, ready, restarts, leader: isHolder(name, leader), configuration },
+    server: { name, ready, restarts, leader: isHolder(name, leader), configuration, newest },
     problems: ready && !isFailing ? holding : [notReady(install, pod, checks), ...holding],
   };
+}
+
+export function pendingProblem(pod: string, { source, revision }: ConfigRevision): Problem {
+  const [cause, fix] =
+    revision === 'unknown'
+      ? [`it cannot read ${source}`, 'check that the object exists, and apply the RBAC rules of this version']
+      : [`the newest content of ${source} is not served yet`, "run rendergate wait; if it fails, see the server's log"];
+  return { subject: `Pod ${pod}`, type: 'configuration pending', cause, fix };
 }
 
 /** Replicas mostly report the same problem. */

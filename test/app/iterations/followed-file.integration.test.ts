@@ -74,7 +74,7 @@ describe('a configuration of files that changes', () => {
   it('is not rejected while its first render is only slow', async () => {
     const folder = configuration('config');
     await serve(folder);
-    const slow = `{ sources: [ingresses], group: lines, kind: text, templateFile: slow.eta }\n  render: { timeout: 50ms }`;
+    const slow = `{ sources: [ingresses], group: lines, kind: text, templateFile: slow.eta }\n  render: { timeout: 100ms }`;
     writeFileSync(join(folder, 'slow.eta'), `<% for (let at = 0; at < 4e9; at++); %>slow ${GOOD}`);
     writeFileSync(join(folder, 'rendergate.yaml'), DOCUMENT.replace(/\{ sources.*/, slow));
     await server.log.wait(({ msg }) => msg === 'the RenderConfig is not active yet');

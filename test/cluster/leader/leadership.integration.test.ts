@@ -345,3 +345,16 @@ describe('a replica that could not publish', () => {
     expect(election.leaders).toEqual([refused]);
   });
 });
+
+it('takes the Lease of a holder that has ended without waiting for it to expire', async () => {
+  const api = new LeaseApi(new Random(1), () => undefined);
+  const replica = (identity) => new Leadership({ client: api.clientOf(identity), ...WHERE, identity, log: logger() });
+  const [earlier, other, successor] = ['earlier', 'other', 'successor'].map(replica);
+  earlier.start(() => undefined);
+  await pass(SECOND);
+  successor.succeeds = (holder) => holder === 'earlier';
+  for (const one of [other, successor]) one.start(() => undefined);
+  await pass(2 * retryMs);
+  expect([other.isLeader, successor.isLeader]).toEqual([false, true]);
+  await Promise.all([...[earlier, other, successor].map((one) => one.close()), pass(leaseMs)]);
+});

@@ -40,10 +40,14 @@ interface File {
 /** A ConfigMap, Secret or key that a volume requires does not exist. */
 class MissingSource extends Error {}
 
+/** The kubelet updates a mounted ConfigMap about once a minute. */
+const CONFIG_MAP_SYNC_MS = 60_000;
+
 /** One volume of a Pod, as a directory on the node. */
 export class Volume {
   #files: readonly File[] | undefined;
   #token: string | undefined;
+  #syncedAt = -Infinity;
 
   constructor(
     readonly directory: string,
@@ -62,6 +66,7 @@ export class Volume {
   async sync(): Promise<string | undefined> {
     const { emptyDir, configMap, secret, projected } = this.spec;
     if (emptyDir !== undefined) return undefined;
+    if (configMap !== undefined && performance.now() < this.#syncedAt + CONFIG_MAP_SYNC_MS) return undefined;
     const { defaultMode = 0o644 } = configMap ?? secret ?? projected ?? unsupported(this.spec);
     const projections = projected?.sources ?? [
       configMap === undefined ? { secret: { ...secret, name: secret?.secretName ?? '' } } : { configMap },
@@ -70,6 +75,7 @@ export class Volume {
       const files = (await Promise.all(projections.map((projection) => this.#project(projection)))).flat();
       if (!isDeepStrictEqual(files, this.#files)) this.#write(files, defaultMode);
       this.#files = files;
+      this.#syncedAt = performance.now();
       return undefined;
     } catch (error) {
       if (error instanceof MissingSource) return `FailedMount: ${error.message}`;

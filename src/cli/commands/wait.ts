@@ -1,0 +1,21 @@
+import type { Command } from 'commander';
+import type { WaitOptions } from '../../tools/status/wait.js';
+import { seconds } from '../arguments.js';
+import { examples } from '../examples.js';
+import { withInstall } from '../input-options.js';
+import { withKubeconfig } from '../options.js';
+
+const EXAMPLES = examples(['Wait after helm upgrade or helm rollback', 'wait --timeout 60']);
+
+export function addWaitCommand(root: Command): void {
+  withInstall(withKubeconfig(root.command('wait')))
+    .summary('Wait until an install serves its newest configuration')
+    .description(
+      'Wait until every Ready proxy runs an output of the configuration that is stored in the cluster. ' +
+        'The exit code is 0 if it does, 1 if the configuration is refused or the time runs out, and 2 if something could not be seen.',
+    )
+    .option('--kube', 'accepted for consistency; wait always reads a cluster')
+    .option('--timeout <seconds>', 'how long to wait', seconds, 300)
+    .addHelpText('after', EXAMPLES)
+    .action(async (options: WaitOptions) => (await import('../../tools/status/wait.js')).wait(options));
+}

@@ -1,0 +1,86 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import type { ConfigRevision } from '../../app/iterations/config-revision.js';
+import { apiClient } from '../../app/startup/open-cluster.js';
+import type { ApiClient } from '../../cluster/client/api-client.js';
+import { UsageError } from '../../util/usage-error.js';
+import type { KubeOptions } from '../cluster-copy.js';
+import { findInstall, Install } from '../live/install.js';
+import { NO_INSTALL } from '../live/view.js';
+import { attentionLines } from './format.js';
+import { proxyFindings } from './proxies.js';
+import type { Problem, ServerStatus } from './report.js';
+import { pendingProblem, serverFindings } from './servers.js';
+
+export interface WaitOptions extends KubeOptions {
+  readonly installNamespace?: string;
+  /** Seconds. */
+  readonly timeout: number;
+}
+
+interface Progress {
+  readonly problems: readonly Problem[];
+  readonly gaps: readonly string[];
+  /** Waiting longer would not help. */
+  readonly isFinal: boolean;
+}
+
+const POLL_MS = 500;
+/** The problems of servers that keep a configuration from being served. Others, and those of tenants, are left to `status`. */
+const BLOCKING = new Set(['no server', 'no leader', 'configuration pending', 'configuration refused']);
+
+/** Waits until every Ready proxy runs an output of the configuration that is stored in the cluster. */
+export async function wait(options: WaitOptions): Promise<void> {
+  const client = await apiClient(options);
+  const { problems, gaps } = await awaitServed(client, options).finally(() => client.close());
+  const lines = attentionLines(problems, gaps).slice(1);
+  process.stdout.write(`${lines.length === 0 ? 'Every proxy serves the configuration.' : lines.join('\n')}\n`);
+  process.exitCode = problems.length > 0 ? 1 : gaps.length > 0 ? 2 : 0;
+}
+
+async function awaitServed(client: ApiClient, { installNamespace, timeout }: WaitOptions): Promise<Progress> {
+  const namespace = installNamespace ?? (await findInstall(client));
+  if (namespace === undefined) throw new UsageError(NO_INSTALL);
+  const deadline = performance.now() + timeout * 1000;
+  for (;;) {
+    const progress = await progressOf(new Install(client, namespace));
+    const isForbidden = progress.gaps.some((gap) => gap.includes(' is forbidden: '));
+    if (progress.isFinal || isForbidden || performance.now() > deadline) return progress;
+    await delay(POLL_MS);
+  }
+}
+
+/** The proxies are asked last, so that the publication which they are compared with has the configuration. */
+async function progressOf(install: Install): Promise<Progress> {
+  const servers = await serverFindings(install);
+  const active = servers.items.filter(({ ready, leader }) => ready || leader);
+  const behind = (await Promise.all(active.map((server) => lagOf(install, server)))).flat();
+  const blocking = servers.problems.filter(({ type }) => BLOCKING.has(type));
+  if (behind.length + blocking.length + install.gaps.size > 0) {
+    const isRefused = behind.length === 0 && active.some(({ newest }) => newest?.state === 'refused');
+    return { problems: behind.length > 0 ? behind : blocking, gaps: [...install.gaps], isFinal: isRefused };
+  }
+  const proxies = await proxyFindings(install);
+  const isServing = proxies.items.some(({ ready }) => ready);
+  const problems = proxies.problems.filter(({ type }) => !isServing || type !== 'not ready');
+  return { problems, gaps: [...install.gaps], isFinal: problems.length + install.gaps.size === 0 };
+}
+
+/** A server cannot know that its watch is behind. */
+async function lagOf(install: Install, { name, newest }: ServerStatus): Promise<readonly Problem[]> {
+  if (newest === undefined) {
+    install.gaps.add(`Pod ${name} does not say which configuration it serves; it may be of an earlier release`);
+    return [];
+  }
+  const stored = await storedRevision(install, newest);
+  return stored === undefined || stored === newest.revision ? [] : [pendingProblem(name, newest)];
+}
+
+function storedRevision(install: Install, { source }: ConfigRevision): Promise<string | undefined> {
+  const isConfigMap = source.startsWith('configmaps/');
+  const path = `${isConfigMap ? '/api/v1' : '/apis/rendergate.dev/v1alpha1'}/namespaces/${install.namespace}/${source}`;
+  return install.attempt(source, async () => {
+    type Stored = { readonly metadata: { readonly resourceVersion: string; readonly generation?: number } };
+    const { metadata } = await install.client.json<Stored>({ path });
+    return isConfigMap ? metadata.resourceVersion : String(metadata.generation);
+  });
+}

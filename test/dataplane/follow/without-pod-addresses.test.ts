@@ -1,0 +1,38 @@
+import { expect, it } from '@jest/globals';
+import { disablePodServers, withoutPodAddresses } from '../../../src/dataplane/follow/without-pod-addresses.js';
+import { differenceFrom, publicationOf } from '../../../src/dataplane/publish/publication.js';
+
+/** A line that ends with "!" is to be disabled. */
+const CONFIG = `# A comment
+global
+backend shop_web
+  server 10.0.0.1:80 10.0.0.1:80 id 7 !
+  server fd00::1:80 [fd00::1]:80 ssl verify none !
+  server canary-0123abcd_10.0.0.2:80 10.0.0.2:80 weight 0 !
+  server last-resort_10.96.0.1:80 10.96.0.1:80 backup no-check
+backend shop_headless
+  server 10.0.0.3:80 10.0.0.3:80 !
+  server last-resort_10.0.0.3:80 10.0.0.3:80 backup no-check !
+backend shop_only-canary
+  server canary-0123abcd_10.0.0.4:80 10.0.0.4:80 weight 0 !
+backend shop_service-upstream
+  server 10.96.0.2:80 10.96.0.2:80 # fixed address
+  server last-resort_10.96.0.2:80 10.96.0.2:80 backup no-check
+backend shop_external
+  server db.example.com:80 db.example.com:80 resolvers cluster
+backend of-another-template
+  server 10.0.0.5:80 10.0.0.5:80
+`;
+const PUBLISHED = CONFIG.replaceAll(' !', '');
+
+it('disables the servers with a Pod address, and changes nothing else', () => {
+  expect(disablePodServers(PUBLISHED)).toBe(CONFIG.replaceAll(' !', ' disabled'));
+});
+
+it('differs from the publication in haproxy.cfg alone', async () => {
+  const plain = publicationOf(['haproxy.cfg', 'other'].map((name) => ({ name, text: PUBLISHED, sensitive: false })));
+  const held = new Map((await plain.list()).files.map((file) => [file.name, file]));
+  const guarded = withoutPodAddresses(plain);
+  expect(differenceFrom(held, await guarded.list()).changed.map(({ name }) => name)).toEqual(['haproxy.cfg']);
+  expect(await guarded.texts(['other', 'haproxy.cfg'])).toEqual([[PUBLISHED], [disablePodServers(PUBLISHED)]]);
+});
