@@ -28,3 +28,23 @@ jobs:
           persist-credentials: false
       - uses: ./.github/actions/prepare
       - run: .ci/long ${{ matrix.name }}
+
+  # The step "node" of .ci/long needs cgroup v1. The runners have cgroup v2, Docker and kind.
+  node:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 24
+      - name: Build the images
+        run: |
+          docker build -f deploy/Dockerfile -t example.com/rendergate:test .
+          git archive f4339e16 | docker build -f deploy/Dockerfile -t example.com/rendergate:f4339e16 -
+          for tag in test f4339e16; do docker save -o "$RUNNER_TEMP/$tag.tar" "example.com/rendergate:$tag"; done
+      - run: node scripts/setup.mjs --build-only
+      - run: node dist/test/node/main.js --kind "$RUNNER_TEMP"
