@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { deployment } from './installed.js';
 
-const proxy = deployment('rendergate-haproxy').spec.template.spec;
+const proxy = deployment('rendergate-haproxy').template.spec;
 const follower = proxy.containers.find(({ name }) => name === 'follow');
 
 it("makes a proxy's readiness wait for the file that its follower creates, and for nothing after that", () => {

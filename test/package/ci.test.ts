@@ -76,7 +76,8 @@ describe('.ci/long', () => {
   });
 
   it('has each step in one job of the workflow', () => {
-    expect(parse(read('.github/workflows/long.yml')).jobs.long.strategy.matrix.name).toEqual(namesOf('.ci/long'));
+    const { long, ...own } = parse(read('.github/workflows/long.yml')).jobs;
+    expect([...long.strategy.matrix.name, ...Object.keys(own)].sort()).toEqual(namesOf('.ci/long').sort());
   });
 });
 
