@@ -1,8 +1,7 @@
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 
 import { component, renderConfig, site } from '../support/render-config.js';
 import { openRooted, type World } from '../support/runtime-world.js';
-import { byLine, Held, type ScriptedChecker } from '../support/scripted-checker.js';
 import { makeScratch } from '../support/scratch.js';
 import { until } from '../support/until.js';
 import { post } from './posting.js';
@@ -140,16 +139,13 @@ describe('a change that waits behind such a one', () => {
   });
 
   it('is answered when its own time is up, although only the place of its fault is still to be found', async () => {
-    const held = new Held();
-    const checker = world.runtime.checker as ScriptedChecker;
-    checker.verdict = held.verdict;
-    const refused = post(world, 'traced', { line: 'refused' }, { timeout: '1s' });
-    await held.started;
-    const blocking = [1, 2, 3].map((at) => post(world, `before-trace-${at}`, { line: 'x', loop: true }));
-    held.end();
-    expect(await refused).toMatchObject({ allowed: false, code: 504, reason: 'late' });
-    checker.verdict = byLine;
-    await Promise.all(blocking);
+    const { host } = world.runtime;
+    const request = host.request.bind(host);
+    const busy = jest.spyOn(host, 'request');
+    busy.mockImplementation((name, body) => (name === 'trace' ? new Promise(() => undefined) : request(name, body)));
+    const refused = await post(world, 'traced', { line: 'refused' }, { timeout: '1s' });
+    busy.mockRestore();
+    expect(refused).toMatchObject({ allowed: false, code: 504, reason: 'late' });
     await expectServing();
   });
 });

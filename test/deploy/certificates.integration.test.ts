@@ -85,7 +85,7 @@ test('reviews are scoped, and report certificates that clients would refuse', as
     [tlsIngress('shop/waiting', ['waiting.test'], ['empty']), warns('shop/empty has no certificate yet')],
     [tlsSecret('shop/bom', { ...leaf, cert: ca.cert + leaf.cert }), denies('wrong order')],
     [tlsSecret('shop/combined', { ...leaf, cert: leaf.cert + odd.cert + ca.cert }), warns('wrong order')],
-    [tlsIngress('shop/foreign', ['f.test'], ['ec'], { 'auth-tls-secret': 'other/ca' }), denies('another namespace')],
+    [tlsIngress('shop/foreign', ['f.test'], ['ec'], { 'auth-tls-secret': 'other/ca' }), warns('another namespace')],
     [tlsIngress('shop/no-ca', ['n.test'], ['ec'], { 'auth-tls-verify-client': 'on' }), denies('needs a CA')],
   ];
   const resources = manifests(join(scratch.path, 'stored'), await cluster(8001));

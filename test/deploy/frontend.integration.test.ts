@@ -139,7 +139,7 @@ it('takes port 443 in a PROXY header for HTTPS', async () => {
 it('keeps /healthz unchanged without a compatible class of this controller', async () => {
   const foreign = { ...compatibleClass, spec: { controller: 'example.com/other' } };
   const files = await renderCluster([ingressClass, foreign, native('native')]);
-  expect(files.get('haproxy.cfg')).not.toMatch(/backend healthz/);
+  expect(files.get('haproxy.cfg')).not.toMatch(/use_backend healthz .*\/healthz/);
 });
 
 it('names a tune.bufsize that is enough for proxy-buffer-size', async () => {

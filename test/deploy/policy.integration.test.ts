@@ -197,11 +197,11 @@ describe('commands', () => {
     ['cost', `ann:${HASHES.bcrypt.replace('05', '12')}`, /too costly.*htpasswd -nB/s],
     ['rounds', `ann:${HASHES.sha256.replace('salt', 'rounds=656000$salt')}`, /too costly/],
     ['many', `ann:${HASHES.md5}\n`.repeat(201), /too many users/],
-    ['empty', '', /no users/],
   ] as const;
   const resources = manifests(scratch.folder('in'), [
     ...cluster(8001),
     secret('unused', HASHES),
+    secret('empty', { auth: '' }),
     ...unusable.map(([name, auth]) => secret(name, { auth })),
   ]);
   const everything = nginx('all', {
@@ -221,6 +221,13 @@ describe('commands', () => {
     expect(stdout + stderr).not.toMatch(SECRET_DATA);
     return stdout;
   }
+
+  it('warns of a Secret that has no users yet', async () => {
+    const waiting = nginx('waiting', { ...AUTH, 'auth-secret': 'empty' });
+    expect(JSON.parse(await review([waiting], 'json'))).toMatchObject([
+      { verdict: 'allowed', warnings: expect.arrayContaining([expect.stringMatching(/403.*no users/)]) },
+    ]);
+  }, 60_000);
 
   it('checks only the change, and denies unusable Secrets without quoting them', async () => {
     const bad = [...unusable, ['other/file', '', /another namespace/] as const];

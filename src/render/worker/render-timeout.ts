@@ -23,7 +23,8 @@ export class RenderTimeout {
   constructor(private readonly quarantines: QuarantineManager) {}
 
   expired({ running, runningMs }: RenderSession, used: TimeUsed, timeoutMs: number, cold: boolean): ReconcileReply {
-    const message = `the render took longer than ${timeoutMs * this.factor} ms (render.timeout)`;
+    // A cold render gets more wall time only to make up for CPU time that it did not get.
+    const message = `the render took longer than ${cold ? timeoutMs : timeoutMs * this.factor} ms (render.timeout)`;
     const stopped = { kind: 'stopped', why: 'timeout', message } as const;
     const extended = { ...stopped, message: `${message}; the next may take twice as long`, again: 'now' } as const;
     if (cold && !hasUsedLimit(used.cpuMs, timeoutMs)) {

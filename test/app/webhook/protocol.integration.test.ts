@@ -12,7 +12,11 @@ const BUDGET_MS = 3_000;
 let shop: Shop;
 
 beforeAll(async () => {
-  shop = await openShop([[['admission', 'budget'], `${BUDGET_MS}ms`]]);
+  // Reviews that wait for the checker would be shed before their deadline.
+  shop = await openShop([
+    [['admission', 'budget'], `${BUDGET_MS}ms`],
+    [['check', 'concurrency'], 8],
+  ]);
 }, 60_000);
 
 afterAll(() => shop.close());

@@ -1,9 +1,11 @@
 import { afterEach, describe, expect, it, jest } from '@jest/globals';
+import { CheckBatcher } from '../../../src/admission/check-batcher.js';
 import { post } from '../../admission/posting.js';
 import { component, renderConfig, site } from '../../support/render-config.js';
 import { renderReview } from '../../support/rooted-host.js';
 import { openRooted } from '../../support/runtime-world.js';
 import { byLine, Held, ScriptedChecker, silently, unavailable } from '../../support/scripted-checker.js';
+import { until } from '../../support/until.js';
 
 const config = renderConfig({
   components: [component('site', '<% if (item.spec.loop) for (;;); %>\n<%= item.spec.line %>\n')],
@@ -81,9 +83,10 @@ describe('the renders of a review are released', () => {
       const requests = jest.spyOn(host, 'combine');
       const first = post(world, 'first', { line: 'first' });
       await check.started;
+      const queued = jest.spyOn(CheckBatcher.prototype, 'check');
       const others = ['a', 'b'].map((name) => post(world, name, { line: name }));
-      // Each reply lets the reviews advance by one request: the render, then the plan.
-      for (let turn = 0; turn < 4; turn++) await host.request('status', null);
+      await until(() => queued.mock.calls.length === 2);
+      queued.mockRestore();
       check.end();
       await Promise.all([first, ...others]);
       expect(requests).toHaveBeenCalledTimes(1);
