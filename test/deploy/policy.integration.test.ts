@@ -224,9 +224,10 @@ describe('commands', () => {
 
   it('warns of a Secret that has no users yet', async () => {
     const waiting = nginx('waiting', { ...AUTH, 'auth-secret': 'empty' });
-    expect(JSON.parse(await review([waiting], 'json'))).toMatchObject([
-      { verdict: 'allowed', warnings: expect.arrayContaining([expect.stringMatching(/403.*no users/)]) },
-    ]);
+    expect(JSON.parse(await review([waiting], 'json'))).toMatchObject({
+      verdict: 'allowed',
+      warnings: expect.arrayContaining([expect.stringMatching(/403.*no users/)]),
+    });
   }, 60_000);
 
   it('checks only the change, and denies unusable Secrets without quoting them', async () => {
