@@ -1,0 +1,37 @@
+import { expect, it } from '@jest/globals';
+import { ApiError } from '../../../src/cluster/client/api-error.js';
+import { Install } from '../../../src/tools/live/install.js';
+import { proxyFindings } from '../../../src/tools/status/proxies.js';
+import { serverFindings } from '../../../src/tools/status/servers.js';
+
+/** One Ready Pod, which holds the Lease and whose health port is `text`. */
+function installWith(text) {
+  const pod = { metadata: { name: 'one' }, status: { conditions: [{ type: 'Ready', status: 'True' }] } };
+  const json = async ({ path }) => (path.endsWith('/pods') ? { items: [pod] } : { spec: { holderIdentity: 'one_a' } });
+  return new Install({ json, text }, 'edge');
+}
+
+const failing = (message) => () => Promise.reject(new ApiError(503, `error trying to reach service: ${message}`));
+
+it('names a dead follower, with a fix', async () => {
+  const install = installWith(failing('dial tcp 10.0.0.1:8081: connect: connection refused'));
+  expect((await proxyFindings(install)).problems).toMatchObject([
+    { subject: 'Pod one', type: 'follower down', fix: expect.stringContaining('logs one -c follow') },
+  ]);
+  expect([...install.gaps]).toEqual([]);
+});
+
+it('does not call a follower dead that the API server cannot reach', async () => {
+  const install = installWith(failing('dial tcp 10.0.0.1:8081: i/o timeout'));
+  expect((await proxyFindings(install)).problems).toEqual([]);
+  expect([...install.gaps]).toContainEqual(expect.stringContaining('i/o timeout'));
+});
+
+it.each([
+  ['7 served', []],
+  ['7 pending', [{ type: 'configuration pending', cause: expect.stringContaining('not served yet') }]],
+  ['unknown pending', [{ type: 'configuration pending', fix: expect.stringContaining('RBAC') }]],
+])('reports the revision "%s" of a server', async (note, problems) => {
+  const install = installWith(async () => `[+]config-revision ok: configmaps/rendergate-config ${note}\n`);
+  expect((await serverFindings(install)).problems).toMatchObject(problems);
+});
