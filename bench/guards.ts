@@ -21,6 +21,7 @@ export const GUARDS: Readonly<Record<string, number>> = {
   'failover-failed-open-connections': 10,
   'ejection-idle-cpu': 5,
   'external-auth-to-nginx': 0.55,
+  'load-render-goodput-5x': 0.7,
   'burst-time': 25,
   'burst-livez-p99': 135,
   'graph-memory': 3.4,

@@ -5,7 +5,8 @@ import { median } from '../statistics.js';
 import { atLeast, atMost, type Row, skipped } from '../table.js';
 import { tlsCluster } from '../tls/data.js';
 import { type LiveCluster, withLiveCluster } from '../tls/live-cluster.js';
-import { type Answer, closedLoop, createIngress, isAdmitted, openLoop, type Send } from './load.js';
+import { IngressClient } from './ingress-client.js';
+import { type Answer, closedLoop, isAdmitted, openLoop, type Send } from './load.js';
 
 const SIZE = 1_000;
 const [BUSY, QUIET] = [0, 500];
@@ -42,11 +43,12 @@ interface Phase {
 export async function loadRows(names: readonly string[]): Promise<readonly Row[]> {
   const assets = findAssets();
   if (assets === undefined) return names.map((name) => skipped(name, `there is no control plane: ${HOW_TO_GET}`));
-  const measure = async (cluster: LiveCluster): Promise<readonly Row[]> => {
+  const measure = async ({ plane }: LiveCluster): Promise<readonly Row[]> => {
+    const client = await IngressClient.connect(plane.kubeconfig);
     const rows: Row[] = [];
     for (const [name, { busy, quiet }] of Object.entries(WORKLOADS))
-      rows.push(...(await overloadRows(name, sender(cluster, BUSY, busy, true), sender(cluster, QUIET, quiet, false))));
-    return [...rows, ...(await burstRows(cluster))];
+      rows.push(...(await overloadRows(name, sender(client, BUSY, busy, true), sender(client, QUIET, quiet, false))));
+    return [...rows, ...(await burstRows(client).finally(() => client.close()))];
   };
   return withLiveCluster(assets, tlsCluster(SIZE, 0), measure, { extraContext: { configBackend: true } });
 }
@@ -87,11 +89,11 @@ async function beside(sendQuiet: Send, load: () => Promise<readonly Answer[]>): 
   return { goodput: passed.length / (LOAD_SECONDS - RAMP_SECONDS), busy, quiet };
 }
 
-async function burstRows(cluster: LiveCluster): Promise<readonly Row[]> {
+async function burstRows(client: IngressClient): Promise<readonly Row[]> {
   const burst = async (isDryRun: boolean): Promise<readonly Answer[]> => {
     // Reconcile accepts the earlier writes meanwhile.
     await sleep(8_000);
-    return Promise.all(Array.from({ length: BURST }, sender(cluster, BUSY, PLAIN, isDryRun)));
+    return Promise.all(Array.from({ length: BURST }, sender(client, BUSY, PLAIN, isDryRun)));
   };
   const [dryRuns, writes]: [(readonly Answer[])[], (readonly Answer[])[]] = [[], []];
   for (let pair = 0; pair < BURST_PAIRS; pair++) {
@@ -109,7 +111,7 @@ async function burstRows(cluster: LiveCluster): Promise<readonly Row[]> {
 let created = 0;
 
 /** Each call creates a new Ingress with its own host, for the Service of this application. */
-function sender({ store }: LiveCluster, application: number, shape: Shape, isDryRun: boolean): Send {
+function sender(client: IngressClient, application: number, shape: Shape, isDryRun: boolean): Send {
   const { namespace, name: service } = placeOf(application);
   const backend = { service: { name: service, port: { number: 80 } } };
   const paths = Array.from({ length: shape.paths }, (_, at) => ({ path: `/p${at}`, pathType: 'Prefix', backend }));
@@ -121,7 +123,7 @@ function sender({ store }: LiveCluster, application: number, shape: Shape, isDry
       metadata: { namespace, name, annotations: shape.annotations ?? {} },
       spec: { ingressClassName: 'haproxy', rules: [{ host: `${name}.${namespace}.example.com`, http: { paths } }] },
     };
-    return createIngress(store.client, ingress, isDryRun);
+    return client.create(namespace, ingress, isDryRun);
   };
 }
 

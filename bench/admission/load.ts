@@ -1,7 +1,4 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ApiClient } from '../../src/cluster/client/api-client.js';
-import { ApiError } from '../../src/cluster/client/api-error.js';
-import type { Manifest } from '../data.js';
 
 export interface Answer {
   /** 201 if the object was admitted. */
@@ -12,19 +9,6 @@ export interface Answer {
 }
 
 export type Send = () => Promise<Answer>;
-
-/** One attempt. A retry would hide a review that was shed. */
-export async function createIngress(client: ApiClient, body: Manifest, isDryRun: boolean): Promise<Answer> {
-  const { namespace } = body['metadata'] as { readonly namespace: string };
-  const path = `/apis/networking.k8s.io/v1/namespaces/${namespace}/ingresses`;
-  const started = performance.now();
-  const status = await client.answer({ method: 'POST', path, body, query: isDryRun ? { dryRun: 'All' } : {} }).then(
-    (answer) => answer.status,
-    (error: unknown) => (error instanceof ApiError ? error.status : 0),
-  );
-  const endedAt = performance.now();
-  return { status, ms: endedAt - started, endedAt };
-}
 
 export function isAdmitted({ status }: Answer): boolean {
   return status === 201;
