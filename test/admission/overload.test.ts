@@ -30,11 +30,13 @@ class GatedChecker extends ScriptedChecker {
   }
 }
 
-/** Sends the reviews while the checker is held, and lets it go when each of them has a planned check. */
+/** The first review holds the checker alone, until each of the others has a planned check. */
 async function whileHeld(checker, sends) {
   const request = jest.spyOn(world.runtime.host, 'request');
   checker.hold();
-  const replies = Promise.all(sends.map((send) => send()));
+  const first = sends[0]();
+  await until(() => checker.runs === 1);
+  const replies = Promise.all([first, ...sends.slice(1).map((send) => send())]);
   const plans = () => request.mock.calls.filter(([name]) => name === 'checkPlan');
   await until(() => plans().length >= sends.length);
   await world.runtime.host.request('status', null);
