@@ -12,7 +12,7 @@ type Mapping = Readonly<Record<string, unknown>>;
 const ALTERNATIVES: readonly (readonly string[])[] = [
   ['template', 'templateFile', 'cell', 'mode'],
   ['source', 'sources', 'bindings'],
-  MODULE_FIELDS,
+  [...MODULE_FIELDS, 'compressedCode'],
 ];
 
 /** Merges a document into the one it extends. The result is not validated yet. */

@@ -1,4 +1,5 @@
 import { parseDocument, Scalar } from 'yaml';
+import { compressCode } from './compressed-code.js';
 import { configFileOf } from './load-config.js';
 import { moduleDirectories } from './module-directories.js';
 import { readOrThrow } from './read-files.js';
@@ -6,10 +7,13 @@ import type { RenderConfig, TemplateSource } from './render-config.js';
 import { entriesOf, valueAt } from './schema-issues.js';
 import { MODULE_FIELDS, TEMPLATE_FIELDS } from './schema.js';
 
+/** etcd takes 1.5 MiB, and the API server adds `managedFields` and the status. */
+const MAX_PLAIN_LENGTH = 2 ** 20;
+
 /**
  * The document of a loaded configuration with the texts of its template and module files in it, as the cluster takes it; everything
  * else, comments included, stays as it is. `path` is what it was loaded from. Inherited templates stay inherited.
- * Throws ConfigError.
+ * The modules of a large configuration are compressed. Throws ConfigError.
  */
 export function inlineDocument(path: string, config: RenderConfig): string {
   const document = parseDocument(readOrThrow(configFileOf(path)), { uniqueKeys: false });
@@ -23,7 +27,9 @@ export function inlineDocument(path: string, config: RenderConfig): string {
         document.setIn([...entry, 'file'], source.file);
     }
   }
-  for (const { path: below, template } of templatesOf(config)) {
+  const own = templatesOf(config).filter(({ template }) => !template.inherited);
+  const isLarge = own.reduce((sum, { template }) => sum + template.text.length, 0) > MAX_PLAIN_LENGTH;
+  for (const { path: below, template } of own) {
     const entry = ['spec', ...below];
     const [inline, file] = below[0] === 'modules' ? MODULE_FIELDS : TEMPLATE_FIELDS;
     if (!document.hasIn([...entry, file])) continue;
@@ -31,7 +37,8 @@ export function inlineDocument(path: string, config: RenderConfig): string {
     text.type = Scalar.BLOCK_LITERAL;
     document.deleteIn([...entry, file]);
     if (template.language) document.setIn([...entry, 'language'], template.language);
-    document.setIn([...entry, inline], text);
+    if (isLarge && below[0] === 'modules') document.setIn([...entry, 'compressedCode'], compressCode(template.text));
+    else document.setIn([...entry, inline], text);
   }
   // What a disabled resource has removed was not read, and an object cannot name its files.
   for (const section of ['components', 'outputs'] as const) {

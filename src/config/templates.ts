@@ -1,4 +1,5 @@
 import { basename, dirname, join } from 'node:path';
+import { CodeDecompressor } from './compressed-code.js';
 import { type Diagnostics, fieldName, type FieldPath, hintFor, type Place } from './diagnostics.js';
 import { excerptOf } from './excerpt.js';
 import type { ConfigDiagnostic, ModuleSpec, OutputKind, TemplateSource } from './render-config.js';
@@ -66,6 +67,7 @@ export type TemplateLookup = Pick<Templates, 'of'>;
 /** Finds the text of each template and module, and the line of a file on which it begins. */
 export class Templates {
   readonly #found: (Located & { readonly kind: SourceKind | undefined; readonly field: string })[] = [];
+  readonly #decompressor = new CodeDecompressor();
 
   constructor(
     /** The file that inline templates stand in; undefined for an object. */
@@ -78,12 +80,18 @@ export class Templates {
 
   of(use: TemplateUse, raw: RawSource, entry: FieldPath): TemplateSource {
     const [inlineField, fileField] = sourceFields(use);
-    const { [inlineField]: text, [fileField]: file } = raw;
-    if ((text === undefined) === (file === undefined)) {
+    const { [inlineField]: text, [fileField]: file, compressedCode } = raw;
+    const given = ([fileField, 'compressedCode', inlineField] as const).filter((field) => raw[field] !== undefined);
+    if (given.length !== 1) {
       this.diagnostics.add(entry, `needs either ${inlineField} (the text) or ${fileField} (a file beside this one)`);
     }
-    const path = [...entry, file === undefined ? inlineField : fileField];
-    const located = file === undefined ? this.#inline(use, text ?? '', path) : this.#fromFile(use, file, path);
+    const path = [...entry, given[0] ?? inlineField];
+    const located =
+      file !== undefined
+        ? this.#fromFile(use, file, path)
+        : compressedCode !== undefined
+          ? this.#compressed(use, compressedCode, path)
+          : this.#inline(use, text ?? '', path);
     const source = { ...located.source, ...languageOf(use.kind, file, raw.language) };
     this.#found.push({ ...located, source, kind: use.kind, field: fieldName(path) });
     return source;
@@ -92,7 +100,9 @@ export class Templates {
   /** For an entry that is not validated yet. It reports no mistake. */
   referencesOf(use: TemplateUse, entry: unknown): References {
     const [inline, file] = sourceFields(use).map((field) => ownValue(entry, field));
-    const text = typeof file === 'string' ? ownValue(this.read?.(file), 'text') : inline;
+    const compressed = ownValue(entry, 'compressedCode');
+    const code = typeof compressed === 'string' ? ownValue(this.#decompressor.read(compressed), 'text') : inline;
+    const text = typeof file === 'string' ? ownValue(this.read?.(file), 'text') : code;
     if (typeof text !== 'string') return NO_REFERENCES;
     const source = {
       name: use.name,
@@ -128,6 +138,13 @@ export class Templates {
         ? { line: firstLine, column }
         : this.diagnostics.placeAt(offsetInFile(scalar, fileText, line, column));
     return { source: { name, text, file: basename(file), firstLine }, file, fileText, toFile };
+  }
+
+  #compressed({ name }: TemplateUse, compressed: string, path: FieldPath): Located {
+    const found = this.#decompressor.read(compressed);
+    if ('problem' in found) this.diagnostics.add(path, found.problem);
+    const source = { name, text: 'text' in found ? found.text : '', file: fieldName(path), firstLine: 1 };
+    return { source, file: source.file, fileText: source.text };
   }
 
   #fromFile(use: TemplateUse, file: string, path: FieldPath): Located {

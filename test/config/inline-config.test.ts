@@ -2,6 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { load as readYaml } from 'js-yaml';
+import { compressCode } from '../../src/config/compressed-code.js';
 import { inlineDocument } from '../../src/config/inline-config.js';
 import { loadConfig } from '../../src/config/load-config.js';
 import { parseConfig, parseConfigObject } from '../../src/config/parse-config.js';
@@ -25,6 +26,24 @@ describe('config --inline', () => {
     expect(plain(parseConfig(text, 'inline.yaml', read))).toEqual(plain(shipped));
     expect(plain(parseConfigObject(readYaml(text) as Record<string, unknown>))).toEqual(plain(shipped));
     expect(text).not.toContain('templateFile');
+  });
+
+  it("takes at most two thirds of etcd's limit", () => {
+    expect(text.length).toBeLessThan(2 ** 20);
+  });
+
+  it.each([
+    ['damaged', { a: 'bm90IGd6aXA=' }, 'spec.modules.a.compressedCode: is not gzip data'],
+    [
+      'too large together',
+      { a: compressCode(' '.repeat(9 << 20)), b: compressCode('\n'.repeat(9 << 20)) },
+      'spec.modules.b.compressedCode: makes the modules larger than 16 MiB',
+    ],
+  ])('names compressed modules that are %s', (_, codes, message) => {
+    const modules = Object.fromEntries(Object.entries(codes).map(([name, code]) => [name, { compressedCode: code }]));
+    const object = readYaml(text);
+    Object.assign(object.spec.modules, modules);
+    expect(() => parseConfigObject(object)).toThrow(message);
   });
 
   it('keeps comments, and templates as they are read', () => {

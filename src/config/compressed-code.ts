@@ -1,0 +1,36 @@
+import { gunzipSync, gzipSync } from 'node:zlib';
+import { systemErrorCode } from '../util/system-error.js';
+
+const MAX_MIB = 16;
+
+type Decompressed = { readonly text: string } | { readonly problem: string };
+
+/** The value of a module's `compressedCode`. */
+export function compressCode(code: string): string {
+  return gzipSync(code, { level: 9 }).toString('base64');
+}
+
+/** Reads the `compressedCode` of one document's modules, which share a limit on their size. */
+export class CodeDecompressor {
+  readonly #known = new Map<string, Decompressed>();
+  #room = MAX_MIB * 2 ** 20;
+
+  read(compressed: string): Decompressed {
+    const result = this.#known.get(compressed) ?? this.#decompress(compressed);
+    this.#known.set(compressed, result);
+    return result;
+  }
+
+  #decompress(compressed: string): Decompressed {
+    try {
+      const bytes = gunzipSync(Buffer.from(compressed, 'base64'), { maxOutputLength: Math.max(this.#room, 1) });
+      this.#room -= bytes.length;
+      return { text: bytes.toString() };
+    } catch (error) {
+      if (systemErrorCode(error) !== 'ERR_BUFFER_TOO_LARGE')
+        return { problem: 'is not gzip data in base64; put the source into code instead' };
+      this.#room = 0;
+      return { problem: `makes the modules larger than ${MAX_MIB} MiB after decompression` };
+    }
+  }
+}
