@@ -65,18 +65,20 @@ function checkResources(
   diagnostics: Diagnostics,
 ): void {
   const first = new Map<string, string>();
-  for (const [alias, resource] of Object.entries(spec[section])) {
+  const resources: Readonly<Record<string, Spec[typeof section][string]>> = spec[section];
+  for (const [alias, resource] of Object.entries(resources)) {
     const { apiVersion, kind, ignoreFields, namespaces = [] } = resource;
     const path = ['spec', section, alias];
     checkDuplicates(namespaces, [...path, 'namespaces'], diagnostics);
     if (resource.store === 'onDemand') checkKeys(resource.indexBy, [...path, 'indexBy'], diagnostics);
     if (namespaces.length > 0 && CLUSTER_SCOPED.has(kind))
       diagnostics.add([...path, 'namespaces'], `${kind} has no namespace; leave the field out`);
-    if ('absentIfForbidden' in resource && !resource.optional)
+    if (resource.absentIfForbidden !== undefined && !resource.optional)
       diagnostics.add([...path, 'absentIfForbidden'], 'needs optional: true');
     const isReviewed = 'review' in resource && resource.review === true;
     const isLookupOnly = resource.store === 'onDemand' && !isReviewed;
-    const key = resource.requires && !isReviewed ? alias : `${apiVersion} ${kind} ${isLookupOnly}`;
+    const isConditional = resource.requires !== undefined || 'whenAnySetting' in resource;
+    const key = isConditional && !isReviewed ? alias : `${apiVersion} ${kind} ${isLookupOnly}`;
     const other = first.get(key);
     if (other === undefined) first.set(key, alias);
     else diagnostics.add([...path, 'kind'], `${kind} of ${apiVersion} is watched already, as "${other}"`);

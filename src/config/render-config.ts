@@ -43,6 +43,8 @@ export interface WatchedResource {
   readonly otherVersions?: readonly string[] | undefined;
   /** A 403 before the first list means "absent", unless applied objects match this label selector. */
   readonly absentIfForbidden?: { readonly unlessApplied?: string | undefined } | undefined;
+  /** The output with the objects of this controller resource. Without a cluster, they are read back from it. */
+  readonly renderedIn?: string | undefined;
   /** Paths (names only) dropped when an object is taken in, besides managedFields and resourceVersion. */
   readonly ignoreFields: readonly string[];
   /** `onDemand`: metadata are held, and the rest is read when a template asks for the object. Default: `full`. */

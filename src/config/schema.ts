@@ -104,7 +104,9 @@ const objectKind = {
 
 const requires = z.array(text).optional();
 
-const controllerResource = z.strictObject({
+const whenAnySetting = z.array(text).optional();
+
+const resource = z.strictObject({
   ...objectKind,
   indexBy: orEmpty(z.array(path('names and [*]')).max(8, 'has more than 8 paths').default([])),
   optional: z.boolean().default(false),
@@ -115,7 +117,10 @@ const controllerResource = z.strictObject({
   namespaces: z.array(namespace).min(1, 'is empty, so nothing would be watched; leave it out for all').optional(),
   labelSelector: selector(parseLabelSelector).optional(),
   fieldSelector: selector(parseFieldSelector).optional(),
+  absentIfForbidden: z.strictObject({ unlessApplied: selector(parseLabelSelector).optional() }).optional(),
 });
+
+const controllerResource = resource.extend({ whenAnySetting, renderedIn: text.optional() });
 
 const fieldName = word(/^[A-Za-z][A-Za-z0-9_-]{0,62}$/, 'field name such as parentRef');
 
@@ -133,9 +138,8 @@ export const ownershipSchema = z.strictObject({
   failOpen: z.boolean().default(false),
 });
 
-const watchedResource = controllerResource.extend({
+const watchedResource = resource.extend({
   enabled: z.boolean().optional(),
-  absentIfForbidden: z.strictObject({ unlessApplied: selector(parseLabelSelector).optional() }).optional(),
   review: z.boolean().default(false),
   ownership: orEmpty(ownershipSchema.optional()),
   statusLists: z.record(fieldName, statusList).optional(),
@@ -150,6 +154,7 @@ const moduleName = modulePath.refine((name) => name !== BUILTIN_MODULE, {
 
 const moduleEntry = z.strictObject({
   code: text.optional(),
+  compressedCode: text.optional(),
   file: text.optional(),
   directory: text.optional(),
   language: z.enum(['javascript', 'typescript']).optional(),
@@ -169,7 +174,7 @@ const component = z.strictObject({
   consumes: names,
   optionalConsumes: names,
   effects: orEmpty(z.array(z.enum(COMPONENT_EFFECTS)).default([])),
-  whenAnySetting: z.array(text).optional(),
+  whenAnySetting,
   whenAnyPathExists: z
     .array(path('names and [*]'))
     .min(1, 'is empty, so the component would never run; name a path or leave the field out')
@@ -182,7 +187,7 @@ const output = z.strictObject({
   kind: z.enum(OUTPUT_KINDS),
   sensitive: z.boolean().default(false),
   onlyIfReferenced: z.boolean().optional(),
-  whenAnySetting: z.array(text).optional(),
+  whenAnySetting,
   requires,
   cell: z.strictObject({ group: text, name: text }).optional(),
 });
@@ -214,7 +219,12 @@ const render = z.strictObject({
   debounce: duration('0ms', '60s').prefault('50ms'),
 });
 
-const appliedKind = z.strictObject({ ...objectKind, requires, isolateFailures: z.boolean().optional() });
+const appliedKind = z.strictObject({
+  ...objectKind,
+  requires,
+  whenAnySetting,
+  isolateFailures: z.boolean().optional(),
+});
 
 const apply = z.strictObject({
   kinds: orEmpty(z.array(appliedKind).max(64, 'has more than 64 kinds').default([])),
@@ -296,7 +306,8 @@ export const documentSchema = z.strictObject({
 
 export type ConfigDocument = z.infer<typeof documentSchema>;
 export type RawSource = {
-  readonly [Field in 'template' | 'templateFile' | 'code' | 'file' | 'language']?: string | undefined;
+  readonly [Field in 'template' | 'templateFile' | 'code' | 'compressedCode' | 'file' | 'language']?:
+    string | undefined;
 };
 
 /** The field that holds the text, and its alternative that names a file. */

@@ -6,7 +6,8 @@ import { isSupporting } from './gateway-kinds.js';
 import type { Cluster, ClusterSink } from '../cluster/cluster.js';
 import { type ManifestWatch, watchManifests } from './manifest-directory.js';
 import type { AcceptedKind, Accepts } from './manifest-set.js';
-import { OfflineCluster } from './offline-cluster.js';
+import { OfflineCluster, removal } from './offline-cluster.js';
+import { renderedObjects } from './rendered-objects.js';
 
 /** Which manifests belong to a watched resource. */
 export function acceptsOf(resources: readonly WatchedResource[]): Accepts {
@@ -37,6 +38,7 @@ export class EmbeddedCluster extends OfflineCluster implements Cluster {
   readonly failures: readonly string[] = [];
   readonly forbidden: readonly string[] = [];
   #watch: ManifestWatch | undefined;
+  #sink: Pick<ClusterSink, 'changed'> | undefined;
 
   constructor(
     private readonly directory: string,
@@ -47,20 +49,35 @@ export class EmbeddedCluster extends OfflineCluster implements Cluster {
 
   /** Watches until `close`. The first batch has arrived when it resolves; the sink hears of every later one. */
   async watch(log: Logger, sink: Pick<ClusterSink, 'changed'>): Promise<{ readonly synced: Promise<void> }> {
-    let ready = false;
     this.#watch = await watchManifests(this.directory, {
       log,
       accepts: this.accepts,
       onChanges: (changes) => {
         this.apply(changes);
-        if (ready) sink.changed(changes);
+        this.#sink?.changed(changes);
       },
     });
-    ready = true;
+    this.#sink = sink;
     return { synced: Promise.resolve() };
   }
 
+  /** Takes the objects of the resources with `renderedIn` from the release that is published in `output`. */
+  readBack(resources: readonly WatchedResource[], output: string): void {
+    const changes = resources
+      .filter(({ renderedIn }) => renderedIn !== undefined)
+      .flatMap((resource) => {
+        const rendered = renderedObjects(resource, output);
+        const names = new Set(rendered.map(({ name }) => name));
+        const removed = this.objectsOf(resource.alias).filter(({ name }) => !names.has(name));
+        return [...rendered.filter((one) => this.get(one)?.text !== one.text), ...removed.map(removal)];
+      });
+    if (changes.length === 0) return;
+    this.apply(changes);
+    this.#sink?.changed(changes);
+  }
+
   async close(): Promise<void> {
+    this.#sink = undefined;
     await this.#watch?.close();
   }
 }

@@ -119,9 +119,6 @@ spec:
                       fieldSelector:
                         type: string
                         nullable: true
-                      enabled:
-                        type: boolean
-                        nullable: true
                       absentIfForbidden:
                         type: object
                         properties:
@@ -129,6 +126,9 @@ spec:
                             type: string
                             nullable: true
                         x-kubernetes-preserve-unknown-fields: true
+                        nullable: true
+                      enabled:
+                        type: boolean
                         nullable: true
                       review:
                         type: boolean
@@ -269,6 +269,22 @@ spec:
                       fieldSelector:
                         type: string
                         nullable: true
+                      absentIfForbidden:
+                        type: object
+                        properties:
+                          unlessApplied:
+                            type: string
+                            nullable: true
+                        x-kubernetes-preserve-unknown-fields: true
+                        nullable: true
+                      whenAnySetting:
+                        type: array
+                        items:
+                          type: string
+                        nullable: true
+                      renderedIn:
+                        type: string
+                        nullable: true
                     x-kubernetes-preserve-unknown-fields: true
                     nullable: true
                 modules:
@@ -278,6 +294,9 @@ spec:
                     type: object
                     properties:
                       code:
+                        type: string
+                        nullable: true
+                      compressedCode:
                         type: string
                         nullable: true
                       file:
@@ -565,6 +584,10 @@ spec:
                             pattern: ^[a-z][a-z0-9]{0,62}$
                             type: string
                           requires:
+                            type: array
+                            items:
+                              type: string
+                          whenAnySetting:
                             type: array
                             items:
                               type: string

@@ -27,7 +27,21 @@
 {{- $_ = set $spec "admission" (set ($spec.admission | default dict) "mode" .Values.admission.mode) }}
 {{- include "rendergate.addNodeAddresses" (list $spec .) }}
 {{- if .Values.watchNamespaces }}{{ include "rendergate.limitWatches" (list . $spec) }}{{ end }}
+{{- range $name, $entry := $spec.controllerResources }}
+  {{- if include "rendergate.isUnset" (list $spec $entry) }}{{ $_ := unset $spec.controllerResources $name }}{{ end }}
+{{- end }}
+{{- range $spec.apply.kinds }}
+  {{- if include "rendergate.isUnset" (list $spec .) }}{{ $_ := set $spec.apply "kinds" (without $spec.apply.kinds .) }}{{ end }}
+{{- end }}
 {{- toJson $spec }}
+{{- end }}
+
+{{/* Takes a spec and one of its entries. Not empty if the entry has whenAnySetting, and none of those settings is on. */}}
+{{- define "rendergate.isUnset" -}}
+{{- $settings := (first .).extraContext | default dict }}
+{{- $isUnset := hasKey (last .) "whenAnySetting" }}
+{{- range (last .).whenAnySetting }}{{ if get $settings . }}{{ $isUnset = false }}{{ end }}{{ end }}
+{{- if $isUnset }}unset{{ end }}
 {{- end }}
 
 {{/* The data of a ConfigMap that holds the RenderConfig. */}}

@@ -1,5 +1,7 @@
 import type { Logger } from 'pino';
 import type { ApiClient } from '../../cluster/client/api-client.js';
+import { inNamespace } from '../../config/controller-resources.js';
+import { EmbeddedCluster } from '../../manifests/embedded-cluster.js';
 import type { RenderConfig } from '../../config/render-config.js';
 import type { Metrics } from '../../server/metrics.js';
 import type { LeaderTasks } from '../leader-tasks.js';
@@ -53,6 +55,11 @@ export async function openIterations(
     const applier = await resourceApplier(of, flags, client, ofLog, () => cluster.absent);
     const namespace = ownNamespace(flags.namespace);
     const reports = await openReports({ config: of, client, namespace, metrics, log: ofLog });
+    const readBack = (): void => {
+      if (cluster instanceof EmbeddedCluster && shared.output !== undefined)
+        cluster.readBack(inNamespace(namespace, of.watchedResources), shared.output);
+    };
+    readBack();
     const iteration = await Iteration.open({
       config: of,
       cluster,
@@ -61,6 +68,10 @@ export async function openIterations(
       log: ofLog,
       reports,
       onCheck: metrics.recordCheckerRun.bind(metrics),
+      onReconcile: (report) => {
+        shared.onReconcile?.(report);
+        readBack();
+      },
     });
     onOpen(iteration);
     return iteration;
