@@ -1,3 +1,4 @@
+import { stringify } from 'yaml';
 import { HOST_OWNERSHIP } from '../config/shipped-contract.js';
 import { loadCheckedConfig } from '../app/load.js';
 import { valueAt } from '../config/schema-issues.js';
@@ -13,6 +14,7 @@ import { withEngine } from './offline/with-engine.js';
 export interface HostOwnershipOptions extends InputOptions, KubeOptions {
   readonly mode?: 'first' | 'grants';
   readonly output: 'text' | 'json';
+  readonly printGrants?: boolean;
 }
 
 interface Violation {
@@ -27,6 +29,8 @@ interface Report {
   readonly violations: readonly Violation[];
   /** The objects that are invalid, so that their hosts are not known. */
   readonly unchecked: readonly string[];
+  /** The value of `hostOwnership.grants` that gives each host to its present owners. */
+  readonly grants: Readonly<Record<string, readonly string[]>>;
 }
 
 export async function listViolations(options: HostOwnershipOptions): Promise<void> {
@@ -39,25 +43,42 @@ export async function listViolations(options: HostOwnershipOptions): Promise<voi
   const run = await withObjects(options, config, (cluster) =>
     withEngine({ ...options, config, cluster, muted: ['object quarantined'] }, reportOn),
   );
-  const { violations, unchecked } = run.result;
+  const { violations, unchecked, grants } = run.result;
   const isComplete = run.isComplete && unchecked.length === 0;
   if (violations.length > 0 && run.resources?.objects.every(({ text }) => !text.includes('"creationTimestamp":"')))
     warn(
       'the manifests have no creation times, so names decide which namespace came first; use --kube for the real order',
     );
 
-  if (options.output === 'json') process.stdout.write(`${JSON.stringify({ mode, violations, unchecked }, null, 2)}\n`);
-  else process.stdout.write(reportText(mode, violations));
+  if (options.output === 'json')
+    process.stdout.write(`${JSON.stringify({ mode, violations, unchecked, grants }, null, 2)}\n`);
+  else if (options.printGrants === true) {
+    process.stdout.write(stringify({ extraContext: { [HOST_OWNERSHIP.setting]: { mode, grants } } }));
+    if (violations.length > 0) process.stderr.write(reportText(mode, violations));
+  } else process.stdout.write(reportText(mode, violations));
   for (const object of unchecked) warn(`not checked: ${object}`);
   if (!isComplete)
     process.stderr.write('error: the report is incomplete because some objects could not be read or rendered\n');
   process.exitCode = isComplete ? Number(violations.length > 0) : 2;
 }
 
-function reportOn(engine: Engine): Report {
+async function reportOn(engine: Engine): Promise<Report> {
   if (engine.problem !== undefined) throw new UsageError(`cannot check the objects: ${engine.problem}`);
   const unchecked = engine.runtime.coordinator.quarantined.map((entry) => `${refLabel(entry)}: ${entry.reason}`);
-  return { violations: violationsOf(engine), unchecked };
+  return { violations: violationsOf(engine), unchecked, grants: await grantsOf(engine) };
+}
+
+async function grantsOf(engine: Engine): Promise<Report['grants']> {
+  const reply = await engine.render();
+  if (reply.kind !== 'rendered') throw new UsageError('cannot list the owners: the objects cannot be rendered');
+  const files = await engine.host.request('files', { render: reply.render });
+  const lines = files.flatMap(({ name, text }) => (HOST_OWNERSHIP.maps.includes(name) ? text.split('\n') : []));
+  const grants = lines.filter(Boolean).map((line) => {
+    const [key = '', score, ...namespaces] = line.split(/[ |]/).filter(Boolean);
+    const host = key.startsWith('.') ? `*${key}` : key;
+    return [host, [...new Set([...namespaces, ...(score === '0' ? ['*'] : [])])]] as const;
+  });
+  return Object.fromEntries(grants.sort(([a], [b]) => a.localeCompare(b, 'en')));
 }
 
 function violationsOf({ events, config }: Engine): Violation[] {

@@ -30,7 +30,7 @@ async function start(): Promise<void> {
 beforeAll(async () => {
   plane = await startControlPlane(requireAssets());
   createShop(plane);
-  for (const namespace of ['early', 'team']) plane.mustKubectl(['create', 'namespace', namespace]);
+  for (const namespace of ['early', 'team', 'rendergate']) plane.mustKubectl(['create', 'namespace', namespace]);
   // Objects of one second are ordered by name.
   apply(site('early', 'old', 'early.example.com'));
   apply(site('shop', 'web', 'shop.example.com'));
@@ -79,4 +79,23 @@ it('denies a path until the owner delegates it', async () => {
   ]);
   expect(apply(blog).code).toBe(0);
   await until(() => paths().includes('shop.example.com/blog/ team_blog'));
+});
+
+it('records the delegate, which does not get the host when the owner is reinstalled', async () => {
+  const records = () =>
+    plane.mustKubectl(['get', 'configmaps', '-A', '-l', 'hosts.rendergate.dev/delegate', '-o', 'name']);
+  await until(() => records() !== '');
+  const delegation = { 'delegate-hosts': 'shop.example.com/blog=team' };
+  const again = ingress('shop', 'again', { rules: [rule('shop.example.com', ['Prefix', '/', 'web'])] }, delegation);
+  for (const [namespace, name] of [
+    ['early', 'old'],
+    ['team', 'login'],
+    ['shop', 'web'],
+  ])
+    plane.mustKubectl(['delete', 'ingress', name, '-n', namespace]);
+  await until(() => !paths().includes('shop.example.com'));
+  expect(apply(again).code).toBe(0);
+  await until(() => paths().includes('shop.example.com/ shop_again') && paths().includes('/blog/ team_blog'));
+  plane.mustKubectl(['delete', 'ingress', 'blog', '-n', 'team']);
+  await until(() => records() === '');
 });

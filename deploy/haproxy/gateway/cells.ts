@@ -1,6 +1,7 @@
 // The cells of Gateways and ListenerSets.
 import type { ClientIdentity } from '../backend/model.js';
 import type { ClientCertificate } from './client-certificate.js';
+import type { RoutedHost } from './kept-hosts.js';
 import type { PortRequest } from './ports.js';
 import type {
   BoundSocket,
@@ -48,12 +49,19 @@ declare module '../common/cells.js' {
     'client-identity': ClientIdentity;
   }
 
+  interface HostClaimsCells {
+    /** The cell is "hosts on NAMESPACE/GATEWAY:PORT". */
+    [hostsOfPort: `hosts on ${string}`]: RoutedHost;
+  }
+
   interface Cells {
     'gateway-listeners': {
       /** By the "namespace/name" of the Gateway. */
       merged: MergedListeners;
       /** For each listener of a ListenerSet that fits its Gateway, by "namespace/name". */
       outcomes: ListenerOutcome[];
+      /** By listener id. See kept-hosts.ts. */
+      'kept-hosts': string[];
       /** The content of crt-lists/, by file name. */
       'crt-list': string;
       /** The claims to a Pod port, by port. */

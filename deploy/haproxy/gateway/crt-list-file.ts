@@ -3,7 +3,8 @@ import { wildcardOf } from '../common/hostnames.js';
 import { gatewayEntryPoint } from '../common/traffic.js';
 import { certificateFile } from '../tls/certificates.js';
 import { type Holder, holderOf, type PortHolders } from './host-holders.js';
-import type { CrtListEntry, GatewayInstance, SocketRequest } from './types.js';
+import { terminatesTls } from './protocols.js';
+import type { Certificates, CrtListEntry, GatewayInstance, SocketRequest } from './types.js';
 
 interface Line extends CrtListEntry {
   holder: Holder;
@@ -13,13 +14,17 @@ interface Line extends CrtListEntry {
 const MAX_EXCLUDED = 2000;
 const MAX_EXCLUDED_LENGTH = 60000;
 
-/** @returns Whether the port has a default certificate. */
+/**
+ * @param kept The hosts that stay with a broader listener than their most specific one.
+ * @returns Whether the port has a default certificate.
+ */
 export function publishCrtList(
   { shared, traffic, renderSubject }: GatewayInstance,
   { name, port, certificates }: SocketRequest,
   holders: PortHolders,
+  kept: PortHolders,
 ): boolean {
-  const lines = linesOf(certificates?.entries ?? [], holders);
+  const lines = [...linesOf(certificates?.entries ?? [], holders, kept), ...linesOfKept(certificates, kept)];
   const fallback = holders.get('*')?.certificates?.fallback ?? certificates?.fallback;
   const entryPoint = gatewayEntryPoint(renderSubject.namespace, renderSubject.name, port);
   const text = [];
@@ -40,18 +45,30 @@ export function publishCrtList(
 }
 
 /** In order of precedence. A certificate is served only for the names that select a listener of its own object. */
-function linesOf(own: CrtListEntry[], holders: PortHolders): Line[] {
+function linesOf(own: CrtListEntry[], holders: PortHolders, kept: PortHolders): Line[] {
+  const selecting = new Map([...holders, ...kept]);
   const lines: Line[] = [];
   for (const entry of own) {
-    const holder = holderOf(holders, entry.host);
+    const holder = holderOf(selecting, entry.host);
     if (holder?.order === 0) lines.push({ ...entry, holder });
   }
   for (const holder of holders.values()) {
     for (const entry of holder.certificates?.entries ?? []) {
-      if (holderOf(holders, entry.host) === holder) lines.push({ ...entry, holder });
+      if (holderOf(selecting, entry.host) === holder) lines.push({ ...entry, holder });
     }
   }
   return lines;
+}
+
+/** A kept host needs a line of its own, or it would get the certificate of the wildcard that it is kept from. */
+function linesOfKept(own: Certificates | undefined, kept: PortHolders): Line[] {
+  return [...kept].flatMap(([host, holder]) => {
+    const { entries = [], fallback } = (holder.order === 0 ? own : holder.certificates) ?? {};
+    if (!terminatesTls(holder.listener) || entries.some((entry) => entry.host === host)) return [];
+    const covering = entries.filter((entry) => entry.host === wildcardOf(host));
+    const chosen = covering.length === 0 && fallback ? [{ secret: fallback, isEcdsa: false }] : covering;
+    return chosen.map((entry) => ({ ...entry, host, holder }));
+  });
 }
 
 /** By the wildcard that covers them. */

@@ -19,7 +19,8 @@ import { isChallengePath } from '../common/url-paths.js';
 import { expressionPrefix, hostProblem, type HostRequest } from '../features/host-ownership/permission.js';
 import { enforcesOwnership } from '../features/host-ownership/settings.js';
 import { servedGatewayClass } from './class.js';
-import { allowsNamespace, parentName } from './parent-gateway.js';
+import { publishRoutedHosts } from './kept-hosts.js';
+import { allowsNamespace, keyOf, parentName } from './parent-gateway.js';
 import type { Listener, ListenerSpec, ObjectName } from './types.js';
 
 /** Undefined if the object is not served. This runs before the Gateways are validated, so it reads them as they are stored. */
@@ -39,34 +40,49 @@ function setHosts(instance: Instance<ListenerSet>): string[] | undefined {
   return listOf(instance.item.spec?.listeners).map((listener) => hostnameOf(listener?.hostname));
 }
 
+/** Also publishes the listeners of each host, for Gateways that can have ListenerSets. */
 function routeHosts(instance: Instance<HttpRoute>): string[] | undefined {
   const { spec } = instance.item;
   const parents = listOf(spec?.parentRefs).flatMap((ref) => {
-    const parent = servedParent(instance, ref);
-    return parent ? [{ ref, parent }] : [];
+    const found = servedParent(instance, ref);
+    return found ? [{ ref, ...found }] : [];
   });
   if (parents.length === 0) return undefined;
   const use = useOf(instance);
-  if (use.isSolver) return [];
   const given = listOf(spec?.hostnames).map(hostnameOf);
-  return parents.flatMap(({ ref, parent: { metadata, spec: parentSpec } }) => {
-    const namespace = metadata.namespace ?? '';
-    return listOf(parentSpec?.listeners)
+  const routed = parents.flatMap(({ ref, parent, gateway }) => {
+    const [namespace, name] = [gateway.metadata.namespace ?? '', gateway.metadata.name ?? ''];
+    const place = { parent: parent.metadata.namespace ?? '', gateway: namespace };
+    const allowsSets = (gateway.spec?.allowedListeners?.namespaces?.from ?? 'None') !== 'None';
+    return listOf(parent.spec?.listeners)
       .filter((one) => (ref?.sectionName ?? one?.name) === one?.name && (ref?.port ?? one?.port) === one?.port)
-      .filter((one) => allows(instance, one?.allowedRoutes?.namespaces, 'Same', namespace))
-      .flatMap((one) => intersectHostnames(hostnameOf(one?.hostname), given.length > 0 ? given : ['*']))
-      .filter((host) => !isExempt(instance, use, namespace, host));
+      .filter((one) => allows(instance, one?.allowedRoutes?.namespaces, 'Same', place.parent))
+      .flatMap((one) => {
+        const listener = hostnameOf(one?.hostname);
+        return intersectHostnames(listener, given.length > 0 ? given : ['*'])
+          .filter(isHost)
+          .map((host) => ({ gateway: keyOf({ namespace, name }), port: one?.port, listener, host, allowsSets, place }));
+      });
   });
+  publishRoutedHosts(
+    instance,
+    routed.filter(({ allowsSets }) => allowsSets),
+  );
+  if (use.isSolver) return [];
+  return routed.filter(({ host, place }) => !isExempt(instance, use, place, host)).map(({ host }) => host);
 }
 
-function servedParent(instance: Instance, ref: Optional<ParentReference>): Gateway | ListenerSet | undefined {
+function servedParent(
+  instance: Instance,
+  ref: Optional<ParentReference>,
+): { parent: Gateway | ListenerSet; gateway: Gateway } | undefined {
   const { namespace } = instance.renderSubject;
   const name = parentName(ref, 'ListenerSet', namespace);
-  if (!name) return servedGateway(instance, parentName(ref, 'Gateway', namespace));
   // The watch can be disabled.
   const { listenersets }: Partial<Resources> = instance.resources;
-  const set = listenersets?.find(name.namespace, name.name);
-  return set && gatewayOfSet(instance, set) && set;
+  const set = name && listenersets?.find(name.namespace, name.name);
+  const gateway = set ? gatewayOfSet(instance, set) : servedGateway(instance, parentName(ref, 'Gateway', namespace));
+  return gateway && { parent: set ?? gateway, gateway };
 }
 
 function gatewayOfSet(instance: Instance, { metadata, spec }: ListenerSet): Gateway | undefined {
@@ -118,30 +134,33 @@ function grpcPrefix(match: Optional<HttpMatch>): string {
   return service && type !== 'RegularExpression' ? `/${service}/` : '/';
 }
 
-/** The namespace of a parent can have catch-all routes, redirects and solvers on it without taking its tenants' hosts. */
+/** The namespaces of a route's parent and of that parent's Gateway. */
+export type ParentNamespaces = { parent: string; gateway: string };
+
+/** The namespace of a Gateway can have catch-all routes, redirects and solvers on it without taking its tenants' hosts. */
 function isExempt(
-  { renderSubject }: Instance<HttpRoute>,
+  { renderSubject: { namespace } }: Instance<HttpRoute>,
   use: RouteUse,
-  parentNamespace: string,
+  { parent, gateway }: ParentNamespaces,
   host: string,
 ): boolean {
-  return renderSubject.namespace === parentNamespace && (host.startsWith('*') || !use.forwards);
+  return namespace === parent && namespace === gateway && (host.startsWith('*') || !use.forwards);
 }
 
 /** Why the route may not serve some of these hostnames on a parent, by hostname. */
 export function routeHostProblems(
   instance: Instance<HttpRoute>,
-  parentNamespace: string,
+  place: ParentNamespaces,
   hostnames: string[],
 ): Map<string, RouteProblem> {
   const problems = new Map<string, RouteProblem>();
   if (!enforcesOwnership(instance.extraContext)) return problems;
   const use = useOf(instance);
   const given = listOf(instance.item.spec?.hostnames).map(hostnameOf);
-  for (const host of unique(hostnames).filter((one) => !isExempt(instance, use, parentNamespace, one))) {
+  for (const host of unique(hostnames).filter((one) => !isExempt(instance, use, place, one))) {
     const unlisted = given.length > 0 ? 'spec.hostnames' : 'spec.parentRefs';
     const field = given.includes(host) ? `spec.hostnames[${given.indexOf(host)}]` : unlisted;
-    const problem = hostProblem(instance, { ...use, host, field, parentNamespace });
+    const problem = hostProblem(instance, { ...use, host, field, parentNamespace: place.parent });
     if (problem) problems.set(host, problem);
   }
   return problems;

@@ -3,6 +3,7 @@ import { sortBy } from 'rendergate';
 import { objectKey } from '../common/instance.js';
 import { publishCrtList } from './crt-list-file.js';
 import { broaderHolder, type Holder, type PortHolders } from './host-holders.js';
+import { keepOwnedHosts } from './kept-hosts.js';
 import { grantPorts, withinBudget } from './listener-set-limits.js';
 import { conflictOf, isValid, socketName } from './listeners.js';
 import { claimPort } from './ports.js';
@@ -41,8 +42,9 @@ export function publishMergedListeners(instance: GatewayInstance): void {
     ports.delete(listener.port);
   }
   for (const holders of ports.values()) noteOverlaps(holders);
+  const kept = keepOwnedHosts(instance, ports);
   const sockets = sortBy([...ports], ([port]) => port).map(([port, holders]) =>
-    publishPort(instance, spec, port, holders, own),
+    publishPort(instance, spec, port, holders, own, kept.get(port)),
   );
 
   shared.publish('merged', key, {
@@ -137,6 +139,7 @@ function publishPort(
   port: number,
   holders: PortHolders,
   own: Holder[],
+  kept: PortHolders = new Map(),
 ): SocketSpec {
   const ownSocket = spec.sockets.find((socket) => socket.port === port);
   const request: SocketRequest = ownSocket ?? { name: socketName(instance.renderSubject, port), port };
@@ -144,7 +147,7 @@ function publishPort(
   claimPort(instance, request, ownSocket !== undefined);
   const listeners = [...ownOnPort(own, port), ...holders.values()].map(({ listener }) => listener);
   if (!listeners.some(terminatesTls)) return { name, port };
-  const hasDefault = !spec.rejected && publishCrtList(instance, request, holders);
+  const hasDefault = !spec.rejected && publishCrtList(instance, request, holders, kept);
   const validation = listeners.some(({ protocol }) => protocol === 'HTTPS') ? validationOf(spec, port) : 'none';
   return { name, port, tls: { strictSni: !hasDefault, ...(typeof validation === 'object' && { validation }) } };
 }

@@ -1,6 +1,9 @@
 import { sortBy, unique } from 'rendergate';
 import { winnerOf } from '../common/cells.js';
 import { type Instance, objectKey } from '../common/instance.js';
+import { hostScore } from '../features/host-ownership/reservations.js';
+import { enforcesOwnership } from '../features/host-ownership/settings.js';
+import { keptHostsOf } from './kept-hosts.js';
 import { isHttp, isStream } from './protocols.js';
 import { modeOf } from './stream-sockets.js';
 import type { BoundSocket, HeldListener, StreamSocket } from './types.js';
@@ -9,7 +12,9 @@ import type { BoundSocket, HeldListener, StreamSocket } from './types.js';
  * The entries of listeners.map. Each key is a suffix of "=HOST@SOCKET". The first match wins, so the longest comes first.
  * A listener that is not programmed keeps its hosts: they must not reach the routes of a less specific listener.
  */
-export function listenerEntries(instance: Pick<Instance, 'renderSubject' | 'shared'>): [key: string, value: string][] {
+export function listenerEntries(
+  instance: Pick<Instance, 'renderSubject' | 'shared' | 'extraContext'>,
+): [key: string, value: string][] {
   const listeners = plannedListeners(instance);
   const served = listeners.filter(({ programmed }) => programmed);
   const open = new Set(served.map(({ socket }) => socket));
@@ -18,9 +23,13 @@ export function listenerEntries(instance: Pick<Instance, 'renderSubject' | 'shar
   for (const listener of [...served, ...listeners]) {
     const { id, socket, port, programmed, hostname: host = '*' } = listener;
     if (!open.has(socket)) continue;
-    const key = `${host.startsWith('*') ? host.slice(1) : `=${host}`}@${socket}`;
-    const mode = programmed && withStreams.has(socket) ? `|${modeOf(listener)}` : '';
-    if (!values.has(key)) values.set(key, `${id}|${port}${mode}`);
+    const mode = programmed && withStreams.has(socket) ? modeOf(listener) : '';
+    const score = enforcesOwnership(instance.extraContext) ? hostScore(host) : '';
+    const value = [id, port, mode, score].join('|').replace(/\|+$/, '');
+    for (const name of [host, ...keptHostsOf(instance, id)]) {
+      const key = `${name.startsWith('*') ? name.slice(1) : `=${name}`}@${socket}`;
+      if (!values.has(key)) values.set(key, value);
+    }
   }
   return sortBy([...values], ([key]) => -key.length);
 }

@@ -1,7 +1,8 @@
 // Declares the listeners and faults of a Gateway or ListenerSet, for traffic impacts and `explain --url`.
-import type { TrafficFailure } from 'rendergate';
+import type { TrafficFailure, TrafficListener } from 'rendergate';
 import type { Instance } from '../common/instance.js';
 import { declareFault, gatewayEntryPoint } from '../common/traffic.js';
+import { keptHostsOf } from './kept-hosts.js';
 import { isValid } from './listeners.js';
 import { isStream, usesTls } from './protocols.js';
 import type { ListenerSpec, ObjectName, PortState, Problem } from './types.js';
@@ -15,11 +16,12 @@ interface Context {
 }
 
 export function declareListeners(
-  { traffic }: Instance,
+  instance: Instance,
   gateway: ObjectName,
   listeners: ListenerSpec[],
   { problem: cause, portOf, isHolding = () => true }: Context,
 ): void {
+  const { traffic } = instance;
   listeners.forEach((listener, index) => {
     if (!isHolding(listener, index)) return;
     const { id, port, protocol, hostname: host = '*', rejected, unresolved } = listener;
@@ -34,7 +36,7 @@ export function declareListeners(
             status: isStream(listener) ? undefined : scheme && 404,
             cause: (cause ?? own[0])?.message ?? 'the listener is not served',
           };
-    traffic.listener({
+    const record: TrafficListener = {
       ...{
         entryPoint: gatewayEntryPoint(gateway.namespace, gateway.name, port),
         host,
@@ -47,7 +49,8 @@ export function declareListeners(
       isStream: isStream(listener) || undefined,
       rank: `${failure ? 1 : 0} ${String(index).padStart(2, '0')}`,
       access: verifiesClients && protocol === 'HTTPS' ? [{ type: 'client certificate' }] : undefined,
-    });
+    };
+    for (const name of [host, ...keptHostsOf(instance, id)]) traffic.listener({ ...record, host: name });
     for (const problem of isValid(listener) ? [] : own) {
       if (!problem.field) continue;
       const path = problem.field.startsWith('spec.') ? problem.field : `${field}.${problem.field}`;

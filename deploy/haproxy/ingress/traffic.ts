@@ -4,6 +4,8 @@ import { listOf } from '../common/fields.js';
 import { literalPrefix } from '../common/regex.js';
 import { INGRESS_ENTRY_POINT as entryPoint } from '../common/traffic.js';
 import { isChallengePath, parsePath } from '../common/url-paths.js';
+import { declaredReach } from '../features/host-ownership/reservations.js';
+import { enforcesOwnership } from '../features/host-ownership/settings.js';
 import { backendNameAt, isStringPrefix, routeKey } from './claims.js';
 import { servedAliases } from './host-aliases.js';
 import { matchOf } from './path-types.js';
@@ -12,11 +14,14 @@ import { ADD_SLASH, slashEntries } from './trailing-slash.js';
 import { unroutedBackend, unroutedHosts } from './server-snippets.js';
 import type { IngressInstance, IngressPlan, PathRule } from './types.js';
 
-type Reader = Pick<IngressInstance, 'item' | 'renderSubject' | 'shared' | 'traffic'>;
+type Reader = Pick<IngressInstance, 'item' | 'renderSubject' | 'shared' | 'traffic' | 'extraContext'>;
 
 /** Each host has its own table, like a listener: its requests do not fall back to a wildcard. */
-export function declareIngress(instance: Reader, plan: IngressPlan | undefined): void {
+export function declareIngress(given: Reader, plan: IngressPlan | undefined): void {
   if (!plan) return;
+  const route = (record: TrafficRoute): void =>
+    given.traffic.route({ ...record, ...declaredReach(given, record.path) });
+  const instance = enforcesOwnership(given.extraContext) ? { ...given, traffic: { ...given.traffic, route } } : given;
   const { traffic, shared } = instance;
   const { rank } = plan;
   const rules = [...plan.hosts, ...(plan.challenges ?? []).filter(({ host }) => host === '*')];

@@ -3,6 +3,7 @@ import { sha256 } from 'rendergate';
 import { winnerOf } from '../common/cells.js';
 import { lossReason, ownerOf, parseRank } from '../common/claims.js';
 import { type Instance, type PlanReader, warn } from '../common/instance.js';
+import { EXACT_HOST_SCORE, hostScore } from '../features/host-ownership/reservations.js';
 import { claimHostnames } from './hostname-precedence.js';
 import type { Expression } from './regex/expression.js';
 import type { NameValue, RouteMatch, RoutePlan, RouteRule, RouteSite } from './types.js';
@@ -19,12 +20,13 @@ export interface SiteMatch {
   match: RouteMatch;
 }
 
-const EXACT_HOST = 999;
 const EXACT_PATH = 9999;
+/** A specificity is the score of the host times this, plus that of the path. */
+export const HOST_FACTOR = EXACT_PATH + 1;
 /** No prefix is as long. */
 const REGEX_PATH = 4000;
 /** No match of a wildcard reaches it. */
-export const EXACT_HOST_SPECIFICITY = EXACT_HOST * (EXACT_PATH + 1);
+export const EXACT_HOST_SPECIFICITY = EXACT_HOST_SCORE * HOST_FACTOR;
 
 export function claimMatches({ shared }: Pick<Instance, 'shared'>, plan: RoutePlan): void {
   const rank = routeOrder(plan);
@@ -91,8 +93,7 @@ export function pathPrecedenceOf({ exact, path, regex, precedence }: RouteMatch)
 
 /** The precedence of hostname and path as one number. The highest wins. */
 export function specificityOf({ site: { hostname }, match }: SiteMatch): number {
-  const host = hostname.startsWith('*') ? hostname.length : EXACT_HOST;
-  return host * (EXACT_PATH + 1) + pathPrecedenceOf(match);
+  return hostScore(hostname) * HOST_FACTOR + pathPrecedenceOf(match);
 }
 
 /** A key that sorts the candidates of all routes in the standard's order of precedence. */

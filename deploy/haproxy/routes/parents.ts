@@ -5,7 +5,7 @@ import { warn } from '../common/instance.js';
 import { describeProblem, reportProblem } from '../common/problems.js';
 import { routeKindOf } from '../common/route-kinds.js';
 import { GATEWAY_GROUP } from '../gateway/conditions.js';
-import { routeHostProblems } from '../gateway/host-ownership.js';
+import { type ParentNamespaces, routeHostProblems } from '../gateway/host-ownership.js';
 import {
   allowsNamespace,
   keyOf,
@@ -49,7 +49,7 @@ function setPlan(instance: RouteInstance, field: string, set: ObjectName): Liste
  */
 export function attach(
   instance: RouteInstance,
-  { field, parentRef, namespace, listeners, refusal }: RouteParent,
+  { field, parentRef, namespace, gateway, listeners, refusal }: RouteParent,
   hostnames: string[],
 ): Attachment {
   const { name, sectionName = null, port = null } = parentRef;
@@ -89,13 +89,17 @@ export function attach(
   if (!attached.some((one) => one.programmed)) {
     warn(instance, 'ListenerNotProgrammed', `${field}: the listener is not served; see the status of ${parent}`);
   }
-  return withOwnHostnames(instance, namespace, { parentRef, listeners: attached });
+  return withOwnHostnames(
+    instance,
+    { parent: namespace, gateway: gateway.namespace },
+    { parentRef, listeners: attached },
+  );
 }
 
 /** Leaves out the hostnames that belong to other namespaces. */
-function withOwnHostnames(instance: RouteInstance, parentNamespace: string, attachment: Attachment): Attachment {
+function withOwnHostnames(instance: RouteInstance, place: ParentNamespaces, attachment: Attachment): Attachment {
   const requested = attachment.listeners.flatMap(({ hostnames }) => hostnames);
-  const problems = routeHostProblems(instance, parentNamespace, requested);
+  const problems = routeHostProblems(instance, place, requested);
   const [first, ...others] = problems.values();
   if (!first) return attachment;
   const listeners = attachment.listeners

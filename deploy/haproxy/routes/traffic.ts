@@ -4,6 +4,7 @@ import { backendNameFor } from '../backend-tls/identities.js';
 import { describeProblem, type RouteProblem } from '../common/problems.js';
 import { declareFault, gatewayEntryPoint } from '../common/traffic.js';
 import { isChallengePath } from '../common/url-paths.js';
+import { declaredReach } from '../features/host-ownership/reservations.js';
 import { INVALID_AUTH_SECRET } from './access.js';
 import { candidatesOf, pathPrecedenceOf, routeOrder } from './matches.js';
 import type {
@@ -20,14 +21,16 @@ const MAX_CAUSE_LENGTH = 200;
 
 /** A match that another route wins is declared too, and its rank decides. */
 export function declareRoute(
-  { traffic }: RouteInstance,
+  instance: RouteInstance,
   parents: RouteParent[],
   plan: RoutePlan,
   findings: RouteFindings,
 ): void {
-  const entryPoints = new Map(
-    parents.flatMap(({ gateway, listeners }) =>
-      listeners.map(({ id, port }) => [id, gatewayEntryPoint(gateway.namespace, gateway.name, port)] as const),
+  const places = new Map(
+    parents.flatMap(({ gateway: { namespace, name }, listeners }) =>
+      listeners.map(
+        ({ id, port }) => [id, { namespace, entryPoint: gatewayEntryPoint(namespace, name, port) }] as const,
+      ),
     ),
   );
   // Then every backend declares a 403, which comes before its 500.
@@ -42,8 +45,10 @@ export function declareRoute(
   const backends = new Map(plan.rules.map((rule) => [rule, backendsOf(rule)]));
   const order = routeOrder(plan);
   for (const { site, rule, match, position } of candidatesOf(plan)) {
-    traffic.route({
-      ...{ entryPoint: entryPoints.get(site.listener) ?? '', table: site.listener, host: site.hostname },
+    const { entryPoint = '', namespace } = places.get(site.listener) ?? {};
+    instance.traffic.route({
+      ...{ entryPoint, table: site.listener, host: site.hostname },
+      ...declaredReach(instance, match.path, namespace),
       precedenceHost: site.routeHostname,
       ...declaredMatch(match),
       rank: `${order} ${String(position).padStart(7, '0')}`,

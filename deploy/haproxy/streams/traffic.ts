@@ -1,14 +1,13 @@
 // Declares the connections that a route takes, for traffic impacts and `explain --url`.
 import { includesHost } from '../common/hostnames.js';
 import { gatewayEntryPoint } from '../common/traffic.js';
+import { declaredReach, EXACT_HOST_SCORE, hostScore } from '../features/host-ownership/reservations.js';
 import type { RouteInstance, RouteParent } from '../routes/types.js';
 import { RULE_FIELD } from './splits.js';
 import type { Split, StreamPlan } from './types.js';
 
-const EXACT_HOST = 999;
-
 /** A hostname that another route wins is declared too, and its rank decides. */
-export function declareStreamRoute({ traffic }: RouteInstance, parents: RouteParent[], plan: StreamPlan): void {
+export function declareStreamRoute(instance: RouteInstance, parents: RouteParent[], plan: StreamPlan): void {
   const backends = new Map(plan.splits.map((split) => [split.name, backendsOf(split)]));
   for (const { id, hostnames, split, parents: indexes } of plan.listeners) {
     const parent = parents[indexes[0] ?? 0];
@@ -16,13 +15,15 @@ export function declareStreamRoute({ traffic }: RouteInstance, parents: RoutePar
     if (!parent || !listener) continue;
     const { port, hostname: limit = '*' } = listener;
     const entryPoint = gatewayEntryPoint(parent.gateway.namespace, parent.gateway.name, port);
+    // A connection to a TCP listener has no host.
+    const reach = listener.protocol === 'TCP' ? {} : declaredReach(instance, '/', parent.gateway.namespace);
     for (const hostname of hostnames) {
       // Hostnames that include the listener's all become that one, and the most specific of them wins.
-      const specificity = hostname.startsWith('*') ? hostname.length : EXACT_HOST;
-      traffic.route({
+      instance.traffic.route({
+        ...reach,
         ...{ entryPoint, table: id, host: includesHost(limit, hostname) ? hostname : limit },
         ...{ path: '/', pathType: 'prefix', field: RULE_FIELD, backends: backends.get(split) ?? [] },
-        rank: `${String(EXACT_HOST - specificity).padStart(3, '0')} ${plan.rank}`,
+        rank: `${String(EXACT_HOST_SCORE - hostScore(hostname)).padStart(3, '0')} ${plan.rank}`,
       });
     }
   }

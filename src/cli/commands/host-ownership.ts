@@ -5,6 +5,10 @@ import { withGateways, withInputs, withKube } from '../input-options.js';
 
 const EXAMPLES = examples(
   ['Try the mode first on the current cluster', 'host-ownership --kube'],
+  [
+    'Keep each host with its owner, whatever the age of its objects',
+    'host-ownership --kube --print-grants > grants.yaml',
+  ],
   ['Try the grants of a configuration on manifests', 'host-ownership --config rendergate.yaml --resources manifests/'],
 );
 
@@ -22,6 +26,7 @@ export function addHostOwnershipCommand(root: Command): void {
         'grants',
       ]),
     )
+    .option('--print-grants', 'print chart values that grant each host to its present owners; the list goes to stderr')
     .addOption(new Option('--output <format>', 'output format').choices(['text', 'json']).default('text'))
     .addHelpText('after', EXAMPLES)
     .action(async (options: HostOwnershipOptions) =>

@@ -18,7 +18,7 @@ const ACTIONS = table(keywordsOf('action', 'local'), {
   'set-var': (words, into) => readOperand(words, into, true),
   'sc-set-gpt set-dst set-dst-port set-priority-class set-priority-offset set-src set-src-port': readOperand,
   'set-timeout': ([, , value = ''], into) => (/^\d/.test(value) ? undefined : readExpression(value, into)),
-  'track-sc0 track-sc1 track-sc2': readTracking,
+  'track-sc': readTracking,
   'use-service': ([, service], into) => (service === 'prometheus-exporter' ? undefined : into.unknown()),
 });
 
@@ -58,7 +58,7 @@ export function readDirective(words: readonly string[], into: References): void 
 
 function readAction(words: readonly string[], into: References): void {
   const [name = ''] = (words[0] ?? '').split('(');
-  if (!isLuaKeyword(name)) (ACTIONS.get(name) ?? unknown)(words, into);
+  if (!isLuaKeyword(name)) (ACTIONS.get(name.replace(/^track-sc\d+$/, 'track-sc')) ?? unknown)(words, into);
 }
 
 function readReply(words: readonly string[], into: References): void {

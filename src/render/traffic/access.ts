@@ -29,18 +29,18 @@ function includes(networks: readonly string[] = [], parts: readonly string[] = [
   const listed = new Set(networks);
   const others = parts.filter((part) => !listed.has(part)).map(parseNetwork);
   if (others.length === 0) return true;
-  const byLength = new Map<number, BlockList>();
+  const byLength = { ipv4: new Map<number, BlockList>(), ipv6: new Map<number, BlockList>() };
   try {
     for (const { address, length, family } of networks.map(parseNetwork)) {
-      const list = byLength.get(length) ?? new BlockList();
+      const list = byLength[family].get(length) ?? new BlockList();
       list.addSubnet(address, length, family);
-      byLength.set(length, list);
+      byLength[family].set(length, list);
     }
   } catch {
     return false;
   }
   return others.every((part) =>
-    [...byLength].some(([length, list]) => length <= part.length && list.check(part.address, part.family)),
+    [...byLength[part.family]].some(([length, list]) => length <= part.length && list.check(part.address, part.family)),
   );
 }
 

@@ -73,6 +73,8 @@ export interface RouteRecord {
   readonly isRequired?: boolean;
   /** It is not rendered, because another object has its match. Only `listRoutes` sees it. */
   readonly isShadowed?: boolean;
+  /** It takes no request whose host is reserved for other namespaces than its own. */
+  readonly skipsReservedHosts?: boolean;
   /** Only `withRestrictions` sets it. */
   readonly access?: readonly AccessRule[];
 }
@@ -106,6 +108,13 @@ export interface FaultRecord {
   readonly omitsRoutes?: boolean;
 }
 
+/** Keeps a host, or those below a wildcard, from the routes of other namespaces that match it by a broader name. */
+export interface ReservationRecord {
+  readonly host: string;
+  /** Without it, the host is exempt from the reservation of a broader wildcard. */
+  readonly namespaces?: readonly string[];
+}
+
 export interface TrafficRecords {
   listener: ListenerRecord;
   certificate: CertificateRecord;
@@ -113,6 +122,7 @@ export interface TrafficRecords {
   backend: BackendRecord;
   canary: CanaryRecord;
   fault: FaultRecord;
+  reservation: ReservationRecord;
 }
 
 export type Declaration<Kind extends TrafficKind = TrafficKind> = {
@@ -170,6 +180,7 @@ const TYPES: Readonly<Record<TrafficKind, Type>> = {
     'regex?': { source: text, prefix: text, 'isWhole?': flag, 'length?': number },
     ...{ 'precedenceHost?': key, 'method?': text, 'headers?': conditions, 'query?': conditions },
     ...{ 'rank?': key, 'field?': text, 'isExpected?': flag, 'isRequired?': flag, 'isShadowed?': flag },
+    'skipsReservedHosts?': flag,
     backends: [{ name: key, 'weight?': number, 'failure?': failure }],
   },
   backend: {
@@ -183,6 +194,7 @@ const TYPES: Readonly<Record<TrafficKind, Type>> = {
   },
   canary: { ...place, service: text, when: text },
   fault: { field: text, cause: text, 'fix?': text, 'scope?': text, 'omitsRoutes?': flag },
+  reservation: { host: key, 'namespaces?': [text] },
 };
 
 /** Returns the path of the first invalid field, or undefined. */

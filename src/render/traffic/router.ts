@@ -1,4 +1,5 @@
 import { BoundedRegex } from '../../util/bounded-regex.js';
+import { parseInstanceKey } from '../protocol/keys.js';
 import type { Condition, Declaration, PathRegex, RouteRecord } from './declaration.js';
 import { first, matchKey, prefixesIn, reversed, routeKey, scan, type TrafficIndex } from './traffic-index.js';
 
@@ -64,7 +65,20 @@ export class Router {
     const isOwn = ({ record }: Route): boolean => samePath(record, requests);
     const isCertain = (route: Route): boolean => isOwn(route) || this.#takesAll(route.record, requests);
     const route = requests.pathType !== 'exact' && covering.some(isOwn) ? covering.find(isCertain) : covering[0];
-    return { listener, route };
+    return { listener, route: route && this.#isReserved(host, route, listener) ? undefined : route };
+  }
+
+  /** Whether the host has more specific owners than the name by which the route matches it. */
+  #isReserved(host: string, { record, owner }: Route, listener: Listener | undefined): boolean {
+    if (record.skipsReservedHosts !== true) return false;
+    const matched =
+      record.table !== undefined && listener?.record.aliasOf !== undefined ? listener.record.host : record.host;
+    for (const pattern of patternsOf(host)) {
+      if (pattern === matched) break;
+      const reservation = first(this.index, 'reservation', [pattern])?.record;
+      if (reservation) return reservation.namespaces?.includes(parseInstanceKey(owner).namespace) === false;
+    }
+    return false;
   }
 
   /** The routes of a table whose host includes this one, and whose path may include that of the requests. */

@@ -23,6 +23,7 @@ interface Sections {
   backend: 'backend';
   canary: 'canary';
   fault: 'fault';
+  reservation: 'reservation';
 }
 
 /** A session's copy-on-write view of the index. */
@@ -72,6 +73,8 @@ function keysOf(declaration: Declaration): readonly string[] {
       return [join(kind, record.name, owner)];
     case 'canary':
       return [join(kind, record.entryPoint, record.table ?? '', record.host, record.path, record.pathType, owner)];
+    case 'reservation':
+      return [join(kind, record.host, owner)];
     case 'fault':
       return [join(kind, owner.slice(owner.indexOf(SEPARATOR) + 1), owner, JSON.stringify(record))];
   }

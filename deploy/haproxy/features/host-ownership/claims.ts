@@ -14,7 +14,7 @@ const KINDS: Record<string, { kind: string; field: string }> = {
 };
 
 /** "CREATED NAMESPACE NAME ALIAS" */
-export function claimRank(instance: Instance): Rank {
+export function claimRank(instance: Pick<Instance, 'item' | 'renderSubject'>): Rank {
   return rankOf(instance, instance.renderSubject.alias);
 }
 
@@ -31,12 +31,15 @@ export function wildcardsAbove(host: string): string[] {
   return labels.slice(1).map((_, at) => ['*', ...labels.slice(at + 1)].join('.'));
 }
 
-export function claimHosts(instance: Instance, given: string[]): void {
+/** @param recorded The hosts that the object came to as a delegate. It asks for them without a claim. */
+export function claimHosts(instance: Instance, given: string[], recorded: string[]): void {
   const { shared, renderSubject } = instance;
   const rank = claimRank(instance);
   const hosts = sortBy(unique(given));
   const examples = new Map<string, string>();
-  for (const host of hosts) {
+  const delegated = new Set(recorded);
+  if (delegated.size > 0) shared.publish('as delegate', rank, recorded);
+  for (const host of hosts.filter((one) => !delegated.has(one))) {
     shared.publish('oldest', host, rank, { rank, title: null });
     for (const wildcard of wildcardsAbove(host)) if (!examples.has(wildcard)) examples.set(wildcard, host);
   }
@@ -46,7 +49,13 @@ export function claimHosts(instance: Instance, given: string[]): void {
   shared.publish('hosts', rank, hosts);
 }
 
+type Reader = Pick<Instance, 'item' | 'renderSubject' | 'shared'>;
+
 /** Undefined if this controller does not serve the object. */
-export function claimedHosts(instance: Instance): string[] | undefined {
+export function claimedHosts(instance: Reader): string[] | undefined {
   return instance.shared.select('host-claims', 'hosts', claimRank(instance));
+}
+
+export function delegatedHosts(instance: Reader): string[] {
+  return instance.shared.select('host-claims', 'as delegate', claimRank(instance)) ?? [];
 }

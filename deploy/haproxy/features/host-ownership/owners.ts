@@ -4,7 +4,7 @@ import type { Rank } from '../../common/cells.js';
 import { listOf } from '../../common/fields.js';
 import { includesHost } from '../../common/hostnames.js';
 import type { Instance } from '../../common/instance.js';
-import { claimantOf, claimedHosts, claimRank, wildcardsAbove } from './claims.js';
+import { claimantOf, claimedHosts, claimRank, delegatedHosts, wildcardsAbove } from './claims.js';
 import { isOpenedBy } from './delegations.js';
 import { EVERYONE } from './settings.js';
 
@@ -24,6 +24,7 @@ export function claimWildcards(instance: Instance): void {
   const { shared, renderSubject } = instance;
   const rank = claimRank(instance);
   for (const wildcard of claimedHosts(instance)?.filter((host) => host.startsWith('*.')) ?? []) {
+    if (delegatedHosts(instance).includes(wildcard)) continue;
     const overlap = overlapOf(instance, wildcard, rank);
     if (overlap) shared.publish('overlap', `${renderSubject.namespace} ${wildcard}`, overlap, { rank, title: null });
     else shared.publish('oldest', wildcard, rank, { rank, title: null });

@@ -3,12 +3,14 @@ import type { Instance } from '../../common/instance.js';
 import { blocking } from '../../common/prerequisites.js';
 import type { RouteProblem } from '../../common/problems.js';
 import { literalPrefix } from '../../common/regex.js';
-import { claimedHosts } from './claims.js';
+import { claimedHosts, delegatedHosts } from './claims.js';
 import { DELEGATE_HOSTS, delegatedPaths } from './delegations.js';
 import { describeOwners, grantOf, isOwner, type Owners, ownersOf } from './owners.js';
 import { enforcesOwnership } from './settings.js';
 
 export const HOST_NOT_OWNED = 'HostNotOwned';
+
+const ORPHAN_FIX = 'this object was a delegate, so wait for the owner to return, or create it again to claim the host';
 
 export interface HostRequest {
   /** `*` is any host. */
@@ -48,7 +50,8 @@ export function hostProblem(instance: Instance, request: HostRequest): RouteProb
   const reason = parent
     ? `takes every host of a listener in the namespace ${parent}${partly}`
     : `${host === '*' ? 'a rule without a host' : host} ${owners ? describeOwners(host, owners) : 'has no owner'}${partly}`;
-  const fix = fixOf(request, namespace, owners);
+  const isOrphan = !owners && delegatedHosts(instance).includes(host);
+  const fix = isOrphan ? ORPHAN_FIX : fixOf(request, namespace, owners);
   // A stored claim would inherit the host when its owner leaves, so it cannot wait for a delegation.
   const prerequisite = blocking('have the host delegated, granted or released', 'apply this object');
   const deny = { field, reason, value: host, fix, ownChangesOnly: true, prerequisite };
