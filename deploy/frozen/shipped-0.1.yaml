@@ -2299,7 +2299,7 @@ shipped-0.1/modules/foreign-annotations.js: |
     'raw configuration': ['*-snippet', '*-snippets', 'config-backend*', 'config-frontend*', 'cr-backend'],
     'authentication rule': ['auth-*', 'basic-auth-secret', 'jwt-key', 'oauth', 'enable-global-auth', 'client-ca'],
     'source address rule': [...ALLOW_LISTS, ...DENY_LISTS],
-    'access policy': ['policies', 'route-acl', 'router.middlewares'],
+    'access policy': ['policies', 'route-acl', 'router.middlewares', 'router.tls.options'],
     'web application firewall': ['enable-modsecurity', 'enable-owasp-core-rules', 'waf', 'app-protect-*'],
     'TLS passthrough': ['ssl-passthrough'],
   };
@@ -9285,7 +9285,8 @@ shipped-0.1/templates/backend-access.eta: |
   <% const { settings } = args; %>
   <% if (settings.allowSourceRange) { %>
   <% for (const range of settings.allowSourceRange) { %>
-    acl rendergate_source src -n <%= range %>
+  <% const includesIpv4 = range.includes(':') && /\/0$|^[0:]+\/([0-7]?\d|80)$/.test(range); %>
+    acl rendergate_source <%~ includesIpv4 ? text`src,regsub(.*[.].*,none) -m ip` : text`src` %> -n <%= range %>
   <% } %>
     http-request deny deny_status 403 unless rendergate_source
   <% } %>
@@ -10407,26 +10408,30 @@ shipped-0.1/templates/listeners.map.eta: <%~ group('listener-map') %>
 shipped-0.1/modules/foreign-policies-acknowledged.ts: |
   import type { Annotations, Optional } from './kubernetes.js';
 
-  /** Lists the policies and Traefik middlewares without which an object may be served. */
+  /** Lists the policies and Traefik's middlewares and TLS options without which an object may be served. */
   export const ACKNOWLEDGED = 'rendergate.dev/acknowledged-policies';
 
-  const MIDDLEWARES = 'traefik.ingress.kubernetes.io/router.middlewares';
+  /** What each annotation of Traefik names. A TLS option can require client certificates. */
+  const REFERENCES: Record<string, string> = {
+    'traefik.ingress.kubernetes.io/router.middlewares': 'middleware',
+    'traefik.ingress.kubernetes.io/router.tls.options': 'TLS option',
+  };
 
   export function acknowledgedIn(annotations: Optional<Annotations>): string[] {
     return namesIn(annotations?.[ACKNOWLEDGED]);
   }
 
-  /** Whether the annotation is the acknowledgement, or names only middlewares that are acknowledged. */
+  /** Whether the annotation is the acknowledgement, or names only objects that are acknowledged. */
   export function isAcknowledged(key: string, annotations: Optional<Annotations>): boolean {
-    if (key !== MIDDLEWARES) return key === ACKNOWLEDGED;
+    if (!Object.hasOwn(REFERENCES, key)) return key === ACKNOWLEDGED;
     const acknowledged = acknowledgedIn(annotations);
     return namesIn(annotations?.[key]).every((name) => acknowledged.includes(name));
   }
 
   /** The fix for an annotation that can be acknowledged. */
   export function acknowledgementFix(key: string): string | undefined {
-    return key === MIDDLEWARES
-      ? `replace each middleware that restricts access, then list them all in ${ACKNOWLEDGED}`
+    return Object.hasOwn(REFERENCES, key)
+      ? `replace each ${REFERENCES[key]} that restricts access, then list them all in ${ACKNOWLEDGED}`
       : undefined;
   }
 
@@ -10507,8 +10512,14 @@ shipped-0.1/modules/foreign-policies-check.ts: |
     const attached = [renderSubject.name, '*']
       .flatMap((name) => attachedTo(instance, kind, renderSubject.namespace, name))
       .filter(({ selector }) => !selector || matchesSelector(selector, item.metadata.labels ?? {}))
+      .filter(({ podLabels }) => !podLabels || matchesSelector({ matchLabels: podLabels }, podLabelsOf(item)))
       .filter(({ sectionName }) => !sectionName || sections.some((section) => section?.name === sectionName));
     return unacknowledged(attached, kind, item, 'metadata.name');
+  }
+
+  /** Istio copies these to the Pods of a Gateway. */
+  function podLabelsOf({ metadata, spec }: Gateway): Record<string, unknown> {
+    return { ...metadata.labels, ...(spec?.infrastructure?.labels as object | undefined) };
   }
 
   function matchesOfService(instance: Instance, namespace: string, name: unknown): Match[] {
@@ -10622,6 +10633,7 @@ shipped-0.1/modules/foreign-policies-targets.ts: |
   // Publishes each policy under its targets, so that an object runs again only for a policy that can apply to it.
   import { isName, listOf } from './fields.js';
   import type { ForeignPolicy, TargetRef, TargetSelector } from './foreign-policy.js';
+  import type { GatewayClass } from './gateway-api.js';
   import { type Instance, objectKey, type Resources, warn } from './instance.js';
   import type { Optional } from './kubernetes.js';
   import { matchesSelector } from './label-selector.js';
@@ -10635,19 +10647,21 @@ shipped-0.1/modules/foreign-policies-targets.ts: |
     namespace: string;
     name: string;
     selector?: object;
+    podLabels?: object;
   }
 
   const GATEWAY_GROUP = 'gateway.networking.k8s.io';
   const TARGET_GROUPS: readonly unknown[] = [GATEWAY_GROUP, '', 'core'];
-  /** Istio's `selector` picks Pods, and those of a Gateway have this label. */
-  const GATEWAY_NAME_LABEL = `${GATEWAY_GROUP}/gateway-name`;
+  /** The Pods that Istio runs for a Gateway have its name in these labels. */
+  const GATEWAY_NAME_LABELS = [`${GATEWAY_GROUP}/gateway-name`, 'istio.io/gateway-name'];
+  const ISTIO_ROOT_NAMESPACE = 'istio-system';
 
   export function publishPolicy(instance: PolicyInstance): void {
     const { item, renderSubject, shared } = instance;
     const row = POLICY_KINDS[renderSubject.alias];
     if (!row || !restrictsAccess(row, item)) return;
-    const targets = [...namedTargets(instance), ...selectedTargets(instance, row.kind)];
-    targets.forEach(({ ref: { kind, sectionName }, namespace, name, selector }, index) => {
+    const targets = [...namedTargets(instance), ...selectedTargets(instance, row.kind), ...workloadTargets(instance)];
+    targets.forEach(({ ref: { kind, sectionName }, namespace, name, selector, podLabels }, index) => {
       if (kind === 'GatewayClass') warnAboutClass(instance, name);
       const policy = `${row.kind}/${namespace === renderSubject.namespace ? renderSubject.name : objectKey(instance)}`;
       shared.publish(`policies of ${kind} ${namespace}/${name}`, `${policy} ${index}`, {
@@ -10655,6 +10669,7 @@ shipped-0.1/modules/foreign-policies-targets.ts: |
         controller: row.controller,
         ...(isName(sectionName) && { sectionName }),
         ...(selector && { selector }),
+        ...(podLabels && { podLabels }),
       });
     });
   }
@@ -10665,10 +10680,38 @@ shipped-0.1/modules/foreign-policies-targets.ts: |
 
   /** None of the controllers follows a reference into another namespace. */
   function namedTargets({ item: { spec }, renderSubject: { namespace } }: PolicyInstance): Target[] {
-    const gateway = { kind: 'Gateway', name: spec?.selector?.matchLabels?.[GATEWAY_NAME_LABEL] } as TargetRef;
-    return [spec?.targetRef, ...listOf(spec?.targetRefs), gateway]
+    return [spec?.targetRef, ...listOf(spec?.targetRefs)]
       .filter(isTarget)
       .flatMap((ref) => (isName(ref.name) ? [{ ref, namespace, name: ref.name }] : []));
+  }
+
+  /**
+   * Without a target, a policy of Istio applies to the Pods that its `selector` picks, or to all of its namespace. Those of a
+   * Gateway have its name and its labels. Other Pods have a proxy of their own, which still enforces the policy.
+   */
+  function workloadTargets(instance: PolicyInstance): Target[] {
+    const { item, renderSubject, resources } = instance;
+    const { alias, namespace } = renderSubject;
+    const { targetRef, targetRefs, selector } = item.spec ?? {};
+    if (alias !== 'authorizationpolicies' || targetRef || listOf(targetRefs).length > 0) return [];
+    const labels = Object.entries(selector?.matchLabels ?? {});
+    if (
+      namespace === ISTIO_ROOT_NAMESPACE &&
+      labels.length === 0 &&
+      resources.gatewayclasses?.list().some((one) => isOurs(instance, one))
+    ) {
+      const message = 'the Gateways in other namespaces are served without this policy for the whole mesh';
+      warn(instance, 'AccessRuleIgnored', `${message}; restrict access to their routes in another way`);
+    }
+    const ref = { kind: 'Gateway' } as TargetRef;
+    const name = labels.find(([key]) => GATEWAY_NAME_LABELS.includes(key))?.[1];
+    if (isName(name)) return [{ ref, namespace, name }];
+    return [{ ref, namespace, name: '*', ...(labels.length > 0 && { podLabels: Object.fromEntries(labels) }) }];
+  }
+
+  function isOurs({ extraContext }: PolicyInstance, gatewayClass: GatewayClass | undefined): boolean {
+    const controller = gatewayClass?.spec?.controllerName;
+    return controller !== undefined && controller === extraContext.controller;
   }
 
   function selectedTargets(instance: PolicyInstance, policyKind: string): Target[] {
@@ -10707,9 +10750,7 @@ shipped-0.1/modules/foreign-policies-targets.ts: |
 
   /** Istio accepts this target only in its root namespace, whose name is unknown here. A tenant must not close every Gateway. */
   function warnAboutClass(instance: PolicyInstance, name: string): void {
-    const { resources, extraContext } = instance;
-    const controller = resources.gatewayclasses?.find('', name)?.spec?.controllerName;
-    if (controller === undefined || controller !== extraContext.controller) return;
+    if (!isOurs(instance, instance.resources.gatewayclasses?.find('', name))) return;
     const message = `the Gateways of GatewayClass ${name} in other namespaces are served without this policy`;
     warn(instance, 'AccessRuleIgnored', `${message}; restrict access to their routes in another way`);
   }

@@ -98,6 +98,15 @@ describe.each(RELEASES)('with %s', (release) => {
     ['a Service', ['admin', 'site'], istio(ON_SERVICE)],
     ['a class', ['edge'], istio({ targetRefs: [target('GatewayClass', 'haproxy')] })],
     ["a Gateway's Pods", ['edge'], istio({ selector: { matchLabels: { [`${GATEWAY_GROUP}/gateway-name`]: 'edge' } } })],
+    ['their older label', ['edge'], istio({ selector: { matchLabels: { 'istio.io/gateway-name': 'edge' } } })],
+    ['a whole namespace', ['edge'], istio({})],
+    ['an empty selector', ['edge'], istio({ selector: {} })],
+    [
+      "the labels of a Gateway's Pods",
+      ['public'],
+      gateway('shop', 'public', undefined, { infrastructure: { labels: { zone: 'public' } } }),
+      istio({ selector: { matchLabels: { zone: 'public' } } }),
+    ],
   ])('%s closes %j', async (_, names, ...objects) => {
     expect(await closed(cluster, ...objects)).toEqual(names);
   });
@@ -108,6 +117,7 @@ describe.each(RELEASES)('with %s', (release) => {
     ['an audit', istio({ ...ON_SERVICE, action: 'AUDIT' })],
     ['a dry run', istio(ON_SERVICE, { annotations: { 'istio.io/dry-run': 'true' } })],
     ["an application's Pods", istio({ selector: { matchLabels: { app: 'web' } } })],
+    ['the whole of another namespace', istio({}, { namespace: 'b' })],
     ['another kind', login({ targetRef: target('GRPCRoute', 'admin') })],
     ['another group', istio({ targetRef: target('Gateway', 'edge', { group: 'networking.istio.io' }) })],
     ['a missing rule', login({ targetRef: target('HTTPRoute', 'admin', { sectionName: 'other' }) })],
@@ -130,6 +140,18 @@ describe.each(RELEASES)('with %s', (release) => {
   ])('%s changes nothing', async (_, ...objects) => {
     const files = await cluster.files();
     await whileStored(cluster, objects, async () => expect(await cluster.files()).toEqual(files));
+  });
+
+  it('warns that a policy for the whole mesh closes no Gateway elsewhere', async () => {
+    const { warnings } = await cluster.review(istio({}, { namespace: 'istio-system' }));
+    expect(warnings.join(' ')).toContain('the Gateways in other namespaces are served without this policy');
+  });
+
+  it("denies Traefik's TLS options until they are acknowledged", async () => {
+    const options = { 'traefik.ingress.kubernetes.io/router.tls.options': 'shop-mtls@kubernetescrd' };
+    expect((await cluster.review(site(options))).message.replace(/\s+/g, ' ')).toContain('replace each TLS option');
+    const acknowledged = { ...options, 'rendergate.dev/acknowledged-policies': 'shop-mtls@kubernetescrd' };
+    expect((await cluster.review(site(acknowledged))).allowed).toBe(true);
   });
 
   it('admits the policy with a warning, and denies a new target until it acknowledges the policy', async () => {

@@ -27,7 +27,7 @@ export const ACCESS_RULES = {
   'raw configuration': ['*-snippet', '*-snippets', 'config-backend*', 'config-frontend*', 'cr-backend'],
   'authentication rule': ['auth-*', 'basic-auth-secret', 'jwt-key', 'oauth', 'enable-global-auth', 'client-ca'],
   'source address rule': [...ALLOW_LISTS, ...DENY_LISTS],
-  'access policy': ['policies', 'route-acl', 'router.middlewares'],
+  'access policy': ['policies', 'route-acl', 'router.middlewares', 'router.tls.options'],
   'web application firewall': ['enable-modsecurity', 'enable-owasp-core-rules', 'waf', 'app-protect-*'],
   'TLS passthrough': ['ssl-passthrough'],
 };

@@ -29,6 +29,8 @@ export interface PolicyAttachment {
   sectionName?: string;
   /** The labels that the target needs. */
   selector?: object;
+  /** The labels that the Pods of a Gateway need. */
+  podLabels?: object;
 }
 
 export interface ForeignPolicyCells {

@@ -1,4 +1,4 @@
-import { isIp } from 'rendergate';
+import { isIp, type SafeText, text } from 'rendergate';
 
 /**
  * An IP address as 32 or 128 binary digits, which are the same for all its spellings. Empty for anything else, including
@@ -16,6 +16,17 @@ export function isInNetwork(address: string, network: string): boolean {
   const [base, length = 128] = network.split('/');
   const [bits, prefix] = [bitsOf(address), bitsOf(base)];
   return bits !== '' && bits.length === prefix.length && bits.startsWith(prefix.slice(0, Number(length)));
+}
+
+/**
+ * The test of an ACL for the clients in a network. HAProxy compares an IPv4 client with an IPv6 range as ::ffff:a.b.c.d,
+ * so a range such as ::/0 would take all of them. For such a range, an address with a dot is made invalid first.
+ */
+export function sourceIn(network: string): SafeText {
+  const [base = '', length = 128] = network.split('/');
+  const mayIncludeIpv4 = base.includes(':') && Number(length) < 96 && (Number(length) < 16 || /^[0:]/.test(base));
+  const includesIpv4 = mayIncludeIpv4 && isInNetwork('::ffff:0:0', network);
+  return includesIpv4 ? text`src,regsub(.*[.].*,none) -m ip -n ${network}` : text`src -n ${network}`;
 }
 
 function binary(groups: string[], radix: number, width: number): string {

@@ -3,11 +3,30 @@
 // - A request is compared in normal form: decoded, with "\" as "/", and without ";" parameters and repeated slashes.
 //   `pathKey` gives the same form, percent-encoded, to the paths of objects.
 // - A literal path respects case, and the expression of an Ingress path ignores it.
+// - A denial is also compared with the other ways in which servers read a path (`otherReadings`).
 // - A denial ignores case wherever its object's routes do (`withRouteCase` in features/fixed-responses/denials.ts).
+import { type SafeText, text } from 'rendergate';
 import { literalPrefix, regexGroup } from './regex.js';
 
 /** A sample expression for the normal form of the request's present path. It has no value if the encoding is invalid. */
 export const NORMAL_PATH = `"path,url_dec,regsub('[/\\\\\\\\]+',/,g),regsub(;[^/]*,,g),regsub(//+,/,g)"`;
+
+/** Sample expressions for a path as other servers read it. `path` gives it as it is spelled. */
+export function otherReadings(path = text`path`): SafeText[] {
+  return [
+    // NGINX and PHP: ";" and "\" are ordinary characters.
+    text`${path},url_dec,regsub(//+,/,g)`,
+    // Some servers end the path at the first ";" or null byte.
+    text`${path},regsub(%00,;,g),url_dec,field(1,;),regsub(//+,/,g)`,
+    // Many frameworks split the path into elements before they decode it.
+    text`${path},regsub(%2F,%252F,gi),url_dec,regsub(//+,/,g)`,
+  ];
+}
+
+/** A condition. Without these characters, all readings of a path are the same. */
+export function isAmbiguousPath(path = text`path`): SafeText {
+  return text`{ ${path} -m reg '[;\\\\%]' }`;
+}
 
 /** `prefix` compares text, and `elements` whole path elements. Only the value of `regex` is not percent-encoded. */
 export interface PathMatch {

@@ -71,8 +71,14 @@ function matchesOf(instance: Instance, kind: string, sections: readonly Optional
   const attached = [renderSubject.name, '*']
     .flatMap((name) => attachedTo(instance, kind, renderSubject.namespace, name))
     .filter(({ selector }) => !selector || matchesSelector(selector, item.metadata.labels ?? {}))
+    .filter(({ podLabels }) => !podLabels || matchesSelector({ matchLabels: podLabels }, podLabelsOf(item)))
     .filter(({ sectionName }) => !sectionName || sections.some((section) => section?.name === sectionName));
   return unacknowledged(attached, kind, item, 'metadata.name');
+}
+
+/** Istio copies these to the Pods of a Gateway. */
+function podLabelsOf({ metadata, spec }: Gateway): Record<string, unknown> {
+  return { ...metadata.labels, ...(spec?.infrastructure?.labels as object | undefined) };
 }
 
 function matchesOfService(instance: Instance, namespace: string, name: unknown): Match[] {

@@ -5,8 +5,7 @@ import type { Settings } from '../annotations/table.js';
 import { type Rank, winnerOf } from '../common/cells.js';
 import { namespaceOf, ownerOf, parseRank } from '../common/claims.js';
 import { objectKey, type PlanReader } from '../common/instance.js';
-import { isRefusal } from '../features/fixed-responses/model.js';
-import { emptyBlock, type Snippet } from '../features/nginx-snippets/model.js';
+import { emptyBlock, isRefusingStep, type Snippet } from '../features/nginx-snippets/model.js';
 import { NGINX_PREFIX } from '../values/prefixes.js';
 import { defaultHosts } from './route-patterns.js';
 import type { IngressInstance, IngressPlan, IngressRules } from './types.js';
@@ -30,8 +29,7 @@ function serverSnippetOf({ item }: IngressInstance, settings: Settings): Snippet
 
 /** Whether the snippet refuses some requests by their address or by a condition. */
 export function refusesClients({ access, steps }: Snippet): boolean {
-  const refuses = steps.some((step) => step.type === 'if' && step.block.reply && isRefusal(step.block.reply));
-  return refuses || access.some(({ allows }) => !allows);
+  return steps.some(isRefusingStep) || access.some(({ allows }) => !allows);
 }
 
 export function publishServerSnippet(

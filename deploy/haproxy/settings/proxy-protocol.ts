@@ -1,4 +1,5 @@
 import { isCidr, isIp, type SafeText, text } from 'rendergate';
+import { sourceIn } from '../common/ip-address.js';
 import { join } from '../backend/words.js';
 import type { ExtraContext } from '../common/settings.js';
 import { connectionLimitRules } from './capacity.js';
@@ -29,6 +30,6 @@ export function proxyProtocol({ proxyProtocol: given, bind }: ExtraContext): Pro
 export function publicSocketRules(extraContext: ExtraContext): SafeText {
   const { networks } = proxyProtocol(extraContext);
   if (networks.length === 0) return connectionLimitRules();
-  const acls = networks.map((network) => text`  acl sends_proxy src -n ${network}\n`);
+  const acls = networks.map((network) => text`  acl sends_proxy ${sourceIn(network)}\n`);
   return text`${connectionLimitRules()}${join(acls, text``)}  tcp-request connection expect-proxy layer4 if sends_proxy\n`;
 }

@@ -62,6 +62,15 @@ export function formatVariables(parts: string[], { namespace, name }: Subject, {
   );
 }
 
+/**
+ * A sample expression for all lines of a request header as one list, which is how NGINX reads them.
+ * @param name In lower case, with only letters, digits and hyphens.
+ */
+export function joinedHeader(name: string): SafeText {
+  const ownLines = String.raw`regsub("${name}:( [^\r]*\r)\n|[^\n]*\n",\1,g)`;
+  return text([String.raw`'req.hdrs,${ownLines},regsub("[\r](?=.)",",",g),regsub("^ |[\r]",,g)'`]);
+}
+
 /** The sample expression for a variable that depends on the request. */
 export function sampleOf(variable: string): string | undefined {
   if (Object.hasOwn(SAMPLES, variable)) return SAMPLES[variable];

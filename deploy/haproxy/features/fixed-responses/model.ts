@@ -20,6 +20,8 @@ export interface FixedResponse {
   hosts?: string[] | undefined;
   /** Further tests that the request must pass. */
   condition?: SafeText | undefined;
+  /** A sample expression for the path before its normalization. Default: the request's present one. */
+  spelledPath?: SafeText | undefined;
   /** They precede the tests. */
   rules?: Rule[] | undefined;
   /** What the rules do: a snippet's `set` or `rewrite`. */
@@ -29,6 +31,12 @@ export interface FixedResponse {
 
 export function isRefusal({ status }: { status: number }): boolean {
   return status >= 400 || status === CLOSE_CONNECTION;
+}
+
+/** Whether the response refuses a path that the normal form can hide. That form has every literal prefix of a reading. */
+export function hasOtherReadings(response: FixedResponse): boolean {
+  const { path, except = [] } = response;
+  return isRefusal(response) && (path?.type === 'regex' || path?.type === 'exact' || except.length > 0);
 }
 
 /** Whether the backend forwards no request. */

@@ -1,6 +1,7 @@
 // A parsed snippet.
 import type { PathMatch } from '../../common/path-match.js';
 import type { HeaderEdit, Text } from '../../values/headers.js';
+import { isRefusal } from '../fixed-responses/model.js';
 import type { Reply } from '../fixed-responses/values.js';
 import type { AddressRule } from '../source-ranges/feature.js';
 
@@ -82,6 +83,13 @@ export function rewritesIn(block: Block | undefined): RewriteStep[] {
   return allSteps(block).filter((step) => step.type === 'rewrite');
 }
 
+/** How the outcome of a condition can refuse a request. Through a variable, either outcome can. */
+export type AccessEffect = 'directly' | 'by variable' | undefined;
+
+export function isRefusingStep(step: Step): boolean {
+  return step.type === 'if' && step.block.reply !== undefined && isRefusal(step.block.reply);
+}
+
 /** Whether the block is an `if` that changes the headers of a response that it does not give itself. */
 export function changesHeaders(step: Step): boolean {
   return step.type === 'if' && !step.block.reply && step.block.more.length + step.block.added.length > 0;
@@ -89,7 +97,13 @@ export function changesHeaders(step: Step): boolean {
 
 declare module '../../backend/model.js' {
   interface FeatureSnippets {
-    'backend-snippet-test': { flag: string; guard: LogFormat; subject: LogFormat; test: Test };
+    'backend-snippet-test': {
+      flag: string;
+      guard: LogFormat;
+      subject: LogFormat;
+      test: Test;
+      decidesAccess: AccessEffect;
+    };
     'backend-snippet-rewrite': { step: RewriteStep; target: LogFormat; routes: RouteChoice[] };
   }
 }

@@ -9,7 +9,15 @@ import { sampleOf } from '../../values/variables.js';
 import { type FixedResponse, NO_RESPONSE } from '../fixed-responses/model.js';
 import type { Reply } from '../fixed-responses/values.js';
 import { redirectLocation } from '../rewrites/rewrite-target.js';
-import { type Block, changesHeaders, type RouteChoice, type Step, type Test } from './model.js';
+import {
+  type AccessEffect,
+  type Block,
+  changesHeaders,
+  isRefusingStep,
+  type RouteChoice,
+  type Step,
+  type Test,
+} from './model.js';
 import { OWN_VARIABLE } from './step-directives.js';
 
 type Format = (parts: Text) => LogFormat;
@@ -49,6 +57,12 @@ export function withOwnVariables(format: Format, hasSteps = false): Format {
 export function stepEntries(block: Block, context: StepContext): Entry[] {
   // In NGINX, the last `if` that holds decides the headers.
   const marksBlocks = block.steps.some(changesHeaders);
+  const canRefuse = block.steps.some(isRefusingStep);
+  const decidesAccess = (step: Step): AccessEffect => {
+    if (isRefusingStep(step)) return 'directly';
+    const setsVariable = step.type === 'if' && step.block.steps.some(({ type }) => type === 'set');
+    return canRefuse && setsVariable ? 'by variable' : undefined;
+  };
   const entriesOf = (step: Step, guard: SafeText, block?: Block): Entry[] => {
     if (step.type === 'set') {
       const value = step.value.join('') === '' ? text`%[str()]` : context.format(step.value);
@@ -58,7 +72,7 @@ export function stepEntries(block: Block, context: StepContext): Entry[] {
     const condition = text`${isSet('runs')} { var(${flag}) -m found }`;
     const test: Rule = {
       snippet: 'backend-snippet-test',
-      args: { flag, guard, subject: subjectOf(step.test), test: step.test },
+      args: { flag, guard, subject: subjectOf(step.test), test: step.test, decidesAccess: decidesAccess(step) },
     };
     if (step.type === 'if') {
       const { steps, reply } = step.block;
