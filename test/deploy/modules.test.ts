@@ -137,7 +137,7 @@ describe('claims', () => {
 });
 
 describe('servers', () => {
-  const { endpointServers, serversOf, withStableIds } = loadModule<typeof Servers>('backend/servers');
+  const { endpointsOf, serversOf, withStableIds } = loadModule<typeof Servers>('backend/servers');
   const ready = (ip: string): object => ({ addresses: [ip] });
   const terminating = (ip: string, serving: boolean): object => ({
     addresses: [ip],
@@ -155,7 +155,7 @@ describe('servers', () => {
     ['skip names and zones', [ready('example.com'), ready('fe80::1%eth0'), null], []],
   ])('%s', (_title, endpoints, addresses) => {
     const slice = { metadata: { name: 'x' }, ports: [{ port: 80 }], endpoints };
-    expect(endpointServers([slice], '').map(({ address }) => address)).toEqual(addresses);
+    expect(endpointsOf([slice], '').servers.map(({ address }) => address)).toEqual(addresses);
   });
 
   it.each([
@@ -165,7 +165,7 @@ describe('servers', () => {
     ['ExternalNameAddress', { type: 'ExternalName', externalName: '192.0.2.1.' }],
     ['ExternalNameLocal', { type: 'ExternalName', externalName: 'a.LOCALHOST' }],
   ])('are empty with the warning %s', (reason, spec) => {
-    const instance = instanceOf({}, { resources: { services: { find: () => spec && { spec } } } });
+    const instance = instanceOf({}, { resources: { services: { find: () => spec && { metadata: {}, spec } } } });
     expect(serversOf(instance, { name: 'x', service: 'x', port: 80 })).toEqual([]);
     expect(reasonsOf(instance)).toEqual([reason]);
   });

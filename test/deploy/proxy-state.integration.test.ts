@@ -87,6 +87,7 @@ describe('a proxy started by start-haproxy.sh', () => {
       values: [
         [['extraContext', 'bind'], { http: ['127.0.0.1:8080'] }],
         [['extraContext', 'status'], { bind: '127.0.0.1:8404' }],
+        [['extraContext', 'destinations'], { exemptNetworks: ['127.0.0.0/8'] }],
         [['extraContext', 'nameservers'], [`127.0.0.1:${dns.port}`]],
       ],
     });

@@ -58,6 +58,7 @@ const site = await openSite(
   { http: httpPort },
   {
     nameservers: [`127.0.0.1:${dns.port}`],
+    destinations: { exemptNetworks: ['127.0.0.1'] },
     global: { 'tune.bufsize': 40960 },
     defaults: { retries: 1 },
   },

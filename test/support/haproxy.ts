@@ -98,7 +98,9 @@ function refuseRemoteProbes(config: string): void {
 /** The first enabled server with an IP address outside loopback, if the configuration has any health check. */
 export function probedRemoteServer(config: string): string | undefined {
   if (!/^ *(default-)?server( .*)? check( |$)/m.test(config)) return undefined;
-  return /^ *server \S+ ['"]?(?!127\.|\[::1\])([\d.]+|\[[\da-f:.]+\]):\d+(?!.* disabled\b)/m.exec(config)?.[0].trim();
+  return /^ *server \S+ ['"]?(?!127\.|0\.0\.0\.0:|\[::1\])([\d.]+|\[[\da-f:.]+\]):\d+(?!.* disabled\b)/m
+    .exec(config)?.[0]
+    .trim();
 }
 
 /** Starts HAProxy with these files, in a temporary directory that `stop` removes. */

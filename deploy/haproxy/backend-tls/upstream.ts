@@ -1,7 +1,7 @@
 // What every route, mirror and authentication check needs to reach a Service port that may have a BackendTLSPolicy.
 import type { BackendTls, ClientIdentity, ServiceRef, Target, Upstream } from '../backend/model.js';
 import type { ServerBudget } from '../backend/server-budget.js';
-import { findTcpPort, serversOf } from '../backend/servers.js';
+import { findTcpPort, lookUpServers } from '../backend/servers.js';
 import { emptyUpstream, type Protocol, upstreamOf } from '../backend/upstream.js';
 import { ownerOf } from '../common/claims.js';
 import { isName } from '../common/fields.js';
@@ -49,8 +49,8 @@ export function routeUpstream(
   identity?: ClientIdentity,
 ): Upstream {
   const [target, tls] = [targetOf(service), service.tls];
-  const servers = serversOf(budget.reader(), target);
-  if (!tls) return budget.add(upstreamOf(instance, target, servers, protocol));
+  const { servers, draining } = lookUpServers(budget.reader(), target);
+  if (!tls) return budget.add({ ...upstreamOf(instance, target, servers, protocol), draining });
   if (identity === UNUSABLE_IDENTITY) {
     return { ...emptyUpstream(target), problem: "the Gateway's client certificate cannot be used" };
   }
@@ -58,6 +58,7 @@ export function routeUpstream(
   const secure = protocol === 'h2' || protocol === 'h2-tls' ? 'h2-tls' : 'https';
   return budget.add({
     ...upstreamOf(instance, target, servers, secure, { ...tls, clientFile, sni: true }),
+    draining,
     verifiedName: tls.name,
   });
 }

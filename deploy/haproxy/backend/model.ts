@@ -29,6 +29,8 @@ export interface Target {
 export interface Upstream {
   target: Target;
   servers: Server[];
+  /** The addresses of terminating Pods that still serve, and that `servers` leaves out because others are ready. */
+  draining?: string[] | undefined;
   /** The protocol and TLS options of each server, with a leading space. */
   options: SafeText;
   /** The name that a BackendTLSPolicy verifies. */
@@ -44,6 +46,8 @@ export interface Server {
   address: string;
   /** Set for an ExternalName Service: the address family to resolve its name to. */
   resolvePrefer?: IpFamily;
+  /** That name is of a Service that the namespace may reach, so `destinations.deniedNetworks` does not apply. */
+  isInCluster?: true | undefined;
   id?: number;
   /** The IP address is not that of a Pod, so a proxy keeps using it while the endpoints are unconfirmed. */
   isFixed?: boolean;

@@ -1,13 +1,15 @@
-import { type Compatibility, isIp, sha256 } from 'rendergate';
+import { type Compatibility, isIp, type SafeText, sha256, text } from 'rendergate';
 import { isPort, listOf } from '../common/fields.js';
 import { type Instance, SAME_IN_NGINX, warn } from '../common/instance.js';
 import { clusterIpFamily } from '../common/ip-family.js';
 import type { EndpointSlice, Optional, Service, ServicePort } from '../common/kubernetes.js';
+import { judgeDestination } from './destinations.js';
 import type { Server, Target, Upstream } from './model.js';
 
 const DNS_NAME = /^[A-Za-z0-9_]([A-Za-z0-9_.-]{0,251}[A-Za-z0-9_])?\.?$/;
 // EndpointSlices are not reviewed. Without a limit, one object could make every check run out of memory.
 export const MAX_SERVERS = 5000;
+const MAX_DRAINING = 20;
 /** src/config/shipped-contract.ts has it too. */
 export const LAST_RESORT_PREFIX = 'last-resort_';
 
@@ -21,9 +23,9 @@ export function lookUpServers(
   instance: Instance,
   target: Target,
   viaClusterIp = false,
-): Pick<Upstream, 'servers' | 'problem'> {
+): Pick<Upstream, 'servers' | 'draining' | 'problem'> {
   const { service: name, port, namespace } = target;
-  const { resources } = instance;
+  const { resources, extraContext } = instance;
   const unusable = (reason: string, cause: string, compatibility?: Compatibility) => {
     const problem = `Service ${namespace}/${name} ${cause}`;
     warn(instance, reason, `${problem}, requests get a 503`, compatibility);
@@ -35,6 +37,10 @@ export function lookUpServers(
   if (service.spec?.type !== 'ExternalName') {
     if (!servicePort) return unusable('PortMissing', `has no TCP port ${port}`, SAME_IN_NGINX);
     const clusterIp = service.spec?.clusterIP;
+    // By default, a backend with the cluster IP does not depend on the endpoints.
+    const isJudged = !viaClusterIp || Object.keys(extraContext.destinations ?? {}).length > 0;
+    const { problem } = isJudged ? judgeDestination(instance, service) : {};
+    if (problem) return unusable('DestinationRefused', problem);
     if (viaClusterIp && isServerIp(clusterIp) && isPort(servicePort.port)) {
       return { servers: [{ ...serverAt(addressOf(clusterIp, servicePort.port)), isFixed: true }] };
     }
@@ -45,7 +51,7 @@ export function lookUpServers(
         `Service ${name} has no cluster IP, so requests go to its endpoints`,
         SAME_IN_NGINX,
       );
-    return { servers: endpointServers(resources.endpointslices.get(namespace, name), servicePort.name ?? '') };
+    return endpointsOf(resources.endpointslices.get(namespace, name), servicePort.name ?? '');
   }
 
   const { externalName } = service.spec;
@@ -57,6 +63,8 @@ export function lookUpServers(
   const host = target.externalHost ?? externalName.replace(/\.$/, '');
   const address = `${host}:${number}`;
   if (/(^|\.)localhost$/i.test(host)) return unusable('ExternalNameLocal', "leads to HAProxy's own host");
+  const { problem, isInCluster } = judgeDestination(instance, service, host);
+  if (problem) return unusable('DestinationRefused', problem);
   // The API server rejects loopback and link-local addresses in endpoints, but accepts them as an externalName.
   if (isIp(host)) {
     if (target.allowsAddress) return { servers: [{ ...serverAt(address), isFixed: true }] };
@@ -64,7 +72,7 @@ export function lookUpServers(
     return unusable('ExternalNameAddress', `has ${kind} address as its externalName`);
   }
   // HAProxy prefers IPv6 by default, which few clusters can reach.
-  return { servers: [{ name: host, address, resolvePrefer: clusterIpFamily(resources) }] };
+  return { servers: [{ name: host, address, resolvePrefer: clusterIpFamily(resources), isInCluster }] };
 }
 
 /** Undefined if it does not lead to all endpoints of the Service. */
@@ -92,7 +100,10 @@ export function appProtocolOf({ resources }: Instance, { service: name, port, na
 }
 
 /** The ready endpoints or, if there are none, the terminating ones that still serve. Sorted, without duplicates. */
-export function endpointServers(slices: readonly EndpointSlice[], portName: string): Server[] {
+export function endpointsOf(
+  slices: readonly EndpointSlice[],
+  portName: string,
+): Pick<Upstream, 'servers' | 'draining'> {
   const ready = new Set<string>();
   const terminating = new Set<string>();
   for (const slice of slices) {
@@ -109,7 +120,17 @@ export function endpointServers(slices: readonly EndpointSlice[], portName: stri
       else if ((endpoint.conditions.serving ?? endpoint.conditions.terminating) === true) terminating.add(address);
     }
   }
-  return [...(ready.size > 0 ? ready : terminating)].sort().map(serverAt);
+  const servers = [...(ready.size > 0 ? ready : terminating)].sort().map(serverAt);
+  return ready.size > 0 ? { servers, draining: [...terminating].sort().slice(0, MAX_DRAINING) } : { servers };
+}
+
+/**
+ * A proxy keeps these Pods in service while the backend may get no new ones. src/config/shipped-contract.ts has the form.
+ * The list shrinks with the servers, so that it never decides whether an object fits.
+ */
+export function drainingComment({ servers, draining = [] }: Upstream): SafeText {
+  const listed = draining.slice(0, 4 * servers.length);
+  return listed.length > 0 ? text([`  # draining ${listed.join(' ')}\n`]) : text``;
 }
 
 /** An IPv6 address with a zone is valid only on its own node. */

@@ -50,6 +50,7 @@ export interface ControllerResources {
   services: ResourceAccessor<Service>;
   gatewayServices: ResourceAccessor<Service>;
   gatewayOwner: ResourceAccessor<ConfigMap>;
+  hostDelegates: ResourceAccessor<ConfigMap>;
 }
 
 export interface Subject {

@@ -48,6 +48,7 @@ export type Service = ObjectWith<{
   spec: {
     type: string;
     ports: ServicePort[];
+    selector: Record<string, string>;
     clusterIP: string;
     clusterIPs: string[];
     internalTrafficPolicy: string;

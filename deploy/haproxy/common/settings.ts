@@ -35,7 +35,8 @@ export interface ExtraContext extends TrafficSettings {
   bind?: { http?: string[]; https?: string[]; options?: string[] };
   gateway?: GatewayOptions;
   /** features/external-auth/settings.ts reads the rest. */
-  externalAuth?: { global?: { url?: string } };
+  externalAuth?: { global?: { url?: string }; exemptNetworks?: string[]; clusterDomain?: string };
+  destinations?: { requireGrants?: boolean; deniedNetworks?: string[]; exemptNetworks?: string[] };
   trustedProxies?: string[];
   realIpProxies?: string[];
   status?: { bind?: string; page?: boolean; metrics?: boolean };

@@ -266,7 +266,11 @@ function rulesOf(
   // Like locations, the annotations' responses apply to a new path.
   if (rules.fixedResponses.some(({ newPath }) => newPath?.relocates))
     rules.fixedResponses.push(
-      ...own.fixedResponses.map((response) => ({ ...response, condition: isSet('relocated_target') })),
+      ...own.fixedResponses.map((response) => ({
+        ...response,
+        condition: isSet('relocated_target'),
+        spelledPath: text`var(txn.relocated_target),field(1,?)`,
+      })),
     );
   rules.requestHeaders.push(...own.requestHeaders);
   rules.responseHeaders.push(...own.responseHeaders);

@@ -1,10 +1,10 @@
 // How ingress-nginx finds the port and the external name of a Service.
 import { isIp } from 'rendergate';
+import { isReserved } from '../backend/destinations.js';
 import type { Target } from '../backend/model.js';
 import { isPort, listOf, quote } from '../common/fields.js';
 import { type Instance, SAME_IN_NGINX, warn } from '../common/instance.js';
-import { isInNetwork } from '../common/ip-address.js';
-import { authSettings, RESERVED_NETWORKS } from '../features/external-auth/settings.js';
+import { authSettings } from '../features/external-auth/settings.js';
 
 /** @param viaClusterIp Whether requests go to the cluster IP, which does not listen on a targetPort. */
 export function resolveAsNginx(instance: Instance, target: Target, viaClusterIp = false): Target {
@@ -25,7 +25,7 @@ export function resolveAsNginx(instance: Instance, target: Target, viaClusterIp 
 /** HAProxy's resolver has no search domains, so the names of Services are completed here. */
 function externalHostOf(instance: Instance, name: string): Pick<Target, 'externalHost' | 'allowsAddress'> {
   const address = name.replace(/\.$/, '');
-  if (isIp(address)) return { allowsAddress: !RESERVED_NETWORKS.some((network) => isInNetwork(address, network)) };
+  if (isIp(address)) return { allowsAddress: !isReserved(instance.extraContext, address) };
   const [, service = '', namespace] = /^([\w-]+)(?:\.([\w-]+))?$/.exec(name) ?? [];
   if (service && !namespace && service !== 'localhost') {
     warn(instance, 'ExternalNameUnqualified', `externalName ${quote(name)} has no domain; use NAME.NAMESPACE.svc`);

@@ -1,4 +1,4 @@
-import { LAST_RESORT } from '../../config/shipped-contract.js';
+import { CANARY_SERVER, LAST_RESORT, RESOLVING_SERVER } from '../../config/shipped-contract.js';
 import { splitWords } from '../../haproxy/tokenize.js';
 
 export interface Endpoints {
@@ -20,9 +20,16 @@ export function readEndpoints(config: string, backends: ReadonlySet<string>): Ma
     } else if (keyword === 'peers' || keyword === 'ring') {
       // These sections have server lines too.
       section = undefined;
-    } else if (keyword === 'server' && address !== undefined && !LAST_RESORT.test(name)) {
+    } else if (
+      keyword === 'server' &&
+      address !== undefined &&
+      !LAST_RESORT.test(name) &&
+      !RESOLVING_SERVER.test(name)
+    ) {
       const isCanary = options.some((word, at) => word === 'weight' && options[at + 1] === '0');
-      section?.[isCanary ? 'canary' : 'main'].push(address);
+      // The server of an ExternalName Service has its host only in its name.
+      const endpoint = address.startsWith('0.0.0.0:') ? name.replace(CANARY_SERVER, '') : address;
+      section?.[isCanary ? 'canary' : 'main'].push(endpoint);
     }
   }
   return found;

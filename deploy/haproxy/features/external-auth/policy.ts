@@ -1,5 +1,6 @@
 // Translates the annotations of an Ingress or a route, or the operator's global settings, into external authentication.
 import { fail, isIp, text } from 'rendergate';
+import { isReserved } from '../../backend/destinations.js';
 import type { Policy } from '../../backend/model.js';
 import { listOf } from '../../common/fields.js';
 import type { HttpRoute } from '../../common/gateway-api.js';
@@ -13,7 +14,7 @@ import { fieldOfRow } from '../../values/annotation.js';
 import { ANNOTATIONS, type Settings } from './annotations.js';
 import type { AuthService, ExternalAuth } from './model.js';
 import { SCRIPT } from './request.js';
-import { type AuthOptions, authSettings, type AuthSettings, RESERVED_NETWORKS } from './settings.js';
+import { type AuthOptions, authSettings, type AuthSettings } from './settings.js';
 import { signinLocation } from './url.js';
 import { DEFAULT_TIMEOUT_SECONDS } from './values.js';
 
@@ -86,7 +87,7 @@ function modelOf(options: AuthOptions, service: AuthService, nginx: boolean): Ex
 function problemOf(
   instance: Instance,
   { host }: AuthService,
-  { allowedHosts, deniedNetworks, exemptNetworks }: AuthSettings,
+  { allowedHosts, deniedNetworks }: AuthSettings,
 ): { reason: string; fix: string } | undefined {
   if (allowedHosts.length > 0 && !allowedHosts.some((allowed) => includesHost(allowed, host ?? '$host'))) {
     const fix = 'use another service, or ask the operator to add it to extraContext.externalAuth.allowedHosts';
@@ -97,8 +98,8 @@ function problemOf(
     return namesItsHosts(instance) ? undefined : { reason, fix: 'give every rule a host, or name the service' };
   }
   const address = host.endsWith('.localhost') ? '127.0.0.1' : host;
-  const isIn = (networks: string[]): boolean => isIp(address) && networks.some((one) => isInNetwork(address, one));
-  if (!isIn(deniedNetworks) && (!isIn(RESERVED_NETWORKS) || isIn(exemptNetworks))) return undefined;
+  const isDenied = deniedNetworks.some((one) => isInNetwork(address, one));
+  if (!isDenied && !isReserved(instance.extraContext, address)) return undefined;
   return { reason: 'leads to a loopback, link-local or denied address', fix: 'name a Service as NAME.NAMESPACE.svc' };
 }
 

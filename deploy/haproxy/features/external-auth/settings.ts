@@ -32,12 +32,6 @@ export interface AuthSettings {
   maxPending: number;
 }
 
-/** Unspecified, loopback, link-local and multicast addresses, and the metadata services of clouds outside those. */
-export const RESERVED_NETWORKS = [
-  ...['0.0.0.0/8', '127.0.0.0/8', '169.254.0.0/16', '224.0.0.0/3', '100.100.100.200', '168.63.129.16'],
-  ...['::/96', 'fe80::/10', 'ff00::/8', 'fd00:ec2::/32', 'fd20:ce::254', '64:ff9b::a9fe:0/112'],
-];
-
 const DEFAULTS = {
   global: {},
   allowedHosts: [],
