@@ -49,8 +49,13 @@ export const FROZEN_SETTINGS: readonly string[] = [
 /** Newer settings that release 0.1 can ignore without opening access. The chart derives the last two from other values. */
 export const IGNORABLE_SETTINGS = ['routeMetrics', 'latencySamplePercent', 'tracing', 'tcpServices', 'ipFamiliesFrom'];
 
-/** The setting for host ownership, and the reasons of the Events for the hosts that it refuses. */
-export const HOST_OWNERSHIP = { setting: 'hostOwnership', reasons: ['HostNotOwned', 'WildcardNotOwned'] };
+export const HOST_OWNERSHIP = {
+  setting: 'hostOwnership',
+  /** Of the Events for the hosts that it refuses. */
+  reasons: ['HostNotOwned', 'WildcardNotOwned'],
+  /** A line is HOST SCORE|NAMESPACE|NAMESPACE|. A wildcard lacks its "*", and has the score 0 if it is open to all. */
+  maps: ['reserved-wildcards.map', 'reserved-hosts.map'],
+};
 
 /** Detects a request that loops through the proxy. */
 export const HOP_HEADER = 'x-rendergate-hop';
@@ -92,6 +97,12 @@ export const LAST_RESORT = /^last-resort_/;
 
 /** The name of a server of a canary. Its backend may have no last resort. */
 export const CANARY_SERVER = /^canary-[\da-f]{8}_/;
+
+/** The name of a server that only resolves the name of an ExternalName Service. */
+export const RESOLVING_SERVER = /^dns_.*:1$/;
+
+/** A comment with the addresses of terminating Pods that still serve. */
+export const DRAINING_COMMENT = /^[ \t]*# draining (.+)$/gm;
 
 /** Ends the line of a server whose IP address is not that of a Pod. */
 export const FIXED_ADDRESS = ' # fixed address';

@@ -2,7 +2,7 @@ import { createServer } from 'node:http';
 import { makeCa } from '../support/client-pairs.js';
 import { freePorts } from '../support/free-ports.js';
 import { listen } from '../support/listen.js';
-import { ingress, ingressClass, rule, secret, service, tlsSecret } from '../support/objects.js';
+import { ingress, ingressClass, rule, secret, service, serviceWithPods, tlsSecret } from '../support/objects.js';
 import { backendRef, gateway, gatewayClass, httpRoute, prefixRule } from './gateway-objects.js';
 import { LiveSite } from './live-site.js';
 import { send } from './site.js';
@@ -138,6 +138,21 @@ describe('while a reload is pending', () => {
       ['route'],
     ],
     [
+      'limits, CORS and headers',
+      {
+        web: hosted('web', { 'body-size-max': '50m', 'enable-cors': 'true', 'request-headers': 'X-Release: 2' }),
+        login: hosted('login', { 'auth-type': 'basic', 'auth-secret': 'users', 'rate-limit-rps': '5', hsts: 'true' }),
+        main: hosted('main', { affinity: 'cookie', 'proxy-headers': 'true', 'header-names': 'hyphens' }),
+        route: routed('route', 'http', { filters: [{ type: 'CORS', cors: { allowOrigins: ['https://a.test'] } }] }),
+      },
+      [],
+    ],
+    [
+      "another namespace's restricted path",
+      { admin: ingress('blog', 'admin', { rules: [rule('web.test', ['Prefix', '/admin', 'web'])] }, OFFICE) },
+      [],
+    ],
+    [
       'changes that restrict no running route',
       {
         web: hosted('web', { 'timeout-server': '7s', 'load-balance': 'leastconn' }),
@@ -155,6 +170,31 @@ describe('while a reload is pending', () => {
     expect(await served(2)).toEqual(SERVICES.filter((name) => !held.includes(name)));
     expect(await served(1)).toEqual([]);
   });
+});
+
+test('a held backend is served by its terminating Pod until that stops', async () => {
+  const site = await LiveSite.create();
+  const pods = await Promise.all(['old', 'new'].map((text) => listen(createServer((_, reply) => reply.end(text)))));
+  const slices = (...conditions) =>
+    serviceWithPods('shop', 'web', pods).map((object, at) =>
+      at === 0 ? object : { ...object, endpoints: [{ addresses: ['127.0.0.1'], conditions: conditions[at - 1] }] },
+    );
+  const [READY, GONE] = [{ ready: true }, { ready: false, serving: false }];
+  const version = (annotations, ...conditions) =>
+    site.render([ingressClass, hosted('web', annotations), ...slices(...conditions)]);
+  const answer = async () => {
+    const { status, text } = await send({ host: 'web.test' }, site.ports.http);
+    return status === 200 ? text : status;
+  };
+  const LOCAL = { 'allow-source-range': '127.0.0.1' };
+  await site.start(await version({}, READY, GONE));
+  const rolling = await version(LOCAL, { ready: false, serving: true, terminating: true }, READY);
+  await site.publish(rolling);
+  expect([await answer(), await answer()]).toEqual(['old', 'old']);
+  await site.publish(await version(LOCAL, GONE, READY));
+  expect(await answer()).toBe(503);
+  await site.deploy(rolling);
+  expect([await answer(), await answer()]).toEqual(['new', 'new']);
 });
 
 describe.each(['shipped', 'shipped-0.1'])('with %s', (name) => {

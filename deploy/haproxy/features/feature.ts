@@ -49,6 +49,11 @@ export interface Feature {
   reason?: string;
   /** The lines of the backend, or of its profile. */
   rules?(policy: Policy, context: RuleContext): Rule[] | undefined;
+  /**
+   * No change of the rules can keep a client from a Pod, so new Pods need not wait for their reload. Limits on rates and
+   * sizes protect capacity, and are neutral too.
+   */
+  isAccessNeutral?: true;
   /** Whether the rules have something that a `defaults` section cannot hold, so that no profile can be used. */
   needsOwnSection?(policy: Policy): boolean;
 

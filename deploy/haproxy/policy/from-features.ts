@@ -49,6 +49,6 @@ export function fromFeatures<T>(listOf: (feature: Feature) => T[] | undefined): 
   return all;
 }
 
-export function rulesOf(policy: Policy, context: RuleContext): { rule: Rule; reason: string | undefined }[] {
-  return fromFeatures((feature) => feature.rules?.(policy, context)?.map((rule) => ({ rule, reason: feature.reason })));
+export function rulesOf(policy: Policy, context: RuleContext): { rule: Rule; feature: Feature }[] {
+  return fromFeatures((feature) => feature.rules?.(policy, context)?.map((rule) => ({ rule, feature })));
 }

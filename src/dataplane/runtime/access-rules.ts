@@ -14,7 +14,7 @@ const NEUTRAL_KEYWORDS = wordSet(`server default-server mode timeout balance has
 const NEUTRAL_OPTIONS = wordSet(`httplog tcplog dontlognull httpchk redispatch forwardfor idle-close-on-response
   use-small-buffers`);
 const RESPONSE_HEADER = /^http-(after-)?response \w+-header /;
-/** Only in frontends, because backends can contain lines from tenants. */
+/** No tenant can write one, because raw lines lose their comments. */
 const NEUTRAL_BLOCK = /\n[ \t]*# begin access-neutral\n[^]*?# end access-neutral/g;
 
 /**
@@ -48,7 +48,7 @@ const ownRules = new WeakMap<Section, OwnRules>();
 function ownRulesOf(section: Section): OwnRules {
   const known = section.isDynamic ? NO_RULES : ownRules.get(section);
   if (known !== undefined) return known;
-  const body = section.keyword === 'frontend' ? section.text.replace(NEUTRAL_BLOCK, '') : section.text;
+  const body = section.text.replace(NEUTRAL_BLOCK, '');
   const lines = linesOf({ ...section, text: body })
     .slice(1)
     .filter(({ words }) => !isNeutral(words));

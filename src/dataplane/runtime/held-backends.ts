@@ -7,7 +7,7 @@ import { parseCrtList } from './crt-list.js';
 import type { LiveState } from './live-state.js';
 import { type Entry, parseMap } from './plan-map.js';
 import { hostOf, locationOf, type RouteChange, routeChanges, RouteTable } from './route-table.js';
-import { hasServers, type Section } from './sections.js';
+import { hasServers, type Section, sourceOf } from './sections.js';
 import { serverNames } from './server-selection.js';
 
 interface Routing {
@@ -49,8 +49,12 @@ export function heldBackends(state: LiveState): ReadonlySet<string> {
     ...losingRequests(desired, routing, { running, published }),
   ]);
   // A frontend passes its requests on, and so does a filter such as a mirror.
+  const texts = new Map(held.size > 0 ? sections.filter(hasServers).map(({ name, text }) => [name, text]) : []);
   for (const name of held) {
-    const lines = (running.get(name)?.match(/^\["(use_backend|default_backend|filter)".*/gm) ?? []).join('\n');
+    const lines = [
+      ...(running.get(name)?.match(/^\["(use_backend|default_backend)".*/gm) ?? []),
+      ...(texts.get(name)?.match(/^[ \t]*filter[ \t].*/gm) ?? []),
+    ].join('\n');
     if (/^\["use_backend","[^"]*%/m.test(lines)) return all;
     for (const word of lines.match(/[\w.:-]+/g) ?? []) if (all.has(word)) held.add(word);
   }
@@ -101,9 +105,20 @@ function losingRequests(desired: readonly Section[], routing: Routing, { running
   // An entry whose key is the name of a backend can hold a rule for it.
   const losers = changes.map(({ key }) => key).filter((key) => running.has(key));
   const targets = new Set<string>();
+  const namespaces = new Map(
+    changes.length > 0 ? desired.map((one) => [one.name, sourceOf(one)?.split(/[ /]/)[1]]) : [],
+  );
+  const isNeighbor = (one: string, other: string): boolean => {
+    const [own, others] = [namespaces.get(one), namespaces.get(other)];
+    return own !== undefined && others !== undefined && own !== others;
+  };
   for (const { key, before, after = '' } of changes) {
     const winners = new Set(next.backendsOf(after));
-    const former = before === undefined ? live.backendsAround(key) : live.backendsOf(before);
+    // The rules of another namespace's new path protect only that namespace's Pods.
+    const former =
+      before === undefined
+        ? live.backendsAround(key).filter((name) => ![...winners].every((one) => isNeighbor(name, one)))
+        : live.backendsOf(before);
     const isClosed = before !== undefined && winners.size === 0;
     for (const name of former.filter((one) => !winners.has(one)))
       if (isClosed || [...winners].some((one) => isStricter(published.get(one), running.get(name)))) losers.push(name);

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { LAST_RESORT } from '../../config/shipped-contract.js';
+import { DRAINING_COMMENT, LAST_RESORT } from '../../config/shipped-contract.js';
 import { type Backend, endpointOf, optionsOf, parseBackend, type Server, type ServerOptions } from './backend.js';
 import { type Command, ReloadRequired } from './command.js';
 import type { Features } from './features.js';
@@ -73,22 +73,31 @@ export function planServers(change: ServerChange): ServerPlan {
   return { tlsFiles, additions: [...definitions, ...activations], removals, draining };
 }
 
-/** The section without the servers that would get their first requests: added, moved and enabled ones. */
-export function withoutNewServers(section: Section, running: Section): Section {
+/**
+ * The servers of a held backend. It lacks those that would get their first requests: added, moved and enabled ones. In
+ * their place, it keeps the running servers of Pods that are terminating and still serve.
+ */
+export function withHeldServers(section: Section, running: Section): Section {
   const [before, after] = [parseBackend(running, []).servers, parseBackend(section, []).servers];
   const isIdle = (server: Server): boolean => {
     const options = optionsOf(server);
     return options?.has('disabled') === true || options?.get('weight') === '0';
   };
-  const isNew = (text: string): boolean => {
+  const serverIn = (text: string): string => {
     const [keyword, name = ''] = linesOf({ ...section, text })[0]?.words ?? [];
-    const [old, now] = [before.get(name), after.get(name)];
-    if (keyword !== 'server' || now === undefined) return false;
-    return old?.address !== now.address || (isIdle(old) && !isDeepStrictEqual(old, now));
+    return keyword === 'server' ? name : '';
   };
+  const isNew = (name: string): boolean => {
+    const [old, now] = [before.get(name), after.get(name)];
+    return now !== undefined && (old?.address !== now.address || (isIdle(old) && !isDeepStrictEqual(old, now)));
+  };
+  const serving = new Set([...section.text.matchAll(DRAINING_COMMENT)].flatMap(([, list = '']) => list.split(' ')));
+  const isDraining = (name: string): boolean => !after.has(name) && serving.has(before.get(name)?.address ?? '');
   const lines = section.text.split('\n');
-  const kept = lines.filter((line) => !isNew(line));
-  return kept.length === lines.length ? section : { ...section, text: kept.join('\n') };
+  const kept = lines.filter((line) => !isNew(serverIn(line)));
+  const draining = serving.size > 0 ? running.text.split('\n').filter((line) => isDraining(serverIn(line))) : [];
+  const isUnchanged = kept.length === lines.length && draining.length === 0;
+  return isUnchanged ? section : { ...section, text: [...kept, ...draining].join('\n') };
 }
 
 /** Throws if the updated backend could choose other servers than a freshly started one. */

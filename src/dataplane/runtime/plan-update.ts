@@ -19,7 +19,7 @@ import {
   withDraining,
 } from './live-state.js';
 import { planMaps } from './plan-map.js';
-import { planServers, withoutNewServers } from './plan-servers.js';
+import { planServers, withHeldServers } from './plan-servers.js';
 import { hasServers, headerOf, type Section, splitSections } from './sections.js';
 import { mapsBeforeReload, retainSelected } from './server-selection.js';
 import { assertSniOrder, renewalConflicts } from './sni-order.js';
@@ -241,7 +241,7 @@ class Planner {
   #updateBackend({ loaded, section }: Record<'loaded' | 'section', Section>, isHeld: boolean): void {
     let allowed = section;
     const isPlanned = this.#attempt(() => {
-      if (isHeld) allowed = withoutNewServers(section, this.state.backends.get(loaded, loaded));
+      if (isHeld) allowed = withHeldServers(section, this.state.backends.get(loaded, loaded));
       this.#planBackend(loaded, allowed);
     });
     if (!isPlanned || allowed !== section) this.#pendingBackends.add(section);

@@ -47,7 +47,7 @@ test.each([
   ['a rule of its profile', {}, { profile: DENY }, ['other']],
   ['an unknown line', {}, { web: 'option future' }, ['other']],
   ['a condition around a rule', { web: `.if 0\n${DENY}\n.endif` }, { web: `.if 1\n${DENY}\n.endif` }, ['other']],
-  ['a neutral block in a backend', {}, { web: block(DENY) }, ['other']],
+  ['a rule beside a neutral block', { web: block(DENY) }, { web: `${block(DENY)}\n${DENY}` }, ['other']],
   ['a pattern file', { profile: 'http-request deny if { src -f x.acl }', 'x.acl': '' }, { 'x.acl': '::1' }, ['other']],
   ['a map of a rule', { web: 'http-request deny if { src,map(x.map) 1 }', 'x.map': '' }, { 'x.map': 'a 1' }, ['other']],
   ['a userlist', users('user a password 1'), users('user a password 2'), ['other']],
@@ -77,6 +77,7 @@ test.each([
   ['a response header', {}, { web: 'http-response set-header a b' }, ['web', 'other']],
   ['the removal of all rules', { web: DENY }, { web: '' }, ['web', 'other']],
   ['a neutral block in a frontend', {}, { frontend: block(DENY) }, ['web', 'other']],
+  ['a neutral block in a profile', { web: DENY }, { web: DENY, profile: block(DENY) }, ['web', 'other']],
   ['a host with other Pods', {}, { ...paths('web.test/ web\nnew.test/ admin'), more: guarded() }, ['web', 'other']],
   ['an open path below', {}, paths('web.test/ web\nweb.test/docs/ other'), ['web', 'other']],
   [
@@ -100,6 +101,17 @@ test.each([
 ])('a slot that %s takes no requests', (_, before, after) => {
   const { commands } = planBetween(output(1, { web: before }), output(1, { web: `${DENY}\n${after}` }));
   expect(commands).toEqual([{ verb: 'disable server', subject: 'web/slot' }]);
+});
+
+test('a held backend keeps a terminating Pod for as long as it serves', () => {
+  const versions = [output(1), output(2, { web: `${DENY}\n# draining 10.0.1.1:80` }), output(2, { web: DENY })];
+  let state = initialState((name) => versions[0].get(name));
+  const commands = versions.slice(1).map((files) => {
+    const plan = planUpdate(state, [{ name: 'haproxy.cfg', text: files.get('haproxy.cfg') }], () => undefined);
+    state = plan.state;
+    return plan.commands.filter(({ subject }) => subject.startsWith('web/'));
+  });
+  expect(commands).toEqual([[], [{ verb: 'disable server', subject: 'web/web1' }]]);
 });
 
 test('a removed server does not return, and all servers follow when the rule is taken back', () => {

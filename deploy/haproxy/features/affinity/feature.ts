@@ -24,6 +24,7 @@ export const AFFINITY = {
     if (followed) return [{ lines: text`  dynamic-cookie-key ${followed.key}\n  cookie ${followed.name} dynamic\n` }];
     return sessionCookie && [{ snippet: 'backend-session-cookie', args: sessionCookie }];
   },
+  isAccessNeutral: true,
 } satisfies Feature;
 
 export function cookieIdentity({ extraContext }: Instance, settings: Settings, backend: string): CookieIdentity {

@@ -60,4 +60,5 @@ export const BODY_LIMIT = {
   origin: 'body-size-max',
   reason: 'body-limit',
   rules: ({ bodyLimit }) => bodyLimit && [{ snippet: 'backend-body-limit', args: bodyLimit }],
+  isAccessNeutral: true,
 } satisfies Feature;

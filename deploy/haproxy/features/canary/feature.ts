@@ -32,4 +32,5 @@ export const CANARY = {
     canaries?.length ? [{ snippet: 'backend-canary', args: { canaries }, isSeparate: true }] : undefined,
   // HAProxy allows no `use-server` in `defaults`.
   needsOwnSection: ({ canaries }) => Boolean(canaries?.length),
+  isAccessNeutral: true,
 } satisfies Feature;

@@ -92,6 +92,7 @@ export const CLIENT_LIMITS = {
   rules: ({ clientLimits }) => clientLimits && [{ snippet: 'backend-client-limits', args: clientLimits }],
   // HAProxy allows no stick table in `defaults`.
   needsOwnSection: ({ clientLimits }) => clientLimits !== undefined && sharedTableOf(clientLimits) === undefined,
+  isAccessNeutral: true,
 } satisfies Feature;
 
 function clientLimitsOf(settings: Settings): ClientLimits | undefined {

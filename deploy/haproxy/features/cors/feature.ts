@@ -33,4 +33,5 @@ export const CORS = {
   origin: 'cors-*, CORS',
   reason: 'cors-preflight',
   rules: ({ cors }) => cors && [{ snippet: 'backend-cors', args: cors }],
+  isAccessNeutral: true,
 } satisfies Feature;

@@ -54,4 +54,5 @@ export const DEFAULT_BACKEND = {
   annotations: ANNOTATIONS,
   origin: 'default-backend',
   rules: ({ fallback }) => fallback && [{ snippet: 'backend-fallback', args: fallback }],
+  isAccessNeutral: true,
 } satisfies Feature;

@@ -48,4 +48,5 @@ export const ENDPOINTS = {
   },
   origin: 'health-check-*, endpoint-max-connections, slow-start',
   rules: ({ endpoints }) => endpoints && [{ snippet: 'backend-endpoints', args: endpoints }],
+  isAccessNeutral: true,
 } satisfies Feature;

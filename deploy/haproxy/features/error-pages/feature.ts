@@ -74,6 +74,7 @@ declare module '../../backend/model.js' {
 export const ERROR_PAGE_REQUEST = {
   rules: ({ errorPages }) =>
     errorPages && [{ snippet: 'backend-error-pages', args: { ...errorPages, stage: 'received' } }],
+  isAccessNeutral: true,
 } satisfies Feature;
 
 /** ingress/error-pages.ts translates the annotation. */
@@ -82,4 +83,5 @@ export const ERROR_PAGES = {
   origin: 'custom-http-errors',
   rules: ({ errorPages }) =>
     errorPages && [{ snippet: 'backend-error-pages', args: { ...errorPages, stage: 'forwarded' } }],
+  isAccessNeutral: true,
 } satisfies Feature;

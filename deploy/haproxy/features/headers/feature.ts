@@ -61,6 +61,7 @@ function indented(line: SafeText): Rule {
 /** Computes the values that describe the request as it arrived. */
 export const SAVED_VALUES = {
   rules: (policy) => preparations(policy).map(indented),
+  isAccessNeutral: true,
 } satisfies Feature;
 
 export const RESPONSE_HEADERS = {
@@ -81,14 +82,17 @@ export const RESPONSE_HEADERS = {
     responseHeaders?.map((change) =>
       indented(text`${change.isUpstreamOnly ? 'http-response' : 'http-after-response'} ${headerAction(change)}`),
     ),
+  isAccessNeutral: true,
 } satisfies Feature;
 
 export const VERIFIED_VALUES = {
   rules: (policy) => verifiedValues(policy).map(indented),
+  isAccessNeutral: true,
 } satisfies Feature;
 
 export const FORWARDED_FOR = {
   rules: ({ addsForwardedFor }) => addsForwardedFor && [{ snippet: 'backend-forwarded-for', args: undefined }],
+  isAccessNeutral: true,
 } satisfies Feature;
 
 /** routes/forwarding.ts translates the filter, because it applies only to a backend that forwards. */
@@ -109,4 +113,5 @@ export const REQUEST_HEADERS = {
   addedBytes: ({ requestHeaders }) => requestHeaders && { request: headerBytes(requestHeaders) },
   origin: 'request-headers, upstream-vhost, RequestHeaderModifier',
   rules: ({ requestHeaders }) => requestHeaders?.map((change) => ({ request: headerAction(change) })),
+  isAccessNeutral: true,
 } satisfies Feature;

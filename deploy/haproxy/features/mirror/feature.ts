@@ -24,4 +24,5 @@ export const MIRROR = {
     mirroring?.mirrors.map(({ target, numerator, denominator }) => ({
       description: `mirror of ${numerator} in ${denominator} requests to ${serviceTitle(target)}`,
     })),
+  isAccessNeutral: true,
 } satisfies Feature;

@@ -56,4 +56,5 @@ export const PROXY_HEADERS = {
     ...(refusesTrace ? [{ request: text`deny deny_status 405 if METH_TRACE` }] : []),
     ...(proxyHeaders ? [{ snippet: 'backend-proxy-headers', args: undefined } as const] : []),
   ],
+  isAccessNeutral: true,
 } satisfies Feature;

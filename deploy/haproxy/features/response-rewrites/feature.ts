@@ -22,6 +22,7 @@ export const RESPONSE_REWRITES = {
   },
   origin: 'proxy-redirect-*, proxy-cookie-*',
   rules: ({ responseRewrites }) => responseRewrites?.map((args) => ({ snippet: 'backend-response-rewrite', args })),
+  isAccessNeutral: true,
 } satisfies Feature;
 
 /** @param format Turns a result of parseVariables into a log format. */

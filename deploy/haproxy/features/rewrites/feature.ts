@@ -21,6 +21,7 @@ export const MATCHED_PATH = {
     if (paths?.length) rules.push({ snippet: 'backend-paths', args: { paths }, isSeparate: Boolean(canaries?.length) });
     return rules;
   },
+  isAccessNeutral: true,
 } satisfies Feature;
 
 export const REWRITES = {

@@ -12,4 +12,5 @@ export const TIMEOUTS = {
     if (deadline) rules.push({ snippet: 'backend-deadline', args: deadline });
     return rules;
   },
+  isAccessNeutral: true,
 } satisfies Feature;

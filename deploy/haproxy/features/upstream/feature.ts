@@ -32,6 +32,7 @@ export const UPSTREAM = {
     if (closesUpgrades) rules.push({ request: text`add-header Connection close if { req.hdr(upgrade) -m found }` });
     return rules;
   },
+  isAccessNeutral: true,
 } satisfies Feature;
 
 /**
